@@ -11,21 +11,22 @@ constexpr std::array<std::string_view, 22> quote_currencies = {"FDUSD", "USDT", 
                                                                "JPY",   "CHF",  "CAD",  "AUD",  "TRY",  "BRL", "DAI", "BTC",
                                                                "ETH",   "BNB",  "NOK",  "SEK",  "DKK",  "PLN"};
 
-bool begins_with_one_of(std::string_view word, std::string_view names) {
-  for (; !names.empty(); names.remove_prefix(std::min(names.find(' ') + 1, names.size()))) {
-    if (word.starts_with(names.substr(0, names.find(' ')))) return true;
-    if (names.find(' ') == std::string_view::npos) return false;
-  }
-  return false;
+bool is_one_of(std::string_view word, std::string_view names) { return place_among(names, word) != std::string_view::npos; }
+
+// By the whole word, and one that is no name of a product or a kind of them: "BTC", "Stock" and "Best Buy" say no side.
+bool says_only_a_side(std::string_view word) {
+  return is_one_of(name_key(word),
+                   "buy sell bought sold buytoopen buytoclose buytocover selltoopen selltoclose sellshort kauf verkauf "
+                   "achat vente kjp salg kp slj compra venta acquisto vendita");
 }
 
 }  // namespace
 
 std::optional<Side> side_named(std::string_view word) {
   const std::string key = name_key(word);
-  if (key == "b" || key.ends_with("buy") || begins_with_one_of(key, "buy bought bot bto btc cover kauf achat kjp kp compra acquisto"))
+  if (key.ends_with("buy") || is_one_of(key, "b bto btc cover buy* bought* bot* kauf* achat* kjp* kp* compra* acquisto*"))
     return Side::buy;
-  if (key == "s" || key.ends_with("sell") || begins_with_one_of(key, "sell sold sld sto stc short verkauf vente salg slj venta vendita"))
+  if (key.ends_with("sell") || is_one_of(key, "s sto stc sell* sold* sld* short* verkauf* vente* salg* slj* venta* vendita*"))
     return Side::sell;
   return std::nullopt;
 }
@@ -73,22 +74,31 @@ Statement::Statement(TableFile& rows)
 
 // Where no quantity has a sign, a column of nothing but "buy" and "sell" says it, whatever it is called.
 void Statement::find_side() {
-  std::size_t sold = 0, trades = 0;
-  std::vector<std::size_t> sides(rows_.header().size());
+  struct Words {
+    bool all = true, plain = false, buys = false, sells = false;
+  };
+  bool sold = false, traded = false;
+  std::vector<Words> columns(rows_.header().size());
+  if (const auto symbol = rows_.column("symbol")) columns[*symbol].all = false;
   rows_.look_ahead([&](const RowCells& cells) {
     const auto quantity = number_text(cells[quantity_], rows_.decimal());
     if (!quantity) return;
-    ++trades;
-    sold += quantity->text.starts_with('-');
-    for (std::size_t i = 0; i < sides.size(); ++i) sides[i] += side_named(cells[i]).has_value();
+    traded = true;
+    sold |= quantity->text.starts_with('-');
+    for (std::size_t i = 0; i < columns.size(); ++i) {
+      const auto side = side_named(cells[i]);
+      columns[i].all &= side.has_value();
+      columns[i].plain |= says_only_a_side(cells[i]);
+      (side == Side::buy ? columns[i].buys : columns[i].sells) = true;
+    }
   });
-  if (sold > 0 || trades == 0) return;
-  const auto column = std::ranges::find(sides, trades);
-  if (column == sides.end()) {
+  if (sold || !traded) return;
+  const auto column = std::ranges::find_if(columns, [](const Words& of) { return of.all && (of.plain || (of.buys && of.sells)); });
+  if (column == columns.end()) {
     rows_.also_say("no sides and no quantity below zero in it, so that all are purchases");
     return;
   }
-  side_ = static_cast<std::size_t>(column - sides.begin());
+  side_ = static_cast<std::size_t>(column - columns.begin());
   rows_.take_column(*side_, "side");
 }
 

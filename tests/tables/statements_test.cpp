@@ -131,3 +131,12 @@ TEST_CASE("Beside dates with points, 33.500 may have thousands or decimals") {
   CHECK(fills_in(head + row + "02.01.2024 12:00:00;NK;Kauf;1;33.25;2\n").front().find(" 33.500 ") != std::string::npos);
   CHECK(fills_in(head + "2024-01-02 10:00:00;NK;Kauf;1;33.500;1\n").front().find(" 33.500 ") != std::string::npos);
 }
+
+TEST_CASE("Neither a coin, an exchange nor a kind of product is taken for a side") {
+  const std::string head = "Date,Symbol,Coin,Klasse,Marked,Retning,Quantity,Price,Fee\n";
+  const std::string buy = "2024-01-02 10:00:00,BTC,BTC,Stock,STO,B,1,5,1\n", sell = "2024-01-02 12:00:00,BTC,BTC,Stock,STO,S,1,6,1\n";
+  CHECK(fills_in(head + buy + sell) ==
+        Fills{"2024-01-02T10:00:00Z BTC buy 1 5 fee 1 USD x1", "2024-01-02T12:00:00Z BTC sell 1 6 fee 1 USD x1"});
+  CHECK(fills_in("Date,Symbol,Side,Quantity,Price,Fee\n2024-01-02 10:00:00,A,Stock Split,9,5,0\n2024-01-03 10:00:00,A,STO,1,5,1\n") ==
+        Fills{"2024-01-03T10:00:00Z A sell 1 5 fee 1 USD x1"});
+}
