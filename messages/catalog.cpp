@@ -55,10 +55,6 @@ constexpr std::string_view take_word(std::string_view& words) {
   return word;
 }
 
-// One that may be absent says nothing then.
-template <class T>
-concept KeyWord = KeyField<T> || (AnyOptional<T> && KeyField<typename T::value_type>);
-
 template <class M>
 consteval bool key_names_fields() {
   std::string_view words = M::about.key;
@@ -66,7 +62,7 @@ consteval bool key_names_fields() {
   while (!words.empty()) {
     const std::string_view word = take_word(words);
     bool found = false;
-    for_each_member<M>([&](auto member) { found |= KeyWord<member_type<M, decltype(member)>> && word == member.name; });
+    for_each_member<M>([&](auto member) { found |= KeyField<member_type<M, decltype(member)>> && word == member.name; });
     if (!found) return false;
   }
   return M::about.version >= 1 && !M::about.topic.empty();
@@ -85,12 +81,8 @@ std::string key_of(const M& message) {
   while (!words.empty()) {
     const std::string_view word = take_word(words);
     for_each_member<M>([&](auto member) {
-      using Field = member_type<M, decltype(member)>;
-      if constexpr (KeyField<Field>) {
+      if constexpr (KeyField<member_type<M, decltype(member)>>)
         if (word == member.name) key += '/' + key_part(message.*(member.pointer));
-      } else if constexpr (KeyWord<Field>) {
-        if (const Field& part = message.*(member.pointer); part && word == member.name) key += '/' + key_part(*part);
-      }
     });
   }
   return key;

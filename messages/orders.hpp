@@ -391,17 +391,16 @@ struct ResolveDrift {
   std::optional<Price> price;
   std::optional<InvestorId> investor{};        // who takes a cash drift
   std::vector<DriftShare> shares{};            // where several take it: together the whole drift
+  bool pro_rata = false;                       // by what each holds: the node says the shares
 };
-BOOST_DESCRIBE_STRUCT(ResolveDrift, (), (key, by, drift, reason, subscription, price, investor, shares))
+BOOST_DESCRIBE_STRUCT(ResolveDrift, (), (key, by, drift, reason, subscription, price, investor, shares, pro_rata))
 
 // superseded: a later comparison or order says otherwise; a new drift stands for what is left.
 enum class DriftResolution : std::uint8_t { explained_by_fills, assigned, acknowledged, superseded };
 BOOST_DESCRIBE_ENUM(DriftResolution, explained_by_fills, assigned, acknowledged, superseded)
 
-// One where one takes it, or nobody; one for each that takes a share.
 struct DriftResolved {
-  static constexpr About about{136, 3, Layer::ledger, "system.drift", "drift subscription", 10, Speaker::shard, 3,
-                               {{{1, 10}, {1, 11}}}};
+  static constexpr About about{136, 3, Layer::ledger, "system.drift", "drift", 10, Speaker::shard, 3, {{{1, 10}, {1, 11}}}};
   std::uint64_t drift = 0;
   DriftKind kind = DriftKind::position;
   DriftResolution resolution = DriftResolution::acknowledged;

@@ -15,6 +15,7 @@
 #include "node/doubts.hpp"
 #include "node/fresh_key.hpp"
 #include "node/held_change.hpp"
+#include "node/pro_rata.hpp"
 #include "node/recorded_fill.hpp"
 #include "node/shard_configuration.hpp"
 #include "node/strategies/left_behind.hpp"
@@ -260,6 +261,8 @@ void AccountNode::command(Message message, const std::string& producer, Node::Do
   for (std::string& doubt : doubts_about(message, sources_, investors)) done = with_note(std::move(done), std::move(doubt));
   if (auto* flatten = std::get_if<FlattenPositions>(&message))
     flatten->subscriptions = subscriptions_in(ShardReading(*journal_, account()).state<RiskAuthority>(account()), flatten->scope);
+  if (auto* resolve = std::get_if<ResolveDrift>(&message); resolve && resolve->pro_rata && resolve->shares.empty())
+    resolve->shares = pro_rata(*journal_, account(), resolve->drift, profile_.products);
   std::vector<Message> messages;
   messages.push_back(std::move(message));
   node_->submit(account(), std::move(messages), producer, std::move(done));

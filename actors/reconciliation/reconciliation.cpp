@@ -7,6 +7,7 @@
 #include "actors/capital.hpp"
 #include "actors/denial.hpp"
 #include "actors/reconciliation/fact.hpp"
+#include "actors/reconciliation/shares.hpp"
 
 namespace tally {
 
@@ -66,6 +67,11 @@ DriftResolved ended(const NumberedDrift& drift, DriftResolution resolution, std:
 
 constexpr const char* replaced = "The difference is another one now; a new drift stands for it.";
 
+const char* playbook_of(DriftKind kind) {
+  if (kind == DriftKind::cash) return "docs/runbooks/drift.md#cash-drift";
+  return kind == DriftKind::position ? "docs/runbooks/drift.md#position-drift" : "docs/runbooks/drift.md#target-residual";
+}
+
 // Makes the open drift of a product, where there is one, say `difference` from now on.
 struct Restatement {
   DriftKind kind;
@@ -85,10 +91,8 @@ bool restate(const ReconciliationState& state, const Restatement& to, std::uint6
   const bool none = to.difference == Quantity{};
   if (open) out(none ? ended(*open, to.gone, to.gone_reason, now) : ended(*open, DriftResolution::superseded, replaced, now));
   if (none) return false;
-  const char* playbook = to.kind == DriftKind::position ? "docs/runbooks/drift.md#position-drift"
-                                                        : "docs/runbooks/drift.md#target-residual";
   DriftDetected drift{
-      state.drift_count + ++numbered_up, to.kind, to.product, to.expected, to.reported, to.difference, playbook, now};
+      state.drift_count + ++numbered_up, to.kind, to.product, to.expected, to.reported, to.difference, playbook_of(to.kind), now};
   if (state.rules >= 2) drift.cause = to.cause;
   out(std::move(drift));
   return true;
@@ -122,7 +126,7 @@ void take_cash(const ReconciliationState& state, ProductId product, Money amount
                        : ended(*open, DriftResolution::superseded, replaced, now));
   if (sum == Money{}) return;
   DriftDetected drift{
-      state.drift_count + ++numbered_up, DriftKind::cash, product, {}, {}, {}, "docs/runbooks/drift.md#cash-drift", now};
+      state.drift_count + ++numbered_up, DriftKind::cash, product, {}, {}, {}, playbook_of(DriftKind::cash), now};
   drift.amount = sum;
   drift.currency = currency;
   drift.cause = cause;
@@ -273,6 +277,14 @@ std::string misfit(const ReconciliationState& state, const OpenDrift& drift, con
   return "";
 }
 
+std::string misfit_of_several(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
+  if (std::string why = misfit_of_shares(drift, command); !why.empty()) return why;
+  for (const DriftShare& share : command.shares)
+    if (const std::string why = misfit(state, drift, part_of(command, share)); !why.empty())
+      return std::string(share.subscription.text()) + ": " + why;
+  return "";
+}
+
 DriftResolved acknowledged(const NumberedDrift& drift, const ResolveDrift& command, Time now) {
   DriftResolved resolved = ended(drift, DriftResolution::acknowledged, command.reason, now);
   resolved.key = command.key;
@@ -293,6 +305,24 @@ DriftResolved assigned(const ReconciliationState& state, const NumberedDrift& dr
   resolved.price = *command.price;
   resolved.multiplier = state.positions.at(resolved.product).multiplier;
   return resolved;
+}
+
+// In one entry, so that nobody ever sees a share that is open.
+void assign_shares(const ReconciliationState& state, const NumberedDrift& whole, const ResolveDrift& command, Time now,
+                   Output& out) {
+  const auto& [number, drift] = whole;
+  DriftResolved shared = ended(whole, DriftResolution::superseded, "Shared out: " + command.reason, now);
+  shared.key = command.key;
+  out(std::move(shared));
+  std::uint64_t next = state.drift_count;
+  Quantity ours = drift.kind == DriftKind::position ? state.positions.at(drift.product).ours : Quantity{};
+  for (const DriftShare& share : command.shares) {
+    const OpenDrift part = part_of(drift, share);
+    out(DriftDetected{++next, part.kind, part.product, ours, ours + part.difference, part.difference, playbook_of(part.kind), now,
+                      part.amount, part.currency, "a share of drift " + std::to_string(number)});
+    out(assigned(state, {next, part}, part_of(command, share), now));
+    ours += part.difference;
+  }
 }
 
 // Openings are armed by a comparison, not by a word, and the balance is compared where no position drift is open: the end of the last
@@ -354,11 +384,12 @@ void Reconciliation::decide(const State& state, const ResolveDrift& command, con
   if (drift == state.drifts.end())
     return deny(command.key, "DRIFT_UNKNOWN",
                 "Drift " + std::to_string(command.drift) + " is not open; it may be resolved already.", out);
-  if (std::string why = misfit(state, drift->second, command); !why.empty())
+  if (std::string why = (is_shared(command) ? misfit_of_several : misfit)(state, drift->second, command); !why.empty())
     return deny(command.key, "RESOLUTION_REFUSED", std::move(why), out);
 
   if (drift->second.kind == DriftKind::target_residual) return out(acknowledged(*drift, command, moment.now));
-  out(assigned(state, *drift, command, moment.now));
+  if (is_shared(command)) assign_shares(state, *drift, command, moment.now, out);
+  else out(assigned(state, *drift, command, moment.now));
   if (drift->second.kind == DriftKind::position && awaits_comparison(state, drift->first))
     ask(state, "drift assigned", moment, out);
 }

@@ -3,6 +3,7 @@
 #include <iostream>
 #include <thread>
 
+#include "app/commands/bar_source.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
 #include "node/views/account_books.hpp"
@@ -89,7 +90,24 @@ void reconcile(const CommandLine& line, const std::string& key) {
 struct DriftAsked {
   std::uint64_t drift = 0;
   std::string reason, subscription, investor, price, key;
+  std::vector<std::string> shares;
+  bool pro_rata = false;
 };
+
+// Quantities or amounts, as the drift is.
+std::vector<DriftShare> shares_in(const DriftAsked& asked, NodeAccess& node) {
+  const auto drifts = account_books(*node.journal(), node.account(), {}).drifts;
+  const auto drift = drifts.find(asked.drift);
+  std::vector<DriftShare> shares;
+  for (const std::string& text : asked.shares) {
+    const auto [name, size] = pair_of(text, "--share");
+    DriftShare& share = shares.emplace_back();
+    share.subscription = parsed<SubscriptionId>(name, "--share");
+    if (drift != drifts.end() && drift->second.kind == DriftKind::cash) share.amount = parsed<Money>(size, "--share");
+    else share.quantity = parsed<Quantity>(size, "--share");
+  }
+  return shares;
+}
 
 void resolve(const CommandLine& line, const DriftAsked& asked) {
   ResolveDrift command;
@@ -100,7 +118,11 @@ void resolve(const CommandLine& line, const DriftAsked& asked) {
   command.subscription = parsed_if<SubscriptionId>(asked.subscription, "--assign");
   command.investor = parsed_if<InvestorId>(asked.investor, "--investor");
   command.price = parsed_if<Price>(asked.price, "--price");
-  submit_and_print(line, command);
+  command.pro_rata = asked.pro_rata;
+  if (asked.pro_rata && !asked.shares.empty()) throw CommandFailed(exit_usage, "--pro-rata finds the shares itself: leave --share out");
+  const auto node = open_account(line.where);
+  if (!asked.shares.empty()) command.shares = shares_in(asked, *node);
+  submit_and_print(line, *node, command);
 }
 
 }  // namespace
@@ -126,6 +148,8 @@ void add_reconciliation_commands(Command app, CommandLine& line) {
   one.add_option("--reason", asked->reason, "Why").required();
   one.add_option("--assign", asked->subscription, "The subscription that takes the quantity, or the cash");
   one.add_option("--investor", asked->investor, "The investor that takes a cash drift");
+  one.add_flag("--pro-rata", asked->pro_rata, "All who hold the product take it, each by what they hold");
+  one.add_option("--share", asked->shares, "SUBSCRIPTION=SIZE, signed as the drift is, for each who takes a part");
   one.add_option("--price", asked->price, "At which price; of cash in another currency: what one unit of it is worth");
   add_key(one, line, asked->key);
   one.callback([asked, &line] { resolve(line, *asked); });

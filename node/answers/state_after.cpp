@@ -67,6 +67,9 @@ struct Sentence {
   std::string operator()(const TradingRearmed& armed) const { return "Openings of " + text_of(armed.scope) + " pass again"; }
   std::string operator()(const DriftResolved& drift) const {
     const std::string taker = drift.subscription ? name(*drift.subscription) : drift.investor ? name(*drift.investor) : "";
+    if (!taker.empty() && drift.key.empty())  // a share
+      return taker + " carries " +
+             (drift.kind == DriftKind::cash ? money_for_people(drift.amount) : drift.quantity.text() + ' ' + name(drift.product));
     return "Drift " + std::to_string(drift.drift) + " is resolved" + (taker.empty() ? "" : ": " + taker + " carries it");
   }
   std::string operator()(const FillCorrected& fill) const {

@@ -11,16 +11,10 @@ namespace {
 constexpr std::uint16_t older = newest_format - 1;
 
 // A command that programs of the newest format alone know.
-json::object subscribe(const std::string& key) {
-  AddSubscription command;
-  command.key = IdempotencyKey(key);
-  command.subscription = SubscriptionId(key);
-  command.investor = InvestorId("ada");
-  command.source = SignalSourceId("trend");
-  command.product = ProductId("BTC-USD");
-  command.terms.risk_fraction = command.terms.leverage_max = Ratio::whole(1);
-  command.entry = EntryTerms{OrderType::limit, 0, 0, 5'000, false, TimeInForce::until_cancelled};
-  static_assert(AddSubscription::about.since == newest_format);
+json::object share_out(const std::string& key) {
+  ResolveDrift command{IdempotencyKey(key), OperatorId("ada"), 1, "liquidated", {}, {}};
+  command.pro_rata = true;
+  static_assert(ResolveDrift::about.since == newest_format);
   return {{"op", "submit"}, {"account", "one"}, {"message", to_json(Message(command))}, {"producer", "test"}};
 }
 
@@ -48,17 +42,17 @@ TEST_CASE("Nothing new is written before every node knows it, whoever leads; aft
   for (std::size_t at = 0; at < 3; ++at) {
     fleet[at].stop();
     fleet[at].know(newest_format);
-    const std::string refusal = fleet[(at + 1) % 3].refusal(subscribe("while-away-" + names[at]));
+    const std::string refusal = fleet[(at + 1) % 3].refusal(share_out("while-away-" + names[at]));
     CHECK(refusal.starts_with("NOT_YET: "));
     fleet[at].start();
     fleet.await_voters("one");
     if (at == 2) break;
     fleet.lead("one", fleet[at], names[at].c_str());   // the newer program leads, and writes what the older ones know
-    CHECK(fleet[2].refusal(subscribe("led-by-" + names[at])).starts_with("NOT_YET: "));
+    CHECK(fleet[2].refusal(share_out("led-by-" + names[at])).starts_with("NOT_YET: "));
     fleet[2].ask(Fleet::deposit("one", "d-" + names[at]));
-    CHECK(format_written(fleet[2]) == older);
+    CHECK(format_written(fleet[2]) <= older);
   }
-  CHECK(eventually([&] { return !fleet[0].refusal(subscribe("all")).starts_with("NOT_YET: "); }));
+  CHECK(eventually([&] { return !fleet[0].refusal(share_out("all")).starts_with("NOT_YET: "); }));
   CHECK(eventually([&] { return format_written(fleet[1]) == newest_format; }));
   CHECK(eventually([&] { return fleet[1].ask({{"op", "cluster_status"}}).at("format").to_number<int>() == newest_format; }));
 

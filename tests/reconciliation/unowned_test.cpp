@@ -261,3 +261,37 @@ TEST_CASE("After a correction the venue is asked: what of the trade was no whole
   CHECK(only<DriftResolved>(ours.compare({})).resolution == DriftResolution::explained_by_fills);
   CHECK(ours.state().drifts.empty());
 }
+
+TEST_CASE("Shares are the whole drift, each of its sign and of somebody who trades the product, or nothing is given") {
+  Today ours;
+  ours.subscribe("sub-2", "BTC");
+  ours.subscribe("other", "SPY");
+  const std::uint64_t drift = only<DriftDetected>(ours.mismatch("e1", -5)).drift;
+  const auto share = [](const char* name, int size) { return DriftShare{SubscriptionId(name), Quantity::whole(size), {}}; };
+  ResolveDrift command{IdempotencyKey("k"), OperatorId("ada"), drift, "liquidated", {}, Price::whole(80)};
+  const auto give = [&](std::vector<DriftShare> shares) {
+    command.shares = std::move(shares);
+    return ours.give(command);
+  };
+  using Catch::Matchers::Contains;
+  CHECK_THAT(refused(give({share("sub-1", -3), share("sub-2", -1)})), Contains("leave -1"));
+  CHECK_THAT(refused(give({share("sub-1", -3), share("sub-2", -3)})), Contains("more than the drift"));
+  CHECK_THAT(refused(give({share("sub-1", 1), share("sub-2", -6)})), Contains("its sign"));
+  CHECK_THAT(refused(give({share("sub-1", -3), share("sub-1", -2)})), Contains("twice"));
+  CHECK_THAT(refused(give({share("sub-1", -3), share("other", -2)})), Contains("other: That subscription trades another"));
+  CHECK_THAT(refused(give({{SubscriptionId("sub-1"), {}, Money::whole(-5)}})), Contains("not an amount"));
+  command.subscription = SubscriptionId("sub-1");
+  CHECK_THAT(refused(give({share("sub-2", -5)})), Contains("not both"));
+  command.subscription.reset();
+  command.pro_rata = true;
+  CHECK_THAT(refused(give({})), Contains("Nobody holds"));
+  REQUIRE(ours.state().drifts.size() == 1);
+
+  const Money before = ours.state().cash;
+  give({share("sub-1", -3), share("sub-2", -2)});
+  CHECK(ours.state().drifts.empty());
+  CHECK(ours.state().drift_count == drift + 2);
+  CHECK(ours.state().positions.at(ProductId("BTC")).ours == Quantity::whole(-5));
+  CHECK(ours.state().cash - before == Money::whole(400));
+  CHECK(give({}).empty());  // a retry, for which no shares are found any more
+}

@@ -55,6 +55,8 @@ export function Drifts(): JSX.Element | null {
 const Amount = ({ of: drift }: { of: Drift }): JSX.Element =>
   drift.kind === 'cash' ? <Gain of={drift.amount} /> : <Quantity of={drift.difference} way />;
 
+const holders = 'all who hold it'; // no subscription's name has spaces
+
 function Settle({ drift, close }: { drift: Drift; close: () => void }): JSX.Element {
   const owners = useWatch('subscriptions').rows.filter(({ product }) => !drift.product || product === drift.product);
   const [owner, set_owner] = useState('');
@@ -62,7 +64,13 @@ function Settle({ drift, close }: { drift: Drift; close: () => void }): JSX.Elem
   const [reason, set_reason] = useState('');
   const settle = useAsk((key, subscription: string, at_price: string, why: string) =>
     command(
-      { message: 'ResolveDrift', drift: Number(drift.drift), subscription, reason: why, ...(at_price && { price: at_price }) },
+      {
+        message: 'ResolveDrift',
+        drift: Number(drift.drift),
+        reason: why,
+        ...(subscription === holders ? { pro_rata: true } : { subscription }),
+        ...(at_price && { price: at_price }),
+      },
       key,
     ),
   );
@@ -82,6 +90,7 @@ function Settle({ drift, close }: { drift: Drift; close: () => void }): JSX.Elem
           Subscription
           <select value={owner} onChange={(event) => set_owner(event.target.value)}>
             <option value="">Choose</option>
+            {drift.product && owners.length > 1 && <option value={holders}>All who hold it, each by what they hold</option>}
             {owners.map(({ subscription, position }) => (
               <option key={subscription} value={subscription}>
                 {subscription}, holds {size(position)}

@@ -1,0 +1,19 @@
+// A drift that several carry, such as a liquidation or a dividend: each share becomes a drift of its own, with one taker.
+//
+// Law: the shares are the whole drift, to the last unit, and nobody has two.
+#pragma once
+
+#include "actors/reconciliation/reconciliation.hpp"
+
+namespace tally {
+
+inline bool is_shared(const ResolveDrift& command) { return command.pro_rata || !command.shares.empty(); }
+
+// Why the command's shares are not those of that drift; empty where they are. Who takes them is not asked.
+std::string misfit_of_shares(const OpenDrift& drift, const ResolveDrift& command);
+
+// One share, as if it were all: the drift, and the command that gives it away.
+OpenDrift part_of(OpenDrift drift, const DriftShare& share);
+ResolveDrift part_of(const ResolveDrift& command, const DriftShare& share);
+
+}  // namespace tally
