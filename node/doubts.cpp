@@ -16,7 +16,8 @@ std::string doubt_about(InvestorId investor, const std::set<InvestorId>& investo
 
 }  // namespace
 
-std::vector<std::string> doubts_about(const Message& command, const HeardSources& sources, const std::set<InvestorId>& investors) {
+std::vector<std::string> doubts_about(const Message& command, const HeardSources& sources,
+                                      const std::set<InvestorId>& investors) {
   std::vector<std::string> doubts;
   if (const auto* add = std::get_if<AddSubscription>(&command)) doubts.push_back(sources.doubt(add->source));
   if (const auto* budgets = std::get_if<ChangeBudgets>(&command))

@@ -1,5 +1,5 @@
-// Limits and budgets that a person set (`tally risk set`, `risk budget`) stay as they are where a changed profile says of them what
-// it said before.
+// Limits and budgets that a person set (`tally risk set`, `risk budget`) stay as they are where a changed profile says of them
+// what it said before.
 #pragma once
 
 #include <optional>
@@ -9,8 +9,8 @@
 
 namespace tally {
 
-// What is to be said after `now`, the profile's word, in the same entry, where its last word was `before`; nothing where nobody set
-// anything else.
+// What is to be said after `now`, the profile's word, in the same entry, where its last word was `before`; nothing where nobody
+// set anything else.
 std::optional<ChangeLimits> limits_to_keep(const RiskState& state, const ChangeLimits& before, const ChangeLimits& now);
 std::optional<ChangeBudgets> budgets_to_keep(const RiskState& state, const ChangeBudgets& before, const ChangeBudgets& now);
 

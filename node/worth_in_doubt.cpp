@@ -20,8 +20,9 @@ std::string worth_in_doubt(const Journal& journal, Symbol account, const Withdra
     if (!prices_known)
       return "PRICE_UNKNOWN: the venue cannot be reached, and what " + whose + " may take out depends on what " + product +
              " is worth now; ask again when it is back";
-    const bool drifted = std::ranges::any_of(
-        drifts, [&](const auto& drift) { return drift.second.kind == DriftKind::position && drift.second.product == holding.product; });
+    const bool drifted = std::ranges::any_of(drifts, [&](const auto& drift) {
+      return drift.second.kind == DriftKind::position && drift.second.product == holding.product;
+    });
     if (drifted)
       return "DRIFT_OPEN: the provider does not hold as much " + product + " as the books say, and " + whose +
              " may have less of it than it seems; give the drift to who has to carry it (tally drift list), and ask again";

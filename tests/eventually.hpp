@@ -10,8 +10,8 @@
 
 namespace tally {
 
-// An answer that lacks something, so that reading it throws, is not so yet: a node that has just begun knows little. What it lacked last
-// is told with the failure.
+// An answer that lacks something, so that reading it throws, is not so yet: a node that has just begun knows little. What it
+// lacked last is told with the failure.
 template <class Condition>
 bool eventually(Condition condition, std::chrono::seconds patience = std::chrono::seconds(30)) {
   const auto until = std::chrono::steady_clock::now() + patience;

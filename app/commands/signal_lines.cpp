@@ -120,8 +120,8 @@ void send_signal_lines(const CommandLine& line, const std::string& file, const s
       const json::object answer = node.ask([&](NodeAccess& account) { return answer_to(account, line.producer(), signal); });
       for (const auto& field : answer) said[field.key()] = field.value();
     } catch (const Unreachable& gone) {  // nobody is left to send to
-      throw CommandFailed(exit_code_of(gone), std::string(gone.what()) + ": line " + std::to_string(number) +
-                                                     " and what is behind it were not sent");
+      throw CommandFailed(exit_code_of(gone),
+                          std::string(gone.what()) + ": line " + std::to_string(number) + " and what is behind it were not sent");
     } catch (const std::exception& error) {
       const ExitCode ended = dynamic_cast<const JsonError*>(&error) ? exit_usage : exit_code_of(error);
       code = refused++ == 0 || code == ended ? ended : exit_failed;
@@ -134,8 +134,8 @@ void send_signal_lines(const CommandLine& line, const std::string& file, const s
       std::cerr << answer << '\n';
   }
   if (in.bad())
-    throw CommandFailed(exit_failed, (standard ? "standard input" : file) + " cannot be read after line " + std::to_string(number) +
-                                         ": nothing behind it was sent");
+    throw CommandFailed(exit_failed, (standard ? "standard input" : file) + " cannot be read after line " +
+                                         std::to_string(number) + ": nothing behind it was sent");
   if (refused > 0) throw CommandFailed(code, std::to_string(refused) + " of " + std::to_string(number) + " lines were not taken");
 }
 

@@ -332,7 +332,7 @@ class LayoutSearch {
     }
     if (kind_.columns.empty() && found_.separator == ',') return;
     std::size_t points = 0, commas = 0;
-    std::string open;  // may be 1234 or 1.234
+    std::string open;     // may be 1234 or 1.234
     std::string pointed;  // the same with a point, where dates have points, too
     look_at_rows(0, looked_at_max, [&] {
       for (std::size_t i = 0; i < found_.names.size(); ++i) {

@@ -45,7 +45,8 @@ EntryPtr without(const Entry& entry, const auto& others) {
 
 // What was decided of somebody's money under the key of `message` once the answer had been given, of each entry only that: a
 // withdrawal is paid when it is collected, and what waits for a stopped entity is booked when that goes on.
-void add_what_followed(std::vector<EntryPtr>& answer, const Journal& journal, Symbol account, const Message& message, Offset before) {
+void add_what_followed(std::vector<EntryPtr>& answer, const Journal& journal, Symbol account, const Message& message,
+                       Offset before) {
   if (!whose_money(message)) return;
   const auto fact = [](const Message& body) { return idempotency_key(body).substr(row_of(body).name.size()); };
   const IdempotencyKey key = key_of(message);
@@ -74,8 +75,8 @@ void forget_who_went_on(std::vector<EntryPtr>& answer, const Journal& journal, S
     if (std::ranges::any_of(entry->events, went_on)) entry = without(*entry, went_on);
 }
 
-// What was decided when `message` came for the first time, and since; nothing where it never did. The newest entries are asked first:
-// most retries follow soon.
+// What was decided when `message` came for the first time, and since; nothing where it never did. The newest entries are asked
+// first: most retries follow soon.
 std::vector<EntryPtr> first_answer(const Journal& journal, Symbol account, const Message& message, Offset before) {
   constexpr Offset piece = 256;
   const std::string key = idempotency_key(message);
@@ -166,7 +167,8 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
   std::optional<WithdrawalRequested> collecting;
   const auto whose = [&](const auto& withdrawal) {  // empty where the command itself asked for it
     for (const Event& event : answer.cascade.front()->events)
-      if (const auto* asked = std::get_if<WithdrawFunds>(&event.body); asked && asked->key == withdrawal.key) return std::string();
+      if (const auto* asked = std::get_if<WithdrawFunds>(&event.body); asked && asked->key == withdrawal.key)
+        return std::string();
     return "withdrawal of " + std::string(withdrawal.investor.text()) + ": ";
   };
   for (const EntryPtr& entry : answer.cascade) {
@@ -185,8 +187,9 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
     }
   }
   if (collecting)
-    remarks.push_back(whose(*collecting) + "nothing is paid yet: " + collecting->amount.text() +
-                      " are being collected from the investor's subscriptions; asked again with its key it says what became of it");
+    remarks.push_back(
+        whose(*collecting) + "nothing is paid yet: " + collecting->amount.text() +
+        " are being collected from the investor's subscriptions; asked again with its key it says what became of it");
   for (const DenialsOfRule& denied : denials.by_rule())
     if (!commands.contains(denied.rule)) remarks.push_back("denied " + text_of(denied));
   std::set<EntityRef> stopped;  // each once, however much waits for it
@@ -195,8 +198,8 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
       remarks.push_back(text_of(waiting.entity) + " has stopped: its part waits until tally entity resume " +
                         text_of(waiting.entity));
   for (const IntentId& intent : unjudged(answer))
-    remarks.push_back(text_of(intent) + " waits for others to be netted with, and is judged then: tally trace " + text_of(intent) +
-                      " says what became of it");
+    remarks.push_back(text_of(intent) + " waits for others to be netted with, and is judged then: tally trace " +
+                      text_of(intent) + " says what became of it");
   remarks.insert(remarks.end(), answer.notes.begin(), answer.notes.end());
   return remarks;
 }

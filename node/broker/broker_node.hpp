@@ -7,7 +7,8 @@
 //  - An order is recorded and placed at once: no disk is waited for, since the account's own journal has it durably. What a kill
 //    takes from the end of this record is taken over from the door's history (`arrived`), and never placed again.
 //  - An order that is known is not placed: what became of it is told.
-//  - What does not leave is refused, on record: DRY_RUN, NOT_CONNECTED and, where it does not only close, DISK_RESERVE. Cancels and
+//  - What does not leave is refused, on record: DRY_RUN, NOT_CONNECTED and, where it does not only close, DISK_RESERVE. Cancels
+//  and
 //    questions always reach the adapter: they only take back what left before, and there may be another way to ask.
 //  - What the broker says is durable before say() returns.
 //  - When the broker is there again, accounts are asked to compare.

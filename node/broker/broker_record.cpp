@@ -333,8 +333,10 @@ void BrokerRecord::forget(Time now) {
   }
   for (; !traded_.empty() && traded_.front().first + kept_ns < now; traded_.pop_front()) {
     const TradeKey& trade = traded_.front().second;
-    if (const auto its = orders_.find(trade.first); its != orders_.end()) its->second.old_trades.push_back(trade);
-    else trades_.erase(trade);
+    if (const auto its = orders_.find(trade.first); its != orders_.end())
+      its->second.old_trades.push_back(trade);
+    else
+      trades_.erase(trade);
   }
   while (!beside_.empty() && beside_.front().first + kept_ns < now) beside_.pop_front();
 }

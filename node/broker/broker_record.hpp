@@ -6,7 +6,8 @@
 //    the moment serves. What is known changes nothing. A trade that is told again with another quantity or price is news once, so
 //    that the account hears of it.
 //  - Positions are the sum of everything that was ever recorded: trades less what was kept of them, facts, busts.
-//  - Closed orders and trades are forgotten after kept_ns, later than accounts forget them (actors/dedupe_window.hpp); trades of a
+//  - Closed orders and trades are forgotten after kept_ns, later than accounts forget them (actors/dedupe_window.hpp); trades of
+//  a
 //    known order with it. Another trade that is older when it is told is no news: it would count twice.
 //  - An order that the broker's complete records do not have is closed, unless it may still have been on its way.
 #pragma once
@@ -86,7 +87,7 @@ class BrokerRecord {
     std::map<std::uint32_t, OrderChangeCommanded> changes;  // not answered
     std::optional<OrderChangeReported> changed;             // the newest answer
     std::vector<TradeKey> trades;
-    std::vector<TradeKey> old_trades;                       // known as long as the order
+    std::vector<TradeKey> old_trades;  // known as long as the order
   };
 
   void take(const OrderCommanded& command);

@@ -59,7 +59,8 @@ TEST_CASE("What was signalled before any entity was resumed opens nothing when i
   const EntityRef ivy{EntityKind::investor, Symbol("ivy")};
   play.signal(0);
   play.signal(-1);  // waits for the closing
-  play.stage.host().on_fault([&](const EntityRef& entity, Offset, std::uint32_t) { return std::string(entity == ivy ? "drill" : ""); });
+  play.stage.host().on_fault(
+      [&](const EntityRef& entity, Offset, std::uint32_t) { return std::string(entity == ivy ? "drill" : ""); });
   play.stage.submit(DepositFunds{IdempotencyKey("d"), InvestorId("ivy"), Money::whole(1)});
   play.stage.host().on_fault(nullptr);
   play.stage.advance(ns_per_s);

@@ -68,8 +68,8 @@ class DeskAtHome {
   explicit DeskAtHome(std::shared_ptr<Journal> its_journal = std::make_shared<MemoryJournal>(),
                       std::vector<OrderCommanded> arrived = {})
       : journal(std::move(its_journal)),
-        node({VenueId("paper"), AccountId("demo"), desk_products(), std::move(arrived), [this] { return !disk_is_full; }, {}}, journal,
-             adapter) {}
+        node({VenueId("paper"), AccountId("demo"), desk_products(), std::move(arrived), [this] { return !disk_is_full; }, {}},
+             journal, adapter) {}
   // Live and connected.
   static std::unique_ptr<DeskAtHome> open(std::shared_ptr<Journal> journal = std::make_shared<MemoryJournal>()) {
     auto desk = std::make_unique<DeskAtHome>(std::move(journal));

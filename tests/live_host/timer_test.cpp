@@ -42,9 +42,8 @@ TEST_CASE("Deadlines come though the clock was a day ahead for a moment") {
   say();
   CHECK(eventually([&] {
     int reached = 0;
-    for_each_entry(*journal, shard, 1, journal->end(shard), [&](const Entry& entry) {
-      reached += std::holds_alternative<DeadlineReached>(entry.events.front().body);
-    });
+    for_each_entry(*journal, shard, 1, journal->end(shard),
+                   [&](const Entry& entry) { reached += std::holds_alternative<DeadlineReached>(entry.events.front().body); });
     return reached >= 2;
   }));
 }

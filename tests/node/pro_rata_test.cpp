@@ -84,7 +84,8 @@ TEST_CASE("After a liquidation that is shared pro rata each holder is flat, has 
   const AccountStatement after = statement();
   CHECK(after.conservation.holds);
   for (const std::size_t i : {0, 1}) {
-    const SubscriptionStatement &was = before.investors.at(i).subscriptions.at(0), &is = after.investors.at(i).subscriptions.at(0);
+    const SubscriptionStatement &was = before.investors.at(i).subscriptions.at(0),
+                                &is = after.investors.at(i).subscriptions.at(0);
     CHECK(is.position == Quantity{});
     CHECK(was.virtual_capital - is.virtual_capital == notional(Price::whole(2'000), was.position, 1));
   }

@@ -106,7 +106,8 @@ TEST_CASE("The balance is compared as soon as the last position drift ends, howe
     CHECK(only<ReconciliationCompleted>(decided).clean);
     CHECK(has<VenueStateRequested>(decided));
   }
-  const auto decided = ours.balance("1400", {{ours.state().positions.at(ProductId("BTC")).ours == Quantity{} ? "ETH" : "BTC", 1}});
+  const auto decided =
+      ours.balance("1400", {{ours.state().positions.at(ProductId("BTC")).ours == Quantity{} ? "ETH" : "BTC", 1}});
   CHECK(only<DriftDetected>(decided).amount == Money::whole(500));
   CHECK_FALSE(has<VenueStateRequested>(decided));
 }

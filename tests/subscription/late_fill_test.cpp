@@ -36,9 +36,9 @@ TEST_CASE("A fill that crossed with the cancel of its order may come in one entr
     world.orders.clear();
   }
   const Quantity late = GENERATE_COPY(Quantity::parse("0.3"), order.left);
-  const auto decided = world.submit({world.return_of(order.intent.intent, order.left, "ORDER_CANCELED"),
-                                     world.fill_of(order.intent, late, hundred, {}),
-                                     world.return_of(order.intent.intent, {}, "LATE_FILL")});
+  const auto decided =
+      world.submit({world.return_of(order.intent.intent, order.left, "ORDER_CANCELED"),
+                    world.fill_of(order.intent, late, hundred, {}), world.return_of(order.intent.intent, {}, "LATE_FILL")});
   CHECK(world.state().position == late);
   CHECK(all<IntentCreated>(decided).size() == (flat ? 1 : 0));
   CHECK(outstanding(world.state()) == (flat ? -late : Quantity{}));

@@ -95,7 +95,8 @@ TEST_CASE("Alpaca's activities: no fees, long ids, shares sold short") {
 
 TEST_CASE("Fills of our own form are streamed, so one that comes too late is refused") {
   const std::string head = "trade_id,ts_utc,symbol,side,qty,price,fee,currency,multiplier\n";
-  const std::string february = "2,2024-02-01T10:00:00Z,A,sell,1,6,0,USD,1\n", january = "1,2024-01-02T10:00:00Z,A,buy,1,5,0,USD,1\n";
+  const std::string february = "2,2024-02-01T10:00:00Z,A,sell,1,6,0,USD,1\n",
+                    january = "1,2024-01-02T10:00:00Z,A,buy,1,5,0,USD,1\n";
   CHECK(fills_in(head + january + february).size() == 2);
   CHECK_THROWS_WITH(fills_in(head + february + january), Catch::Matchers::Contains("sort the file by time"));
 }
@@ -134,9 +135,11 @@ TEST_CASE("Beside dates with points, 33.500 may have thousands or decimals") {
 
 TEST_CASE("Neither a coin, an exchange nor a kind of product is taken for a side") {
   const std::string head = "Date,Symbol,Coin,Klasse,Marked,Retning,Quantity,Price,Fee\n";
-  const std::string buy = "2024-01-02 10:00:00,BTC,BTC,Stock,STO,B,1,5,1\n", sell = "2024-01-02 12:00:00,BTC,BTC,Stock,STO,S,1,6,1\n";
+  const std::string buy = "2024-01-02 10:00:00,BTC,BTC,Stock,STO,B,1,5,1\n",
+                    sell = "2024-01-02 12:00:00,BTC,BTC,Stock,STO,S,1,6,1\n";
   CHECK(fills_in(head + buy + sell) ==
         Fills{"2024-01-02T10:00:00Z BTC buy 1 5 fee 1 USD x1", "2024-01-02T12:00:00Z BTC sell 1 6 fee 1 USD x1"});
-  CHECK(fills_in("Date,Symbol,Side,Quantity,Price,Fee\n2024-01-02 10:00:00,A,Stock Split,9,5,0\n2024-01-03 10:00:00,A,STO,1,5,1\n") ==
+  CHECK(fills_in(
+            "Date,Symbol,Side,Quantity,Price,Fee\n2024-01-02 10:00:00,A,Stock Split,9,5,0\n2024-01-03 10:00:00,A,STO,1,5,1\n") ==
         Fills{"2024-01-03T10:00:00Z A sell 1 5 fee 1 USD x1"});
 }
