@@ -34,36 +34,46 @@ void RoundTrips::add(Held& held, const Trade& trade) {
 
 // A trade at the moment in which a bar closes comes after it: the bar saw what was held before.
 void RoundTrips::pass(const MarketChunk& chunk, Time until, const OnClosed& closed) {
-  const auto first_after = [&](std::size_t from, Time time) {  // which is near
-    const auto later = [](Time at, const BarObserved& bar) { return at < bar.closed_at; };
-    std::size_t to = from, step = 1;
-    for (; to < chunk.bars.size() && chunk.bars[to].closed_at <= time; step *= 2) from = std::exchange(to, to + step) + 1;
-    const auto begin = chunk.bars.begin();
-    return static_cast<std::size_t>(std::upper_bound(begin + static_cast<std::ptrdiff_t>(from),
-                                                     begin + static_cast<std::ptrdiff_t>(std::min(to, chunk.bars.size())), time,
-                                                     later) -
-                                    begin);
-  };
-  const bool all = !chunk.bars.empty() && chunk.bars.back().closed_at <= until;
-  const std::size_t end = all ? chunk.bars.size() : first_after(0, until);
-  std::size_t next = 0;
-  for (std::size_t i = 0; i < end;) {
-    for (; next < pending_.size() && pending_[next].at < chunk.bars[i].closed_at; ++next) book(pending_[next], closed);
-    const std::size_t changes = next < pending_.size() ? std::min(end, first_after(i, pending_[next].at)) : end;
-    if (open_ != 0) see(chunk, i, changes);
-    i = changes;
+  const std::size_t end = chunk.bars.size();
+  next_of_series_.resize(end);
+  std::ranges::fill(unseen_, end);
+  for (std::size_t i = end; i-- > 0;) next_of_series_[i] = std::exchange(unseen_[chunk.series[i]], i);
+  Time past{INT64_MIN};
+  for (const Pending& trade : pending_) {
+    past = std::max(past, trade.at);
+    see(chunk, trade.held->series, std::min(past, until));
+    book(trade, closed);
   }
-  for (; next < pending_.size(); ++next) book(pending_[next], closed);
   pending_.clear();
+  for (std::size_t series = 0; series < unseen_.size(); ++series) see(chunk, series, until);
 }
 
-// Bars of one series, which most runs have, are seen together.
-void RoundTrips::see(const MarketChunk& chunk, std::size_t from, std::size_t to) {
-  const std::size_t together = held_in_.size() == 1 ? to - from : 1;
-  for (std::size_t i = from; i < to; i += together)
-    if (open_in_[chunk.series[i]] != 0)
-      for (Held* held : held_in_[chunk.series[i]])
-        if (held->position != Quantity{}) see(*held, std::span(chunk.bars).subspan(i, together));
+// A series is looked at when what is held of it changes: all its bars since, in one go.
+void RoundTrips::see(const MarketChunk& chunk, std::size_t series, Time until) {
+  const auto walk = [&, from = unseen_[series]](auto visit) {
+    std::size_t i = from;
+    for (; i < chunk.bars.size() && chunk.bars[i].closed_at <= until; i = next_of_series_[i]) {
+      __builtin_prefetch(&chunk.bars[std::min(i + 16 * unseen_.size(), chunk.bars.size() - 1)].closed_at);
+      visit(chunk.bars[i]);
+    }
+    unseen_[series] = i;
+  };
+  if (open_in_[series] == 0) return walk([](const BarObserved&) {});
+  for (Held* held : held_in_[series]) {
+    if (held->position == Quantity{}) continue;
+    Extreme highest = held->highest, lowest = held->lowest;
+    walk([&](const BarObserved& bar) {
+      const bool whole = held->changed_at <= bar.opened_at;
+      const Price high = whole ? bar.high : bar.close, low = whole ? bar.low : bar.close;
+      // No branches: nobody foresees which bar is the highest so far.
+      highest.at.ns += (bar.closed_at - highest.at) * (high > highest.price);
+      lowest.at.ns += (bar.closed_at - lowest.at) * (low < lowest.price);
+      highest.price = Price::from_units(std::max(highest.price.units(), high.units()));
+      lowest.price = Price::from_units(std::min(lowest.price.units(), low.units()));
+    });
+    held->highest = highest;
+    held->lowest = lowest;
+  }
 }
 
 std::int64_t RoundTrips::held_ns(Time now) const { return held_ns_ + (open_ > 0 && now > open_since_ ? now - open_since_ : 0); }
@@ -122,18 +132,6 @@ void RoundTrips::end(Held& held, Time at, const OnClosed& closed) {
     held_ns_ += open_until_ - open_since_;
   }
   closed(held.trip);
-}
-
-void RoundTrips::see(Held& held, std::span<const BarObserved> bars) {
-  Extreme highest = held.highest, lowest = held.lowest;
-  for (const BarObserved& bar : bars) {
-    const bool whole = held.changed_at <= bar.opened_at;
-    const Price high = whole ? bar.high : bar.close, low = whole ? bar.low : bar.close;
-    if (high > highest.price) highest = {high, bar.closed_at};
-    if (low < lowest.price) lowest = {low, bar.closed_at};
-  }
-  held.highest = highest;
-  held.lowest = lowest;
 }
 
 void RoundTrips::judge(Held& held, const Extreme& seen) {

@@ -10,7 +10,6 @@
 
 #include <functional>
 #include <map>
-#include <span>
 #include <vector>
 
 #include "actors/host/backtest/strategy_set.hpp"
@@ -44,7 +43,7 @@ class RoundTrips {
  public:
   using OnClosed = std::function<void(const RoundTrip&)>;
 
-  explicit RoundTrips(std::size_t series) : held_in_(series), open_in_(series) {}
+  explicit RoundTrips(std::size_t series) : held_in_(series), open_in_(series), unseen_(series) {}
 
   // What is held of a book, which trades in that series. It stays where it is.
   struct Held;
@@ -74,13 +73,14 @@ class RoundTrips {
   void book(const Pending& trade, const OnClosed& closed);
   void change(Held& held, const Pending& trade);
   void end(Held& held, Time at, const OnClosed& closed);
-  void see(const MarketChunk& chunk, std::size_t from, std::size_t to);
-  static void see(Held& held, std::span<const BarObserved> bars);
+  void see(const MarketChunk& chunk, std::size_t series, Time until);
   static void judge(Held& held, const Extreme& seen);
 
   std::map<BookKey, Held> held_;
   std::vector<std::vector<Held*>> held_in_;  // by series
   std::vector<std::uint32_t> open_in_;       // how many of them hold something
+  std::vector<std::size_t> unseen_;          // by series: the first of its bars in the chunk that is
+  std::vector<std::size_t> next_of_series_;  // by bar of the chunk
   std::vector<Pending> pending_;
   std::size_t open_ = 0;
   Time open_since_;  // while open_ > 0
