@@ -19,7 +19,7 @@
 #include <ctime>
 #include <filesystem>
 #include <fstream>
-#include <map>
+#include <optional>
 #include <sstream>
 #include <string_view>
 #include <vector>
@@ -263,14 +263,13 @@ class InFiles final : public Keeper {
 
   void begin(const std::string& account) override {
     account_ = directory_ / account;
-    fs::create_directories(account_);
-    files_.clear();
+    files_.emplace(account_);
   }
-  void keep(Symbol shard, const Entry& entry) override { file(shard).append(entry); }
-  void keep(Symbol shard, backtest::straight::Form& form, const backtest::straight::Row& row) override { file(shard).append(form, row); }
+  void keep(Symbol shard, const Entry& entry) override { files_->of(shard).append(entry); }
+  void keep(Symbol shard, backtest::straight::Form& form, const backtest::straight::Row& row) override { files_->of(shard).append(form, row); }
   std::uint64_t end() override {
     std::uint64_t bytes = 0;
-    for (auto& [shard, file] : files_) file->finish();
+    files_->finish();
     for (const auto& found : fs::directory_iterator(account_)) {
       bytes += found.file_size();
       const int opened = ::open(found.path().c_str(), O_RDONLY);
@@ -280,14 +279,8 @@ class InFiles final : public Keeper {
   }
 
  private:
-  backtest::EntryFileOut& file(Symbol shard) {
-    std::unique_ptr<backtest::EntryFileOut>& file = files_[shard];
-    if (!file) file = std::make_unique<backtest::EntryFileOut>(account_, shard);
-    return *file;
-  }
-
   fs::path directory_, account_;
-  std::map<Symbol, std::unique_ptr<backtest::EntryFileOut>> files_;
+  std::optional<backtest::EntryFilesOut> files_;
 };
 
 // The journal of a node: each account's shards under names of their own, appended in pieces; an account is done when all of it is

@@ -12,17 +12,15 @@ namespace {
 char* write_decimal(double size, char* to) {
   constexpr double parts = 1e9, size_max = 1e6;
   if (!(size < size_max)) return nullptr;
-  const auto units = static_cast<std::uint64_t>(std::llround(size * parts));
+  const auto units = static_cast<std::uint64_t>(static_cast<std::int64_t>(size * parts * 2) + 1) / 2;  // the nearest
   if (static_cast<double>(units) / parts != size) return nullptr;
   constexpr auto whole = static_cast<std::uint64_t>(parts);
-  constexpr int decimals = 9;
+  constexpr std::uint32_t decimals = 9, tenth = whole / 10;
   to = std::to_chars(to, to + decimals, units / whole).ptr;
   auto part = static_cast<std::uint32_t>(units % whole);
   if (part == 0) return to;
   *to++ = '.';
-  for (int i = decimals - 1; i >= 0; --i, part /= 10) to[i] = static_cast<char>('0' + part % 10);
-  to += decimals;
-  while (to[-1] == '0') --to;
+  for (; part != 0; part = part % tenth * 10) *to++ = static_cast<char>('0' + part / tenth);
   return to;
 }
 

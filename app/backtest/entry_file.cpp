@@ -55,9 +55,8 @@ void EntryFileOut::append(const straight::Form& form, const straight::Row& row) 
   const std::size_t number = number_of(form);
   if (rows_.empty()) rows_.push_back(rows_mark);
   std::array<std::uint8_t, varint_size_max> written;
-  const auto* const begin = reinterpret_cast<const std::byte*>(written.data());
-  rows_.insert(rows_.end(), begin, begin + (straight::put_varint(number, written.data()) - written.data()));
-  forms_[number].rows.write(row, rows_);
+  for (const std::uint8_t byte : std::span(written.data(), straight::put_varint(number, written.data()))) rows_.push_back(std::byte{byte});
+  forms_[number].write(row, rows_);
   if (rows_.size() >= rows_size) end_rows();
 }
 
@@ -67,16 +66,13 @@ void EntryFileOut::finish() {
 }
 
 std::size_t EntryFileOut::number_of(const straight::Form& form) {
-  std::size_t& lately = lately_[form.fingerprint() % lately_.size()];
-  if (lately < forms_.size() && forms_[lately].form == form.fingerprint()) return lately;
-  const auto known = std::ranges::find(forms_, form.fingerprint(), &Known::form);
-  lately = static_cast<std::size_t>(known - forms_.begin());
-  if (known != forms_.end()) return lately;
+  const auto [known, first] = numbers_.try_emplace(form.fingerprint(), forms_.size());
+  if (!first) return known->second;
   end_rows();
   bytes_.assign(1, form_mark);
   form.store(bytes_);
   frame(bytes_);
-  forms_.push_back({form.fingerprint(), {}});
+  forms_.emplace_back();
   return forms_.size() - 1;
 }
 
@@ -91,6 +87,18 @@ void EntryFileOut::frame(std::span<const std::byte> content) {
   file_.bytes(length.data(), length.size());
   file_.bytes(sum.data(), sum.size());
   file_.bytes(content.data(), content.size());
+}
+
+EntryFilesOut::EntryFilesOut(fs::path directory) : directory_(std::move(directory)) { fs::create_directories(directory_); }
+
+EntryFileOut& EntryFilesOut::of(Symbol shard) {
+  for (const auto& [known, file] : files_)
+    if (known == shard) return *file;
+  return *files_.emplace_back(shard, std::make_unique<EntryFileOut>(directory_, shard)).second;
+}
+
+void EntryFilesOut::finish() {
+  for (const auto& [shard, file] : files_) file->finish();
 }
 
 EntryFile::EntryFile(const fs::path& file) : name_(file.string()), in_(file, std::ios::binary) {

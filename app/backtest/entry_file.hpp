@@ -11,7 +11,7 @@
 // Read back, an entry is the one that was appended, or there is an error that names the frame.
 #pragma once
 
-#include <array>
+#include <boost/unordered/unordered_flat_map.hpp>
 
 #include "actors/host/backtest/straight/form.hpp"
 #include "app/backtest/entry_rows.hpp"
@@ -32,10 +32,6 @@ class EntryFileOut {
   void finish();  // throws std::system_error
 
  private:
-  struct Known {
-    std::uint64_t form;   // its fingerprint
-    EntryRows rows;
-  };
   std::size_t number_of(const straight::Form& form);
   void end_rows();
   void frame(std::span<const std::byte> content);
@@ -43,8 +39,20 @@ class EntryFileOut {
   LineFile file_;
   std::vector<std::byte> bytes_;   // scratch
   std::vector<std::byte> rows_;    // of the frame under way; empty: none is
-  std::vector<Known> forms_;
-  std::array<std::size_t, 64> lately_{};  // forms that were looked for, by the end of their fingerprint
+  std::vector<EntryRows> forms_;   // by number
+  boost::unordered_flat_map<std::uint64_t, std::size_t> numbers_;  // of forms, by their fingerprint
+};
+
+// The files of a run's few shards, each begun with its first entry.
+class EntryFilesOut {
+ public:
+  explicit EntryFilesOut(std::filesystem::path directory);  // which is made
+  EntryFileOut& of(Symbol shard);
+  void finish();  // throws std::system_error
+
+ private:
+  std::filesystem::path directory_;
+  std::vector<std::pair<Symbol, std::unique_ptr<EntryFileOut>>> files_;
 };
 
 class EntryFile {

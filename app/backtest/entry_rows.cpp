@@ -12,8 +12,9 @@ void EntryRows::write(const Row& row, std::vector<std::byte>& out) {
   Number* last = last_.data();
   std::array<std::uint8_t, Row::values_max * Row::room> written;
   std::uint8_t* to = written.data();
-  std::array<Number, 3> before{};  // by kind
-  for (std::size_t i = 0; i < row.size(); ++i, ++last) {
+  std::array<std::uint64_t, 3> low{},
+      high{};  // of the number before, by kind: a whole one would be read from halves just written
+  for (std::size_t i = 0, size = row.size(); i < size; ++i, ++last) {
     if (row.kind(i) == As::text) {
       const std::string_view text = row.text(i);
       *to++ = static_cast<std::uint8_t>(text.size());
@@ -22,13 +23,15 @@ void EntryRows::write(const Row& row, std::vector<std::byte>& out) {
       continue;
     }
     const auto number = static_cast<Number>(row.number(i));
-    Number& of_kind = before[static_cast<std::size_t>(row.kind(i))];
-    const Number distance = number - std::exchange(of_kind, number);
-    const Number grown = zigzag(static_cast<Int128>(distance - std::exchange(*last, distance)));
-    if (grown < 0x80)
-      *to++ = static_cast<std::uint8_t>(grown);
-    else
-      to = straight::put_wide(grown, to);
+    const auto kind = static_cast<std::size_t>(row.kind(i));
+    const Number distance = number - (Number{high[kind]} << 64 | low[kind]);
+    low[kind] = static_cast<std::uint64_t>(number);
+    high[kind] = static_cast<std::uint64_t>(number >> 64);
+    if (distance == *last) {
+      *to++ = 0;
+      continue;
+    }
+    to = straight::put_wide(zigzag(static_cast<Int128>(distance - std::exchange(*last, distance))), to);
   }
   const auto* const begin = reinterpret_cast<const std::byte*>(written.data());
   out.insert(out.end(), begin, begin + (to - written.data()));

@@ -173,13 +173,6 @@ json::object summary_object(const Summary& summary) {
 
 }  // namespace
 
-struct RunFiles::Journal {
-  explicit Journal(std::filesystem::path in) : directory(std::move(in)) { std::filesystem::create_directories(directory); }
-
-  std::filesystem::path directory;
-  std::map<Symbol, std::unique_ptr<EntryFileOut>> files;
-};
-
 RunFiles::RunFiles(const Config& config, std::string run_id, std::vector<Input> inputs, OutputDirectory& directory)
     : config_(config), run_id_(std::move(run_id)), inputs_(std::move(inputs)), directory_(directory),
       matches_(directory.at("matches.csv")), trades_(directory.at("trades.csv")), trips_(directory.at("round_trips.csv")) {
@@ -193,7 +186,7 @@ RunFiles::RunFiles(const Config& config, std::string run_id, std::vector<Input> 
   if (config.mode != Mode::full) return;
   equity_ = std::make_unique<LineFile>(directory.at("equity.csv"));
   equity_->line("ts_utc,equity,cash");
-  journal_ = std::make_unique<Journal>(directory.at("journal"));
+  journal_ = std::make_unique<EntryFilesOut>(directory.at("journal"));
 }
 
 RunFiles::~RunFiles() = default;
@@ -205,8 +198,8 @@ Run::Listeners RunFiles::listeners() {
   listeners.record.trip = [this](const RoundTrip& it) { trip(it); };
   if (equity_) listeners.record.equity = [this](Time at, Money now, Money cash) { equity(at, now, cash); };
   if (journal_) {
-    listeners.journal = [this](Symbol shard, const Entry& entry) { journal(shard).append(entry); };
-    listeners.rows = [this](Symbol shard, const straight::Form& form, const straight::Row& row) { journal(shard).append(form, row); };
+    listeners.journal = [this](Symbol shard, const Entry& entry) { journal_->of(shard).append(entry); };
+    listeners.rows = [this](Symbol shard, const straight::Form& form, const straight::Row& row) { journal_->of(shard).append(form, row); };
   }
   listeners.curves = config_.mode == Mode::full;
   return listeners;
@@ -238,12 +231,6 @@ void RunFiles::equity(Time at, Money now, Money cash) {
   equity_->line(exact_iso_time(at) + ',' + now.text() + ',' + cash.text());
 }
 
-EntryFileOut& RunFiles::journal(Symbol shard) {
-  auto& file = journal_->files[shard];
-  if (!file) file = std::make_unique<EntryFileOut>(journal_->directory, shard);
-  return *file;
-}
-
 Summary RunFiles::finish(Run& run, bool complete) {
   run.finish();
   matches_.finish();
@@ -251,8 +238,7 @@ Summary RunFiles::finish(Run& run, bool complete) {
   trips_.finish();
   const Summary summary = summary_of(config_, run_id_, run, complete);
   if (equity_) equity_->finish();
-  if (journal_)
-    for (auto& [shard, file] : journal_->files) file->finish();
+  if (journal_) journal_->finish();
   write_open_lots(run);
   write_configuration();
   directory_.write("statistics.json", json_of(summary.figures) + '\n');

@@ -39,7 +39,7 @@ struct Summary {
   std::vector<NoContract> no_contracts;
 };
 
-class EntryFileOut;
+class EntryFilesOut;
 
 class RunFiles {
  public:
@@ -57,12 +57,9 @@ class RunFiles {
   void segment(const Trade& trade, const Segment& segment);
   void trip(const RoundTrip& trip);
   void equity(Time at, Money equity, Money cash);
-  EntryFileOut& journal(Symbol shard);
   void write_configuration() const;
   void write_open_lots(const Run& run) const;
   void write_manifest(Run& run, const Summary& summary) const;
-
-  struct Journal;
 
   const Config& config_;
   std::string run_id_;
@@ -70,7 +67,7 @@ class RunFiles {
   OutputDirectory& directory_;
   LineFile matches_, trades_, trips_;
   std::unique_ptr<LineFile> equity_;
-  std::unique_ptr<Journal> journal_;
+  std::unique_ptr<EntryFilesOut> journal_;
 };
 
 Summary summary_of(const Config& config, const std::string& run_id, const Run& run, bool complete);

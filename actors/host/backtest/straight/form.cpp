@@ -116,8 +116,11 @@ void Form::cut(std::span<const std::uint8_t> bytes, const Row& values) {
     text = bytes = bytes.subspan(size);
     return true;
   };
+  std::array<bool, 256> third_bytes{};  // that a gap can have: those before may be counted on
+  for (char digit = '0'; digit <= '9'; ++digit) third_bytes[static_cast<std::size_t>(digit)] = true;
+  for (std::size_t i = 0; i < values.size(); ++i) third_bytes[slots_[i][2]] = third_bytes[slots_[i][3]] = true;
   const auto found = [&] {
-    if (bytes.size() < least_mark) return false;
+    if (bytes.size() < least_mark || !third_bytes[bytes[2]]) return false;
     for (std::size_t i = 0; i < values.size(); ++i) {
       const std::span value(slots_[i].data(), sizes_[i]);
       if (begins_with(bytes, value)) return gap(Gap::value, value.size(), i);
@@ -163,12 +166,12 @@ void Form::store_values(const Row& row) {
 void Form::derive(const Row& row) {
   Slot *const slots = slots_.data(), *slot = slots + kinds_.size();
   std::uint8_t *const sizes = sizes_.data(), *size = sizes + kinds_.size();
-  for (const Derived& derived : derived_) {
+  for (const Derived derived : derived_) {
     std::uint8_t* const to = (slot++)->data();
     const auto number = static_cast<std::uint64_t>(row.number(derived.value));
     if (!derived.digits && (number & 0x7F) + derived.plus < 0x80) {
-      std::memcpy(to, slots[derived.value].data(), sizeof(Slot) / 2);
-      *to = static_cast<std::uint8_t>(*to + derived.plus);
+      std::memcpy(to, slots[derived.value].data(), varint_size_max);
+      *to = static_cast<std::uint8_t>(slots[derived.value][0] + derived.plus);
       *size++ = sizes[derived.value];
       continue;
     }
@@ -182,10 +185,9 @@ Form::Layout& Form::find_layout() {
   std::uint64_t hash = 0, word = 0;
   for (std::size_t i = 0; i < sizes_.size(); i += sizeof word) {
     std::memcpy(&word, &sizes_[i], sizeof word);
-    hash = (hash ^ word) * 0x9E37'79B9'7F4A'7C15;
-    hash ^= hash >> 32;
+    hash = std::rotl(hash, 5) + word;
   }
-  last_ = hash % layouts_max;
+  last_ = hash * 0x9E37'79B9'7F4A'7C15 / (UINT64_MAX / layouts_max + 1);
   Layout& layout = layouts_[last_];
   if (layout.sizes != sizes_) lay_out(layout);
   return layout;
@@ -250,9 +252,9 @@ std::span<const std::byte> Form::fill(const Row& row) {
   std::uint8_t* const entries = layout.filled.data();
   const std::uint8_t* const values = slots_.front().data();
   const auto copy = [&](auto width) {
-    for (const Copy& one : layout.copies[std::bit_width(width()) - 1]) {
+    for (const Copy one : layout.copies[std::bit_width(width()) - 1]) {
       std::memcpy(entries + one.to, values + one.from, width());
-      std::memcpy(entries + one.to + one.rest, values + one.from + one.rest, width());
+      if (width() > 1) std::memcpy(entries + one.to + one.rest, values + one.from + one.rest, width());
     }
   };
   copy(std::integral_constant<std::size_t, 1>());

@@ -61,7 +61,7 @@ class Form {
     std::array<std::vector<Copy>, 5> copies;  // of 1, 2, 4, 8 and 16 bytes
     std::vector<std::uint32_t> ends;
   };
-  static constexpr std::size_t layouts_max = 16;
+  static constexpr std::size_t layouts_max = 64;
 
   Form() = default;
   void cut(std::span<const std::uint8_t> bytes, const Row& values);

@@ -20,19 +20,24 @@ ClientOrderId OrderNames::of(std::uint64_t batch) {
   const XXH128_hash_t hash = XXH3_128bits(text_.data(), static_cast<std::size_t>(end - text_.data()));
 
   constexpr char alphabet[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
-  std::array<char, 25> text{'T'};
-  unsigned __int128 bits = static_cast<unsigned __int128>(hash.high64) << 64 | hash.low64;
-  for (std::size_t i = 1; i < text.size(); ++i, bits <<= 5) text[i] = alphabet[static_cast<std::size_t>(bits >> 123)];
-  return ClientOrderId({text.data(), text.size()});
+  constexpr std::size_t half = 12;  // characters, of five bits each
+  const std::uint64_t front = hash.high64, back = hash.high64 << 60 | hash.low64 >> 4;
+  std::array<char, sizeof(ClientOrderId)> text{'T'};
+#pragma GCC unroll 12
+  for (std::size_t i = 0; i < half; ++i) {
+    text[1 + i] = alphabet[front >> (59 - 5 * i) & 31];
+    text[1 + half + i] = alphabet[back >> (59 - 5 * i) & 31];
+  }
+  return ClientOrderId::at_front({text.data(), 1 + 2 * half});
 }
 
 ExecutionId execution_of(const ClientOrderId& order, char which) {
-  std::array<char, ClientOrderId::length_max + 2> text;
-  const std::string_view id = order.text();
-  char* end = std::copy(id.begin(), id.end(), text.begin());
-  *end++ = '-';
-  *end++ = which;
-  return ExecutionId({text.data(), static_cast<std::size_t>(end - text.data())});
+  std::array<char, sizeof(ExecutionId)> text{};
+  const std::string_view id = order.text();  // with zeros behind it
+  std::memcpy(text.data(), id.data(), ClientOrderId::length_max);
+  text[id.size()] = '-';
+  text[id.size() + 1] = which;
+  return ExecutionId::at_front({text.data(), id.size() + 2});
 }
 
 }  // namespace tally::backtest::straight

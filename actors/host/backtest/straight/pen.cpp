@@ -87,7 +87,7 @@ Pen::Pen(const Account& account, DeterministicHost& of_account, DeterministicHos
 }
 
 template <class Said, class EntriesOf>
-void Pen::keep(Symbol shard, Forms& forms, const Kind& kind, const Said& said, EntriesOf entries_of) {
+void Pen::keep(Symbol shard, Forms& forms, const Kind& kind, const Said& said, const EntriesOf& entries_of) {
   auto known = std::ranges::find(forms, kind, [](const auto& form) { return form.first; });
   if (known == forms.end()) known = forms.insert(forms.end(), {kind, form_of(said, entries_of)});
   if (known->second) return keeper_.row(shard, *known->second, Row(said));

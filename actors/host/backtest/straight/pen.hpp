@@ -48,7 +48,7 @@ class Pen {
   template <class Said>
   void say(Symbol shard, Forms& forms, std::size_t place, const Kind& kind, const Said& said);
   template <class Said, class EntriesOf>
-  void keep(Symbol shard, Forms& forms, const Kind& kind, const Said& said, EntriesOf entries_of);
+  void keep(Symbol shard, Forms& forms, const Kind& kind, const Said& said, const EntriesOf& entries_of);
 
   const Account& account_;
   Symbol shard_, venue_;

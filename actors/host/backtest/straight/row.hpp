@@ -23,6 +23,11 @@ inline void put_groups(std::uint64_t value, int size, std::uint8_t* to) {
 }
 inline std::uint8_t* put_varint(std::uint64_t value, std::uint8_t* to) {
   if (value < 0x80) return *to = static_cast<std::uint8_t>(value), to + 1;
+  if (value < 0x4000) {
+    to[0] = static_cast<std::uint8_t>(value) | 0x80;
+    to[1] = static_cast<std::uint8_t>(value >> 7);
+    return to + 2;
+  }
   if (value >> 56 == 0) {
     const int size = (std::bit_width(value) * 9 + 64) / 64;  // a group for each seven bits
     put_groups(value, size, to);
@@ -52,7 +57,7 @@ class Row {
   Row() = default;
   // All members of a described struct.
   template <class Said>
-  requires(boost::describe::has_describe_members<Said>::value) explicit Row(const Said& said) {
+  requires(boost::describe::has_describe_members<Said>::value) __attribute__((flatten)) explicit Row(const Said& said) {
     shape::for_each_member<Said>([&](auto member) { add(said.*(member.pointer)); });
   }
 

@@ -40,8 +40,9 @@ void write(const Event& event, Offset offset, const StrategyIntent& word, Row& r
 std::optional<Speech::Said> Speech::row_of(const Entry& entry) {
   const auto* word = entry.events.size() == 1 ? std::get_if<StrategyIntent>(&entry.events.front().body) : nullptr;
   if (!word || !fits(entry, *word)) return std::nullopt;
-  auto known = std::ranges::find_if(known_, [&](const Known& one) { return is_like(one.like, *word); });
-  if (known == known_.end()) known = known_.insert(known_.end(), learn(entry, *word));
+  std::vector<Known>& near = known_[std::uint64_t{word->product.symbol().index()} << 2 | (word->direction.value & 3)];
+  auto known = std::ranges::find_if(near, [&](const Known& one) { return is_like(one.like, *word); });
+  if (known == near.end()) known = near.insert(near.end(), learn(entry, *word));
   if (!known->form) return std::nullopt;
   write(entry.events.front(), entry.offset, *word, row_);
   return Said{*known->form, row_};

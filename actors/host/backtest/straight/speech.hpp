@@ -1,6 +1,8 @@
 // What strategies say in a run, as rows: one word of a rule differs from the next by its moment and by what was read.
 #pragma once
 
+#include <boost/unordered/unordered_flat_map.hpp>
+
 #include "actors/host/backtest/straight/form.hpp"
 
 namespace tally::backtest::straight {
@@ -21,7 +23,7 @@ class Speech {
   };
   Known learn(const Entry& entry, const StrategyIntent& word);
 
-  std::vector<Known> known_;
+  boost::unordered_flat_map<std::uint64_t, std::vector<Known>> known_;  // by product and direction
   Row row_;
 };
 
