@@ -115,6 +115,7 @@ if(BUILDS_actors)
   target_link_libraries(tally_calendar PRIVATE date::date-tz)
   add_library(tally_actors STATIC ${entity_sources})
   compile_by_folder(tally_actors)
+  target_compile_options(tally_actors PRIVATE -fno-semantic-interposition)  # nobody replaces a rule, so it may be inlined
   target_link_libraries(tally_actors PUBLIC tally_messages tally_calendar)
 endif()
 # The FIX library refuses C++17 and later: what includes it is a part of its own, with plain types at its border.

@@ -111,8 +111,15 @@ void AccountPair::show(Message said, Time now) {
   deliver(now);
 }
 
+bool AccountPair::has_deadline_by(Time time) const {
+  if (way_) return way_->account().next_deadline() != Time{} && way_->account().next_deadline() <= time;
+  const auto next = next_deadline();
+  return next && next->at <= time;
+}
+
 std::optional<Deadline> AccountPair::next_deadline() const {
-  if (way_) return way_->next_deadline();
+  if (way_ && way_->account().next_deadline() == Time{}) return std::nullopt;
+  if (way_) return way_->deadline_of(way_->account().next_is_day(), way_->account().next_deadline());
   if (exchange_->books.empty()) return account_.core().next_deadline();
   auto of_account = account_.core().next_deadline(), of_venue = venue_.core().next_deadline();
   return !of_venue || (of_account && of_account->at <= of_venue->at) ? std::move(of_account) : std::move(of_venue);

@@ -76,6 +76,7 @@ class AccountPair {
 
   // The next deadline of the account, or of an order that is under way to a recorded book, and taking it at its own time.
   std::optional<Deadline> next_deadline() const;
+  bool has_deadline_by(Time time) const;
   void take(const Deadline& deadline);
 
   // Between two inputs: where its entities stand, and going on from where those of another pair stood (DeterministicHost::know).

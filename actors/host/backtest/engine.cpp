@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "messages/shape.hpp"
+
 namespace tally::backtest {
 namespace {
 
@@ -9,6 +11,15 @@ namespace {
 Time boundary_from(Time at, std::int64_t every) {
   const std::int64_t rest = ((at.ns % every) + every) % every;
   return rest == 0 ? at : at + (every - rest);
+}
+
+constexpr std::size_t read_ahead = 256;  // bars: the processor foresees none beyond the page that it reads
+
+// The first bar from `from` on that closes after `time`. It is near, mostly: steps are foreseen, halvings are not.
+std::size_t first_after(std::span<const BarObserved> bars, std::size_t from, Time time) {
+  for (const std::size_t near = std::min(from + 64, bars.size()); from < near; ++from)
+    if (bars[from].closed_at > time) return from;
+  return static_cast<std::size_t>(std::ranges::upper_bound(bars.subspan(from), time, {}, &BarObserved::closed_at) - bars.begin());
 }
 
 }  // namespace
@@ -79,9 +90,9 @@ bool Engine::run_to(const MarketChunk& chunk, Time to) {
     if (hooks_.contracts.waits && bars_left() && hooks_.contracts.waits()) stop = std::min(stop, chunk.bars[at_].closed_at);
     if (const auto reached = next_reached(chunk, stop)) stop = *reached;
     const auto look = hooks_.contracts.next_look ? hooks_.contracts.next_look() : std::nullopt;
-    const auto deadline = pair_.next_deadline();
+    const auto deadline = pair_.has_deadline_by(stop) ? pair_.next_deadline() : std::nullopt;
     const auto said = hooks_.market.next ? hooks_.market.next() : std::nullopt;
-    const bool deadline_first = deadline && deadline->at <= stop && !(said && *said < deadline->at);
+    const bool deadline_first = deadline && !(said && *said < deadline->at);
     const bool look_first = look && *look <= stop && !(deadline && deadline->at <= *look) && !(said && *said <= *look);
     if (look_first || deadline_first || (said && *said <= stop)) {
       const Time at = look_first ? *look : deadline_first ? deadline->at : *said;
@@ -110,24 +121,19 @@ bool Engine::run_to(const MarketChunk& chunk, Time to) {
 
 void Engine::pass(const MarketChunk& chunk, Time to) {
   const auto begin = chunk.bars.begin() + static_cast<std::ptrdiff_t>(at_);
-  const auto later = [](Time time, const BarObserved& bar) { return time < bar.closed_at; };
   if (begin == chunk.bars.end() || to < begin->closed_at) return;
-  auto near = begin;  // it is, mostly: what is far is not touched
-  std::ptrdiff_t step = 1;
-  for (; chunk.bars.end() - near > step && near[step].closed_at <= to; step *= 2) near += step;
-  const auto end = std::upper_bound(near, near + std::min(step, chunk.bars.end() - near), to, later);
-  std::fill(found_.begin(), found_.end(), false);
+  const bool looked_so_far = looked_ > at_ && chunk.bars[looked_ - 1].closed_at <= to;
+  const auto end = chunk.bars.begin() + static_cast<std::ptrdiff_t>(first_after(chunk.bars, looked_so_far ? looked_ : at_, to));
+  ++newest_.changes;
   std::size_t missing = products_.size();
   for (auto bar = end; bar != begin && missing != 0;) {
     --bar;
     const std::uint32_t series = chunk.series[static_cast<std::size_t>(bar - chunk.bars.begin())];
-    if (found_[series]) continue;
-    found_[series] = true;
+    if (std::exchange(found_[series], newest_.changes) == newest_.changes) continue;
     --missing;
     newest_.bars[series] = *bar;
     shown_[series] = false;
   }
-  ++newest_.changes;
   bars_ += static_cast<std::uint64_t>(end - begin);
   at_ = static_cast<std::size_t>(end - chunk.bars.begin());
   now_ = (end - 1)->closed_at;
@@ -148,23 +154,19 @@ std::optional<Time> Engine::next_reached(const MarketChunk& chunk, Time to) {
     while (from > 0 && chunk.bars[from - 1].closed_at >= now_) --from;
     looked_ = std::min(looked_, from);
   }
-  const auto is_past = [&](const BarObserved& bar) { return bar.closed_at > to; };
-  if (products_.size() == 1) {  // most runs: the same bounds for every bar
-    if (looked_ < chunk.bars.size()) is_quiet(chunk, looked_, changes);
-    const PriceWatches::Quiet quiet = awaited_.front().quiet;
-    for (const BarObserved* bar = chunk.bars.data() + looked_; looked_ < chunk.bars.size() && !is_past(*bar); ++bar, ++looked_)
-      if (!quiet.holds(bar->close)) return bar->closed_at;
-    return std::nullopt;
+  const std::span bars(chunk.bars);
+  std::size_t next = looked_;
+  for (; next < bars.size() && bars[next].closed_at <= to && is_quiet(chunk, next, changes); ++next) {
+    const std::size_t ahead = std::min(next + read_ahead, bars.size() - 1);
+    __builtin_prefetch(&bars[ahead].close);
+    __builtin_prefetch(&bars[ahead].closed_at);
+    __builtin_prefetch(&chunk.series[ahead]);
   }
-  for (; looked_ < chunk.bars.size(); ++looked_) {
-    const BarObserved& bar = chunk.bars[looked_];
-    if (is_past(bar)) break;
-    if (!is_quiet(chunk, looked_, changes)) return bar.closed_at;
-  }
-  return std::nullopt;
+  looked_ = next;
+  return next < bars.size() && bars[next].closed_at <= to ? std::optional(bars[next].closed_at) : std::nullopt;
 }
 
-bool Engine::is_quiet(const MarketChunk& chunk, std::size_t bar, std::uint64_t changes) {
+inline bool Engine::is_quiet(const MarketChunk& chunk, std::size_t bar, std::uint64_t changes) {
   Awaited& awaited = awaited_[chunk.series[bar]];
   if (awaited.as_of != changes) awaited = {pair_.quiet(chunk.series[bar]), changes};
   return awaited.quiet.holds(chunk.bars[bar].close);
@@ -195,7 +197,8 @@ void Engine::act_on(StrategyIntent& intent) {
   Message& said = entry_.events.front().body;
   if (!std::holds_alternative<StrategyIntent>(said)) said = StrategyIntent();
   StrategyIntent& word = std::get<StrategyIntent>(said);
-  std::swap(word, intent);  // the next intent has the memory of an earlier one
+  // The next intent has the memory of an earlier one.
+  shape::for_each_member<StrategyIntent>([&](auto member) { std::ranges::swap(word.*member.pointer, intent.*member.pointer); });
   append({EntityKind::strategy, word.strategy.symbol()}, word.anchor_closed_at);
   if (!of_contract) pair_.hear(word, series_of(word.product));
 }

@@ -102,7 +102,7 @@ class Engine {
   EngineHooks hooks_;
   NewestBars newest_;
   std::vector<char> shown_;  // by series: whether its newest bar was
-  std::vector<bool> found_;  // scratch
+  std::vector<std::uint64_t> found_;  // by series: NewestBars::changes when its newest bar was
   std::unordered_map<ProductId, std::size_t> series_of_;
   struct Awaited {
     PriceWatches::Quiet quiet;               // prices between which nobody waits

@@ -89,8 +89,11 @@ void AccountPair::redo(const straight::Way& way, const straight::Taken& taken, s
       venue_.submit(Message(taken.bar), taken.now);
       break;
     case What::deadline: {
-      const std::span bars(way.found().data() + found, hooks_.products.size());
-      found += bars.size();
+      std::vector<BarObserved> bars;
+      for (const ProductId product : hooks_.products) {
+        const auto [price, at] = way.found()[found++];
+        bars.push_back({product, price, price, price, price, {}, at, at});
+      }
       const Deadline deadline = way.deadline_of(taken.is_day, taken.now);
       take(bars, DeadlineReached{deadline.target, deadline.name, deadline.at}, "timer");
       break;

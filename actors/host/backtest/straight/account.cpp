@@ -24,9 +24,13 @@ Quantity signed_by(Side side, Quantity quantity) { return side == Side::buy ? qu
 Money exposed(const Place& place, Quantity net) {
   return abs(notional(place.mark, std::max(abs(place.position), abs(place.position + net)), place.product.multiplier));
 }
-Money exposed(const Place& place) {
-  if (!place.holds() && !place.order) return {};
-  return exposed(place, place.order ? signed_by(place.order->side, place.order->quantity) : Quantity{});
+// What that is more than it holds.
+Money more_exposed(const Place& place, Quantity net) { return exposed(place, net) - abs(place.worth(place.mark)); }
+
+void measure(Place& place) {
+  if (!place.holds()) return;
+  place.reach = 1 / (static_cast<double>(abs(place.position).units()) * static_cast<double>(place.product.multiplier));
+  if (place.guard) place.guard_price = std::abs(static_cast<double>(place.guard->units())) * place.reach;
 }
 
 bool is_pending(const Place& place) { return !place.holds() && place.order && place.order->opens != Quantity{}; }
@@ -42,15 +46,19 @@ Price within(double bound, int inwards) {
 
 Account::Account(Rules rules, Risk risk, std::vector<Place> places) : rules_(rules), risk_(risk), places_(std::move(places)) {
   risk_.held = std::ranges::count_if(places_, &Place::holds);
+  for (Place& place : places_) {
+    risk_.marked.replace({}, place.worth(place.mark));
+    measure(place);
+  }
   renew_bounds();
 }
 
 // ---- the risk authority's measures ----
-Money Account::equity() const {
-  Money equity = risk_.cash;
-  for (const Place& place : places_)
-    if (place.holds()) equity += place.worth(place.mark);
-  return equity;
+const Worth& Account::priced() const {
+  if (priced_) return *priced_;
+  Worth sum;
+  for (const Place& place : places_) sum.replace({}, place.worth(place.price));
+  return priced_.emplace(sum);
 }
 
 void Account::renew_bounds() {
@@ -76,6 +84,7 @@ void Account::begin_day(Time at) {
 // It is told the newest price.
 void Account::mark(Place& place) {
   if (day_of(place.price_at) > risk_.day) begin_day(place.price_at);
+  risk_.marked.replace(place.worth(place.mark), place.worth(place.price));
   place.mark = place.price;
   if (risk_.held == 0) raise_peak();
 }
@@ -89,13 +98,8 @@ bool Account::carries(Money gross, Money equity) const {
 
 // Whether it has nothing to say of losses and sizes, by the marks that it knows.
 bool Account::within_limits() const {
-  Money equity = risk_.cash, gross;
-  for (const Place& place : places_) {
-    if (!place.holds()) continue;
-    equity += place.worth(place.mark);
-    gross += abs(place.worth(place.mark));
-  }
-  return equity >= risk_.least && gross <= *rules_.limits.gross_notional_max && (risk_.held == 0 || carries(gross, equity));
+  const Money gross = risk_.marked.gross;
+  return equity() >= risk_.least && gross <= *rules_.limits.gross_notional_max && (risk_.held == 0 || carries(gross, equity()));
 }
 
 bool Account::opens_somewhere() const { return std::ranges::any_of(places_, is_pending); }
@@ -103,33 +107,28 @@ bool Account::opens_somewhere() const { return std::ranges::any_of(places_, is_p
 // Whether it judges this place's input without being told of other prices (PriceWatches::complete).
 bool Account::knows_enough(std::size_t which) const {
   if (risk_.held == 0 || (risk_.held == 1 && places_[which].holds())) return true;
-  Money believed = risk_.cash, off;
-  for (std::size_t i = 0; i < places_.size(); ++i) {
-    if (!places_[i].holds()) continue;
-    const Money now = places_[i].worth(places_[i].price);
-    const Money known = i == which ? now : places_[i].worth(places_[i].mark);
-    believed += known;
-    off += now - known;
-  }
+  const Place& place = places_[which];
+  const Money believed = equity() - place.worth(place.mark) + place.worth(place.price);
+  const Money off = risk_.cash + priced().net - believed;
   if (off == Money{}) return true;
   return abs(off) <= risk_.most - risk_.peak && risk_.least <= believed && believed <= risk_.most && believed >= risk_.idle;
 }
 
-// The ladder of rules, of an opening of this place that nets to `net`. Its mark is known and new.
+// The ladder of rules, of an opening of this place that nets to `net`. Its mark is known and new, and it has no order.
 bool Account::may_open(const Place& place, Quantity net) const {
   const RiskLimits& limits = rules_.limits;
   if (abs(net) > *limits.order_quantity_max) return false;
   if (abs(notional(place.mark, net, place.product.multiplier)) > *limits.order_notional_max) return false;
   if (abs(place.position + net) > *limits.position_max && !mutated(Mutation::ignores_the_position_limit)) return false;
-  Money before, after;
-  std::int64_t open = 0;
-  for (const Place& other : places_) {
-    const bool same = &other == &place;
-    const Money now = exposed(other);
-    before += now;
-    after += same ? exposed(place, net) : now;
-    open += !same && (other.holds() || (limits.reserve_on_open && is_pending(other)));
-  }
+  Money before = risk_.marked.gross;
+  std::int64_t open = risk_.held - place.holds();
+  if (risk_.orders > 0)
+    for (const Place& other : places_) {
+      if (!other.order) continue;
+      before += more_exposed(other, signed_by(other.order->side, other.order->quantity));
+      open += limits.reserve_on_open && is_pending(other);
+    }
+  const Money after = before + more_exposed(place, net);
   if (after > before && (after > *limits.gross_notional_max || !carries(after, equity()))) return false;
   if (!place.holds() && open >= *limits.open_positions_max) return false;
   return limits.allow_short || net > Quantity{};
@@ -147,6 +146,7 @@ std::invoke_result_t<Act, Place&> Account::attempt(std::size_t which, Act act) {
   }
   static_cast<Standing&>(places_[which]) = before;
   risk_ = risk;
+  priced_.reset();
   return {};
 }
 
@@ -226,13 +226,17 @@ std::optional<Traded> Account::trade(std::size_t which, const BarObserved& bar) 
     risk_.cash += change;
     place.cash += mutated(Mutation::loses_the_residual) ? parts.whole : change;
     risk_.held -= place.holds();
+    const Money was = place.worth(place.mark);
     place.position += done.quantity;
+    risk_.marked.replace(was, place.worth(place.mark));
+    priced_.reset();
     risk_.held += place.holds();
     place.guard.reset();
     if (place.holds()) {
       const Money cost = place.worth(done.price);
       place.guard = cost - scaled(abs(cost), *order.stop, one, Rounding::up);
     }
+    measure(place);
     place.order.reset();
     --risk_.orders;
     place.heard = done.price;
@@ -244,22 +248,14 @@ std::optional<Traded> Account::trade(std::size_t which, const BarObserved& bar) 
 }
 
 // ---- deadlines ----
-bool Account::next_is_day() const {
-  return risk_.day_at != Time{} && (risk_.sweep_at == Time{} || risk_.day_at <= risk_.sweep_at);
-}
-
-std::optional<Time> Account::next_deadline() const {
-  const Time at = next_is_day() ? risk_.day_at : risk_.sweep_at;
-  return at == Time{} ? std::nullopt : std::optional(at);
-}
-
 // All marks come with it. A sweep finds no approval without its order.
 std::optional<bool> Account::deadline() {
-  before_.assign(places_.begin(), places_.end());
+  before_.resize(places_.size());
+  std::ranges::transform(places_, before_.begin(), &Place::mark);
   const Risk risk = risk_;
   try {
     const bool day = next_is_day();
-    const Time at = *next_deadline();
+    const Time at = next_deadline();
     for (Place& place : places_)
       if (place.price_at != Time{}) mark(place);
     (day ? risk_.day_at : risk_.sweep_at) = {};
@@ -275,7 +271,7 @@ std::optional<bool> Account::deadline() {
     }
   } catch (const DecimalError&) {
   }
-  for (std::size_t i = 0; i < places_.size(); ++i) static_cast<Standing&>(places_[i]) = before_[i];
+  for (std::size_t i = 0; i < places_.size(); ++i) places_[i].mark = before_[i];
   risk_ = risk;
   return std::nullopt;
 }
@@ -284,14 +280,10 @@ std::optional<bool> Account::deadline() {
 std::optional<Reached> Account::reached(bool all, std::size_t which) const {
   Reached reached;
   if (risk_.held == 0) return reached;
-  Money equity = risk_.cash, gross;
-  for (std::size_t i = 0; i < places_.size(); ++i) {
+  const Money equity = risk_.cash + priced().net, gross = priced().gross;
+  for (std::size_t i = all ? 0 : which; i < places_.size() && (all || i == which); ++i) {
     const Place& place = places_[i];
-    if (!place.holds()) continue;
-    const Money worth = place.worth(place.price);
-    equity += worth;
-    gross += abs(worth);
-    if (!place.guard || worth > *place.guard || !(all || i == which)) continue;
+    if (!place.holds() || !place.guard || place.worth(place.price) > *place.guard) continue;
     if (reached.crossed != Reached::nobody || !knows_enough(i)) return std::nullopt;
     reached.crossed = i;
   }
@@ -330,22 +322,15 @@ bool Account::tell(const Reached& whom) {
 void Account::renew_quiet() {
   ++changes_;
   if (risk_.held == 0) return;
-  for (Place& place : places_) place.quiet = {Price::from_units(INT64_MAX), Price::from_units(INT64_MIN)};
   try {
     share_room();
   } catch (const DecimalError&) {
+    for (Place& place : places_) place.quiet = {Price::from_units(INT64_MAX), Price::from_units(INT64_MIN)};
   }
 }
 
 void Account::share_room() {
-  Money worth, gross;
-  for (const Place& place : places_) {
-    if (!place.holds()) continue;
-    const Money its = place.worth(place.price);
-    worth += its;
-    gross += abs(its);
-  }
-  const Money equity = risk_.cash + worth;
+  const Money equity = risk_.cash + priced().net, gross = priced().gross;
   const Ratio leverage = *rules_.limits.leverage_max;
   const Int128 carried = share_of(std::max(equity - risk_.idle, Money{}), leverage).units();
   Int128 either = std::min((*rules_.limits.gross_notional_max - gross).units(),
@@ -358,16 +343,10 @@ void Account::share_room() {
   for (Place& place : places_) {
     if (!place.holds()) continue;
     const bool bought = place.position > Quantity{};
-    const double unit = static_cast<double>(abs(place.position).units()) * static_cast<double>(place.product.multiplier);
     const auto price = static_cast<double>(place.price.units());
-    double from = price - (bought ? falls : rises) / unit, to = price + (bought ? rises : falls) / unit;
-    if (place.guard) {
-      const double crossed = std::abs(static_cast<double>(place.guard->units())) / unit;
-      if (bought)
-        from = std::max(from, crossed);
-      else
-        to = std::min(to, crossed);
-    }
+    double from = price - (bought ? falls : rises) * place.reach, to = price + (bought ? rises : falls) * place.reach;
+    if (place.guard && bought) from = std::max(from, place.guard_price);
+    if (place.guard && !bought) to = std::min(to, place.guard_price);
     place.quiet = {within(from, 1), within(to, -1)};
   }
 }

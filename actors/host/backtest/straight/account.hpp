@@ -42,6 +42,9 @@ struct Standing {
   Price heard;                // the newest that the subscription knows
   PriceWatches::Quiet quiet;  // within these nobody does
 
+  double reach = 0;        // by how much its price moves for a unit of its worth, while it holds something
+  double guard_price = 0;  // where there is a guard; both follow from the rest, and serve `quiet` alone
+
   bool holds() const { return position != Quantity{}; }
 };
 
@@ -60,6 +63,16 @@ struct Place : Standing {
   }
 };
 
+// What positions are worth together.
+struct Worth {
+  Money net, gross;  // shorts count against longs, and beside them
+
+  void replace(Money was, Money is) {
+    net += is - was;
+    gross += abs(is) - abs(was);
+  }
+};
+
 // What the risk authority knows of the whole account.
 struct Risk {
   Money cash;
@@ -71,6 +84,7 @@ struct Risk {
 
   // Follow from these and the limits: between them equity leads to nothing.
   Money least, most;
+  Worth marked;
   std::int64_t held = 0;    // places with a position
   std::int64_t orders = 0;  // that work
 };
@@ -116,13 +130,14 @@ class Account {
   void see(std::size_t place, const BarObserved& bar) {
     places_[place].price = bar.close;
     places_[place].price_at = bar.closed_at;
+    priced_.reset();
   }
 
   std::optional<Wished> signal(std::size_t place, Direction direction, const std::optional<Ratio>& stop, Time now);
   std::optional<Traded> trade(std::size_t place, const BarObserved& bar);
-  // The next deadline, if there is one, and what comes of it: whether the next day is awaited.
-  std::optional<Time> next_deadline() const;
-  bool next_is_day() const;
+  // The next deadline (ns 0: there is none), and what comes of it: whether the next day is awaited.
+  Time next_deadline() const { return next_is_day() ? risk_.day_at : risk_.sweep_at; }
+  bool next_is_day() const { return risk_.day_at != Time{} && (risk_.sweep_at == Time{} || risk_.day_at <= risk_.sweep_at); }
   std::optional<bool> deadline();
 
   // Who is to be told of the newest prices; none: not the usual way. `all`: every subscription is asked; else only the one that
@@ -161,13 +176,15 @@ class Account {
   void raise_peak();
   void renew_bounds();
   void share_room();
-  Money equity() const;
+  Money equity() const { return risk_.cash + risk_.marked.net; }
+  const Worth& priced() const;
 
   Rules rules_;
   Risk risk_;
   std::vector<Place> places_;
-  OrderCommanded asked_;          // an order as matching wants it
-  std::vector<Standing> before_;  // a deadline
+  OrderCommanded asked_;                 // an order as matching wants it
+  std::vector<Price> before_;            // marks, before a deadline
+  mutable std::optional<Worth> priced_;  // at the newest prices; none: not added up since they or a position changed
   Reached by_input_;
   std::uint64_t changes_ = 0;
 };

@@ -55,7 +55,8 @@ Taken& Way::note(Taken::What what, std::size_t place, Time now) {
 bool Way::signal(std::size_t which, const StrategyIntent& intent) {
   const Place& place = account_.places()[which];
   std::optional<StrategyIntent>& speaker = speakers_[which];
-  if (place.source != intent.strategy || taken_.size() >= taken_max) return false;
+  if (place.source != intent.strategy) return false;
+  if (taken_.size() * sizeof(Taken) + found_.size() * sizeof(Found) >= kept_bytes_max) return false;
   if (speaker && (speaker->version != intent.version || speaker->params_hash != intent.params_hash)) return false;
   look();
   const auto wished = account_.signal(which, intent.direction, intent.stop_loss_ratio, intent.anchor_closed_at);
@@ -102,18 +103,13 @@ bool Way::trade(std::size_t which, const BarObserved& bar) {
   return true;
 }
 
-std::optional<Deadline> Way::next_deadline() const {
-  const auto at = account_.next_deadline();
-  return at ? std::optional(deadline_of(account_.next_is_day(), *at)) : std::nullopt;
-}
-
 Deadline Way::deadline_of(bool is_day, Time at) const {
   return {at, {EntityKind::risk_authority, account_.rules().account.symbol()}, is_day ? deadlines::day_begin : deadlines::sweep};
 }
 
 bool Way::deadline() {
   look();
-  const Time at = *account_.next_deadline();
+  const Time at = account_.next_deadline();
   const bool is_day = account_.next_is_day();
   const auto next = account_.deadline();
   if (!next) return false;
@@ -121,7 +117,7 @@ bool Way::deadline() {
   if (pen_) write_deadline(is_day, at, *next);
   for (std::size_t i = 0; i < names_.size(); ++i) {
     const BarObserved* bar = newest_.of(i);
-    found_.push_back(bar ? *bar : BarObserved{});
+    found_.push_back(bar ? Found{bar->close, bar->closed_at} : Found{});
     untold_.events += bar != nullptr;
   }
   untold_.events += 1 + *next;

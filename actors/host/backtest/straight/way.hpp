@@ -2,7 +2,7 @@
 // the run what followed.
 #pragma once
 
-#include <deque>
+#include <boost/container/deque.hpp>
 #include <functional>
 
 #include "actors/host/backtest/newest_bars.hpp"
@@ -26,6 +26,16 @@ struct Taken {
   BarObserved bar;  // the place's newest, or the one to trade in
 };
 
+// The newest price of a place when a deadline came.
+struct Found {
+  Price price;
+  Time at;  // ns 0: it had none
+};
+
+// Grows by large steps, and moves nothing.
+template <class T>
+using Kept = boost::container::deque<T, void, boost::container::deque_options_t<boost::container::block_bytes<1 << 16>>>;
+
 // How often what happened that nobody was told of.
 struct Untold {
   std::uint64_t events = 0, signals = 0, orders = 0, alerts = 0;
@@ -44,7 +54,7 @@ class Way {
   // Hears of each fill: an entry with its FillSplit alone, which is reused after the call returns.
   using OnFill = std::function<void(const Entry&)>;
 
-  static constexpr std::size_t taken_max = 1 << 20;  // then the entities catch up: 150 MB
+  static constexpr std::size_t kept_bytes_max = 150'000'000;  // then the entities catch up
 
   Way(Account account, OnFill on_fill, const NewestBars& newest, std::string price_source);
   Way(const Way&) = delete;
@@ -54,7 +64,6 @@ class Way {
 
   const Account& account() const { return account_; }
 
-  std::optional<Deadline> next_deadline() const;
   Deadline deadline_of(bool is_day, Time at) const;
 
   // False: not the usual way. Nothing was taken then.
@@ -64,9 +73,9 @@ class Way {
   // Tells who waits for the newest prices: all, or right after an input of this place those whom it concerns.
   bool tell(Time now, bool all, std::size_t place = Reached::nobody);
 
-  // In order. The bars that a deadline found stand one after another, those of each deadline as many as there are places.
-  const std::deque<Taken>& taken() const { return taken_; }
-  const std::vector<BarObserved>& found() const { return found_; }
+  // In order. The prices that a deadline found stand one after another, those of each deadline as many as there are places.
+  const Kept<Taken>& taken() const { return taken_; }
+  const Kept<Found>& found() const { return found_; }
   // The strategy's word that was taken, without what it had read.
   StrategyIntent word_of(const Taken& signal) const;
 
@@ -89,8 +98,8 @@ class Way {
   std::vector<OrderNames> names_;                        // by place
   std::vector<std::size_t> by_name_;                     // places, ascending by product
   std::vector<std::optional<StrategyIntent>> speakers_;  // by place: what all words of one version share
-  std::deque<Taken> taken_;
-  std::vector<BarObserved> found_;
+  Kept<Taken> taken_;
+  Kept<Found> found_;
   std::vector<ProductId> marked_;  // by the deadline under way
   DeadlineSaid said_;
   Untold untold_;
