@@ -60,7 +60,7 @@ void print_drifts(const CommandLine& line, const Drifts& drifts) {
 }
 
 void reconcile(const CommandLine& line, const std::string& key) {
-  const auto node = open_account(line.where);
+  const auto node = open_node(line.where);
   const RequestReconciliation request{key_or_fresh(key), "operator"};
   const CommandAnswer answer = node->submit(request, line.producer());
   require_booked(answer, request);

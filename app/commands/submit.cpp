@@ -38,7 +38,7 @@ void print_answer(const CommandAnswer& answer, NodeAccess& node, const Message& 
 // What an account can begin with.
 bool may_be_first(const Message& message) {
   return std::holds_alternative<DepositFunds>(message) || std::holds_alternative<AddSubscription>(message) ||
-         std::holds_alternative<SendSignal>(message);
+         std::holds_alternative<SendSignal>(message) || std::holds_alternative<ChangeBudgets>(message);
 }
 
 }  // namespace
