@@ -143,8 +143,10 @@ void AccountNode::start_shards(const ActingRight& right, const StartingPoint& ac
   options.shard = account();
   options.program = &account_program();
   sources_.know(account_point.sources);
+  investors_.know(account_point.investors);
   options.told = [this](const Entry& entry) {
     sources_.take(entry);
+    investors_.take(entry);
     denials_.take(entry);
   };
   options.standby = right.standby;
@@ -255,10 +257,7 @@ void AccountNode::command(Message message, const std::string& producer, Node::Do
     done = with_note(std::move(done), left_by(*correction, ShardReading(*journal_, account()), account()));
   }
   if (const auto why = boundary::refusal(message, ground())) return done(Outcome{false, why->text(), 0, {}});
-  std::set<InvestorId> investors;
-  if (std::holds_alternative<DepositFunds>(message))
-    investors = ShardReading(*journal_, account()).state<Reconciliation>(account()).investors;
-  for (std::string& doubt : doubts_about(message, sources_, investors)) done = with_note(std::move(done), std::move(doubt));
+  for (std::string& doubt : doubts_about(message, sources_, investors_)) done = with_note(std::move(done), std::move(doubt));
   if (auto* flatten = std::get_if<FlattenPositions>(&message))
     flatten->subscriptions = subscriptions_in(ShardReading(*journal_, account()).state<RiskAuthority>(account()), flatten->scope);
   if (auto* resolve = std::get_if<ResolveDrift>(&message); resolve && resolve->pro_rata && resolve->shares.empty())

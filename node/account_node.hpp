@@ -18,6 +18,7 @@
 
 #include "node/denial_log.hpp"
 #include "node/heard_sources.hpp"
+#include "node/known_investors.hpp"
 #include "node/market_view.hpp"
 #include "node/profile.hpp"
 #include "node/refusal_log.hpp"
@@ -115,6 +116,7 @@ class AccountNode {
   std::shared_ptr<TimeAuthority> time_;
   MarketView market_;
   HeardSources sources_;
+  KnownInvestors investors_;
   DenialLog denials_;  // of the account's committed entries, from its shard's thread
   RefusalLog refusals_;
   std::shared_ptr<BarTape> tape_;

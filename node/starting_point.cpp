@@ -7,6 +7,7 @@
 #include "messages/json.hpp"
 #include "messages/stored.hpp"
 #include "node/heard_sources.hpp"
+#include "node/known_investors.hpp"
 #include "persistence/checked_row.hpp"
 #include "persistence/entry_mark.hpp"
 
@@ -39,14 +40,14 @@ std::string to_row(const StartingPoint& point, const std::string& mark) {
   add_values(messages, point.marks);
   add_values(messages, point.tops);
   add_values(messages, point.bars);
-  const auto names = [](const std::set<SignalSourceId>& all) {
+  const auto names = [](const auto& all) {
     json::array texts;
-    for (const SignalSourceId one : all) texts.emplace_back(one.text());
+    for (const auto one : all) texts.emplace_back(one.text());
     return texts;
   };
   return json::serialize(json::object{
       {"folded", point.folded}, {"mark", mark}, {"at", point.at.ns}, {"sources", names(point.sources)}, {"strategies", names(point.strategies)},
-      {"messages", std::move(messages)}});
+      {"investors", names(point.investors)}, {"messages", std::move(messages)}});
 }
 
 StartingPoint from_row(const json::value& value) {
@@ -57,11 +58,12 @@ StartingPoint from_row(const json::value& value) {
   for (const json::value& message : value.at("messages").as_array()) entry.events.push_back({{}, 0, message_from_json(message)});
   StartingPoint point;
   point.fold(entry);
-  const auto take_names = [&](const char* field, std::set<SignalSourceId>& all) {
+  const auto take_names = [&](const char* field, auto& all) {
     for (const json::value& name : value.at(field).as_array()) all.emplace(std::string_view(name.as_string()));
   };
   take_names("sources", point.sources);
   take_names("strategies", point.strategies);
+  take_names("investors", point.investors);
   return point;
 }
 
@@ -90,6 +92,7 @@ void StartingPoint::fold(const Entry& entry, Time machine) {
   folded = entry.offset;
   if (!comes_later(entry.at)) at = entry.at;
   for (const Event& event : entry.events) {
+    if (const auto* paid = std::get_if<InvestorLedgerUpdated>(&event.body)) note_investor(investors, *paid);
     if (event.stream.kind != EntityKind::none) continue;
     if (const auto source = source_in(event.body)) sources.insert(*source);
     std::visit(

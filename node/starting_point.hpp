@@ -29,6 +29,7 @@ struct StartingPoint {
   std::map<ProductId, BarObserved> bars;
   std::set<SignalSourceId> sources;     // that have spoken
   std::set<SignalSourceId> strategies;  // that ever ran here
+  std::set<InvestorId> investors;       // as KnownInvestors keeps them
 
   void fold(const Entry& entry, Time machine = {});  // machine: its own clock
 };

@@ -2,11 +2,9 @@
 #include <fstream>
 #include <iostream>
 
-#include "actors/reconciliation/reconciliation.hpp"
 #include "app/commands/current_reads.hpp"
 #include "app/commands/submit.hpp"
 #include "node/views/ledger_export.hpp"
-#include "node/views/shard_reading.hpp"
 #include "node/views/statement_text.hpp"
 
 namespace tally {
@@ -33,10 +31,7 @@ void withdraw(const CommandLine& line, const FundsAsked& asked) {
   command.investor = parsed<InvestorId>(asked.investor, "INVESTOR");
   command.amount = parsed<Money>(asked.amount, "AMOUNT");
   command.immediate = asked.immediate;
-  const auto node = open_account(line.where);
-  if (!ShardReading(*node->journal(), node->account()).state<Reconciliation>(node->account()).investors.contains(command.investor))
-    throw CommandFailed(exit_not_found, "there is no investor '" + asked.investor + "'");
-  submit_and_print(line, *node, command);
+  submit_and_print(line, command);
 }
 
 // As JSON: the whole account, or where one is named the account with that investor alone.

@@ -473,7 +473,9 @@ no JSON
   CHECK(unwritten.err.find("--key seven") != std::string::npos);
   CHECK(shell.tally("investor deposit ada 7 --key seven").out.find("nothing was done again") != std::string::npos);
   CHECK(shell.tally("investor deposit adaa 7").out.find("'ada' was there before") != std::string::npos);
-  one_line_of_error(shell.tally("investor withdraw nobody 7"), exit_not_found);
+  const Ended nobodys = shell.tally("investor withdraw aada 7");
+  CHECK(nobodys.code == exit_denied);
+  CHECK(nobodys.out.find("'ada' was there before") != std::string::npos);
   one_line_of_error(shell.tally("risk budget trend=40"), exit_usage);
   CHECK(shell.tally("risk budget trent=0.4").out.find("no signal of 'trent' was ever heard here") != std::string::npos);
 

@@ -79,3 +79,14 @@ TEST_CASE("A deposit that waited for a stopped investor is said to be booked onc
   CHECK(remarks_on(booked.answer).empty());
   CHECK_NOTHROW(require_booked(booked.answer, deposit));
 }
+
+TEST_CASE("A name that is nearly an investor's is remarked on, until there are too many for that to mean anything") {
+  AccountStory story;
+  const auto notes = [&](const std::string& name) {
+    return story.say(DepositFunds{IdempotencyKey("d"), InvestorId(name), Money::whole(5), one_cent}).notes;
+  };
+  CHECK(notes("ada").empty());
+  CHECK(notes("adda") == std::vector<std::string>{"'adda' is new here; 'ada' was there before"});
+  for (std::size_t i = 0; i < KnownInvestors::names_max; ++i) notes("client-" + std::to_string(i));
+  CHECK(notes("adaa").empty());
+}

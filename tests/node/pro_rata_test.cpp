@@ -77,6 +77,7 @@ TEST_CASE("After a liquidation that is shared pro rata each holder is flat, has 
   const Time now = story.journal().read(story.account(), story.journal().end(story.account()), 1).at(0)->at;
   const VenueFactReported closed{ExecutionId("l1"), AccountId("demo"), btc, -held, price, {}, "", "liquidation", now};
   story.node().node().submit_for(story.account(), closed, "venue").get();
+  CHECK(story.withdraw("bob", "1", true).refusal.starts_with("DRIFT_OPEN: "));
   ResolveDrift command{IdempotencyKey("r"), OperatorId("grace"), statement().drifts.at(0).drift, "liquidated", {}, price};
   command.pro_rata = true;
   for (int times = 0; times < 2; ++times) CHECK_FALSE(denial_in(story.say(command).cascade, command.key));
