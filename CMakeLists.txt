@@ -239,6 +239,14 @@ else()
 endif()
 target_link_libraries(test_main INTERFACE ${RAPIDCHECK_LIBRARY})
 
+# A program, so that its headers are compiled as those of test programs are.
+set(test_options "$<$<CONFIG:Release>:-O1>")  # a sixth less to compile
+file(CONFIGURE OUTPUT generated/tests/headers.cpp CONTENT "int main() {}\n")
+add_executable(test_headers ${CMAKE_BINARY_DIR}/generated/tests/headers.cpp)
+target_compile_options(test_headers PRIVATE ${test_options})
+target_link_libraries(test_headers PRIVATE Boost::json)
+target_precompile_headers(test_headers PRIVATE tests/precompiled.hpp)
+
 function(discover_tests target name label)
   set(tests ${CMAKE_BINARY_DIR}/${target}_tests.cmake)
   add_custom_command(TARGET ${target} POST_BUILD BYPRODUCTS ${tests} VERBATIM
@@ -270,7 +278,10 @@ foreach(folder ${test_folders})
     add_executable(test_${name} ${sources})
     set_target_properties(test_${name} PROPERTIES UNITY_BUILD OFF)  # each file has its own small words
     if(NOT name MATCHES "simulation|mutations|straight|consensus")  # those compute for long, or are compiled together
-      set_source_files_properties(${sources} PROPERTIES COMPILE_OPTIONS "$<$<CONFIG:Release>:-O1>")  # a sixth less to compile
+      target_compile_options(test_${name} PRIVATE ${test_options})
+      if(NOT name MATCHES "^(session|indicators|calendar)$")  # those know no messages
+        target_precompile_headers(test_${name} REUSE_FROM test_headers)
+      endif()
     endif()
     if(name IN_LIST pure_folders)
       set(libraries tally_stage tally_actors tally_persistence tally_messages)
@@ -329,6 +340,8 @@ foreach(folder ${test_folders})
       set(libraries tally_node)
     elseif(name MATCHES "^(gateway|starts)$")  # what random lives of accounts leave is mirrored, and read again
       target_sources(test_${name} PRIVATE tests/account/history.cpp)
+    elseif(name STREQUAL "investor")
+      target_sources(test_${name} PRIVATE tests/subscription/routes.cpp)
     elseif(name STREQUAL "readers")
       target_sources(test_${name} PRIVATE tests/fuzz/readers.cpp)
       set(libraries tally_node)

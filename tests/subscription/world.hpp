@@ -6,84 +6,17 @@
 #include <map>
 
 #include "actors/host/deterministic/deterministic_host.hpp"
-#include "actors/host/shard/program_of.hpp"
 #include "actors/investor/investor.hpp"
 #include "actors/signal/signal.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "messages/formats.hpp"
 #include "messages/json.hpp"
+#include "messages/json_codec.hpp"
+#include "messages/stored_codec.hpp"
 
 namespace tally::world {
 
-// ---- the routes ----
-template <class E>
-void of_product(const E& e, Keys& out) {
-  out(e.product);
-}
-template <class E>
-void of_investor(const E& e, Keys& out) {
-  out(e.investor);
-}
-template <class E>
-void of_subscription(const E& e, Keys& out) {
-  out(e.subscription);
-}
-template <class E>
-void rows_to_subscriptions(const E& e, Keys& out) {
-  for (std::uint32_t i = 0; i < e.rows.size(); ++i) out(e.rows[i].intent.subscription, i);
-}
-template <class E>
-void rows_to_investors(const E& e, Keys& out) {
-  for (std::uint32_t i = 0; i < e.rows.size(); ++i) out(e.rows[i].investor, i);
-}
-inline void to_subscribers(const SignalReceived& e, Keys& out) {
-  for (std::uint32_t i = 0; i < e.subscriptions.size(); ++i) out(e.subscriptions[i], i);
-}
-inline void to_rejected(const RiskRejected& e, Keys& out) {
-  for (std::uint32_t i = 0; i < e.intents.size(); ++i) out(e.intents[i].subscription, i);
-}
-inline void to_asked(const WithdrawalRequested& e, Keys& out) {
-  for (std::uint32_t i = 0; i < e.rows.size(); ++i) out(e.rows[i].subscription, i);
-}
-inline void to_who_asked(const MarkCaptured& e, Keys& out) {
-  if (e.asked_by) out(*e.asked_by);
-}
-inline void shares_to_subscriptions(const BufferAdjusted& e, Keys& out) {
-  for (std::uint32_t i = 0; i < e.shares.size(); ++i) out(e.shares[i].subscription, i);
-}
-inline void to_assigned(const DriftResolved& e, Keys& out) {
-  if (e.subscription) out(*e.subscription);
-}
-inline void to_flattened(const FlattenPositions& e, Keys& out) {
-  for (std::uint32_t i = 0; i < e.subscriptions.size(); ++i) out(e.subscriptions[i], i);
-}
-inline void to_told(const PriceReached& e, Keys& out) {
-  if (e.target.kind == EntityKind::subscription) out(e.target.key);
-}
-inline void to_target(const DeadlineReached& e, Keys& out) {
-  if (e.target.kind == EntityKind::subscription) out(e.target.key);
-}
-
-using Routes = route_list<
-    decides<SendSignal, Signal, of_product>, folds<MarkCaptured, Signal, of_product>, folds<ProductDefined, Signal, of_product>,
-    folds<SubscriptionUpdated, Signal, of_product>, decides<DepositFunds, Investor, of_investor>,
-    decides<WithdrawFunds, Investor, of_investor>, decides<AddSubscription, Investor, of_investor>,
-    decides<ChangeSubscription, Investor, of_investor>, decides<AllotCapital, Investor, of_investor>,
-    decides<CapitalReleased, Investor, of_investor>, folds<MarkCaptured, Investor, to_who_asked>,
-    folds<FillSplit, Investor, rows_to_investors>, folds<InternalNettingSettled, Investor, rows_to_investors>,
-    decides<SubscriptionUpdated, Subscription, of_subscription>, decides<CapitalAllotted, Subscription, of_subscription>,
-    decides<SignalReceived, Subscription, to_subscribers>, folds<FillSplit, Subscription, rows_to_subscriptions>,
-    folds<InternalNettingSettled, Subscription, rows_to_subscriptions>, decides<RiskRejected, Subscription, to_rejected>,
-    decides<IntentsReturned, Subscription, rows_to_subscriptions>, decides<ReleaseCapital, Subscription, of_subscription>,
-    decides<WithdrawalRequested, Subscription, to_asked>, folds<BufferAdjusted, Subscription, shares_to_subscriptions>,
-    decides<DriftResolved, Subscription, to_assigned>, decides<DeadlineReached, Subscription, to_target>,
-    decides<FlattenPositions, Subscription, to_flattened>, decides<PriceReached, Subscription, to_told>>;
-using WorldTopology = Topology<entity_list<Signal, Investor, Subscription>, Routes>;
-
-inline const Program& program() {
-  static const ProgramOf<WorldTopology> world;
-  return world;
-}
+const Program& program();
 
 inline const ProductId product("BTC-USD");
 inline const SignalSourceId source("trend");

@@ -1,0 +1,12 @@
+// What nearly every test includes, compiled once. Tests still include what they use.
+#pragma once
+
+#include <boost/container/flat_map.hpp>
+#include <boost/container/flat_set.hpp>
+#include <boost/json.hpp>
+#include <filesystem>
+#include <fstream>
+#include <future>
+
+#include "messages/entry.hpp"
+#include "tests/catch.hpp"
