@@ -279,7 +279,7 @@ foreach(folder ${test_folders})
     set_target_properties(test_${name} PROPERTIES UNITY_BUILD OFF)  # each file has its own small words
     if(NOT name MATCHES "simulation|mutations|straight|consensus")  # those compute for long, or are compiled together
       target_compile_options(test_${name} PRIVATE ${test_options})
-      if(NOT name MATCHES "^(session|indicators|calendar)$")  # those know no messages
+      if(NOT name MATCHES "^(session|indicators|calendar|job|market_data)$")  # those know no messages, or use their names
         target_precompile_headers(test_${name} REUSE_FROM test_headers)
       endif()
     endif()
