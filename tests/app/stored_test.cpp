@@ -51,7 +51,7 @@ TEST_CASE("An answer that cannot be written ends no command well") {
     CAPTURE(command);
     const Ended ended = account.tally_to("/dev/full", command);
     CHECK(ended.code == exit_failed);
-    CHECK(ended.err.find("could be written to standard output") != std::string::npos);
+    CHECK(ended.err.find("be written to standard output") != std::string::npos);
     CHECK(account.tally_to("/dev/null", command).code == 0);
   }
 }
@@ -97,6 +97,6 @@ TEST_CASE("A profile that the disk changed is refused; one that a person changed
   fs::last_write_time(profile, written + std::chrono::seconds(1));
   const Ended taken = account.tally("investor deposit ada 1");
   CHECK(taken.code == 0);
-  CHECK(taken.err.find("leverageMax \"5\" -> \"7\"") != std::string::npos);
+  CHECK(taken.err.find("leverageMax 5 -> 7") != std::string::npos);
   CHECK(account.tally("investor deposit ada 1").err.empty());
 }

@@ -76,7 +76,8 @@ TEST_CASE("After a liquidation that is shared pro rata each holder is flat, has 
   const Price price = Price::whole(40'000);
   const Time now = story.journal().read(story.account(), story.journal().end(story.account()), 1).at(0)->at;
   const VenueFactReported closed{ExecutionId("l1"), AccountId("demo"), btc, -held, price, {}, "", "liquidation", now};
-  story.node().node().submit_for(story.account(), closed, "venue").get();
+  for (const Symbol shard : {story.venue(), story.account()}) story.node().node().submit_for(shard, closed, "venue").get();
+  story.node().node().settle();
   CHECK(story.withdraw("bob", "1", true).refusal.starts_with("DRIFT_OPEN: "));
   ResolveDrift command{IdempotencyKey("r"), OperatorId("grace"), statement().drifts.at(0).drift, "liquidated", {}, price};
   command.pro_rata = true;
