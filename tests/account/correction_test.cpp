@@ -113,7 +113,9 @@ TEST_CASE("A subscription that was flat closes again what a busted closing leave
   account.play.signal(0);
   account.fill(110);
   CHECK(account.play.subscription().position == Quantity{});
+  account.play.stage.venue.trade_behind_our_back(Play::product(), Quantity::whole(2));   // it took the sale out of its own books
   account.play.stage.submit(account.correction("bust"));
+  account.play.answer_state_requests();
   CHECK(account.play.subscription().position == Quantity::whole(2));
   account.fill(109);
   CHECK(account.play.subscription().position == Quantity{});
