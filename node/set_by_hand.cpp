@@ -38,7 +38,7 @@ std::optional<ChangeLimits> limits_to_keep(const RiskState& state, const ChangeL
   const auto picker_key = [](const ChangeLimits& said) { return said.picker_key.value_or(PickerKey::account); };
   if (picker_key(before) == picker_key(now) && picker_key(now) != state.picker_key) keep.picker_key = state.picker_key;
   const bool as_said = limits_as_text(keep.limits, picker_key(keep)) == limits_as_text(now.limits, picker_key(now));
-  return as_said ? std::nullopt : std::optional(std::move(keep));
+  return as_said ? std::nullopt : std::optional(keep);
 }
 
 std::optional<ChangeBudgets> budgets_to_keep(const RiskState& state, const ChangeBudgets& before, const ChangeBudgets& now) {

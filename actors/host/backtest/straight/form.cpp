@@ -117,7 +117,7 @@ void Form::cut(std::span<const std::uint8_t> bytes, const Row& values) {
     return true;
   };
   std::array<bool, 256> third_bytes{};  // that a gap can have: those before may be counted on
-  for (char digit = '0'; digit <= '9'; ++digit) third_bytes[static_cast<std::size_t>(digit)] = true;
+  for (std::size_t digit = '0'; digit <= '9'; ++digit) third_bytes[digit] = true;
   for (std::size_t i = 0; i < values.size(); ++i) third_bytes[slots_[i][2]] = third_bytes[slots_[i][3]] = true;
   const auto found = [&] {
     if (bytes.size() < least_mark || !third_bytes[bytes[2]]) return false;
