@@ -86,12 +86,14 @@ TEST_CASE("While the venue is away nobody who holds a position takes money out: 
   std::atomic<bool> leave{false};
   std::promise<void> back;
   std::thread playing([&] {
+    std::vector<VenuePosition> held;
     const auto play = [&] {
       venue.welcome();
       while (const auto said = venue.hear()) {
         const auto& send = std::get<protocol::Send>(*said);
         if (leave.exchange(false)) return venue.cut();
-        if (const auto* question = std::get_if<VenueStateRequested>(&send.message)) venue.answer(*question, send.number, {}, {});
+        if (const auto* question = std::get_if<VenueStateRequested>(&send.message))
+          venue.answer(*question, send.number, {}, held);
         const auto* order = std::get_if<OrderCommanded>(&send.message);
         if (!order) continue;
         venue.say(protocol::Taken{send.number, true, ""});
@@ -103,6 +105,7 @@ TEST_CASE("While the venue is away nobody who holds a position takes money out: 
         fill.last_quantity = fill.cumulative_quantity = order->quantity;
         fill.last_price = Price::parse("475.31");
         fill.account = order->account;
+        held = {{fill.product, fill.last_quantity}};
         venue.say(protocol::Report{0, fill});
       }
     };
