@@ -12,8 +12,8 @@ void EntryRows::write(const Row& row, std::vector<std::byte>& out) {
   Number* last = last_.data();
   std::array<std::uint8_t, Row::values_max * Row::room> written;
   std::uint8_t* to = written.data();
-  std::array<std::uint64_t, 3> low{},
-      high{};  // of the number before, by kind: a whole one would be read from halves just written
+  // Of the number before, by kind: a whole one would be read from halves just written.
+  std::array<std::uint64_t, 3> low{}, high{};
   for (std::size_t i = 0, size = row.size(); i < size; ++i, ++last) {
     if (row.kind(i) == As::text) {
       const std::string_view text = row.text(i);

@@ -8,8 +8,7 @@
 //    takes from the end of this record is taken over from the door's history (`arrived`), and never placed again.
 //  - An order that is known is not placed: what became of it is told.
 //  - What does not leave is refused, on record: DRY_RUN, NOT_CONNECTED and, where it does not only close, DISK_RESERVE. Cancels
-//  and
-//    questions always reach the adapter: they only take back what left before, and there may be another way to ask.
+//    and questions always reach the adapter: they only take back what left before, and there may be another way to ask.
 //  - What the broker says is durable before say() returns.
 //  - When the broker is there again, accounts are asked to compare.
 //  - Before a question is passed on, the account is told what no list of executions can tell it, and it may have missed.

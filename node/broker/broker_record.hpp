@@ -7,8 +7,7 @@
 //    that the account hears of it.
 //  - Positions are the sum of everything that was ever recorded: trades less what was kept of them, facts, busts.
 //  - Closed orders and trades are forgotten after kept_ns, later than accounts forget them (actors/dedupe_window.hpp); trades of
-//  a
-//    known order with it. Another trade that is older when it is told is no news: it would count twice.
+//    a known order with it. Another trade that is older when it is told is no news: it would count twice.
 //  - An order that the broker's complete records do not have is closed, unless it may still have been on its way.
 #pragma once
 
