@@ -18,13 +18,6 @@ std::uint64_t count_of(const std::string& text) {
 
 }  // namespace
 
-std::pair<std::string, std::string> pair_of(const std::string& text, const char* option) {
-  const auto equals = text.find('=');
-  if (equals == 0 || equals == std::string::npos || equals + 1 == text.size())
-    throw CommandFailed(exit_usage, std::string(option) + ": '" + text + "' is not of the form NAME=VALUE");
-  return {text.substr(0, equals), text.substr(equals + 1)};
-}
-
 void add_bar_source(AnchorFeed& feed, std::uint32_t role, const std::string& source, const std::string& anchor, BarStamp stamp) {
   constexpr std::string_view generate = "generate:";
   const bool trending = source.starts_with("trending:");

@@ -2,14 +2,10 @@
 #pragma once
 
 #include <string>
-#include <utility>
 
 #include "node/strategies/anchor_feed.hpp"
 
 namespace tally {
-
-// "NAME=VALUE"; CommandFailed names the option where it is none.
-std::pair<std::string, std::string> pair_of(const std::string& text, const char* option);
 
 // "generate:PRODUCT[:COUNT[:SEED]]", or "trending:" for prices with a drift; else a file. `anchor`: the timeframe that is wanted.
 void add_bar_source(AnchorFeed& feed, std::uint32_t role, const std::string& source, const std::string& anchor, BarStamp stamp);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "app/commands/bar_options.hpp"
+#include "app/commands/name_and_value.hpp"
 #include "app/commands/table_options.hpp"
 #include "files/bars/bar_generator.hpp"
 #include "files/time_text.hpp"

@@ -3,7 +3,7 @@
 #include <iostream>
 #include <thread>
 
-#include "app/commands/bar_source.hpp"
+#include "app/commands/name_and_value.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
 #include "node/views/account_books.hpp"

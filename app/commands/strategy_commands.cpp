@@ -5,6 +5,7 @@
 #include "actors/strategy/intent.hpp"
 #include "app/commands/bar_source.hpp"
 #include "app/commands/command_line.hpp"
+#include "app/commands/name_and_value.hpp"
 #include "app/commands/other_file.hpp"
 #include "app/commands/parsed.hpp"
 #include "app/commands/running_strategy_commands.hpp"
