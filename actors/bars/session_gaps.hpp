@@ -37,13 +37,14 @@ class SessionGaps {
 
   explicit SessionGaps(std::int64_t bar_length_ns) : length_(bar_length_ns) {}
 
-  // The next bar, in order of time.
-  void see(std::int64_t opened_ns, std::int64_t closed_ns) {
-    if (bars_++ == 0)
+  // The next bar, in order of time; or so many, of which each opens when the one before it closes.
+  void see(std::int64_t opened_ns, std::int64_t closed_ns, std::uint64_t bars = 1) {
+    if (bars_ == 0)
       first_ = opened_ns;
     else if (opened_ns - last_ >= length_ && stretches_.size() < stretches_max)
       stretches_.push_back({last_, opened_ns});
     last_ = closed_ns;
+    bars_ += bars;
   }
 
   SessionGapsFound found() const;

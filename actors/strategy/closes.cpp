@@ -1,6 +1,7 @@
 #include "actors/strategy/closes.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace tally::strategy {
 namespace {
@@ -27,7 +28,7 @@ void Closes::read(std::span<const BarObserved> bars, std::span<const std::uint32
   for (std::uint32_t i = 0; i < series_.size(); ++i) {
     Series& one = series_[i];
     one.places.clear();
-    one.rises = one.small = true;
+    one.rises = one.seamless = one.small = true;
     if (turns > 0 && std::ranges::find(each, i) != each.end()) continue;  // is written over in place
     one.closed_at.clear();
     one.units.clear();
@@ -48,11 +49,21 @@ void Closes::Series::add_up() {
     sums[i + 1] = static_cast<std::int64_t>(sum += static_cast<std::uint64_t>(units[i]));
 }
 
+std::size_t Closes::Series::first_after(std::size_t from, Time time) const {
+  constexpr std::size_t step = 4;
+  const std::int64_t* const at = closed_at.data();
+  for (; from + step <= size(); from += step)
+    if (at[from + step - 1] > time.ns)
+      return from + (at[from] <= time.ns) + (at[from + 1] <= time.ns) + (at[from + 2] <= time.ns);
+  while (from < size() && at[from] <= time.ns) ++from;
+  return from;
+}
+
 // Some moments of all series, then the next: they stand side by side in memory.
 void Closes::read_turns(std::span<const BarObserved> bars, std::span<const std::uint32_t> turns) {
   constexpr std::size_t some = 64;
   struct Reading {
-    std::int64_t before = INT64_MIN;
+    std::int64_t before = 0, seams = 0;
     std::uint64_t sum = 0, beyond = 0;
     bool rises = true;
   };
@@ -66,6 +77,7 @@ void Closes::read_turns(std::span<const BarObserved> bars, std::span<const std::
     one.units.resize(moments);
     one.sums.resize(moments + 1);
     one.sums[0] = 0;
+    readings[turn].before = std::min(bars[turn].opened_at.ns, bars[turn].closed_at.ns - 1);
   }
   for (std::size_t from = 0; from < moments; from += some)
     for (std::size_t turn = 0; turn < turns.size(); ++turn) {
@@ -73,20 +85,23 @@ void Closes::read_turns(std::span<const BarObserved> bars, std::span<const std::
       std::int64_t *const closed_at = one.closed_at.data(), *const units = one.units.data(), *const sums = one.sums.data() + 1;
       Reading reading = readings[turn];
       const BarObserved* bar = &bars[from * turns.size() + turn];
-      for (std::size_t i = from; i < std::min(from + some, moments); ++i, bar += turns.size()) {
+      for (std::size_t i = from, end = std::min(from + some, moments); i < end; ++i, bar += turns.size()) {
         __builtin_prefetch(bar + read_ahead);
+        __builtin_prefetch(&bar[read_ahead].closed_at);
+        const std::int64_t at = bar->closed_at.ns;
+        reading.seams |= bar->opened_at.ns ^ reading.before;
         const auto close = static_cast<std::uint64_t>(units[i] = bar->close.units());
-        closed_at[i] = bar->closed_at.ns;
+        closed_at[i] = at;
         sums[i] = static_cast<std::int64_t>(reading.sum += close);
         reading.beyond |= close + bound;
-        reading.rises = reading.rises && closed_at[i] > reading.before;
-        reading.before = closed_at[i];
+        reading.rises &= at > std::exchange(reading.before, at);
       }
       readings[turn] = reading;
     }
   for (std::size_t turn = 0; turn < turns.size(); ++turn) {
     Series& one = series_[turns[turn]];
     one.rises = readings[turn].rises;
+    one.seamless = readings[turn].seams == 0;
     one.small = readings[turn].beyond < 2 * bound;
     whole_ = whole_ && one.rises && one.closed_at == series_[turns[0]].closed_at;
   }
@@ -97,6 +112,7 @@ void Closes::read_one_by_one(std::span<const BarObserved> bars, std::span<const 
     Series& one = series_[series[i]];
     const std::int64_t at = bars[i].closed_at.ns;
     one.rises = one.rises && (one.closed_at.empty() || at > one.closed_at.back());
+    one.seamless = one.seamless && (one.closed_at.empty() || bars[i].opened_at.ns == one.closed_at.back());
     one.small = one.small && is_small(bars[i].close.units());
     one.places.push_back(static_cast<std::uint32_t>(i));
     one.closed_at.push_back(at);

@@ -17,14 +17,17 @@ class Closes {
     std::vector<std::uint32_t> places;  // else one by one
     std::vector<std::int64_t> closed_at;
     std::vector<std::int64_t> units;  // of the closes, in 1e-9
-    std::vector<std::int64_t>
-        sums;           // of those before each bar, and of all: what lies between two is one less the other; may wrap
-    bool rises = true;  // each bar closed later than the one before
-    bool small = true;  // all units are, see is_small()
+    // Of those before each bar, and of all: what lies between two is one less the other. They may wrap.
+    std::vector<std::int64_t> sums;
+    bool rises = true;     // each bar closed later than the one before
+    bool seamless = true;  // and opened when that one closed
+    bool small = true;     // all units are, see is_small()
 
     void add_up();
     std::size_t size() const { return closed_at.size(); }
     std::size_t place(std::size_t bar) const { return places.empty() ? first + bar * stride : places[bar]; }
+    // The first bar from `from` on that closes after `time`.
+    std::size_t first_after(std::size_t from, Time time) const;
   };
 
   // Below 2^50 either way: sums of a thousand fit, and their doubles tell all apart.

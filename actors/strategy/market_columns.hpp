@@ -21,6 +21,7 @@ class MarketColumns {
   // to stay where it is until the next call.
   void read(std::span<const BarObserved> bars, std::span<const std::uint32_t> series, const Closes* closes = nullptr);
 
+  const Closes& closes() const { return given_ ? *given_ : own_; }
   // When the bars of a series closed; nothing where it has none.
   std::span<const std::int64_t> closed_at(std::uint32_t series) const {
     const Closes::Series* const one = closes().of(series);
@@ -45,7 +46,6 @@ class MarketColumns {
     bool small = false;
   };
 
-  const Closes& closes() const { return given_ ? *given_ : own_; }
   struct Units {
     std::span<const std::int64_t> all;
     bool small;

@@ -281,16 +281,22 @@ std::vector<OpenLot> Recorder::open_lots() const {
   return all;
 }
 
-void Recorder::look_for_gaps(const MarketChunk& chunk, Time until) {
-  for (std::size_t i = 0; i < chunk.bars.size() && chunk.bars[i].closed_at <= until; ++i)
-    gaps_[chunk.series[i]].see(chunk.bars[i].opened_at.ns, chunk.bars[i].closed_at.ns);
+void Recorder::look_for_gaps(const MarketChunk& chunk, const strategy::Closes& closes, Time until) {
+  for (std::uint32_t series = 0; series < gaps_.size(); ++series) {
+    const strategy::Closes::Series* const its = closes.of(series);
+    if (!its) continue;
+    const auto count = static_cast<std::size_t>(std::ranges::upper_bound(its->closed_at, until.ns) - its->closed_at.begin());
+    const std::size_t together = its->seamless ? count : 1;
+    for (std::size_t i = 0; i < count; i += together)
+      gaps_[series].see(chunk.bars[its->place(i)].opened_at.ns, its->closed_at[i + together - 1], together);
+  }
 }
 
-void Recorder::pass(const MarketChunk& chunk, Time until) {
+void Recorder::pass(const MarketChunk& chunk, const strategy::Closes& closes, Time until) {
   if (std::ranges::any_of(first_, [](const auto& first) { return !first; }))
     for (std::size_t i = 0; i < chunk.bars.size() && chunk.bars[i].closed_at <= until; ++i)
       if (auto& first = first_[chunk.series[i]]; !first) first = chunk.bars[i].open;
-  trips_.pass(chunk, until, [this](const RoundTrip& trip) {
+  trips_.pass(chunk.bars, closes, until, [this](const RoundTrip& trip) {
     books_with_trips_[trip.book]->meter.add(trip);
     trades_.add(trip);
     weigh(trip);

@@ -4,12 +4,14 @@
 // Memory: open lots, one equity figure a day, and series for the report that never exceed points_max.
 #pragma once
 
+#include <boost/unordered/unordered_flat_map.hpp>
 #include <functional>
 #include <map>
 #include <optional>
 #include <unordered_map>
 
 #include "actors/bars/session_gaps.hpp"
+#include "actors/host/backtest/strategy_set.hpp"
 #include "app/backtest/config.hpp"
 #include "app/backtest/figures.hpp"
 #include "app/backtest/rolls.hpp"
@@ -82,9 +84,9 @@ class Recorder {
   void sample(Time at, const Mark& mark);
   void price(std::size_t series, Time at, Price close);
   // The bars that have closed by `until`, after everything that they led to.
-  void pass(const MarketChunk& chunk, Time until);
+  void pass(const MarketChunk& chunk, const strategy::Closes& closes, Time until);
   // The same bars, for gaps() alone.
-  void look_for_gaps(const MarketChunk& chunk, Time until);
+  void look_for_gaps(const MarketChunk& chunk, const strategy::Closes& closes, Time until);
 
   const Happened& happened() const { return happened_; }
   const Rolls& rolls() const { return rolls_; }
@@ -135,6 +137,8 @@ class Recorder {
     InvestorResult* investor = nullptr;
     Quantity* position = nullptr;
   };
+  template <class Name, class Value>
+  using ByName = boost::unordered_flat_map<Name, Value, std::hash<Name>>;
   // Numbers of two names as one.
   template <class A, class B>
   static std::uint64_t pair_of(Id<A> a, Id<B> b) {
@@ -161,8 +165,8 @@ class Recorder {
   Listeners listeners_;
   BarOf bar_of_;
   Symbol account_;
-  std::unordered_map<SubscriptionId, SignalSourceId> source_of_;
-  std::unordered_map<ProductId, std::size_t> series_of_;
+  ByName<SubscriptionId, SignalSourceId> source_of_;
+  ByName<ProductId, std::size_t> series_of_;
   std::unordered_map<std::uint64_t, Book> books_;  // by strategy and product
   std::vector<Book*> books_with_trips_;            // by RoundTrip::book
   std::uint64_t booked_ = 0;
@@ -177,8 +181,8 @@ class Recorder {
   bool costs_known_ = true;
   std::optional<Time> last_fill_;
   std::map<InvestorId, InvestorResult> investors_;
-  std::unordered_map<std::uint64_t, Share> shares_;  // by investor and product
-  std::unordered_map<ProductId, Held> held_;
+  boost::unordered_flat_map<std::uint64_t, Share> shares_;  // by investor and product
+  ByName<ProductId, Held> held_;
   Money initial_, cash_, fees_, turnover_;
   std::optional<EquityRecord> equity_;
   std::string no_statistics_ = "no bar was seen";

@@ -33,46 +33,44 @@ void RoundTrips::add(Held& held, const Trade& trade) {
 }
 
 // A trade at the moment in which a bar closes comes after it: the bar saw what was held before.
-void RoundTrips::pass(const MarketChunk& chunk, Time until, const OnClosed& closed) {
-  const std::size_t end = chunk.bars.size();
-  next_of_series_.resize(end);
-  std::ranges::fill(unseen_, end);
-  for (std::size_t i = end; i-- > 0;) next_of_series_[i] = std::exchange(unseen_[chunk.series[i]], i);
+void RoundTrips::pass(std::span<const BarObserved> bars, const strategy::Closes& closes, Time until, const OnClosed& closed) {
+  std::ranges::fill(seen_, 0);
   Time past{INT64_MIN};
   for (const Pending& trade : pending_) {
     past = std::max(past, trade.at);
-    see(chunk, trade.held->series, std::min(past, until));
+    see(bars, closes, trade.held->series, std::min(past, until));
     book(trade, closed);
   }
   pending_.clear();
-  for (std::size_t series = 0; series < unseen_.size(); ++series) see(chunk, series, until);
+  for (std::size_t series = 0; series < seen_.size(); ++series) see(bars, closes, series, until);
 }
 
 // A series is looked at when what is held of it changes: all its bars since, in one go.
-void RoundTrips::see(const MarketChunk& chunk, std::size_t series, Time until) {
-  const auto walk = [&, from = unseen_[series]](auto visit) {
-    std::size_t i = from;
-    for (; i < chunk.bars.size() && chunk.bars[i].closed_at <= until; i = next_of_series_[i]) {
-      __builtin_prefetch(&chunk.bars[std::min(i + 16 * unseen_.size(), chunk.bars.size() - 1)].closed_at);
-      visit(chunk.bars[i]);
-    }
-    unseen_[series] = i;
-  };
-  if (open_in_[series] == 0) return walk([](const BarObserved&) {});
+void RoundTrips::see(std::span<const BarObserved> bars, const strategy::Closes& closes, std::size_t series, Time until) {
+  const strategy::Closes::Series* const its = closes.of(static_cast<std::uint32_t>(series));
+  if (!its) return;
+  const std::size_t from = seen_[series], to = seen_[series] = its->first_after(from, until);
+  if (open_in_[series] == 0) return;
+  const std::size_t ahead = 16 * seen_.size();  // where its bar of a later moment stands, mostly
   for (Held* held : held_in_[series]) {
     if (held->position == Quantity{}) continue;
-    Extreme highest = held->highest, lowest = held->lowest;
-    walk([&](const BarObserved& bar) {
-      const bool whole = held->changed_at <= bar.opened_at;
-      const Price high = whole ? bar.high : bar.close, low = whole ? bar.low : bar.close;
-      // No branches: nobody foresees which bar is the highest so far.
-      highest.at.ns += (bar.closed_at - highest.at) * (high > highest.price);
-      lowest.at.ns += (bar.closed_at - lowest.at) * (low < lowest.price);
-      highest.price = Price::from_units(std::max(highest.price.units(), high.units()));
-      lowest.price = Price::from_units(std::min(lowest.price.units(), low.units()));
-    });
-    held->highest = highest;
-    held->lowest = lowest;
+    // No branches: nobody foresees which bar is the highest so far. That one has the highest number among those that were.
+    std::int64_t highest = held->highest.price.units(), lowest = held->lowest.price.units();
+    std::size_t after_highest = 0, after_lowest = 0;
+    const Time changed_at = held->changed_at;
+    for (std::size_t i = from; i < to;) {
+      const BarObserved& bar = bars[its->place(i++)];
+      __builtin_prefetch(&(&bar)[ahead].high);
+      __builtin_prefetch(&(&bar)[ahead].opened_at);
+      const bool whole = changed_at <= bar.opened_at;
+      const std::int64_t high = (whole ? bar.high : bar.close).units(), low = (whole ? bar.low : bar.close).units();
+      after_highest = std::max(after_highest, i * (high > highest));
+      after_lowest = std::max(after_lowest, i * (low < lowest));
+      highest = std::max(highest, high);
+      lowest = std::min(lowest, low);
+    }
+    if (after_highest > 0) held->highest = {Price::from_units(highest), Time{its->closed_at[after_highest - 1]}};
+    if (after_lowest > 0) held->lowest = {Price::from_units(lowest), Time{its->closed_at[after_lowest - 1]}};
   }
 }
 

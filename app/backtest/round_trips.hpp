@@ -12,8 +12,8 @@
 #include <map>
 #include <vector>
 
-#include "actors/host/backtest/strategy_set.hpp"
 #include "actors/lots/trade_book.hpp"
+#include "actors/strategy/closes.hpp"
 
 namespace tally::backtest {
 
@@ -43,7 +43,7 @@ class RoundTrips {
  public:
   using OnClosed = std::function<void(const RoundTrip&)>;
 
-  explicit RoundTrips(std::size_t series) : held_in_(series), open_in_(series), unseen_(series) {}
+  explicit RoundTrips(std::size_t series) : held_in_(series), open_in_(series), seen_(series) {}
 
   // What is held of a book, which trades in that series. It stays where it is.
   struct Held;
@@ -51,8 +51,8 @@ class RoundTrips {
   // A trade, in the order in which they became known. It counts from the next pass() on.
   void add(Held& held, const Trade& trade);
   void add(const Trade& trade, std::size_t series) { add(of(trade.key, trade.multiplier, series), trade); }
-  // The bars that have closed by `until`, and all trades since the last pass.
-  void pass(const MarketChunk& chunk, Time until, const OnClosed& closed);
+  // The bars that have closed by `until`, and all trades since the last pass. `closes`: of these bars.
+  void pass(std::span<const BarObserved> bars, const strategy::Closes& closes, Time until, const OnClosed& closed);
 
   // For how long any strategy held something, up to `now`.
   std::int64_t held_ns(Time now) const;
@@ -73,14 +73,13 @@ class RoundTrips {
   void book(const Pending& trade, const OnClosed& closed);
   void change(Held& held, const Pending& trade);
   void end(Held& held, Time at, const OnClosed& closed);
-  void see(const MarketChunk& chunk, std::size_t series, Time until);
+  void see(std::span<const BarObserved> bars, const strategy::Closes& closes, std::size_t series, Time until);
   static void judge(Held& held, const Extreme& seen);
 
   std::map<BookKey, Held> held_;
   std::vector<std::vector<Held*>> held_in_;  // by series
   std::vector<std::uint32_t> open_in_;       // how many of them hold something
-  std::vector<std::size_t> unseen_;          // by series: the first of its bars in the chunk that is
-  std::vector<std::size_t> next_of_series_;  // by bar of the chunk
+  std::vector<std::size_t> seen_;            // by series: how many of its bars in the chunk were looked at
   std::vector<Pending> pending_;
   std::size_t open_ = 0;
   Time open_since_;  // while open_ > 0

@@ -24,6 +24,7 @@ Run::Run(const Config& config, std::vector<strategy::ProgramPtr> programs, std::
 void Run::warm_up(const std::vector<MarketChunk>& before) { before_ = &before; }
 
 bool Run::take(const MarketChunk& chunk) {
+  if (chunk.bars.empty()) return true;
   if (!began_) begin(chunk);
   const bool went = engine_.take(chunk);
   const straight::Untold untold = engine_.pair().untold();
@@ -31,8 +32,9 @@ bool Run::take(const MarketChunk& chunk) {
   record_.happened().signals += untold.signals;
   record_.happened().orders += untold.orders;
   record_.happened().alerts += untold.alerts;
-  record_.pass(chunk, engine_.now());
-  if (listeners_.gaps) record_.look_for_gaps(chunk, engine_.now());
+  const strategy::Closes& closes = engine_.strategies().closes();
+  record_.pass(chunk, closes, engine_.now());
+  if (listeners_.gaps) record_.look_for_gaps(chunk, closes, engine_.now());
   if (listeners_.curves)
     for (std::size_t i = 0; i < chunk.bars.size() && chunk.bars[i].closed_at <= engine_.now(); ++i)
       record_.price(chunk.series[i], chunk.bars[i].closed_at, chunk.bars[i].close);

@@ -34,8 +34,9 @@ struct Told {
 
   void pass(const std::vector<Trade>& trades, const std::vector<BarObserved>& bars) {
     for (const Trade& one : trades) trips.add(one, 0);
-    trips.pass({bars, std::vector<std::uint32_t>(bars.size())}, bars.back().closed_at,
-               [this](const RoundTrip& trip) { closed.push_back(trip); });
+    strategy::Closes closes;
+    closes.read(bars, std::vector<std::uint32_t>(bars.size()));
+    trips.pass(bars, closes, bars.back().closed_at, [this](const RoundTrip& trip) { closed.push_back(trip); });
   }
 };
 

@@ -17,8 +17,9 @@ constexpr std::size_t read_ahead = 256;  // bars: the processor foresees none be
 
 // The first bar from `from` on that closes after `time`. It is near, mostly: steps are foreseen, halvings are not.
 std::size_t first_after(std::span<const BarObserved> bars, std::size_t from, Time time) {
-  for (const std::size_t near = std::min(from + 64, bars.size()); from < near; ++from)
-    if (bars[from].closed_at > time) return from;
+  const auto past = [&](std::size_t ahead) { return std::size_t{bars[from + ahead].closed_at <= time}; };
+  for (const std::size_t near = std::min(from + 256, bars.size()); from + 4 <= near; from += 4)
+    if (!past(3)) return from + past(0) + past(1) + past(2);
   return static_cast<std::size_t>(std::ranges::upper_bound(bars.subspan(from), time, {}, &BarObserved::closed_at) - bars.begin());
 }
 
@@ -154,31 +155,32 @@ std::optional<Time> Engine::next_reached(const MarketChunk& chunk, Time to) {
     while (from > 0 && chunk.bars[from - 1].closed_at >= now_) --from;
     looked_ = std::min(looked_, from);
   }
-  const std::span bars(chunk.bars);
-  std::size_t next = looked_;
-  for (; next < bars.size() && bars[next].closed_at <= to && is_quiet(chunk, next, changes); ++next) {
-    const std::size_t ahead = std::min(next + read_ahead, bars.size() - 1);
-    __builtin_prefetch(&bars[ahead].close);
-    __builtin_prefetch(&bars[ahead].closed_at);
-    __builtin_prefetch(&chunk.series[ahead]);
-  }
-  looked_ = next;
-  return next < bars.size() && bars[next].closed_at <= to ? std::optional(bars[next].closed_at) : std::nullopt;
+  looked_ = first_awaited(chunk, looked_, to);
+  if (looked_ == chunk.bars.size() || chunk.bars[looked_].closed_at > to) return std::nullopt;
+  return chunk.bars[looked_].closed_at;
 }
 
-inline bool Engine::is_quiet(const MarketChunk& chunk, std::size_t bar, std::uint64_t changes) {
-  Awaited& awaited = awaited_[chunk.series[bar]];
-  if (awaited.as_of != changes) awaited = {pair_.quiet(chunk.series[bar]), changes};
-  return awaited.quiet.holds(chunk.bars[bar].close);
+// The first bar from `from` on whose price somebody may wait for, or that closes after `to`.
+std::size_t Engine::first_awaited(const MarketChunk& chunk, std::size_t from, Time to) {
+  const std::uint64_t changes = pair_.quiet_changes();
+  const BarObserved *bar = chunk.bars.data() + from, *const end = chunk.bars.data() + chunk.bars.size();
+  const std::uint32_t* series = chunk.series.data() + from;
+  for (Awaited* const all = awaited_.data(); bar != end && bar->closed_at.ns <= to.ns; ++bar, ++series) {
+    __builtin_prefetch(&bar[read_ahead].close);
+    __builtin_prefetch(&bar[read_ahead].closed_at);
+    Awaited& awaited = all[*series];
+    if (awaited.as_of != changes) [[unlikely]] awaited = {pair_.quiet(*series), changes};
+    if (!awaited.quiet.holds(bar->close)) break;
+  }
+  return static_cast<std::size_t>(series - chunk.series.data());
 }
 
 void Engine::tell(const MarketChunk& chunk) {
   if (!pair_.awaits_prices()) looked_ = std::max(looked_, at_);
   if (looked_ >= at_) return;
   std::vector<const BarObserved*> bars;
-  const std::uint64_t changes = pair_.quiet_changes();
-  for (; looked_ < at_; ++looked_)
-    if (!is_quiet(chunk, looked_, changes)) bars.push_back(&chunk.bars[looked_]);
+  const Time to = chunk.bars[at_ - 1].closed_at;
+  while ((looked_ = first_awaited(chunk, looked_, to)) < at_) bars.push_back(&chunk.bars[looked_++]);
   if (!bars.empty()) pair_.see(bars, now_);
 }
 

@@ -15,7 +15,7 @@
 // Laws: how bars are cut into chunks changes no entry; the same bars and settings give the same entries.
 #pragma once
 
-#include <unordered_map>
+#include <boost/unordered/unordered_flat_map.hpp>
 
 #include "actors/host/backtest/account_pair.hpp"
 #include "actors/host/backtest/newest_bars.hpp"
@@ -87,7 +87,7 @@ class Engine {
   void pass(const MarketChunk& chunk, Time to);  // bars that closed no later
   void trade(const MarketChunk& chunk, std::size_t from);
   std::optional<Time> next_reached(const MarketChunk& chunk, Time to);
-  bool is_quiet(const MarketChunk& chunk, std::size_t bar, std::uint64_t changes);
+  std::size_t first_awaited(const MarketChunk& chunk, std::size_t from, Time to);
   void tell(const MarketChunk& chunk);
   void sample_at(Time at);
   void act_on(StrategyIntent& intent);
@@ -103,7 +103,7 @@ class Engine {
   NewestBars newest_;
   std::vector<char> shown_;  // by series: whether its newest bar was
   std::vector<std::uint64_t> found_;  // by series: NewestBars::changes when its newest bar was
-  std::unordered_map<ProductId, std::size_t> series_of_;
+  boost::unordered_flat_map<ProductId, std::size_t, std::hash<ProductId>> series_of_;
   struct Awaited {
     PriceWatches::Quiet quiet;               // prices between which nobody waits
     std::uint64_t as_of = ~std::uint64_t{};  // PriceWatches::changes()

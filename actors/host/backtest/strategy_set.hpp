@@ -48,6 +48,7 @@ class StrategySet {
       say(members_[words_[spoken_].member].intents[words_[spoken_].place]);
   }
 
+  const strategy::Closes& closes() const { return market_.closes(); }  // of the chunk
   std::size_t size() const { return members_.size(); }
   const Strategy& at(std::size_t index) const { return members_[index].strategy; }
 
