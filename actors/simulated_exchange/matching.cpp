@@ -8,13 +8,15 @@ namespace {
 
 constexpr std::int64_t ratio_one = 1'000'000'000;
 
-std::int64_t ticks_up(Int128 units, std::int64_t tick) { return static_cast<std::int64_t>((units + tick - 1) / tick); }
+std::int64_t ticks_up(Int128 units, std::int64_t tick) {
+  return units == 0 ? 0 : static_cast<std::int64_t>((units + tick - 1) / tick);
+}
 
 // The price of a market order that trades around `base`. `impact`: on top of the slippage.
 Price market_price(const VenueConfigured& settings, const ProductDefined& product, Side side, Price base, Price impact) {
   const Price tick = product.tick;
   const Int128 share = static_cast<Int128>(abs(base).units()) * settings.slippage.units();
-  const Int128 slipped = (share + ratio_one - 1) / ratio_one + impact.units();
+  const Int128 slipped = (share == 0 ? 0 : (share + ratio_one - 1) / ratio_one) + impact.units();
   const std::int64_t ticks = settings.half_spread_ticks + settings.slippage_ticks + ticks_up(slipped, tick.units());
   const Price worse = Price::from_units(ticks * tick.units());
   if (side == Side::buy) return base + worse;

@@ -6,6 +6,19 @@
 #include <charconv>
 
 namespace tally::backtest::straight {
+namespace {
+
+// The low 40 bits as eight of A to Z and 2 to 7, the highest five bits first in memory.
+constexpr std::uint64_t base32_of(std::uint64_t bits) {
+  constexpr std::uint64_t each = 0x0101'0101'0101'0101;
+  bits = (bits >> 20 & 0xF'FFFF) | (bits & 0xF'FFFF) << 32;
+  bits = (bits & 0x000F'FC00'000F'FC00) >> 10 | (bits & 0x0000'03FF'0000'03FF) << 16;
+  bits = (bits & 0x03E0'03E0'03E0'03E0) >> 5 | (bits & 0x001F'001F'001F'001F) << 8;
+  const std::uint64_t digits = (bits + (128 - 26) * each) >> 7 & each;
+  return bits + 'A' * each - digits * ('A' + 26 - '2');
+}
+
+}  // namespace
 
 OrderNames::OrderNames(AccountId account, ProductId product) {
   text_.append(account.text()).append("\n").append(product.text()).append("#");
@@ -19,16 +32,12 @@ ClientOrderId OrderNames::of(std::uint64_t batch) {
   *end++ = '1';
   const XXH128_hash_t hash = XXH3_128bits(text_.data(), static_cast<std::size_t>(end - text_.data()));
 
-  constexpr char alphabet[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
-  constexpr std::size_t half = 12;  // characters, of five bits each
-  const std::uint64_t front = hash.high64, back = hash.high64 << 60 | hash.low64 >> 4;
-  std::array<char, sizeof(ClientOrderId)> text{'T'};
-#pragma GCC unroll 12
-  for (std::size_t i = 0; i < half; ++i) {
-    text[1 + i] = alphabet[front >> (59 - 5 * i) & 31];
-    text[1 + half + i] = alphabet[back >> (59 - 5 * i) & 31];
-  }
-  return ClientOrderId::at_front({text.data(), 1 + 2 * half});
+  const auto eight = [&](int from_bit) {
+    return base32_of(static_cast<std::uint64_t>((static_cast<unsigned __int128>(hash.high64) << 64 | hash.low64) >> from_bit));
+  };
+  const std::uint64_t first = eight(88), second = eight(48), third = eight(8);
+  const std::array<std::uint64_t, 4> text{'T' | first << 8, first >> 56 | second << 8, second >> 56 | third << 8, third >> 56};
+  return ClientOrderId::at_front({reinterpret_cast<const char*>(text.data()), 25});
 }
 
 ExecutionId execution_of(const ClientOrderId& order, char which) {
