@@ -12,6 +12,7 @@
 
 #include "app/backtest/entry_rows.hpp"
 #include "app/backtest/run.hpp"
+#include "bench/arena.hpp"
 #include "bench/bars.hpp"
 #include "messages/stored.hpp"
 
@@ -79,24 +80,20 @@ struct Encoded {
 enum class Keeps { bytes, rows, nothing, bytes_by_entities };
 
 Answer pipeline(const backtest::Config& config, const std::vector<backtest::MarketChunk>& chunks, Keeps keeps, Encoded& written) {
-  static std::vector<std::byte> arena;  // events kept in memory
-  arena.clear();
+  static bench::Arena arena;
+  arena.bytes().clear();
   Answer answer;
   backtest::Run::Listeners listeners;
   listeners.record.segment = [&](const Trade&, const Segment& segment) { answer.gross += segment.match.realized; };
-  const auto keep = [&](auto bytes) {
-    const auto stored = std::as_bytes(bytes);
-    arena.insert(arena.end(), stored.begin(), stored.end());
-  };
   if (keeps != Keeps::nothing)
     listeners.journal = [&](Symbol, const Entry& entry) {
       ++written.entries;
       written.events += entry.events.size();
-      store_entry(entry, arena);
+      store_entry(entry, arena.bytes());
     };
   if (keeps == Keeps::bytes)
     listeners.rows = [&](Symbol, backtest::straight::Form& form, const backtest::straight::Row& row) {
-      keep(form.fill(row));
+      arena.append(form.fill(row));
       written.entries += form.ends().size();
       written.events += form.events();
     };
@@ -105,12 +102,13 @@ Answer pipeline(const backtest::Config& config, const std::vector<backtest::Mark
     listeners.rows = [&](Symbol, const backtest::straight::Form& form, const backtest::straight::Row& row) {
       auto known = std::ranges::find(forms, &form, [](const auto& one) { return one.first; });
       if (known == forms.end()) known = forms.insert(known, {&form, {}});
-      known->second.write(row, arena);
+      std::array<std::uint8_t, backtest::EntryRows::size_max> bytes;
+      arena.append(std::as_bytes(std::span(bytes.data(), known->second.write(row, bytes.data()))));
     };
   backtest::Run run(config, programs_of(config), "bench", std::move(listeners));
   for (const backtest::MarketChunk& chunk : chunks) run.take(chunk);
   run.finish();
-  written.bytes = arena.size();
+  written.bytes = arena.bytes().size();
   answer.fills = static_cast<std::int64_t>(run.record().happened().fills);
   answer.fee = run.record().fees();
   return answer;

@@ -26,6 +26,7 @@
 
 #include "app/backtest/entry_file.hpp"
 #include "app/backtest/run.hpp"
+#include "bench/arena.hpp"
 #include "bench/bars.hpp"
 #include "bench/floor_append.hpp"
 #include "messages/stored.hpp"
@@ -244,16 +245,15 @@ class Nowhere final : public Keeper {
 
 class InMemory final : public Keeper {
  public:
-  void begin(const std::string&) override { arena_.clear(); }
-  void keep(Symbol, const Entry& entry) override { store_entry(entry, arena_); }
+  void begin(const std::string&) override { arena_.bytes().clear(); }
+  void keep(Symbol, const Entry& entry) override { store_entry(entry, arena_.bytes()); }
   void keep(Symbol, backtest::straight::Form& form, const backtest::straight::Row& row) override {
-    const auto filled = form.fill(row);
-    arena_.insert(arena_.end(), filled.begin(), filled.end());
+    arena_.append(form.fill(row));
   }
-  std::uint64_t end() override { return arena_.size(); }
+  std::uint64_t end() override { return arena_.bytes().size(); }
 
  private:
-  std::vector<std::byte> arena_;
+  bench::Arena arena_;
 };
 
 // The files that a backtest keeps of its entries, one a shard; an account is done when all of them are on disk.
@@ -372,19 +372,27 @@ bool report(const char* name, bool mix, std::size_t count, Keeper& keeper) {
   }
   fs::remove_all(place);
 
-  constexpr int repeats = 5;   // of what takes milliseconds
-  double began = seconds();
-  Answer expected;
-  for (int i = 0; i < repeats; ++i) expected = bare_loop(all, rules);
-  const double bare = (seconds() - began) / repeats;
-  began = seconds();
-  const auto clock_began = std::chrono::steady_clock::now();
-  Answer found;
+  // The bare loop runs now and then between the accounts: both find the machine alike.
+  Answer expected, found;
   Encoded written;
-  for (backtest::MarketChunk& chunk : chunks) chunk.find_closes();  // once for all runs over the same bars, as sweeps do it
-  for (const backtest::Config& config : configs) found += pipeline(config, chunks, &config == &configs.front(), keeper, written);
-  const double whole = seconds() - began;
-  const double waited = std::chrono::duration<double>(std::chrono::steady_clock::now() - clock_began).count();
+  double bare = 0, whole = 0, waited = 0;
+  int repeats = 0;
+  for (std::size_t i = 0; i < configs.size(); ++i) {
+    const double bare_began = seconds();
+    if (i % 2 == 0) {
+      expected = bare_loop(all, rules);
+      ++repeats;
+    }
+    const double began = seconds();
+    const auto clock_began = std::chrono::steady_clock::now();
+    if (i == 0)
+      for (backtest::MarketChunk& chunk : chunks) chunk.find_closes();  // once for all runs over the same bars, as sweeps do it
+    found += pipeline(configs[i], chunks, i == 0, keeper, written);
+    bare += began - bare_began;
+    whole += seconds() - began;
+    waited += std::chrono::duration<double>(std::chrono::steady_clock::now() - clock_began).count();
+  }
+  bare /= repeats;
 
   const double evaluations = static_cast<double>(count) * symbols * static_cast<double>(rules.size());
   std::printf("%s, %zu bars of %d symbols, %zu strategies: %lld fills, gross %s, fee %s\n", name, count, symbols, rules.size(),

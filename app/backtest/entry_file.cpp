@@ -40,7 +40,7 @@ std::vector<fs::path> entry_files(const fs::path& directory) {
 }  // namespace
 
 EntryFileOut::EntryFileOut(const fs::path& directory, Symbol shard)
-    : file_(directory / (directory_name(shard) + entry_file_ending)) {
+    : file_(directory / (directory_name(shard) + entry_file_ending)), rows_(rows_size + varint_size_max + EntryRows::size_max) {
   file_.line(std::string(head) + std::string(shard.text()));
 }
 
@@ -53,11 +53,10 @@ void EntryFileOut::append(const Entry& entry) {
 
 void EntryFileOut::append(const straight::Form& form, const straight::Row& row) {
   const std::size_t number = number_of(form);
-  if (rows_.empty()) rows_.push_back(rows_mark);
-  std::array<std::uint8_t, varint_size_max> written;
-  for (const std::uint8_t byte : std::span(written.data(), straight::put_varint(number, written.data()))) rows_.push_back(std::byte{byte});
-  forms_[number].write(row, rows_);
-  if (rows_.size() >= rows_size) end_rows();
+  std::uint8_t* const begin = rows_.data();
+  if (rows_size_ == 0) begin[rows_size_++] = static_cast<std::uint8_t>(rows_mark);
+  rows_size_ = static_cast<std::size_t>(forms_[number].write(row, straight::put_varint(number, begin + rows_size_)) - begin);
+  if (rows_size_ >= rows_size) end_rows();
 }
 
 void EntryFileOut::finish() {
@@ -77,9 +76,9 @@ std::size_t EntryFileOut::number_of(const straight::Form& form) {
 }
 
 void EntryFileOut::end_rows() {
-  if (rows_.empty()) return;
-  frame(rows_);
-  rows_.clear();
+  if (rows_size_ == 0) return;
+  frame(std::as_bytes(std::span(rows_).first(rows_size_)));
+  rows_size_ = 0;
 }
 
 void EntryFileOut::frame(std::span<const std::byte> content) {

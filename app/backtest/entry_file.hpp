@@ -38,7 +38,8 @@ class EntryFileOut {
 
   LineFile file_;
   std::vector<std::byte> bytes_;   // scratch
-  std::vector<std::byte> rows_;    // of the frame under way; empty: none is
+  std::vector<std::uint8_t> rows_;  // of the frame under way, and room for one more
+  std::size_t rows_size_ = 0;       // 0: none is
   std::vector<EntryRows> forms_;   // by number
   boost::unordered_flat_map<std::uint64_t, std::size_t> numbers_;  // of forms, by their fingerprint
 };

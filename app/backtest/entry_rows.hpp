@@ -14,14 +14,24 @@ namespace tally::backtest {
 
 class EntryRows {
  public:
-  // Both go on from the row before.
-  void write(const straight::Row& row, std::vector<std::byte>& out);
+  static constexpr std::size_t size_max = straight::Row::values_max * straight::Row::room;  // of a row, and what it scribbles
+
+  // Both go on from the row before. Returns the end.
+  std::uint8_t* write(const straight::Row& row, std::uint8_t* to);
   // Throws StoredError where there is no such row.
   void read(StoreReader& in, std::span<const straight::As> kinds, straight::Row& row);
 
  private:
   using Number = unsigned __int128;  // which wraps round, and so comes back
-  std::vector<Number> last_;         // distances
+  struct Place {
+    Number distance = 0;     // in the last row
+    std::size_t before = 0;  // the place of the number before, of its kind; its own: there is none
+  };
+
+  template <class KindOf>
+  void begin(std::size_t values, const KindOf& kind_of);
+
+  std::vector<Place> places_;
 };
 
 }  // namespace tally::backtest

@@ -120,7 +120,7 @@ class Row {
   struct Halves {
     std::uint64_t low;
     std::int64_t high;
-    Int128 whole() const { return static_cast<Int128>(high) << 64 | low; }
+    Int128 whole() const { return std::bit_cast<Int128>(*this); }
   };
   struct Value {
     As as;

@@ -1,0 +1,26 @@
+// Where a benchmark keeps what it encodes: bytes one behind the other, in memory that stays from one round to the next.
+#pragma once
+
+#include <cstddef>
+#include <span>
+#include <vector>
+
+namespace tally::bench {
+
+class Arena {
+ public:
+  std::vector<std::byte>& bytes() { return bytes_; }
+
+  // As much memory as it takes is asked for ahead: else whatever is stored next waits until these bytes have their place.
+  void append(std::span<const std::byte> more) {
+    constexpr std::size_t ahead = 4'096, line = 64;
+    if (bytes_.size() + ahead + more.size() <= bytes_.capacity())
+      for (std::size_t i = 0; i < more.size(); i += line) __builtin_prefetch(bytes_.data() + bytes_.size() + ahead + i, 1);
+    bytes_.insert(bytes_.end(), more.begin(), more.end());
+  }
+
+ private:
+  std::vector<std::byte> bytes_;
+};
+
+}  // namespace tally::bench
