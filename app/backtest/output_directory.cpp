@@ -1,15 +1,20 @@
 #include "app/backtest/output_directory.hpp"
 
+#include <fcntl.h>
+
 #include <cerrno>
 #include <system_error>
 
 #include "app/exit_code.hpp"
+#include "persistence/open_file.hpp"
 
 namespace tally::backtest {
 
 namespace fs = std::filesystem;
 
 namespace {
+
+constexpr std::uint64_t piece = 1 << 19;  // that the disk is given at a time
 
 void check_free(const fs::path& directory, bool overwrite) {
   if (!fs::exists(directory)) return;
@@ -58,6 +63,12 @@ void LineFile::bytes(const void* data, std::size_t count) {
   errno = 0;
   out_.write(static_cast<const char*>(data), static_cast<std::streamsize>(count));
   if (!out_) failed(file_);
+  size_ += count;
+  if (size_ < sent_ + piece + buffer_.size()) return;
+  const std::uint64_t end = (size_ - buffer_.size()) / piece * piece;
+  ::sync_file_range(OpenFile(file_, O_RDONLY).number(), static_cast<off_t>(sent_), static_cast<off_t>(end - sent_),
+                    SYNC_FILE_RANGE_WRITE);  // where that fails, so does commit()
+  sent_ = end;
 }
 
 void LineFile::finish() {

@@ -30,7 +30,7 @@ class OutputDirectory {
 };
 
 // Lines into a file of such a directory. What cannot be written is told as soon as it is known, by finish() at the latest:
-// std::system_error.
+// std::system_error. The disk takes a long file while it grows, so that commit() has little to wait for.
 class LineFile {
  public:
   explicit LineFile(const std::filesystem::path& file);
@@ -42,6 +42,7 @@ class LineFile {
   std::filesystem::path file_;
   std::string buffer_;
   std::ofstream out_;
+  std::uint64_t size_ = 0, sent_ = 0;  // about: bytes in all, and those that are on their way to the disk
 };
 
 }  // namespace tally::backtest
