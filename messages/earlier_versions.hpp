@@ -29,12 +29,12 @@ std::size_t fields_said(const M& message) {
 }
 
 // The oldest version that can say `message`, and how many fields it has.
-struct Said {
+struct OldestVersion {
   std::uint16_t version;
   std::size_t fields;
 };
 template <class M>
-Said oldest_version(const M& message) {
+OldestVersion oldest_version(const M& message) {
   constexpr About about = M::about;
   constexpr std::size_t before = about.version - 1;
   if constexpr (before > 0) {

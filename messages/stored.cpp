@@ -97,7 +97,7 @@ void store_event(const Event& event, StoreWriter& out) {
         if constexpr (std::same_as<M, Opaque>) {
           put_body(body.number, body.version, [&] { store_body(event.body, out); });
         } else {
-          const Said said = oldest_version(body);
+          const OldestVersion said = oldest_version(body);
           put_body(M::about.number, said.version, [&] { store_fields(body, said.fields, out); });
         }
       },

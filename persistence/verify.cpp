@@ -148,11 +148,11 @@ void check_all(const fs::path& directory, LogDatabase::Mode mode, VerifyReport& 
                          std::to_string(marks.of(*used).acknowledged) + " of it were acknowledged");
 }
 
-VerifyReport look(const fs::path& directory, Owner owner) {
+VerifyReport look(const fs::path& directory, JournalOwner owner) {
   VerifyReport report;
   try {
     check_marker(directory);
-    if (owner == Owner::node) replication::require_identity(directory);
+    if (owner == JournalOwner::node) replication::require_identity(directory);
   } catch (const std::exception& error) {
     report.trouble = error.what();
     return report;
@@ -197,7 +197,7 @@ bool VerifyReport::sound() const {
 
 // A log that is being written may be read across a flush or a compaction: files that its list names are gone by then. What is
 // damaged stays so; what only went by does not look the same twice.
-VerifyReport verify(const fs::path& directory, Owner owner) {
+VerifyReport verify(const fs::path& directory, JournalOwner owner) {
   if (fs::is_directory(directory)) require_readable(directory);
   VerifyReport report = look(directory, owner);
   for (int again = 0; again < looks_max && !report.sound() && is_journal_held(directory); ++again) {

@@ -32,9 +32,9 @@ struct VerifyReport {
 };
 
 // The journal in a backup belongs to no node, and lacks the file that says to which.
-enum class Owner { node, nobody };
+enum class JournalOwner { node, nobody };
 
 // Never throws for damage; that is what it reports. Throws std::system_error where a file may not be read.
-VerifyReport verify(const std::filesystem::path& directory, Owner owner = Owner::node);
+VerifyReport verify(const std::filesystem::path& directory, JournalOwner owner = JournalOwner::node);
 
 }  // namespace tally

@@ -7,11 +7,11 @@
 namespace tally {
 
 template <class T>
-class Column {
+class RowColumn {
  public:
-  explicit Column(std::size_t rows) : memory_(rows, boost::container::default_init), rows_(memory_) {}
-  Column(const Column&) = delete;
-  Column& operator=(const Column&) = delete;
+  explicit RowColumn(std::size_t rows) : memory_(rows, boost::container::default_init), rows_(memory_) {}
+  RowColumn(const RowColumn&) = delete;
+  RowColumn& operator=(const RowColumn&) = delete;
 
   T& operator[](std::size_t row) const { return rows_[row]; }
   operator std::span<T>() const { return rows_; }

@@ -117,13 +117,13 @@ FillSplit split_fill(const Batch& batch, const OrderFilled& fill) {
 
   const std::size_t count = batch.members.size();
   const std::int64_t sign = fill.side == Side::buy ? 1 : -1;
-  const Column<std::int64_t> parts(count);
+  const RowColumn<std::int64_t> parts(count);
   allot(batch.shares, batch.weight, batch.given() + lots, parts);
   for (std::size_t i = 0; i < count; ++i) parts[i] -= batch.shares[i].allotted;
-  const Column<Money> fees(count);
+  const RowColumn<Money> fees(count);
   share_out(fill.fee - notional(fill.last_price, fill.kept, batch.multiplier), parts, lots, batch.shares, fees);
   const bool keeps = fill.kept != Quantity{};
-  const Column<Quantity> kept(keeps ? count : 0);
+  const RowColumn<Quantity> kept(keeps ? count : 0);
   if (keeps) share_out(fill.kept, parts, lots, batch.shares, kept);
 
   FillSplit split;
@@ -157,7 +157,7 @@ InternalNettingSettled settle_cross(const Batch& batch, const MidPriceCaptured& 
   TALLY_ASSERT(batch.shares.empty() && crossed > 0);
 
   const std::vector<Share> shares = shares_of(batch, heavier);
-  const Column<std::int64_t> parts(shares.size());
+  const RowColumn<std::int64_t> parts(shares.size());
   allot(shares, sides.on(heavier), crossed, parts);
 
   InternalNettingSettled settled;

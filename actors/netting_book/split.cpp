@@ -59,7 +59,7 @@ class Calendar {
   std::uint16_t operator[](std::size_t row) const { return places_[row]; }
 
  private:
-  Column<std::uint16_t> places_;
+  RowColumn<std::uint16_t> places_;
   std::array<std::uint32_t, never + 1> rows_at_{};
 };
 
@@ -105,7 +105,7 @@ void divide(Amount amount, std::span<const std::int64_t> parts, std::int64_t par
     each -= 1;
   }
   const ProRata owed(static_cast<std::int64_t>(rest), parts_total);
-  const Column<std::uint64_t> missing(parts.size());
+  const RowColumn<std::uint64_t> missing(parts.size());
   auto left = static_cast<std::int64_t>(rest);
   std::int64_t total = 0;
   std::int64_t open = 0;
@@ -137,7 +137,7 @@ std::uint64_t tie_of(std::string_view batch, std::string_view subscription) {
 void allot(std::span<const Share> shares, std::int64_t weight_total, std::int64_t given, std::span<std::int64_t> allotments) {
   TALLY_ASSERT(weight_total > 0 && given >= 0 && allotments.size() == shares.size());
   const ProRata owed(given, weight_total);
-  const Column<std::uint64_t> missing(shares.size());
+  const RowColumn<std::uint64_t> missing(shares.size());
   std::int64_t left = given;
   std::int64_t weights = 0;
   std::int64_t open = 0;

@@ -102,7 +102,7 @@ auto refused_where_full(Does does) {
 }
 
 BackupReport verified(const fs::path& journal, const Committed& at_least) {
-  const VerifyReport found = verify(journal, Owner::nobody);
+  const VerifyReport found = verify(journal, JournalOwner::nobody);
   BackupReport report;
   for (const ShardReport& shard : found.shards) {
     if (shard.first_bad)

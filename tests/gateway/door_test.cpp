@@ -93,7 +93,7 @@ TEST_CASE("An investor's answers are those of a world without the others") {
   std::size_t seen = 0;
   for (const std::string& path : paths_of("ann", "ann-btc", "trend")) {
     CAPTURE(path);
-    const Said one = with_others.get(path, here), other = alone.get(path, there);
+    const HttpReply one = with_others.get(path, here), other = alone.get(path, there);
     CHECK(one.status == other.status);
     CHECK(json::serialize(without_places(one.json())) == json::serialize(without_places(other.json())));
     for (const char* trace : {"bob", "77713", "70013", "turn", "SPY"}) CHECK(one.body.find(trace) == std::string::npos);
@@ -103,7 +103,7 @@ TEST_CASE("An investor's answers are those of a world without the others") {
   // What belongs to another is not forbidden: there is no such thing.
   for (const std::string& path : paths_of("bob", "bob-spy", "turn")) {
     CAPTURE(path);
-    const Said one = with_others.get(path, here), other = alone.get(path, there);
+    const HttpReply one = with_others.get(path, here), other = alone.get(path, there);
     CHECK(one.status == other.status);
     CHECK(json::serialize(without_places(one.json())) == json::serialize(without_places(other.json())));
   }
@@ -117,7 +117,7 @@ TEST_CASE("A provider sees what follows its own source, and nobody's money") {
   std::size_t seen = 0;
   for (const std::string& path : paths_of("ann", "ann-btc", "trend")) {
     CAPTURE(path);
-    const Said said = console.get(path, turn);
+    const HttpReply said = console.get(path, turn);
     if (said.status != 200) continue;
     ++seen;
     for (const char* trace : {"ann", "trend", "BTC-USD", "77713", "70013"}) CHECK(said.body.find(trace) == std::string::npos);
@@ -171,7 +171,7 @@ TEST_CASE("A command has the keys, answers and refusals of the command line, and
   console.catch_up(ada);
   const std::string path = "/v1/accounts/demo/commands",
                     deposit = R"({"message":"DepositFunds","investor":"ann","amount":"500"})";
-  const Said first = console.ask("POST", path, ada, deposit, "Idempotency-Key: once\r\n");
+  const HttpReply first = console.ask("POST", path, ada, deposit, "Idempotency-Key: once\r\n");
   REQUIRE(first.status == 200);
   CHECK(first.json().at("key") == "once");
   CHECK_FALSE(first.json().at("repeated").as_bool());
@@ -179,10 +179,10 @@ TEST_CASE("A command has the keys, answers and refusals of the command line, and
   CHECK(
       console.ask("POST", path, ada, R"({"message":"DepositFunds","investor":"ann","amount":"501"})", "Idempotency-Key: once\r\n")
           .status == 422);
-  const Said denied = console.ask("POST", path, ada, R"({"message":"DepositFunds","investor":"ann","amount":"0.001"})");
+  const HttpReply denied = console.ask("POST", path, ada, R"({"message":"DepositFunds","investor":"ann","amount":"0.001"})");
   CHECK(denied.status == 422);
   CHECK_FALSE(denied.json().at("rule").as_string().empty());
-  const Said halted = console.ask("POST", path, ada, R"({"message":"HaltTrading","by":"somebody else","reason":"lunch"})");
+  const HttpReply halted = console.ask("POST", path, ada, R"({"message":"HaltTrading","by":"somebody else","reason":"lunch"})");
   REQUIRE(halted.status == 200);
   CHECK(halted.body.find("somebody") == std::string::npos);
   CHECK(halted.body.find("\"by\":\"ada\"") != std::string::npos);
@@ -195,13 +195,13 @@ TEST_CASE("Stop and flatten name who has stopped, as the commands do, and close 
   console.story.subscribe("ann-spy", "ann", "trend", "SPY", "1000");  // holds nothing
   const std::string ada = console.token("ada", Role::operator_);
   console.catch_up(ada);
-  const auto remark = [](const Said& said) {
+  const auto remark = [](const HttpReply& said) {
     const json::array remarks = said.json().at("remarks").as_array();
     return remarks.size() == 1 ? std::string(remarks[0].as_string()) : "";
   };
   console.story.node().node().inject_fault(Symbol("demo"), {EntityKind::subscription, Symbol("ann-spy")}, 3, "drill");
   for (int again = 0; again < 2; ++again) {
-    const Said flattened = console.ask("POST", "/v1/accounts/demo/flatten", ada, R"({"confirm":true})");
+    const HttpReply flattened = console.ask("POST", "/v1/accounts/demo/flatten", ada, R"({"confirm":true})");
     REQUIRE(flattened.status == 200);
     CHECK(remark(flattened).starts_with("subscription/ann-spy has stopped"));
     REQUIRE(flattened.json().at("positions").as_array().size() == 1);
@@ -209,7 +209,7 @@ TEST_CASE("Stop and flatten name who has stopped, as the commands do, and close 
   }
   console.story.node().node().inject_fault(Symbol("demo"), {EntityKind::netting_book, Symbol("SPY")}, 3, "drill");
   for (int again = 0; again < 2; ++again) {
-    const Said stopped = console.ask("POST", "/v1/accounts/demo/stop", ada, "{}");
+    const HttpReply stopped = console.ask("POST", "/v1/accounts/demo/stop", ada, "{}");
     REQUIRE(stopped.status == 200);
     CHECK(remark(stopped).starts_with("netting_book/SPY has stopped"));
   }
@@ -247,7 +247,7 @@ TEST_CASE("A browser's change needs the page's own Origin") {
   CHECK(console.ask("POST", "/v1/login", "", login).status == 403);
   CHECK(console.ask("POST", "/v1/login", "", login, "Origin: http://evil.example\r\n").status == 403);
   CHECK(console.ask("POST", "/v1/login", "", R"({"name":"ada","password":"wrong horse"})", own).status == 401);
-  const Said in = console.ask("POST", "/v1/login", "", login, own);
+  const HttpReply in = console.ask("POST", "/v1/login", "", login, own);
   REQUIRE(in.status == 200);
   const std::size_t at = in.head.find("tally_session=");
   REQUIRE(at != std::string::npos);

@@ -7,7 +7,7 @@ namespace json = boost::json;
 namespace {
 
 json::object story_of(const RunningConsole& console, const std::string& token, const std::string& offset) {
-  const Said said = console.get("/v1/accounts/demo/entries/" + offset, token);
+  const HttpReply said = console.get("/v1/accounts/demo/entries/" + offset, token);
   INFO(offset << ": " << said.body);
   REQUIRE(said.status == 200);
   return said.json().at("row").as_object();

@@ -18,7 +18,7 @@
 
 namespace tally {
 
-struct Said {
+struct HttpReply {
   int status = 0;
   std::string head;
   std::string body;
@@ -45,7 +45,7 @@ class RunningConsole {
   }
 
   // As it is written: `head` are further lines, each with its end.
-  Said raw(const std::string& text) const {
+  HttpReply raw(const std::string& text) const {
     auto socket = LineSocket::connect_tcp(address_, 20);
     REQUIRE(socket);
     socket->give_up_after(20);
@@ -58,7 +58,7 @@ class RunningConsole {
     std::array<char, 65'536> piece{};
     for (ssize_t size = 0; (size = ::read(socket->fd(), piece.data(), piece.size())) > 0;)
       all.append(piece.data(), static_cast<std::size_t>(size));
-    Said said;
+    HttpReply said;
     if (all.size() > 12) said.status = std::stoi(all.substr(9, 3));
     const std::size_t end = all.find("\r\n\r\n");
     if (end == std::string::npos) return said;
@@ -67,20 +67,20 @@ class RunningConsole {
     return said;
   }
 
-  Said ask(const std::string& verb, const std::string& path, const std::string& token, const std::string& body = "",
-           const std::string& head = "") const {
+  HttpReply ask(const std::string& verb, const std::string& path, const std::string& token, const std::string& body = "",
+                const std::string& head = "") const {
     std::string text = verb + ' ' + path + " HTTP/1.1\r\nHost: " + address_ + "\r\nConnection: close\r\n" + head;
     if (!token.empty()) text += "Authorization: Bearer " + token + "\r\n";
     if (verb != "GET") text += "Content-Type: application/json\r\nContent-Length: " + std::to_string(body.size()) + "\r\n";
     return raw(text + "\r\n" + body);
   }
-  Said get(const std::string& path, const std::string& token) const { return ask("GET", path, token); }
+  HttpReply get(const std::string& path, const std::string& token) const { return ask("GET", path, token); }
 
   // Until the console has all that the node has.
   void catch_up(const std::string& token) const {
     const Offset end = story_end();  // who comes and goes is put on record meanwhile
     for (int tries = 0; tries < 6'000; ++tries) {
-      const Said said = get("/v1/accounts/demo/span", token);
+      const HttpReply said = get("/v1/accounts/demo/span", token);
       if (said.status == 200 && std::stoull(std::string(said.json().at("offset").as_string())) >= end) return;
       std::this_thread::sleep_for(std::chrono::milliseconds(10));
     }

@@ -53,7 +53,7 @@ TEST_CASE("A journal with entries that lost its id is refused, and gets no other
   CHECK_THROWS_AS(JournalAtRest(directory.path()), JournalCorrupt);
   CHECK_THROWS_AS(node_identity(directory.path()), JournalCorrupt);
   CHECK_FALSE(verify(directory.path()).sound());
-  CHECK(verify(directory.path(), Owner::nobody).sound());
+  CHECK(verify(directory.path(), JournalOwner::nobody).sound());
   CHECK_FALSE(fs::exists(file));
 }
 
