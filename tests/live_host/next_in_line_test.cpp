@@ -30,6 +30,12 @@ caf::behavior counting(caf::event_based_actor* self, std::set<std::thread::id>* 
   }};
 }
 
+// With an argument: for a function without any CAF goes through a null pointer.
+template <caf::spawn_options Options = caf::no_spawn_options, class Behave>
+caf::actor actor_of(caf::actor_system& system, Behave behave) {
+  return system.spawn<Options>([](caf::event_based_actor* self, Behave how) { return how(self); }, behave);
+}
+
 }  // namespace
 
 TEST_CASE("Two actors that wake each other stay on one thread") {
@@ -52,12 +58,12 @@ TEST_CASE("Two actors that wake each other without end do not keep the only thre
   const auto endless = [](caf::event_based_actor* self) -> caf::behavior {
     return {[=](int turn) { self->send(caf::actor_cast<caf::actor>(self->current_sender()), turn); }};
   };
-  const caf::actor one = system.spawn(endless);
-  const caf::actor other = system.spawn(endless);
+  const caf::actor one = actor_of(system, endless);
+  const caf::actor other = actor_of(system, endless);
   caf::send_as(one, other, 1);
   std::promise<void> heard;
   const caf::actor third =
-      system.spawn([&heard](caf::event_based_actor*) -> caf::behavior { return {[&heard](int) { heard.set_value(); }}; });
+      actor_of(system, [&heard](caf::event_based_actor*) -> caf::behavior { return {[&heard](int) { heard.set_value(); }}; });
   caf::anon_send(third, 1);
   CHECK(heard.get_future().wait_for(patience) == std::future_status::ready);
   for (const caf::actor& actor : {one, other, third}) caf::anon_send_exit(actor, caf::exit_reason::kill);
@@ -72,14 +78,14 @@ TEST_CASE("Of more actors than a thread has places, woken at once, others run th
   std::vector<caf::actor> crowd;
   // The first keeps its thread until the last has run: behind it in the same places, the last never would. Nobody is at work
   // before he is woken, or another thread might take his turn.
-  crowd.push_back(system.spawn<caf::lazy_init>([&](caf::event_based_actor*) -> caf::behavior {
+  crowd.push_back(actor_of<caf::lazy_init>(system, [&](caf::event_based_actor*) -> caf::behavior {
     return {[&](int) { first_ran.set_value(last.wait_for(patience) == std::future_status::ready); }};
   }));
   while (crowd.size() < NextInLine::places)
-    crowd.push_back(system.spawn<caf::lazy_init>([](caf::event_based_actor*) -> caf::behavior { return {[](int) {}}; }));
-  crowd.push_back(system.spawn<caf::lazy_init>(
+    crowd.push_back(actor_of<caf::lazy_init>(system, [](caf::event_based_actor*) -> caf::behavior { return {[](int) {}}; }));
+  crowd.push_back(actor_of<caf::lazy_init>(system, 
       [&](caf::event_based_actor*) -> caf::behavior { return {[&](int) { last_ran.set_value(); }}; }));
-  const caf::actor caller = system.spawn([&crowd](caf::event_based_actor* self) -> caf::behavior {
+  const caf::actor caller = actor_of(system, [&crowd](caf::event_based_actor* self) -> caf::behavior {
     return {[&crowd, self](int) {
       for (const caf::actor& member : crowd) self->send(member, 1);
     }};

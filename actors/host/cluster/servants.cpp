@@ -163,10 +163,11 @@ class TlsDoorman : public caf::io::network::doorman_impl {
     }
     const caf::intrusive_ptr<TlsDoorman> self(this);
     auto& system = parent()->system();
-    system.spawn<caf::detached>([self, &system, accepted, place = *place] {
-      self->greet(system, std::move(*accepted));
+    const auto shake_hands = [self, &system, place = *place](const std::shared_ptr<Socket>& socket) {
+      self->greet(system, std::move(*socket));
       self->strangers_.leave(place);
-    });
+    };
+    system.spawn<caf::detached>(shake_hands, accepted);  // for a function without arguments CAF goes through a null pointer
     return true;
   }
 

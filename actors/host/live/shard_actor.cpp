@@ -20,10 +20,9 @@ constexpr Offset unsaved_at_end_max = 256;  // entries that a clean stop leaves 
 void keep_aside(caf::actor_system& system, std::shared_ptr<Journal> journal, Symbol shard,
                 std::vector<Journal::SnapshotRow> rows) {
   if (rows.empty()) return;
-  system.spawn<caf::detached>([journal = std::move(journal), shard,
-                               kept = std::make_shared<const std::vector<Journal::SnapshotRow>>(std::move(rows))] {
-    journal->put_snapshots(shard, *kept);
-  });
+  const auto kept = std::make_shared<const std::vector<Journal::SnapshotRow>>(std::move(rows));
+  const auto keep = [journal = std::move(journal), kept](Symbol of) { journal->put_snapshots(of, *kept); };
+  system.spawn<caf::detached>(keep, shard);  // for a function without arguments CAF goes through a null pointer
 }
 
 }  // namespace
