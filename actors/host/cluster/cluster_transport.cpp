@@ -188,6 +188,8 @@ class Hub : public caf::event_based_actor {
           stopping_ = true;
           pump();
           broker_ = nullptr;
+          doors_.clear();   // a handle may be its own, and would keep it for ever
+          hubs_.clear();
           stop.stopped->set_value();
           quit();
         },
