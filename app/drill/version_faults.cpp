@@ -9,6 +9,7 @@ namespace tally::drill {
 namespace {
 
 bool same_content(const std::filesystem::path& one, const std::filesystem::path& other) {
+  if (std::filesystem::equivalent(one, other)) return true;
   if (std::filesystem::file_size(one) != std::filesystem::file_size(other)) return false;
   std::ifstream left(one, std::ios::binary), right(other, std::ios::binary);
   return std::equal(std::istreambuf_iterator<char>(left), {}, std::istreambuf_iterator<char>(right));
