@@ -89,7 +89,7 @@ void Child::wait_for_reports(std::size_t count) {
 std::vector<std::uint64_t> Child::reports() {
   read_reports(0);
   std::vector<std::uint64_t> numbers(raw_.size() / sizeof(std::uint64_t));
-  std::memcpy(numbers.data(), raw_.data(), numbers.size() * sizeof(std::uint64_t));
+  if (!numbers.empty()) std::memcpy(numbers.data(), raw_.data(), numbers.size() * sizeof(std::uint64_t));
   return numbers;
 }
 
