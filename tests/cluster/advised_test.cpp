@@ -87,7 +87,8 @@ class Cluster {
   std::string leader() const {
     const Ended ended = ask("cluster account list --json --data " + nodes_.begin()->first);
     if (ended.code != 0) return {};
-    const json::value* const name = ended.parsed().at(0).as_object().if_contains("leader");
+    const json::value accounts = ended.parsed();
+    const json::value* const name = accounts.at(0).as_object().if_contains("leader");
     return name ? std::string(name->as_string()) : std::string();
   }
   void kill(const std::string& name) {

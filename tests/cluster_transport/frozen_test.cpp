@@ -95,10 +95,13 @@ TEST_CASE("A frozen peer is noticed, costs at most 64 MiB, and is met again when
   REQUIRE_FALSE(one.reaches(2));
   CHECK(one.peer(2).trouble == "nothing was heard from it");
   CHECK(waiting_most <= SessionSettings{}.waiting_bytes_max);
-  CHECK(memory_most <= before + SessionSettings{}.waiting_bytes_max + (16u << 20));
+  [[maybe_unused]] const std::size_t memory_max = before + SessionSettings{}.waiting_bytes_max + (16u << 20);
   for (int i = 0; i < 2'000; ++i) one.transport.send(2, Lane::log, Frame(64'000));   // 122 MiB for somebody who is away
   CHECK(one.peer(2).waiting_bytes == 0);
-  CHECK(resident_bytes() <= before + SessionSettings{}.waiting_bytes_max + (16u << 20));
+#ifndef __SANITIZE_ADDRESS__   // which holds on to what was freed
+  CHECK(memory_most <= memory_max);
+  CHECK(resident_bytes() <= memory_max);
+#endif
   child.go_on();
   REQUIRE(eventually([&] { return one.reaches(2); }));
 }

@@ -172,7 +172,7 @@ class Writing {
     const std::string data = stored ? bytes : deflated(bytes, -MAX_WBITS), name = "bars.csv";
     const auto number = [](std::size_t value, int size) {
       std::string out;
-      for (int i = 0; i < size; ++i) out += static_cast<char>(value >> (8 * i) & 0xFF);
+      for (int i = 0; i < size; ++i, value >>= 8) out += static_cast<char>(value & 0xFF);
       return out;
     };
     const auto checksum = crc32(0, reinterpret_cast<const Bytef*>(bytes.data()), static_cast<uInt>(bytes.size()));
