@@ -29,11 +29,12 @@ TEST_CASE("A row says by how much each number's distance to the one before it of
     row.add(std::string_view("ab"));
     row.add(As::count, sequence);
     row.add(As::number, bid);
+    row.add(As::number, bid + 2);
     return row;
   };
   EntryRows rows;
-  CHECK(written(rows, row_of(10, 100, 7, 99)) == Bytes{20, 0xC8, 1, 2, 'a', 'b', 5, 1});
-  CHECK(written(rows, row_of(12, 97, 9, 96)) == Bytes{4, 5, 2, 'a', 'b', 0, 0});
+  CHECK(written(rows, row_of(10, 100, 7, 99)) == Bytes{20, 0xC8, 1, 2, 'a', 'b', 5, 1, 4});
+  CHECK(written(rows, row_of(12, 97, 9, 96)) == Bytes{4, 5, 2, 'a', 'b', 0, 0, 0});
 }
 
 TEST_CASE("Rows are read as they were written, however far their numbers are apart") {

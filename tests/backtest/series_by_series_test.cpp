@@ -66,7 +66,7 @@ TEST_CASE("Gaps are those that one finds bar by bar, up to where a run was stopp
 }
 
 TEST_CASE("A trip is best at the first of its highest bars, and worst at the first of its lowest") {
-  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     CAPTURE(seed);
     std::mt19937_64 random(seed);
     const std::vector<MarketChunk> chunks = market_of(random);
@@ -75,7 +75,7 @@ TEST_CASE("A trip is best at the first of its highest bars, and worst at the fir
     bought.quantity.value = sold.quantity.value = Quantity::whole(1);
     bought.price.value = sold.price.value = Price::whole(104);
     bought.at = chunks.front().bars.front().opened_at + static_cast<std::int64_t>(random() % 600) * minute / 2;
-    sold.at = bought.at + static_cast<std::int64_t>(1 + random() % 500) * minute / 2;
+    sold.at = bought.at + static_cast<std::int64_t>(1 + random() % (seed % 4 == 0 ? 500 : 20)) * minute / 2;
     sold.side = Side::sell;
 
     RoundTrips trips(all_series);

@@ -290,7 +290,9 @@ TEST_CASE("What a forgotten order traded is nobody's drift again, however it was
       session.take(NetOrderRequested{batch(n), Side::buy, lots(1), 1});
   }
   REQUIRE(session.state().find(paid.trade.order) == nullptr);
-  const ReportMismatched told = only<ReportMismatched>(session.take(paid)).at(0);
+  const auto all = only<ReportMismatched>(session.take(paid));
+  REQUIRE(all.size() == 1);  // nothing of its fee in another asset
+  const ReportMismatched& told = all[0];
   CHECK(told.rule == RuleId("UNKNOWN_ORDER"));
   CHECK(told.quantity == Quantity{});
   CHECK(told.fee == Money{});

@@ -141,6 +141,36 @@ TEST_CASE("However many subscriptions cannot free their part of a withdrawal, it
   CHECK(world.cash_everywhere() == world.moved_in + world.traded);
 }
 
+TEST_CASE("The others are asked for the rest as far as it is the investor's, without old prices, and not for ever") {
+  Investor::State state;
+  const auto holds = [&](const char* name, int cash, int position) {
+    Investor::Holding& holding = state.holdings[SubscriptionId(name)];
+    holding.product = ProductId("BTC-USD");
+    holding.terms = usual_terms();
+    holding.stake = {Money::whole(cash), Quantity::whole(position)};
+  };
+  holds("owes", -300, 0);
+  holds("has", 0, 10);
+  state.marks[ProductId("BTC-USD")] = hundred;
+  state.withdrawal = {IdempotencyKey("w1"), Money::whole(900), cent, {}, {SubscriptionId("owes")}, 1};
+  const auto last_decided = [&] {
+    std::uint64_t sequence = 0;
+    std::vector<Event> events;
+    Out<Investor::Events> out({}, sequence, events);
+    Investor::decide(state, CapitalReleased{}, {{}, Symbol("ada"), {}, {}, newest_rules}, out);
+    REQUIRE_FALSE(events.empty());
+    return events.back().body;
+  };
+
+  const std::vector<WithdrawalRow> rows = std::get<WithdrawalRequested>(last_decided()).rows;
+  REQUIRE(rows.size() == 1);
+  CHECK(rows[0].amount == Money::whole(700));
+  CHECK(rows[0].mark == Price{});
+
+  state.withdrawal->requests = Investor::withdrawal_requests_max;
+  CHECK(std::holds_alternative<WithdrawalSettled>(last_decided()));
+}
+
 TEST_CASE("A withdrawal waits for the opening that works, which it cancels") {
   Invested world("0.1", {"ada-1"});
   world.signal(-1, "s2", hundred);

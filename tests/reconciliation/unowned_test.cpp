@@ -288,7 +288,11 @@ TEST_CASE("Shares are the whole drift, each of its sign and of somebody who trad
   REQUIRE(ours.state().drifts.size() == 1);
 
   const Money before = ours.state().cash;
-  give({share("sub-1", -3), share("sub-2", -2)});
+  std::vector<std::string> steps;  // each share begins where the one before it ended
+  for (const Message& said : give({share("sub-1", -3), share("sub-2", -2)}))
+    if (const auto* part = std::get_if<DriftDetected>(&said))
+      steps.push_back(part->expected.text() + " to " + part->reported.text());
+  CHECK(steps == std::vector<std::string>{"0 to -3", "-3 to -5"});
   CHECK(ours.state().drifts.empty());
   CHECK(ours.state().drift_count == drift + 2);
   CHECK(ours.state().positions.at(ProductId("BTC")).ours == Quantity::whole(-5));

@@ -98,6 +98,8 @@ TEST_CASE("What was said under a key long ago never comes back over what was sai
   account.halt("two");
   CHECK(account.give(request).empty());
   CHECK(account.give(confirm).empty());
+  CHECK(has<RearmRequested>(account.give(RequestRearm{IdempotencyKey("again"), OperatorId("ada"), "looked"})));
+  CHECK(account.give(confirm).empty());  // nor does it answer a later request
   CHECK(denied_by(account.judge("BTC", {{0, 1}})) == "TRADING_HALTED");
 }
 

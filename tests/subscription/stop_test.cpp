@@ -91,6 +91,17 @@ TEST_CASE("A signal that waits for a closing is void when openings are stopped; 
   }
 }
 
+TEST_CASE("A flat that waits for an opening is not void when openings are stopped: what fills all the same is closed for it") {
+  Alone world;
+  world.signal(1, "s1", hundred);
+  const IntentId opening = world.working();
+  world.signal(0, "s2", hundred);
+  world.submit({world.return_of(opening, {}, "SIGNALS_STOPPED")});
+  const IntentCreated closing = one<IntentCreated>(world.fill(opening, Quantity::whole(1), hundred));
+  CHECK(closing.reason == IntentReason::forced_flat);
+  CHECK(closing.close == Quantity::whole(-1));
+}
+
 TEST_CASE("A signal that came while the subscription was inactive opens nothing when it is active again; the next one does") {
   Alone world;
   const std::uint16_t rules = GENERATE(std::uint16_t{4}, newest_rules);
