@@ -139,7 +139,7 @@ class World {
     return submit({return_of(intent, order.left, rule)});
   }
   // Risk denies what an order opens.
-  std::vector<Message> deny(const IntentId& intent) {
+  std::vector<Message> deny(IntentId intent) {
     Order& order = orders.at(intent);
     order.left -= order.intent.open;
     if (order.left == Quantity{}) orders.erase(intent);
