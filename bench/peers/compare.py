@@ -18,7 +18,7 @@ from typing import Dict, List, NamedTuple, Optional
 HERE = Path(__file__).resolve().parent
 PACKAGES = {
     "vectorbt": ["vectorbt=0.28"],
-    "zipline": ["zipline=1.4", "alembic<1.7", "mako<1.2", "iso3166<2"],   # the newest that run on its Python
+    "zipline": ["zipline=1.4", "alembic<1.7", "mako<1.2", "iso3166<2", "importlib_resources"],   # what runs on its Python
 }
 
 
