@@ -110,7 +110,7 @@ class World {
   }
 
   // Trades `quantity` of an order. Where nothing is left, the return that the book owes comes in the same entry.
-  std::vector<Message> fill(const IntentId& intent, Quantity quantity, Price price, Money fee = {}) {
+  std::vector<Message> fill(IntentId intent, Quantity quantity, Price price, Money fee = {}) {
     Order order = orders.at(intent);
     order.left -= quantity;
     std::vector<Message> input{fill_of(order.intent, quantity, price, fee)};
@@ -147,7 +147,7 @@ class World {
         {RiskRejected{{product, BatchKind::shared, intent.number}, RuleId("POSITION_LIMIT_EXCEEDED"), "denied", {intent}}});
   }
   // Two orders meet at one mid, fee-free.
-  std::vector<Message> cross(const IntentId& buyer, const IntentId& seller, Quantity quantity, Price mid) {
+  std::vector<Message> cross(IntentId buyer, IntentId seller, Quantity quantity, Price mid) {
     InternalNettingSettled cross;
     cross.batch = {product, BatchKind::shared, buyer.number};
     cross.execution = ExecutionId("cross:" + std::to_string(++executions_));
