@@ -54,7 +54,7 @@ void RoundTrips::see(std::span<const BarObserved> bars, const strategy::Closes& 
   const std::size_t ahead = 16 * seen_.size();  // where its bar of a later moment stands, mostly
   for (Held* held : held_in_[series]) {
     if (held->position == Quantity{}) continue;
-    // No branches: nobody foresees which bar is the highest so far. That one has the highest number among those that were.
+    // No branches: nobody foresees which bar is the highest so far. The last one that passed all before it counts.
     std::int64_t highest = held->highest.price.units(), lowest = held->lowest.price.units();
     std::size_t after_highest = 0, after_lowest = 0;
     const Time changed_at = held->changed_at;

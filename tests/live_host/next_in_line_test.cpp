@@ -83,7 +83,7 @@ TEST_CASE("Of more actors than a thread has places, woken at once, others run th
   }));
   while (crowd.size() < NextInLine::places)
     crowd.push_back(actor_of<caf::lazy_init>(system, [](caf::event_based_actor*) -> caf::behavior { return {[](int) {}}; }));
-  crowd.push_back(actor_of<caf::lazy_init>(system, 
+  crowd.push_back(actor_of<caf::lazy_init>(system,
       [&](caf::event_based_actor*) -> caf::behavior { return {[&](int) { last_ran.set_value(); }}; }));
   const caf::actor caller = actor_of(system, [&crowd](caf::event_based_actor* self) -> caf::behavior {
     return {[&crowd, self](int) {
