@@ -1,7 +1,7 @@
 // How the programs end. Scripts may rely on these numbers; docs/command-line.md and --help name the same ones.
 #pragma once
 
-#include "node/failure.hpp"
+#include "node/core/failure.hpp"
 
 namespace tally {
 

@@ -5,7 +5,7 @@
 #include <set>
 
 #include "app/exit_code.hpp"
-#include "node/line_socket.hpp"
+#include "node/control/line_socket.hpp"
 
 namespace tally {
 

@@ -16,9 +16,9 @@
 
 #include "bench/account.hpp"
 #include "gateway/people/people.hpp"
-#include "node/control_server.hpp"
-#include "node/journal_operations.hpp"
-#include "node/line_socket.hpp"
+#include "node/control/control_server.hpp"
+#include "node/operations/journal_operations.hpp"
+#include "node/control/line_socket.hpp"
 #include "persistence/rocksdb_journal.hpp"
 
 using namespace tally;

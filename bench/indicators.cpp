@@ -1,7 +1,7 @@
 // Indicators over the benchmark's year of minutes: bars a second of each kind behind its virtual call, of the same over columns, and
 // of the concrete classes without one, beside two bare sums in the same run.
-#include "actors/indicators/moving_average.hpp"
-#include "actors/indicators/spec.hpp"
+#include "strategy/indicators/moving_average.hpp"
+#include "strategy/indicators/spec.hpp"
 #include "bench/year.hpp"
 
 namespace {

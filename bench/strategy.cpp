@@ -1,7 +1,7 @@
 // Strategies over the benchmark's year of minutes: bars a second through compiled rules, beside the same two sums in a bare loop
 // (bench/indicators.cpp has that of indicators alone).
-#include "actors/strategy/compile.hpp"
-#include "actors/strategy/strategy.hpp"
+#include "strategy/engine/compile.hpp"
+#include "strategy/engine/strategy.hpp"
 #include "bench/year.hpp"
 
 namespace {

@@ -3,7 +3,7 @@
 //   bench_tape --benchmark_counters_tabular=true
 #include <benchmark/benchmark.h>
 
-#include "actors/venues/binance/feed.hpp"
+#include "venues/binance/feed.hpp"
 #include "bench/floor_append.hpp"
 #include "persistence/tape/tape_reader.hpp"
 #include "persistence/tape/tape_writer.hpp"

@@ -7,9 +7,9 @@
 
 #include "examples/own_broker/line_adapter.hpp"
 #include "examples/own_broker/line_exchange.hpp"
-#include "node/account_node.hpp"
+#include "node/account/account_node.hpp"
 #include "node/broker/broker_process.hpp"
-#include "node/fresh_key.hpp"
+#include "node/core/fresh_key.hpp"
 #include "node/venue/bar_shower.hpp"
 #include "node/views/account_books.hpp"
 #include "persistence/memory_journal.hpp"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/boundary/possible.hpp"
+#include "market/boundary/possible.hpp"
 #include "files/tables/table_file.hpp"
 #include "files/time_text.hpp"
 #include "files/wall_time.hpp"

@@ -4,7 +4,7 @@
 // Prices are open, high, low, close with volume, or bid_open..bid_close and ask_open..ask_close; what stands before them is the
 // key: the time, and whatever tells contracts apart (expiry_code). Further columns do not matter. A quote's volume is 0: sizes
 // that are offered are not trades. A row without one of its prices has none at all. A bar that cannot have been is refused
-// (actors/boundary/possible.hpp): a high that is not its highest price, a volume below zero, a time that has not come.
+// (market/boundary/possible.hpp): a high that is not its highest price, a volume below zero, a time that has not come.
 #pragma once
 
 #include <array>

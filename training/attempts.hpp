@@ -7,7 +7,7 @@
 #include <span>
 #include <string>
 
-#include "actors/strategy/strategy.hpp"
+#include "strategy/engine/strategy.hpp"
 
 namespace tally::training {
 

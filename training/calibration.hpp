@@ -5,7 +5,7 @@
 #include <span>
 #include <vector>
 
-#include "actors/advice/judge.hpp"
+#include "strategy/advice/judge.hpp"
 
 namespace tally::training {
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/advice/feature_set.hpp"
-#include "actors/advice/label.hpp"
-#include "actors/strategy/strategy.hpp"
+#include "strategy/advice/feature_set.hpp"
+#include "strategy/advice/label.hpp"
+#include "strategy/engine/strategy.hpp"
 #include "training/matrix.hpp"
 
 namespace tally::training {

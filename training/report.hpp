@@ -3,7 +3,7 @@
 
 #include <ostream>
 
-#include "actors/advice/model.hpp"
+#include "strategy/advice/model.hpp"
 
 namespace tally::training {
 

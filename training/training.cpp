@@ -5,8 +5,8 @@
 #include <limits>
 #include <numeric>
 
-#include "actors/advice/draws.hpp"
-#include "actors/advice/folds.hpp"
+#include "strategy/advice/draws.hpp"
+#include "strategy/advice/folds.hpp"
 #include "training/calibration.hpp"
 #include "training/xgboost_model.hpp"
 

@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "actors/advice/model.hpp"
+#include "strategy/advice/model.hpp"
 #include "training/questions.hpp"
 #include "training/xgboost.hpp"
 

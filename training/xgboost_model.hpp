@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/advice/forest.hpp"
+#include "strategy/advice/forest.hpp"
 
 namespace tally::training {
 

@@ -1,7 +1,7 @@
 // How the broker session records: its inputs, then its own events.
 #include <ranges>
 
-#include "actors/boundary/possible.hpp"
+#include "market/boundary/possible.hpp"
 #include "actors/broker_session/broker_session.hpp"
 #include "actors/broker_session/rules.hpp"
 #include "messages/assert.hpp"

@@ -1,6 +1,6 @@
 #include "actors/netting_book/entry.hpp"
 
-#include "actors/boundary/possible.hpp"
+#include "market/boundary/possible.hpp"
 #include "actors/given_back.hpp"
 
 namespace tally::netting {

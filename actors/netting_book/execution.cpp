@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/boundary/possible.hpp"
+#include "market/boundary/possible.hpp"
 #include "actors/given_back.hpp"
 #include "actors/netting_book/entry.hpp"
 #include "actors/netting_book/settlement.hpp"

@@ -1,7 +1,7 @@
 // What reconciliation records of what happened. Nothing here judges.
 #include <algorithm>
 
-#include "actors/boundary/possible.hpp"
+#include "market/boundary/possible.hpp"
 #include "actors/reconciliation/fact.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
 

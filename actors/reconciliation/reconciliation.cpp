@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "actors/boundary/possible.hpp"
+#include "market/boundary/possible.hpp"
 #include "actors/capital.hpp"
 #include "actors/denial.hpp"
 #include "actors/reconciliation/fact.hpp"

@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/boundary/possible.hpp"
+#include "market/boundary/possible.hpp"
 #include "actors/risk_authority/deadlines.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/risk_authority.hpp"

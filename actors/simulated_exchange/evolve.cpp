@@ -1,7 +1,7 @@
 // How the simulated exchange records: its inputs, then its own events.
 #include <algorithm>
 
-#include "actors/boundary/possible.hpp"
+#include "market/boundary/possible.hpp"
 #include "actors/simulated_exchange/bar_path.hpp"
 #include "actors/simulated_exchange/book.hpp"
 #include "actors/simulated_exchange/book_trading.hpp"

@@ -2,7 +2,7 @@
 #include "actors/subscription/subscription.hpp"
 
 #include "actors/given_back.hpp"
-#include "actors/lots/correction.hpp"
+#include "market/lots/correction.hpp"
 #include "actors/subscription/rules.hpp"
 #include "messages/assert.hpp"
 

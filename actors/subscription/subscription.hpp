@@ -29,7 +29,7 @@
 
 #include "actors/answered_for_ever.hpp"
 #include "actors/entity.hpp"
-#include "actors/lots/lots.hpp"
+#include "market/lots/lots.hpp"
 #include "actors/price_watch.hpp"
 
 namespace tally {

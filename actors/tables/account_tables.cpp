@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "actors/boundary/possible.hpp"
-#include "actors/lots/correction.hpp"
+#include "market/boundary/possible.hpp"
+#include "market/lots/correction.hpp"
 
 namespace tally::tables {
 namespace {

@@ -12,7 +12,7 @@
 #include <variant>
 #include <vector>
 
-#include "actors/lots/lots.hpp"
+#include "market/lots/lots.hpp"
 #include "actors/tables/rows.hpp"
 #include "messages/entry.hpp"
 

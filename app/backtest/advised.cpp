@@ -5,8 +5,8 @@
 #include <cmath>
 #include <sstream>
 
-#include "actors/advice/adviser.hpp"
-#include "actors/strategy/anchor_bars.hpp"
+#include "strategy/advice/adviser.hpp"
+#include "strategy/engine/anchor_bars.hpp"
 #include "app/backtest/chart.hpp"
 #include "app/backtest/market_feed.hpp"
 #include "app/exit_code.hpp"

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/advice/model.hpp"
+#include "strategy/advice/model.hpp"
 #include "app/backtest/run.hpp"
 
 namespace tally::backtest {

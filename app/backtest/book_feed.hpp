@@ -9,7 +9,7 @@
 #include <functional>
 #include <memory>
 
-#include "actors/market_data/depth_feed.hpp"
+#include "market/market_data/depth_feed.hpp"
 #include "app/backtest/config.hpp"
 #include "messages/message.hpp"
 

@@ -2,15 +2,15 @@
 
 #include <algorithm>
 
-#include "actors/bars/timeframe.hpp"
-#include "actors/strategy/damping.hpp"
+#include "market/bars/timeframe.hpp"
+#include "strategy/engine/damping.hpp"
 #include "app/backtest/config_contracts.hpp"
 #include "app/backtest/config_market.hpp"
 #include "app/backtest/config_terms.hpp"
 #include "files/bars/bars.hpp"
 #include "files/time_text.hpp"
 #include "files/yaml_document.hpp"
-#include "node/data_directory.hpp"
+#include "node/config/data_directory.hpp"
 
 namespace tally::backtest {
 namespace {

@@ -12,14 +12,14 @@
 #include <string>
 #include <vector>
 
-#include "actors/advice/model.hpp"
-#include "actors/strategy/advice_book.hpp"
+#include "strategy/advice/model.hpp"
+#include "strategy/engine/advice_book.hpp"
 #include "app/backtest/ranges.hpp"
 #include "files/bar_rows.hpp"
 #include "files/bars/bar_generator.hpp"
 #include "files/statistics/equity_report.hpp"
-#include "node/profile.hpp"
-#include "node/strategies/contract_binding.hpp"
+#include "node/config/profile.hpp"
+#include "node/config/contract_binding.hpp"
 #include "node/strategies/strategy_file.hpp"
 
 namespace tally::backtest {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <map>
 
-#include "actors/boundary/possible.hpp"
-#include "actors/instrument_resolver/contract_rule.hpp"
+#include "market/boundary/possible.hpp"
+#include "market/instrument_resolver/contract_rule.hpp"
 #include "app/backtest/config_market.hpp"
 #include "app/backtest/market_feed.hpp"
 #include "files/chains/future_chain_file.hpp"

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "files/text_lines.hpp"
-#include "node/venue/read_venue_models.hpp"
+#include "node/config/read_venue_models.hpp"
 
 namespace tally::backtest {
 namespace {

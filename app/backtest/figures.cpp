@@ -4,8 +4,8 @@
 #include <cmath>
 #include <stdexcept>
 
-#include "actors/statistics/ratio.hpp"
-#include "actors/statistics/tails.hpp"
+#include "strategy/statistics/ratio.hpp"
+#include "strategy/statistics/tails.hpp"
 
 namespace tally::backtest {
 namespace {

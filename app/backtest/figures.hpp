@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/statistics/sum.hpp"
+#include "strategy/statistics/sum.hpp"
 #include "app/backtest/round_trips.hpp"
 #include "files/statistics/figure_text.hpp"
 

@@ -7,7 +7,7 @@
 #include "app/exit_code.hpp"
 #include "files/bar_rows.hpp"
 #include "files/time_text.hpp"
-#include "node/data_directory.hpp"
+#include "node/config/data_directory.hpp"
 #include "node/strategies/strategy_file.hpp"
 
 namespace tally::backtest {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/boundary/possible.hpp"
+#include "market/boundary/possible.hpp"
 #include "files/bars/bar_stream.hpp"
 #include "files/wall_time.hpp"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "actors/host/backtest/engine.hpp"
-#include "actors/statistics/ratio.hpp"
+#include "strategy/statistics/ratio.hpp"
 #include "app/backtest/price_costs.hpp"
 #include "files/time_text.hpp"
 

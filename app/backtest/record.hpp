@@ -10,14 +10,14 @@
 #include <optional>
 #include <unordered_map>
 
-#include "actors/bars/session_gaps.hpp"
+#include "market/bars/session_gaps.hpp"
 #include "actors/host/backtest/strategy_set.hpp"
 #include "app/backtest/config.hpp"
 #include "app/backtest/figures.hpp"
 #include "app/backtest/rolls.hpp"
 #include "app/backtest/round_trips.hpp"
 #include "app/backtest/thinned.hpp"
-#include "node/views/denials.hpp"
+#include "node/account/denials.hpp"
 
 namespace tally::backtest {
 

@@ -12,8 +12,8 @@
 #include <map>
 #include <vector>
 
-#include "actors/lots/trade_book.hpp"
-#include "actors/strategy/closes.hpp"
+#include "market/lots/trade_book.hpp"
+#include "strategy/engine/closes.hpp"
 
 namespace tally::backtest {
 

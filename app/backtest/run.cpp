@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "messages/formats.hpp"
-#include "node/account_node.hpp"
-#include "node/command_intake.hpp"
+#include "node/account/account_node.hpp"
+#include "node/core/command_intake.hpp"
 
 namespace tally::backtest {
 namespace {

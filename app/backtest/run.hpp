@@ -8,7 +8,7 @@
 #include "actors/host/backtest/straight/speech.hpp"
 #include "app/backtest/book_feed.hpp"
 #include "app/backtest/record.hpp"
-#include "node/market_view.hpp"
+#include "node/core/market_view.hpp"
 #include "node/strategies/contract_desk.hpp"
 
 namespace tally::backtest {

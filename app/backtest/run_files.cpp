@@ -3,7 +3,7 @@
 #include <boost/json.hpp>
 #include <map>
 
-#include "actors/instrument_resolver/contract_rule.hpp"
+#include "market/instrument_resolver/contract_rule.hpp"
 #include "app/backtest/entry_file.hpp"
 #include "app/backtest/report.hpp"
 #include "files/csv_text.hpp"

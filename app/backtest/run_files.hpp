@@ -4,8 +4,8 @@
 
 #include <memory>
 
-#include "actors/statistics/falls.hpp"
-#include "actors/statistics/periods.hpp"
+#include "strategy/statistics/falls.hpp"
+#include "strategy/statistics/periods.hpp"
 #include "app/backtest/inputs.hpp"
 #include "app/backtest/output_directory.hpp"
 #include "app/backtest/run.hpp"

@@ -3,8 +3,8 @@
 #include <boost/json.hpp>
 #include <cmath>
 
-#include "actors/statistics/deflated_sharpe.hpp"
-#include "actors/statistics/sum.hpp"
+#include "strategy/statistics/deflated_sharpe.hpp"
+#include "strategy/statistics/sum.hpp"
 #include "files/csv_text.hpp"
 #include "files/shortest_text.hpp"
 #include "files/time_text.hpp"

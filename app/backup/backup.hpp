@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "messages/ids.hpp"
-#include "node/data_directory.hpp"
+#include "node/config/data_directory.hpp"
 
 namespace tally {
 

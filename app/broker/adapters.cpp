@@ -1,6 +1,6 @@
 #include "app/broker/adapters.hpp"
 
-#include "actors/venues/fix/fix_adapter.hpp"
+#include "venues/fix/fix_adapter.hpp"
 #include "messages/nearest_name.hpp"
 #include "node/broker/make_binance.hpp"
 #include "node/broker/read_fix_settings.hpp"

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/venues/broker.hpp"
+#include "venues/broker.hpp"
 #include "node/broker/broker_config.hpp"
 
 namespace tally {

@@ -11,7 +11,7 @@
 #include <filesystem>
 #include <optional>
 
-#include "node/cluster/cluster_settings.hpp"
+#include "node/config/cluster_settings.hpp"
 
 namespace tally {
 

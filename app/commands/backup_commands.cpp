@@ -6,8 +6,8 @@
 
 #include "app/backup/backup.hpp"
 #include "app/commands/current_reads.hpp"
-#include "node/node_access.hpp"
-#include "node/shard_names.hpp"
+#include "node/access/node_access.hpp"
+#include "node/core/shard_names.hpp"
 
 namespace tally {
 namespace {

@@ -5,9 +5,9 @@
 #include <iostream>
 #include <map>
 
-#include "actors/bars/resampler.hpp"
-#include "actors/indicators/number_text.hpp"
-#include "actors/indicators/spec.hpp"
+#include "market/bars/resampler.hpp"
+#include "strategy/indicators/number_text.hpp"
+#include "strategy/indicators/spec.hpp"
 #include "app/commands/bar_options.hpp"
 #include "app/commands/command_line.hpp"
 #include "app/commands/other_file.hpp"

@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "actors/bars/timeframe.hpp"
+#include "market/bars/timeframe.hpp"
 #include "files/bar_rows.hpp"
 #include "app/exit_code.hpp"
 

@@ -7,7 +7,7 @@
 #include "app/commands/command.hpp"
 #include "files/table.hpp"
 #include "app/exit_code.hpp"
-#include "node/where.hpp"
+#include "node/core/where.hpp"
 
 namespace tally {
 

@@ -8,7 +8,7 @@
 
 #include "app/stop_signal.hpp"
 #include "gateway/console/console.hpp"
-#include "node/node_access.hpp"
+#include "node/access/node_access.hpp"
 
 namespace tally {
 namespace {

@@ -2,9 +2,9 @@
 
 #include <boost/json.hpp>
 
-#include "node/cluster/cluster_settings.hpp"
-#include "node/control_client.hpp"
-#include "node/node_access.hpp"
+#include "node/config/cluster_settings.hpp"
+#include "node/control/control_client.hpp"
+#include "node/access/node_access.hpp"
 
 namespace tally {
 

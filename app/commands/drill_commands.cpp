@@ -7,7 +7,7 @@
 
 #include "app/drill/run.hpp"
 #include "files/yaml_section.hpp"
-#include "node/data_directory.hpp"
+#include "node/config/data_directory.hpp"
 #include "persistence/atomic_file.hpp"
 
 namespace tally {

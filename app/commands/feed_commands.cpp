@@ -10,9 +10,9 @@
 #include "app/stop_signal.hpp"
 #include "files/counters.hpp"
 #include "files/time_text.hpp"
-#include "node/control_client.hpp"
-#include "node/feed_config.hpp"
-#include "node/node_access.hpp"
+#include "node/control/control_client.hpp"
+#include "node/config/feed_config.hpp"
+#include "node/access/node_access.hpp"
 
 namespace tally {
 namespace {

@@ -7,8 +7,8 @@
 #include <string>
 #include <thread>
 
-#include "node/failure.hpp"
-#include "node/node_access.hpp"
+#include "node/core/failure.hpp"
+#include "node/access/node_access.hpp"
 
 namespace tally {
 

@@ -6,7 +6,7 @@
 #include "app/commands/submit.hpp"
 #include "files/staged_file.hpp"
 #include "files/time_text.hpp"
-#include "node/entity_history.hpp"
+#include "node/operations/entity_history.hpp"
 #include "node/views/intent_place.hpp"
 #include "node/views/orders.hpp"
 #include "node/views/trace_export.hpp"

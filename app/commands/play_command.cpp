@@ -10,8 +10,8 @@
 #include "app/job/bar_moments.hpp"
 #include "app/job/progress.hpp"
 #include "messages/json.hpp"
-#include "node/control_client.hpp"
-#include "node/profile.hpp"
+#include "node/control/control_client.hpp"
+#include "node/config/profile.hpp"
 
 namespace tally {
 namespace {

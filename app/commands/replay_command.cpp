@@ -12,13 +12,13 @@
 
 #include "actors/host/deterministic/verify.hpp"
 #include "actors/programs.hpp"
-#include "node/account_choice.hpp"
+#include "node/core/account_choice.hpp"
 #include "app/commands/entry_out.hpp"
 #include "app/commands/parsed.hpp"
-#include "node/account_choice.hpp"
-#include "node/node_access.hpp"
+#include "node/core/account_choice.hpp"
+#include "node/access/node_access.hpp"
 #include "app/replay/replay_player.hpp"
-#include "node/shard_names.hpp"
+#include "node/core/shard_names.hpp"
 #include "app/stop_signal.hpp"
 #include "files/time_text.hpp"
 

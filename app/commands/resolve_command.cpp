@@ -2,7 +2,7 @@
 #include <boost/json.hpp>
 #include <iostream>
 
-#include "actors/instrument_resolver/facts.hpp"
+#include "market/instrument_resolver/facts.hpp"
 #include "app/commands/parsed.hpp"
 #include "app/commands/table_options.hpp"
 #include "app/commands/tape_options.hpp"

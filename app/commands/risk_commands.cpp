@@ -10,9 +10,9 @@
 #include "app/commands/scope_options.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
-#include "node/risk_text.hpp"
+#include "node/core/risk_text.hpp"
 #include "node/views/present_prices.hpp"
-#include "node/views/shard_reading.hpp"
+#include "node/storage/shard_reading.hpp"
 
 namespace tally {
 namespace {

@@ -9,7 +9,7 @@
 #include "app/commands/submit.hpp"
 #include "messages/shape.hpp"
 #include "node/answers/stopping.hpp"
-#include "node/line_socket.hpp"
+#include "node/control/line_socket.hpp"
 
 namespace tally {
 namespace {

@@ -2,7 +2,7 @@
 #include <boost/json.hpp>
 #include <iostream>
 
-#include "actors/strategy/intent.hpp"
+#include "strategy/engine/intent.hpp"
 #include "app/commands/bar_source.hpp"
 #include "app/commands/command_line.hpp"
 #include "app/commands/name_and_value.hpp"

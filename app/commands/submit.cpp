@@ -6,8 +6,8 @@
 #include "node/answers/state_after.hpp"
 #include "messages/json.hpp"
 #include "node/answers/command_result.hpp"
-#include "node/command_intake.hpp"
-#include "node/fresh_key.hpp"
+#include "node/core/command_intake.hpp"
+#include "node/core/fresh_key.hpp"
 
 namespace tally {
 namespace {

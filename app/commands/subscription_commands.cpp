@@ -4,7 +4,7 @@
 #include "app/commands/entry_options.hpp"
 #include "app/commands/submit.hpp"
 #include "node/views/statement.hpp"
-#include "node/views/shard_reading.hpp"
+#include "node/storage/shard_reading.hpp"
 
 namespace tally {
 namespace {

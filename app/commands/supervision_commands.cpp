@@ -4,9 +4,9 @@
 
 #include "app/commands/entry_out.hpp"
 #include "app/commands/submit.hpp"
-#include "node/entity_history.hpp"
+#include "node/operations/entity_history.hpp"
 #include "node/views/resting_tree.hpp"
-#include "node/views/shard_reading.hpp"
+#include "node/storage/shard_reading.hpp"
 
 namespace tally {
 namespace {

@@ -2,8 +2,8 @@
 #include <charconv>
 #include <iostream>
 
-#include "actors/bars/tick_bars.hpp"
-#include "actors/market_data/tick_feed.hpp"
+#include "market/bars/tick_bars.hpp"
+#include "market/market_data/tick_feed.hpp"
 #include "app/commands/bar_options.hpp"
 #include "app/commands/other_file.hpp"
 #include "app/commands/parsed.hpp"

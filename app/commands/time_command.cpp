@@ -3,7 +3,7 @@
 #include "actors/host/live/time_authority.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
-#include "node/control_client.hpp"
+#include "node/control/control_client.hpp"
 
 namespace tally {
 namespace {

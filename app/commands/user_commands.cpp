@@ -6,7 +6,7 @@
 #include "app/commands/asked_password.hpp"
 #include "files/time_text.hpp"
 #include "gateway/people/people.hpp"
-#include "node/node_access.hpp"
+#include "node/access/node_access.hpp"
 
 namespace tally {
 namespace {

@@ -14,7 +14,7 @@
 #include "app/job/bar_moments.hpp"
 #include "app/job/progress.hpp"
 #include "app/stop_signal.hpp"
-#include "node/profile.hpp"
+#include "node/config/profile.hpp"
 #include "node/venue/bar_shower.hpp"
 #include "node/venue/venue_process.hpp"
 #include "persistence/atomic_file.hpp"

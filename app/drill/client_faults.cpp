@@ -3,7 +3,7 @@
 
 #include "app/drill/fault_lists.hpp"
 #include "messages/json.hpp"
-#include "node/fresh_key.hpp"
+#include "node/core/fresh_key.hpp"
 
 namespace tally::drill {
 namespace {

@@ -7,9 +7,9 @@
 #include "app/drill/entry_hash.hpp"
 #include "messages/hex.hpp"
 #include "messages/json.hpp"
-#include "node/control_client.hpp"
+#include "node/control/control_client.hpp"
 #include "app/exit_code.hpp"
-#include "node/fresh_key.hpp"
+#include "node/core/fresh_key.hpp"
 
 namespace tally::drill {
 namespace {

@@ -12,7 +12,7 @@
 #include <thread>
 #include <vector>
 
-#include "node/line_socket.hpp"
+#include "node/control/line_socket.hpp"
 
 namespace tally::drill {
 

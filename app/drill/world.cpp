@@ -11,8 +11,8 @@
 
 #include "node/certificates/authority.hpp"
 #include "app/free_address.hpp"
-#include "node/cluster/cluster_settings.hpp"
-#include "node/control_client.hpp"
+#include "node/config/cluster_settings.hpp"
+#include "node/control/control_client.hpp"
 #include "app/exit_code.hpp"
 #include "node/venue/venue_process.hpp"
 #include "persistence/atomic_file.hpp"

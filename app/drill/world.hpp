@@ -17,8 +17,8 @@
 #include "app/drill/child_process.hpp"
 #include "app/drill/load.hpp"
 #include "app/drill/proxy.hpp"
-#include "node/data_directory.hpp"
-#include "node/profile.hpp"
+#include "node/config/data_directory.hpp"
+#include "node/config/profile.hpp"
 
 namespace tally::drill {
 

@@ -8,8 +8,8 @@
 #include "files/table.hpp"
 #include "files/time_text.hpp"
 #include "messages/json_codec.hpp"
-#include "node/node_access.hpp"
-#include "node/shard_names.hpp"
+#include "node/access/node_access.hpp"
+#include "node/core/shard_names.hpp"
 #include "node/views/statement_text.hpp"
 
 namespace tally::job {

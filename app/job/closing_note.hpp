@@ -5,8 +5,8 @@
 #include <ostream>
 
 #include "actors/host/deterministic/verify.hpp"
-#include "node/data_directory.hpp"
-#include "node/views/denials.hpp"
+#include "node/config/data_directory.hpp"
+#include "node/account/denials.hpp"
 #include "node/views/statement.hpp"
 #include "persistence/verify.hpp"
 

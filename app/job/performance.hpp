@@ -10,7 +10,7 @@
 #include "app/job/script.hpp"
 #include "app/job/sources.hpp"
 #include "files/bars/bars.hpp"
-#include "node/account_node.hpp"
+#include "node/account/account_node.hpp"
 
 namespace tally::job {
 

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "messages/message.hpp"
-#include "node/profile.hpp"
+#include "node/config/profile.hpp"
 
 namespace tally::job {
 

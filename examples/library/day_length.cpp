@@ -1,7 +1,7 @@
 // How long a trading day is, by the smallest part of the library: on the last Sunday of March an hour is missing in Oslo.
 #include <iostream>
 
-#include "actors/calendar/zone.hpp"
+#include "market/calendar/zone.hpp"
 
 int main() {
   constexpr std::int64_t ns_per_hour = 3'600'000'000'000;

@@ -1,5 +1,5 @@
 // An adapter for a broker that takes and tells everything in lines of words over TCP (line_exchange.hpp plays it). It is whole:
-// what an adapter must do stands in actors/venues/broker.hpp, and this is how little it takes where a broker keeps its own
+// what an adapter must do stands in venues/broker.hpp, and this is how little it takes where a broker keeps its own
 // records.
 //
 //   to the broker     order ID SYMBOL buy|sell QUANTITY      cancel ID      list FROM_NS
@@ -13,8 +13,8 @@
 #include <sstream>
 #include <thread>
 
-#include "actors/venues/broker.hpp"
-#include "node/line_socket.hpp"
+#include "venues/broker.hpp"
+#include "node/control/line_socket.hpp"
 
 namespace tally {
 

@@ -1,6 +1,6 @@
 #include "files/bars/bar_file.hpp"
 
-#include "actors/boundary/possible.hpp"
+#include "market/boundary/possible.hpp"
 #include "files/bar_rows.hpp"
 #include "files/wall_time.hpp"
 

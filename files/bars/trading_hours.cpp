@@ -1,6 +1,6 @@
 #include "files/bars/trading_hours.hpp"
 
-#include "actors/calendar/local_time.hpp"
+#include "market/calendar/local_time.hpp"
 
 namespace tally::job {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <string_view>
 
-#include "actors/calendar/zone.hpp"
+#include "market/calendar/zone.hpp"
 #include "messages/ids.hpp"
 
 namespace tally::job {

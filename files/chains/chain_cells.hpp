@@ -1,7 +1,7 @@
 // A cell that says call or put.
 #pragma once
 
-#include "actors/instrument_resolver/chain.hpp"
+#include "market/instrument_resolver/chain.hpp"
 #include "files/tables/table_file.hpp"
 
 namespace tally {

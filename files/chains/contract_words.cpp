@@ -1,7 +1,7 @@
 #include "files/chains/contract_words.hpp"
 
-#include "actors/instrument_resolver/future_resolver.hpp"
-#include "actors/instrument_resolver/option_resolver.hpp"
+#include "market/instrument_resolver/future_resolver.hpp"
+#include "market/instrument_resolver/option_resolver.hpp"
 #include "files/chains/future_chain_file.hpp"
 
 namespace tally {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <map>
 
-#include "actors/calendar/zone.hpp"
-#include "actors/instrument_resolver/expiry.hpp"
+#include "market/calendar/zone.hpp"
+#include "market/instrument_resolver/expiry.hpp"
 #include "files/chains/chain_cells.hpp"
 
 namespace tally {

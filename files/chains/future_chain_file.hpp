@@ -7,7 +7,7 @@
 
 #include <filesystem>
 
-#include "actors/instrument_resolver/chain.hpp"
+#include "market/instrument_resolver/chain.hpp"
 #include "files/tables/table_words.hpp"
 
 namespace tally {

@@ -3,7 +3,7 @@
 
 #include <filesystem>
 
-#include "actors/instrument_resolver/expiry.hpp"
+#include "market/instrument_resolver/expiry.hpp"
 #include "files/tables/table_words.hpp"
 
 namespace tally {

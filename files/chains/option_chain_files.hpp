@@ -14,8 +14,8 @@
 
 #include <filesystem>
 
-#include "actors/calendar/zone.hpp"
-#include "actors/instrument_resolver/chain.hpp"
+#include "market/calendar/zone.hpp"
+#include "market/instrument_resolver/chain.hpp"
 #include "files/tables/table_words.hpp"
 
 namespace tally {

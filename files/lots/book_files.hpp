@@ -11,7 +11,7 @@
 
 #include <filesystem>
 
-#include "actors/lots/trade_book.hpp"
+#include "market/lots/trade_book.hpp"
 #include "files/tables/input_error.hpp"
 #include "files/tables/table_words.hpp"
 

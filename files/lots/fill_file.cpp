@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <limits>
 
-#include "actors/boundary/possible.hpp"
+#include "market/boundary/possible.hpp"
 #include "files/wall_time.hpp"
 
 namespace tally {

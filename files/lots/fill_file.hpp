@@ -10,7 +10,7 @@
 // in the order of execution, or in its reverse. Brokers' statements (statement.hpp) are put into the order of time.
 #pragma once
 
-#include "actors/lots/trade_book.hpp"
+#include "market/lots/trade_book.hpp"
 #include "files/lots/statement.hpp"
 #include "files/tables/table_file.hpp"
 
@@ -19,7 +19,7 @@ namespace tally {
 class FillFile {
  public:
   // Throws InputError, as does next(). A price below zero is an error unless `negative_prices`, and so is what no market can have
-  // done (actors/boundary/possible.hpp).
+  // done (market/boundary/possible.hpp).
   FillFile(const std::filesystem::path& file, bool negative_prices, const TableWords& words = {});
 
   bool next(Trade& trade);  // false after the last

@@ -2,7 +2,7 @@
 // nothing is computed with them.
 #pragma once
 
-#include "actors/lots/trade_book.hpp"
+#include "market/lots/trade_book.hpp"
 
 namespace tally {
 

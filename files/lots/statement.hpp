@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "actors/lots/trade_book.hpp"
+#include "market/lots/trade_book.hpp"
 #include "files/tables/table_file.hpp"
 
 namespace tally {

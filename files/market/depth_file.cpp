@@ -2,7 +2,7 @@
 
 #include <charconv>
 
-#include "actors/boundary/possible.hpp"
+#include "market/boundary/possible.hpp"
 #include "files/wall_time.hpp"
 
 namespace tally {

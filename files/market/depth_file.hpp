@@ -11,7 +11,7 @@
 // is an InputError that names its line.
 #pragma once
 
-#include "actors/market_data/depth_feed.hpp"
+#include "market/market_data/depth_feed.hpp"
 #include "files/tables/table_file.hpp"
 
 namespace tally {

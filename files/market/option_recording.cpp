@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <map>
 
-#include "actors/calendar/zone.hpp"
+#include "market/calendar/zone.hpp"
 #include "files/chains/chain_cells.hpp"
 #include "files/market/recording.hpp"
 

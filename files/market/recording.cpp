@@ -1,6 +1,6 @@
 #include "files/market/recording.hpp"
 
-#include "actors/bars/timeframe.hpp"
+#include "market/bars/timeframe.hpp"
 #include "files/bar_rows.hpp"
 #include "files/market/depth_file.hpp"
 #include "files/market/tick_file.hpp"

@@ -9,7 +9,7 @@
 // names its line; nothing is repaired.
 #pragma once
 
-#include "actors/market_data/tick.hpp"
+#include "market/market_data/tick.hpp"
 #include "files/tables/table_file.hpp"
 #include "messages/written.hpp"
 

@@ -6,8 +6,8 @@
 #include <variant>
 #include <vector>
 
-#include "actors/calendar/zone.hpp"
-#include "actors/statistics/performance.hpp"
+#include "market/calendar/zone.hpp"
+#include "strategy/statistics/performance.hpp"
 #include "files/tables/table_words.hpp"
 #include "messages/ids.hpp"
 

@@ -1,6 +1,6 @@
 #include "files/tables/row_time.hpp"
 
-#include "actors/calendar/local_time.hpp"
+#include "market/calendar/local_time.hpp"
 #include "files/time_text.hpp"
 
 namespace tally {

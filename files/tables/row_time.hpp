@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "actors/calendar/zone.hpp"
+#include "market/calendar/zone.hpp"
 #include "files/tables/written_time.hpp"
 #include "messages/ids.hpp"
 

@@ -8,7 +8,7 @@
 #include "gateway/console/page_files.hpp"
 #include "gateway/door/door.hpp"
 #include "gateway/people/console_certificate.hpp"
-#include "node/line_socket.hpp"
+#include "node/control/line_socket.hpp"
 
 namespace tally {
 namespace {

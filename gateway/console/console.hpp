@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "gateway/http/http_server.hpp"
-#include "node/data_directory.hpp"
+#include "node/config/data_directory.hpp"
 
 namespace tally {
 

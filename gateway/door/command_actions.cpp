@@ -8,7 +8,7 @@
 #include "gateway/door/command_text.hpp"
 #include "node/answers/command_result.hpp"
 #include "node/answers/state_after.hpp"
-#include "node/command_intake.hpp"
+#include "node/core/command_intake.hpp"
 
 namespace tally {
 namespace {

@@ -3,8 +3,8 @@
 #include <boost/json.hpp>
 
 #include "messages/json.hpp"
-#include "node/failure.hpp"
-#include "node/fresh_key.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/fresh_key.hpp"
 
 namespace tally {
 

@@ -2,7 +2,7 @@
 #include <boost/json.hpp>
 
 #include "gateway/door/action.hpp"
-#include "node/fresh_key.hpp"
+#include "node/core/fresh_key.hpp"
 
 namespace tally {
 namespace {

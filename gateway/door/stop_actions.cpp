@@ -7,7 +7,7 @@
 #include "gateway/door/action.hpp"
 #include "node/answers/command_result.hpp"
 #include "node/answers/stopping.hpp"
-#include "node/fresh_key.hpp"
+#include "node/core/fresh_key.hpp"
 
 namespace tally {
 namespace {

@@ -17,7 +17,7 @@
 #include <boost/beast/websocket/ssl.hpp>
 #include <thread>
 
-#include "node/line_socket.hpp"
+#include "node/control/line_socket.hpp"
 
 namespace tally {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/boundary/possible.hpp"
+#include "market/boundary/possible.hpp"
 #include "actors/risk_authority/rules.hpp"
 
 namespace tally {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "actors/tables/account_tables.hpp"
-#include "node/metric_family.hpp"
+#include "node/core/metric_family.hpp"
 
 namespace tally {
 

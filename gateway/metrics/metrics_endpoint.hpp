@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "node/metric_family.hpp"
+#include "node/core/metric_family.hpp"
 #include "persistence/journal.hpp"
 
 namespace tally {

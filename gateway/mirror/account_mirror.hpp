@@ -11,7 +11,7 @@
 #include "gateway/mirror/worth_line.hpp"
 #include "node/views/account_books.hpp"
 #include "node/views/orders.hpp"
-#include "node/views/shard_reading.hpp"
+#include "node/storage/shard_reading.hpp"
 #include "node/views/statement.hpp"
 
 namespace tally {

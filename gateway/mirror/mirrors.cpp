@@ -5,8 +5,8 @@
 #include <charconv>
 
 #include "files/time_text.hpp"
-#include "node/failure.hpp"
-#include "node/node_access.hpp"
+#include "node/core/failure.hpp"
+#include "node/access/node_access.hpp"
 #include "node/views/present_prices.hpp"
 
 namespace tally {

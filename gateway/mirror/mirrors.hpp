@@ -8,7 +8,7 @@
 #include <mutex>
 
 #include "gateway/mirror/account_mirror.hpp"
-#include "node/remote_journal.hpp"
+#include "node/storage/remote_journal.hpp"
 
 namespace tally {
 

@@ -13,7 +13,7 @@
 
 #include "gateway/http/http_server.hpp"
 #include "messages/ids.hpp"
-#include "node/data_directory.hpp"
+#include "node/config/data_directory.hpp"
 
 namespace tally {
 

@@ -23,7 +23,7 @@
 #include "gateway/people/people_file.hpp"
 #include "gateway/people/principal.hpp"
 #include "gateway/people/recorder.hpp"
-#include "node/failure.hpp"
+#include "node/core/failure.hpp"
 
 namespace tally {
 

@@ -11,7 +11,7 @@
 
 #include "messages/hex.hpp"
 #include "messages/json_codec.hpp"
-#include "node/failure.hpp"
+#include "node/core/failure.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/open_file.hpp"
 #include "persistence/private_directory.hpp"

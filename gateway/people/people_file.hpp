@@ -13,7 +13,7 @@
 
 #include "gateway/people/password.hpp"
 #include "messages/configuration.hpp"
-#include "node/data_directory.hpp"
+#include "node/config/data_directory.hpp"
 
 namespace tally {
 

@@ -2,7 +2,7 @@
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/scopes.hpp"
 #include "gateway/reads/read.hpp"
-#include "node/risk_text.hpp"
+#include "node/core/risk_text.hpp"
 
 namespace tally {
 namespace {

@@ -12,8 +12,8 @@
 #include "gateway/people/principal.hpp"
 #include "gateway/wire/api_json.hpp"
 #include "gateway/wire/api_type.hpp"
-#include "node/failure.hpp"
-#include "node/remote_journal.hpp"
+#include "node/core/failure.hpp"
+#include "node/storage/remote_journal.hpp"
 
 namespace tally {
 

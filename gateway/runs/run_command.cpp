@@ -4,7 +4,7 @@
 
 #include "files/yaml_document.hpp"
 #include "files/yaml_section.hpp"
-#include "node/failure.hpp"
+#include "node/core/failure.hpp"
 
 namespace tally {
 namespace {

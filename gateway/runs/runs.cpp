@@ -11,7 +11,7 @@
 #include "actors/host/live/time_authority.hpp"
 #include "gateway/runs/run_process.hpp"
 #include "messages/json_codec.hpp"
-#include "node/failure.hpp"
+#include "node/core/failure.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/private_directory.hpp"
 

@@ -14,7 +14,7 @@
 
 #include "gateway/runs/run_choices.hpp"
 #include "gateway/runs/run_outcome.hpp"
-#include "node/data_directory.hpp"
+#include "node/config/data_directory.hpp"
 #include "persistence/open_file.hpp"
 
 namespace tally {

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "messages/shape.hpp"
-#include "node/failure.hpp"
+#include "node/core/failure.hpp"
 
 namespace tally::api {
 

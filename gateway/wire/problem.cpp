@@ -6,7 +6,7 @@
 #include "files/time_text.hpp"
 #include "messages/json.hpp"
 #include "messages/utf8.hpp"
-#include "node/failure.hpp"
+#include "node/core/failure.hpp"
 
 namespace tally {
 namespace {

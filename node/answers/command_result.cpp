@@ -5,9 +5,9 @@
 
 #include "messages/catalog.hpp"
 #include "node/answers/state_after.hpp"
-#include "node/command_intake.hpp"
-#include "node/failure.hpp"
-#include "node/views/denials.hpp"
+#include "node/core/command_intake.hpp"
+#include "node/core/failure.hpp"
+#include "node/account/denials.hpp"
 
 namespace tally {
 namespace {

@@ -1,7 +1,7 @@
 // What came of a command that was handed in, for whoever answers a person or a program.
 #pragma once
 
-#include "node/node_access.hpp"
+#include "node/access/node_access.hpp"
 
 namespace tally {
 

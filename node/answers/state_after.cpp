@@ -4,8 +4,8 @@
 
 #include "actors/risk_authority/scopes.hpp"
 #include "messages/shape.hpp"
-#include "node/failure.hpp"
-#include "node/risk_text.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/risk_text.hpp"
 #include "node/views/statement.hpp"
 
 namespace tally {

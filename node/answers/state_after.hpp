@@ -1,7 +1,7 @@
 // What is so after a command, in sentences: "bea has 20,000 USD". For people; programs read --json.
 #pragma once
 
-#include "node/node_access.hpp"
+#include "node/access/node_access.hpp"
 #include "node/views/statement.hpp"
 
 namespace tally {

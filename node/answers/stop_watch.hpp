@@ -5,7 +5,7 @@
 #include <functional>
 #include <map>
 
-#include "node/views/shard_reading.hpp"
+#include "node/storage/shard_reading.hpp"
 
 namespace tally {
 

@@ -4,8 +4,8 @@
 #include "actors/risk_authority/scopes.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "node/answers/command_result.hpp"
-#include "node/command_intake.hpp"
-#include "node/failure.hpp"
+#include "node/core/command_intake.hpp"
+#include "node/core/failure.hpp"
 
 namespace tally {
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "node/answers/stop_watch.hpp"
-#include "node/node_access.hpp"
+#include "node/access/node_access.hpp"
 
 namespace tally {
 

@@ -3,7 +3,7 @@
 #include <set>
 
 #include "files/yaml_document.hpp"
-#include "node/line_socket.hpp"
+#include "node/control/line_socket.hpp"
 
 namespace tally {
 namespace {

@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <boost/json.hpp>
 
-#include "actors/boundary/possible.hpp"
+#include "market/boundary/possible.hpp"
 #include "actors/host/shard/inlet.hpp"
 #include "files/yaml_section.hpp"
 #include "messages/json_codec.hpp"
-#include "node/failure.hpp"
-#include "node/shard_names.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/shard_names.hpp"
 #include "persistence/fatal.hpp"
 
 namespace tally {

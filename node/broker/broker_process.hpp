@@ -9,7 +9,7 @@
 
 #include "node/broker/broker_config.hpp"
 #include "node/broker/broker_standing.hpp"
-#include "node/data_directory.hpp"
+#include "node/config/data_directory.hpp"
 
 namespace tally {
 

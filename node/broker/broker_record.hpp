@@ -19,7 +19,7 @@
 #include <vector>
 
 #include "actors/dedupe_window.hpp"
-#include "actors/venues/broker.hpp"
+#include "venues/broker.hpp"
 #include "messages/entry.hpp"
 
 namespace tally {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/venues/broker.hpp"
+#include "venues/broker.hpp"
 
 namespace tally {
 

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "node/profile.hpp"
-#include "node/risk_text.hpp"
+#include "node/config/profile.hpp"
+#include "node/core/risk_text.hpp"
 
 namespace tally {
 namespace {

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "node/broker/broker_config.hpp"
-#include "node/data_directory.hpp"
-#include "actors/venues/broker.hpp"
+#include "node/config/data_directory.hpp"
+#include "venues/broker.hpp"
 
 namespace tally {
 

@@ -1,6 +1,6 @@
 #include "node/broker/make_binance.hpp"
 
-#include "actors/venues/binance_spot/adapter.hpp"
+#include "venues/binance_spot/adapter.hpp"
 #include "node/broker/read_binance_key.hpp"
 #include "node/broker/read_binance_settings.hpp"
 

@@ -4,8 +4,8 @@
 #include <filesystem>
 #include <memory>
 
-#include "actors/venues/binance_spot/settings.hpp"
-#include "actors/venues/broker.hpp"
+#include "venues/binance_spot/settings.hpp"
+#include "venues/broker.hpp"
 #include "files/yaml_section.hpp"
 
 namespace tally {

@@ -2,7 +2,7 @@
 // to what the broker says of the order, and the account's state is complete again.
 #pragma once
 
-#include "actors/venues/broker.hpp"
+#include "venues/broker.hpp"
 
 namespace tally {
 

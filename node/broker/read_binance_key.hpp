@@ -9,7 +9,7 @@
 
 #include <filesystem>
 
-#include "actors/venues/binance_spot/requests.hpp"
+#include "venues/binance_spot/requests.hpp"
 
 namespace tally {
 

@@ -1,7 +1,7 @@
 // The section `binance` of a broker's configuration: cfg/brokers/binance.yaml is the documented example.
 #pragma once
 
-#include "actors/venues/binance_spot/settings.hpp"
+#include "venues/binance_spot/settings.hpp"
 #include "files/yaml_section.hpp"
 
 namespace tally {

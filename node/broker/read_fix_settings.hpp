@@ -3,7 +3,7 @@
 
 #include <filesystem>
 
-#include "actors/venues/fix/fix_settings.hpp"
+#include "venues/fix/fix_settings.hpp"
 #include "files/yaml_section.hpp"
 
 namespace tally {

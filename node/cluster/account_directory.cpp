@@ -5,9 +5,9 @@
 
 #include "actors/host/live/time_authority.hpp"
 #include "messages/json_text.hpp"
-#include "node/cluster/cluster_settings.hpp"
-#include "node/failure.hpp"
-#include "node/shard_names.hpp"
+#include "node/config/cluster_settings.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/shard_names.hpp"
 #include "persistence/leadership_lost.hpp"
 #include "persistence/replication/identity.hpp"
 

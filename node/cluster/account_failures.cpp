@@ -4,7 +4,7 @@
 
 #include <boost/json.hpp>
 
-#include "node/cluster/cluster_settings.hpp"
+#include "node/config/cluster_settings.hpp"
 #include "node/cluster/hosting.hpp"
 
 namespace tally {

@@ -10,7 +10,7 @@
 #include "node/cluster/cluster_accounts.hpp"
 #include "node/cluster/hosted_account.hpp"
 #include "node/cluster/leader_calls.hpp"
-#include "node/profile.hpp"
+#include "node/config/profile.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/private_directory.hpp"
 

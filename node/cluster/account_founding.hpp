@@ -8,7 +8,7 @@
 #include <string>
 
 #include "node/cluster/account_directory.hpp"
-#include "node/data_directory.hpp"
+#include "node/config/data_directory.hpp"
 
 namespace tally {
 

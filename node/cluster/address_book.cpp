@@ -7,7 +7,7 @@
 
 #include "node/cluster/cluster_address.hpp"
 #include "node/cluster/node_calls.hpp"
-#include "node/failure.hpp"
+#include "node/core/failure.hpp"
 
 namespace tally {
 namespace {

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "actors/host/cluster/cluster_transport.hpp"
-#include "node/cluster/cluster_settings.hpp"
+#include "node/config/cluster_settings.hpp"
 
 namespace tally {
 

@@ -4,9 +4,9 @@
 #include <chrono>
 #include <mutex>
 
-#include "node/account_choice.hpp"
+#include "node/core/account_choice.hpp"
 #include "node/cluster/hosted_account.hpp"
-#include "node/request_fields.hpp"
+#include "node/core/request_fields.hpp"
 
 namespace tally {
 namespace {

@@ -1,6 +1,6 @@
 #include "node/cluster/cluster_address.hpp"
 
-#include "node/failure.hpp"
+#include "node/core/failure.hpp"
 
 namespace tally {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "node/cluster/link_watch.hpp"
-#include "node/metric_family.hpp"
+#include "node/core/metric_family.hpp"
 #include "persistence/replication/replica.hpp"
 
 namespace tally {

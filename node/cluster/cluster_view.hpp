@@ -4,7 +4,7 @@
 #include <boost/json/object.hpp>
 #include <vector>
 
-#include "node/metric_family.hpp"
+#include "node/core/metric_family.hpp"
 
 namespace tally {
 

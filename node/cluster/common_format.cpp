@@ -8,8 +8,8 @@
 #include "node/cluster/address_book.hpp"
 #include "node/cluster/leaderships.hpp"
 #include "node/cluster/node_calls.hpp"
-#include "node/failure.hpp"
-#include "node/request_fields.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/request_fields.hpp"
 
 namespace tally {
 namespace {

@@ -4,8 +4,8 @@
 
 #include "node/cluster/node_calls.hpp"
 #include "node/cluster/peer_clocks.hpp"
-#include "node/failure.hpp"
-#include "node/request_fields.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/request_fields.hpp"
 #include "persistence/rocksdb_journal.hpp"
 
 namespace tally {

@@ -8,8 +8,8 @@
 #include "actors/host/shard/standby.hpp"
 #include "actors/programs.hpp"
 #include "node/feeds/feed_view.hpp"
-#include "node/node_operations.hpp"
-#include "node/starting_point.hpp"
+#include "node/operations/node_operations.hpp"
+#include "node/storage/starting_point.hpp"
 
 namespace tally {
 namespace {

@@ -18,9 +18,9 @@
 
 #include "node/cluster/hosting_failures.hpp"
 #include "node/cluster/leaderships.hpp"
-#include "node/control_server.hpp"
-#include "node/data_directory.hpp"
-#include "node/failure.hpp"
+#include "node/control/control_server.hpp"
+#include "node/config/data_directory.hpp"
+#include "node/core/failure.hpp"
 #include "persistence/rocksdb_journal.hpp"
 
 namespace tally {

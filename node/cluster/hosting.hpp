@@ -1,7 +1,7 @@
 // An account's node for one leadership, and what it answers. Internal to the hosted account.
 #pragma once
 
-#include "node/account_node.hpp"
+#include "node/account/account_node.hpp"
 #include "node/cluster/hosted_account.hpp"
 #include "node/feeds/feed_follower.hpp"
 

@@ -7,11 +7,11 @@
 #include <thread>
 
 #include "messages/json.hpp"
-#include "node/cluster/cluster_settings.hpp"
+#include "node/config/cluster_settings.hpp"
 #include "node/cluster/hosted_account.hpp"
 #include "node/cluster/node_calls.hpp"
-#include "node/command_intake.hpp"
-#include "node/request_fields.hpp"
+#include "node/core/command_intake.hpp"
+#include "node/core/request_fields.hpp"
 #include "persistence/rocksdb_journal.hpp"
 
 namespace tally {

@@ -6,7 +6,7 @@
 
 #include "node/cluster/address_book.hpp"
 #include "node/cluster/node_calls.hpp"
-#include "node/failure.hpp"
+#include "node/core/failure.hpp"
 #include "persistence/consensus/membership.hpp"
 #include "persistence/rocksdb_journal.hpp"
 

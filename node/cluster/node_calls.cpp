@@ -4,8 +4,8 @@
 
 #include <boost/json.hpp>
 
-#include "node/cluster/cluster_settings.hpp"
-#include "node/failure.hpp"
+#include "node/config/cluster_settings.hpp"
+#include "node/core/failure.hpp"
 
 namespace tally {
 namespace {

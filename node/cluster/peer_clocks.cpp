@@ -4,10 +4,10 @@
 
 #include <boost/json.hpp>
 
-#include "node/cluster/cluster_settings.hpp"
+#include "node/config/cluster_settings.hpp"
 #include "node/cluster/node_calls.hpp"
-#include "node/failure.hpp"
-#include "node/request_fields.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/request_fields.hpp"
 
 namespace tally {
 namespace {

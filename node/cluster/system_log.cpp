@@ -4,8 +4,8 @@
 
 #include "actors/host/live/time_authority.hpp"
 #include "messages/catalog.hpp"
-#include "node/failure.hpp"
-#include "node/shard_names.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/shard_names.hpp"
 
 namespace tally {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "messages/formats.hpp"
 #include "messages/json.hpp"
-#include "node/cluster/cluster_settings.hpp"
+#include "node/config/cluster_settings.hpp"
 #include "node/cluster/leader_calls.hpp"
 #include "node/cluster/node_calls.hpp"
 

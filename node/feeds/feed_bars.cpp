@@ -1,6 +1,6 @@
 #include "node/feeds/feed_bars.hpp"
 
-#include "actors/boundary/possible.hpp"
+#include "market/boundary/possible.hpp"
 
 namespace tally {
 

@@ -10,12 +10,12 @@
 #include <map>
 #include <optional>
 
-#include "actors/bars/tick_bars.hpp"
-#include "actors/boundary/possible.hpp"
-#include "actors/market_data/depth_feed.hpp"
-#include "actors/market_data/tick_feed.hpp"
+#include "market/bars/tick_bars.hpp"
+#include "market/boundary/possible.hpp"
+#include "market/market_data/depth_feed.hpp"
+#include "market/market_data/tick_feed.hpp"
 #include "messages/message.hpp"
-#include "node/feeds/feed_setting.hpp"
+#include "node/config/feed_setting.hpp"
 
 namespace tally {
 
@@ -28,7 +28,7 @@ struct FeedCounters {
   std::uint64_t known = 0;             // the node had them, or a later one
   std::uint64_t not_whole = 0;         // had begun before the first record
   std::uint64_t other_timeframe = 0;   // final ones of another length
-  std::uint64_t without_price = 0;     // bars that cannot be (actors/boundary/possible.hpp): left out
+  std::uint64_t without_price = 0;     // bars that cannot be (market/boundary/possible.hpp): left out
   std::uint64_t late_ticks = 0;        // their bar was final
   std::uint64_t gaps = 0;              // the feed said so, or the tape did
   std::uint64_t missing_offsets = 0;

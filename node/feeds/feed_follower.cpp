@@ -5,7 +5,7 @@
 #include <chrono>
 
 #include "messages/stored.hpp"
-#include "node/account_node.hpp"
+#include "node/account/account_node.hpp"
 #include "persistence/tape/tape_reader.hpp"
 #include "persistence/tape/tape_survey.hpp"
 

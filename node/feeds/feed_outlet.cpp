@@ -5,10 +5,10 @@
 #include <future>
 #include <thread>
 
-#include "node/account_node.hpp"
-#include "node/failure.hpp"
-#include "node/feeds/tape_place.hpp"
-#include "node/starting_point.hpp"
+#include "node/account/account_node.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/tape_place.hpp"
+#include "node/storage/starting_point.hpp"
 #include "node/venue/bar_shower.hpp"
 #include "node/venue/bar_tape.hpp"
 

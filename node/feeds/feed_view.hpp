@@ -4,7 +4,7 @@
 #include <boost/json/object.hpp>
 
 #include "node/feeds/feed_follower.hpp"
-#include "node/metric_family.hpp"
+#include "node/core/metric_family.hpp"
 
 namespace tally {
 

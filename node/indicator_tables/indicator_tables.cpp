@@ -2,8 +2,8 @@
 
 #include <cmath>
 
-#include "actors/indicators/number_text.hpp"
-#include "actors/strategy/anchor_bars.hpp"
+#include "strategy/indicators/number_text.hpp"
+#include "strategy/engine/anchor_bars.hpp"
 
 namespace tally {
 

@@ -4,11 +4,11 @@
 #include <memory>
 #include <vector>
 
-#include "actors/bars/resampler.hpp"
-#include "actors/indicators/spec.hpp"
+#include "market/bars/resampler.hpp"
+#include "strategy/indicators/spec.hpp"
 #include "actors/tables/rows.hpp"
 #include "messages/market.hpp"
-#include "node/indicator_tables/indicator_setting.hpp"
+#include "node/config/indicator_setting.hpp"
 
 namespace tally {
 

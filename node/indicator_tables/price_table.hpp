@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/bars/resampler.hpp"
+#include "market/bars/resampler.hpp"
 #include "actors/tables/rows.hpp"
 #include "messages/market.hpp"
 

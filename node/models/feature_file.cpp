@@ -1,8 +1,8 @@
 #include "node/models/feature_file.hpp"
 
-#include "actors/strategy/mistake.hpp"
+#include "strategy/engine/mistake.hpp"
 #include "files/yaml_document.hpp"
-#include "node/strategies/scalar_place.hpp"
+#include "node/config/scalar_place.hpp"
 
 namespace tally {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "actors/advice/feature_set.hpp"
+#include "strategy/advice/feature_set.hpp"
 #include "files/yaml_section.hpp"
 
 namespace tally {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/advice/model.hpp"
+#include "strategy/advice/model.hpp"
 
 namespace tally {
 

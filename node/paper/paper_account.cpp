@@ -1,7 +1,7 @@
 #include "node/paper/paper_account.hpp"
 
-#include "node/command_intake.hpp"
-#include "node/shard_names.hpp"
+#include "node/core/command_intake.hpp"
+#include "node/core/shard_names.hpp"
 
 namespace tally {
 namespace {

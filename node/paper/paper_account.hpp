@@ -10,9 +10,9 @@
 #include <set>
 
 #include "actors/host/backtest/account_pair.hpp"
-#include "actors/lots/lots.hpp"
-#include "node/market_view.hpp"
-#include "node/paper/paper_settings.hpp"
+#include "market/lots/lots.hpp"
+#include "node/core/market_view.hpp"
+#include "node/config/paper_settings.hpp"
 
 namespace tally {
 

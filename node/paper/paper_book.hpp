@@ -7,7 +7,7 @@
 
 #include <memory>
 
-#include "actors/calendar/zone.hpp"
+#include "market/calendar/zone.hpp"
 #include "node/paper/paper_account.hpp"
 #include "node/paper/scoreboard.hpp"
 

@@ -4,8 +4,8 @@
 #include <bit>
 #include <cmath>
 
-#include "actors/statistics/score.hpp"
-#include "actors/statistics/weights.hpp"
+#include "strategy/statistics/score.hpp"
+#include "strategy/statistics/weights.hpp"
 
 namespace tally {
 namespace {

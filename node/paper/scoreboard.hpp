@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "actors/tables/rows.hpp"
-#include "node/paper/paper_settings.hpp"
+#include "node/config/paper_settings.hpp"
 
 namespace tally {
 

@@ -4,7 +4,7 @@
 #include <functional>
 #include <memory>
 
-#include "actors/strategy/strategy.hpp"
+#include "strategy/engine/strategy.hpp"
 #include "files/bar_rows.hpp"
 
 namespace tally {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/strategy/intent.hpp"
+#include "strategy/engine/intent.hpp"
 
 namespace tally {
 namespace {

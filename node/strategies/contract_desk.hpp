@@ -1,5 +1,5 @@
 // Roles of strategies that trade contracts of an underlying, in an account that runs somewhere: what strategies say comes in, and
-// what is to be recorded goes out, one step at a time (actors/strategy/contract_role.hpp).
+// what is to be recorded goes out, one step at a time (strategy/engine/contract_role.hpp).
 //
 // While something is held a role is looked at once a day: whether another contract is meant by then.
 #pragma once
@@ -9,11 +9,11 @@
 #include <memory>
 #include <vector>
 
-#include "actors/instrument_resolver/contract_rule.hpp"
-#include "actors/strategy/contract_role.hpp"
+#include "market/instrument_resolver/contract_rule.hpp"
+#include "strategy/engine/contract_role.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "messages/message.hpp"
-#include "node/strategies/contract_binding.hpp"
+#include "node/config/contract_binding.hpp"
 
 namespace tally {
 

@@ -1,7 +1,7 @@
 #include "node/strategies/left_behind.hpp"
 
 #include "actors/subscription/subscription.hpp"
-#include "node/views/shard_reading.hpp"
+#include "node/storage/shard_reading.hpp"
 
 namespace tally {
 

@@ -6,7 +6,7 @@
 #include <map>
 #include <vector>
 
-#include "actors/strategy/damping.hpp"
+#include "strategy/engine/damping.hpp"
 #include "messages/market.hpp"
 
 namespace tally {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "actors/strategy/anchor_bars.hpp"
-#include "node/failure.hpp"
+#include "strategy/engine/anchor_bars.hpp"
+#include "node/core/failure.hpp"
 #include "node/models/model_files.hpp"
 
 namespace tally {

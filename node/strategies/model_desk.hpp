@@ -2,7 +2,7 @@
 // recorded.
 //
 //   ModelAdopted, ModelSwitched --> ModelDesk --AdviceGiven, where the value changes--> the account's log
-//   bars ------------------------------^    '--AdviceBook--> the dampers of strategies (actors/strategy/damping.hpp)
+//   bars ------------------------------^    '--AdviceBook--> the dampers of strategies (strategy/engine/damping.hpp)
 //
 // Laws
 //  - What is recorded of a bar holds, whoever reads it: a model is asked only about bars that are later than all that is
@@ -19,8 +19,8 @@
 #include <set>
 #include <vector>
 
-#include "actors/advice/adviser.hpp"
-#include "actors/strategy/advice_book.hpp"
+#include "strategy/advice/adviser.hpp"
+#include "strategy/engine/advice_book.hpp"
 #include "messages/market.hpp"
 #include "messages/message.hpp"
 

@@ -1,6 +1,6 @@
 #include "node/strategies/strategy_facts.hpp"
 
-#include "node/shard_names.hpp"
+#include "node/core/shard_names.hpp"
 
 namespace tally {
 namespace {

@@ -6,10 +6,10 @@
 #include <charconv>
 #include <set>
 
-#include "actors/bars/timeframe.hpp"
-#include "actors/strategy/damping.hpp"
+#include "market/bars/timeframe.hpp"
+#include "strategy/engine/damping.hpp"
 #include "messages/nearest_name.hpp"
-#include "node/strategies/scalar_place.hpp"
+#include "node/config/scalar_place.hpp"
 #include "persistence/atomic_file.hpp"
 
 namespace tally {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/strategy/compile.hpp"
+#include "strategy/engine/compile.hpp"
 
 namespace tally {
 

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "actors/strategy/anchor_bars.hpp"
-#include "actors/strategy/contract_role.hpp"
+#include "strategy/engine/anchor_bars.hpp"
+#include "strategy/engine/contract_role.hpp"
 
 namespace tally {
 namespace {

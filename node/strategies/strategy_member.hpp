@@ -4,11 +4,11 @@
 #include <functional>
 #include <set>
 
-#include "actors/strategy/strategy.hpp"
+#include "strategy/engine/strategy.hpp"
 #include "messages/market.hpp"
 #include "node/strategies/missed_trades.hpp"
 #include "node/strategies/strategy_checkpoint.hpp"
-#include "node/strategies/strategy_setting.hpp"
+#include "node/config/strategy_setting.hpp"
 #include "node/strategies/strategy_watch.hpp"
 
 namespace tally {

@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <chrono>
 
-#include "actors/strategy/anchor_bars.hpp"
-#include "actors/strategy/compile.hpp"
-#include "actors/strategy/intent.hpp"
-#include "node/failure.hpp"
-#include "node/feeds/tape_place.hpp"
+#include "strategy/engine/anchor_bars.hpp"
+#include "strategy/engine/compile.hpp"
+#include "strategy/engine/intent.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/tape_place.hpp"
 #include "node/strategies/model_rows.hpp"
 #include "node/strategies/strategy_facts.hpp"
 

@@ -31,7 +31,7 @@
 #include "node/strategies/model_desk.hpp"
 #include "node/strategies/strategy_member.hpp"
 #include "node/venue/bar_tape.hpp"
-#include "node/views/shard_reading.hpp"
+#include "node/storage/shard_reading.hpp"
 
 namespace tally {
 

@@ -1,6 +1,6 @@
 #include "node/topics/computed_rows.hpp"
 
-#include "actors/lots/correction.hpp"
+#include "market/lots/correction.hpp"
 
 namespace tally {
 

@@ -9,7 +9,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "actors/lots/lots.hpp"
+#include "market/lots/lots.hpp"
 #include "messages/entry.hpp"
 #include "messages/topics.hpp"
 #include "node/indicator_tables/indicator_tables.hpp"

@@ -2,7 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
-#include "node/failure.hpp"
+#include "node/core/failure.hpp"
 #include "persistence/atomic_file.hpp"
 
 namespace tally {

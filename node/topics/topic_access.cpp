@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <boost/json.hpp>
 
-#include "node/account_choice.hpp"
-#include "node/control_client.hpp"
-#include "node/failure.hpp"
-#include "node/node_access.hpp"
-#include "node/shard_names.hpp"
+#include "node/core/account_choice.hpp"
+#include "node/control/control_client.hpp"
+#include "node/core/failure.hpp"
+#include "node/access/node_access.hpp"
+#include "node/core/shard_names.hpp"
 #include "node/topics/topic_files.hpp"
 #include "node/topics/topic_operations.hpp"
 

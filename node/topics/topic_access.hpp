@@ -6,8 +6,8 @@
 #include <optional>
 
 #include "node/topics/topic_stream.hpp"
-#include "node/profile.hpp"
-#include "node/where.hpp"
+#include "node/config/profile.hpp"
+#include "node/core/where.hpp"
 
 namespace tally {
 

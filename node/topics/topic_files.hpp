@@ -1,8 +1,8 @@
 // Where topics stand in a node's data directory, and which logs are read where none is named.
 #pragma once
 
-#include "node/data_directory.hpp"
-#include "node/shard_names.hpp"
+#include "node/config/data_directory.hpp"
+#include "node/core/shard_names.hpp"
 
 namespace tally {
 

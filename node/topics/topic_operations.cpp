@@ -3,8 +3,8 @@
 #include <boost/json.hpp>
 
 #include "files/wall_time.hpp"
-#include "node/failure.hpp"
-#include "node/request_fields.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/request_fields.hpp"
 #include "node/topics/topic_stream.hpp"
 
 namespace tally {

@@ -6,7 +6,7 @@
 //   offset    on disk when it is answered
 #pragma once
 
-#include "node/control_server.hpp"
+#include "node/control/control_server.hpp"
 #include "node/topics/cursor_keeper.hpp"
 #include "persistence/journal.hpp"
 

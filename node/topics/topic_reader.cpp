@@ -5,7 +5,7 @@
 #include <charconv>
 
 #include "files/time_text.hpp"
-#include "node/failure.hpp"
+#include "node/core/failure.hpp"
 
 namespace tally {
 namespace {

@@ -11,8 +11,8 @@
 
 #include "files/wall_time.hpp"
 #include "messages/json_text.hpp"
-#include "node/failure.hpp"
-#include "node/request_fields.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/request_fields.hpp"
 
 namespace tally {
 namespace {

@@ -17,7 +17,7 @@
 #include <memory>
 #include <thread>
 
-#include "node/line_socket.hpp"
+#include "node/control/line_socket.hpp"
 #include "node/topics/cursor_keeper.hpp"
 #include "node/topics/topic_stream.hpp"
 

@@ -1,6 +1,6 @@
 #include "node/venue/bar_shower.hpp"
 
-#include "node/failure.hpp"
+#include "node/core/failure.hpp"
 
 namespace tally {
 

@@ -4,7 +4,7 @@
 #include <span>
 #include <string>
 
-#include "node/line_socket.hpp"
+#include "node/control/line_socket.hpp"
 #include "node/venue/venue_protocol.hpp"
 
 namespace tally {

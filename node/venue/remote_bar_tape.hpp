@@ -8,7 +8,7 @@
 
 #include <atomic>
 
-#include "node/line_socket.hpp"
+#include "node/control/line_socket.hpp"
 #include "node/venue/bar_tape.hpp"
 
 namespace tally {

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <random>
 
-#include "node/fresh_key.hpp"
-#include "node/line_socket.hpp"
+#include "node/core/fresh_key.hpp"
+#include "node/control/line_socket.hpp"
 #include "node/venue/venue_protocol.hpp"
 
 namespace tally {

@@ -5,9 +5,9 @@
 #include "actors/programs.hpp"
 #include "actors/simulated_exchange/simulated_exchange.hpp"
 #include "messages/json_codec.hpp"
-#include "node/shard_configuration.hpp"
-#include "node/shard_names.hpp"
-#include "node/views/shard_reading.hpp"
+#include "node/storage/shard_configuration.hpp"
+#include "node/core/shard_names.hpp"
+#include "node/storage/shard_reading.hpp"
 
 namespace tally {
 

@@ -6,9 +6,9 @@
 #include <mutex>
 #include <span>
 
-#include "actors/boundary/possible.hpp"
+#include "market/boundary/possible.hpp"
 #include "actors/host/live/node.hpp"
-#include "node/profile.hpp"
+#include "node/config/profile.hpp"
 #include "node/venue/served_venue.hpp"
 
 namespace tally {
@@ -25,7 +25,7 @@ class VenueNode final : public ServedVenue {
   void take(Message message, const std::string& producer, Done done) override;
 
   // Bars that closed at one time, at most one a product: they are traded on, and are what time it is on a clock of bars. Where
-  // one cannot be (actors/boundary/possible.hpp) all are refused.
+  // one cannot be (market/boundary/possible.hpp) all are refused.
   void show(std::span<const BarObserved> bars, const std::string& source, Done done) override;
 
   // The newest bar of each product.

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "node/failure.hpp"
-#include "node/own_journal.hpp"
-#include "node/profile.hpp"
-#include "node/shard_names.hpp"
+#include "node/core/failure.hpp"
+#include "node/storage/own_journal.hpp"
+#include "node/config/profile.hpp"
+#include "node/core/shard_names.hpp"
 #include "node/venue/venue_server.hpp"
 #include "persistence/atomic_file.hpp"
 

@@ -9,7 +9,7 @@
 #include <memory>
 #include <string>
 
-#include "node/data_directory.hpp"
+#include "node/config/data_directory.hpp"
 #include "node/venue/venue_audit.hpp"
 
 namespace tally {

@@ -14,7 +14,7 @@
 #include <memory>
 #include <mutex>
 
-#include "node/line_server.hpp"
+#include "node/control/line_server.hpp"
 #include "node/venue/venue_history.hpp"
 #include "node/venue/served_venue.hpp"
 #include "node/venue/venue_protocol.hpp"

@@ -1,6 +1,6 @@
 #include "node/views/account_books.hpp"
 
-#include "node/kept_fold.hpp"
+#include "node/storage/kept_fold.hpp"
 
 namespace tally {
 

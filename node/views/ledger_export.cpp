@@ -3,11 +3,11 @@
 #include <algorithm>
 
 #include "actors/investor/investor.hpp"
-#include "actors/lots/correction.hpp"
+#include "market/lots/correction.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "files/time_text.hpp"
 #include "messages/shape.hpp"
-#include "node/views/shard_reading.hpp"
+#include "node/storage/shard_reading.hpp"
 
 namespace tally {
 namespace {

@@ -3,7 +3,7 @@
 #include <map>
 
 #include "actors/broker_session/rules.hpp"
-#include "node/kept_rows.hpp"
+#include "node/storage/kept_rows.hpp"
 
 namespace tally {
 

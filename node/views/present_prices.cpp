@@ -3,8 +3,8 @@
 #include <boost/json.hpp>
 
 #include "messages/json.hpp"
-#include "node/profile.hpp"
-#include "node/shard_names.hpp"
+#include "node/config/profile.hpp"
+#include "node/core/shard_names.hpp"
 #include "node/venue/journal_bar_tape.hpp"
 #include "node/venue/remote_bar_tape.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "node/kept_fold.hpp"
+#include "node/storage/kept_fold.hpp"
 
 namespace tally {
 namespace {

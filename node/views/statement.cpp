@@ -5,7 +5,7 @@
 #include "actors/investor/investor.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "node/views/present_prices.hpp"
-#include "node/views/shard_reading.hpp"
+#include "node/storage/shard_reading.hpp"
 
 namespace tally {
 namespace {

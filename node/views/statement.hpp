@@ -7,9 +7,9 @@
 #include <functional>
 #include <set>
 
-#include "node/node_access.hpp"
+#include "node/access/node_access.hpp"
 #include "node/views/account_books.hpp"
-#include "node/views/shard_reading.hpp"
+#include "node/storage/shard_reading.hpp"
 
 namespace tally {
 

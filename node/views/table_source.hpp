@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "actors/tables/rows.hpp"
-#include "node/node_access.hpp"
+#include "node/access/node_access.hpp"
 
 namespace tally {
 

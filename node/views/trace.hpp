@@ -10,7 +10,7 @@
 //   it stands now, in one line, with flags
 #pragma once
 
-#include "node/views/said.hpp"
+#include "node/account/said.hpp"
 #include "persistence/journal.hpp"
 
 namespace tally {

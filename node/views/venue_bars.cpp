@@ -1,8 +1,8 @@
 #include "node/views/venue_bars.hpp"
 
-#include "node/failure.hpp"
-#include "node/profile.hpp"
-#include "node/shard_names.hpp"
+#include "node/core/failure.hpp"
+#include "node/config/profile.hpp"
+#include "node/core/shard_names.hpp"
 #include "node/venue/journal_bar_tape.hpp"
 #include "node/venue/remote_bar_tape.hpp"
 #include "persistence/entry_mark.hpp"

@@ -2,8 +2,8 @@
 // profile names. And what such a table came to, kept for the next reader beside the account's journal.
 #pragma once
 
-#include "node/kept_fold.hpp"
-#include "node/node_access.hpp"
+#include "node/storage/kept_fold.hpp"
+#include "node/access/node_access.hpp"
 #include "node/venue/bar_tape.hpp"
 
 namespace tally {

@@ -1,5 +1,5 @@
 // A model at work on a product: what it says, when it steps back, and that restarts change neither.
-#include "actors/advice/adviser.hpp"
+#include "strategy/advice/adviser.hpp"
 
 #include <cmath>
 

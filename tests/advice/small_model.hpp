@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-#include "actors/advice/model.hpp"
+#include "strategy/advice/model.hpp"
 #include "node/models/model_files.hpp"
 
 namespace tally::test {

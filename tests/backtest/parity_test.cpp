@@ -3,9 +3,9 @@
 #include <boost/json.hpp>
 #include <map>
 
-#include "actors/strategy/intent.hpp"
+#include "strategy/engine/intent.hpp"
 #include "messages/json.hpp"
-#include "node/account_node.hpp"
+#include "node/account/account_node.hpp"
 #include "tests/backtest/stage.hpp"
 #include "tests/recorded_bars/program.hpp"
 

@@ -1,7 +1,7 @@
 // Recorded bars through the whole pipeline, where they are.
 #include "actors/host/deterministic/verify.hpp"
 #include "actors/programs.hpp"
-#include "actors/strategy/intent.hpp"
+#include "strategy/engine/intent.hpp"
 #include "node/strategies/anchor_feed.hpp"
 #include "node/views/statement.hpp"
 #include "tests/backtest/stage.hpp"

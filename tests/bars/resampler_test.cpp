@@ -1,5 +1,5 @@
 // Coarser bars of finer ones: buckets, finality, and what comes late.
-#include "actors/bars/resampler.hpp"
+#include "market/bars/resampler.hpp"
 
 #include <rapidcheck.h>
 

@@ -1,5 +1,5 @@
 // Missing bars are told from nights, breaks, weekends, holidays and short days by the product's own rhythm.
-#include "actors/bars/session_gaps.hpp"
+#include "market/bars/session_gaps.hpp"
 
 #include <functional>
 

@@ -1,5 +1,5 @@
 // Bars of ticks: what a bar holds, when it is final, what is late, and that they are the Resampler's bars.
-#include "actors/bars/tick_bars.hpp"
+#include "market/bars/tick_bars.hpp"
 
 #include <rapidcheck.h>
 

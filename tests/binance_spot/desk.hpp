@@ -6,7 +6,7 @@
 #include <mutex>
 #include <set>
 
-#include "actors/venues/broker.hpp"
+#include "venues/broker.hpp"
 
 namespace tally::test {
 

@@ -5,7 +5,7 @@
 #include <fstream>
 #include <thread>
 
-#include "actors/venues/binance_spot/adapter.hpp"
+#include "venues/binance_spot/adapter.hpp"
 #include "node/broker/read_binance_key.hpp"
 #include "tests/binance_spot/key_file.hpp"
 #include "tests/catch.hpp"

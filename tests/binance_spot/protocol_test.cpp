@@ -1,9 +1,9 @@
 // What is said to the venue and what its words mean, without a socket.
-#include "actors/venues/binance_spot/fate.hpp"
-#include "actors/venues/binance_spot/instrument.hpp"
-#include "actors/venues/binance_spot/pace.hpp"
-#include "actors/venues/binance_spot/reports.hpp"
-#include "actors/venues/binance_spot/requests.hpp"
+#include "venues/binance_spot/fate.hpp"
+#include "venues/binance_spot/instrument.hpp"
+#include "venues/binance_spot/pace.hpp"
+#include "venues/binance_spot/reports.hpp"
+#include "venues/binance_spot/requests.hpp"
 #include "tests/binance_spot/rig.hpp"
 #include "tests/catch.hpp"
 

@@ -1,6 +1,6 @@
 #include "tests/binance_spot/rig.hpp"
 
-#include "actors/venues/binance_spot/session.hpp"
+#include "venues/binance_spot/session.hpp"
 #include "tests/catch.hpp"
 
 namespace tally::test {

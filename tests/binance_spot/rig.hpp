@@ -6,7 +6,7 @@
 
 #include "tests/binance_spot/desk.hpp"
 #include "tests/binance_spot/venue.hpp"
-#include "actors/venues/binance_spot/settings.hpp"
+#include "venues/binance_spot/settings.hpp"
 
 namespace tally::test {
 

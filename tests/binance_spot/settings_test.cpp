@@ -2,8 +2,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "actors/venues/binance_spot/adapter.hpp"
-#include "actors/venues/binance_spot/checks.hpp"
+#include "venues/binance_spot/adapter.hpp"
+#include "venues/binance_spot/checks.hpp"
 #include "files/yaml_document.hpp"
 #include "node/broker/make_binance.hpp"
 #include "node/broker/read_binance_key.hpp"

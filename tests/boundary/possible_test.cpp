@@ -1,5 +1,5 @@
 // What can be and what cannot, as rows: each says what is wrong with a fact that is right but for it.
-#include "actors/boundary/possible.hpp"
+#include "market/boundary/possible.hpp"
 
 #include <functional>
 

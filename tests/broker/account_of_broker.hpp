@@ -1,8 +1,8 @@
 // An account's node whose venue is a broker's desk, and what a test has it do.
 #pragma once
 
-#include "node/account_node.hpp"
-#include "node/fresh_key.hpp"
+#include "node/account/account_node.hpp"
+#include "node/core/fresh_key.hpp"
 #include "node/venue/bar_shower.hpp"
 #include "node/views/account_books.hpp"
 #include "persistence/memory_journal.hpp"

@@ -1,7 +1,7 @@
 // An account at Binance spot: its node, the desk, the adapter, and the venue of the adapter's own tests, over TLS on loopback.
 #include <fstream>
 
-#include "actors/venues/binance_spot/adapter.hpp"
+#include "venues/binance_spot/adapter.hpp"
 #include "node/broker/broker_process.hpp"
 #include "node/broker/read_binance_key.hpp"
 #include "tests/binance_spot/key_file.hpp"

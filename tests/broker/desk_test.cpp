@@ -1,6 +1,6 @@
 // What a broker's desk keeps to, whatever its adapter and its account do.
 #include "files/yaml_section.hpp"
-#include "node/failure.hpp"
+#include "node/core/failure.hpp"
 #include "tests/broker/desk_at_home.hpp"
 
 using namespace tally;

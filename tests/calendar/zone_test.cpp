@@ -1,5 +1,5 @@
 // Local days of IANA zones.
-#include "actors/calendar/zone.hpp"
+#include "market/calendar/zone.hpp"
 
 #include <cstdlib>
 #include <utility>

@@ -1,5 +1,5 @@
 // The address book that the nodes of a cluster pass on: rows merge in any order.
-#include "node/cluster/cluster_settings.hpp"
+#include "node/config/cluster_settings.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally;

@@ -1,7 +1,7 @@
 // A model advises while the leader is killed: three nodes as processes, as a person starts them.
 #include <boost/json.hpp>
 
-#include "actors/advice/adviser.hpp"
+#include "strategy/advice/adviser.hpp"
 #include "app/drill/child_process.hpp"
 #include "app/free_address.hpp"
 #include "files/bars/bar_generator.hpp"

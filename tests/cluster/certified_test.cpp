@@ -1,7 +1,7 @@
 // The certificates that `tally cluster` makes by itself: who may join, and what becomes of clusters that have none.
 #include <sys/stat.h>
 
-#include "node/cluster/cluster_settings.hpp"
+#include "node/config/cluster_settings.hpp"
 #include "persistence/atomic_file.hpp"
 #include "tests/catch.hpp"
 #include "tests/ended.hpp"

@@ -1,6 +1,6 @@
 // Which account a command is about.
-#include "node/account_choice.hpp"
-#include "node/failure.hpp"
+#include "node/core/account_choice.hpp"
+#include "node/core/failure.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally;

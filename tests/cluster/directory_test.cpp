@@ -6,7 +6,7 @@
 #include <thread>
 
 #include "node/cluster/account_directory.hpp"
-#include "node/failure.hpp"
+#include "node/core/failure.hpp"
 #include "persistence/leadership_lost.hpp"
 #include "persistence/replication/identity.hpp"
 #include "tests/catch.hpp"

@@ -10,7 +10,7 @@
 #include "messages/json.hpp"
 #include "messages/stored.hpp"
 #include "node/cluster/cluster_node.hpp"
-#include "node/failure.hpp"
+#include "node/core/failure.hpp"
 #include "persistence/atomic_file.hpp"
 #include "tests/places.hpp"
 #include "tests/venue_process/venue_at_home.hpp"

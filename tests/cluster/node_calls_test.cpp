@@ -3,7 +3,7 @@
 
 #include <boost/json.hpp>
 
-#include "node/failure.hpp"
+#include "node/core/failure.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally;

@@ -1,7 +1,7 @@
 // Topics over a cluster: any node serves them, and a cursor goes on where it stood, at whichever node.
 #include <spdlog/spdlog.h>
 
-#include "node/failure.hpp"
+#include "node/core/failure.hpp"
 #include "node/topics/topic_reader.hpp"
 #include "tests/cluster/fleet.hpp"
 

@@ -4,14 +4,14 @@
 #include <set>
 #include <thread>
 
-#include "actors/strategy/intent.hpp"
+#include "strategy/engine/intent.hpp"
 #include "app/drill/bar_feed.hpp"
 #include "app/drill/world.hpp"
 #include "app/job/bar_moments.hpp"
 #include "messages/json.hpp"
-#include "node/failure.hpp"
-#include "node/fresh_key.hpp"
-#include "node/shard_names.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/fresh_key.hpp"
+#include "node/core/shard_names.hpp"
 #include "node/strategies/strategy_file.hpp"
 #include "node/views/statement.hpp"
 #include "persistence/atomic_file.hpp"

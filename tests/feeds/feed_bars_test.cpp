@@ -1,6 +1,6 @@
 // What a tape's records come to: bars in order, each once, whole; prices between them; and what is left out, counted.
 #include "node/feeds/feed_bars.hpp"
-#include "node/feeds/tape_place.hpp"
+#include "node/core/tape_place.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally;

@@ -5,7 +5,7 @@
 
 #include "files/bars/bar_generator.hpp"
 #include "node/feeds/feed_follower.hpp"
-#include "node/shard_names.hpp"
+#include "node/core/shard_names.hpp"
 #include "persistence/tape/tape_writer.hpp"
 #include "tests/catch.hpp"
 #include "tests/feeds/seen_bar.hpp"

@@ -1,11 +1,11 @@
 // Feeds where the venue is a process of its own: each node has a tape of its own, and whoever leads shows it.
 #include <set>
 
-#include "actors/strategy/intent.hpp"
+#include "strategy/engine/intent.hpp"
 #include "files/bars/bar_generator.hpp"
-#include "node/account_node.hpp"
+#include "node/account/account_node.hpp"
 #include "node/feeds/feed_follower.hpp"
-#include "node/feeds/tape_place.hpp"
+#include "node/core/tape_place.hpp"
 #include "node/strategies/strategy_runner.hpp"
 #include "persistence/tape/tape_writer.hpp"
 #include "tests/feeds/seen_bar.hpp"

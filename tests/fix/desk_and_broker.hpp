@@ -1,7 +1,7 @@
 // An adapter between a desk in memory and a broker on this machine, with a wire between them that can be cut.
 #pragma once
 
-#include "actors/venues/fix/fix_adapter.hpp"
+#include "venues/fix/fix_adapter.hpp"
 #include "tests/catch.hpp"
 #include "tests/fix/memory_desk.hpp"
 #include "tests/fix/relay.hpp"

@@ -1,6 +1,6 @@
-#include "actors/venues/fix/fix_market.hpp"
+#include "venues/fix/fix_market.hpp"
 
-#include "actors/venues/fix/fix_values.hpp"
+#include "venues/fix/fix_values.hpp"
 #include "tests/fix/desk_and_broker.hpp"
 
 using namespace tally;

@@ -9,7 +9,7 @@
 #include <map>
 #include <mutex>
 
-#include "actors/venues/broker.hpp"
+#include "venues/broker.hpp"
 
 namespace tally {
 

@@ -2,9 +2,9 @@
 
 #include <fstream>
 
-#include "actors/venues/fix/engine/fix_text.hpp"
-#include "actors/venues/fix/fix_adapter.hpp"
-#include "actors/venues/fix/fix_values.hpp"
+#include "venues/fix/engine/fix_text.hpp"
+#include "venues/fix/fix_adapter.hpp"
+#include "venues/fix/fix_values.hpp"
 #include "tests/catch.hpp"
 #include "tests/places.hpp"
 #include "tests/temporary_directory.hpp"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/venues/fix/fix_values.hpp"
+#include "venues/fix/fix_values.hpp"
 
 namespace tally {
 

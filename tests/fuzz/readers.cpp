@@ -9,7 +9,7 @@
 #include <fstream>
 #include <functional>
 
-#include "actors/advice/model.hpp"
+#include "strategy/advice/model.hpp"
 #include "actors/host/cluster/session/hello.hpp"
 #include "actors/host/cluster/session/packet.hpp"
 #include "files/bars/bar_file.hpp"
@@ -23,8 +23,8 @@
 #include "files/statistics/equity_report.hpp"
 #include "messages/json_text.hpp"
 #include "node/models/feature_file.hpp"
-#include "node/profile.hpp"
-#include "node/request_fields.hpp"
+#include "node/config/profile.hpp"
+#include "node/core/request_fields.hpp"
 #include "node/strategies/strategy_file.hpp"
 #include "node/venue/venue_protocol.hpp"
 #include "persistence/atomic_file.hpp"

@@ -9,9 +9,9 @@
 
 #include "gateway/console/console.hpp"
 #include "gateway/people/people.hpp"
-#include "node/control_server.hpp"
-#include "node/line_socket.hpp"
-#include "node/node_operations.hpp"
+#include "node/control/control_server.hpp"
+#include "node/control/line_socket.hpp"
+#include "node/operations/node_operations.hpp"
 #include "tests/catch.hpp"
 #include "tests/node/account_story.hpp"
 #include "tests/temporary_directory.hpp"

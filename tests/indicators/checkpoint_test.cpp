@@ -1,6 +1,6 @@
 // A state that was written and read back continues as if nothing had happened.
-#include "actors/indicators/moving_average.hpp"
-#include "actors/indicators/spec.hpp"
+#include "strategy/indicators/moving_average.hpp"
+#include "strategy/indicators/spec.hpp"
 #include "tests/catch.hpp"
 #include "tests/indicators/random_bars.hpp"
 #include "tests/indicators/short_specs.hpp"

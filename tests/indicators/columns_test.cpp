@@ -1,8 +1,8 @@
 // Bars that come as columns give what they give one by one, bit for bit.
 #include <cmath>
 
-#include "actors/indicators/spec.hpp"
-#include "actors/strategy/mean.hpp"
+#include "strategy/indicators/spec.hpp"
+#include "strategy/engine/mean.hpp"
 #include "tests/catch.hpp"
 #include "tests/indicators/random_bars.hpp"
 #include "tests/indicators/short_specs.hpp"

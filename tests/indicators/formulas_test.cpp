@@ -4,7 +4,7 @@
 #include <map>
 #include <numeric>
 
-#include "actors/indicators/spec.hpp"
+#include "strategy/indicators/spec.hpp"
 #include "tests/catch.hpp"
 #include "tests/indicators/random_bars.hpp"
 

@@ -1,6 +1,6 @@
 // Values that can be checked on paper, for what has no recorded reference and for the edges of what has.
-#include "actors/indicators/moving_average.hpp"
-#include "actors/indicators/spec.hpp"
+#include "strategy/indicators/moving_average.hpp"
+#include "strategy/indicators/spec.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally::indicators;

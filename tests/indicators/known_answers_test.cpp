@@ -1,7 +1,7 @@
 // Rules over the benchmark's 525,600 bars whose fills and gains are known to the last unit: a rounded average would decide
 // otherwise where two averages are equal.
-#include "actors/indicators/moving_average.hpp"
-#include "actors/indicators/rsi.hpp"
+#include "strategy/indicators/moving_average.hpp"
+#include "strategy/indicators/rsi.hpp"
 #include "bench/bars.hpp"
 #include "tests/catch.hpp"
 

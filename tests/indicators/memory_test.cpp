@@ -1,5 +1,5 @@
 // Memory is taken at construction, and not after.
-#include "actors/indicators/spec.hpp"
+#include "strategy/indicators/spec.hpp"
 #include "tests/catch.hpp"
 #include "tests/counted_memory.hpp"
 

@@ -1,4 +1,4 @@
-#include "actors/indicators/number_text.hpp"
+#include "strategy/indicators/number_text.hpp"
 
 #include <array>
 #include <charconv>

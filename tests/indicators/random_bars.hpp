@@ -8,7 +8,7 @@
 #include <span>
 #include <vector>
 
-#include "actors/indicators/bar.hpp"
+#include "strategy/indicators/bar.hpp"
 
 namespace tally::indicators {
 

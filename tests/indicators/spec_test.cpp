@@ -1,5 +1,5 @@
 // Specs: names, parameters, columns, and what is said to a mistake.
-#include "actors/indicators/spec.hpp"
+#include "strategy/indicators/spec.hpp"
 
 #include <fstream>
 #include <map>

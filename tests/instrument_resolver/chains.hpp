@@ -1,8 +1,8 @@
 // A small chain to change: two expiries, strikes 90 to 110 by 5, calls and puts, everything quoted, at 101.
 #pragma once
 
-#include "actors/calendar/zone.hpp"
-#include "actors/instrument_resolver/option_resolver.hpp"
+#include "market/calendar/zone.hpp"
+#include "market/instrument_resolver/option_resolver.hpp"
 #include "tests/catch.hpp"
 
 namespace tally::instruments::test {

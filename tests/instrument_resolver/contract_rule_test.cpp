@@ -1,7 +1,7 @@
 // What a role means that is bound to an underlying: day by day for futures, at each opening for options.
 #include <rapidcheck.h>
 
-#include "actors/instrument_resolver/contract_rule.hpp"
+#include "market/instrument_resolver/contract_rule.hpp"
 #include "tests/instrument_resolver/chains.hpp"
 
 using namespace tally;

@@ -1,5 +1,5 @@
 // Answers as facts: what was chosen or why nothing, with everything that was looked at.
-#include "actors/instrument_resolver/facts.hpp"
+#include "market/instrument_resolver/facts.hpp"
 
 #include "tests/instrument_resolver/chains.hpp"
 

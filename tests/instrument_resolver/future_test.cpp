@@ -1,7 +1,7 @@
 // One future of a chain that rolls.
-#include "actors/instrument_resolver/future_resolver.hpp"
+#include "market/instrument_resolver/future_resolver.hpp"
 
-#include "actors/calendar/zone.hpp"
+#include "market/calendar/zone.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally;

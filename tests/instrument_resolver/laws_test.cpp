@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <random>
 
-#include "actors/instrument_resolver/future_resolver.hpp"
+#include "market/instrument_resolver/future_resolver.hpp"
 #include "tests/instrument_resolver/chains.hpp"
 
 using namespace tally;

@@ -6,7 +6,7 @@
 #include <rapidcheck.h>
 #include <sstream>
 
-#include "actors/lots/lots.hpp"
+#include "market/lots/lots.hpp"
 #include "tests/catch.hpp"
 #include "tests/places.hpp"
 

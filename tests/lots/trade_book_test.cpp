@@ -1,7 +1,7 @@
 // Books of trades: what a rollup says, whose trade it is, and that no fill counts twice.
 #include <rapidcheck.h>
 
-#include "actors/lots/trade_book.hpp"
+#include "market/lots/trade_book.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally;

@@ -1,5 +1,5 @@
 // The sequence of snapshots and updates: what follows, what is dropped, what is a gap.
-#include "actors/market_data/depth_feed.hpp"
+#include "market/market_data/depth_feed.hpp"
 
 #include <rapidcheck.h>
 

@@ -1,5 +1,5 @@
 // A synchronized feed takes no memory, however its levels come and go.
-#include "actors/market_data/depth_feed.hpp"
+#include "market/market_data/depth_feed.hpp"
 #include "tests/catch.hpp"
 #include "tests/counted_memory.hpp"
 

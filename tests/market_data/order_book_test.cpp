@@ -1,11 +1,11 @@
 // Sides, tops, mids and hashes of a book, and its bounds.
-#include "actors/market_data/order_book.hpp"
+#include "market/market_data/order_book.hpp"
 
 #include <rapidcheck.h>
 
 #include <map>
 
-#include "actors/market_data/depth_feed.hpp"
+#include "market/market_data/depth_feed.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally;

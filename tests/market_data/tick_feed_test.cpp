@@ -1,5 +1,5 @@
 // What a feed of ticks says: which are of use, what stands, what is odd.
-#include "actors/market_data/tick_feed.hpp"
+#include "market/market_data/tick_feed.hpp"
 
 #include "tests/catch.hpp"
 

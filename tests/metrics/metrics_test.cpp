@@ -12,7 +12,7 @@
 #include "gateway/metrics/account_metrics.hpp"
 #include "gateway/metrics/metrics_endpoint.hpp"
 #include "gateway/metrics/patient_metrics.hpp"
-#include "node/line_socket.hpp"
+#include "node/control/line_socket.hpp"
 #include "tests/catch.hpp"
 #include "tests/ended.hpp"
 #include "tests/eventually.hpp"

@@ -1,8 +1,8 @@
 // What a model reads: the values that strategies' rules read, known or not, the same across restarts, and named by a hash.
 #include <cmath>
 
-#include "actors/advice/feature_set.hpp"
-#include "actors/strategy/mistake.hpp"
+#include "strategy/advice/feature_set.hpp"
+#include "strategy/engine/mistake.hpp"
 #include "tests/catch.hpp"
 #include "tests/models/planted.hpp"
 

@@ -1,8 +1,8 @@
 // The judge: its score by counting, and how often it calls luck an edge where everything resembles its neighbours.
 #include <cmath>
 
-#include "actors/advice/draws.hpp"
-#include "actors/advice/judge.hpp"
+#include "strategy/advice/draws.hpp"
+#include "strategy/advice/judge.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally;

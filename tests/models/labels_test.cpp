@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <cmath>
 
-#include "actors/advice/draws.hpp"
-#include "actors/advice/folds.hpp"
+#include "strategy/advice/draws.hpp"
+#include "strategy/advice/folds.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally;

@@ -2,7 +2,7 @@
 #include <boost/json.hpp>
 #include <limits>
 
-#include "actors/advice/model.hpp"
+#include "strategy/advice/model.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally;

@@ -8,10 +8,10 @@
 #include <cmath>
 #include <vector>
 
-#include "actors/advice/draws.hpp"
-#include "actors/advice/feature_set.hpp"
-#include "actors/indicators/spec.hpp"
-#include "actors/strategy/strategy.hpp"
+#include "strategy/advice/draws.hpp"
+#include "strategy/advice/feature_set.hpp"
+#include "strategy/indicators/spec.hpp"
+#include "strategy/engine/strategy.hpp"
 
 namespace tally::test {
 

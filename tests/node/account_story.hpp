@@ -1,8 +1,8 @@
 // A small account that lives through a bit of everything, on a node of this process: the node that the views are read from.
 #pragma once
 
-#include "node/account_node.hpp"
-#include "node/command_intake.hpp"
+#include "node/account/account_node.hpp"
+#include "node/core/command_intake.hpp"
 #include "persistence/memory_journal.hpp"
 #include "tests/places.hpp"
 

@@ -1,13 +1,13 @@
 // Who may read a data directory, whose turn it is there, and what lies in accounts/.
-#include "node/data_directory.hpp"
+#include "node/config/data_directory.hpp"
 
 #include <sys/stat.h>
 
 #include <fstream>
 #include <thread>
 
-#include "node/failure.hpp"
-#include "node/node_turn.hpp"
+#include "node/core/failure.hpp"
+#include "node/storage/node_turn.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/private_directory.hpp"
 #include "tests/catch.hpp"

@@ -1,12 +1,12 @@
 // What an account's node tells people of what it does not do.
-#include "node/views/denials.hpp"
+#include "node/account/denials.hpp"
 
 #include <spdlog/sinks/ostream_sink.h>
 #include <spdlog/spdlog.h>
 
 #include <sstream>
 
-#include "node/denial_log.hpp"
+#include "node/account/denial_log.hpp"
 #include "tests/catch.hpp"
 #include "tests/node/account_story.hpp"
 

@@ -1,4 +1,4 @@
-#include "node/entity_history.hpp"
+#include "node/operations/entity_history.hpp"
 
 #include <set>
 

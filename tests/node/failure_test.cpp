@@ -1,5 +1,5 @@
 // What a node's refusals are to whoever asked, over the wire and from programs of before.
-#include "node/failure.hpp"
+#include "node/core/failure.hpp"
 
 #include <boost/json.hpp>
 

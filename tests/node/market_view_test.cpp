@@ -1,4 +1,4 @@
-#include "node/market_view.hpp"
+#include "node/core/market_view.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally;

@@ -1,6 +1,6 @@
 // What an answer says of money: what is paid, what is missing, and what became of a command that was answered before.
 #include "node/answers/command_result.hpp"
-#include "node/failure.hpp"
+#include "node/core/failure.hpp"
 #include "tests/catch.hpp"
 #include "tests/node/of_story.hpp"
 

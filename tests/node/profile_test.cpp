@@ -1,8 +1,8 @@
 #include <fstream>
 #include <sstream>
 
-#include "node/profile.hpp"
-#include "node/risk_text.hpp"
+#include "node/config/profile.hpp"
+#include "node/core/risk_text.hpp"
 #include "tests/catch.hpp"
 #include "tests/places.hpp"
 

@@ -1,5 +1,5 @@
 // How often the account is told of what the boundary refuses.
-#include "node/refusal_log.hpp"
+#include "node/account/refusal_log.hpp"
 
 #include "tests/catch.hpp"
 

@@ -1,9 +1,9 @@
 // What a person set of limits and budgets, over starts with a changed profile.
-#include "node/set_by_hand.hpp"
+#include "node/storage/set_by_hand.hpp"
 
 #include "actors/risk_authority/risk_authority.hpp"
-#include "node/fresh_key.hpp"
-#include "node/views/shard_reading.hpp"
+#include "node/core/fresh_key.hpp"
+#include "node/storage/shard_reading.hpp"
 #include "tests/catch.hpp"
 #include "tests/node/account_story.hpp"
 

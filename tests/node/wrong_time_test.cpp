@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <array>
 
-#include "node/account_node.hpp"
+#include "node/account/account_node.hpp"
 #include "node/venue/bar_tape.hpp"
 #include "tests/catch.hpp"
 #include "tests/node/account_story.hpp"

@@ -2,7 +2,7 @@
 #include <map>
 #include <set>
 
-#include "actors/instrument_resolver/option_resolver.hpp"
+#include "market/instrument_resolver/option_resolver.hpp"
 #include "files/chains/option_chain_files.hpp"
 #include "files/shortest_text.hpp"
 #include "files/time_text.hpp"

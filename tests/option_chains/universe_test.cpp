@@ -1,8 +1,8 @@
 // Recorded universe files: greeks of options, and futures that roll.
 #include "files/chains/option_chain_files.hpp"
 
-#include "actors/instrument_resolver/future_resolver.hpp"
-#include "actors/instrument_resolver/option_resolver.hpp"
+#include "market/instrument_resolver/future_resolver.hpp"
+#include "market/instrument_resolver/option_resolver.hpp"
 #include "files/chains/future_chain_file.hpp"
 #include "files/chains/holiday_file.hpp"
 #include "files/tables/input_error.hpp"

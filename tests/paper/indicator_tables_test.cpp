@@ -1,8 +1,8 @@
 // Tables of indicators: the values of the library over final bars, coarser ones included, each bar once.
 #include <map>
 
-#include "actors/indicators/number_text.hpp"
-#include "actors/strategy/anchor_bars.hpp"
+#include "strategy/indicators/number_text.hpp"
+#include "strategy/engine/anchor_bars.hpp"
 #include "files/bars/bar_generator.hpp"
 #include "node/indicator_tables/indicator_tables.hpp"
 #include "node/indicator_tables/price_table.hpp"

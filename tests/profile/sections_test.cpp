@@ -2,7 +2,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "node/profile.hpp"
+#include "node/config/profile.hpp"
 #include "tests/catch.hpp"
 #include "tests/places.hpp"
 

@@ -1,7 +1,7 @@
 // Files recorded on a tape and read back: small ones to the letter, the recorded market data to the book that it makes.
 #include <boost/json.hpp>
 
-#include "actors/market_data/depth_feed.hpp"
+#include "market/market_data/depth_feed.hpp"
 #include "files/market/depth_file.hpp"
 #include "persistence/tape/tape_reader.hpp"
 #include "tests/recorded_bars/program.hpp"

@@ -8,7 +8,7 @@
 #include <thread>
 
 #include "gateway/runs/runs.hpp"
-#include "node/failure.hpp"
+#include "node/core/failure.hpp"
 #include "persistence/atomic_file.hpp"
 #include "tests/catch.hpp"
 #include "tests/places.hpp"

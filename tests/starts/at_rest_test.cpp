@@ -8,7 +8,7 @@
 #include <future>
 #include <thread>
 
-#include "node/log_check.hpp"
+#include "node/storage/log_check.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/journal_at_rest.hpp"
 #include "persistence/journal_opening.hpp"

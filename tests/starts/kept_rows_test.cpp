@@ -6,7 +6,7 @@
 #include <fstream>
 #include <random>
 
-#include "node/kept_rows.hpp"
+#include "node/storage/kept_rows.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/memory_journal.hpp"
 #include "tests/catch.hpp"

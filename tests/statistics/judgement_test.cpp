@@ -1,11 +1,11 @@
 // Periods, falls, tails and the deflated Sharpe ratio, by hand.
 #include <cmath>
 
-#include "actors/statistics/deflated_sharpe.hpp"
-#include "actors/statistics/falls.hpp"
-#include "actors/statistics/performance.hpp"
-#include "actors/statistics/periods.hpp"
-#include "actors/statistics/tails.hpp"
+#include "strategy/statistics/deflated_sharpe.hpp"
+#include "strategy/statistics/falls.hpp"
+#include "strategy/statistics/performance.hpp"
+#include "strategy/statistics/periods.hpp"
+#include "strategy/statistics/tails.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally;

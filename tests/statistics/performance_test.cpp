@@ -1,11 +1,11 @@
 // Figures by hand, and laws of them over random series.
-#include "actors/statistics/performance.hpp"
+#include "strategy/statistics/performance.hpp"
 
 #include <rapidcheck.h>
 
 #include <cmath>
 
-#include "actors/statistics/sum.hpp"
+#include "strategy/statistics/sum.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally;

@@ -1,12 +1,12 @@
 // Scores of short records, and weights that keep every limit.
-#include "actors/statistics/weights.hpp"
+#include "strategy/statistics/weights.hpp"
 
 #include <rapidcheck.h>
 
 #include <cmath>
 #include <numeric>
 
-#include "actors/statistics/score.hpp"
+#include "strategy/statistics/score.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally::statistics;

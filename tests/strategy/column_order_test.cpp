@@ -6,7 +6,7 @@
 #include <limits>
 #include <vector>
 
-#include "actors/strategy/column_order.hpp"
+#include "strategy/engine/column_order.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally::strategy;

@@ -1,7 +1,7 @@
 // Strategies that are handed a market as columns say what they say bar by bar, whatever their rules are and whatever is missing.
 #include <rapidcheck.h>
 
-#include "actors/strategy/anchor_bars.hpp"
+#include "strategy/engine/anchor_bars.hpp"
 #include "tests/catch.hpp"
 #include "tests/strategy/stage.hpp"
 

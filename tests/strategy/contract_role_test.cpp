@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <map>
 
-#include "actors/strategy/contract_role.hpp"
-#include "actors/strategy/intent.hpp"
+#include "strategy/engine/contract_role.hpp"
+#include "strategy/engine/intent.hpp"
 #include "messages/message.hpp"
 #include "tests/catch.hpp"
 

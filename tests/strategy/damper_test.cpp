@@ -1,4 +1,4 @@
-// The laws at the head of actors/strategy/damping.hpp: whatever a model says, over random bars.
+// The laws at the head of strategy/engine/damping.hpp: whatever a model says, over random bars.
 #include <rapidcheck.h>
 
 #include "tests/catch.hpp"

@@ -1,5 +1,5 @@
 // Each production of the grammar, by what it makes a rule say.
-#include "actors/strategy/expression.hpp"
+#include "strategy/engine/expression.hpp"
 #include "tests/catch.hpp"
 #include "tests/strategy/stage.hpp"
 

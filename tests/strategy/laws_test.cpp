@@ -1,4 +1,4 @@
-// The laws at the head of actors/strategy/strategy.hpp, over random bars and strategies.
+// The laws at the head of strategy/engine/strategy.hpp, over random bars and strategies.
 #include <rapidcheck.h>
 
 #include <cmath>

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "actors/strategy/compile.hpp"
-#include "actors/strategy/strategy.hpp"
+#include "strategy/engine/compile.hpp"
+#include "strategy/engine/strategy.hpp"
 
 namespace tally::test {
 

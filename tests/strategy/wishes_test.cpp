@@ -1,5 +1,5 @@
 // From rules to directions: what wins, what is withheld, what an intent carries.
-#include "actors/strategy/intent.hpp"
+#include "strategy/engine/intent.hpp"
 #include "tests/catch.hpp"
 #include "tests/strategy/stage.hpp"
 

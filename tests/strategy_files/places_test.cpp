@@ -3,7 +3,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "node/strategies/scalar_place.hpp"
+#include "node/config/scalar_place.hpp"
 #include "node/strategies/strategy_file.hpp"
 #include "tests/catch.hpp"
 #include "tests/places.hpp"

@@ -1,7 +1,7 @@
 // Hot reload from files: other content is noticed, compiled and taken over; what is wrong leaves the running version alone.
 #include <fstream>
 
-#include "actors/strategy/strategy.hpp"
+#include "strategy/engine/strategy.hpp"
 #include "node/strategies/strategy_watch.hpp"
 #include "tests/catch.hpp"
 #include "tests/temporary_directory.hpp"

@@ -1,8 +1,8 @@
 // What a strategy of one role says by itself over bars of BTC-USD: without a node, a tape or a log. `advice`: for its damper.
 #pragma once
 
-#include "actors/strategy/anchor_bars.hpp"
-#include "actors/strategy/strategy.hpp"
+#include "strategy/engine/anchor_bars.hpp"
+#include "strategy/engine/strategy.hpp"
 #include "node/strategies/strategy_file.hpp"
 
 namespace tally {

@@ -1,7 +1,7 @@
 // A role that trades futures in a running node: it rolls by itself, and whoever takes over goes on where the last one stopped.
 #include <fstream>
 
-#include "node/account_node.hpp"
+#include "node/account/account_node.hpp"
 #include "node/strategies/strategy_runner.hpp"
 #include "persistence/memory_journal.hpp"
 #include "tests/catch.hpp"

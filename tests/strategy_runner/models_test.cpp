@@ -5,10 +5,10 @@
 #include <cmath>
 #include <fstream>
 
-#include "actors/strategy/intent.hpp"
+#include "strategy/engine/intent.hpp"
 #include "files/bars/bar_generator.hpp"
 #include "messages/json.hpp"
-#include "node/failure.hpp"
+#include "node/core/failure.hpp"
 #include "node/strategies/strategy_facts.hpp"
 #include "node/strategies/strategy_runner.hpp"
 #include "persistence/disk_reserve.hpp"

@@ -6,7 +6,7 @@
 #include <fstream>
 #include <random>
 
-#include "actors/strategy/intent.hpp"
+#include "strategy/engine/intent.hpp"
 #include "files/bars/bar_generator.hpp"
 #include "node/strategies/strategy_runner.hpp"
 #include "persistence/memory_journal.hpp"

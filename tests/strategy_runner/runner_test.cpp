@@ -3,10 +3,10 @@
 #include <boost/json.hpp>
 #include <fstream>
 
-#include "actors/strategy/intent.hpp"
+#include "strategy/engine/intent.hpp"
 #include "files/bars/bar_generator.hpp"
-#include "node/node_operations.hpp"
-#include "node/shard_names.hpp"
+#include "node/operations/node_operations.hpp"
+#include "node/core/shard_names.hpp"
 #include "node/strategies/strategy_runner.hpp"
 #include "tests/catch.hpp"
 #include "tests/node/account_story.hpp"

@@ -22,7 +22,7 @@ std::vector<Include> includes_of_project() {
   static const std::regex line_form(R"(^\s*#\s*include\s*([<"])([^>"]+)[>"])");
   const fs::path root = TALLY_SOURCE_DIR;
   std::vector<Include> all;
-  for (const char* folder : {"messages", "actors", "persistence", "files", "training", "node", "gateway", "app"}) {
+  for (const char* folder : {"messages", "market", "strategy", "persistence", "actors", "venues", "files", "node", "gateway", "training", "app"}) {
     if (!fs::exists(root / folder)) continue;
     for (const auto& found : fs::recursive_directory_iterator(root / folder)) {
       const std::string extension = found.path().extension().string();
@@ -46,20 +46,20 @@ bool under(const std::string& path, std::initializer_list<const char*> folders) 
 
 // The entity's folder of a path, e.g. "actors/signal/"; empty for hosts, venues and what lies beside them.
 std::string entity_folder(const std::string& path) {
-  if (!under(path, {"actors/"}) || under(path, {"actors/host/", "actors/venues/"})) return "";
+  if (!under(path, {"actors/"}) || under(path, {"actors/host/", "venues/"})) return "";
   const auto slash = path.find('/', 7);
   return slash == std::string::npos ? "" : path.substr(0, slash + 1);
 }
 
 // Folders under actors/ that are no entities but pure libraries, which entities may use.
 bool is_library(const std::string& folder) {
-  return under(folder, {"actors/boundary/", "actors/calendar/", "actors/indicators/", "actors/bars/", "actors/lots/",
-                        "actors/market_data/"});
+  return under(folder, {"market/boundary/", "market/calendar/", "strategy/indicators/", "market/bars/", "market/lots/",
+                        "market/market_data/"});
 }
 
 // Figures about a record: ratios, roots and powers of it, which no decimal holds. They are read by people, no amount is ever
 // made from them, and no entity may include them (it is no library of theirs).
-bool is_statistical(const std::string& path) { return under(path, {"actors/statistics/"}); }
+bool is_statistical(const std::string& path) { return under(path, {"strategy/statistics/"}); }
 
 const std::vector<std::string> impure = {"chrono", "ctime",    "time.h",  "thread",  "mutex",  "atomic",
                                          "future", "random", "iostream", "fstream", "cstdio", "filesystem"};
@@ -70,20 +70,20 @@ TEST_CASE("Every library stays in the rooms that the architecture gives it") {
   for (const Include& include : includes_of_project()) {
     CAPTURE(include.file, include.what);
     if (under(include.what, {"caf/"}))
-      CHECK(under(include.file, {"actors/host/live/", "actors/host/cluster/", "actors/venues/", "node/", "app/"}));
-    if (under(include.what, {"date/"})) CHECK(under(include.file, {"actors/calendar/"}));
+      CHECK(under(include.file, {"actors/host/live/", "actors/host/cluster/", "venues/", "node/", "app/"}));
+    if (under(include.what, {"date/"})) CHECK(under(include.file, {"market/calendar/"}));
     if (under(include.what, {"systemd/"})) CHECK(under(include.file, {"node/cluster/sleep_notice.cpp", "tests/cluster/"}));
-    if (under(include.what, {"quickfix/"})) CHECK(under(include.file, {"actors/venues/fix/engine/", "tests/fix/counterparty/"}));
+    if (under(include.what, {"quickfix/"})) CHECK(under(include.file, {"venues/fix/engine/", "tests/fix/counterparty/"}));
     if (under(include.what, {"prometheus/"})) CHECK(under(include.file, {"gateway/metrics/"}));
     if (under(include.what, {"rocksdb/"})) CHECK(under(include.file, {"persistence/"}));
-    if (under(include.what, {"boost/beast", "boost/asio"})) CHECK(under(include.file, {"gateway/", "actors/venues/", "node/", "app/"}));
+    if (under(include.what, {"boost/beast", "boost/asio"})) CHECK(under(include.file, {"gateway/", "venues/", "node/", "app/"}));
     const bool sockets =
-        under(include.what, {"boost/beast", "boost/asio", "openssl/", "sys/socket", "actors/venues/secured_line.hpp"});
-    if (sockets && under(include.file, {"actors/venues/"}) && include.file != "actors/venues/secured_line.hpp")
+        under(include.what, {"boost/beast", "boost/asio", "openssl/", "sys/socket", "venues/secured_line.hpp"});
+    if (sockets && under(include.file, {"venues/"}) && include.file != "venues/secured_line.hpp")
       CHECK(include.file.ends_with("/connection.cpp"));
     if (under(include.what, {"spdlog/"}))
       CHECK(under(include.file,
-                  {"actors/host/live/", "actors/host/cluster/", "actors/venues/", "node/", "app/", "gateway/", "persistence/"}));
+                  {"actors/host/live/", "actors/host/cluster/", "venues/", "node/", "app/", "gateway/", "persistence/"}));
   }
 }
 
@@ -100,25 +100,25 @@ TEST_CASE("Dependencies point one way") {
                   {"messages/", "persistence/", "actors/entity.hpp", "actors/host/shard/", "actors/host/deterministic/"}));
     if (under(include.file, {"actors/host/backtest/"}) && !under(include.file, {"actors/host/backtest/straight/"}))  // a host of whole accounts: it knows the venue and the strategies
       CHECK(under(include.what, {"messages/", "actors/host/shard/", "actors/host/deterministic/", "actors/host/backtest/",
-                                 "actors/programs.hpp", "actors/simulated_exchange/", "actors/strategy/"}));
+                                 "actors/programs.hpp", "actors/simulated_exchange/", "strategy/engine/"}));
     if (under(include.file, {"actors/host/live/"}))
-      CHECK(under(include.what, {"messages/", "persistence/", "actors/boundary/", "actors/entity.hpp", "actors/host/shard/",
+      CHECK(under(include.what, {"messages/", "persistence/", "market/boundary/", "actors/entity.hpp", "actors/host/shard/",
                                  "actors/host/live/"}));
     if (under(include.file, {"actors/host/cluster/"})) CHECK(under(include.what, {"persistence/", "actors/host/cluster/"}));
     if (under(include.file, {"actors/"})) CHECK_FALSE(under(include.what, {"files/", "node/", "gateway/", "app/", "tests/"}));
-    if (under(include.file, {"actors/tables/"})) CHECK(under(include.what, {"messages/", "actors/boundary/", "actors/lots/", "actors/tables/"}));
+    if (under(include.file, {"actors/tables/"})) CHECK(under(include.what, {"messages/", "market/boundary/", "market/lots/", "actors/tables/"}));
     if (under(include.file, {"files/"})) CHECK(under(include.what, {"messages/", "actors/", "files/"}));
     if (under(include.file, {"training/"}))
       CHECK(under(include.what, {"messages/", "actors/", "files/", "persistence/sha256.hpp", "training/"}));
     if (under(include.file, {"node/"})) CHECK_FALSE(under(include.what, {"training/", "gateway/", "app/", "tests/"}));
     if (under(include.file, {"gateway/"})) CHECK_FALSE(under(include.what, {"training/", "app/", "tests/"}));
-    if (under(include.file, {"actors/boundary/"})) CHECK(under(include.what, {"messages/", "actors/boundary/"}));
-    if (under(include.file, {"actors/calendar/"})) CHECK(under(include.what, {"actors/calendar/"}));
-    if (under(include.file, {"actors/bars/"})) CHECK(under(include.what, {"actors/bars/", "actors/calendar/"}));
-    if (under(include.file, {"actors/market_data/"})) CHECK(under(include.what, {"messages/", "actors/boundary/", "actors/market_data/"}));
-    if (under(include.file, {"actors/venues/"}))
-      CHECK(under(include.what, {"messages/", "actors/market_data/", "actors/venues/"}));
-    if (under(include.file, {"actors/indicators/"})) CHECK(under(include.what, {"actors/indicators/", "messages/nearest_name.hpp"}));
+    if (under(include.file, {"market/boundary/"})) CHECK(under(include.what, {"messages/", "market/boundary/"}));
+    if (under(include.file, {"market/calendar/"})) CHECK(under(include.what, {"market/calendar/"}));
+    if (under(include.file, {"market/bars/"})) CHECK(under(include.what, {"market/bars/", "market/calendar/"}));
+    if (under(include.file, {"market/market_data/"})) CHECK(under(include.what, {"messages/", "market/boundary/", "market/market_data/"}));
+    if (under(include.file, {"venues/"}))
+      CHECK(under(include.what, {"messages/", "market/market_data/", "venues/"}));
+    if (under(include.file, {"strategy/indicators/"})) CHECK(under(include.what, {"strategy/indicators/", "messages/nearest_name.hpp"}));
   }
 }
 
@@ -143,7 +143,7 @@ TEST_CASE("An entity sees messages, the skeleton and itself, never another entit
     if (own.empty() || !include.quoted) continue;
     CAPTURE(include.file, include.what);
     const std::string other = entity_folder(include.what);
-    if (own == "actors/advice/" && other == "actors/strategy/") continue;  // no entity: features are read as rules are
+    if (own == "strategy/advice/" && other == "strategy/engine/") continue;  // no entity: features are read as rules are
     CHECK((other.empty() || other == own || is_library(other)));
     CHECK_FALSE(under(include.what, {"actors/host/", "persistence/", "actors/topology", "actors/programs"}));
   }
@@ -163,7 +163,7 @@ TEST_CASE("Money, price and quantity never meet floating point in an entity") {
   for (const auto& found : fs::recursive_directory_iterator(root / "actors")) {
     const std::string path = fs::relative(found.path(), root).string();
     if (entity_folder(path).empty() || !found.is_regular_file() || is_statistical(path)) continue;
-    if (under(path, {"actors/indicators/", "actors/strategy/", "actors/advice/"})) continue;  // advice; see the next two cases
+    if (under(path, {"strategy/indicators/", "strategy/engine/", "strategy/advice/"})) continue;  // advice; see the next two cases
     std::ifstream in(found.path());
     int number = 0;
     for (std::string line; std::getline(in, line);) {
@@ -178,9 +178,9 @@ TEST_CASE("Money, price and quantity never meet floating point in an entity") {
 TEST_CASE("A strategy's numbers become decimals in one place") {
   static const std::regex rounding(R"(\b(from_units|nearbyint|llround|lround|round)\b)");
   const fs::path root = TALLY_SOURCE_DIR;
-  for (const auto& found : fs::recursive_directory_iterator(root / "actors/strategy")) {
+  for (const auto& found : fs::recursive_directory_iterator(root / "strategy/engine")) {
     const std::string path = fs::relative(found.path(), root).string();
-    if (path == "actors/strategy/intent.cpp" || path == "actors/strategy/mean.hpp")
+    if (path == "strategy/engine/intent.cpp" || path == "strategy/engine/mean.hpp")
       continue;  // out of the rules; into an exact sum
     std::ifstream in(found.path());
     for (std::string line; std::getline(in, line);) {
@@ -192,9 +192,9 @@ TEST_CASE("A strategy's numbers become decimals in one place") {
 
 TEST_CASE("Indicators, which are floating point, advise strategies only") {
   for (const Include& include : includes_of_project()) {
-    if (!under(include.what, {"actors/indicators/"})) continue;
+    if (!under(include.what, {"strategy/indicators/"})) continue;
     CAPTURE(include.file, include.what);
-    CHECK(under(include.file, {"actors/indicators/", "actors/strategy/", "actors/advice/", "training/", "node/", "app/"}));
+    CHECK(under(include.file, {"strategy/indicators/", "strategy/engine/", "strategy/advice/", "training/", "node/", "app/"}));
   }
 }
 

@@ -4,7 +4,7 @@
 
 #include <future>
 
-#include "node/failure.hpp"
+#include "node/core/failure.hpp"
 #include "persistence/atomic_file.hpp"
 #include "tests/catch.hpp"
 #include "tests/temporary_directory.hpp"

@@ -3,7 +3,7 @@
 #include <iostream>
 #include <optional>
 
-#include "actors/strategy/compile.hpp"
+#include "strategy/engine/compile.hpp"
 #include "tests/catch.hpp"
 #include "tests/models/planted.hpp"
 #include "training/training.hpp"

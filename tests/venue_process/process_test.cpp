@@ -5,7 +5,7 @@
 
 #include <boost/json.hpp>
 
-#include "node/account_node.hpp"
+#include "node/account/account_node.hpp"
 #include "app/exit_code.hpp"
 #include "node/venue/bar_shower.hpp"
 #include "node/venue/venue_process.hpp"

@@ -2,8 +2,8 @@
 #include <poll.h>
 #include <sys/socket.h>
 
-#include "node/failure.hpp"
-#include "node/node_operations.hpp"
+#include "node/core/failure.hpp"
+#include "node/operations/node_operations.hpp"
 #include "tests/venue_process/played_venue.hpp"
 
 using namespace tally;

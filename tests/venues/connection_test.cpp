@@ -1,5 +1,5 @@
 // The sockets against a venue that misbehaves on purpose: afterwards the book is the venue's again, and what happened is counted.
-#include "actors/venues/binance/connection.hpp"
+#include "venues/binance/connection.hpp"
 
 #include <spdlog/spdlog.h>
 #include <unistd.h>

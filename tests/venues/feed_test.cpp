@@ -1,5 +1,5 @@
 // The machine of one connection, without a socket: states, gaps, snapshots, limits, silence.
-#include "actors/venues/binance/feed.hpp"
+#include "venues/binance/feed.hpp"
 
 #include <random>
 

@@ -5,7 +5,7 @@
 #include <mutex>
 #include <string>
 
-#include "actors/venues/binance/protocol.hpp"
+#include "venues/binance/protocol.hpp"
 
 namespace tally::test {
 

@@ -1,5 +1,5 @@
 // The venue's texts as messages: the documented ones exactly, and everything that is none of them refused.
-#include "actors/venues/binance/protocol.hpp"
+#include "venues/binance/protocol.hpp"
 
 #include "tests/catch.hpp"
 #include "tests/venues/market.hpp"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/strategy/anchor_bars.hpp"
+#include "strategy/engine/anchor_bars.hpp"
 
 namespace tally::backtest {
 

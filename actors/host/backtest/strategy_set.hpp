@@ -8,7 +8,7 @@
 #include <optional>
 #include <vector>
 
-#include "actors/strategy/strategy.hpp"
+#include "strategy/engine/strategy.hpp"
 #include "messages/market.hpp"
 
 namespace tally::backtest {

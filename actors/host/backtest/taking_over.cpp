@@ -3,7 +3,7 @@
 
 #include "actors/host/backtest/account_pair.hpp"
 #include "actors/host/backtest/straight/reading.hpp"
-#include "actors/strategy/intent.hpp"
+#include "strategy/engine/intent.hpp"
 
 namespace tally::backtest {
 namespace {

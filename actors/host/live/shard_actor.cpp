@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "actors/boundary/possible.hpp"
+#include "market/boundary/possible.hpp"
 #include "actors/host/live/kind_supervisor.hpp"
 #include "actors/host/shard/standby.hpp"
 #include "messages/stored_codec.hpp"

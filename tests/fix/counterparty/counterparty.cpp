@@ -6,8 +6,8 @@
 
 #include <fstream>
 
-#include "actors/venues/fix/engine/dictionary.hpp"
-#include "actors/venues/fix/engine/fix_text.hpp"
+#include "venues/fix/engine/dictionary.hpp"
+#include "venues/fix/engine/fix_text.hpp"
 
 namespace tally {
 

@@ -6,7 +6,7 @@
 #include <functional>
 #include <memory>
 
-#include "actors/venues/fix/engine/fix_session.hpp"
+#include "venues/fix/engine/fix_session.hpp"
 
 namespace tally {
 

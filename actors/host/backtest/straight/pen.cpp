@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <random>
 
-#include "actors/market_data/book_hash.hpp"
-#include "actors/strategy/intent.hpp"
+#include "market/market_data/book_hash.hpp"
+#include "strategy/engine/intent.hpp"
 #include "messages/stored.hpp"
 
 namespace tally::backtest::straight {

@@ -1,0 +1,18 @@
+if(BUILDS_actors)
+  tally_library(actors *.cpp */*.cpp host/shard/*.cpp host/deterministic/*.cpp host/backtest/*.cpp host/backtest/*/*.cpp)
+  target_compile_options(tally_actors PRIVATE -fno-semantic-interposition)  # lets the compiler inline rules
+  target_link_libraries(tally_actors PUBLIC tally_messages tally_calendar tally_market tally_strategy)
+endif()
+
+if(BUILDS_node)
+  tally_library(live host/live/*.cpp)
+  target_compile_definitions(tally_live PRIVATE TALLY_VERSION="${PROJECT_VERSION}")
+  target_link_libraries(tally_live PUBLIC tally_actors tally_persistence ${CAF_IO_LIBRARY} ${CAF_CORE_LIBRARY}
+                                          spdlog::spdlog OpenSSL::SSL Threads::Threads)
+
+  # The pure protocol between two nodes, and the CAF shell around it.
+  tally_library(session host/cluster/session/*.cpp)
+  tally_library(cluster host/cluster/*.cpp)
+  target_link_libraries(tally_cluster PUBLIC tally_session ${CAF_OPENSSL_LIBRARY} ${CAF_IO_LIBRARY} ${CAF_CORE_LIBRARY}
+                                             spdlog::spdlog OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
+endif()

@@ -1,4 +1,0 @@
-// Its new place; this one is kept for programs that include it.
-#pragma once
-
-#include "files/market/depth_file.hpp"

@@ -1,0 +1,14 @@
+# One program per file. The target `bench` builds them all.
+find_package(benchmark QUIET)
+if(NOT benchmark_FOUND)
+  return()
+endif()
+
+add_custom_target(bench)
+glob_sources(sources *.cpp)
+foreach(source ${sources})
+  cmake_path(GET source STEM name)
+  add_executable(bench_${name} EXCLUDE_FROM_ALL ${source})
+  target_link_libraries(bench_${name} PRIVATE tally_allocator benchmark::benchmark tally_app)
+  add_dependencies(bench bench_${name})
+endforeach()

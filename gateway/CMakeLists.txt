@@ -1,0 +1,6 @@
+tally_library(gateway */*.cpp SEPARATE console/page_files.cpp)
+target_link_libraries(tally_gateway PUBLIC tally_node PRIVATE prometheus-cpp::core)
+
+add_dependencies(tally_gateway console_page)
+set_source_files_properties(console/page_files.cpp PROPERTIES OBJECT_DEPENDS "${page_files}"
+                            COMPILE_DEFINITIONS "TALLY_PAGE_DIR=\"${page_dir}\";TALLY_PAGE_STAMP=\"${page_dir}/stamp.hpp\"")

@@ -1,0 +1,11 @@
+if(NOT BUILDS_actors)
+  return()
+endif()
+
+# A library of its own, so that the date library's definitions reach no other source.
+tally_library(calendar calendar/*.cpp)
+target_link_libraries(tally_calendar PRIVATE date::date-tz)
+
+tally_library(market */*.cpp EXCEPT calendar/*.cpp)
+target_compile_options(tally_market PRIVATE -fno-semantic-interposition)
+target_link_libraries(tally_market PUBLIC tally_messages tally_calendar)

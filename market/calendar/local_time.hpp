@@ -1,0 +1,16 @@
+// When the clocks of a zone show a local time.
+#pragma once
+
+#include "market/calendar/zone.hpp"
+
+namespace tally {
+
+// Both are the same but where summer time ends, when an hour comes twice, and where it begins: of an hour that is left out the
+// earlier one is taken as if the clock had not been put forward yet.
+struct LocalInstants {
+  std::int64_t earlier_ns = 0;  // UTC
+  std::int64_t later_ns = 0;
+};
+LocalInstants instants_of(const Zone& zone, std::int64_t local_ns);
+
+}  // namespace tally

@@ -1,0 +1,83 @@
+#include "market/instrument_resolver/contract_rule.hpp"
+
+#include <stdexcept>
+
+namespace tally::instruments {
+
+Day ContractRule::expiry_of(std::string_view contract) const {
+  constexpr std::size_t date = 10;
+  if (contract.size() < underlying_.size() + 1 + date || !contract.starts_with(underlying_))
+    throw std::invalid_argument(std::string(contract) + " is no contract of " + underlying_);
+  return day_of(contract.substr(underlying_.size() + 1, date));
+}
+
+bool ContractRule::ends(std::string_view contract, Time at) const { return ends_on(expiry_of(contract), today(at)); }
+
+// ---- futures
+
+FutureContracts::FutureContracts(std::string underlying, std::string text, FutureRule rule, Zone zone, Holidays holidays,
+                                 std::vector<FutureChain> chains)
+    : ContractRule(std::move(underlying), std::move(text), zone, std::move(holidays)), rule_(rule) {
+  for (FutureChain& chain : chains) chains_.insert_or_assign(chain.today, std::move(chain));
+  if (chains_.empty()) return;
+
+  FutureRule front = rule_;  // what leads, whatever the contract behind it is like
+  front.behind = 0;
+  front.volume_min.reset();
+  front.open_interest_min.reset();
+  const Day last = chains_.rbegin()->first + chain_days_max;
+  for (Day day = chains_.begin()->first; day <= last; ++day) {
+    const auto& [dated, chain] = *std::prev(chains_.upper_bound(day));
+    DayMeant meant{day - dated <= chain_days_max ? &chain : nullptr, front.held, {}};
+    if (const auto lead = resolve(chain_on(meant, day), front, holidays_).chosen) front.held = lead->row.expiry;
+    if (const auto found = resolve_on(meant, day).chosen) meant.name = name_of(chain, found->row);
+    days_.emplace_hint(days_.end(), day, std::move(meant));
+  }
+}
+
+// That day's contracts without those that end on it.
+FutureChain FutureContracts::chain_on(const DayMeant& meant, Day today) const {
+  FutureChain chain{underlying_, today, {}};
+  if (!meant.chain) return chain;
+  for (const FutureRow& row : meant.chain->rows)
+    if (!ends_on(row.expiry, today)) chain.rows.push_back(row);
+  return chain;
+}
+
+FutureResolution FutureContracts::resolve_on(const DayMeant& meant, Day today) const {
+  FutureRule rule = rule_;
+  rule.held = meant.held;
+  return resolve(chain_on(meant, today), rule, holidays_);
+}
+
+Answer FutureContracts::meant(Time at) const {
+  const auto day = days_.find(today(at));
+  const DayMeant meant = day == days_.end() ? DayMeant{} : day->second;
+  return answer_of(chain_on(meant, today(at)), at, resolve_on(meant, today(at)), text_);
+}
+
+std::optional<std::string> FutureContracts::read_at(Time at) const {
+  const auto day = days_.find(today(at));
+  return day == days_.end() ? std::nullopt : day->second.name;
+}
+
+bool FutureContracts::stays(std::string_view contract, Time at) const {
+  if (ends(contract, at)) return false;
+  const auto meant = read_at(at);
+  return !meant || *meant == contract;
+}
+
+// ---- options
+
+Answer OptionContracts::meant(Time at) const {
+  OptionChain chain = chain_(at);
+  std::erase_if(chain.rows, [&](const OptionRow& row) { return ends_on(row.expiry, chain.today); });
+  return answer_of(chain, resolve(chain, rule_, holidays_), text_);
+}
+
+bool OptionContracts::stays(std::string_view contract, Time at) const {
+  const ExpiryRule held{Cycle::any, {}, 0, rule_.expiry.roll_days};
+  return !ends(contract, at) && is_meant(held, today(at), expiry_of(contract), holidays_);
+}
+
+}  // namespace tally::instruments

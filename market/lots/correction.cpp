@@ -1,0 +1,18 @@
+#include "market/lots/correction.hpp"
+
+namespace tally {
+
+std::vector<LotFill> trades_of(const FillCorrected& correction, Quantity part) {
+  LotFill trade{part, {}, correction.multiplier, ExecutionId("correction:" + std::to_string(correction.number)), correction.at};
+  std::vector<LotFill> trades;
+  if (correction.price) {
+    trade.price = *correction.price;
+    trades.push_back(trade);
+  }
+  trade.quantity = -part;
+  trade.price = correction.was;
+  trades.push_back(trade);
+  return trades;
+}
+
+}  // namespace tally

@@ -1,0 +1,410 @@
+#include "node/account/account_node.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include "actors/broker_session/broker_session.hpp"
+#include "actors/investor/investor.hpp"
+#include "actors/netting_book/netting_book.hpp"
+#include "actors/programs.hpp"
+#include "actors/reconciliation/reconciliation.hpp"
+#include "actors/risk_authority/risk_authority.hpp"
+#include "actors/risk_authority/scopes.hpp"
+#include "messages/catalog.hpp"
+#include "messages/formats.hpp"
+#include "node/core/command_intake.hpp"
+#include "node/account/doubts.hpp"
+#include "node/core/fresh_key.hpp"
+#include "node/account/held_change.hpp"
+#include "node/account/pro_rata.hpp"
+#include "node/account/recorded_fill.hpp"
+#include "node/storage/shard_configuration.hpp"
+#include "node/strategies/left_behind.hpp"
+#include "node/strategies/strategy_runner.hpp"
+#include "node/venue/embedded_venue_link.hpp"
+#include "node/venue/journal_bar_tape.hpp"
+#include "node/venue/remote_bar_tape.hpp"
+#include "node/venue/remote_venue_link.hpp"
+#include "node/storage/shard_reading.hpp"
+#include "node/account/worth_in_doubt.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::size_t products_listed_bytes = 200;
+
+void refuse_other_account(const Journal& journal, Symbol account) {
+  for (const Symbol shard : journal.shards())
+    if (is_account_shard(shard) && shard != account)
+      throw ProfileError("the journal is of account '" + std::string(shard.text()) + "', the profile of '" +
+                         std::string(account.text()) + "': name another --data directory or the right --profile");
+}
+
+// What the venue says of one of our fills is what an operator would say (tally order bust, order correct), under the venue's key.
+// None: it is no fill of the account.
+std::optional<CorrectFill> correction_of(const TradeRevisionReported& revision, const Journal& journal, Symbol account) {
+  const auto fill = recorded_fill(journal, account, revision.order, revision.execution);
+  if (!fill) return std::nullopt;
+  const char* const what = revision.price ? "the venue corrected the price" : "the venue took it back";
+  CorrectFill correction;
+  correction.key = IdempotencyKey(revision.revision.text());
+  correction.by = OperatorId("venue");
+  correction.reason = revision.text.empty() ? what : revision.text;
+  correction.order = revision.order;
+  correction.execution = revision.execution;
+  correction.price = revision.price;
+  correction.fill = *fill;
+  return correction;
+}
+
+// A fill is whole lots. What else there was in its trade, or is in the fill from trades before, a correction leaves. Empty: nothing, or
+// it was made before.
+std::string left_by(const CorrectFill& correction, ShardReading account, Symbol name) {
+  const Order* order = account.state<BrokerSession>(name).find(correction.order);
+  const ToldTrade* trade = order ? order->judged(correction.execution) : nullptr;
+  if (!trade || trade->booked == abs(trade->quantity)) return "";
+  const auto& made = account.state<NettingBook>(correction.fill.batch.product.symbol()).corrections;
+  const auto of_it = made.find({correction.order, correction.execution});
+  if (of_it != made.end() && std::ranges::find(of_it->second, correction.key, &Correction::key) != of_it->second.end()) return "";
+  return "the venue traded " + abs(trade->quantity).text() + " in " + std::string(correction.execution.text()) +
+         ", and its fill is " + trade->booked.text() + ", whole lots: only the fill is corrected. See tally drift list, and " +
+         "docs/runbooks/drift.md for the difference";
+}
+
+Node::Done with_note(Node::Done done, std::string note) {
+  if (note.empty()) return done;
+  return [done = std::move(done), note = std::move(note)](Outcome outcome) {
+    outcome.notes.push_back(note);
+    done(outcome);
+  };
+}
+
+}  // namespace
+
+AccountNode::AccountNode(Profile profile, std::shared_ptr<Journal> journal, std::string name, ActingRight right)
+    : profile_(std::move(profile)), may_act_(right.may_act), format_(right.format), journal_(std::move(journal)) {
+  if (!right.among_others) refuse_other_account(*journal_, account());
+  const bool live = profile_.clock == ClockChoice::live;
+  time_ = std::make_shared<TimeAuthority>(live ? TimeAuthority::Mode::live : TimeAuthority::Mode::backtest);
+  node_ = std::make_unique<Node>(name, journal_, time_);
+  name_ = std::move(name);
+  const StartingPoint point = starting_point(*journal_, account());
+  start_shards(right, point);
+  start_strategies(!may_act_);
+  const auto running = strategies_ ? strategies_->names() : std::vector<SignalSourceId>();
+  for (const std::string& line : left_behind(*journal_, account(), point.strategies, running)) spdlog::warn("{}", line);
+}
+
+// Effects that are still released have nowhere to go; whether they left is for reconciliation to find out.
+AccountNode::~AccountNode() {
+  strategies_.reset();
+  link_->stop();
+}
+
+void AccountNode::start_shards(const ActingRight& right, const StartingPoint& account_point) {
+  std::vector<Message> wanted = account_configuration(profile_);
+  for (Message& message : wanted)   // until all nodes know better it asks the venue for more than it needs
+    if (auto* configured = std::get_if<AccountConfigured>(&message); configured && !can_say(message))
+      configured->reconcile_overlap_ms = 0;
+  ChangeLimits limits = limits_command(profile_, fresh_key(), OperatorId(profile_producer));
+  const bool keyed_before = account_point.limits && account_point.limits->picker_key;
+  if (limits.picker_key == PickerKey::account && !keyed_before)
+    limits.picker_key.reset();  // so it is: an older program reads that, too
+  wanted.push_back(std::move(limits));
+  auto budgets = budgets_command(profile_, fresh_key(), OperatorId(profile_producer));
+  if (budgets && (can_say(*budgets) || !changes_nothing_at_first(*budgets))) wanted.push_back(std::move(*budgets));
+  for (const Message& message : wanted)
+    if (!can_say(message))
+      throw ProfileError("the profile says what not every node of the cluster knows yet (" + std::string(row_of(message).name) +
+                         "): upgrade them all first");
+  refuse_change_of_what_is_held(*journal_, account(), account_point, wanted);
+
+  for (const auto& [product, mark] : account_point.marks) market_.set(mark);
+  for (const auto& [product, top] : account_point.tops) market_.set(top);
+  time_->set(account_point.at);
+
+  ShardOptions options;
+  options.supervision = profile_.supervision;
+  options.snapshot_every = profile_.storage.snapshot_every;
+  if (format_) options.rules = rules_of_format(format_());
+  options.capture = [this](const Message& input, std::vector<Message>& captured) { market_.capture(input, captured); };
+  options.effect = [this](const Entry& entry, const Event& event, Port port) { link_->perform(entry, event, port); };
+  RemoteVenueLink* remote = nullptr;
+  if (venue_is_remote()) {
+    auto tape = std::make_shared<RemoteBarTape>(profile_.venue_reach.address, venue());
+    auto link = remote_link(right, tape);
+    remote = link.get();
+    link_ = std::move(link);
+    tape_ = std::move(tape);
+  } else {
+    tape_ = std::make_shared<JournalBarTape>(journal_, venue());
+    link_ = std::make_unique<EmbeddedVenueLink>(*node_, venue(), [this](Message& said) { return admit(said); });
+    start_venue_shard(options);
+  }
+  options.shard = account();
+  options.program = &account_program();
+  sources_.know(account_point.sources);
+  investors_.know(account_point.investors);
+  options.told = [this](const Entry& entry) {
+    sources_.take(entry);
+    investors_.take(entry);
+    denials_.take(entry);
+  };
+  options.standby = right.standby;
+  node_->start_shard(options);
+  if (remote) remote->start();
+  configure_shard(*node_, *journal_, account(), account_point, std::move(wanted));
+  tell_marks(market_.marks());   // what prices did while no node ran
+  node_->settle();
+}
+
+void AccountNode::start_venue_shard(ShardOptions options) {
+  const StartingPoint point = starting_point(*journal_, venue());
+  for (const auto& [product, bar] : point.bars) market_.show(bar, half_spread_of(product), "journal:bar-close");
+  time_->set(point.at);
+  options.shard = venue();
+  options.program = &venue_program();
+  node_->start_shard(options);
+  configure_shard(*node_, *journal_, venue(), point, venue_configuration(profile_));
+}
+
+std::unique_ptr<RemoteVenueLink> AccountNode::remote_link(const ActingRight& right, std::shared_ptr<RemoteBarTape> tape) {
+  RemoteVenueOptions options;
+  options.address = profile_.venue_reach.address;
+  options.unencrypted = profile_.venue_reach.unencrypted;
+  options.account = profile_.account.account;
+  options.venue = venue();
+  options.node = name_;
+  options.cancel_on_disconnect = profile_.venue_reach.cancel_on_disconnect;
+  options.cap = {profile_.venue_reach.orders_per_second_max, profile_.venue_reach.notional_per_second_max};
+  options.may_act = right.may_act;
+  options.term = right.term;
+  options.worth = [this](const OrderCommanded& order) { return worth_of(order); };
+  options.admit = [this](Message& said) { return admit(said); };
+  options.not_understood = [this](const std::string& why) {
+    AlertTriggered alert{RuleId("VENUE_NOT_UNDERSTOOD"), Severity::critical, profile_.venue_reach.address,
+                         "the venue is there, and this node does not understand it; nothing is sent until it does: " + why, time_->now()};
+    node_->submit(account(), {std::move(alert)}, name_);
+  };
+  options.show = [this](std::span<const BarObserved> told) {
+    std::vector<BarObserved> bars(told.begin(), told.end());
+    std::erase_if(bars, [this](const BarObserved& bar) { return !admits(bar); });
+    node_->port_work_begun();  // who sees the price and then settles has the deadlines that it brought behind them
+    see(bars, "venue:bar-close");
+    node_->clock_moved();
+    node_->port_work_finished();
+  };
+  options.told = [tape](Offset end) { tape->told(end); };
+  options.welcomed = [tape = std::move(tape)](Offset end) { tape->welcomed(end); };
+  return std::make_unique<RemoteVenueLink>(*node_, std::move(options));
+}
+
+// With a remote venue the tape is read once a session has said how far it goes: nobody waits for that here.
+void AccountNode::start_strategies(bool files_at_start) {
+  if (profile_.strategies.empty()) return;
+  StrategyRunner::Ports ports{journal_, account(), tape_, {}, [this] { return time_->now(); }, files_at_start};
+  ports.record = [this](std::vector<Message> messages, const std::string& producer) {
+    const auto answer = std::make_shared<std::promise<Outcome>>();
+    if (!std::ranges::all_of(messages, [this](const Message& message) { return can_say(message); })) {
+      answer->set_value({false, "NOT_YET: not every node of the cluster knows such a message: upgrade them all first", 0, {}});
+      return answer->get_future();
+    }
+    node_->submit(account(), std::move(messages), producer, [answer](const Outcome& outcome) { answer->set_value(outcome); });
+    return answer->get_future();
+  };
+  ports.mark = [this](ProductId product) { return market_.mark(product); };
+  strategies_ = std::make_unique<StrategyRunner>(profile_.strategies, std::move(ports));
+  if (!venue_is_remote()) strategies_->settle();
+}
+
+Outcome AccountNode::command(Message message, const std::string& producer) {
+  std::promise<Outcome> answer;
+  command(std::move(message), producer, [&](const Outcome& outcome) { answer.set_value(outcome); });
+  return answer.get_future().get();
+}
+
+Outcome AccountNode::record(std::string_view rule, Severity severity, std::string subject, std::string text) {
+  AlertTriggered said{RuleId(rule), severity, std::move(subject), std::move(text), time_->now()};
+  return node_->submit_for(account(), std::move(said), name_).get();
+}
+
+// What can be known before it is recorded; empty: it may come in.
+std::string AccountNode::refusal_of(const Message& command) const {
+  if (!is_command(command)) return "NOT_A_COMMAND";
+  if (!can_say(command)) return "NOT_YET: not every node of the cluster knows this command: upgrade them all first";
+  if (const std::string field = too_long_text_in(command); !field.empty())
+    return "TEXT_TOO_LONG: " + field + " has more than " + std::to_string(command_text_max) + " bytes";
+  const auto* add = std::get_if<AddSubscription>(&command);
+  if (!add) return "";
+  std::string known;
+  for (const ProductDefined& product : profile_.products) {
+    if (product.product == add->product) return "";
+    if (known.size() < products_listed_bytes) known += (known.empty() ? "" : ", ") + std::string(product.product.text());
+  }
+  return "PRODUCT_UNKNOWN: this account has no product '" + std::string(add->product.text()) + "'; it has " + known;
+}
+
+void AccountNode::command(Message message, const std::string& producer, Node::Done done) {
+  if (std::string why = refusal_of(message); !why.empty()) return done(Outcome{false, std::move(why), 0, {}});
+  if (const auto* withdrawal = std::get_if<WithdrawFunds>(&message))
+    if (std::string why = worth_in_doubt(*journal_, account(), *withdrawal, link_->tells_prices()); !why.empty())
+      return done(Outcome{false, std::move(why), 0, {}});
+  write_minimum_unit(message, profile_.account.minimum_unit);
+  if (auto* correction = std::get_if<CorrectFill>(&message)) {
+    const auto fill = recorded_fill(*journal_, account(), correction->order, correction->execution);
+    if (!fill)
+      return done(Outcome{false, "FILL_UNKNOWN: the account has no such fill: see tally table exec_report_history", 0, {}});
+    correction->fill = *fill;
+    done = with_note(std::move(done), left_by(*correction, ShardReading(*journal_, account()), account()));
+  }
+  if (const auto why = boundary::refusal(message, ground())) return done(Outcome{false, why->text(), 0, {}});
+  for (std::string& doubt : doubts_about(message, sources_, investors_)) done = with_note(std::move(done), std::move(doubt));
+  if (auto* flatten = std::get_if<FlattenPositions>(&message))
+    flatten->subscriptions = subscriptions_in(ShardReading(*journal_, account()).state<RiskAuthority>(account()), flatten->scope);
+  if (auto* resolve = std::get_if<ResolveDrift>(&message); resolve && resolve->pro_rata && resolve->shares.empty())
+    resolve->shares = pro_rata(*journal_, account(), resolve->drift, profile_.products);
+  std::vector<Message> messages;
+  messages.push_back(std::move(message));
+  node_->submit(account(), std::move(messages), producer, std::move(done));
+}
+
+bool AccountNode::can_say(const Message& message) const { return !format_ || format_of(message) <= format_(); }
+
+boundary::Ground AccountNode::ground() const {
+  boundary::Ground ground{profile_.products, wall_clock(), profile_.account.account};
+  ground.last = [this](ProductId product) {
+    const auto mark = market_.mark(product);
+    const auto top = market_.top(product);
+    if (top && top->state == BookState::two_sided && (!mark || mark->at < top->at)) return std::optional(top->mid);
+    return mark ? std::optional(mark->price) : std::nullopt;
+  };
+  ground.held = [this](ProductId product) {
+    ShardReading reading(*journal_, account());
+    const auto& positions = reading.state<Reconciliation>(account()).positions;
+    const auto held = positions.find(product);
+    return held == positions.end() ? Quantity{} : held->second.ours;
+  };
+  ground.drifted = [this](std::uint64_t number) {
+    ShardReading reading(*journal_, account());
+    const auto& drifts = reading.state<Reconciliation>(account()).drifts;
+    const auto drift = drifts.find(number);
+    return drift == drifts.end() ? ProductId{} : drift->second.product;
+  };
+  return ground;
+}
+
+void AccountNode::refuse(const boundary::Refusal& refusal) {
+  auto alert = refusals_.take(refusal, wall_clock(), time_->now());
+  if (alert) node_->submit(account(), {*std::move(alert)}, name_);
+}
+
+template <class Said>
+bool AccountNode::admits(const Said& said) {
+  const auto why = boundary::refusal(said, ground());
+  if (why) refuse(*why);
+  return !why;
+}
+
+// Of a trade that cannot be as it was told the venue's own records are asked for: what it holds of it must have an owner.
+bool AccountNode::admit(Message& said) {
+  const boundary::Judged judged = boundary::judge(said, ground(), time_->now());
+  for (const boundary::Refusal& refusal : judged.refused) refuse(refusal);
+  if (!judged.goes_on && refusals_.may_ask(wall_clock()))
+    node_->submit(account(), {RequestReconciliation{fresh_key(), "impossible report"}}, name_);
+  const auto* revision = judged.goes_on ? std::get_if<TradeRevisionReported>(&said) : nullptr;
+  if (!revision) return judged.goes_on;
+  auto correction = correction_of(*revision, *journal_, account());
+  if (!correction) {
+    if (!refusals_.is_first(revision->revision)) return false;
+    AlertTriggered alert{RuleId("FILL_UNKNOWN"), Severity::critical, std::string(revision->execution.text()),
+                         "the venue revised a trade that is no fill of this account: " + revision->text, time_->now()};
+    node_->submit(account(), {std::move(alert)}, name_);
+    node_->submit(account(), {RequestReconciliation{fresh_key(), "a trade that is no fill was revised"}}, name_);
+    return false;
+  }
+  if (std::string left = left_by(*correction, ShardReading(*journal_, account()), account()); !left.empty())
+    node_->submit(account(),
+                  {AlertTriggered{RuleId("CORRECTED_IN_PART"), Severity::warning, std::string(revision->execution.text()),
+                                  std::move(left), time_->now()}},
+                  name_);
+  said = *std::move(correction);
+  if (const auto why = boundary::refusal(said, ground())) {  // of which product it is was not known before
+    refuse(*why);
+    return false;
+  }
+  write_minimum_unit(said, profile_.account.minimum_unit);
+  return true;
+}
+
+// What prices are and, on a clock of bars, what time it is.
+void AccountNode::see(std::span<const BarObserved> bars, const std::string& source) {
+  std::vector<MarkCaptured> marks;
+  for (const BarObserved& bar : bars) {
+    market_.show(bar, half_spread_of(bar.product), source);
+    marks.push_back({bar.product, bar.close, source, bar.closed_at, {}});
+  }
+  if (time_->mode() != TimeAuthority::Mode::live)
+    for (const BarObserved& bar : bars) time_->set(bar.closed_at);
+  tell_marks(std::move(marks));
+}
+
+void AccountNode::see(std::span<const MarkCaptured> marks, std::span<const MidPriceCaptured> tops) {
+  std::vector<MarkCaptured> possible;
+  for (const MarkCaptured& mark : marks) {
+    if (!admits(mark)) continue;
+    market_.set(mark);
+    possible.push_back(mark);
+  }
+  for (const MidPriceCaptured& top : tops)
+    if (admits(top)) market_.set(top);
+  tell_marks(std::move(possible));
+}
+
+// Entities that wait for a price are told in the order in which prices come.
+void AccountNode::tell_marks(std::vector<MarkCaptured> marks) {
+  if (!marks.empty()) node_->see_prices(account(), std::move(marks));
+}
+
+void AccountNode::show(std::span<const BarObserved> bars, const std::string& source, Node::Done done) {
+  if (venue_is_remote()) throw std::logic_error("the venue is a process of its own: show it the bars (tally venue bars)");
+  std::vector<BarObserved> possible;
+  for (const BarObserved& bar : bars) {
+    const auto why = boundary::refusal(bar, ground());
+    if (why) refuse(*why);
+    if (why && done) done({false, why->text(), 0, {}});
+    if (!why) possible.push_back(bar);
+  }
+  see(possible, source);
+  const auto taped = [tape = tape_, done = std::move(done)](const Outcome& outcome) {
+    tape->more();
+    if (done) done(outcome);
+  };
+  for (const BarObserved& bar : possible) node_->submit(venue(), {bar}, source, taped);
+  node_->clock_moved();
+}
+
+bool AccountNode::judged_up_to(Offset number) const {
+  return tape_->end().value_or(0) >= number && (!strategies_ || strategies_->judged() >= number);
+}
+
+void AccountNode::settle() {
+  node_->settle();
+  if (!strategies_) return;
+  strategies_->settle();
+  node_->settle();
+}
+
+std::optional<Money> AccountNode::worth_of(const OrderCommanded& order) const {
+  const auto mark = market_.mark(order.batch.product);
+  if (!mark) return std::nullopt;
+  for (const ProductDefined& known : profile_.products)
+    if (known.product == order.batch.product) return abs(notional(mark->price, order.quantity, known.multiplier));
+  return std::nullopt;
+}
+
+Price AccountNode::half_spread_of(ProductId product) const {
+  for (const ProductDefined& known : profile_.products)
+    if (known.product == product) return Price::from_units(known.tick.units() * profile_.venue.half_spread_ticks);
+  return {};
+}
+
+}  // namespace tally

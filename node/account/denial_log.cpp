@@ -1,0 +1,34 @@
+#include "node/account/denial_log.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include "node/account/denials.hpp"
+
+namespace tally {
+namespace {
+
+bool may_deny(const Event& event) {
+  return std::holds_alternative<RiskRejected>(event.body) || std::holds_alternative<CommandDenied>(event.body) ||
+         std::holds_alternative<IntentReleased>(event.body);
+}
+
+}  // namespace
+
+void DenialLog::take(const Entry& entry, Clock::time_point now) {
+  if (std::none_of(entry.events.begin(), entry.events.end(), may_deny)) return;
+  Denials denials;
+  denials.fold(entry);
+  for (const DenialsOfRule& denied : denials.by_rule()) {
+    const auto [said, first] = said_.try_emplace(denied.rule);
+    if (!first && now - said->second.at < between_lines) {
+      said->second.silent += denied.count;
+      continue;
+    }
+    const std::string more =
+        said->second.silent > 0 ? "; " + std::to_string(said->second.silent) + " before it were not logged" : "";
+    spdlog::info("denied in entry {}: {}{}", entry.offset, text_of(denied), more);
+    said->second = {now, 0};
+  }
+}
+
+}  // namespace tally

@@ -1,0 +1,66 @@
+#include "node/account/denials.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "actors/subscription/rules.hpp"
+#include "files/time_text.hpp"
+
+namespace tally {
+namespace {
+
+// What the venue would refuse, and a book does not order (docs/orders.md).
+constexpr std::array<std::string_view, 5> not_ordered{"NOT_TRADING", "LOT_NOT_OF_VENUE", "QUANTITY_BELOW_MINIMUM",
+                                                      "NOTIONAL_BELOW_MINIMUM", "ORDER_DENIED"};
+
+bool never_left(RuleId rule) {
+  return rules::leaves_unsized(rule) || std::ranges::find(not_ordered, rule.text()) != not_ordered.end();
+}
+
+}  // namespace
+
+void Denials::fold(const Entry& entry) {
+  for (const Event& event : entry.events) {
+    if (const auto* denied = std::get_if<RiskRejected>(&event.body))
+      count(denied->rule, denied->reason, entry.at);
+    else if (const auto* command = std::get_if<CommandDenied>(&event.body))
+      count(command->rule, command->reason, entry.at);
+    else if (const auto* released = std::get_if<IntentReleased>(&event.body)) {
+      if (never_left(released->rule)) count(released->rule, released->reason, entry.at);
+    } else if (const auto* halted = std::get_if<TradingHalted>(&event.body)) {
+      if (stops_.size() < stops_max) stops_.push_back({entry.at, halted->rule, halted->reason, halted->by, halted->scope, {}});
+    } else if (const auto* rearmed = std::get_if<TradingRearmed>(&event.body)) {
+      for (TradingStop& stop : stops_)
+        if (!stop.until && stop.scope == rearmed->scope) stop.until = entry.at;
+    }
+  }
+}
+
+void Denials::count(RuleId rule, const std::string& reason, Time at) {
+  DenialsOfRule& row = rules_[rule];
+  if (row.count++ == 0) row.rule = rule, row.first = at;
+  row.last = at;
+  row.reason = reason;
+}
+
+std::vector<DenialsOfRule> Denials::by_rule() const {
+  std::vector<DenialsOfRule> rows;
+  for (const auto& [rule, row] : rules_) rows.push_back(row);
+  std::stable_sort(rows.begin(), rows.end(), [](const auto& a, const auto& b) {
+    return a.count != b.count ? a.count > b.count : a.rule.text() < b.rule.text();
+  });
+  return rows;
+}
+
+std::string text_of(const DenialsOfRule& denied) {
+  return std::string(denied.rule.text()) + ": " + denied.reason +
+         (denied.count > 1 ? " (" + std::to_string(denied.count) + " times)" : "");
+}
+
+std::string text_of(const TradingStop& stop) {
+  return iso_time(stop.at) + ' ' + std::string(stop.rule.text()) + ": " + stop.reason +
+         (stop.by.empty() ? "" : " (" + std::string(stop.by.text()) + ")") +
+         (stop.until ? ", until " + iso_time(*stop.until) : "");
+}
+
+}  // namespace tally

@@ -1,0 +1,145 @@
+#include "node/config/contract_binding.hpp"
+
+#include <algorithm>
+
+#include "market/instrument_resolver/contract_rule.hpp"
+#include "files/chains/future_chain_file.hpp"
+#include "files/chains/holiday_file.hpp"
+#include "files/yaml_section.hpp"
+
+namespace tally {
+namespace {
+
+void read_words(YamlSection& section, ContractWords& words) {
+  const auto maybe = [&]<class T>(std::string_view key, T& value) {
+    if (section.has(key)) value = section.value<T>(key);
+  };
+  maybe("right", words.right);
+  maybe("rank", words.rank);
+  maybe("strike", words.strike);
+  maybe("delta", words.delta);
+  maybe("maxDistance", words.distance_max);
+  maybe("expiry", words.expiry);
+  maybe("maxSpread", words.spread_max);
+  maybe("maxQuoteAge", words.quote_age_s_max);
+  maybe("maxUnderlyingAge", words.underlying_age_s_max);
+  maybe("oneSided", words.one_sided);
+  maybe("expectExpiries", words.expiries);
+  maybe("minQuoted", words.quoted_min);
+  maybe("minGreeks", words.greeks_min);
+  maybe("roll", words.roll);
+  maybe("behind", words.behind);
+  maybe("ties", words.ties);
+  maybe("minOpenInterest", words.open_interest_min);
+  maybe("minVolume", words.volume_min);
+  maybe("expectContracts", words.contracts);
+}
+
+void check_words(const YamlSection& section, const ContractWords& words) {
+  if (words.right.empty() == words.roll.empty())
+    section.refuse("underlying", "needs either roll, of futures, or right, of options");
+  if (!words.ties.empty() && words.ties != "lower" && words.ties != "higher" && words.ties != "reject")
+    section.refuse("ties", "'" + words.ties + "' is not one of lower, higher, reject");
+  if (words.behind < 0) section.refuse("behind", "must be at least 0");
+  if (words.right.empty()) return;
+  if (words.right != "call" && words.right != "put") section.refuse("right", "'" + words.right + "' is not one of call, put");
+  if (!words.rank.empty() + !words.strike.empty() + !words.delta.empty() != 1)
+    section.refuse("right", "needs one of rank, strike and delta");
+}
+
+ProductDefined read_common(YamlSection& section, ProductDefined product) {
+  product.lot = section.has("lot") ? section.value<Quantity>("lot") : Quantity::whole(1);
+  product.tick = section.value<Price>("tick");
+  product.multiplier = section.value<std::int64_t>("multiplier");
+  product.negative_prices = section.has("negativePrices") && section.value<bool>("negativePrices");
+  if (product.lot <= Quantity{}) section.refuse("lot", "must be greater than zero");
+  if (product.tick <= Price{}) section.refuse("tick", "must be greater than zero");
+  if (product.multiplier < 1) section.refuse("multiplier", "must be at least 1");
+  return product;
+}
+
+// "10:30" as time since midnight.
+std::int64_t time_of_day(const YamlSection& section, std::string_view key, const std::string& text) {
+  const auto digit = [&](std::size_t at) { return text[at] >= '0' && text[at] <= '9' ? text[at] - '0' : 99; };
+  const std::int64_t hours = text.size() == 5 && text[2] == ':' ? digit(0) * 10 + digit(1) : 99;
+  const std::int64_t minutes = hours < 24 ? digit(3) * 10 + digit(4) : 99;
+  if (minutes >= 60) section.refuse(key, "'" + text + "' is no time of day such as 10:30");
+  return (hours * 60 + minutes) * 60 * ns_per_s;
+}
+
+// The key of a word: "max-spread" is maxSpread.
+std::string key_of(const std::string& word) {
+  std::string snake = word;
+  std::replace(snake.begin(), snake.end(), '-', '_');
+  return camel_case(snake);
+}
+
+}  // namespace
+
+ContractBinding read_contract_binding(YamlSection& section, const std::string& role, const ProductDefined& like,
+                                      const std::string& zone, const FindFile& find) {
+  ContractBinding binding;
+  binding.role = role;
+  binding.underlying = section.value<ProductId>("underlying");
+  if (binding.underlying.empty()) section.refuse("underlying", "must not be empty");
+  read_words(section, binding.words);
+  check_words(section, binding.words);
+  binding.reads_underlying = binding.is_option();
+  if (section.has("reads")) {
+    const std::string reads = section.value<std::string>("reads");
+    if (reads != "underlying" && reads != "contract")
+      section.refuse("reads", "'" + reads + "' is not one of underlying, contract");
+    if (reads == "contract" && binding.is_option()) section.refuse("reads", "rules over options read the underlying");
+    binding.reads_underlying = reads == "underlying";
+  }
+  const auto file = [&](std::string_view key) { return find(section.value<std::string>(key)); };
+  binding.files.chain = file("chain");
+  if (binding.is_option()) {
+    binding.files.underlying = file("underlyingBars");
+    if (section.has("openInterest")) binding.files.open_interest = file("openInterest");
+    if (section.has("trades")) binding.files.trades = file("trades");
+  }
+  if (section.has("holidays")) binding.holidays = file("holidays").string();
+  if (section.has("market")) binding.market = section.value<std::string>("market");
+  binding.zone = section.has("zone") ? section.value<std::string>("zone") : zone;
+  binding.product = read_common(section, like);
+  // Options are chosen by quotes of the same day, futures by figures of the day before.
+  const std::string look = section.has("rollAt") ? section.value<std::string>("rollAt") : binding.is_option() ? "10:00" : "00:00";
+  binding.look_ns = time_of_day(section, "rollAt", look);
+  try {
+    Zone{binding.zone};
+    if (binding.is_option())
+      option_rule_of(binding.words, false);
+    else
+      future_rule_of(binding.words);
+  } catch (const ZoneError& error) {
+    section.refuse("zone", error.what());
+  } catch (const ContractWordError& error) {
+    section.refuse(key_of(error.word), error.what());
+  }
+  return binding;
+}
+
+std::shared_ptr<const instruments::ContractRule> contract_rule_of(const ContractBinding& binding) {
+  using namespace instruments;
+  const std::string underlying(binding.underlying.text());
+  const Zone zone(binding.zone);
+  Holidays holidays = binding.holidays.empty() ? Holidays() : read_holidays(binding.holidays, binding.market);
+  if (!binding.is_option())
+    return std::make_shared<FutureContracts>(underlying, future_text(binding.words), future_rule_of(binding.words), zone,
+                                             std::move(holidays), read_future_chains(binding.files.chain, underlying));
+  const bool universe = is_universe(binding.files);
+  return std::make_shared<OptionContracts>(underlying, option_text(binding.words), option_rule_of(binding.words, universe), zone,
+                                           std::move(holidays), [files = binding.files, underlying, zone, universe](Time at) {
+                                             return universe ? read_universe_chain(files, underlying, at, zone)
+                                                             : read_minute_chain(files, underlying, at, zone);
+                                           });
+}
+
+ProductDefined product_of(const ContractBinding& binding, ProductId contract) {
+  ProductDefined product = binding.product;
+  product.product = contract;
+  return product;
+}
+
+}  // namespace tally

@@ -1,0 +1,20 @@
+// A strategy that a profile puts to work.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "messages/strategies.hpp"
+#include "node/config/contract_binding.hpp"
+
+namespace tally {
+
+struct StrategySetting {
+  std::string file;                                  // from where the program is started
+  std::vector<StrategyBinding> bind;                 // every role of its universe
+  std::map<std::string, ParameterValue> parameters;  // instead of the file's defaults
+  std::vector<ContractBinding> contracts{};          // of roles that trade contracts: `bind` has their underlying
+};
+
+}  // namespace tally

@@ -1,0 +1,108 @@
+#include "node/control/control_client.hpp"
+
+#include <algorithm>
+#include <array>
+#include <boost/json.hpp>
+
+#include "node/core/failure.hpp"
+
+namespace tally {
+namespace json = boost::json;
+namespace {
+
+// What changes something, and what to do where its answer is lost: then nobody knows whether it did. Everything else reads, or is
+// gone with the node.
+struct Change {
+  std::string_view operation;
+  std::string_view next;
+};
+constexpr int ping_seconds = 10;  // where nothing else is said
+constexpr std::string_view same_key = "ask again with the same key";
+constexpr std::string_view see_cluster = "tally cluster status shows what is so, and asking again does no harm";
+constexpr std::string_view see_cursors = "tally topic cursors shows where it stands, and asking again does no harm";
+constexpr std::array changes{
+    Change{"submit", same_key},
+    Change{"strategy_switch", same_key},
+    Change{"model_adopt", same_key},
+    Change{"model_switch", same_key},
+    Change{"model_rollback", same_key},
+    Change{"cluster_transfer", see_cluster},
+    Change{"cluster_leave", see_cluster},
+    Change{"cluster_promote", see_cluster},
+    Change{"cluster_spread", see_cluster},
+    Change{"account_add", "tally cluster account list shows whether it is there, and asking again does no harm"},
+    Change{"topic_move", see_cursors},
+    Change{"topic_drop", see_cursors},
+    Change{"show", "the same bars again change nothing"},
+};
+
+std::string text_in(const json::object& object, std::string_view name) {
+  const json::value* value = object.if_contains(name);
+  return value && value->is_string() ? std::string(value->get_string()) : std::string();
+}
+
+const Change* change_in(const json::object& request) {
+  const auto found = std::ranges::find(changes, text_in(request, "op"), &Change::operation);
+  return found == changes.end() ? nullptr : &*found;
+}
+
+// Whoever asks again needs the key, which may have been made for them.
+OutcomeUnknown with_next(const OutcomeUnknown& unknown, const Change& change, const json::object& request) {
+  std::string next(change.next);
+  if (change.next == same_key) {
+    const json::value* message = request.if_contains("message");
+    const std::string key = text_in(message && message->is_object() ? message->get_object() : request, "key");
+    if (key.empty()) return unknown;
+    next += ": " + key;
+  }
+  constexpr std::string_view first_word = "UNKNOWN: ";  // which the type says itself
+  return OutcomeUnknown(unknown.what() + first_word.size() + ("; " + next));
+}
+
+// Throws Unreachable where nobody can have read the request to its end, or it changes nothing; else OutcomeUnknown.
+std::string answer_to(const json::object& request, LineSocket& socket) {
+  bool written = false;
+  try {
+    socket.write_line(json::serialize(request));
+    written = true;
+    if (auto line = socket.read_line(ControlClient::answer_max)) return *std::move(line);
+    throw SocketError("the node went away before it answered");
+  } catch (const SocketError& error) {
+    socket.shut_down();  // an answer that comes late is not the next question's
+    if (written && change_in(request)) throw OutcomeUnknown(error.what());
+    throw Unreachable(error.what());
+  }
+}
+
+}  // namespace
+
+std::optional<ControlClient> ControlClient::connect(const std::filesystem::path& path, int patience_seconds) {
+  auto socket = LineSocket::connect(path);
+  if (!socket) return std::nullopt;
+  socket->give_up_after(patience_seconds > 0 ? patience_seconds : ping_seconds);  // one that is frozen takes calls, too
+  ControlClient client(std::move(*socket));
+  try {
+    client.ask({{"op", "ping"}});
+  } catch (const Unreachable&) {
+    return std::nullopt;
+  }
+  client.socket_.give_up_after(patience_seconds);
+  return client;
+}
+
+json::object ControlClient::ask(const json::object& request) {
+  json::object about = request;
+  if (account_) about["account"] = *account_;
+  try {
+    json::object answer = json::parse(answer_to(about, socket_)).as_object();
+    throw_if_failed(answer);
+    return answer;
+  } catch (const OutcomeUnknown& unknown) {
+    const Change* const change = change_in(request);
+    throw change ? with_next(unknown, *change, request) : unknown;
+  } catch (const boost::system::system_error&) {
+    throw Failure("the node answered what is no JSON");
+  }
+}
+
+}  // namespace tally

@@ -1,0 +1,67 @@
+#include "node/control/control_server.hpp"
+
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <boost/json.hpp>
+
+#include "messages/json_text.hpp"
+#include "node/core/failure.hpp"
+
+namespace tally {
+namespace {
+
+namespace json = boost::json;
+
+std::string failure_line(const std::exception& error) { return json::serialize(failure_json(error)); }
+
+bool same_user(int fd) {
+  ucred peer{};
+  socklen_t size = sizeof peer;
+  if (::getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &size) != 0) return false;
+  return peer.uid == ::geteuid() || peer.uid == 0;
+}
+
+LineServer::Options control_options() {
+  LineServer::Options options;
+  options.connections_max = ControlServer::connections_max;
+  options.idle_seconds = ControlServer::idle_seconds;
+  options.refusal = [](int fd) {
+    return same_user(fd) ? std::string() : failure_line(Failure("this node belongs to another user"));
+  };
+  options.full = failure_line(TryAgain("BUSY: too many connections at once"));
+  return options;
+}
+
+}  // namespace
+
+ControlServer::ControlServer(const std::filesystem::path& socket, Operations operations)
+    : path_(socket),
+      operations_(std::move(operations)),
+      server_(LineSocket::listen(socket), control_options(), [this](LineSocket& connection) { serve(connection); }) {}
+
+// Nobody finds it from here on; the server's own end follows.
+ControlServer::~ControlServer() { ::unlink(path_.c_str()); }
+
+void ControlServer::serve(LineSocket& socket) const {
+  try {
+    while (const auto line = socket.read_line(request_max)) socket.write_line(answer(*line));
+  } catch (const SocketError& error) {
+    socket.write_line(failure_line(error));
+  }
+}
+
+std::string ControlServer::answer(const std::string& line) const {
+  try {
+    const json::value request = parse_json_text(line);
+    const auto operation = operations_.find(std::string_view(request.at("op").as_string()));
+    if (operation == operations_.end()) return failure_line(BadRequest("unknown op"));
+    json::object answered = operation->second(request.as_object());
+    answered["ok"] = true;
+    return json::serialize(answered);
+  } catch (const std::exception& error) {
+    return failure_line(error);
+  }
+}
+
+}  // namespace tally

@@ -1,0 +1,51 @@
+#include "node/core/command_intake.hpp"
+
+#include "messages/shape.hpp"
+
+namespace tally {
+namespace {
+
+template <class M>
+consteval bool commands_account() {
+  if constexpr (requires { M::about; }) return M::about.speaker == Speaker::person;
+  else return false;
+}
+
+}  // namespace
+
+bool is_command(const Message& message) {
+  return std::visit([]<class M>(const M&) { return commands_account<M>(); }, message);
+}
+
+void write_minimum_unit(Message& message, Money minimum_unit) {
+  std::visit(
+      [&]<class M>(M& command) {
+        if constexpr (commands_account<M>() && requires { command.minimum_unit; }) command.minimum_unit = minimum_unit;
+      },
+      message);
+}
+
+std::string too_long_text_in(const Message& command) {
+  return std::visit(
+      []<class M>(const M& body) {
+        std::string found;
+        if constexpr (commands_account<M>())
+          shape::for_each_member<M>([&](auto member) {
+            if constexpr (std::same_as<std::remove_cvref_t<decltype(body.*member.pointer)>, std::string>)
+              if (found.empty() && (body.*member.pointer).size() > command_text_max) found = member.name;
+          });
+        return found;
+      },
+      command);
+}
+
+IdempotencyKey key_of(const Message& message) {
+  return std::visit(
+      []<class M>(const M& command) {
+        if constexpr (requires { { command.key } -> std::same_as<const IdempotencyKey&>; }) return command.key;
+        else return IdempotencyKey();
+      },
+      message);
+}
+
+}  // namespace tally

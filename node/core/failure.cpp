@@ -1,0 +1,87 @@
+#include "node/core/failure.hpp"
+
+#include <boost/json.hpp>
+
+#include "actors/host/live/outcome.hpp"
+#include "persistence/journal.hpp"
+
+namespace tally {
+namespace {
+
+namespace json = boost::json;
+
+// The numbers that travel. They were exit codes once and are the same still, so that programs of any version understand.
+struct Number {
+  enum : int { failed = 1, bad_request, denied, refused, not_found, damaged, unreachable };
+};
+
+constexpr std::string_view kind_unknown = "unknown", kind_again = "again";
+
+template <class T>
+bool is_a(const std::exception& error) {
+  return dynamic_cast<const T*>(&error) != nullptr;
+}
+
+int number_of(const std::exception& error) {
+  if (is_a<BadRequest>(error)) return Number::bad_request;
+  if (is_a<Denied>(error)) return Number::denied;
+  if (is_a<Refused>(error)) return Number::refused;
+  if (is_a<NotFound>(error)) return Number::not_found;
+  if (is_a<Damaged>(error) || is_a<JournalDamaged>(error)) return Number::damaged;
+  if (is_a<Unreachable>(error)) return Number::unreachable;
+  if (is_a<Failure>(error) || is_a<JournalError>(error)) return Number::failed;
+  return Number::bad_request;  // what a request held was no name, no number, no message
+}
+
+// Nodes of before there was "kind" said it in the first word.
+std::string_view kind_in(const json::object& answer, std::string_view error) {
+  if (const json::value* kind = answer.if_contains("kind"); kind && kind->is_string()) return kind->get_string();
+  if (error.starts_with("UNKNOWN")) return kind_unknown;
+  return error.starts_with("NO_LEADER") || error.starts_with("BUSY") ? kind_again : "";
+}
+
+std::string without_first_word(const std::string& error) {  // which OutcomeUnknown says itself
+  constexpr std::string_view word = "UNKNOWN: ";
+  return error.starts_with(word) ? error.substr(word.size()) : "nobody knows whether it was recorded";
+}
+
+}  // namespace
+
+void throw_if_not_recorded(const Outcome& outcome) {
+  if (outcome.unknown)
+    throw OutcomeUnknown(
+        "the account started anew, or is led elsewhere by now, before it answered; what has a key can be repeated");
+  if (outcome.again) throw TryAgain(outcome.refusal);
+  if (!outcome.accepted) throw Refused(outcome.refusal);
+}
+
+json::object failure_json(const std::exception& error) {
+  const std::string_view kind = is_a<OutcomeUnknown>(error) ? kind_unknown : is_a<TryAgain>(error) ? kind_again : "";
+  return {{"error", error.what()}, {"code", number_of(error)}, {"kind", kind}, {"ok", false}};
+}
+
+void throw_if_failed(const json::object& answer) {
+  if (const json::value* ok = answer.if_contains("ok"); ok && ok->as_bool()) return;
+  const std::string error(answer.at("error").as_string());
+  const std::string_view kind = kind_in(answer, error);
+  if (kind == kind_unknown) throw OutcomeUnknown(without_first_word(error));
+  if (kind == kind_again) throw TryAgain(error);
+  switch (answer.at("code").to_number<int>()) {
+    case Number::bad_request:
+      throw BadRequest(error);
+    case Number::denied:
+      throw Denied(error);
+    case Number::refused:
+      throw Refused(error);
+    case Number::not_found:
+      throw NotFound(error);
+    case Number::damaged:
+      throw Damaged(error);
+    case Number::unreachable:
+      throw Unreachable(error);
+    default:
+      throw Failure(error);
+  }
+}
+
+}  // namespace tally

@@ -1,0 +1,139 @@
+#include "node/operations/journal_operations.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <boost/json.hpp>
+#include <condition_variable>
+#include <thread>
+
+#include "messages/hex.hpp"
+#include "messages/stored.hpp"
+#include "node/operations/entity_history.hpp"
+#include "node/core/failure.hpp"
+#include "node/storage/kept_fold.hpp"
+#include "node/core/request_fields.hpp"
+#include "persistence/rocksdb_journal.hpp"
+#include "persistence/wire.hpp"
+
+namespace tally {
+namespace {
+
+namespace json = boost::json;
+
+constexpr std::size_t entries_bytes_max = std::size_t{4} << 20;  // of one answer
+
+json::object entries_of(const Journal& journal, const json::object& request) {
+  const Symbol shard(text_at(request, "shard"));
+  const Offset committed = journal.committed(shard);
+  json::array out;
+  std::size_t size = 0;
+  for (const EntryPtr& entry :
+       journal.read(shard, number_at(request, "from"), std::min<std::size_t>(number_at(request, "count"), 1'024))) {
+    if (entry->offset > committed || size > entries_bytes_max) break;
+    std::vector<std::byte> bytes;
+    store_entry(*entry, bytes);
+    size += bytes.size();
+    out.push_back(json::value(to_hex(bytes)));
+  }
+  return {{"entries", std::move(out)}};
+}
+
+json::object shards_of(const Journal& journal) {
+  json::array out;
+  for (const Symbol shard : journal.shards())
+    out.push_back(json::object{{"name", shard.text()}, {"committed", journal.committed(shard)}});
+  return {{"shards", std::move(out)}};
+}
+
+json::object checkpoint(const Journal& journal) {
+  const auto* on_disk = dynamic_cast<const RocksDbJournal*>(&journal);
+  if (!on_disk) throw Failure("this journal is not on a disk");
+  json::object committed;
+  for (const auto& [shard, offset] : on_disk->checkpoint()) committed[shard.text()] = offset;
+  return {{"committed", std::move(committed)}};
+}
+
+// What an account's entities were, for whoever goes on from there up to `upto`; nothing where they are newer by now.
+json::object snapshots_of(const Journal& journal, const json::object& request) {
+  const Offset upto = number_at(request, "upto");
+  json::array out;
+  for (const Journal::SnapshotRow& row : journal.snapshots(Symbol(text_at(request, "shard")))) {
+    if (row.offset > upto) return {{"rows", json::array()}};
+    out.push_back(json::object{{"kind", static_cast<int>(row.entity.kind)},
+                               {"key", row.entity.key.text()},
+                               {"offset", row.offset},
+                               {"version", row.reducer_version},
+                               {"sequence", row.stream_sequence},
+                               {"state", to_hex(row.state)}});
+  }
+  return {{"rows", std::move(out)}};
+}
+
+// Folds that readers keep here for each other (kept_fold.hpp); no other row of the cache is theirs.
+std::string fold_key_in(const json::object& request) {
+  std::string key = text_at(request, "key");
+  if (!key.starts_with(kept_fold::key_begin)) throw BadRequest("'" + key + "' is no reader's to keep");
+  return key;
+}
+json::object kept_row(const Journal& journal, const json::object& request) {
+  const auto value = journal.cache().read(fold_key_in(request));
+  if (!value) return {};
+  return {{"value", to_hex(wire::bytes_of(*value))}};
+}
+json::object keep_row(const Journal& journal, const json::object& request) {
+  const auto value = from_hex(text_at(request, "value"));
+  if (!value) throw BadRequest("a value is hexadecimal text");
+  const CacheRow row{fold_key_in(request), std::string(wire::text_of(*value))};
+  journal.cache().write({&row, 1}, {});
+  return {};
+}
+
+// Answers about entities, and the thread that has the answers ready.
+class KeptHistory {
+ public:
+  explicit KeptHistory(const Journal& journal) : history_(journal), keeper_([this](std::stop_token stop) { keep(stop); }) {}
+
+  json::object newest(const json::object& request) {
+    json::array out;
+    const EntityRef entity = entity_of(text_at(request, "entity"));
+    for (const Offset offset : history_.newest(Symbol(text_at(request, "shard")), entity, number_at(request, "count")))
+      out.push_back(offset);
+    return {{"offsets", std::move(out)}};
+  }
+
+ private:
+  static constexpr std::chrono::seconds between_looks{30};   // the first is no part of a start
+
+  void keep(std::stop_token stop) {
+    std::mutex mutex;
+    std::unique_lock lock(mutex);
+    while (!wake_.wait_for(lock, stop, between_looks, [&] { return stop.stop_requested(); })) {
+      try {
+        history_.keep_up();
+      } catch (const std::exception& error) {
+        spdlog::warn("no index of entities: {}", error.what());   // who asks will wait for it
+      }
+    }
+  }
+
+  EntityHistory history_;
+  std::condition_variable_any wake_;
+  std::jthread keeper_;   // last: everything else is there when it starts
+};
+
+}  // namespace
+
+void add_journal_operations(ControlServer::Operations& operations, const Journal& journal) {
+  operations["shards"] = [&journal](const json::object&) { return shards_of(journal); };
+  operations["entries"] = [&journal](const json::object& request) { return entries_of(journal, request); };
+  operations["history"] = [kept = std::make_shared<KeptHistory>(journal)](const json::object& request) {
+    return kept->newest(request);
+  };
+  operations["snapshots"] = [&journal](const json::object& request) { return snapshots_of(journal, request); };
+  operations["kept"] = [&journal](const json::object& request) { return kept_row(journal, request); };
+  operations["keep"] = [&journal](const json::object& request) { return keep_row(journal, request); };
+  operations["checkpoint"] = [&journal](const json::object&) { return checkpoint(journal); };
+}
+
+}  // namespace tally

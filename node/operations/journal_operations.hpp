@@ -1,0 +1,17 @@
+// What a node answers from its journal alone, whether it hosts the shards or only has them:
+//
+//   shards                                 name and committed end of each
+//   entries  shard, from, count            committed entries, stored bytes in hex
+//   history  shard, entity, count          offsets of the newest entries that concern an entity
+//   checkpoint                             the log as it is now, beside it, for a backup; how far each shard was committed
+#pragma once
+
+#include "node/control/control_server.hpp"
+#include "persistence/journal.hpp"
+
+namespace tally {
+
+// `journal` outlives the server.
+void add_journal_operations(ControlServer::Operations& operations, const Journal& journal);
+
+}  // namespace tally

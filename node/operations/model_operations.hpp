@@ -1,0 +1,12 @@
+// What may be asked of the models that advise an account's strategies: models, model_adopt, model_switch, model_rollback.
+#pragma once
+
+#include "node/control/control_server.hpp"
+
+namespace tally {
+
+class AccountNode;
+
+void add_model_operations(ControlServer::Operations& operations, AccountNode& node);
+
+}  // namespace tally

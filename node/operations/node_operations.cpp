@@ -1,0 +1,250 @@
+#include "node/operations/node_operations.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <boost/json.hpp>
+#include <mutex>
+
+#include "messages/json.hpp"
+#include "node/core/account_choice.hpp"
+#include "node/core/failure.hpp"
+#include "node/operations/journal_operations.hpp"
+#include "node/core/request_fields.hpp"
+#include "node/operations/model_operations.hpp"
+#include "node/strategies/rule_lines.hpp"
+#include "node/strategies/strategy_runner.hpp"
+#include "node/views/present_prices.hpp"
+#include "persistence/atomic_file.hpp"
+
+namespace tally {
+namespace {
+
+namespace json = boost::json;
+
+// A signal to thousands of subscriptions has a cascade of megabytes, which would hold up the links between nodes: whoever wants
+// the rest of it reads the log.
+constexpr std::size_t events_answered_max = 1'000;
+
+Symbol shard_at(const AccountNode& node, const json::object& request) {
+  const Symbol shard(text_at(request, "shard"));
+  if (shard != node.account() && (shard != node.venue() || node.venue_is_remote()))
+    throw NotFound("this node has no shard '" + std::string(shard.text()) + "'");
+  return shard;
+}
+
+json::object time(AccountNode& node) {
+  const ClockDiscipline::Status status = node.time().status();
+  return {{"mode", shape::enumerator_name(node.time().mode())},
+          {"now", status.now.ns},
+          {"offset_ns", status.offset_ns},
+          {"slept_ns", status.slept_ns},
+          {"sleeps", status.sleeps},
+          {"steps_forward", status.steps_forward},
+          {"steps_back", status.steps_back}};
+}
+
+json::object submit(AccountNode& node, const json::object& request) {
+  const json::value* message = request.if_contains("message");
+  if (!message) throw BadRequest("message is missing");
+  const Outcome outcome = node.command(message_from_json(*message), text_at(request, "producer"));
+  throw_if_not_recorded(outcome);
+  json::array cascade;
+  json::object answer{{"offset", outcome.offset}};
+  std::size_t events = 0;
+  for (const EntryPtr& entry : outcome.cascade) {
+    events += entry->events.size();
+    if (!cascade.empty() && events > events_answered_max) {
+      answer["through"] = outcome.cascade.back()->offset;
+      break;
+    }
+    cascade.push_back(to_json(*entry, node.account()));
+  }
+  json::array waits;
+  for (const Waiting& waiting : outcome.waits)
+    waits.push_back(json::object{{"entity", text_of(waiting.entity)}, {"entry", waiting.entry}});
+  answer["cascade"] = std::move(cascade);
+  answer["waits"] = std::move(waits);
+  answer["notes"] = json::array(outcome.notes.begin(), outcome.notes.end());
+  return answer;
+}
+
+json::object tree(AccountNode& node, const json::object& request) {
+  json::array rows;
+  for (const TreeRow& row : node.node().tree(shard_at(node, request)))
+    rows.push_back(json::object{{"path", row.path},
+                                {"state", row.state},
+                                {"restarts", row.restarts},
+                                {"stream_version", row.stream_version},
+                                {"mailbox", row.mailbox},
+                                {"last_input", row.last_input}});
+  return {{"rows", std::move(rows)}};
+}
+
+StrategyRunner& strategies_of(AccountNode& node) {
+  if (!node.strategies()) throw NotFound("the node's profile names no strategies");
+  return *node.strategies();
+}
+
+json::object strategies(AccountNode& node) {
+  json::array rows;
+  for (const StrategyStatus& status : strategies_of(node).status()) {
+    json::array roles;
+    for (const auto& [bound, direction] : status.roles)
+      roles.push_back(json::object{{"role", bound.role}, {"product", bound.product.text()}, {"direction", direction.value}});
+    json::array mistakes(status.mistakes.begin(), status.mistakes.end());
+    json::object row{{"strategy", status.strategy.text()},
+                     {"version", status.version},
+                     {"running", status.running},
+                     {"file", status.file},
+                     {"roles", std::move(roles)},
+                     {"withheld_switched_off", status.counts.withheld_switched_off},
+                     {"withheld_rate_limit", status.counts.withheld_rate_limit},
+                     {"withheld_stop", status.counts.withheld_stop},
+                     {"withheld_by_model", status.withheld_by_model},
+                     {"late_bars", status.counts.late_bars},
+                     {"bars_without_price", status.counts.bars_without_price},
+                     {"other_bars", status.other_bars},
+                     {"late_openings", status.late_openings},
+                     {"mistakes", std::move(mistakes)}};
+    if (status.moment.ns != INT64_MIN) row["moment"] = status.moment.ns;
+    rows.push_back(std::move(row));
+  }
+  return {{"strategies", std::move(rows)}, {"trouble", strategies_of(node).trouble()}};
+}
+
+// The file as it is now. What runs is another text where the version has mistakes, or the file was not looked at since.
+json::object strategy_source(AccountNode& node, const json::object& request) {
+  const std::string name = text_at(request, "strategy");
+  const std::vector<StrategyStatus> all = strategies_of(node).status();
+  const auto status = std::ranges::find(all, name, [](const StrategyStatus& one) { return one.strategy.text(); });
+  if (status == all.end()) throw NotFound("no strategy '" + name + "' runs here");
+  const std::optional<std::string> text = read_if_there(status->file);
+  if (!text) throw NotFound(status->file + " cannot be read any more; what was read of it goes on");
+  json::object lines;
+  for (const auto& [role, rules] : rule_lines(*text)) {
+    json::object of_role;
+    for (const auto& [rule, line] : rules) of_role[rule] = line;
+    lines[role] = std::move(of_role);
+  }
+  return {{"file", status->file},
+          {"text", *text},
+          {"version", status->version},
+          {"taken", status->mistakes.empty()},
+          {"lines", std::move(lines)}};
+}
+
+json::object switch_strategy(AccountNode& node, const json::object& request) {
+  const SignalSourceId strategy(text_at(request, "strategy"));
+  const bool running = text_at(request, "to") == "on";
+  if (strategies_of(node).switch_strategy(strategy, running, IdempotencyKey(text_at(request, "key")),
+                                          OperatorId(text_at(request, "by"))))
+    return {};
+  throw NotFound("no strategy '" + std::string(strategy.text()) + "' runs here");
+}
+
+// The interlock: nothing is broken on purpose, and no drill is held, where it is not certain that the venue is a simulated one.
+void refuse_real_venue(const AccountNode& node) {
+  if (!node.venue_is_simulated())
+    throw Denied("NOT_SIMULATED: the venue has not said that it is a simulated one: no drill, and no fault on purpose");
+}
+
+json::object fail(AccountNode& node, const json::object& request) {
+  refuse_real_venue(node);
+  node.node().inject_fault(node.account(), entity_of(text_at(request, "entity")),
+                           static_cast<std::uint32_t>(number_at(request, "times")), text_at(request, "cause"));
+  return {};
+}
+
+// What a drill does to the account stands in its journal, beside everything else that happened to it.
+json::object drill(AccountNode& node, const json::object& request) {
+  refuse_real_venue(node);
+  static constexpr std::array<std::pair<std::string_view, std::string_view>, 4> rules{
+      {{"begun", "DRILL_BEGUN"}, {"fault", "DRILL_FAULT"}, {"healed", "DRILL_HEALED"}, {"verdict", "DRILL_VERDICT"}}};
+  const std::string what = text_at(request, "what");
+  const auto rule = std::find_if(rules.begin(), rules.end(), [&](const auto& row) { return row.first == what; });
+  if (rule == rules.end()) throw BadRequest("what must be begun, fault, healed or verdict");
+  const Outcome outcome = node.record(rule->second, Severity::info, text_at(request, "drill"), text_at(request, "text"));
+  throw_if_not_recorded(outcome);
+  return {{"offset", outcome.offset}};
+}
+
+// What people and the console have to say of an account stands in its journal, beside everything else that happened to it. Only words
+// that no rule of the account goes by.
+json::object note(AccountNode& node, const json::object& request) {
+  const std::string rule = text_at(request, "rule"), severity = text_at(request, "severity");
+  if (!rule.starts_with("CONSOLE_") && rule != "DEPOSIT_ANNOUNCED") throw BadRequest("rule must be CONSOLE_... or DEPOSIT_ANNOUNCED");
+  const Severity level = severity == "info" ? Severity::info : severity == "critical" ? Severity::critical : Severity::warning;
+  const Outcome outcome = node.record(rule, level, text_at(request, "subject"), text_at(request, "text"));
+  throw_if_not_recorded(outcome);
+  return {{"offset", outcome.offset}};
+}
+
+json::object show(AccountNode& node, const json::object& request) {
+  const json::value* listed = request.if_contains("bars");
+  if (!listed || !listed->is_array()) throw BadRequest("bars must be an array");
+  if (node.venue_is_remote()) throw BadRequest("the venue is a process of its own: show it the bars (tally venue bars)");
+  std::vector<BarObserved> bars;
+  for (const json::value& value : listed->get_array()) {
+    const Message message = message_from_json(value);
+    const auto* bar = std::get_if<BarObserved>(&message);
+    if (!bar) throw BadRequest("bars holds what is no BarObserved");
+    bars.push_back(*bar);
+  }
+  std::mutex mutex;
+  std::optional<Outcome> refused;
+  node.show(bars, text_at(request, "source"), [&](const Outcome& outcome) {
+    std::lock_guard lock(mutex);
+    if (!outcome.accepted) refused = outcome;
+  });
+  node.settle();
+  if (refused) throw_if_not_recorded(*refused);
+  return {};
+}
+
+}  // namespace
+
+ControlServer::Operations node_operations(AccountNode& node, std::function<void()> stop) {
+  ControlServer::Operations operations;
+  operations["ping"] = [&node](const json::object&) {
+    return json::object{{"accounts", json::array{node.account().text()}},
+                        {"account", node.account().text()},
+                        {"venue", node.venue_is_remote() ? "" : node.venue().text()},
+                        {"pid", ::getpid()},
+                        {"now", node.time().now().ns}};
+  };
+  operations["current"] = [](const json::object&) { return json::object{{"reached", json::object{}}}; };   // nobody else has more
+  operations["time"] = [&node](const json::object&) { return time(node); };
+  operations["prices"] = [&node](const json::object&) { return prices_json(node.market().marks()); };
+  operations["submit"] = [&node](const json::object& request) { return submit(node, request); };
+  operations["tree"] = [&node](const json::object& request) { return tree(node, request); };
+  operations["state"] = [&node](const json::object& request) {
+    return json::object{{"state", node.node().state_of(shard_at(node, request), entity_of(text_at(request, "entity")))}};
+  };
+  add_journal_operations(operations, node.journal());
+  operations["show"] = [&node](const json::object& request) { return show(node, request); };
+  operations["strategies"] = [&node](const json::object&) { return strategies(node); };
+  operations["strategy_source"] = [&node](const json::object& request) { return strategy_source(node, request); };
+  operations["strategy_switch"] = [&node](const json::object& request) { return switch_strategy(node, request); };
+  operations["strategy_reload"] = [&node](const json::object&) {
+    strategies_of(node).reload();
+    return strategies(node);
+  };
+  add_model_operations(operations, node);
+  operations["fail"] = [&node](const json::object& request) { return fail(node, request); };
+  operations["drill"] = [&node](const json::object& request) { return drill(node, request); };
+  operations["note"] = [&node](const json::object& request) { return note(node, request); };
+  operations["stop"] = [stop = std::move(stop)](const json::object&) {
+    stop();
+    return json::object{};
+  };
+  for (auto& [name, operation] : operations)
+    operation = [&node, does = std::move(operation)](const json::object& request) {
+      if (request.contains("account")) chosen_account({node.account()}, text_at(request, "account"));
+      return does(request);
+    };
+  return operations;
+}
+
+}  // namespace tally

@@ -1,0 +1,46 @@
+#include "node/storage/heard_sources.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::size_t listed_max = 8;
+
+}  // namespace
+
+std::optional<SignalSourceId> source_in(const Message& input) {
+  if (const auto* signal = std::get_if<SendSignal>(&input)) return signal->source;
+  if (const auto* adopted = std::get_if<StrategyVersionAdopted>(&input)) return adopted->strategy;
+  return std::nullopt;
+}
+
+void HeardSources::know(const std::set<SignalSourceId>& sources) {
+  std::lock_guard lock(mutex_);
+  sources_.insert(sources.begin(), sources.end());
+}
+
+void HeardSources::take(const Entry& committed) {
+  if (!committed.is_input()) return;
+  for (const Event& event : committed.events)
+    if (const auto source = source_in(event.body)) {
+      std::lock_guard lock(mutex_);
+      sources_.insert(*source);
+    }
+}
+
+std::string HeardSources::doubt(SignalSourceId source) const {
+  std::lock_guard lock(mutex_);
+  if (sources_.contains(source)) return "";
+  std::string known;
+  std::size_t listed = 0;
+  for (const SignalSourceId other : sources_) {
+    if (listed == listed_max) {
+      known += " ...";
+      break;
+    }
+    known += (listed++ == 0 ? "" : ", ") + std::string(other.text());
+  }
+  return "no signal of '" + std::string(source.text()) + "' was ever heard here" +
+         (known.empty() ? "; nor of any other source" : "; there were signals of " + known);
+}
+
+}  // namespace tally

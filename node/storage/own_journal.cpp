@@ -1,0 +1,54 @@
+#include "node/storage/own_journal.hpp"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include "node/core/failure.hpp"
+#include "persistence/journal_at_rest.hpp"
+#include "persistence/journal_opening.hpp"
+#include "persistence/private_directory.hpp"
+
+namespace tally {
+namespace {
+
+// Of a node that was killed, what its tables lack: more takes longer to read each time than to write there once.
+constexpr std::uint64_t untabled_bytes_max = std::uint64_t{8} << 20;
+
+template <class Open>
+auto told(const DataDirectory& data, Open open) {
+  const auto damaged = [](const JournalError& damage) {
+    return Damaged(std::string(damage.what()) + "; see tally journal verify");
+  };
+  try {
+    return open();
+  } catch (const JournalDamaged& damage) {
+    throw damaged(damage);
+  } catch (const JournalCorrupt& damage) {
+    throw damaged(damage);
+  } catch (const JournalHeld&) {
+    throw Unreachable(data.path.string() + " is held by another process that does not answer on its socket");
+  }
+}
+
+bool may_write(const std::filesystem::path& directory) { return ::faccessat(AT_FDCWD, directory.c_str(), W_OK, AT_EACCESS) == 0; }
+
+}  // namespace
+
+std::shared_ptr<RocksDbJournal> open_own_journal(const DataDirectory& data, std::uint64_t disk_reserve_bytes) {
+  RocksDbOptions options;
+  options.disk_reserve_bytes = disk_reserve_bytes;
+  const AsOwnerOf owner(data.path);
+  return told(data, [&]() -> std::shared_ptr<RocksDbJournal> {
+    return {new RocksDbJournal(data.journal(), options), [path = data.path](RocksDbJournal* journal) {
+              const AsOwnerOf its_owner(path);
+              delete journal;
+            }};
+  });
+}
+
+std::shared_ptr<const Journal> open_resting_journal(const DataDirectory& data) {
+  if (untabled_bytes(data.journal()) > untabled_bytes_max && may_write(data.journal() / "data")) open_own_journal(data, 0);
+  return told(data, [&] { return std::make_shared<const JournalAtRest>(data.journal()); });
+}
+
+}  // namespace tally

@@ -1,0 +1,120 @@
+#include "node/storage/remote_journal.hpp"
+
+#include <boost/json.hpp>
+
+#include "messages/hex.hpp"
+#include "messages/stored.hpp"
+#include "node/core/failure.hpp"
+#include "node/storage/kept_fold.hpp"
+#include "persistence/wire.hpp"
+
+namespace tally {
+namespace json = boost::json;
+namespace {
+
+constexpr std::size_t shared_bytes_max = 400'000;   // as text it fits into a question
+
+}  // namespace
+
+RemoteJournal::RemoteJournal(std::filesystem::path socket, ControlClient client)
+    : socket_(std::move(socket)), client_(std::move(client)) {
+  look();
+}
+
+json::object RemoteJournal::ask(const json::object& request, std::optional<std::string> account) const {
+  std::lock_guard lock(mutex_);
+  if (!client_) client_ = ControlClient::connect(socket_, patience_seconds_);
+  if (!client_) throw Unreachable("no node runs on " + socket_.parent_path().string());
+  client_->about(std::move(account));
+  try {
+    return client_->ask(request);
+  } catch (const Unreachable&) {
+    client_.reset();
+    throw;
+  }
+}
+
+void RemoteJournal::look() {
+  std::map<Symbol, Offset> ends;
+  const json::object answer = ask({{"op", "shards"}});
+  for (const json::value& shard : answer.at("shards").as_array())
+    ends[Symbol(std::string_view(shard.at("name").as_string()))] = shard.at("committed").to_number<Offset>();
+  std::lock_guard lock(mutex_);
+  ends_ = std::move(ends);
+}
+
+void RemoteJournal::append(Symbol, Offset, std::span<const EntryPtr>, Commit) {
+  throw JournalError("the journal of a running node is only read from here");
+}
+
+Offset RemoteJournal::end(Symbol shard) const {
+  std::lock_guard lock(mutex_);
+  const auto it = ends_.find(shard);
+  return it == ends_.end() ? 0 : it->second;
+}
+
+std::vector<EntryPtr> RemoteJournal::read(Symbol shard, Offset from, std::size_t count) const {
+  const Offset last = end(shard);
+  std::vector<EntryPtr> entries;
+  if (from > last || count == 0) return entries;
+  const json::object answer =
+      ask({{"op", "entries"}, {"shard", shard.text()}, {"from", from}, {"count", std::min<Offset>(count, last - from + 1)}});
+  for (const json::value& row : answer.at("entries").as_array()) {
+    const auto bytes = from_hex(std::string_view(row.as_string()));
+    if (!bytes) throw JournalError("the node answered an entry that is no hexadecimal text");
+    entries.push_back(std::make_shared<const Entry>(read_entry(*bytes)));
+  }
+  return entries;
+}
+
+std::vector<Symbol> RemoteJournal::shards() const {
+  std::lock_guard lock(mutex_);
+  std::vector<Symbol> names;
+  for (const auto& [name, end] : ends_) names.push_back(name);
+  return names;
+}
+
+// An older node knows no such question, and one that goes away says so to whoever reads an entry: without an answer all is folded.
+std::vector<Journal::SnapshotRow> RemoteJournal::snapshots(Symbol shard) const {
+  std::vector<SnapshotRow> rows;
+  try {
+    const json::object answer = ask({{"op", "snapshots"}, {"shard", shard.text()}, {"upto", end(shard)}});
+    for (const json::value& value : answer.at("rows").as_array()) {
+      SnapshotRow& row = rows.emplace_back();
+      row.entity = {static_cast<EntityKind>(value.at("kind").to_number<int>()), Symbol(std::string_view(value.at("key").as_string()))};
+      row.offset = value.at("offset").to_number<Offset>();
+      row.reducer_version = value.at("version").to_number<int>();
+      row.stream_sequence = value.at("sequence").to_number<std::uint64_t>();
+      row.state = from_hex(std::string_view(value.at("state").as_string())).value();
+    }
+  } catch (const std::exception&) {
+    rows.clear();
+  }
+  return rows;
+}
+
+void RemoteJournal::SharedFolds::write(std::span<const CacheRow> puts, std::span<const std::string> removals) {
+  own_.write(puts, removals);
+  for (const CacheRow& row : puts) {
+    if (!row.key.starts_with(kept_fold::key_begin) || row.value.size() > shared_bytes_max) continue;
+    try {
+      journal_.ask({{"op", "keep"}, {"key", row.key}, {"value", to_hex(wire::bytes_of(row.value))}});
+    } catch (const std::exception&) {
+      return;
+    }
+  }
+}
+
+std::optional<std::string> RemoteJournal::SharedFolds::read(std::string_view key) const {
+  if (auto known = own_.read(key); known || !key.starts_with(kept_fold::key_begin)) return known;
+  try {
+    const json::object answer = journal_.ask({{"op", "kept"}, {"key", key}});
+    const json::value* value = answer.if_contains("value");
+    const auto bytes = value ? from_hex(std::string_view(value->as_string())) : std::nullopt;
+    return bytes ? std::optional(std::string(wire::text_of(*bytes))) : std::nullopt;
+  } catch (const std::exception&) {
+    return std::nullopt;
+  }
+}
+
+}  // namespace tally

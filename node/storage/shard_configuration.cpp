@@ -1,0 +1,92 @@
+#include "node/storage/shard_configuration.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <future>
+
+#include "actors/risk_authority/risk_authority.hpp"
+#include "messages/catalog.hpp"
+#include "node/core/command_intake.hpp"
+#include "node/core/failure.hpp"
+#include "node/config/profile.hpp"
+#include "node/storage/set_by_hand.hpp"
+#include "node/storage/shard_reading.hpp"
+
+namespace tally {
+namespace {
+
+// Whether the profile asked for the same the last time, whatever the key was then.
+template <class M>
+bool same_but_for_key(const std::optional<M>& before, M wanted) {
+  if (!before) return false;
+  wanted.key = before->key;
+  return same_content(*before, wanted);
+}
+
+bool recorded(const StartingPoint& point, const Message& wanted) {
+  if (const auto* account = std::get_if<AccountConfigured>(&wanted))
+    return point.account && same_content(*point.account, *account);
+  if (const auto* venue = std::get_if<VenueConfigured>(&wanted)) return point.venue && same_content(*point.venue, *venue);
+  if (const auto* models = std::get_if<VenueModelsConfigured>(&wanted))
+    return point.venue_models && same_content(*point.venue_models, *models);
+  if (const auto* product = std::get_if<ProductDefined>(&wanted)) {
+    const auto it = point.products.find(product->product);
+    return it != point.products.end() && same_content(it->second, *product);
+  }
+  if (const auto* limits = std::get_if<ChangeLimits>(&wanted)) {
+    ChangeLimits said = *limits;   // an older program's record says nothing of the picker's key, and means the account
+    if (point.limits && !point.limits->picker_key && said.picker_key == PickerKey::account) said.picker_key.reset();
+    return same_but_for_key(point.limits, said);
+  }
+  if (const auto* budgets = std::get_if<ChangeBudgets>(&wanted))
+    return point.budgets ? same_but_for_key(point.budgets, *budgets) : changes_nothing_at_first(*budgets);
+  return false;
+}
+
+// What a person set since, and the profile says nothing new of. Tells how limits change.
+std::optional<Message> what_stays(const Journal& journal, Symbol account, const StartingPoint& point, const Message& wanted) {
+  const auto state = [&] { return ShardReading(journal, account).state<RiskAuthority>(account); };
+  if (const auto* limits = std::get_if<ChangeLimits>(&wanted); limits && point.limits) {
+    const RiskState before = state();
+    auto keep = limits_to_keep(before, *point.limits, *limits);
+    if (const std::string changed = changed_limits(before, keep ? *keep : *limits); !changed.empty())
+      spdlog::warn("{}: the profile is not the one of the last start: limits {}", account.text(), changed);
+    if (keep) return std::move(*keep);
+  }
+  if (const auto* budgets = std::get_if<ChangeBudgets>(&wanted); budgets && point.budgets)
+    if (auto keep = budgets_to_keep(state(), *point.budgets, *budgets)) return std::move(*keep);
+  return std::nullopt;
+}
+
+}  // namespace
+
+void configure_shard(Node& node, const Journal& journal, Symbol shard, const StartingPoint& point, std::vector<Message> wanted) {
+  const auto of_models = [](const Message& message) { return std::holds_alternative<VenueModelsConfigured>(message); };
+  if (point.venue_models && std::none_of(wanted.begin(), wanted.end(), of_models)) {
+    VenueModelsConfigured none;  // a profile that says nothing of them has none
+    none.venue = point.venue_models->venue;
+    wanted.push_back(std::move(none));
+  }
+  for (Message& message : wanted) {
+    if (recorded(point, message)) continue;
+    const IdempotencyKey key = key_of(message);
+    const std::string_view what = row_of(message).name;
+    std::vector<Message> said;
+    auto stays = what_stays(journal, shard, point, message);
+    said.push_back(std::move(message));
+    if (stays) said.push_back(std::move(*stays));
+    const auto answer = std::make_shared<std::promise<Outcome>>();
+    node.submit(shard, std::move(said), std::string(profile_producer), [answer](const Outcome& told) { answer->set_value(told); });
+    const Outcome outcome = answer->get_future().get();
+    if (!outcome.accepted) throw Refused("the configuration was refused: " + outcome.refusal);
+    if (const auto denied = denial_in(outcome.cascade, key); denied && !key.empty())
+      throw ProfileError("the account denies the profile's " + std::string(what) + " (" + std::string(denied->rule.text()) +
+                         "): " + denied->reason);
+    for (const Waiting& waiting : outcome.waits)
+      spdlog::warn("the profile's {} waits: {} has stopped, and goes by what was before until it is resumed", what,
+                   text_of(waiting.entity));
+  }
+}
+
+}  // namespace tally

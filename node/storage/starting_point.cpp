@@ -1,0 +1,144 @@
+#include "node/storage/starting_point.hpp"
+
+#include <boost/json.hpp>
+
+#include "market/boundary/possible.hpp"
+#include "actors/host/live/time_authority.hpp"
+#include "messages/json.hpp"
+#include "messages/stored.hpp"
+#include "node/storage/heard_sources.hpp"
+#include "node/storage/known_investors.hpp"
+#include "persistence/checked_row.hpp"
+#include "persistence/entry_mark.hpp"
+
+namespace tally {
+namespace {
+
+namespace json = boost::json;
+
+std::string row_key(Symbol shard) { return "app/starting_point/" + std::string(shard.text()); }
+
+template <class Map>
+void add_values(json::array& out, const Map& map) {
+  for (const auto& [key, value] : map) out.push_back(to_json(Message(value)));
+}
+
+std::string mark_of(const Journal& journal, Symbol shard, Offset offset) {
+  const auto entries = journal.read(shard, offset, 1);
+  return entries.empty() ? "" : std::to_string(place_mark(*entries.front()));
+}
+
+// `mark`: of the last entry that is in it.
+std::string to_row(const StartingPoint& point, const std::string& mark) {
+  json::array messages;
+  if (point.account) messages.push_back(to_json(Message(*point.account)));
+  if (point.venue) messages.push_back(to_json(Message(*point.venue)));
+  if (point.venue_models) messages.push_back(to_json(Message(*point.venue_models)));
+  if (point.limits) messages.push_back(to_json(Message(*point.limits)));
+  if (point.budgets) messages.push_back(to_json(Message(*point.budgets)));
+  add_values(messages, point.products);
+  add_values(messages, point.marks);
+  add_values(messages, point.tops);
+  add_values(messages, point.bars);
+  const auto names = [](const auto& all) {
+    json::array texts;
+    for (const auto one : all) texts.emplace_back(one.text());
+    return texts;
+  };
+  return json::serialize(json::object{
+      {"folded", point.folded}, {"mark", mark}, {"at", point.at.ns}, {"sources", names(point.sources)}, {"strategies", names(point.strategies)},
+      {"investors", names(point.investors)}, {"messages", std::move(messages)}});
+}
+
+StartingPoint from_row(const json::value& value) {
+  Entry entry;
+  entry.producer = profile_producer;
+  entry.offset = value.at("folded").to_number<Offset>();
+  entry.at.ns = value.at("at").to_number<std::int64_t>();
+  for (const json::value& message : value.at("messages").as_array()) entry.events.push_back({{}, 0, message_from_json(message)});
+  StartingPoint point;
+  point.fold(entry);
+  const auto take_names = [&](const char* field, auto& all) {
+    for (const json::value& name : value.at(field).as_array()) all.emplace(std::string_view(name.as_string()));
+  };
+  take_names("sources", point.sources);
+  take_names("strategies", point.strategies);
+  take_names("investors", point.investors);
+  return point;
+}
+
+// A row that is not what was written, cannot be read, or is of another log than this one, is as good as none.
+StartingPoint kept(const Journal& journal, Symbol shard) {
+  const std::string key = row_key(shard);
+  try {
+    if (const auto row = journal.cache().read(key))
+      if (const auto checked = checked_body(key, *row)) {
+        const json::value value = json::parse(*checked);
+        StartingPoint point = from_row(value);
+        if (point.folded > 0 && value.at("mark").as_string() == mark_of(journal, shard, point.folded) &&
+            !boundary::is_future(point.at, wall_clock()))
+          return point;
+      }
+  } catch (const std::exception&) {
+  }
+  return {};
+}
+
+}  // namespace
+
+void StartingPoint::fold(const Entry& entry, Time machine) {
+  const auto comes_later = [machine](Time time) { return boundary::is_future(time, machine); };
+  const auto is_profiles = [&](OperatorId by) { return entry.producer == profile_producer && by.text() != set_by_hand; };
+  folded = entry.offset;
+  if (!comes_later(entry.at)) at = entry.at;
+  for (const Event& event : entry.events) {
+    if (const auto* paid = std::get_if<InvestorLedgerUpdated>(&event.body)) note_investor(investors, *paid);
+    if (event.stream.kind != EntityKind::none) continue;
+    if (const auto source = source_in(event.body)) sources.insert(*source);
+    std::visit(
+        [&]<class M>(const M& body) {
+          if constexpr (std::same_as<M, AccountConfigured>) account = body;
+          else if constexpr (std::same_as<M, VenueConfigured>) venue = body;
+          else if constexpr (std::same_as<M, VenueModelsConfigured>) venue_models = body;
+          else if constexpr (std::same_as<M, StrategyVersionAdopted>) strategies.insert(body.strategy);
+          else if constexpr (std::same_as<M, ProductDefined>) products[body.product] = body;
+          else if constexpr (std::same_as<M, MidPriceCaptured>) {
+            if (!comes_later(body.at)) tops[body.product] = body;
+          } else if constexpr (std::same_as<M, BarObserved>) {
+            if (!comes_later(body.closed_at)) bars[body.product] = body;
+          } else if constexpr (std::same_as<M, MarkCaptured>) {
+            if (comes_later(body.at)) return;
+            marks[body.product] = body;
+            marks[body.product].asked_by.reset();
+          } else if constexpr (std::same_as<M, ChangeLimits>) {
+            if (is_profiles(body.by)) limits = body;
+          } else if constexpr (std::same_as<M, ChangeBudgets>) {
+            if (is_profiles(body.by)) budgets = body;
+          }
+        },
+        event.body);
+  }
+}
+
+StartingPoint starting_point(const Journal& journal, Symbol shard) {
+  StartingPoint point = kept(journal, shard);
+  const Offset before = point.folded;
+  for_each_entry(journal, shard, point.folded + 1, journal.committed(shard),
+                 [&, machine = wall_clock()](const Entry& entry) { point.fold(entry, machine); });
+  if (point.folded != before) {
+    const std::string key = row_key(shard);
+    const CacheRow row{key, checked_value(key, to_row(point, mark_of(journal, shard, point.folded)))};
+    journal.cache().write({&row, 1}, {});
+  }
+  return point;
+}
+
+bool same_content(const Message& a, const Message& b) {
+  std::vector<std::byte> left;
+  std::vector<std::byte> right;
+  store_message(a, left);
+  store_message(b, right);
+  return a.index() == b.index() && left == right;
+}
+
+}  // namespace tally

@@ -1,0 +1,63 @@
+#include "strategy/advice/adviser.hpp"
+
+#include <array>
+#include <charconv>
+
+namespace tally::advice {
+namespace {
+
+std::string figure(double value) {
+  std::array<char, 32> text;
+  return {text.data(), std::to_chars(text.data(), text.data() + text.size(), value, std::chars_format::fixed, 3).ptr};
+}
+
+}  // namespace
+
+Adviser::Adviser(ModelPtr model) : model_(std::move(model)), features_(model_->features()), drift_(model_->tenths()) {
+  if (model_->label().kind == Label::Kind::barrier) score_.emplace(model_->label(), model_->facts().base_rate);
+}
+
+std::optional<Ratio> Adviser::take(std::int64_t closed_at, const indicators::Bar& bar, bool watched) {
+  if (!features_.take(closed_at, bar)) return std::nullopt;
+  const std::span<const double> row = features_.row();
+  std::optional<Ratio> said;
+  if (!row.empty() && closed_at > model_->facts().seen_until.ns) said = model_->confidence(row);
+  if (score_) score_->take(closed_at, bar, watched ? said : std::nullopt);
+  if (watched && said) drift_.take(closed_at, row);
+  return said;
+}
+
+std::optional<std::string> Adviser::doubt() const {
+  if (score_ && score_->worse_than_base_rate())
+    return "worse than no model: over the last " + std::to_string(LiveScore::answers_max) + " answers its log loss is " +
+           figure(score_->loss()) + ", that of always saying the base rate " + figure(score_->loss_of_base_rate());
+  if (const auto feature = drift_.drifted())
+    return "the market is another than in training: over the last five days '" + model_->features()->names()[*feature] +
+           "' has drifted (PSI " + figure(drift_.psi()[*feature]) + ", more than " + figure(Drift::psi_max) + ")";
+  return std::nullopt;
+}
+
+std::string Adviser::checkpoint() const {
+  indicators::StateWriter state;
+  if (score_) state(*score_);
+  state(drift_);
+  const std::string features = features_.checkpoint(), others = state.take();
+  return std::string(model_->hash().text()) + ' ' + std::to_string(others.size()) + '\n' + others + features;
+}
+
+void Adviser::resume(std::string_view bytes) {
+  const std::string own = std::string(model_->hash().text()) + ' ';
+  const std::size_t line = bytes.find('\n');
+  if (!bytes.starts_with(own) || line == std::string_view::npos) throw indicators::StateError("a state of another model");
+  std::size_t size = 0;
+  std::from_chars(bytes.data() + own.size(), bytes.data() + line, size);
+  const std::string_view rest = bytes.substr(line + 1);
+  if (size > rest.size()) throw indicators::StateError("the state of a model ends too early");
+  indicators::StateReader state(rest.substr(0, size));
+  if (score_) state(*score_);
+  state(drift_);
+  state.finish();
+  features_.resume(rest.substr(size));
+}
+
+}  // namespace tally::advice

@@ -1,0 +1,197 @@
+#include "strategy/advice/feature_set.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+#include <set>
+
+#include "strategy/advice/draws.hpp"
+#include "strategy/engine/compile.hpp"
+#include "strategy/engine/hash_text.hpp"
+#include "strategy/engine/memory.hpp"
+
+namespace tally::advice {
+
+using strategy::Mistake;
+using strategy::Mistakes;
+
+namespace {
+
+constexpr std::size_t features_max = 256;
+
+// A strategy whose one number is the feature: so it is read, compiled and computed by the same code.
+StrategyDefinition strategy_of(const FeatureDefinition& of, const std::string& expression) {
+  StrategyDefinition definition;
+  definition.strategy = SignalSourceId("features");
+  definition.roles = {of.role};
+  definition.anchor = of.anchor;
+  definition.timeframes = of.timeframes;
+  definition.zone = of.zone;
+  definition.rules.push_back({of.role, "close > 0", "", "", "", "", "", expression});
+  return definition;
+}
+
+bool is_name(const std::string& text) {
+  const auto letter = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_'; };
+  return !text.empty() && letter(text.front()) &&
+         std::all_of(text.begin(), text.end(), [&](char c) { return letter(c) || (c >= '0' && c <= '9'); });
+}
+
+class Check {
+ public:
+  void name(const std::string& place, const std::string& text) {
+    if (!is_name(text))
+      wrong({place, 0, "'" + text + "' is no name: letters, digits and '_', a letter first", {}});
+    else if (!names_.insert(text).second)
+      wrong({place, 0, "'" + text + "' is a feature already", {}});
+  }
+  // Each once: what is wrong beside the expressions is wrong of every one.
+  void wrong(Mistake mistake) {
+    const auto same = [&](const Mistake& other) { return other.place == mistake.place && other.problem == mistake.problem; };
+    if (std::none_of(found_.begin(), found_.end(), same)) found_.push_back(std::move(mistake));
+  }
+  void finish() const {
+    if (!found_.empty()) throw Mistakes(found_);
+  }
+
+ private:
+  std::set<std::string> names_;
+  std::vector<Mistake> found_;
+};
+
+strategy::ProgramPtr compiled(const FeatureDefinition& definition, const Feature& feature, Check& check) {
+  try {
+    strategy::ProgramPtr program = strategy::compile(strategy_of(definition, feature.expression));
+    if (program->advices.empty()) return program;
+    check.wrong({"values." + feature.name, 0, "a feature cannot read what models advise", {}});
+  } catch (const Mistakes& mistakes) {
+    for (Mistake mistake : mistakes.found) {
+      if (mistake.place.starts_with("rules.")) mistake.place = "values." + feature.name;
+      check.wrong(std::move(mistake));
+    }
+  }
+  return nullptr;
+}
+
+// The fixed tape: bars of the anchor, then further and further apart, so that coarser timeframes have bars, too. In 64ths, which
+// doubles hold exactly.
+template <class Take>
+void play_fixed_tape(std::int64_t anchor_ns, const Take& take) {
+  constexpr std::int64_t begin = 19'724 * ns_per_day;
+  constexpr int stretch = 1'500;
+  Draws draws(1);
+  const auto draw = [&](std::size_t bound) { return static_cast<std::int64_t>(draws.below(bound)); };
+  std::int64_t closed_at = begin, price = 6'400;
+  for (const std::int64_t apart : {1, 30, 720})
+    for (int i = 0; i < stretch; ++i) {
+      closed_at += apart * anchor_ns;
+      const std::int64_t open = price;
+      price = std::max<std::int64_t>(640, open + draw(129) - 64);
+      const std::int64_t high = std::max(open, price) + draw(33), low = std::min(open, price) - draw(33);
+      const auto value = [](std::int64_t of) { return static_cast<double>(of) / 64; };
+      take(closed_at, indicators::Bar{value(open), value(high), value(low), value(price), static_cast<double>(1 + draw(1'000))});
+    }
+}
+
+void add_definition(strategy::TextHash& hash, const FeatureDefinition& definition) {
+  const auto add = [&](std::string_view part) { hash.add(part).add(std::string_view("\0", 1)); };
+  add(definition.role), add(definition.anchor), add(definition.zone);
+  for (const std::string& timeframe : definition.timeframes) add(timeframe);
+  for (const Feature& feature : definition.values) add(feature.name), add(feature.expression);
+  for (const std::string& column : definition.columns) add(column);
+}
+
+}  // namespace
+
+std::vector<std::string> FeatureSet::indicators() const {
+  std::set<std::string> ids;
+  for (const auto& program : programs_)
+    for (const strategy::Computed& computed : program->computed) ids.insert(computed.spec.kind().id());
+  return {ids.begin(), ids.end()};
+}
+
+FeatureSetPtr FeatureSet::compile(FeatureDefinition definition) {
+  const auto set = std::make_shared<FeatureSet>();
+  Check check;
+  if (!is_name(definition.features)) check.wrong({"features", 0, "a set of features needs a name", {}});
+  for (const Feature& feature : definition.values) {
+    check.name("values." + feature.name, feature.name);
+    set->names_.push_back(feature.name);
+    set->programs_.push_back(compiled(definition, feature, check));
+  }
+  for (std::size_t i = 0; i < definition.columns.size(); ++i) {
+    check.name("columns[" + std::to_string(i) + ']', definition.columns[i]);
+    set->names_.push_back(definition.columns[i]);
+  }
+  if (definition.values.empty()) check.wrong({"values", 0, "a set of features needs at least one value", {}});
+  if (set->names_.size() > features_max) check.wrong({"values", 0, "no more than " + std::to_string(features_max), {}});
+  check.finish();
+
+  set->definition_ = std::move(definition);
+  set->anchor_ns_ = set->programs_.front()->anchor_ns;
+  strategy::TextHash hash;
+  add_definition(hash, set->definition_);
+  for (const std::string& id : set->indicators()) hash.add(id);
+  Features features(set);
+  play_fixed_tape(set->anchor_ns_, [&](std::int64_t closed_at, const indicators::Bar& bar) {
+    features.take(closed_at, bar);
+    hash.add({reinterpret_cast<const char*>(features.row_.data()), set->programs_.size() * sizeof(double)});
+  });
+  const auto hex = hash.hex();
+  set->hash_ = FeaturesHash(std::string_view(hex.data(), hex.size()));
+  return set;
+}
+
+Features::Features(FeatureSetPtr set)
+    : set_(std::move(set)),
+      columns_(set_->definition_.columns.size(), strategy::unknown),
+      row_(set_->names_.size(), strategy::unknown) {
+  memories_.reserve(set_->programs_.size());
+  for (const auto& program : set_->programs_) memories_.emplace_back(program);
+}
+Features::~Features() = default;
+Features::Features(Features&&) noexcept = default;
+Features& Features::operator=(Features&&) noexcept = default;
+
+bool Features::take(std::int64_t closed_at, const indicators::Bar& bar) {
+  if (closed_at <= closed_at_ || !std::isfinite(bar.open + bar.high + bar.low + bar.close + bar.volume)) return false;
+  closed_at_ = closed_at;
+  known_ = true;
+  for (std::size_t i = 0; i < row_.size(); ++i) {
+    if (i < memories_.size()) {
+      memories_[i].take(0, closed_at, bar);
+      const strategy::Evaluated value = memories_[i].evaluate(set_->programs_[i]->roles.front().confidence);
+      row_[i] = value.known ? value.value : strategy::unknown;
+    } else {
+      row_[i] = columns_[i - memories_.size()];
+    }
+    known_ = known_ && std::fabs(row_[i]) <= std::numeric_limits<float>::max();  // models read floats
+  }
+  return true;
+}
+
+template <class Self, class Visitor>
+void Features::fields(Self& self, Visitor& visit) {
+  visit(self.closed_at_, self.known_);
+  for (auto& value : self.row_) visit(value);
+  for (auto& value : self.columns_) visit(value);
+  for (auto& memory : self.memories_) visit(memory);
+}
+
+std::string Features::mark() const { return "features.v1 " + std::string(set_->hash_.text()) + '\n'; }
+
+std::string Features::checkpoint() const {
+  indicators::StateWriter state;
+  fields(*this, state);
+  return mark() + state.take();
+}
+
+void Features::resume(std::string_view bytes) {
+  const std::string own = mark();
+  if (!bytes.starts_with(own)) throw indicators::StateError("not a checkpoint of " + own.substr(0, own.size() - 1));
+  indicators::StateReader state(bytes.substr(own.size()));
+  fields(*this, state);
+  state.finish();
+}
+
+}  // namespace tally::advice

@@ -1,0 +1,35 @@
+#include "strategy/advice/forest.hpp"
+
+#include <string>
+
+namespace tally::advice {
+namespace {
+
+constexpr std::size_t nodes_max = 10'000'000;
+
+}  // namespace
+
+Forest::Forest(float begin, const std::vector<Tree>& trees, std::size_t features) : begin_(begin) {
+  for (const Tree& tree : trees) add(tree, features);
+}
+
+// Every way through a tree ends: children stand behind their parent.
+void Forest::add(const Tree& tree, std::size_t features) {
+  const std::size_t size = tree.feature.size(), root = nodes_.size();
+  if (size == 0 || tree.value.size() != size || tree.yes.size() != size)
+    throw ModelError("the columns of a tree are not equally long");
+  if (root + size > nodes_max) throw ModelError("more than " + std::to_string(nodes_max) + " nodes");
+  roots_.push_back(static_cast<std::uint32_t>(root));
+  for (std::size_t i = 0; i < size; ++i) {
+    if (tree.feature[i] < 0) {
+      nodes_.push_back({-1, tree.value[i], 0});
+      continue;
+    }
+    const std::int64_t yes = tree.yes[i];
+    const bool inside = yes > static_cast<std::int64_t>(i) && yes + 1 < static_cast<std::int64_t>(size);
+    if (!inside || static_cast<std::size_t>(tree.feature[i]) >= features) throw ModelError("a node of a tree points nowhere");
+    nodes_.push_back({tree.feature[i], tree.value[i], static_cast<std::uint32_t>(root + static_cast<std::size_t>(yes))});
+  }
+}
+
+}  // namespace tally::advice

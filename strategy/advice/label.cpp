@@ -1,0 +1,78 @@
+#include "strategy/advice/label.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <stdexcept>
+
+#include "market/bars/timeframe.hpp"
+#include "strategy/indicators/number_text.hpp"
+
+namespace tally::advice {
+namespace {
+
+constexpr std::uint64_t asked_max = 1'000'000;
+
+[[noreturn]] void no_label(std::string_view text) {
+  throw std::invalid_argument("'" + std::string(text) +
+                              "' is no label: barrier(60m,1.25), a time of at most a day and a width from " +
+                              "0.01 to 100 average true ranges, or trade");
+}
+
+std::string length_text(std::int64_t ns) {
+  const std::int64_t seconds = ns / ns_per_s;
+  if (seconds % 3'600 == 0) return std::to_string(seconds / 3'600) + 'h';
+  if (seconds % 60 == 0) return std::to_string(seconds / 60) + 'm';
+  return std::to_string(seconds) + 's';
+}
+
+}  // namespace
+
+Label Label::parse(std::string_view text) {
+  std::string bare(text);
+  std::erase(bare, ' ');
+  if (bare == "trade") return {Kind::trade, 0, 0};
+  constexpr std::string_view head = "barrier(";
+  const std::size_t comma = bare.find(',');
+  if (!bare.starts_with(head) || !bare.ends_with(')') || comma == std::string::npos) no_label(text);
+  Label label;
+  try {
+    label.horizon_ns = bars::length_of(bare.substr(head.size(), comma - head.size()));
+  } catch (const bars::TimeframeError&) {
+    no_label(text);
+  }
+  const char* const end = bare.data() + bare.size() - 1;
+  const auto [read_to, code] = std::from_chars(bare.data() + comma + 1, end, label.width, std::chars_format::fixed);
+  if (code != std::errc() || read_to != end || !(label.width >= 0.01 && label.width <= 100)) no_label(text);
+  return label;
+}
+
+std::string Label::text() const {
+  if (kind == Kind::trade) return "trade";
+  return "barrier(" + length_text(horizon_ns) + ',' + indicators::number_text(width) + ')';
+}
+
+void BarrierWatch::take(std::int64_t closed_at, const indicators::Bar& bar, std::vector<Answer>& answered) {
+  std::erase_if(asked_, [&](const Asked& asked) {
+    const bool above = bar.high >= asked.above, below = bar.low <= asked.below;
+    if (!above && !below && closed_at - asked.at < label_.horizon_ns) return false;
+    answered.push_back({asked.at, closed_at, above == below ? bar.close > asked.close : above});
+    return true;
+  });
+  range_.update(bar);
+  close_ = bar.close;
+  closed_at_ = closed_at;
+}
+
+bool BarrierWatch::ask() {
+  const double width = range_.ready() ? label_.width * range_.value() : 0;
+  if (!(width > 0)) return false;
+  asked_.push_back({closed_at_, close_, close_ + width, close_ - width});
+  return true;
+}
+
+std::size_t BarrierWatch::bounded(std::uint64_t count) {
+  if (count > asked_max) throw indicators::StateError("more open questions than there can be");
+  return static_cast<std::size_t>(count);
+}
+
+}  // namespace tally::advice

@@ -1,0 +1,149 @@
+#include "strategy/advice/model.hpp"
+
+#include <algorithm>
+#include <boost/json.hpp>
+#include <cmath>
+
+#include "strategy/engine/mistake.hpp"
+#include "messages/assert.hpp"
+#include "messages/json_codec.hpp"
+
+namespace tally::advice {
+namespace {
+
+namespace json = boost::json;
+
+constexpr std::int64_t version = 1;
+
+[[noreturn]] void refuse(const std::string& why) { throw ModelError("no model: " + why); }
+
+// ---- writing: floats stand as the doubles of the same value, which are read back exactly
+
+template <class Numbers>
+json::array numbers(const Numbers& of) {
+  json::array out;
+  for (const auto number : of) {
+    if constexpr (std::is_same_v<std::remove_cv_t<decltype(number)>, float>)
+      out.emplace_back(static_cast<double>(number));
+    else
+      out.emplace_back(number);
+  }
+  return out;
+}
+
+// ---- reading
+
+const json::value& part(const json::object& of, std::string_view name) {
+  const json::value* found = of.if_contains(name);
+  if (!found) refuse("'" + std::string(name) + "' is missing");
+  return *found;
+}
+
+const json::array& array_of(const json::value& value, std::string_view what) {
+  if (!value.is_array()) refuse("'" + std::string(what) + "' is no array");
+  return value.get_array();
+}
+
+float float_of(const json::value& value) {
+  const double number = value.is_double() ? value.get_double() : value.is_int64() ? static_cast<double>(value.get_int64()) : NAN;
+  if (!std::isfinite(number)) refuse("a number is expected, and another value is there");
+  return static_cast<float>(number);
+}
+
+std::int32_t whole_of(const json::value& value) {
+  if (!value.is_int64() || !std::in_range<std::int32_t>(value.get_int64())) refuse("a whole number is expected");
+  return static_cast<std::int32_t>(value.get_int64());
+}
+
+template <std::size_t Size>
+std::array<float, Size> floats_of(const json::value& value, std::string_view what) {
+  const json::array& from = array_of(value, what);
+  if (from.size() != Size)
+    refuse("'" + std::string(what) + "' has " + std::to_string(from.size()) + " numbers, not " + std::to_string(Size));
+  std::array<float, Size> out;
+  std::transform(from.begin(), from.end(), out.begin(), float_of);
+  return out;
+}
+
+Tree tree_of(const json::value& value) {
+  if (!value.is_object()) refuse("a tree is no object");
+  const json::object& from = value.get_object();
+  Tree tree;
+  for (const json::value& feature : array_of(part(from, "feature"), "feature")) tree.feature.push_back(whole_of(feature));
+  for (const json::value& number : array_of(part(from, "value"), "value")) tree.value.push_back(float_of(number));
+  for (const json::value& yes : array_of(part(from, "yes"), "yes")) tree.yes.push_back(whole_of(yes));
+  return tree;
+}
+
+json::value parsed(std::string_view bytes) {
+  boost::system::error_code wrong;
+  json::value value = json::parse(bytes, wrong);
+  if (wrong) refuse("the file is no JSON (" + wrong.message() + ')');
+  return value;
+}
+
+}  // namespace
+
+std::string Model::write(const ModelFacts& facts, const FeatureDefinition& definition, float begin,
+                         const std::vector<Tree>& trees, const std::array<float, 100>& steps,
+                         const std::vector<std::array<float, 9>>& tenths) {
+  json::array written_trees, written_tenths;
+  for (const Tree& tree : trees)
+    written_trees.push_back(
+        json::object{{"feature", numbers(tree.feature)}, {"value", numbers(tree.value)}, {"yes", numbers(tree.yes)}});
+  for (const auto& of : tenths) written_tenths.push_back(numbers(of));
+  return json::serialize(json::object{{"tallystick_model", version},
+                                      {"facts", json_codec::write(facts)},
+                                      {"features", json_codec::write(definition)},
+                                      {"features_hash", FeatureSet::compile(definition)->hash().text()},
+                                      {"begin", static_cast<double>(begin)},
+                                      {"steps", numbers(steps)},
+                                      {"tenths", std::move(written_tenths)},
+                                      {"trees", std::move(written_trees)}}) +
+         '\n';
+}
+
+std::shared_ptr<const Model> Model::read(std::string_view bytes, const ModelHash& hash) {
+  const json::value file = parsed(bytes);
+  if (!file.is_object() || !file.get_object().contains("tallystick_model")) refuse("the file holds something else");
+  const json::object& root = file.get_object();
+  if (part(root, "tallystick_model") != json::value(version))
+    refuse("another version of the format; this program reads " + std::to_string(version));
+  const auto model = std::make_shared<Model>();
+  model->hash_ = hash;
+  FeatureDefinition definition;
+  try {
+    json_codec::read(part(root, "facts"), JsonPath{}, model->facts_);
+    json_codec::read(part(root, "features"), JsonPath{}, definition);
+    model->label_ = Label::parse(model->facts_.label);
+    model->features_ = FeatureSet::compile(std::move(definition));
+  } catch (const JsonError& error) {
+    refuse(error.what());
+  } catch (const std::invalid_argument& error) {
+    refuse(error.what());
+  } catch (const strategy::Mistakes& mistakes) {
+    refuse(std::string("its features are wrong: ") + mistakes.what());
+  }
+  if (part(root, "features_hash") != json::value(model->features_->hash().text()))
+    throw ModelError("its features give other rows in this program than where it was trained: train it again");
+  model->steps_ = floats_of<100>(part(root, "steps"), "steps");
+  if (!std::is_sorted(model->steps_.begin(), model->steps_.end())) refuse("'steps' do not rise");
+  for (const json::value& of : array_of(part(root, "tenths"), "tenths")) model->tenths_.push_back(floats_of<9>(of, "tenths"));
+  if (model->tenths_.size() != model->features_->names().size()) refuse("'tenths' are of other features");
+  std::vector<Tree> trees;
+  for (const json::value& tree : array_of(part(root, "trees"), "trees")) trees.push_back(tree_of(tree));
+  model->forest_ = Forest(float_of(part(root, "begin")), trees, model->features_->names().size());
+  return model;
+}
+
+float Model::margin(std::span<const double> row) const {
+  TALLY_ASSERT(row.size() == features_->names().size());
+  return forest_.margin(row);
+}
+
+Ratio Model::confidence(std::span<const double> row) const {
+  const auto reached = std::upper_bound(steps_.begin(), steps_.end(), margin(row)) - steps_.begin();
+  return Ratio::from_units(reached * Ratio::whole(1).units() / 100);
+}
+
+}  // namespace tally::advice

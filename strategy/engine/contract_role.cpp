@@ -1,0 +1,110 @@
+#include "strategy/engine/contract_role.hpp"
+
+#include <algorithm>
+
+#include "strategy/engine/intent.hpp"
+
+namespace tally::strategy {
+namespace {
+
+constexpr const char* roll_rule = "roll";
+
+int wished(const ContractRole& role) { return role.wish ? role.wish->direction.value : 0; }
+
+// Said because of the strategy's own last word, and not because another contract is meant.
+bool follows_wish(const ContractRole& role) { return role.chosen_at == role.wish->anchor_closed_at; }
+
+StrategyIntent to_contract(const ContractRole& role, ProductId contract, Direction direction) {
+  StrategyIntent intent = *role.wish;
+  intent.product = contract;
+  intent.direction = direction;
+  if (wished(role) == 0) return intent;
+  intent.anchor_closed_at = role.chosen_at;
+  if (!follows_wish(role)) intent.rule = roll_rule;
+  if (!role.contract.empty()) intent.evidence.push_back({"contract before", std::string(role.contract.text())});
+  if (role.choice == ContractChoice::found) intent.evidence.push_back({"contract meant", std::string(role.next.text())});
+  return intent;
+}
+
+StrategyIntent leaving(const ContractRole& role) {
+  StrategyIntent intent = to_contract(role, role.contract, {});
+  intent.stop_loss_ratio.reset();
+  intent.size_hint.reset();
+  return intent;
+}
+
+StrategyIntent opening(const ContractRole& role) { return to_contract(role, role.next, role.wish->direction); }
+
+bool must_leave(const ContractRole& role, const ContractOutlook& outlook) {
+  if (role.told.value == 0) return false;
+  if (wished(role) == 0) return true;
+  if (role.choice == ContractChoice::found) return role.next != role.contract;
+  return role.choice == ContractChoice::rejected && (outlook.ends || role.told != role.wish->direction);
+}
+
+}  // namespace
+
+void evolve(ContractRole& role, const StrategyIntent& said) {
+  if (said.product == role.underlying) {
+    role.wish = said;
+    role.choice = said.direction.value == 0 ? ContractChoice::none : ContractChoice::wanted;
+    role.chosen_at = said.anchor_closed_at;
+    return;
+  }
+  if (!is_contract_of(role.underlying, said.product)) return;
+  role.contract = said.product;
+  role.told = said.direction;
+  if (said.direction.value != 0) role.choice = ContractChoice::none;
+}
+
+void evolve(ContractRole& role, const InstrumentResolved& found) {
+  if (found.underlying != role.underlying) return;
+  role.choice = ContractChoice::found;
+  role.chosen_at = found.at;
+  role.next = ProductId(found.instrument);
+  role.defined = false;
+  role.moved.clear();
+}
+
+void evolve(ContractRole& role, const InstrumentRejected& rejected) {
+  if (rejected.underlying != role.underlying) return;
+  role.choice = ContractChoice::rejected;
+  role.chosen_at = rejected.at;
+}
+
+void evolve(ContractRole& role, const ProductDefined& product) { role.defined = role.defined || product.product == role.next; }
+
+void evolve(ContractRole& role, const ChangeSubscription& moved) {
+  if (moved.product == role.next) role.moved.insert(moved.subscription);
+}
+
+ContractStep next_step(const ContractRole& role, std::span<const Subscriber> subscribers, const ContractOutlook& outlook) {
+  if (role.choice == ContractChoice::wanted) return ChooseContract{role.chosen_at};
+  if (must_leave(role, outlook)) return SayDirection{leaving(role)};
+  if (role.choice != ContractChoice::found) return {};
+  if (!role.defined) return DefineContract{role.next};
+
+  const auto is_elsewhere = [&](const Subscriber& one) {
+    return one.product != role.next && !role.moved.contains(one.subscription);
+  };
+  if (std::ranges::any_of(subscribers, [&](const Subscriber& one) { return is_elsewhere(one) && !one.flat; })) return {};
+  if (!outlook.priced) return {};
+  StrategyIntent intent = opening(role);
+  if (const auto mover = std::ranges::find_if(subscribers, is_elsewhere); mover != subscribers.end())
+    return ChangeSubscription{signal_key_of(intent), mover->subscription, mover->investor, mover->terms, mover->entry, role.next};
+  return SayDirection{std::move(intent)};
+}
+
+bool waits(const ContractRole& role) { return role.choice == ContractChoice::found; }
+
+bool is_contract_of(ProductId underlying, ProductId product) {
+  const std::string_view name = product.text(), root = underlying.text();
+  constexpr std::string_view date = "-0000-00-00";
+  if (!name.starts_with(root) || name.size() < root.size() + date.size()) return false;
+  const std::string_view rest = name.substr(root.size(), date.size());
+  const bool dated =
+      std::ranges::equal(rest, date, [](char is, char form) { return form == '-' ? is == '-' : is >= '0' && is <= '9'; });
+  return dated && (name.size() == root.size() + date.size() || name[root.size() + date.size()] == '-');
+}
+
+}  // namespace tally::strategy

@@ -1,0 +1,96 @@
+#include "strategy/engine/market_columns.hpp"
+
+#include <algorithm>
+
+#include "strategy/engine/anchor_bars.hpp"
+
+namespace tally::strategy {
+namespace {
+
+constexpr std::size_t stretch = 64;  // a loop of a fixed length takes several numbers an instruction
+
+Int128 units_of(const BarObserved& bar, Field field) {
+  switch (field) {
+    case Field::open:
+      return bar.open.units();
+    case Field::high:
+      return bar.high.units();
+    case Field::low:
+      return bar.low.units();
+    case Field::close:
+      return bar.close.units();
+    case Field::volume:
+      return bar.volume.units();
+  }
+  __builtin_unreachable();
+}
+
+// The doubles nearest to the decimals, as anchor_bar_of() has them where all are exact as integers: one division each.
+void divide(std::span<const std::int64_t> units, double* __restrict out) {
+  std::size_t from = 0;
+  for (; from + stretch <= units.size(); from += stretch) {
+    const std::int64_t* const some = units.data() + from;
+    for (std::size_t i = 0; i < stretch; ++i) out[from + i] = static_cast<double>(some[i]);
+    for (std::size_t i = 0; i < stretch; ++i) out[from + i] /= 1e9;
+  }
+  for (; from < units.size(); ++from) out[from] = static_cast<double>(units[from]) / 1e9;
+}
+
+}  // namespace
+
+void MarketColumns::read(std::span<const BarObserved> bars, std::span<const std::uint32_t> series, const Closes* closes) {
+  bars_ = bars;
+  series_of_bar_ = series;
+  given_ = closes;
+  if (!closes) own_.read(bars, series);
+  for (auto& columns : columns_)
+    for (Column& column : columns) column.has_units = column.has_numbers = false;
+}
+
+MarketColumns::Column& MarketColumns::column_of(std::uint32_t series, Field field) {
+  if (series >= columns_.size()) columns_.resize(series + std::size_t{1});
+  return columns_[series][static_cast<std::size_t>(field)];
+}
+
+MarketColumns::Units MarketColumns::all_units(std::uint32_t series, Field field) {
+  const Closes::Series& known = *closes().of(series);
+  if (field == Field::close) return {known.units, known.small};
+  Column& column = column_of(series, field);
+  if (!std::exchange(column.has_units, true)) {
+    column.units.resize(known.size());
+    column.small = true;
+    for (std::size_t i = 0; i < known.size(); ++i) {
+      const Int128 units = units_of(bars_[known.place(i)], field);
+      column.units[i] = static_cast<std::int64_t>(units);
+      column.small = column.small && column.units[i] == units && Closes::is_small(column.units[i]);
+    }
+  }
+  return {column.units, column.small};
+}
+
+const std::int64_t* MarketColumns::units(std::uint32_t series, Field field) {
+  const Units units = all_units(series, field);
+  return units.small ? units.all.data() : nullptr;
+}
+
+const double* MarketColumns::column(std::uint32_t series, Field field) {
+  Column& column = column_of(series, field);
+  if (std::exchange(column.has_numbers, true)) return column.numbers.data();
+  const Units units = all_units(series, field);
+  column.numbers.resize(units.all.size());
+  if (units.small)
+    divide(units.all, column.numbers.data());
+  else
+    for (std::size_t i = 0; i < column.numbers.size(); ++i)
+      column.numbers[i] = value_of(anchor_bar_of(bars_[closes().of(series)->place(i)], 0).bar, field);
+  return column.numbers.data();
+}
+
+void MarketColumns::list(std::span<const std::uint32_t> series_of_role, std::vector<AnchorBar>& bars) const {
+  bars.clear();
+  for (std::size_t i = 0; i < bars_.size(); ++i)
+    for (std::uint32_t role = 0; role < series_of_role.size(); ++role)
+      if (series_of_role[role] == series_of_bar_[i]) bars.push_back(anchor_bar_of(bars_[i], role));
+}
+
+}  // namespace tally::strategy

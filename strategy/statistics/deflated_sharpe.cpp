@@ -1,0 +1,34 @@
+#include "strategy/statistics/deflated_sharpe.hpp"
+
+#include <cmath>
+#include <limits>
+#include <numbers>
+
+namespace tally::statistics {
+namespace {
+
+double normal_below(double x) { return std::erfc(-x / std::numbers::sqrt2) / 2; }
+
+}  // namespace
+
+double normal_quantile(double p) {
+  double low = -40, high = 40;
+  for (double middle = 0; low < middle && middle < high; middle = low + (high - low) / 2)
+    (normal_below(middle) < p ? low : high) = middle;
+  return high;
+}
+
+double sharpe_of_luck(double deviation, std::uint64_t tries) {
+  if (tries < 2) return 0;
+  const double n = static_cast<double>(tries), g = std::numbers::egamma;
+  return deviation * ((1 - g) * normal_quantile(1 - 1 / n) + g * normal_quantile(1 - 1 / (std::numbers::e * n)));
+}
+
+double deflated_sharpe(const SharpeRecord& record, double luck) {
+  if (record.days < 2) return std::numeric_limits<double>::quiet_NaN();
+  const double s = record.sharpe;
+  const double spread = 1 - record.skewness * s + (record.excess_kurtosis + 2) / 4 * s * s;
+  return normal_below((s - luck) * std::sqrt(static_cast<double>(record.days - 1)) / std::sqrt(spread));
+}
+
+}  // namespace tally::statistics

@@ -1,0 +1,37 @@
+#include "strategy/statistics/tails.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <vector>
+
+#include "strategy/statistics/sum.hpp"
+
+namespace tally::statistics {
+
+Tails tails_of(std::span<const double> returns) {
+  Tails tails;
+  if (returns.empty()) return tails;
+  std::vector<double> sorted(returns.begin(), returns.end());
+  std::ranges::sort(sorted);
+  const std::size_t twentieth = (sorted.size() + 19) / 20;
+  tails.worst = sorted.front();
+  tails.best = sorted.back();
+  tails.value_at_risk = sorted[twentieth - 1];
+  tails.expected_shortfall = mean_of(std::span(sorted).first(twentieth));
+  if (tails.worst == tails.best) return tails;
+
+  const double mean = mean_of(returns), days = static_cast<double>(returns.size());
+  Sum second, third, fourth;
+  for (const double r : returns) {
+    const double square = (r - mean) * (r - mean);
+    second.add(square);
+    third.add(square * (r - mean));
+    fourth.add(square * square);
+  }
+  const double variance = second.value() / days;
+  tails.skewness = third.value() / days / std::pow(variance, 1.5);
+  tails.excess_kurtosis = fourth.value() / days / (variance * variance) - 3;
+  return tails;
+}
+
+}  // namespace tally::statistics

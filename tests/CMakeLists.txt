@@ -1,0 +1,94 @@
+# One test program per folder. harness.cmake describes the arguments of tally_test().
+find_package(Catch2 QUIET)
+find_path(CATCH2_INCLUDE_DIR NAMES catch2/catch.hpp catch2/catch_all.hpp)
+find_library(RAPIDCHECK_LIBRARY rapidcheck)
+if(NOT CATCH2_INCLUDE_DIR OR NOT RAPIDCHECK_LIBRARY)
+  message(STATUS "Tests are not built: they need Catch2 and RapidCheck, which ./test installs")
+  return()
+endif()
+include(harness.cmake)
+
+# Messages, market and strategy libraries
+tally_test(messages PURE LIBRARIES tally_actors)
+tally_test(bars PURE LIBRARIES tally_market)
+tally_test(boundary PURE LIBRARIES tally_market)
+tally_test(calendar PURE NO_MESSAGES LIBRARIES tally_calendar)
+tally_test(instrument_resolver PURE LIBRARIES tally_market)
+tally_test(lots PURE LIBRARIES tally_market)
+tally_test(market_data PURE NO_MESSAGES LIBRARIES tally_market)
+tally_test(indicators PURE NO_MESSAGES LIBRARIES tally_strategy)
+tally_test(models PURE LIBRARIES tally_strategy)
+tally_test(statistics PURE LIBRARIES tally_strategy)
+tally_test(strategy PURE LIBRARIES tally_actors)
+
+# Entities and their hosts
+tally_test(account PURE LIBRARIES tally_stage)
+tally_test(broker_session PURE LIBRARIES tally_actors)
+tally_test(investor PURE LIBRARIES tally_actors tally_persistence SOURCES subscription/routes.cpp)
+tally_test(netting_book PURE LIBRARIES tally_actors)
+tally_test(reconciliation PURE LIBRARIES tally_actors)
+tally_test(risk_authority PURE LIBRARIES tally_actors)
+tally_test(shard PURE LIBRARIES tally_actors tally_persistence)
+tally_test(signal PURE LIBRARIES tally_actors)
+tally_test(simulated_exchange PURE LIBRARIES tally_actors)
+tally_test(subscription PURE LIBRARIES tally_actors tally_persistence)
+tally_test(live_host LIBRARIES tally_live)
+# Compiles the backtest fast path again, with its deliberate defects.
+tally_test(straight OPTIMIZED LIBRARIES tally_app SOURCES ../actors/host/backtest/straight/*.cpp DEFINITIONS TALLY_STRAIGHT_MUTATIONS)
+
+# Storage and replication
+tally_test(persistence LIBRARIES tally_persistence)
+tally_test(replication LIBRARIES tally_persistence)
+tally_test(consensus PURE OPTIMIZED LIBRARIES tally_consensus)
+tally_test(simulation PURE OPTIMIZED LIBRARIES tally_consensus)
+tally_test(session PURE NO_MESSAGES LIBRARIES tally_session)
+tally_test(cluster_transport LIBRARIES tally_cluster tally_persistence SOURCES ../node/certificates/*.cpp)
+set(cluster_world simulation/truth.cpp ../actors/host/live/clock_discipline.cpp)
+tally_test(cluster_simulation PURE OPTIMIZED LIBRARIES tally_actors tally_persistence tally_session SOURCES ${cluster_world})
+
+# Both simulations again, with deliberate defects compiled into the code under test.
+glob_sources(consensus_core ../persistence/consensus/*.cpp ../persistence/sha256.cpp)
+glob_sources(consensus_fixtures simulation/*.cpp consensus/*.cpp)
+glob_sources(cluster_fixtures cluster_simulation/*.cpp)
+list(FILTER consensus_fixtures EXCLUDE REGEX "_test\\.cpp$")
+list(FILTER cluster_fixtures EXCLUDE REGEX "_test\\.cpp$")
+tally_test(mutations PURE OPTIMIZED LIBRARIES OpenSSL::Crypto SOURCES ${consensus_fixtures} ${consensus_core} DEFINITIONS TALLY_MUTATIONS)
+tally_test(cluster_mutations PURE OPTIMIZED LIBRARIES tally_actors tally_persistence DEFINITIONS TALLY_MUTATIONS
+           SOURCES ${cluster_world} ${cluster_fixtures} ../actors/host/cluster/session/*.cpp ${persistence_sources_with_defects})
+
+# Files and venues
+tally_test(tables LIBRARIES tally_files)
+tally_test(readers LIBRARIES tally_node SOURCES fuzz/readers.cpp)
+tally_test(binance_spot LIBRARIES tally_node SOURCES venues/certificates.cpp)
+glob_sources(counterparty fix/counterparty/*.cpp)
+add_library(test_fix_counterparty STATIC ${counterparty})
+set_target_properties(test_fix_counterparty PROPERTIES CXX_STANDARD 14 UNITY_BUILD OFF)
+target_compile_options(test_fix_counterparty PRIVATE -Wno-deprecated)
+target_link_libraries(test_fix_counterparty PRIVATE tally_fix_engine ${QUICKFIX_LIBRARY})
+tally_test(fix LIBRARIES test_fix_counterparty tally_fix tally_node)
+
+# The node, the gateway and the programs
+foreach(folder advice app backtest backup cluster drill feeds files first_hour metrics node option_chains paper people profile
+               recorded_bars recorded_market replay runs scenarios strategy_files strategy_runner structure topics training
+               venue_process venues)
+  tally_test(${folder} PROGRAMS LIBRARIES tally_app)
+endforeach()
+tally_test(job PROGRAMS NO_MESSAGES LIBRARIES tally_app)
+tally_test(broker PROGRAMS LIBRARIES tally_app SOURCES binance_spot/server.cpp binance_spot/venue.cpp venues/certificates.cpp)
+tally_test(gateway PROGRAMS LIBRARIES tally_app SOURCES account/history.cpp)
+tally_test(starts PROGRAMS LIBRARIES tally_app SOURCES account/history.cpp)
+
+add_subdirectory(drill/broken)
+add_subdirectory(released)
+if(TALLY_FUZZ)
+  add_subdirectory(fuzz)
+endif()
+
+glob_sources(all_tests */*_test.cpp)
+foreach(source ${all_tests})
+  cmake_path(GET source PARENT_PATH folder)
+  cmake_path(GET folder FILENAME folder)
+  if(NOT TARGET test_${folder})
+    message(FATAL_ERROR "tests/${folder} is not built. Add a tally_test(${folder} ...) line to tests/CMakeLists.txt.")
+  endif()
+endforeach()

@@ -1,0 +1,16 @@
+# Deliberately broken nodes, which the drills must detect.
+
+# Preloaded libraries that hide the state of its disk from a node.
+foreach(name ignored_syncs endless_disk)
+  add_library(${name} MODULE ${name}.cpp)
+  set_target_properties(${name} PROPERTIES PREFIX "")
+  target_compile_options(${name} PRIVATE -fno-sanitize=all)
+  target_link_libraries(${name} PRIVATE ${CMAKE_DL_LIBS})
+endforeach()
+
+# tallyd with a defective consensus core.
+add_executable(tallyd_commits_alone $<TARGET_OBJECTS:tallyd> ${consensus_core} commits_alone.cpp)
+target_compile_definitions(tallyd_commits_alone PRIVATE TALLY_MUTATIONS)
+target_link_libraries(tallyd_commits_alone PRIVATE tally_app)
+
+add_dependencies(test_drill ignored_syncs endless_disk tallyd_commits_alone)

@@ -1,0 +1,65 @@
+# The test framework, and tally_test(), which declares one test program.
+
+# Catch2 2 (Debian 12) is header-only. Catch2 3 has a library with its own main.
+if(Catch2_FOUND AND Catch2_VERSION VERSION_GREATER_EQUAL 3)
+  add_library(test_main INTERFACE)
+  target_link_libraries(test_main INTERFACE Catch2::Catch2WithMain)
+else()
+  add_library(test_main STATIC main.cpp)
+endif()
+target_link_libraries(test_main INTERFACE ${RAPIDCHECK_LIBRARY})
+
+configure_file(places.hpp.in ${PROJECT_BINARY_DIR}/generated/tests/places.hpp @ONLY)
+include_directories(${PROJECT_BINARY_DIR}/generated)
+
+# The precompiled header belongs to a program, so that it gets the same flags as the test programs.
+set(test_options "$<$<CONFIG:Release>:-O1>")
+file(CONFIGURE OUTPUT headers.cpp CONTENT "int main() {}\n")
+add_executable(test_headers ${CMAKE_CURRENT_BINARY_DIR}/headers.cpp)
+target_compile_options(test_headers PRIVATE ${test_options})
+target_link_libraries(test_headers PRIVATE Boost::json)
+target_precompile_headers(test_headers PRIVATE precompiled.hpp)
+
+# Registers each test case of a program with ctest, after the program is linked.
+function(discover_tests target prefix label)
+  set(tests ${CMAKE_CURRENT_BINARY_DIR}/${target}_tests.cmake)
+  add_custom_command(TARGET ${target} POST_BUILD BYPRODUCTS ${tests} VERBATIM
+                     COMMAND ${CMAKE_COMMAND} -DPROGRAM=$<TARGET_FILE:${target}> -DPREFIX=${prefix} -DLABEL=${label} -DFILE=${tests}
+                             -P ${CMAKE_CURRENT_SOURCE_DIR}/discover.cmake)
+  file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/${target}_include.cmake
+       "if(EXISTS ${tests})\n  include(${tests})\nelse()\n  add_test(${target}_NOT_BUILT ${target}_NOT_BUILT)\n"
+       "  set_tests_properties(${target}_NOT_BUILT PROPERTIES LABELS ${label})\nendif()\n")
+  set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_BINARY_DIR}/${target}_include.cmake)
+endfunction()
+
+# tally_test(FOLDER ...): the program test_FOLDER, from the sources in tests/FOLDER.
+#   LIBRARIES    the libraries to link
+#   SOURCES      more sources, as patterns relative to tests/
+#   DEFINITIONS  preprocessor definitions
+#   PURE         the tests need neither CAF nor the programs (ctest label `pure`)
+#   PROGRAMS     the tests run tally or tallyd
+#   OPTIMIZED    the tests compute for long, so they get the product's optimization level
+#   NO_MESSAGES  the tests do not use messages/, or reuse its names, so they get no precompiled header
+function(tally_test folder)
+  cmake_parse_arguments(PARSE_ARGV 1 arg "PURE;PROGRAMS;OPTIMIZED;NO_MESSAGES" "" "LIBRARIES;SOURCES;DEFINITIONS")
+  set(target test_${folder})
+  glob_sources(sources ${folder}/*.cpp ${arg_SOURCES})
+  add_executable(${target} ${sources})
+  set_target_properties(${target} PROPERTIES UNITY_BUILD OFF)
+  target_link_libraries(${target} PRIVATE test_main ${arg_LIBRARIES})
+  target_compile_definitions(${target} PRIVATE ${arg_DEFINITIONS})
+  if(NOT arg_OPTIMIZED)
+    target_compile_options(${target} PRIVATE ${test_options})
+    if(NOT arg_NO_MESSAGES)
+      target_precompile_headers(${target} REUSE_FROM test_headers)
+    endif()
+  endif()
+  if(arg_PROGRAMS)
+    add_dependencies(${target} tally tallyd)
+  endif()
+  if(arg_PURE)
+    discover_tests(${target} ${folder} pure)
+  else()
+    discover_tests(${target} ${folder} whole)
+  endif()
+endfunction()

@@ -1,0 +1,15 @@
+if(BUILDS_node)
+  tally_library(venues */*.cpp EXCEPT fix/*.cpp SEPARATE binance_spot/connection.cpp)
+  target_link_libraries(tally_venues PUBLIC tally_market spdlog::spdlog OpenSSL::SSL Threads::Threads)
+endif()
+
+# QuickFIX does not compile as C++17 or later. The sources that include it form a library with plain types in its interface.
+if(BUILDS_fix)
+  tally_library(fix_engine fix/engine/*.cpp SEPARATE fix/engine/*.cpp)
+  set_target_properties(tally_fix_engine PROPERTIES CXX_STANDARD 14)
+  target_compile_options(tally_fix_engine PRIVATE -Wno-deprecated)  # QuickFIX has exception specifications
+  target_link_libraries(tally_fix_engine PRIVATE ${QUICKFIX_LIBRARY} Threads::Threads)
+
+  tally_library(fix fix/*.cpp SEPARATE fix/*.cpp)
+  target_link_libraries(tally_fix PUBLIC tally_messages tally_fix_engine Threads::Threads)
+endif()

@@ -1,0 +1,38 @@
+// The broker Binance spot: an account's orders over the WebSocket API, with REST as the way to ask while that is away.
+// docs/brokers-binance.md says how it behaves.
+#pragma once
+
+#include <memory>
+
+#include "venues/binance_spot/requests.hpp"
+#include "venues/broker.hpp"
+
+namespace tally {
+
+class BinanceSpot : public BrokerAdapter {
+ public:
+  // `products` of the account's profile, for check(). Throws std::invalid_argument where the settings name a product twice.
+  BinanceSpot(BinanceSettings settings, binance_spot::ApiKey key, std::vector<ProductDefined> products);
+  ~BinanceSpot() override;
+
+  void start(BrokerDesk& desk) override;
+  void stop() override;
+  std::string preview(const OrderCommanded& order) const override;
+  std::optional<std::string> place(const OrderCommanded& order) override;
+  void cancel(const OrderCancelCommanded& cancel, const DeskOrder& order) override;
+  void change(const OrderChangeCommanded& change, const DeskOrder& order) override;
+  void ask(const VenueStateRequested& question) override;
+  std::vector<BrokerCheck> check() override;
+
+ private:
+  struct Running;
+
+  const BinanceProduct* product_of(ProductId product) const;
+
+  const BinanceSettings settings_;
+  const binance_spot::ApiKey key_;
+  const std::vector<ProductDefined> products_;
+  std::unique_ptr<Running> running_;
+};
+
+}  // namespace tally

@@ -1,0 +1,209 @@
+#include "venues/binance_spot/checks.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <condition_variable>
+#include <mutex>
+
+#include "venues/binance_spot/connection.hpp"
+#include "venues/binance_spot/session.hpp"
+
+namespace tally::binance_spot {
+namespace {
+
+using Verdict = BrokerCheck::Verdict;
+namespace json = boost::json;
+
+Time wall_clock() {
+  const auto since = std::chrono::system_clock::now().time_since_epoch();
+  return {std::chrono::duration_cast<std::chrono::nanoseconds>(since).count()};
+}
+
+// An account without orders and products, to see whether its events come.
+class Listener : public BrokerDesk {
+ public:
+  void say(std::vector<Message>) override {}
+  std::optional<DeskOrder> find(const std::string&) const override { return std::nullopt; }
+  std::vector<DeskOrder> open_orders() const override { return {}; }
+  void name(const ClientOrderId&, const std::string&) override {}
+  std::vector<VenuePosition> positions() const override { return {}; }
+  std::vector<ExecutionReported> executions(Time) const override { return {}; }
+  void connected(bool yes, const std::string&) override {
+    const std::lock_guard held(mutex_);
+    came_ = came_ || yes;
+    changed_.notify_all();
+  }
+  void note(std::string_view, Severity, std::string, std::string text) override {
+    const std::lock_guard held(mutex_);
+    trouble_ = std::move(text);
+  }
+  void show(std::vector<BarObserved>) override {}
+  Time now() const override { return wall_clock(); }
+  AccountId account() const override { return AccountId("check"); }
+  const std::vector<ProductDefined>& products() const override { return none_; }
+
+  // Why no events came; empty: they did.
+  std::string wait(std::int64_t within_ms) {
+    std::unique_lock held(mutex_);
+    if (changed_.wait_for(held, std::chrono::milliseconds(within_ms), [&] { return came_; })) return {};
+    return trouble_.empty() ? "no connection in time" : trouble_;
+  }
+
+ private:
+  std::mutex mutex_;
+  std::condition_variable changed_;
+  bool came_ = false;
+  std::string trouble_;
+  const std::vector<ProductDefined> none_;
+};
+
+class Checker {
+ public:
+  Checker(const BinanceSettings& settings, const ApiKey& key) : settings_(settings), key_(key) {}
+
+  std::vector<BrokerCheck> run(const std::vector<ProductDefined>& products) {
+    if (!clock() || !account()) return found_;
+    rights();
+    fees();
+    for (const BinanceProduct& one : settings_.products) product(one, products);
+    events();
+    return found_;
+  }
+
+ private:
+  void add(std::string what, Verdict verdict, std::string text) { found_.push_back({std::move(what), verdict, std::move(text)}); }
+
+  Reply ask(const Request& request) const {
+    const Time now = wall_clock();
+    const Stamp stamp{now.ns / ns_per_ms + ahead_ms_, settings_.rules.recv_window_ms};
+    return read_body(fetch(settings_.hosts, http(request, key_, stamp), settings_.rules.connect_within_ms), now);
+  }
+
+  bool clock() {
+    const Time before = wall_clock();
+    const Reply reply = ask({Call::time});
+    const Time after = wall_clock();
+    if (!reply.good()) {
+      add("clock", Verdict::missing, settings_.hosts.rest_host + " does not answer: " + reply.text);
+      return false;
+    }
+    ahead_ms_ =
+        reply.result.as_object().at("serverTime").to_number<std::int64_t>() - (before.ns + (after - before) / 2) / ns_per_ms;
+    const bool near = std::abs(ahead_ms_) < 500;
+    add("clock", near ? Verdict::good : Verdict::warning,
+        "the venue's is " + std::to_string(ahead_ms_) + " ms ahead" +
+            (near ? "" : "; requests are stamped by the venue's, but set this machine's (chronyc tracking)"));
+    return true;
+  }
+
+  bool account() {
+    const Reply reply = ask({Call::account});
+    if (!reply.good()) {
+      add("key", Verdict::missing,
+          "the venue refuses it: " + reply.text + ". Is it an Ed25519 key that may read and trade, from this machine's address?");
+      return false;
+    }
+    add("key", Verdict::good, "the venue takes it");
+    const json::object& said = reply.result.as_object();
+    const bool may_trade = said.at("canTrade").as_bool();
+    const std::string type(said.at("accountType").as_string());
+    add("account", type == "SPOT" && may_trade ? Verdict::good : Verdict::missing,
+        type + (may_trade ? ", and may trade" : ", and may not trade: ask the venue why"));
+    return true;
+  }
+
+  void rights() {
+    const Reply reply = ask({Call::rights});
+    if (!reply.good())  // test networks have no such question
+      return add("rights", Verdict::warning,
+                 "the venue does not say what the key may do (" + reply.text + "): see that it may not withdraw");
+    const json::object& said = reply.result.as_object();
+    const auto may = [&](const char* what) { return said.contains(what) && said.at(what).as_bool(); };
+    if (!may("enableSpotAndMarginTrading"))
+      add("rights", Verdict::missing, "the key may not trade: enable spot trading for it");
+    else if (may("enableWithdrawals"))
+      add("rights", Verdict::warning, "the key may withdraw, which nothing here needs: take that right away");
+    else if (!may("ipRestrict"))
+      add("rights", Verdict::warning, "the key works from any address: limit it to this machine's");
+    else
+      add("rights", Verdict::good, "it may trade, may not withdraw, and works from given addresses alone");
+  }
+
+  void fees() {
+    if (settings_.products.empty()) return;
+    const Reply reply = ask(commission(settings_.products.front().symbol));
+    if (!reply.good()) return add("fees", Verdict::warning, "the venue does not say how it takes them: " + reply.text);
+    const json::value* const discount = reply.result.as_object().if_contains("discount");
+    const bool in_bnb = discount && discount->is_object() && discount->as_object().contains("enabledForAccount") &&
+                        discount->as_object().at("enabledForAccount").as_bool();
+    if (in_bnb)
+      return add("fees", Verdict::warning,
+                 "taken in BNB while there is some: each is told as a fee in BNB, which no book of this account holds. "
+                 "Switch it off at the venue where books have to add up by themselves");
+    add("fees", Verdict::good, "taken in what is bought, and in " + settings_.currency + " when selling");
+  }
+
+  void product(const BinanceProduct& one, const std::vector<ProductDefined>& products) {
+    const std::string name(one.product.text());
+    const auto defined = std::ranges::find(products, one.product, &ProductDefined::product);
+    if (defined == products.end()) return add(name, Verdict::missing, "the account's profile has no such product");
+    const Reply reply = ask(instrument(one.symbol));
+    if (!reply.good()) return add(name, Verdict::missing, one.symbol + ": " + reply.text);
+    const Instrument known = read_instrument(reply.result, one.symbol);
+    found_.push_back(check_product(*defined, report_of(known, one.product, {}, wall_clock()), known.quote, settings_.currency));
+    if (found_.back().verdict == Verdict::missing) return;
+    const Money worth = std::max(known.notional_min, Money::whole(5)) + known.notional_min;
+    const Reply tried =
+        ask({Call::test, {{"symbol", one.symbol}, {"side", "BUY"}, {"type", "MARKET"}, {"quoteOrderQty", worth.text()}}});
+    add(name + " test order", tried.good() ? Verdict::good : Verdict::missing,
+        tried.good() ? "the venue would take an order, and placed none" : "the venue would refuse an order: " + tried.text);
+  }
+
+  void events() {
+    Listener listener;
+    BinanceSettings alone = settings_;
+    alone.products.clear();
+    Session session(alone, key_, listener, static_cast<std::uint64_t>(wall_clock().ns));
+    std::string why;
+    {
+      const Connection connection(session, settings_.hosts, wall_clock);
+      why = listener.wait(settings_.rules.connect_within_ms);
+    }
+    add("account events", why.empty() ? Verdict::good : Verdict::missing,
+        why.empty() ? "they come" : settings_.hosts.api_host + ": " + why);
+  }
+
+  const BinanceSettings& settings_;
+  const ApiKey& key_;
+  std::int64_t ahead_ms_ = 0;
+  std::vector<BrokerCheck> found_;
+};
+
+bool fits(auto ours, auto theirs) { return theirs.units() == 0 || (ours.units() != 0 && ours.units() % theirs.units() == 0); }
+
+}  // namespace
+
+BrokerCheck check_product(const ProductDefined& product, const InstrumentReported& at_venue, const std::string& quote,
+                          const std::string& currency) {
+  BrokerCheck check{std::string(product.product.text()), Verdict::missing, {}};
+  if (quote != currency)
+    check.text = "it is quoted in " + quote + ", and the account is in " + currency;
+  else if (!fits(product.lot, at_venue.lot))
+    check.text = "the profile's lot " + product.lot.text() + " is no multiple of the venue's: set " + at_venue.lot.text();
+  else if (!fits(product.tick, at_venue.tick))
+    check.text = "the profile's tick " + product.tick.text() + " is no multiple of the venue's: set " + at_venue.tick.text();
+  else if (product.multiplier != 1)
+    check.text = "the profile's multiplier is " + std::to_string(product.multiplier) + ": set 1";
+  if (!check.text.empty()) return check;
+  check.verdict = at_venue.trades ? Verdict::good : Verdict::warning;
+  check.text = at_venue.status + ", lot " + at_venue.lot.text() + ", tick " + at_venue.tick.text() + ", at least " +
+               at_venue.notional_min.text() + " " + currency;
+  return check;
+}
+
+std::vector<BrokerCheck> check_account(const BinanceSettings& settings, const ApiKey& key,
+                                       const std::vector<ProductDefined>& products) {
+  return Checker(settings, key).run(products);
+}
+
+}  // namespace tally::binance_spot

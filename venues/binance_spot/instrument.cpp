@@ -1,0 +1,60 @@
+#include "venues/binance_spot/instrument.hpp"
+
+#include <algorithm>
+
+namespace tally::binance_spot {
+namespace {
+
+template <class D>
+D bound(const boost::json::object& filter, const char* name) {
+  return D::parse(filter.at(name).as_string());
+}
+
+// A step or bound of zero is none.
+void take_filter(const boost::json::object& filter, Instrument& out) {
+  const std::string_view kind = filter.at("filterType").as_string();
+  if (kind == "PRICE_FILTER") {
+    out.tick = bound<Price>(filter, "tickSize");
+  } else if (kind == "LOT_SIZE" || kind == "MARKET_LOT_SIZE") {
+    out.lot = std::max(out.lot, bound<Quantity>(filter, "stepSize"));
+    out.quantity_min = std::max(out.quantity_min, bound<Quantity>(filter, "minQty"));
+    const auto most = bound<Quantity>(filter, "maxQty");
+    if (most > Quantity{}) out.quantity_max = out.quantity_max == Quantity{} ? most : std::min(out.quantity_max, most);
+  } else if (kind == "NOTIONAL" || kind == "MIN_NOTIONAL") {
+    out.notional_min = std::max(out.notional_min, bound<Money>(filter, "minNotional"));
+  }
+}
+
+}  // namespace
+
+Instrument read_instrument(const boost::json::value& from, const std::string& symbol) {
+  for (const boost::json::value& value : from.as_object().at("symbols").as_array()) {
+    const boost::json::object& row = value.as_object();
+    if (row.at("symbol").as_string() != symbol) continue;
+    Instrument out;
+    out.symbol = symbol;
+    out.base = row.at("baseAsset").as_string();
+    out.quote = row.at("quoteAsset").as_string();
+    out.status = row.at("status").as_string();
+    for (const boost::json::value& filter : row.at("filters").as_array()) take_filter(filter.as_object(), out);
+    return out;
+  }
+  throw std::runtime_error("the venue does not say what " + symbol + " is");
+}
+
+InstrumentReported report_of(const Instrument& instrument, ProductId product, AccountId account, Time now) {
+  InstrumentReported report;
+  report.product = product;
+  report.account = account;
+  report.lot = instrument.lot;
+  report.tick = instrument.tick;
+  report.quantity_min = instrument.quantity_min;
+  report.quantity_max = instrument.quantity_max;
+  report.notional_min = instrument.notional_min;
+  report.trades = instrument.trades();
+  report.status = instrument.status;
+  report.at = now;
+  return report;
+}
+
+}  // namespace tally::binance_spot

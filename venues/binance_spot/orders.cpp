@@ -1,0 +1,386 @@
+#include "venues/binance_spot/orders.hpp"
+
+#include <algorithm>
+
+namespace tally::binance_spot {
+namespace {
+
+constexpr std::int64_t events_come_within_ns = 500 * ns_per_ms;  // of what an answer has said already
+constexpr std::int64_t first_look_ns = 250 * ns_per_ms, seldom_look_ns = 30 * ns_per_s;
+constexpr std::int64_t alarm_after_ns = 30 * ns_per_s;
+constexpr std::int64_t remember_ns = ns_per_day;
+
+}  // namespace
+
+Quantity Orders::Order::traded() const {
+  Quantity sum;
+  for (const Part& part : parts) sum += part.traded;
+  return sum;
+}
+
+std::optional<ClientOrderId> Orders::owner(const std::string& name) const {
+  const auto found = names_.find(name);
+  return found == names_.end() ? std::nullopt : std::optional(found->second);
+}
+
+std::optional<ClientOrderId> Orders::owner(const std::string& symbol, std::int64_t number) const {
+  const auto found = numbers_.find({symbol, number});
+  return found == numbers_.end() ? std::nullopt : std::optional(found->second);
+}
+
+Orders::Order* Orders::order_of(const std::string& name) {
+  const auto found = names_.find(name);
+  return found == names_.end() ? nullptr : &orders_.at(found->second);
+}
+
+Orders::Part& Orders::part_of(Order& order, const std::string& name) {
+  return *std::ranges::find(order.parts, name, &Part::name);
+}
+
+ExecutionReported Orders::report(const Order& order, ExecutionType type, Time now) const {
+  ExecutionReported out;
+  out.order = order.command.order;
+  if (const std::int64_t number = order.parts.back().number) out.venue_order = VenueOrderId(std::to_string(number));
+  out.type = type;
+  out.product = order.command.batch.product;
+  out.side = order.command.side;
+  out.cumulative_quantity = order.traded();
+  out.leaves_quantity = std::max(Quantity{}, order.command.quantity - out.cumulative_quantity);
+  out.at = now;
+  out.account = account_;
+  return out;
+}
+
+// ---- what the account wants ----
+void Orders::place(const OrderCommanded& command, const std::string& symbol, Time now, Told& out) {
+  if (knows(command.order)) return;  // at most once
+  Order& order = orders_[command.order];
+  order.command = command;
+  order.symbol = symbol;
+  add_part(order, std::string(command.order.text()), command.quantity, now, out);
+}
+
+void Orders::add_part(Order& order, std::string name, Quantity quantity, Time now, Told& out) {
+  Part part;
+  part.name = std::move(name);
+  part.quantity = quantity;
+  names_[part.name] = order.command.order;
+  order.parts.push_back(std::move(part));
+  order.looks = 0;
+  order.canceled_at = {};
+  order.look_at = now + first_look_ns;
+  const Part& made = order.parts.back();
+  out.steps.push_back(
+      {Step::Kind::place, order.command.order, order.symbol, made.name, 0, order.parts.size() > 1, order.command, quantity});
+}
+
+// Its parts may all have been sent just before the end of the process that did it.
+void Orders::restore(const DeskOrder& from, const std::string& symbol, Time now) {
+  if (knows(from.command.order)) return;
+  Order& order = orders_[from.command.order];
+  order.command = from.command;
+  order.symbol = symbol;
+  order.accepted = !from.venue_order.empty();
+  order.look_at = now;
+  std::vector<std::string> names{std::string(from.command.order.text())};
+  for (const std::string& name : from.names)
+    if (std::ranges::find(names, name) == names.end()) names.push_back(name);
+  for (const std::string& name : names) {
+    Part part;
+    part.name = name;
+    part.state = Part::State::sent;
+    part.sent_at = now;
+    part.doubted = true;
+    names_[name] = from.command.order;
+    order.parts.push_back(std::move(part));
+  }
+}
+
+void Orders::cancel(const ClientOrderId& id, Time now, Told& out) {
+  const auto found = orders_.find(id);
+  if (found == orders_.end()) return;
+  Order& order = found->second;
+  if (order.closed_at) {
+    if (order.end) out.say.emplace_back(*order.end);
+    return;
+  }
+  order.cancel_wanted = true;
+  order.cancel_refusal.clear();
+  end_cancel(order, now, out);
+  settle(order, now, out);
+}
+
+// Tells the venue to end the newest part; what was never sent ends at once.
+void Orders::end_cancel(Order& order, Time now, Told& out) {
+  Part& part = order.parts.back();
+  if (part.state == Part::State::ended) return;
+  if (part.state == Part::State::unsent) {
+    part.state = Part::State::ended;
+    part.end = Standing::canceled;
+    return;
+  }
+  order.canceled_at = now;
+  sooner(order, now + rules_.answer_within_ms * ns_per_ms);
+  out.steps.push_back({Step::Kind::cancel, order.command.order, order.symbol, part.name});
+}
+
+void Orders::change(const OrderChangeCommanded& change, Time now, Told& out) {
+  const auto found = orders_.find(change.order);
+  if (found == orders_.end()) return;
+  Order& order = found->second;
+  if (order.answer && order.answer->number == change.number) out.say.emplace_back(*order.answer);
+  else if (!order.change) begin_change(order, change, now, out);  // one that differs from it is said again
+}
+
+void Orders::begin_change(Order& order, const OrderChangeCommanded& change, Time now, Told& out) {
+  order.change = change;
+  order.rest_placed = false;
+  if (order.closed_at) return answer_change(order, false, "the order has ended", now, out);
+  if (order.command.type == change.type && order.command.limit == change.limit)
+    return answer_change(order, true, "it has these terms", now, out);
+  settle(order, now, out);
+}
+
+// ---- how steps ended ----
+void Orders::written(const std::string& name, Time now) {
+  Order* const order = order_of(name);
+  if (!order) return;
+  Part& part = part_of(*order, name);
+  part.state = Part::State::sent;
+  part.sent_at = now;
+  order->look_at = now + (rules_.answer_within_ms + 1'000) * ns_per_ms;  // the answer, or its absence, comes sooner
+}
+
+void Orders::forget(const ClientOrderId& id) {
+  const auto found = orders_.find(id);
+  if (found == orders_.end()) return;
+  for (const Part& part : found->second.parts) {
+    names_.erase(part.name);
+    numbers_.erase({found->second.symbol, part.number});
+  }
+  orders_.erase(found);
+}
+
+void Orders::refused(const std::string& name, const std::string& text, Time now, Told& out) {
+  Order* const order = order_of(name);
+  if (!order) return;
+  Part& part = part_of(*order, name);
+  if (part.state != Part::State::sent) return;  // events have said more
+  part.state = Part::State::ended;
+  part.end = Standing::rejected;
+  part.reason = text;
+  settle(*order, now, out);
+}
+
+void Orders::unanswered(const std::string& name, const std::string& why, Time now, Told& out) {
+  Order* const order = order_of(name);
+  if (!order || order->closed_at) return;
+  Part& part = part_of(*order, name);
+  sooner(*order, now + first_look_ns);
+  if (part.state != Part::State::sent || part.doubted) return;
+  part.doubted = true;
+  if (!order->accepted) out.say.emplace_back(OrderSendReported{order->command.order, SendOutcome::ambiguous, why});
+}
+
+void Orders::cancel_refused(const std::string& name, const std::string& text, Time now) {
+  Order* const order = order_of(name);
+  if (!order || order->closed_at) return;
+  order->cancel_refusal = text;  // filled, ended or never known: a look says which
+  sooner(*order, now);
+}
+
+void Orders::looked(const OrderSeen& found, Time now, Told& out) {
+  Order* const order = order_of(found.name);
+  if (!order) return;
+  order->unseen = false;
+  seen(found, {}, now, out);
+  if (order->closed_at || order->canceled_at == Time{}) return;
+  const Part& part = order->parts.back();
+  if (part.name != found.name || part.state != Part::State::works) return;
+  const bool lost = now - order->canceled_at >= rules_.answer_within_ms * ns_per_ms;
+  if (order->cancel_refusal.empty()) {
+    if (lost) end_cancel(*order, now, out);
+    return;
+  }
+  const std::string why = std::exchange(order->cancel_refusal, {});
+  order->canceled_at = {};
+  if (order->change) answer_change(*order, false, why, now, out);
+  if (!std::exchange(order->cancel_wanted, false)) return;
+  ExecutionReported kept = report(*order, ExecutionType::cancel_rejected, now);
+  kept.text = why;
+  out.say.emplace_back(kept);
+}
+
+void Orders::not_found(const std::string& name, Time now, Told& out) {
+  Order* const order = order_of(name);
+  if (!order || order->closed_at) return;
+  order->unseen = false;
+  Part& part = part_of(*order, name);
+  const Time believed = part.sent_at + (rules_.recv_window_ms + rules_.believe_after_ms) * ns_per_ms;
+  if (part.state != Part::State::sent || now < believed) return;
+  part.state = Part::State::ended;
+  part.end = Standing::rejected;
+  part.reason = "the venue does not know it, and would not take it any more";
+  settle(*order, now, out);
+}
+
+// ---- what the venue says ----
+void Orders::seen(const OrderSeen& found, const std::string& reason, Time now, Told& out) {
+  Order* const order = order_of(found.name);
+  if (!order) return;
+  take(*order, part_of(*order, found.name), found, reason, now, out);
+}
+
+void Orders::take(Order& order, Part& part, const OrderSeen& found, const std::string& reason, Time now, Told& out) {
+  part.told = std::max(part.told, found.executed);
+  if (part.number == 0) {
+    part.number = found.number;
+    numbers_[{order.symbol, found.number}] = order.command.order;
+  }
+  const bool given_up =
+      part.state == Part::State::ended && part.end == Standing::rejected && found.standing != Standing::rejected;
+  if (given_up && found.standing == Standing::works) {
+    out.troubles.push_back({order.command.order, "the venue took an order that had counted as refused; it is cancelled"});
+    out.steps.push_back({Step::Kind::cancel, order.command.order, order.symbol, part.name});
+  }
+  if (part.state != Part::State::ended) {
+    part.state = found.standing == Standing::works ? Part::State::works : Part::State::ended;
+    if (part.state == Part::State::ended) {
+      part.end = found.standing;
+      part.reason = found.status == "EXPIRED_IN_MATCH" ? "it would have traded with another order of the account" : reason;
+    }
+  }
+  settle(order, now, out);
+}
+
+bool Orders::traded(const TradeSeen& trade, const Message& said, Time now, Told& out) {
+  const auto id = owner(trade.symbol, trade.order);
+  if (!id) return false;
+  Order& order = orders_.at(*id);
+  Part& part = *std::ranges::find(order.parts, trade.order, &Part::number);
+  if (!part.trades.insert(trade.id).second) return true;
+  part.traded += trade.quantity;
+  part.told = std::max(part.told, part.traded);
+  out.say.emplace_back(said);
+  settle(order, now, out);
+  return true;
+}
+
+// Says and does what follows from what is known now. Whatever led here, the outcome is the same.
+void Orders::settle(Order& order, Time now, Told& out) {
+  if (order.closed_at) return;
+  const auto is_known = [](const Part& part) {
+    return part.state == Part::State::works ||
+           (part.state == Part::State::ended && part.number != 0 && part.end != Standing::rejected);
+  };
+  if (!order.accepted && std::ranges::any_of(order.parts, is_known)) {
+    order.accepted = true;
+    out.say.emplace_back(report(order, ExecutionType::accepted, now));
+  }
+  for (const Part& part : order.parts)
+    if (part.traded < part.told) return sooner(order, now + events_come_within_ns);
+  const Part& last = order.parts.back();
+  const bool ended = std::ranges::all_of(order.parts, [](const Part& part) { return part.state == Part::State::ended; });
+  if (order.change) return go_on_with_change(order, now, out);
+  if (ended) return close(order, now, out);
+  if (last.state == Part::State::works) {
+    order.looks = 0;
+    if (order.canceled_at == Time{}) order.look_at = now + rules_.look_every_ms * ns_per_ms;
+  }
+}
+
+void Orders::go_on_with_change(Order& order, Time now, Told& out) {
+  const Part& last = order.parts.back();
+  if (order.rest_placed) {
+    if (last.state == Part::State::works) return answer_change(order, true, {}, now, out);
+    if (last.state != Part::State::ended) return;
+    answer_change(order, last.end != Standing::rejected, last.reason, now, out);
+    return close(order, now, out);
+  }
+  if (last.state == Part::State::works && order.canceled_at == Time{}) return end_cancel(order, now, out);
+  if (last.state != Part::State::ended) return;
+  const Quantity left = order.command.quantity - order.traded();
+  if (left <= Quantity{} || last.end != Standing::canceled || order.cancel_wanted) {
+    answer_change(order, false, left <= Quantity{} ? "it traded whole before" : "it ended before", now, out);
+    return close(order, now, out);
+  }
+  order.rest_placed = true;
+  order.command.type = order.change->type;
+  order.command.limit = order.change->limit;
+  add_part(order, std::string(order.command.order.text()) + "_" + std::to_string(order.parts.size() + 1), left, now, out);
+}
+
+void Orders::answer_change(Order& order, bool changed, std::string text, Time now, Told& out) {
+  order.answer = OrderChangeReported{order.command.order, order.change->number, changed, std::move(text), now, account_};
+  order.change.reset();
+  order.rest_placed = false;
+  out.say.emplace_back(*order.answer);
+}
+
+void Orders::close(Order& order, Time now, Told& out) {
+  order.closed_at = now;
+  if (order.traded() >= order.command.quantity) return;  // its trades have said so
+  const Part& last = order.parts.back();
+  ExecutionType type = last.end == Standing::expired ? ExecutionType::expired : ExecutionType::canceled;
+  if (last.end == Standing::rejected && !order.accepted) type = ExecutionType::rejected;
+  order.end = report(order, type, now);
+  order.end->text = last.reason;
+  out.say.emplace_back(*order.end);
+}
+
+// ---- time ----
+void Orders::due(Time now, Told& out) {
+  std::vector<ClientOrderId> old;
+  for (auto& [id, order] : orders_) {
+    if (order.closed_at && now - *order.closed_at > remember_ns) old.push_back(id);
+    if (order.closed_at || now < order.look_at) continue;
+    bool in_doubt = false;
+    for (const Part& part : order.parts) {
+      if (part.state == Part::State::unsent)
+        out.steps.push_back({Step::Kind::place, id, order.symbol, part.name, 0, true, order.command, part.quantity});
+      else if (part.state != Part::State::ended)
+        out.steps.push_back({Step::Kind::look, id, order.symbol, part.name});
+      if (part.traded < part.told) out.steps.push_back({Step::Kind::trades, id, order.symbol, part.name, part.number});
+      in_doubt |= part.state == Part::State::sent || part.traded < part.told;
+      if (part.state == Part::State::sent && !order.alarmed && now - part.sent_at > alarm_after_ns) {
+        order.alarmed = true;
+        out.troubles.push_back(
+            {id, "nobody knows whether the venue has this order: it has not said so, nor answered when it was asked"});
+      }
+    }
+    const std::int64_t wait = std::min(seldom_look_ns, first_look_ns << std::min(order.looks, 8u));
+    const bool again = in_doubt || order.canceled_at != Time{};
+    if (again) ++order.looks;
+    order.look_at = now + (again ? wait : rules_.look_every_ms * ns_per_ms);
+  }
+  for (const ClientOrderId& id : old) forget(id);
+}
+
+void Orders::look_at_all(Time now) {
+  for (auto& [id, order] : orders_) {
+    if (order.closed_at) continue;
+    order.look_at = now;
+    order.looks = 0;
+    order.unseen = true;
+  }
+}
+
+bool Orders::unsettled(Time now) const {
+  constexpr std::int64_t usual_ns = 2 * ns_per_s;
+  return std::ranges::any_of(orders_, [&](const auto& one) {
+    return !one.second.closed_at && (one.second.unseen || std::ranges::any_of(one.second.parts, [&](const Part& part) {
+                                       const bool sent =
+                                           part.state == Part::State::sent && (part.doubted || now - part.sent_at > usual_ns);
+                                       return sent || part.traded < part.told;
+                                     }));
+  });
+}
+
+std::vector<ExecutionReported> Orders::open(Time now) const {
+  std::vector<ExecutionReported> reports;
+  for (const auto& [id, order] : orders_)
+    if (!order.closed_at && order.accepted) reports.push_back(report(order, ExecutionType::status, now));
+  return reports;
+}
+
+}  // namespace tally::binance_spot

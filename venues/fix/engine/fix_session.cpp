@@ -1,0 +1,264 @@
+#include "venues/fix/engine/fix_session.hpp"
+
+#include <quickfix/FileStore.h>
+#include <quickfix/Session.h>
+#include <quickfix/SocketInitiator.h>
+
+#include <atomic>
+#include <fstream>
+#include <mutex>
+#include <stdexcept>
+
+#include "venues/fix/engine/dictionary.hpp"
+#include "venues/fix/engine/fix_text.hpp"
+
+namespace tally {
+namespace {
+
+// Whether what this thread sends just now was handed over: the session says so from within its call.
+thread_local bool handed_over = false;
+
+// The library's files, without passwords, and with a way not to count a message that could not be kept.
+class Store : public FIX::FileStore {
+ public:
+  Store(const std::string& path, const FIX::SessionID& id, std::atomic<bool>& uncounted)
+      : FIX::FileStore(path, id), uncounted_(uncounted) {}
+
+  bool set(int number, const std::string& text) throw(FIX::IOException) override {
+    return FIX::FileStore::set(number, without_password(text));
+  }
+  void incrNextTargetMsgSeqNum() throw(FIX::IOException) override {
+    if (!uncounted_.exchange(false)) FIX::FileStore::incrNextTargetMsgSeqNum();
+  }
+
+ private:
+  std::atomic<bool>& uncounted_;
+};
+
+class Stores : public FIX::MessageStoreFactory {
+ public:
+  Stores(std::string path, std::atomic<bool>& uncounted) : path_(std::move(path)), uncounted_(uncounted) {}
+  FIX::MessageStore* create(const FIX::SessionID& id) override { return new Store(path_, id, uncounted_); }
+  void destroy(FIX::MessageStore* store) override { delete store; }
+
+ private:
+  std::string path_;
+  std::atomic<bool>& uncounted_;
+};
+
+// Its events, and the newest message that came.
+class Listener : public FIX::Log, public FIX::LogFactory {
+ public:
+  explicit Listener(FixSessionEvents& events) : events_(events) {}
+  FIX::Log* create() override { return this; }
+  FIX::Log* create(const FIX::SessionID&) override { return this; }
+  void destroy(FIX::Log*) override {}
+
+  void clear() override {}
+  void backup() override {}
+  void onOutgoing(const std::string&) override {}
+  void onIncoming(const std::string& text) override {
+    const std::lock_guard<std::mutex> lock(mutex_);
+    newest_ = text;
+  }
+  void onEvent(const std::string& text) override { events_.event(text); }
+
+  std::string newest() {
+    const std::lock_guard<std::mutex> lock(mutex_);
+    return newest_;
+  }
+
+ private:
+  FixSessionEvents& events_;
+  std::mutex mutex_;  // held for these lines alone
+  std::string newest_;
+};
+
+FIX::Dictionary dictionary_of(const FixSessionTerms& terms, const std::string& data_dictionary) {
+  FIX::Dictionary all;
+  all.setString(FIX::CONNECTION_TYPE, "initiator");
+  all.setString(FIX::SOCKET_CONNECT_HOST, terms.host);
+  all.setInt(FIX::SOCKET_CONNECT_PORT, terms.port);
+  all.setInt(FIX::HEARTBTINT, terms.heartbeat_s);
+  all.setInt(FIX::RECONNECT_INTERVAL, terms.reconnect_s);
+  all.setString(FIX::START_TIME, terms.start_time);
+  all.setString(FIX::END_TIME, terms.end_time);
+  if (!terms.start_day.empty()) all.setString(FIX::START_DAY, terms.start_day);
+  if (!terms.end_day.empty()) all.setString(FIX::END_DAY, terms.end_day);
+  all.setString(FIX::DATA_DICTIONARY, data_dictionary);
+  // A fill is not refused for what stands beside it.
+  all.setBool(FIX::USE_DATA_DICTIONARY, true);
+  all.setBool(FIX::ALLOW_UNKNOWN_MSG_FIELDS, true);
+  all.setBool(FIX::VALIDATE_USER_DEFINED_FIELDS, false);
+  all.setBool(FIX::VALIDATE_FIELDS_OUT_OF_ORDER, false);
+  all.setBool(FIX::VALIDATE_FIELDS_HAVE_VALUES, false);
+  all.setBool(FIX::PERSIST_MESSAGES, true);
+  all.setBool(FIX::RESET_ON_LOGON, false);
+  all.setBool(FIX::RESET_ON_LOGOUT, false);
+  all.setBool(FIX::RESET_ON_DISCONNECT, false);
+  all.setBool(FIX::CHECK_LATENCY, true);
+  all.setInt(FIX::MAX_LATENCY, 120);
+  all.setBool(FIX::SOCKET_NODELAY, true);
+  return all;
+}
+
+std::string write_dictionary(const std::string& directory) {
+  std::string path = directory + "/fix44.xml";
+  std::ofstream file(path, std::ios::trunc);
+  file << fix_data_dictionary();
+  file.close();
+  if (!file) throw std::runtime_error("cannot write " + path);
+  return path;
+}
+
+void put(FIX::Message& message, const FixField& field, bool header_alone) {
+  if (FIX::Message::isHeaderField(field.tag))
+    message.getHeader().setField(field.tag, field.value);
+  else if (!header_alone)
+    message.setField(field.tag, field.value);
+}
+
+}  // namespace
+
+struct FixSession::Engine : FIX::Application {
+  Engine(const FixSessionTerms& wanted, FixSessionEvents& heard)
+      : terms(wanted),
+        events(heard),
+        id("FIX.4.4", wanted.sender, wanted.target),
+        stores(wanted.directory, uncounted),
+        listener(heard) {
+    try {
+      FIX::SessionSettings settings;
+      const FIX::Dictionary all = dictionary_of(terms, write_dictionary(terms.directory));
+      settings.set(all);  // how often it connects is read here alone
+      settings.set(id, all);
+      if (FIX::Session::doesSessionExist(id)) throw std::runtime_error("there is such a session in this process already");
+      initiator.reset(new FIX::SocketInitiator(*this, stores, settings, listener));
+    } catch (const FIX::Exception& error) {
+      throw std::runtime_error(error.what());
+    }
+    session = initiator->getSession(id);
+  }
+
+  void onCreate(const FIX::SessionID&) override {}
+  void onLogon(const FIX::SessionID&) override { events.logged_on(); }
+  void onLogout(const FIX::SessionID&) override { events.logged_out(); }
+
+  void toAdmin(FIX::Message& message, const FIX::SessionID&) override {
+    handed_over = true;
+    const std::string type = message.getHeader().getField(35);
+    for (const FixField& field : terms.fields) put(message, field, type != "A");
+    if (type == "A") uncounted = false;
+    if (type == "A" && !terms.username.empty()) message.setField(553, terms.username);
+    if (type == "A" && !terms.password.empty()) message.setField(554, terms.password);
+    if (type == "3") keep_refused(message);
+  }
+
+  void toApp(FIX::Message& message, const FIX::SessionID&) throw(FIX::DoNotSend) override {
+    if (message.getHeader().isSetField(43)) {
+      events.withheld();
+      throw FIX::DoNotSend();
+    }
+    if (!session->isLoggedOn()) throw FIX::DoNotSend();  // the library would send it at the next logon, however old
+    handed_over = true;
+    for (const FixField& field : terms.fields) put(message, field, true);
+    if (message.getHeader().getField(35) == "j") keep_refused(message);
+  }
+
+  void fromAdmin(const FIX::Message& message, const FIX::SessionID&) throw(FIX::FieldNotFound, FIX::IncorrectDataFormat,
+                                                                           FIX::IncorrectTagValue, FIX::RejectLogon) override {
+    hand_on(message);
+  }
+  void fromApp(const FIX::Message& message, const FIX::SessionID&) throw(FIX::FieldNotFound, FIX::IncorrectDataFormat,
+                                                                         FIX::IncorrectTagValue,
+                                                                         FIX::UnsupportedMessageType) override {
+    hand_on(message);
+  }
+
+  // Another exception than the library's own would end the process.
+  void hand_on(const FIX::Message& message) {
+    try {
+      events.received(read_fix_text(message.toString()));
+    } catch (...) {
+      uncounted = true;
+      session->disconnect();
+    }
+  }
+
+  // The library says that it refuses a message: the one that came last.
+  void keep_refused(const FIX::Message& refusal) {
+    if (!refusal.isSetField(45)) return;
+    FixMessage message = read_fix_text(listener.newest());
+    if (message.text(34) != refusal.getField(45))
+      return events.event("message " + refusal.getField(45) + " was refused for its form and is lost here");
+    const std::lock_guard<std::mutex> lock(refused_mutex);
+    if (refused.size() < 10000) refused.push_back(std::move(message));
+  }
+
+  FixSessionTerms terms;
+  FixSessionEvents& events;
+  FIX::SessionID id;
+  std::atomic<bool> uncounted{false};
+  Stores stores;
+  Listener listener;
+  std::unique_ptr<FIX::SocketInitiator> initiator;
+  FIX::Session* session = nullptr;
+  std::mutex refused_mutex;  // held for a line alone
+  std::vector<FixMessage> refused;
+  bool started = false;
+};
+
+FixSession::FixSession(const FixSessionTerms& terms, FixSessionEvents& events) : engine_(new Engine(terms, events)) {}
+
+FixSession::~FixSession() { stop(); }
+
+void FixSession::start() {
+  try {
+    engine_->initiator->start();
+    engine_->started = true;
+  } catch (const FIX::Exception& error) {
+    throw std::runtime_error(error.what());
+  }
+}
+
+void FixSession::stop() {
+  if (!engine_->started) return;
+  engine_->started = false;
+  engine_->initiator->stop();
+  engine_->session->disconnect();  // the library leaves a connection open on which nobody had logged on yet
+}
+
+bool FixSession::logged_on() const { return engine_->session->isLoggedOn(); }
+
+bool FixSession::send(const FixMessage& message) {
+  FIX::Message out;
+  out.getHeader().setField(35, message.type);
+  for (const FixField& field : message.fields) put(out, field, false);
+  for (const FixGroup& group : message.groups)
+    for (const std::vector<FixField>& fields : group.entries) {
+      FIX::Group entry(group.count, fields.front().tag);
+      for (const FixField& field : fields) entry.setField(field.tag, field.value);
+      out.addGroup(entry);
+    }
+  handed_over = false;
+  FIX::Session::sendToTarget(out, engine_->id);
+  return handed_over;
+}
+
+std::vector<FixMessage> FixSession::take_refused() {
+  std::vector<FixMessage> taken;
+  const std::lock_guard<std::mutex> lock(engine_->refused_mutex);
+  taken.swap(engine_->refused);
+  return taken;
+}
+
+FixNumbers FixSession::numbers() const {
+  return {engine_->session->getExpectedTargetNum(), engine_->session->getExpectedSenderNum()};
+}
+
+void FixSession::set_numbers(FixNumbers numbers) {
+  engine_->session->setNextTargetMsgSeqNum(numbers.in);
+  engine_->session->setNextSenderMsgSeqNum(numbers.out);
+}
+
+}  // namespace tally

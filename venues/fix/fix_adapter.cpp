@@ -1,0 +1,431 @@
+#include "venues/fix/fix_adapter.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+namespace tally {
+namespace {
+
+constexpr const char* not_connected = "the broker's session is not there: nothing was sent";
+constexpr auto look_again = std::chrono::milliseconds(20);
+
+std::optional<std::string> refusal_unless(bool left) { return left ? std::nullopt : std::optional<std::string>(not_connected); }
+
+}  // namespace
+
+struct FixAdapter::Found {
+  std::vector<DeskOrder> missing;   // executions of them
+  std::vector<DeskOrder> doubtful;  // nobody can say what became of them
+  bool silent = false;              // an order was not spoken of
+};
+
+FixAdapter::FixAdapter(FixSettings settings, std::vector<FixSymbol> symbols, std::filesystem::path directory)
+    : settings_(std::move(settings)),
+      symbols_(std::move(symbols)),
+      words_(settings_, symbols_),
+      directory_(std::move(directory)) {}
+
+FixAdapter::~FixAdapter() { stop(); }
+
+std::filesystem::path FixAdapter::directory_of(bool drop_copy) const { return directory_ / (drop_copy ? "drop-copy" : "orders"); }
+
+const FixLineSettings& FixAdapter::line_settings(bool drop_copy) const {
+  if (drop_copy && !settings_.drop_copy) throw NameError("there is no drop copy in the settings");
+  return drop_copy ? *settings_.drop_copy : settings_.orders;
+}
+
+void FixAdapter::start(BrokerDesk& desk) {
+  desk_ = &desk;
+  hearing_ = std::make_unique<FixHearing>(settings_, words_, desk);
+  orders_ = std::make_unique<FixLine>(settings_.orders, directory_of(false), [this](const FixMessage& one) { hear(one, false); });
+  if (settings_.drop_copy)
+    copy_ =
+        std::make_unique<FixLine>(*settings_.drop_copy, directory_of(true), [this](const FixMessage& one) { hear(one, true); });
+  market_.emplace(settings_, symbols_);
+  if (settings_.market_data)
+    prices_ = std::make_unique<FixLine>(*settings_.market_data, directory_ / "prices",
+                                        [this](const FixMessage& one) { hear_prices(one); });
+  prices_logon_ = 0;
+  stopping_ = false;
+  worker_ = std::thread([this] { work(); });
+  orders_->session().start();
+  if (copy_) copy_->session().start();
+  if (prices_) prices_->session().start();
+}
+
+void FixAdapter::stop() {
+  if (!worker_.joinable()) return;
+  {
+    const std::lock_guard lock(mutex_);
+    stopping_ = true;
+  }
+  wake_.notify_all();
+  worker_.join();
+  phase_ = Phase::down;
+  prices_.reset();
+  copy_.reset();
+  orders_.reset();
+  desk_->connected(false, "stopped");
+}
+
+// ---- what is sent ----
+std::string FixAdapter::preview(const OrderCommanded& order) const { return readable(words_.place(order, order.commanded_at)); }
+
+std::optional<std::string> FixAdapter::place(const OrderCommanded& order) {
+  if (!words_.trades(order.batch.product)) return "the broker's settings do not have this product";
+  const std::optional<DeskOrder> known = desk_->find(std::string(order.order.text()));
+  if (known && (!known->venue_order.empty() || known->filled > Quantity{})) return std::nullopt;  // it has it
+  const bool sends = ready();
+  if (const std::optional<bool> before = remember(order.order, sends)) return refusal_unless(*before);
+  if (!sends || orders_->session().send(words_.place(order, desk_->now()))) return refusal_unless(sends);
+  const std::lock_guard lock(mutex_);
+  placed_[order.order] = false;
+  return not_connected;
+}
+
+// What was remembered before; nothing: it is new.
+std::optional<bool> FixAdapter::remember(const ClientOrderId& order, bool left) {
+  const std::lock_guard lock(mutex_);
+  const auto [before, fresh] = placed_.emplace(order, left);
+  if (!fresh) return before->second;
+  placed_in_order_.push_back(order);
+  if (placed_in_order_.size() > remembered_orders_max) {
+    placed_.erase(placed_in_order_.front());
+    placed_in_order_.pop_front();
+  }
+  return std::nullopt;
+}
+
+// A cancel that does not leave is wanted all the same: the account's node says it again once it knows that the order is there.
+void FixAdapter::cancel(const OrderCancelCommanded& cancel, const DeskOrder& order) {
+  if (!ready()) return;
+  const DeskOrder now = desk_->find(std::string(cancel.order.text())).value_or(order);
+  const std::string name = next_cancel_name(now);
+  desk_->name(cancel.order, name);
+  orders_->session().send(words_.cancel(now, name, hearing_->current_name(now), desk_->now()));
+}
+
+void FixAdapter::change(const OrderChangeCommanded& change, const DeskOrder& order) {
+  if (hearing_->repeat_answer(change.order, change.number)) return;
+  const DeskOrder now = desk_->find(std::string(change.order.text())).value_or(order);
+  const std::string name = change_name(change.order, change.number);
+  if (std::ranges::find(now.names, name) != now.names.end()) {  // sent already: the order's name at the broker tells
+    hearing_->expect_change(change.order, change.number, 0);
+    return hearing_->doubt();
+  }
+  const bool sends = ready();
+  if (sends) desk_->name(change.order, name);
+  hearing_->expect_change(change.order, change.number, orders_->logons());
+  if (!sends || !orders_->session().send(words_.change(now, change, hearing_->current_name(now), desk_->now())))
+    hearing_->changed(change.order, change.number, false, not_connected, desk_->now());
+}
+
+void FixAdapter::ask(const VenueStateRequested& question) {
+  const std::lock_guard lock(mutex_);
+  questions_.push_back(question);
+  wake_.notify_all();
+}
+
+// ---- what is heard, on the sessions' threads ----
+void FixAdapter::hear(const FixMessage& message, bool copied) {
+  if (message.type == "0") {
+    const std::lock_guard lock(mutex_);
+    if (!copied && !fence_.empty() && message.text(112) == fence_) fence_passed_ = true;
+    return wake_.notify_all();
+  }
+  std::vector<FixReport> reports;
+  try {
+    if (message.type == "8") reports.push_back(read_fix_report(message, settings_));
+    if (message.type == "AE") reports = read_captured_trade(message, settings_);
+  } catch (const std::runtime_error& error) {  // it would be no clearer the next time
+    desk_->note("REPORT_UNREADABLE", Severity::critical, message.text(11), std::string(error.what()) + ": " + readable(message));
+    return hearing_->doubt();
+  }
+  for (const FixReport& report : reports) hear_report(report, copied);
+  if (message.type == "9" && !copied) hearing_->cancel_refused(message);
+  if ((message.type == "3" || message.type == "j") && !copied) hear_refusal(message);
+}
+
+void FixAdapter::hear_report(const FixReport& report, bool copied) {
+  const bool answers = report.type == 'I' || !report.request.empty();
+  if (!answers) return hearing_->report(report, copied);
+  const std::optional<DeskOrder> order = hearing_->find(report);
+  if (!order && report.status != '8' && !report.venue_order.empty()) hearing_->stranger(report);
+  if (order && report.status != '8') hearing_->now_goes_by(order->command.order, report.id);
+  const std::lock_guard lock(mutex_);
+  if (inquiry_) inquiry_->heard(order ? order->command.order : ClientOrderId{}, report, desk_->now());
+  wake_.notify_all();
+}
+
+// No message that the broker takes: of a question, or of an order, which it then does not have.
+void FixAdapter::hear_refusal(const FixMessage& message) {
+  const std::string type = message.text(372);
+  if (type == "H" || type == "AF" || type == "AD") {
+    const std::lock_guard lock(mutex_);
+    if (inquiry_) inquiry_->refused(type, message.text(379));
+    return wake_.notify_all();
+  }
+  desk_->note("MESSAGE_REFUSED", Severity::critical, message.text(379),
+              "the broker does not take a message (35=" + type + "): " + message.text(58));
+  hearing_->doubt();
+}
+
+// ---- the worker ----
+void FixAdapter::work() {
+  desk_->connected(false, "connecting");
+  std::unique_lock lock(mutex_);
+  while (!stopping_) {
+    lock.unlock();
+    try {
+      step();
+    } catch (const std::exception& error) {  // of the desk: its disk is full, say. What was not said is asked again
+      hearing_->doubt();
+      std::this_thread::sleep_for(std::chrono::seconds(1));
+    }
+    lock.lock();
+    if (!stopping_) wake_.wait_for(lock, look_again);
+  }
+}
+
+void FixAdapter::step() {
+  for (const FixMessage& message : orders_->session().take_refused()) hear(message, false);
+  tell_complaints(*orders_, "orders");
+  if (copy_) {
+    for (const FixMessage& message : copy_->session().take_refused()) hear(message, true);
+    tell_complaints(*copy_, "drop copy");
+  }
+  if (prices_) follow_prices();
+  const std::uint64_t logons = orders_->logons();
+  const bool there = orders_->session().logged_on() && logons > 0;
+  if (phase_ != Phase::down && (!there || logons != logon_)) go_down(orders_->why());
+  if (!there) {
+    std::vector<VenueStateRequested> questions;
+    {
+      const std::lock_guard lock(mutex_);
+      questions.swap(questions_);
+    }
+    for (const VenueStateRequested& question : questions) answer(question, false);
+    return;
+  }
+  if (phase_ == Phase::down) return recover();
+  if (phase_ == Phase::recovering) {
+    const std::unique_lock lock(mutex_);
+    if (!fence_passed_) return;
+  }
+  if (orders_->take_withheld()) hearing_->doubt();
+  drive_inquiry();
+}
+
+void FixAdapter::go_down(const std::string& why) {
+  phase_ = Phase::down;
+  {
+    const std::lock_guard lock(mutex_);
+    inquiry_.reset();
+    fence_.clear();
+    questions_.insert(questions_.end(), asked_.begin(), asked_.end());
+  }
+  asked_.clear();
+  desk_->connected(false, why);
+}
+
+void FixAdapter::recover() {
+  logon_ = orders_->logons();
+  FixMessage fence{"1", {{112, "TALLY" + std::to_string(logon_)}}};
+  {
+    const std::lock_guard lock(mutex_);
+    fence_ = fence.fields.front().value;
+    fence_passed_ = false;
+  }
+  phase_ = Phase::recovering;
+  orders_->session().send(fence);
+}
+
+void FixAdapter::begin_inquiry() {
+  if (phase_ == Phase::recovering) phase_ = Phase::asking;
+  hearing_->take_doubt();
+  const std::string request = "S" + std::to_string(desk_->now().ns / ns_per_ms) + "N" + std::to_string(++inquiries_);
+  FixInquiry inquiry(request, desk_->open_orders(), settings_.answer_ms * ns_per_ms, desk_->now());
+  heal_until_ = {};
+  traded_asked_ = false;
+  const std::lock_guard lock(mutex_);
+  asked_.swap(questions_);
+  inquiry_ = std::move(inquiry);
+}
+
+void FixAdapter::drive_inquiry() {
+  std::vector<FixMessage> questions;
+  std::optional<FixInquiry> over;
+  {
+    std::unique_lock lock(mutex_);
+    if (!inquiry_) {
+      const bool wanted = phase_ == Phase::recovering || !questions_.empty();
+      lock.unlock();
+      if (wanted || hearing_->take_doubt()) begin_inquiry();
+      return;
+    }
+    questions = inquiry_->next(words_, desk_->now());
+    if (inquiry_->over()) over = inquiry_;
+  }
+  for (const FixMessage& question : questions) orders_->session().send(question);
+  if (!over) return;
+  const Found found = look_through(*over);
+  const bool can_heal = copy_ || settings_.trade_capture;
+  if (!found.missing.empty() && can_heal) {
+    if (heal_until_ == Time{}) heal_until_ = desk_->now() + settings_.answer_ms * ns_per_ms;
+    if (settings_.trade_capture && !traded_asked_)
+      for (const DeskOrder& order : found.missing)
+        orders_->session().send(
+            words_.trades_of(order, "T" + std::string(order.command.order.text()) + "N" + std::to_string(inquiries_)));
+    traded_asked_ = true;
+    if (desk_->now() < heal_until_) return;
+  }
+  conclude(found);
+}
+
+FixAdapter::Found FixAdapter::look_through(const FixInquiry& inquiry) {
+  Found found;
+  for (const FixInquiry::Asked& asked : inquiry.orders()) judge(asked, found);
+  return found;
+}
+
+// Repeatable: what it says ends the order, or is said of an order that was not known to be accepted.
+void FixAdapter::judge(const FixInquiry::Asked& asked, Found& found) {
+  const std::optional<DeskOrder> order = desk_->find(std::string(asked.order.command.order.text()));
+  if (!order || order->closed) return;
+  const ClientOrderId& id = order->command.order;
+  const FixReport& report = asked.report;
+  if (asked.word == FixInquiry::Word::silent) {
+    found.silent = true;
+    return;
+  }
+  if (asked.word == FixInquiry::Word::unknown) {
+    if (!order->venue_order.empty() || order->filled > Quantity{}) return found.doubtful.push_back(*order);
+    if (desk_->now() - order->command.commanded_at < order_in_flight_ns) {  // the broker may still be at it
+      found.silent = true;
+      return hearing_->doubt();
+    }
+    ExecutionReported never = say_report(report, ExecutionType::rejected, *order);
+    never.venue_order = {};
+    never.text = "the broker does not have it: it never arrived, or was refused";
+    return desk_->say({Message(std::move(never))});
+  }
+  if (const std::uint32_t number = hearing_->open_change(id, logon_); number != 0 && report.status != 'E')
+    hearing_->changed(id, number, report.id == change_name(id, number), "found by asking", report.at);
+  if (report.cumulative.value_or(Quantity{}) > order->filled) return found.missing.push_back(*order);
+  if (report.ended() && !(report.status == '3' && order->command.time_in_force != TimeInForce::day))
+    return hearing_->ended(report, *order);
+  if (order->venue_order.empty() && report.status != 'A')
+    desk_->say({Message(say_report(report, ExecutionType::accepted, *order))});
+}
+
+void FixAdapter::conclude(const Found& found) {
+  const auto tell = [&](const std::vector<DeskOrder>& orders, std::string_view rule, const std::string& text) {
+    for (const DeskOrder& order : orders)
+      if (told_missing_.insert(order.command.order).second)
+        desk_->note(rule, Severity::critical, std::string(order.command.order.text()), text);
+  };
+  tell(found.missing, "EXECUTIONS_MISSING",
+       "the broker has traded more of this order than it has told, and does not tell the rest again: ask it for the trades, and "
+       "enter them");
+  tell(found.doubtful, "ORDER_FORGOTTEN",
+       "the broker accepted this order and does not know it any more: ask it how the order ended, and whether it traded");
+  if (found.missing.empty() && found.doubtful.empty()) told_missing_.clear();
+  {
+    const std::lock_guard lock(mutex_);
+    inquiry_.reset();
+  }
+  if (phase_ == Phase::asking) {
+    phase_ = Phase::ready;
+    desk_->connected(true, "");
+  }
+  const bool complete = found.missing.empty() && found.doubtful.empty() && !found.silent;
+  for (const VenueStateRequested& question : std::exchange(asked_, {})) answer(question, complete);
+}
+
+void FixAdapter::answer(const VenueStateRequested& question, bool complete) {
+  VenueStateReported state;
+  state.request = question.request;
+  state.complete = complete;
+  state.at = desk_->now();
+  state.account = desk_->account();
+  if (complete) {
+    state.executions = desk_->executions(question.executions_from);
+    state.positions = desk_->positions();
+    FixReport open;
+    open.at = state.at;
+    for (const DeskOrder& order : desk_->open_orders()) {
+      open.cumulative = order.filled;
+      open.leaves = order.leaves();
+      state.open_orders.push_back(say_report(open, ExecutionType::status, order));
+    }
+  }
+  desk_->say({Message(std::move(state))});
+}
+
+// ---- prices ----
+void FixAdapter::hear_prices(const FixMessage& message) {
+  if (message.type == "Y" || message.type == "j" || message.type == "3")
+    return desk_->note("MARKET_DATA_REFUSED", Severity::warning, message.text(262), message.text(58));
+  if (message.type != "W" && message.type != "X") return;
+  const std::lock_guard lock(mutex_);
+  try {
+    market_->take(message, desk_->now());
+  } catch (const std::runtime_error&) {  // a price less: the next one comes at once
+  }
+}
+
+void FixAdapter::follow_prices() {
+  tell_complaints(*prices_, "prices");
+  std::vector<FixMessage> wanted;
+  std::vector<BarObserved> bars;
+  {
+    const std::lock_guard lock(mutex_);
+    bars = market_->closed(desk_->now());
+    if (prices_->logons() != prices_logon_ && prices_->session().logged_on())
+      wanted = market_->subscribe(prices_logon_ = prices_->logons());
+  }
+  for (const FixMessage& message : wanted) prices_->session().send(message);
+  if (!bars.empty()) desk_->show(std::move(bars));
+}
+
+void FixAdapter::tell_complaints(FixLine& line, const std::string& session) {
+  const std::string complaint = line.take_complaint();
+  if (complaint.empty()) return;
+  const bool numbers = complaint.find("too low") != std::string::npos || complaint.find("SeqNum") != std::string::npos;
+  if (numbers)
+    desk_->note("SEQUENCE_NUMBERS", Severity::critical, session,
+                complaint + ". Agree on the next numbers with the broker and set them: nothing is sent until then");
+  else
+    desk_->note("SESSION_ENDED", Severity::warning, session, complaint);
+}
+
+// ---- numbers ----
+FixNumbers FixAdapter::numbers(bool drop_copy) {
+  FixLine* running = drop_copy ? copy_.get() : orders_.get();
+  if (running) return running->session().numbers();
+  return FixLine(line_settings(drop_copy), directory_of(drop_copy), [](const FixMessage&) {}).session().numbers();
+}
+
+std::optional<std::string> FixAdapter::repair(const SequenceRepair& repair, BrokerDesk& desk) {
+  if (repair.by.empty() || repair.why.empty()) return "a repair needs a name and a reason";
+  if (repair.in.value_or(1) < 1 || repair.out.value_or(1) < 1) return "numbers begin at 1";
+  if (repair.drop_copy && !settings_.drop_copy) return "there is no drop copy in the settings";
+  std::unique_ptr<FixLine> own;
+  FixLine* line = repair.drop_copy ? copy_.get() : orders_.get();
+  if (!line) {
+    own = std::make_unique<FixLine>(line_settings(repair.drop_copy), directory_of(repair.drop_copy), [](const FixMessage&) {});
+    line = own.get();
+  }
+  if (line->session().logged_on()) return "the session is logged on: its numbers are right";
+  const FixNumbers before = line->session().numbers();
+  const FixNumbers after{repair.in.value_or(before.in), repair.out.value_or(before.out)};
+  const auto text = [](FixNumbers numbers) {
+    return std::to_string(numbers.in) + " in, " + std::to_string(numbers.out) + " out";
+  };
+  desk.note("SEQUENCE_REPAIRED", Severity::warning, repair.drop_copy ? "drop copy" : "orders",
+            repair.by + " set the next numbers to " + text(after) + " (they were " + text(before) + "): " + repair.why);
+  line->session().set_numbers(after);
+  return std::nullopt;
+}
+
+}  // namespace tally

@@ -1,0 +1,84 @@
+#include "venues/fix/fix_line.hpp"
+
+#include <fstream>
+#include <utility>
+
+#include "venues/fix/fix_values.hpp"
+
+namespace tally {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::string read_password(const std::string& path) {
+  if (path.empty()) return {};
+  const fs::perms others = fs::perms::group_all | fs::perms::others_all;
+  std::ifstream file(path);
+  std::string password;
+  if (!std::getline(file, password) || password.empty()) throw std::runtime_error("there is no password in " + path);
+  if ((fs::status(path).permissions() & others) != fs::perms::none)
+    throw std::runtime_error(path + " can be read by others than its owner: chmod 600 " + path);
+  return password;
+}
+
+}  // namespace
+
+FixSessionTerms fix_terms(const FixLineSettings& settings, const fs::path& directory) {
+  FixSessionTerms terms;
+  terms.host = settings.host;
+  terms.port = static_cast<int>(settings.port);
+  terms.sender = settings.sender;
+  terms.target = settings.target;
+  terms.username = settings.username;
+  terms.password = read_password(settings.password_file);
+  for (const std::string& field : settings.fields) terms.fields.push_back(read_fix_field(field));
+  terms.heartbeat_s = static_cast<int>(settings.heartbeat_s);
+  terms.reconnect_s = static_cast<int>(settings.reconnect_s);
+  terms.start_time = settings.start_time;
+  terms.end_time = settings.end_time;
+  terms.start_day = settings.start_day;
+  terms.end_day = settings.end_day;
+  terms.directory = directory.string();
+  fs::create_directories(directory);
+  fs::permissions(directory, fs::perms::owner_all);
+  return terms;
+}
+
+FixLine::FixLine(const FixLineSettings& settings, const fs::path& directory, Heard heard)
+    : heard_(std::move(heard)),
+      session_(std::make_unique<FixSession>(fix_terms(settings, directory), static_cast<FixSessionEvents&>(*this))) {}
+
+FixLine::~FixLine() { session_->stop(); }
+
+std::string FixLine::why() const {
+  const std::lock_guard lock(mutex_);
+  return why_;
+}
+
+std::string FixLine::take_complaint() {
+  const std::lock_guard lock(mutex_);
+  return std::exchange(complaint_, {});
+}
+
+void FixLine::complain(const std::string& text) {
+  const std::lock_guard lock(mutex_);
+  why_ = text;
+  complaint_ = text;
+}
+
+void FixLine::received(const FixMessage& message) {
+  if (message.type == "5" && !message.text(58).empty()) complain("the broker ended the session: " + message.text(58));
+  if (message.type != "5" && message.type != "A") heard_(message);
+}
+
+// What of the library's events says why a session is not there.
+void FixLine::event(const std::string& text) {
+  if (text.starts_with("MsgSeqNum too low")) return complain("the broker's numbers: " + text);
+  for (const char* word : {"Timed out", "Connection failed", "Socket Error", "Received logout", "refused for its form"}) {
+    if (text.find(word) == std::string::npos) continue;
+    const std::lock_guard lock(mutex_);
+    why_ = text;
+  }
+}
+
+}  // namespace tally
