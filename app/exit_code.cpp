@@ -21,7 +21,7 @@ ExitCode exit_code_of(const std::exception& error) {
   if (is<Refused, DirectoryTaken>(error)) return exit_refused;
   if (is<NotFound>(error)) return exit_not_found;
   if (is<Damaged, JournalDamaged, JournalCorrupt>(error)) return exit_differs;
-  if (is<Unreachable, JournalHeld>(error)) return exit_busy;
+  if (is<Unreachable, JournalLocked>(error)) return exit_busy;
   return exit_failed;
 }
 

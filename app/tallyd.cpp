@@ -15,16 +15,16 @@
 #include "app/commands/command.hpp"
 #include "app/console_process.hpp"
 #include "gateway/metrics/led_accounts.hpp"
-#include "gateway/metrics/patient_metrics.hpp"
+#include "gateway/metrics/retrying_metrics_server.hpp"
 #include "node/cluster/cluster_node.hpp"
 #include "node/cluster/sleep_notice.hpp"
 #include "node/control/control_client.hpp"
 #include "app/exit_code.hpp"
 #include "node/feeds/feed_view.hpp"
-#include "node/storage/log_check.hpp"
+#include "node/storage/journal_scrubber.hpp"
 #include "node/access/node_access.hpp"
 #include "node/operations/node_operations.hpp"
-#include "node/storage/node_turn.hpp"
+#include "node/storage/directory_lock.hpp"
 #include "node/topics/topic_files.hpp"
 #include "node/topics/topic_operations.hpp"
 #include "node/topics/topic_access.hpp"
@@ -63,7 +63,7 @@ sigset_t block_signals() {
   return signals;
 }
 
-std::unique_ptr<PatientMetrics> serve_metrics(AccountNode& node, const FeedFollowers& feeds, const LogCheck& check) {
+std::unique_ptr<RetryingMetricsServer> serve_metrics(AccountNode& node, const FeedFollowers& feeds, const JournalScrubber& check) {
   const MonitoringSettings& settings = node.profile().monitoring;
   if (!settings.serves_metrics()) return nullptr;
   auto sources = MetricsEndpoint::of_account(node.shared_journal(), {node.account(), node.venue()}, settings.top_symbols,
@@ -71,7 +71,7 @@ std::unique_ptr<PatientMetrics> serve_metrics(AccountNode& node, const FeedFollo
                                              node.profile().lateness.monitor_ns);
   sources.push_back([&feeds] { return feed_metrics(feeds); });
   sources.push_back([&check] { return check.metrics(); });
-  return std::make_unique<PatientMetrics>(settings.listen, std::move(sources), [&](const std::string& why) {
+  return std::make_unique<RetryingMetricsServer>(settings.listen, std::move(sources), [&](const std::string& why) {
     node.record("METRICS_MISSING", Severity::warning, settings.listen, why);
   });
 }
@@ -85,12 +85,12 @@ std::unique_ptr<ConsoleProcess> serve_console(const DataDirectory& data, const C
 
 constexpr std::size_t top_symbols = 10;   // of each account, in a cluster
 
-std::unique_ptr<PatientMetrics> serve_metrics(const std::optional<std::string>& address, const ClusterNode& node,
-                                              const LogCheck& check) {
+std::unique_ptr<RetryingMetricsServer> serve_metrics(const std::optional<std::string>& address, const ClusterNode& node,
+                                              const JournalScrubber& check) {
   if (!address) return nullptr;
   const auto accounts = std::make_shared<LedAccounts>(node.shared_journal(), top_symbols,
                                                       [&node](Symbol account) { return node.prices(account); });
-  return std::make_unique<PatientMetrics>(
+  return std::make_unique<RetryingMetricsServer>(
       *address,
       std::vector<MetricsEndpoint::Source>{[&node] { return node.metrics(); }, [&check] { return check.metrics(); },
                                            [&node, accounts] { return accounts->at(node.hosted_accounts(), wall_clock()); }});
@@ -99,13 +99,13 @@ std::unique_ptr<PatientMetrics> serve_metrics(const std::optional<std::string>& 
 // A node of a cluster: it hosts its account only while it leads.
 int run_in_cluster(ClusterSettings settings, const DataDirectory& data, const std::optional<std::string>& metrics_address,
                    const std::string& console_address,
-                   std::optional<NodeTurn>& turn) {
+                   std::optional<DirectoryLock>& turn) {
   log_to(data.log(), settings.name);
   const sigset_t signals = block_signals();
   const pthread_t self = pthread_self();
   const auto stop = [self] { pthread_kill(self, SIGTERM); };
   ClusterNode node(std::move(settings), data, stop);
-  const LogCheck check(node.shared_journal(), nullptr);   // other nodes have what is damaged here
+  const JournalScrubber check(node.shared_journal(), nullptr);   // other nodes have what is damaged here
   const auto metrics = serve_metrics(metrics_address, node, check);
   ControlServer control(data.socket(), node.operations());
   const auto console = serve_console(data, {console_address, {}});
@@ -133,7 +133,7 @@ int run(const Where& where, const std::optional<std::string>& metrics_address, c
   const DataDirectory data = data_directory(where);
   if (existing) want_existing(data);
   make_directory(data);
-  std::optional<NodeTurn> turn(data);
+  std::optional<DirectoryLock> turn(data);
   await_end_of_node(data);
   if (auto cluster = read_cluster_settings(data)) {
     if (where.profile)
@@ -157,7 +157,7 @@ int run(const Where& where, const std::optional<std::string>& metrics_address, c
   const TopicServer topics(topics_socket(data), node->journal(), cursors, topic_settings(node->profile()));
   ControlServer control(data.socket(), std::move(operations));
   turn.reset();
-  const LogCheck check(node->shared_journal(), [&node](const JournalDamaged& damage) {
+  const JournalScrubber check(node->shared_journal(), [&node](const JournalDamaged& damage) {
     node->record("LOG_DAMAGED", Severity::critical, std::string(damage.shard.text()), damage.what());
   });
   const auto metrics = serve_metrics(*node, feeds, check);

@@ -2,7 +2,7 @@
 // risk, broker session, simulated venue, fill, split, lots), beside the bare loop in the same run. Every event is encoded into
 // memory.
 //
-// What goes the usual way is taken by straight code (actors/host/backtest/straight/); `entities alone` is the same without it. Both
+// What goes the usual way is taken by straight code (actors/host/backtest/fast_path/); `entities alone` is the same without it. Both
 // write the same entries, events and bytes, and have the same answer, or the program fails: 20,250 fills, gross 21.6180, fee 405.229701.
 #include <algorithm>
 #include <cstdio>
@@ -92,14 +92,14 @@ Answer pipeline(const backtest::Config& config, const std::vector<backtest::Mark
       store_entry(entry, arena.bytes());
     };
   if (keeps == Keeps::bytes)
-    listeners.rows = [&](Symbol, backtest::straight::Form& form, const backtest::straight::Row& row) {
+    listeners.rows = [&](Symbol, backtest::fast_path::Form& form, const backtest::fast_path::Row& row) {
       arena.append(form.fill(row));
       written.entries += form.ends().size();
       written.events += form.events();
     };
-  std::vector<std::pair<const backtest::straight::Form*, backtest::EntryRows>> forms;
+  std::vector<std::pair<const backtest::fast_path::Form*, backtest::EntryRows>> forms;
   if (keeps == Keeps::rows)
-    listeners.rows = [&](Symbol, const backtest::straight::Form& form, const backtest::straight::Row& row) {
+    listeners.rows = [&](Symbol, const backtest::fast_path::Form& form, const backtest::fast_path::Row& row) {
       auto known = std::ranges::find(forms, &form, [](const auto& one) { return one.first; });
       if (known == forms.end()) known = forms.insert(known, {&form, {}});
       std::array<std::uint8_t, backtest::EntryRows::size_max> bytes;

@@ -231,7 +231,7 @@ class Keeper {
   virtual void keep(Symbol shard, const Entry& entry) = 0;
   // Entries that differ in values alone; false: whole ones are wanted of everything.
   virtual bool takes_rows() const { return true; }
-  virtual void keep(Symbol, backtest::straight::Form&, const backtest::straight::Row&) {}
+  virtual void keep(Symbol, backtest::fast_path::Form&, const backtest::fast_path::Row&) {}
   virtual std::uint64_t end() = 0;   // what the account took, in bytes; 0: not known
 };
 
@@ -247,7 +247,7 @@ class InMemory final : public Keeper {
  public:
   void begin(const std::string&) override { arena_.bytes().clear(); }
   void keep(Symbol, const Entry& entry) override { store_entry(entry, arena_.bytes()); }
-  void keep(Symbol, backtest::straight::Form& form, const backtest::straight::Row& row) override {
+  void keep(Symbol, backtest::fast_path::Form& form, const backtest::fast_path::Row& row) override {
     arena_.append(form.fill(row));
   }
   std::uint64_t end() override { return arena_.bytes().size(); }
@@ -266,7 +266,7 @@ class InFiles final : public Keeper {
     files_.emplace(account_);
   }
   void keep(Symbol shard, const Entry& entry) override { files_->of(shard).append(entry); }
-  void keep(Symbol shard, backtest::straight::Form& form, const backtest::straight::Row& row) override { files_->of(shard).append(form, row); }
+  void keep(Symbol shard, backtest::fast_path::Form& form, const backtest::fast_path::Row& row) override { files_->of(shard).append(form, row); }
   std::uint64_t end() override {
     std::uint64_t bytes = 0;
     files_->finish();
@@ -340,7 +340,7 @@ Answer pipeline(const backtest::Config& config, const std::vector<backtest::Mark
       keeper.keep(shard, entry);
     };
   if (keeper.keeps() && keeper.takes_rows())
-    listeners.rows = [&](Symbol shard, backtest::straight::Form& form, const backtest::straight::Row& row) {
+    listeners.rows = [&](Symbol shard, backtest::fast_path::Form& form, const backtest::fast_path::Row& row) {
       written.entries += form.entries();
       written.events += form.events();
       keeper.keep(shard, form, row);

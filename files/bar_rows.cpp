@@ -51,7 +51,7 @@ bool tells_contracts(const TableFile& rows, std::size_t column) {
 
 }  // namespace
 
-BarRows::BarRows(const std::filesystem::path& file, std::optional<QuoteSide> side, const TableWords& words, Late late)
+BarRows::BarRows(const std::filesystem::path& file, std::optional<QuoteSide> side, const TableOptions& words, Late late)
     : name_(file.string()),
       machine_(wall_time()),
       rows_(blaming_rows(name_, [&] { return std::make_unique<TableFile>(file, bar_table, words); })) {

@@ -12,7 +12,7 @@
 #include <optional>
 #include <vector>
 
-#include "files/tables/table_words.hpp"
+#include "files/tables/table_options.hpp"
 #include "files/text_lines.hpp"
 #include "files/written_decimal.hpp"
 #include "messages/ids.hpp"
@@ -40,7 +40,7 @@ class BarRows {
 
   // `side`: of quotes, the middle where nothing is said. Throws TextFileError where the file cannot be opened, its header is
   // none of bars, or a side is asked of trades.
-  BarRows(const std::filesystem::path& file, std::optional<QuoteSide> side, const TableWords& words = {},
+  BarRows(const std::filesystem::path& file, std::optional<QuoteSide> side, const TableOptions& words = {},
           Late late = Late::refused);
   ~BarRows();
   BarRows(BarRows&&) noexcept;

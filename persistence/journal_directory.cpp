@@ -51,7 +51,7 @@ LogDatabase open_log(const fs::path& directory, std::size_t write_buffer_bytes) 
     try {
       return LogDatabase(directory, mode, write_buffer_bytes);
     } catch (const JournalError& error) {
-      if (is_journal_held(directory)) throw JournalHeld(error.what());
+      if (is_journal_held(directory)) throw JournalLocked(error.what());
       if (first) continue;  // whoever held it may have let go before this was asked
       if (mode == LogDatabase::Mode::write)
         for (const ShardReport& shard : verify(directory).shards)

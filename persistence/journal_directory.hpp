@@ -7,7 +7,7 @@
 
 namespace tally {
 
-// Opens the log, or creates it in a directory that holds no data. Throws JournalHeld, JournalDamaged with the first bad offset,
+// Opens the log, or creates it in a directory that holds no data. Throws JournalLocked, JournalDamaged with the first bad offset,
 // JournalCorrupt where there is none, else JournalError (not a journal).
 LogDatabase open_log(const std::filesystem::path& journal_directory, std::size_t write_buffer_bytes);
 // Writes what says that this is a journal, once its log is there.

@@ -5,9 +5,10 @@
 
 namespace tally {
 
-struct JournalHeld : JournalError {  // another process writes it
+struct JournalLocked : JournalError {  // another process writes it
   using JournalError::JournalError;
 };
+using JournalHeld = JournalLocked;  // released name
 struct JournalCorrupt : JournalError {  // what is stored is not what was written, in a place that belongs to no log
   using JournalError::JournalError;
 };

@@ -8,7 +8,7 @@ namespace tally {
 
 class ReadersLock {
  public:
-  // Throws JournalHeld where a process writes there. Nothing is held where this user may not enter the file, or there is none:
+  // Throws JournalLocked where a process writes there. Nothing is held where this user may not enter the file, or there is none:
   // a copy, or a place where nobody writes.
   explicit ReadersLock(const std::filesystem::path& journal_directory);
   ~ReadersLock();

@@ -34,7 +34,7 @@ tally_test(simulated_exchange PURE LIBRARIES tally_actors)
 tally_test(subscription PURE LIBRARIES tally_actors tally_persistence)
 tally_test(live_host LIBRARIES tally_live)
 # Compiles the backtest fast path again, with its deliberate defects.
-tally_test(straight OPTIMIZED LIBRARIES tally_app SOURCES ../actors/host/backtest/straight/*.cpp DEFINITIONS TALLY_STRAIGHT_MUTATIONS)
+tally_test(fast_path OPTIMIZED LIBRARIES tally_app SOURCES ../actors/host/backtest/fast_path/*.cpp DEFINITIONS TALLY_FAST_PATH_MUTATIONS)
 
 # Storage and replication
 tally_test(persistence LIBRARIES tally_persistence)

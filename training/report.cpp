@@ -45,7 +45,7 @@ Table reliability_of(const ModelFacts& facts) {
 
 Table worth_of(const ModelFacts& facts) {
   Table table({{"FEATURE"}, {"SCORE LOST WITHOUT IT", true}});
-  for (const advice::FeatureWorth& feature : facts.worth) table.row({feature.feature, score(feature.auc_lost)});
+  for (const advice::FeatureImportance& feature : facts.worth) table.row({feature.feature, score(feature.auc_lost)});
   return table;
 }
 

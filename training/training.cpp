@@ -192,8 +192,8 @@ class Training {
     return out;
   }
 
-  std::vector<advice::FeatureWorth> worth() const {
-    std::vector<advice::FeatureWorth> out;
+  std::vector<advice::FeatureImportance> worth() const {
+    std::vector<advice::FeatureImportance> out;
     double all = 0;
     for (const Tested& tested : tested_) all += static_cast<double>(tested.test.yes.size());
     for (std::size_t column = 0; column < asked_.rows.columns; ++column) {

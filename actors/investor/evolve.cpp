@@ -54,7 +54,7 @@ void Investor::evolve(State& state, const CapitalReleased& released) {
   holding.stake.cash -= released.amount;
   state.unallotted += released.amount;
   if (!state.withdrawal || state.withdrawal->key != released.key) {
-    state.released.add(print_of(ScopedKey{released.subscription.symbol(), released.key}), 0);
+    state.released.add(fingerprint_of(ScopedKey{released.subscription.symbol(), released.key}), 0);
     return;
   }
   Withdrawal& due = *state.withdrawal;

@@ -23,10 +23,10 @@ void deny(const IdempotencyKey& key, Denial denial, Outlet& out) { out(CommandDe
 // Whether the key was answered before: a retry changes nothing, other content under the same key is denied.
 bool repeats(const State& state, const IdempotencyKey& key, const Content& content, const Moment& moment, Outlet& out) {
   const ScopedKey scoped{content.subscription.symbol(), key};
-  KeyKnown known = state.answered.look(scoped, content);
-  if (known == KeyKnown::no && moment.rules >= 5 && state.released.find(print_of(scoped))) known = KeyKnown::other;
-  if (known == KeyKnown::other) deny(key, {"KEY_REUSED", "this key already came with another command"}, out);
-  return known != KeyKnown::no;
+  KeyMatch known = state.answered.look(scoped, content);
+  if (known == KeyMatch::no && moment.rules >= 5 && state.released.find(fingerprint_of(scoped))) known = KeyMatch::other;
+  if (known == KeyMatch::other) deny(key, {"KEY_REUSED", "this key already came with another command"}, out);
+  return known != KeyMatch::no;
 }
 
 bool is_whole(Money amount, Money unit) { return unit > Money{} && whole_units(amount, unit).residual == Money{}; }

@@ -19,7 +19,7 @@
 #include <boost/container/flat_map.hpp>
 #include <boost/container/flat_set.hpp>
 
-#include "actors/answered_for_ever.hpp"
+#include "actors/permanent_dedupe_index.hpp"
 #include "actors/capital.hpp"
 #include "actors/entity.hpp"
 
@@ -87,8 +87,8 @@ struct Investor {
     boost::container::flat_map<SubscriptionId, Holding> holdings;
     std::optional<Withdrawal> withdrawal;
     boost::container::flat_map<ProductId, Price> marks;   // captured for this investor's commands, or of its fills
-    AnsweredForEver<Content, 4'096> answered;
-    OldKeys released;             // keys of ReleaseCapital, which its subscriptions decide
+    PermanentDedupeIndex<Content, 4'096> answered;
+    KeyFingerprints released;             // keys of ReleaseCapital, which its subscriptions decide
   };
 
   static void decide(const State&, const DepositFunds&, const Moment&, Out<Events>&);

@@ -355,7 +355,7 @@ void RiskAuthority::evolve(State& state, const ReservationReleased& released) { 
 namespace {
 
 void remember(RiskState& state, const IdempotencyKey& key) {
-  if (state.rules >= 5 && !key.empty()) state.keys.add(print_of(key.text()), 0);
+  if (state.rules >= 5 && !key.empty()) state.keys.add(fingerprint_of(key.text()), 0);
 }
 
 }  // namespace

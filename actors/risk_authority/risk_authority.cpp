@@ -190,7 +190,7 @@ bool is_last_change(const RiskState& state, const IdempotencyKey& key) {
   return state.limits_version > 0 && key == state.limits_key;
 }
 // What was said under a key never comes back over what was said since.
-bool is_known(const RiskState& state, const IdempotencyKey& key) { return state.keys.find(print_of(key.text())).has_value(); }
+bool is_known(const RiskState& state, const IdempotencyKey& key) { return state.keys.find(fingerprint_of(key.text())).has_value(); }
 
 void change_limits(const RiskState& state, LimitsChanged changed, Output& out) {
   const bool last = is_last_change(state, changed.key);

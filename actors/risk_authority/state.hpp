@@ -6,7 +6,7 @@
 #include <boost/container/flat_set.hpp>
 #include <map>
 
-#include "actors/old_keys.hpp"
+#include "actors/key_fingerprints.hpp"
 #include "messages/orders.hpp"
 
 namespace tally {
@@ -103,7 +103,7 @@ struct RiskState {
   bool rearm_pending = false;
   IdempotencyKey rearm_key;          // of the last request or confirmation
   TradingScope rearm_scope;          // of the last request
-  OldKeys keys;                      // under which limits, budgets and halts were changed: none does it again
+  KeyFingerprints keys;                      // under which limits, budgets and halts were changed: none does it again
   std::map<TradingScope, Halt> scoped_halts;                // operators' halts of less than the account
   boost::container::flat_set<SignalSourceId> switched_off;  // strategies
   SignalSourceId back_on;            // the one that the last switch ended the time off of; empty: it ended none

@@ -110,12 +110,12 @@ void Subscription::decide(const State& state, const CapitalAllotted& allotted, c
 
 void Subscription::decide(const State& state, const ReleaseCapital& ask, const Moment& moment, Out<Events>& out) {
   const auto deny = [&](RuleId rule, const char* reason) { out(CommandDenied{ask.key, rule, reason}); };
-  const KeyKnown known = state.answered.look({{}, ask.key}, ask.amount);
+  const KeyMatch known = state.answered.look({{}, ask.key}, ask.amount);
   if (state.investor.empty()) return deny(rules::unknown_subscription, "there is no subscription of this name");
   if (ask.investor != state.investor) return deny(rules::other_investor, "the subscription belongs to another investor");
-  if (known == KeyKnown::same) return;  // a retry changes nothing
-  if (known == KeyKnown::other) return deny(rules::key_reused, "this key already came with another amount");
-  if (moment.rules >= 5 && state.taken.find(print_of(ScopedKey{{}, ask.key})))
+  if (known == KeyMatch::same) return;  // a retry changes nothing
+  if (known == KeyMatch::other) return deny(rules::key_reused, "this key already came with another amount");
+  if (moment.rules >= 5 && state.taken.find(fingerprint_of(ScopedKey{{}, ask.key})))
     return deny(rules::key_reused, "this key already came with another command");
   if (ask.amount <= Money{}) return deny(rules::amount_not_positive, "the amount must be above zero");
   if (ask.minimum_unit <= Money{} || whole_units(ask.amount, ask.minimum_unit).residual != Money{})

@@ -55,12 +55,12 @@ void Subscription::evolve(State& state, const SubscriptionUpdated& updated) {
   state.terms = updated.terms;
   state.entry = updated.entry;
   state.version = updated.version;
-  state.taken.add(print_of(ScopedKey{{}, updated.key}), 0);
+  state.taken.add(fingerprint_of(ScopedKey{{}, updated.key}), 0);
 }
 
 void Subscription::evolve(State& state, const CapitalAllotted& allotted) {
   state.cash += allotted.amount;
-  state.taken.add(print_of(ScopedKey{{}, allotted.key}), 0);
+  state.taken.add(fingerprint_of(ScopedKey{{}, allotted.key}), 0);
 }
 
 void Subscription::evolve(State& state, const BufferAdjusted& adjusted, Row row) {

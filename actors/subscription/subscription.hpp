@@ -27,7 +27,7 @@
 //       '--------------------------------------------------------- working                      held flat
 #pragma once
 
-#include "actors/answered_for_ever.hpp"
+#include "actors/permanent_dedupe_index.hpp"
 #include "actors/entity.hpp"
 #include "market/lots/lots.hpp"
 #include "actors/price_watch.hpp"
@@ -113,8 +113,8 @@ struct Subscription {
     std::uint64_t intents = 0;             // created so far
     std::uint32_t flat_retries = 0;        // of the present flat or reduction, since something was last filled
     std::optional<Withdrawal> withdrawal;
-    AnsweredForEver<Money, 1'024> answered;   // ReleaseCapital, by key: its amount
-    OldKeys taken;                         // keys of what its investor decided about it
+    PermanentDedupeIndex<Money, 1'024> answered;   // ReleaseCapital, by key: its amount
+    KeyFingerprints taken;                         // keys of what its investor decided about it
     std::optional<EntryTerms> entry;       // none: openings go to the market
     bool pays_in_kind = false;             // the venue has kept parts of what was bought
     Quantity dust;                         // a position that the venue would not take back; another one is none

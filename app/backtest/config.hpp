@@ -43,7 +43,7 @@ struct BarSource {
   std::string file;               // empty: generated
   std::optional<QuoteSide> side;  // of quotes
   bool stamped_at_end = false;
-  TableWords words;                   // of the file
+  TableOptions words;                   // of the file
   std::size_t count = 0;              // of generated bars
   job::MarketTraits traits;
   std::optional<std::uint64_t> seed;  // the run's where nothing is said

@@ -76,7 +76,7 @@ struct ContractFile {
 
 BarsByName read_contract_bars(const ContractFile& file, const ContractBinding& binding, const instruments::Holidays& holidays,
                               std::int64_t length) {
-  TableWords words;
+  TableOptions words;
   if (file.universe) words.columns = "time=file_date";
   BarRows rows(file.path, file.side, words);
   if (const auto usual = rows.usual_length_ns(); usual && *usual > length && !file.universe)

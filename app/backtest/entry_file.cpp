@@ -51,11 +51,11 @@ void EntryFileOut::append(const Entry& entry) {
   frame(bytes_);
 }
 
-void EntryFileOut::append(const straight::Form& form, const straight::Row& row) {
+void EntryFileOut::append(const fast_path::Form& form, const fast_path::Row& row) {
   const std::size_t number = number_of(form);
   std::uint8_t* const begin = rows_.data();
   if (rows_size_ == 0) begin[rows_size_++] = static_cast<std::uint8_t>(rows_mark);
-  rows_size_ = static_cast<std::size_t>(forms_[number].write(row, straight::put_varint(number, begin + rows_size_)) - begin);
+  rows_size_ = static_cast<std::size_t>(forms_[number].write(row, fast_path::put_varint(number, begin + rows_size_)) - begin);
   if (rows_size_ >= rows_size) end_rows();
 }
 
@@ -64,7 +64,7 @@ void EntryFileOut::finish() {
   file_.finish();
 }
 
-std::size_t EntryFileOut::number_of(const straight::Form& form) {
+std::size_t EntryFileOut::number_of(const fast_path::Form& form) {
   const auto [known, first] = numbers_.try_emplace(form.fingerprint(), forms_.size());
   if (!first) return known->second;
   end_rows();
@@ -117,7 +117,7 @@ bool EntryFile::next(Entry& entry) {
       rows_.reset();
       if (!next_frame()) return false;
       if (bytes_.empty()) fail("is empty");
-      if (bytes_.front() == form_mark) forms_.push_back({straight::Form::read(std::span(bytes_).subspan(1)), {}});
+      if (bytes_.front() == form_mark) forms_.push_back({fast_path::Form::read(std::span(bytes_).subspan(1)), {}});
       else if (bytes_.front() == rows_mark) rows_.emplace(std::span(bytes_).subspan(1));
       else {
         read_entry(bytes_, entry);

@@ -3,7 +3,7 @@
 //   "tally entries v2 SHARD\n"
 //   then frames: length (4 bytes, little-endian), CRC-32C of what follows (4 bytes, little-endian), and by its first byte
 //     0 to 7   an entry as stored bytes
-//     16       a form (actors/host/backtest/straight/form.hpp): they are numbered from 0 on
+//     16       a form (actors/host/backtest/fast_path/form.hpp): they are numbered from 0 on
 //     17       rows, one behind the other: the number of its form (varint), its values (entry_rows.hpp). Each stands for all entries
 //              of its form
 // In v1 every frame is an entry.
@@ -13,7 +13,7 @@
 
 #include <boost/unordered/unordered_flat_map.hpp>
 
-#include "actors/host/backtest/straight/form.hpp"
+#include "actors/host/backtest/fast_path/form.hpp"
 #include "app/backtest/entry_rows.hpp"
 #include "app/backtest/output_directory.hpp"
 #include "messages/entry.hpp"
@@ -28,11 +28,11 @@ class EntryFileOut {
   // In `directory`, named after the shard.
   EntryFileOut(const std::filesystem::path& directory, Symbol shard);
   void append(const Entry& entry);
-  void append(const straight::Form& form, const straight::Row& row);
+  void append(const fast_path::Form& form, const fast_path::Row& row);
   void finish();  // throws std::system_error
 
  private:
-  std::size_t number_of(const straight::Form& form);
+  std::size_t number_of(const fast_path::Form& form);
   void end_rows();
   void frame(std::span<const std::byte> content);
 
@@ -68,7 +68,7 @@ class EntryFile {
   bool next_frame();
   void next_row();
   struct Known {
-    straight::Form form;
+    fast_path::Form form;
     EntryRows rows;
   };
 
@@ -79,7 +79,7 @@ class EntryFile {
   std::vector<std::byte> bytes_;            // the frame
   std::optional<StoreReader> rows_;         // what is left of it, where it holds rows
   std::vector<Known> forms_;
-  straight::Row row_;
+  fast_path::Row row_;
   std::span<const std::byte> filled_;       // the entries of the last row
   std::span<const std::uint32_t> ends_;
   std::size_t taken_ = 0;                   // of them

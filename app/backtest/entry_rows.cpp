@@ -2,8 +2,8 @@
 
 namespace tally::backtest {
 
-using straight::As;
-using straight::Row;
+using fast_path::As;
+using fast_path::Row;
 
 template <class KindOf>
 void EntryRows::begin(std::size_t values, const KindOf& kind_of) {
@@ -31,7 +31,7 @@ std::uint8_t* EntryRows::write(const Row& row, std::uint8_t* to) {
     if (growth == 0)
       *to++ = 0;
     else
-      to = narrow == growth ? straight::put_varint(zigzag(narrow), to) : straight::put_wide(zigzag(growth), to);
+      to = narrow == growth ? fast_path::put_varint(zigzag(narrow), to) : fast_path::put_wide(zigzag(growth), to);
   }
   return to;
 }

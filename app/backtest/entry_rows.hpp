@@ -7,19 +7,19 @@
 
 #include <vector>
 
-#include "actors/host/backtest/straight/row.hpp"
+#include "actors/host/backtest/fast_path/row.hpp"
 #include "messages/stored_reader.hpp"
 
 namespace tally::backtest {
 
 class EntryRows {
  public:
-  static constexpr std::size_t size_max = straight::Row::values_max * straight::Row::room;  // of a row, and what it scribbles
+  static constexpr std::size_t size_max = fast_path::Row::values_max * fast_path::Row::room;  // of a row, and what it scribbles
 
   // Both go on from the row before. Returns the end.
-  std::uint8_t* write(const straight::Row& row, std::uint8_t* to);
+  std::uint8_t* write(const fast_path::Row& row, std::uint8_t* to);
   // Throws StoredError where there is no such row.
-  void read(StoreReader& in, std::span<const straight::As> kinds, straight::Row& row);
+  void read(StoreReader& in, std::span<const fast_path::As> kinds, fast_path::Row& row);
 
  private:
   using Number = unsigned __int128;  // which wraps round, and so comes back

@@ -27,7 +27,7 @@ bool Run::take(const MarketChunk& chunk) {
   if (chunk.bars.empty()) return true;
   if (!began_) begin(chunk);
   const bool went = engine_.take(chunk);
-  const straight::Untold untold = engine_.pair().untold();
+  const fast_path::SkippedCounts untold = engine_.pair().untold();
   record_.happened().events += untold.events;
   record_.happened().signals += untold.signals;
   record_.happened().orders += untold.orders;
@@ -147,7 +147,7 @@ EngineHooks Run::hooks() {
 void Run::open_desk(EngineHooks& hooks) {
   const auto trades_contracts = [](const StrategyChoice& choice) { return !choice.contracts.empty(); };
   if (std::ranges::none_of(config_.strategies, trades_contracts)) return;
-  desk_.emplace(ContractDesk::Ports{
+  desk_.emplace(ContractRoller::Ports{
       [this](SignalSourceId strategy, std::vector<Message> facts, Time now) { record_step(strategy, std::move(facts), now); },
       [this](SignalSourceId strategy) { return subscribers(strategy); },
       [this](ProductId product, Time now) {

@@ -5,11 +5,11 @@
 #include <memory>
 
 #include "actors/host/backtest/engine.hpp"
-#include "actors/host/backtest/straight/speech.hpp"
+#include "actors/host/backtest/fast_path/intent_rows.hpp"
 #include "app/backtest/book_feed.hpp"
 #include "app/backtest/record.hpp"
 #include "node/core/market_view.hpp"
-#include "node/strategies/contract_desk.hpp"
+#include "node/strategies/contract_roller.hpp"
 
 namespace tally::backtest {
 
@@ -19,7 +19,7 @@ class Run {
     Recorder::Listeners record;
     AccountPair::Sink journal;   // every entry; may be empty
     // Entries that differ in values alone, which `journal` does not hear then. Empty: it hears all.
-    std::function<void(Symbol shard, straight::Form&, const straight::Row&)> rows;
+    std::function<void(Symbol shard, fast_path::Form&, const fast_path::Row&)> rows;
     std::function<bool()> stop;  // may be empty
     bool curves = false;         // keep what a report draws
     bool gaps = true;            // look for bars that are missing
@@ -63,9 +63,9 @@ class Run {
   std::vector<MarketChunk> const* before_ = nullptr;
   std::vector<Price> half_spreads_;
   std::optional<Time> began_;
-  straight::Speech speech_;
+  fast_path::IntentRows speech_;
   std::optional<BookFeed> books_;
-  std::optional<ContractDesk> desk_;   // where a role trades contracts
+  std::optional<ContractRoller> desk_;   // where a role trades contracts
   Engine engine_;
 };
 

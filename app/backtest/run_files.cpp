@@ -199,7 +199,7 @@ Run::Listeners RunFiles::listeners() {
   if (equity_) listeners.record.equity = [this](Time at, Money now, Money cash) { equity(at, now, cash); };
   if (journal_) {
     listeners.journal = [this](Symbol shard, const Entry& entry) { journal_->of(shard).append(entry); };
-    listeners.rows = [this](Symbol shard, const straight::Form& form, const straight::Row& row) { journal_->of(shard).append(form, row); };
+    listeners.rows = [this](Symbol shard, const fast_path::Form& form, const fast_path::Row& row) { journal_->of(shard).append(form, row); };
   }
   listeners.curves = config_.mode == Mode::full;
   return listeners;

@@ -10,7 +10,7 @@
 
 #include "app/backtest/advised.hpp"
 #include "app/backtest/interrupt.hpp"
-#include "app/backtest/made_up.hpp"
+#include "app/backtest/default_config.hpp"
 #include "app/backtest/run_files.hpp"
 #include "app/backtest/summary_text.hpp"
 #include "app/backtest/trial_files.hpp"
@@ -110,7 +110,7 @@ Config config_of(const Asked& asked) {
     throw CommandFailed(exit_usage, error.what());
   }
   for (BarSource& bars : config.bars) {
-    for (const auto word : {&TableWords::columns, &TableWords::time, &TableWords::file_zone, &TableWords::symbol})
+    for (const auto word : {&TableOptions::columns, &TableOptions::time, &TableOptions::file_zone, &TableOptions::symbol})
       if ((bars.words.*word).empty()) bars.words.*word = asked.words.*word;
     bars.words.say = asked.words.say;
   }

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "files/tables/table_words.hpp"
+#include "files/tables/table_options.hpp"
 
 namespace tally::backtest {
 
@@ -27,7 +27,7 @@ struct Asked {
   std::string walk_forward;         // TRAIN:TEST or TRAIN:TEST:STEP
   std::string statistic;
   std::vector<std::string> models;  // NAME=HASH
-  TableWords words;           // of the files of bars, where the configuration says nothing
+  TableOptions words;           // of the files of bars, where the configuration says nothing
   std::size_t jobs = 0;       // of a sweep; 0: as many as there are cores
   std::size_t chunk = 4'096;  // bars handed on at once; changes no result
   bool json = false;

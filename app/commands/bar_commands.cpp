@@ -24,7 +24,7 @@ using indicators::Spec;
 
 struct BarsAsked {
   std::string bars, side, out;
-  TableWords words;
+  TableOptions words;
 };
 
 void add_bars_options(Command command, CommandLine& line, BarsAsked& asked) {

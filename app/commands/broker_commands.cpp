@@ -23,13 +23,13 @@ namespace {
 
 namespace json = boost::json;
 
-struct BrokerAsked {
+struct BrokerOptions {
   std::string config, listen, by, reason;
   bool live = false, drop_copy = false;
   std::optional<std::int64_t> next_in, next_out;
 };
 
-BrokerConfig configuration(const BrokerAsked& asked) {
+BrokerConfig configuration(const BrokerOptions& asked) {
   try {
     return read_broker_config(asked.config);
   } catch (const ProfileError& error) {
@@ -59,7 +59,7 @@ void tell_dry_run(const CommandLine& line, const OrderCommanded& order, const st
   std::cout.flush();
 }
 
-void run_broker(const CommandLine& line, const std::string& broker, const BrokerAsked& asked) {
+void run_broker(const CommandLine& line, const std::string& broker, const BrokerOptions& asked) {
   const BrokerConfig config = configuration(asked);
   const DataDirectory data = broker_directory(line, config.data_directory);
   if (config.broker != broker)
@@ -85,7 +85,7 @@ void run_broker(const CommandLine& line, const std::string& broker, const Broker
   while (!stop.asked()) ::poll(nullptr, 0, 500);
 }
 
-void check_broker(const CommandLine& line, const BrokerAsked& asked) {
+void check_broker(const CommandLine& line, const BrokerOptions& asked) {
   const BrokerConfig config = configuration(asked);
   std::vector<BrokerCheck> checks;
   try {
@@ -115,7 +115,7 @@ void check_broker(const CommandLine& line, const BrokerAsked& asked) {
 }
 
 // The numbers of a session belong to its process: it must not run.
-void repair_session(const CommandLine& line, const BrokerAsked& asked) {
+void repair_session(const CommandLine& line, const BrokerOptions& asked) {
   const BrokerConfig config = configuration(asked);
   const DataDirectory data = broker_directory(line, config.data_directory);
   const auto adapter = adapter_of(config, data);
@@ -134,11 +134,11 @@ void repair_session(const CommandLine& line, const BrokerAsked& asked) {
     std::cout << "The session goes on with these numbers when the broker is started.\n";
 }
 
-struct TradeAsked {
+struct TradeOptions {
   std::string order, execution, quantity, price, fee, at;
 };
 
-void enter_trade(const CommandLine& line, const BrokerAsked& asked, const TradeAsked& said) {
+void enter_trade(const CommandLine& line, const BrokerOptions& asked, const TradeOptions& said) {
   const BrokerConfig config = configuration(asked);
   const DataDirectory data = broker_directory(line, config.data_directory);
   MissedTrade trade;
@@ -164,14 +164,14 @@ void enter_trade(const CommandLine& line, const BrokerAsked& asked, const TradeA
     std::cout << "On record. The account hears of it when the broker is started.\n";
 }
 
-std::string connection_of(const BrokerStanding& standing) {
+std::string connection_of(const BrokerStatus& standing) {
   if (!standing.running) return "does not run";
   const std::string since = " since " + iso_time(standing.since);
   return standing.connected ? "connected" + since : "NOT connected" + since + ": " + standing.why;
 }
 
 void show_standing(const CommandLine& line) {
-  const BrokerStanding standing = standing_of(broker_directory(line));
+  const BrokerStatus standing = standing_of(broker_directory(line));
   if (line.json) return print_json(json_codec::write(standing));
   Table state({{"BROKER"}, {standing.venue}});
   state.row({"account", std::string(standing.account.text())});
@@ -205,7 +205,7 @@ void show_standing(const CommandLine& line) {
 
 void add_broker_commands(Command app, CommandLine& line) {
   Command group = add_group(app, "broker", "A real broker, in a process of its own, which an account reaches as it does a venue");
-  const auto asked = std::make_shared<BrokerAsked>();
+  const auto asked = std::make_shared<BrokerOptions>();
   for (const BrokerKind& kind : broker_kinds()) {
     Command running =
         add_command(group, kind.name, kind.what + ", until SIGTERM or Ctrl-C. A dry run, unless --live is said", line);
@@ -231,7 +231,7 @@ void add_broker_commands(Command app, CommandLine& line) {
   repaired.callback([asked, &line] { repair_session(line, *asked); });
   Command traded = add_command(
       group, "trade", "Enter a trade that the broker made and does not tell, from its statement; the broker must not run", line);
-  const auto said = std::make_shared<TradeAsked>();
+  const auto said = std::make_shared<TradeOptions>();
   traded.add_option("ORDER", said->order, "The order, by its own id or the broker's name for it").required();
   traded.add_option("EXECUTION", said->execution, "The broker's id of the trade").required();
   traded.add_option("QUANTITY", said->quantity, "How much was traded").required();

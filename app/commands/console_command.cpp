@@ -13,12 +13,12 @@
 namespace tally {
 namespace {
 
-struct ConsoleAsked {
+struct ConsoleOptions {
   ConsoleSettings settings;
   std::string certificate, key;
 };
 
-void run(const CommandLine& line, ConsoleAsked asked) {
+void run(const CommandLine& line, ConsoleOptions asked) {
   if (asked.certificate.empty() != asked.key.empty())
     throw CommandFailed(exit_usage, "--certificate and --certificate-key belong together");
   for (const auto& folder : asked.settings.data_files)
@@ -43,7 +43,7 @@ void run(const CommandLine& line, ConsoleAsked asked) {
 void add_console_command(Command app, CommandLine& line) {
   Command command =
       add_command(app, "console", "See and steer the accounts of a running node from a browser, or by programs", line);
-  const auto asked = std::make_shared<ConsoleAsked>();
+  const auto asked = std::make_shared<ConsoleOptions>();
   command.add_option("--listen", asked->settings.listen, "HOST:PORT; beyond this machine it speaks TLS").shows_default();
   command.add_option("--name", asked->settings.names,
                      "By which browsers call this machine, beside its own names; may be repeated");

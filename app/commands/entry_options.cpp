@@ -39,7 +39,7 @@ std::string signed_ticks(std::int64_t ticks) { return (ticks < 0 ? "" : "+") + s
 
 }  // namespace
 
-void add_entry_options(Command command, EntryAsked& entry) {
+void add_entry_options(Command command, EntryOptions& entry) {
   command
       .add_option("--enter", entry.type,
                   "How openings enter: at the market at once, or by an order that waits at --enter-ticks from the mark")
@@ -54,7 +54,7 @@ void add_entry_options(Command command, EntryAsked& entry) {
       .one_of({"until-cancelled", "day", "immediate", "whole-or-none"});
 }
 
-std::optional<EntryTerms> changed(std::optional<EntryTerms> before, const EntryAsked& asked) {
+std::optional<EntryTerms> changed(std::optional<EntryTerms> before, const EntryOptions& asked) {
   EntryTerms entry = before.value_or(EntryTerms{});
   if (!asked.type.empty()) entry.type = meant(types, asked.type);
   if (!asked.ticks.empty()) entry.ticks = whole(asked.ticks, "--enter-ticks");

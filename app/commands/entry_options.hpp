@@ -9,14 +9,14 @@
 
 namespace tally {
 
-struct EntryAsked {
+struct EntryOptions {
   std::string type, ticks, limit_ticks, patience, time_in_force, gives_up;
 };
 
-void add_entry_options(Command command, EntryAsked& entry);
+void add_entry_options(Command command, EntryOptions& entry);
 
 // What is not named stays as `before` has it; none: at the market. Throws CommandFailed.
-std::optional<EntryTerms> changed(std::optional<EntryTerms> before, const EntryAsked& asked);
+std::optional<EntryTerms> changed(std::optional<EntryTerms> before, const EntryOptions& asked);
 
 // "limit at the mark + 2 ticks for 30 s, then at the market".
 std::string text_of(const std::optional<EntryTerms>& entry);

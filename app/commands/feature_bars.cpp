@@ -34,7 +34,7 @@ Time until_of(const std::string& text) {
   }
 }
 
-std::vector<AnchorBar> read(const FeatureBarsAsked& asked, const advice::FeatureSet& features) {
+std::vector<AnchorBar> read(const FeatureBarsOptions& asked, const advice::FeatureSet& features) {
   const auto& definition = features.definition();
   const auto [role, source] = pair_of(asked.bars, "--bars");
   if (role != definition.role)
@@ -60,7 +60,7 @@ void refuse(const std::optional<SeesAhead>& found) {
 
 }  // namespace
 
-void add_feature_bar_options(Command command, FeatureBarsAsked& asked) {
+void add_feature_bar_options(Command command, FeatureBarsOptions& asked) {
   command.add_option("--bars", asked.bars,
                      "ROLE=FILE, bars of the anchor (as for tally indicators), or ROLE=generate:PRODUCT:COUNT:SEED");
   command.add_option("--until", asked.until,
@@ -73,7 +73,7 @@ void add_feature_bar_options(Command command, FeatureBarsAsked& asked) {
   add_table_options(command, asked.words);
 }
 
-FeatureBars read_feature_bars(const FeatureBarsAsked& asked, const advice::FeatureSetPtr& features, std::size_t without) {
+FeatureBars read_feature_bars(const FeatureBarsOptions& asked, const advice::FeatureSetPtr& features, std::size_t without) {
   FeatureBars out;
   out.bars = asked.bars.empty() ? generated(without, features->anchor_ns()) : read(asked, *features);
   const auto& names = features->definition().columns;

@@ -10,12 +10,12 @@
 
 namespace tally {
 
-struct FeatureBarsAsked {
+struct FeatureBarsOptions {
   std::string bars, until, stamp = "open", side;
   std::vector<std::string> columns;
-  TableWords words;
+  TableOptions words;
 };
-void add_feature_bar_options(Command command, FeatureBarsAsked& asked);
+void add_feature_bar_options(Command command, FeatureBarsOptions& asked);
 
 struct FeatureBars {
   std::vector<AnchorBar> bars;
@@ -23,6 +23,6 @@ struct FeatureBars {
 };
 // Where nothing was named, `without` generated bars. CommandFailed (exit_differs) begins with SEES_AHEAD where a column, or a
 // feature, knows what was not known yet.
-FeatureBars read_feature_bars(const FeatureBarsAsked& asked, const advice::FeatureSetPtr& features, std::size_t without = 0);
+FeatureBars read_feature_bars(const FeatureBarsOptions& asked, const advice::FeatureSetPtr& features, std::size_t without = 0);
 
 }  // namespace tally

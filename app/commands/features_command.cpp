@@ -23,7 +23,7 @@ std::optional<std::size_t> warm_up(const advice::FeatureSetPtr& set, const Featu
   return first;
 }
 
-void check(const CommandLine& line, const std::string& file, const FeatureBarsAsked& asked) {
+void check(const CommandLine& line, const std::string& file, const FeatureBarsOptions& asked) {
   const advice::FeatureSetPtr features = load_feature_file(file);
   const FeatureBars given = read_feature_bars(asked, features, bars_without);
   const auto first = warm_up(features, given);
@@ -52,7 +52,7 @@ void add_features_command(Command app, CommandLine& line) {
       group.add_subcommand("check", "Every mistake of a feature file, its hash, and whether it sees ahead (exit code 6)");
   struct Asked {
     std::string file;
-    FeatureBarsAsked bars;
+    FeatureBarsOptions bars;
   };
   const auto asked = std::make_shared<Asked>();
   command.add_option("FILE", asked->file, "A feature file, YAML or JSON").required();

@@ -13,7 +13,7 @@ namespace json = boost::json;
 struct LotsAsked {
   std::string fills, out;
   bool negative_prices = false;
-  TableWords words;
+  TableOptions words;
 };
 
 json::object rollup_json(const BookKey& key, const Rollup& total) {

@@ -28,7 +28,7 @@ struct Asked {
   std::string features, label = "barrier(60m,1.25)", strategy, cost = "0.001", embargo, models = models_directory;
   std::uint64_t every = 0, seed = 1;
   std::string xgboost, trained_until;  // of an import
-  FeatureBarsAsked bars;
+  FeatureBarsOptions bars;
 };
 
 Label label_of(const std::string& text) {

@@ -22,7 +22,7 @@ struct PlayAsked {
   std::vector<std::string> bars;
   std::int64_t speed = 0;
   std::uint64_t count = 1'000'000;
-  TableWords words;
+  TableOptions words;
 };
 
 volatile std::sig_atomic_t interrupted = 0;

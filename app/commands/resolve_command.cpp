@@ -6,7 +6,7 @@
 #include "app/commands/parsed.hpp"
 #include "app/commands/table_options.hpp"
 #include "app/commands/tape_options.hpp"
-#include "files/chains/contract_words.hpp"
+#include "files/chains/contract_options.hpp"
 #include "files/chains/future_chain_file.hpp"
 #include "files/chains/holiday_file.hpp"
 #include "files/chains/option_chain_files.hpp"
@@ -24,7 +24,7 @@ struct ResolveAsked {
   OptionChainFiles files;
   std::string futures;
   std::string tape;
-  ContractWords words;
+  ContractOptions words;
 };
 
 // What a text of the command line says, or the option that it is wrong in.
@@ -183,7 +183,7 @@ void print_table(const OptionChain& chain, const OptionResolution& resolution) {
 }
 
 void check_files(const ResolveAsked& asked, bool universe) {
-  const ContractWords& words = asked.words;
+  const ContractOptions& words = asked.words;
   if (words.right.empty()) refuse("--right is missing: call or put");
   if (asked.files.underlying.empty()) refuse("--underlying-bars is missing: the underlying's price is part of every choice");
   const bool quotes_matter = !words.spread_max.empty() || words.quote_age_s_max >= 0 || !words.quoted_min.empty();

@@ -6,8 +6,8 @@
 
 namespace tally {
 
-std::shared_ptr<ScopeAsked> add_scope(Command command) {
-  auto asked = std::make_shared<ScopeAsked>();
+std::shared_ptr<ScopeOptions> add_scope(Command command) {
+  auto asked = std::make_shared<ScopeOptions>();
   command.add_option("--strategy", asked->strategy, "Only of this strategy");
   command.add_option("--source", asked->source, "Only of this source of signals");
   command.add_option("--investor", asked->investor, "Only of this investor");
@@ -15,7 +15,7 @@ std::shared_ptr<ScopeAsked> add_scope(Command command) {
   return asked;
 }
 
-TradingScope scope_of(const ScopeAsked& asked) {
+TradingScope scope_of(const ScopeOptions& asked) {
   std::vector<TradingScope> named;
   if (!asked.strategy.empty())
     named.push_back({ScopeKind::source, parsed<SignalSourceId>(asked.strategy, "--strategy").symbol()});

@@ -9,13 +9,13 @@
 
 namespace tally {
 
-struct ScopeAsked {
+struct ScopeOptions {
   std::string strategy, source, investor, subscription;
 };
 
-std::shared_ptr<ScopeAsked> add_scope(Command command);
+std::shared_ptr<ScopeOptions> add_scope(Command command);
 
 // Throws CommandFailed where more than one is named, or a name is none.
-TradingScope scope_of(const ScopeAsked& asked);
+TradingScope scope_of(const ScopeOptions& asked);
 
 }  // namespace tally

@@ -41,7 +41,7 @@ void list_signals(const CommandLine& line) {
 void add_signal_commands(Command app, CommandLine& line) {
   Command group = add_group(app, "signal", "Send signals and list what was received");
   Command send_command = add_account_command(group, "send", "Send one signal: a direction on a product, with no size", line);
-  const auto asked = std::make_shared<SignalAsked>();
+  const auto asked = std::make_shared<SignalOptions>();
   send_command.add_option("--source", asked->source, "The strategy or provider it comes from").required();
   send_command.add_option("--product", asked->product, "The product").required();
   send_command.add_option("--direction", asked->direction, "long, flat or short (1, 0, -1)")

@@ -10,7 +10,7 @@
 #include <fstream>
 #include <iostream>
 
-#include "app/commands/lasting_access.hpp"
+#include "app/commands/reconnecting_access.hpp"
 #include "app/commands/submit.hpp"
 #include "messages/json.hpp"
 #include "messages/json_text.hpp"
@@ -61,7 +61,7 @@ bool has_more(std::istream& in, bool standard) {
 
 }  // namespace
 
-SendSignal signal_of(const SignalAsked& asked) {
+SendSignal signal_of(const SignalOptions& asked) {
   SendSignal signal;
   signal.key = key_or_fresh(asked.key);
   signal.source = parsed<SignalSourceId>(asked.source, "--source");
@@ -74,7 +74,7 @@ SendSignal signal_of(const SignalAsked& asked) {
 SendSignal signal_of_line(const std::string& line, const std::string& source) {
   const json::value value = parse_json_text(line);
   if (!value.is_object()) throw BadRequest("a signal is an object");
-  SignalAsked asked;
+  SignalOptions asked;
   asked.source = source;
   for (const auto& field : value.get_object()) {
     const std::string_view name = field.key();
@@ -105,7 +105,7 @@ void send_signal_lines(const CommandLine& line, const std::string& file, const s
   std::istream lines(&buffer);
   std::istream& in = standard ? lines : opened;
   std::signal(SIGPIPE, SIG_IGN);  // whoever reads the answers may end; the signals behind are sent all the same
-  LastingAccess node(line.where);
+  ReconnectingAccess node(line.where);
   ExitCode code = exit_done;
   std::size_t number = 0, refused = 0;
   for (std::string text;;) {

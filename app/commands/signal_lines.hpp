@@ -11,12 +11,12 @@
 
 namespace tally {
 
-struct SignalAsked {
+struct SignalOptions {
   std::string source, product, direction, stop, key;  // direction: long, flat, short, 1, 0 or -1
 };
 
 // Throws CommandFailed (usage) with what cannot be read.
-SendSignal signal_of(const SignalAsked& asked);
+SendSignal signal_of(const SignalOptions& asked);
 // Throws JsonError, BadRequest, and as above.
 SendSignal signal_of_line(const std::string& line, const std::string& source);
 

@@ -12,7 +12,7 @@ namespace {
 
 namespace json = boost::json;
 
-std::vector<WeightRow> read_weights(const std::string& file, const TableWords& words) {
+std::vector<WeightRow> read_weights(const std::string& file, const TableOptions& words) {
   std::vector<WeightRow> weights;
   try {
     TableFile rows(file, weight_table, words);
@@ -26,7 +26,7 @@ std::vector<WeightRow> read_weights(const std::string& file, const TableWords& w
 
 struct SplitAsked {
   std::string quantity, step, weights, fill_id;
-  TableWords words;
+  TableOptions words;
 };
 
 void split(const CommandLine& line, const SplitAsked& asked) {

@@ -21,7 +21,7 @@ struct StatsAsked {
   std::string equity, zone = "Europe/Oslo", days, initial_equity, buckets;
   double periods_per_year = 0;
   double risk_free = 0;
-  TableWords words;
+  TableOptions words;
 };
 
 std::string json_of(const std::vector<Figure>& figures) {

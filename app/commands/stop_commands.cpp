@@ -16,8 +16,8 @@ namespace {
 
 namespace json = boost::json;
 
-struct StopAsked {
-  std::shared_ptr<ScopeAsked> scope;
+struct StopOptions {
+  std::shared_ptr<ScopeOptions> scope;
   std::string reason, key;
   std::int64_t wait_s = 10;
   bool yes = false;
@@ -27,7 +27,7 @@ json::object scope_json(const TradingScope& scope) {
   return {{"kind", boost::describe::enum_to_string(scope.kind, "?")}, {"name", scope.name.text()}};
 }
 
-std::chrono::milliseconds patience(const StopAsked& asked) { return std::chrono::seconds(asked.wait_s); }
+std::chrono::milliseconds patience(const StopOptions& asked) { return std::chrono::seconds(asked.wait_s); }
 
 json::array remarks_json(const std::vector<std::string>& remarks) { return json::array(remarks.begin(), remarks.end()); }
 
@@ -80,7 +80,7 @@ void print_orders(const CommandLine& line, const HaltTrading& halt, const Stoppe
             << " --reason WHY\n";
 }
 
-void stop(const CommandLine& line, const StopAsked& asked) {
+void stop(const CommandLine& line, const StopOptions& asked) {
   const HaltTrading halt{key_or_fresh(asked.key), parsed<OperatorId>(line.by, "--by"), asked.reason, scope_of(*asked.scope)};
   const auto node = open_account(line.where);
   const Stopped stopped = stop_trading(*node, halt, line.producer(), patience(asked));
@@ -121,7 +121,7 @@ bool confirmed(const TradingScope& scope, const ClosedPositions& positions) {
   return answer == "yes";
 }
 
-void flatten(const CommandLine& line, const StopAsked& asked) {
+void flatten(const CommandLine& line, const StopOptions& asked) {
   const FlattenPositions command{key_or_fresh(asked.key), parsed<OperatorId>(line.by, "--by"), asked.reason,
                                  scope_of(*asked.scope)};
   if (!asked.yes && ::isatty(STDIN_FILENO) == 0)
@@ -140,8 +140,8 @@ void flatten(const CommandLine& line, const StopAsked& asked) {
                         "not all is closed yet: " + who_goes_on(line, "closing them", flattened.waits) + "; see tally statement");
 }
 
-std::shared_ptr<StopAsked> add_options(Command command, CommandLine& line, const char* reason) {
-  auto asked = std::make_shared<StopAsked>();
+std::shared_ptr<StopOptions> add_options(Command command, CommandLine& line, const char* reason) {
+  auto asked = std::make_shared<StopOptions>();
   asked->scope = add_scope(command);
   asked->reason = reason;
   command.add_option("--reason", asked->reason, "Why; it stands on record").shows_default();

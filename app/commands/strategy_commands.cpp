@@ -76,7 +76,7 @@ void check(CommandLine& line, const std::vector<std::string>& files, const std::
 struct RunAsked {
   std::string file, out, side, stamp = "open", run_id;
   std::vector<std::string> bars, params, products;
-  TableWords words;
+  TableOptions words;
 };
 
 ProgramPtr load(const RunAsked& asked) {

@@ -18,7 +18,7 @@ struct TermsAsked {
 struct SubscriptionAsked {
   std::string subscription, investor, source, product, capital, key;
   TermsAsked terms;
-  EntryAsked entry;
+  EntryOptions entry;
 };
 
 void add_terms(Command command, SubscriptionAsked& asked, bool adding) {

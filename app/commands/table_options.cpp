@@ -7,7 +7,7 @@
 
 namespace tally {
 
-void add_table_options(Command command, TableWords& words) {
+void add_table_options(Command command, TableOptions& words) {
   Command of = command.add_option_group("What a file leaves open");
   of.add_option("--columns", words.columns,
                 "Which column is what, e.g. close=Last,time=Date+Time; without a header: time,open,high,low,close");

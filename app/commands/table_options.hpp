@@ -2,11 +2,11 @@
 #pragma once
 
 #include "app/commands/command.hpp"
-#include "files/tables/table_words.hpp"
+#include "files/tables/table_options.hpp"
 
 namespace tally {
 
 // What was taken for what goes to standard error.
-void add_table_options(Command command, TableWords& words);
+void add_table_options(Command command, TableOptions& words);
 
 }  // namespace tally

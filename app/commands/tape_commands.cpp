@@ -172,7 +172,7 @@ struct RecordAsked {
   TapeWords words;
   std::string venue = "recorded", timeframe = "1m", zone = "America/New_York";
   std::vector<std::string> ticks, depth, bars, options, universes, prices;
-  TableWords table;
+  TableOptions table;
 };
 
 struct NamedFile {

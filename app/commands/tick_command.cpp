@@ -24,7 +24,7 @@ using TickBars = bars::TickBars<Price, Quantity>;
 struct TicksAsked {
   std::string ticks, tape, product, to, zone, side, out, lateness = "5s", open = "first", volume_only, leave_out, stale = "1m";
   bool negative_prices = false;
-  TableWords words;
+  TableOptions words;
 };
 
 // What the file's ticks came to, beside the feed's counters.

@@ -13,7 +13,7 @@ namespace {
 
 namespace json = boost::json;
 
-struct UserAsked {
+struct UserOptions {
   std::string name, role, of, what, revoke;
   std::optional<std::filesystem::path> password_file;
   bool no_password = false;
@@ -77,7 +77,7 @@ void list_tokens(const CommandLine& line, const People::Person& person) {
 }
 
 // The secret is all there is on standard output, so that a script can keep it.
-void make_token(const CommandLine& line, People& people, const UserAsked& asked) {
+void make_token(const CommandLine& line, People& people, const UserOptions& asked) {
   People::TokenWish wish{asked.what, asked.days, {}, asked.of};
   if (!asked.role.empty()) wish.role = role_of(asked.role);
   const People::MadeToken made = people.make_token(asked.name, wish, line.by);
@@ -92,17 +92,17 @@ void make_token(const CommandLine& line, People& people, const UserAsked& asked)
             << made.token.id << '\n';
 }
 
-void user_token(const CommandLine& line, People& people, const UserAsked& asked) {
+void user_token(const CommandLine& line, People& people, const UserOptions& asked) {
   if (!asked.what.empty()) return make_token(line, people, asked);
   if (!asked.revoke.empty()) people.revoke_token(asked.name, asked.revoke, line.by);
   list_tokens(line, person_called(people, asked.name));
 }
 
-using Does = void (*)(const CommandLine&, People&, const UserAsked&);
+using Does = void (*)(const CommandLine&, People&, const UserOptions&);
 
 // A command about the people of a data directory, whether or not a console runs there.
 Command people_command(Command group, const char* name, const char* what, CommandLine& line,
-                       const std::shared_ptr<UserAsked>& asked, Does does) {
+                       const std::shared_ptr<UserOptions>& asked, Does does) {
   Command command = add_command(group, name, what, line);
   command.callback([asked, does, &line] {
     People people(data_directory(line.where));
@@ -111,15 +111,15 @@ Command people_command(Command group, const char* name, const char* what, Comman
   return command;
 }
 
-void name_option(Command command, UserAsked& asked) { command.add_option("NAME", asked.name, "How they log in").required(); }
+void name_option(Command command, UserOptions& asked) { command.add_option("NAME", asked.name, "How they log in").required(); }
 
 // The first of them, since some commands need it.
-Option scope_options(Command command, UserAsked& asked, const char* role, const char* of) {
+Option scope_options(Command command, UserOptions& asked, const char* role, const char* of) {
   command.add_option("--of", asked.of, of);
   return command.add_option("--role", asked.role, role).one_of({"operator", "auditor", "investor", "provider"});
 }
 
-void password_option(Command command, UserAsked& asked) {
+void password_option(Command command, UserOptions& asked) {
   command.add_option("--password-file", asked.password_file, "Its first line is the password (default: it is asked for)");
 }
 
@@ -127,7 +127,7 @@ void password_option(Command command, UserAsked& asked) {
 
 void add_user_commands(Command app, CommandLine& line) {
   Command group = add_group(app, "user", "Who gets into the console, and as what");
-  const auto asked = std::make_shared<UserAsked>();
+  const auto asked = std::make_shared<UserOptions>();
   constexpr const char* of = "The investor that an investor is, the signal source that a provider sends for";
 
   Command add =

@@ -31,7 +31,7 @@ struct VenueAsked {
   std::vector<std::string> bars;
   std::int64_t speed = 0;
   std::uint64_t count = 1'000'000;
-  TableWords words;
+  TableOptions words;
 };
 
 DataDirectory venue_directory(const CommandLine& line) {

@@ -26,7 +26,7 @@ std::uint64_t number_of(const std::string& text) {
 
 // PRODUCT=FILE, PRODUCT=generate:COUNT:SEED or PRODUCT=trending:COUNT:SEED.
 std::vector<BarObserved> bars_of(const std::vector<ProductDefined>& products, const std::string& given, std::size_t count,
-                                 const TableWords& words) {
+                                 const TableOptions& words) {
   const std::size_t equals = given.find('=');
   if (equals == std::string::npos)
     throw CommandFailed(exit_usage, "--bars " + given + ": give PRODUCT=FILE or PRODUCT=generate:COUNT:SEED");
@@ -49,7 +49,7 @@ std::vector<BarObserved> bars_of(const std::vector<ProductDefined>& products, co
 }  // namespace
 
 std::vector<Moment> moments_of(const std::vector<ProductDefined>& products, const std::vector<std::string>& given,
-                               std::size_t count_max, const TableWords& words) {
+                               std::size_t count_max, const TableOptions& words) {
   std::vector<BarObserved> bars;
   for (const std::string& one : given)
     for (BarObserved& bar : bars_of(products, one, count_max, words)) bars.push_back(std::move(bar));

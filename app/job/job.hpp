@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "files/tables/table_words.hpp"
+#include "files/tables/table_options.hpp"
 
 namespace tally {
 
@@ -19,7 +19,7 @@ struct RunOptions {
   std::optional<std::filesystem::path> data;     // default: data
   std::optional<std::filesystem::path> profile;  // default: cfg/job.yaml
   bool keep = false;                             // go on with what the directory holds instead of starting anew
-  TableWords words;                              // of the files of bars
+  TableOptions words;                              // of the files of bars
   bool json = false;                             // the closing note as one JSON object
 
   static constexpr std::size_t minutes_min = 240;

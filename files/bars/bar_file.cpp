@@ -23,9 +23,9 @@ Bar bar_of(const BarRows& rows, const BarRow& row, const ProductDefined& product
 
 }  // namespace
 
-BarFile read_bars(const std::filesystem::path& file, const ProductDefined& product, std::size_t count, const TableWords& words) {
+BarFile read_bars(const std::filesystem::path& file, const ProductDefined& product, std::size_t count, const TableOptions& words) {
   BarFile read{{product, {}}, 0};
-  const boundary::Ground ground{{&product, 1}, wall_time()};
+  const boundary::Context ground{{&product, 1}, wall_time()};
   try {
     BarRows rows(file, std::nullopt, words);
     for (BarRow row; read.series.bars.size() < count && rows.next(row);) {

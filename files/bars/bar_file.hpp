@@ -9,7 +9,7 @@
 #include <filesystem>
 
 #include "files/bars/bars.hpp"
-#include "files/tables/table_words.hpp"
+#include "files/tables/table_options.hpp"
 #include "files/text_lines.hpp"
 
 namespace tally::job {
@@ -28,6 +28,6 @@ inline constexpr std::int64_t volume_assumed_lots = 1'000;
 
 // At most `count` bars. Throws BarFileError.
 BarFile read_bars(const std::filesystem::path& file, const ProductDefined& product, std::size_t count,
-                  const TableWords& words = {});
+                  const TableOptions& words = {});
 
 }  // namespace tally::job

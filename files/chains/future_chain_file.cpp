@@ -21,7 +21,7 @@ namespace {
 
 // Calls see(day, row) for every row whose day is wanted.
 template <class Wanted, class See>
-void read_rows(const std::filesystem::path& file, const TableWords& words, Wanted wanted, See see) {
+void read_rows(const std::filesystem::path& file, const TableOptions& words, Wanted wanted, See see) {
   TableFile rows(file, chain_table, words);
   const std::size_t date = rows.required_column("file_date"), expiry = rows.required_column("expiry");
   const std::size_t close = rows.required_column("close"), volume = rows.required_column("volume");
@@ -45,14 +45,14 @@ void read_rows(const std::filesystem::path& file, const TableWords& words, Wante
 }  // namespace
 
 FutureChain read_future_chain(const std::filesystem::path& file, const std::string& underlying, Day today,
-                              const TableWords& words) {
+                              const TableOptions& words) {
   FutureChain chain{underlying, today, {}};
   read_rows(file, words, [&](Day day) { return day == today; }, [&](Day, const FutureRow& row) { chain.rows.push_back(row); });
   return chain;
 }
 
 std::vector<FutureChain> read_future_chains(const std::filesystem::path& file, const std::string& underlying,
-                                            const TableWords& words) {
+                                            const TableOptions& words) {
   std::map<Day, FutureChain> chains;
   read_rows(file, words, [](Day) { return true; }, [&](Day day, const FutureRow& row) {
     chains.try_emplace(day, FutureChain{underlying, day, {}}).first->second.rows.push_back(row);

@@ -8,17 +8,17 @@
 #include <filesystem>
 
 #include "market/instrument_resolver/chain.hpp"
-#include "files/tables/table_words.hpp"
+#include "files/tables/table_options.hpp"
 
 namespace tally {
 
 // Throws InputError.
 instruments::FutureChain read_future_chain(const std::filesystem::path& file, const std::string& underlying,
-                                           instruments::Day today, const TableWords& words = {});
+                                           instruments::Day today, const TableOptions& words = {});
 
 // The chain of every day that the file has, in their order. Throws InputError.
 std::vector<instruments::FutureChain> read_future_chains(const std::filesystem::path& file, const std::string& underlying,
-                                                         const TableWords& words = {});
+                                                         const TableOptions& words = {});
 
 // "2013-12-20", or "201312" as above. Throws ZoneError.
 instruments::Day last_day_of(std::string_view expiry);

@@ -4,7 +4,7 @@
 
 namespace tally {
 
-instruments::Holidays read_holidays(const std::filesystem::path& file, const std::string& market, const TableWords& words) {
+instruments::Holidays read_holidays(const std::filesystem::path& file, const std::string& market, const TableOptions& words) {
   TableFile rows(file, chain_table, words);
   const std::size_t name = rows.required_column("market"), date = rows.required_column("date");
   const std::size_t kind = rows.required_column("kind");

@@ -39,7 +39,7 @@ struct ContractColumns {
   std::size_t right, strike, expiry;
 };
 
-void read_open_interest(const std::filesystem::path& file, const TableWords& words, const DaySoFar& day, Contracts& contracts) {
+void read_open_interest(const std::filesystem::path& file, const TableOptions& words, const DaySoFar& day, Contracts& contracts) {
   TableFile rows(file, chain_table, words);
   const ContractColumns contract(rows);
   const std::size_t ts = rows.required_column("ts_utc"), figure = rows.required_column("open_interest");
@@ -55,7 +55,7 @@ void read_open_interest(const std::filesystem::path& file, const TableWords& wor
   }
 }
 
-void read_quotes(const std::filesystem::path& file, const TableWords& words, const DaySoFar& day, Contracts& contracts) {
+void read_quotes(const std::filesystem::path& file, const TableOptions& words, const DaySoFar& day, Contracts& contracts) {
   TableFile rows(file, chain_table, words);
   const ContractColumns contract(rows);
   const std::size_t ts = rows.required_column("ts_utc");
@@ -73,7 +73,7 @@ void read_quotes(const std::filesystem::path& file, const TableWords& words, con
   }
 }
 
-void read_trades(const std::filesystem::path& file, const TableWords& words, const DaySoFar& day, Contracts& contracts) {
+void read_trades(const std::filesystem::path& file, const TableOptions& words, const DaySoFar& day, Contracts& contracts) {
   TableFile rows(file, chain_table, words);
   const ContractColumns contract(rows);
   const std::size_t ts = rows.required_column("ts_utc"), volume = rows.required_column("volume");

@@ -16,7 +16,7 @@
 
 #include "market/calendar/zone.hpp"
 #include "market/instrument_resolver/chain.hpp"
-#include "files/tables/table_words.hpp"
+#include "files/tables/table_options.hpp"
 
 namespace tally {
 
@@ -25,7 +25,7 @@ struct OptionChainFiles {
   std::filesystem::path underlying;      // minute trade bars; for a universe: file_date,...,close
   std::filesystem::path open_interest;   // of minutes; may be empty
   std::filesystem::path trades;          // of minutes; may be empty
-  TableWords words = {};                 // of all of them
+  TableOptions words = {};                 // of all of them
 };
 
 // Whether the chain's header is that of a universe file. Throws InputError.

@@ -79,7 +79,7 @@ std::optional<Booked> book(TradeBooks& books, const FillFile& file, const Trade&
 }  // namespace
 
 BookFilesReport write_book_files(const std::filesystem::path& fills, const std::filesystem::path& directory, bool negative_prices,
-                                 const TableWords& words) {
+                                 const TableOptions& words) {
   FillFile file(fills, negative_prices, words);
   std::filesystem::create_directories(directory);
   StagedFile matches(directory / "matches.csv"), after(directory / "after_each_trade.csv");

@@ -13,7 +13,7 @@
 
 #include "market/lots/trade_book.hpp"
 #include "files/tables/input_error.hpp"
-#include "files/tables/table_words.hpp"
+#include "files/tables/table_options.hpp"
 
 namespace tally {
 
@@ -31,6 +31,6 @@ struct BookFilesReport {
 // appear in `directory`, which is made where it is missing, when all are whole: a failure leaves none and changes none.
 // Throws InputError and std::system_error.
 BookFilesReport write_book_files(const std::filesystem::path& fills, const std::filesystem::path& directory,
-                                 bool negative_prices = false, const TableWords& words = {});
+                                 bool negative_prices = false, const TableOptions& words = {});
 
 }  // namespace tally

@@ -19,7 +19,7 @@ std::int64_t whole_number(const TableFile& rows, std::size_t column) {
 
 }  // namespace
 
-FillFile::FillFile(const std::filesystem::path& file, bool negative_prices, const TableWords& words)
+FillFile::FillFile(const std::filesystem::path& file, bool negative_prices, const TableOptions& words)
     : rows_(file, fill_table, words),
       negative_prices_(negative_prices),
       machine_(wall_time()),

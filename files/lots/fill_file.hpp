@@ -20,7 +20,7 @@ class FillFile {
  public:
   // Throws InputError, as does next(). A price below zero is an error unless `negative_prices`, and so is what no market can have
   // done (market/boundary/possible.hpp).
-  FillFile(const std::filesystem::path& file, bool negative_prices, const TableWords& words = {});
+  FillFile(const std::filesystem::path& file, bool negative_prices, const TableOptions& words = {});
 
   bool next(Trade& trade);  // false after the last
   // The names, as our own files spell them, of the columns that say whose book it is: none, one or both.

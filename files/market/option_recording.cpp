@@ -15,7 +15,7 @@ constexpr std::int64_t minute_ns = 60 * ns_per_s;
 constexpr std::size_t option_rows_max = 2'000'000;  // held at a time: 0.5 GB
 
 struct OptionSource {
-  OptionSource(const fs::path& file, VenueId venue, ProductId underlying, const TableWords& words)
+  OptionSource(const fs::path& file, VenueId venue, ProductId underlying, const TableOptions& words)
       : rows(file, chain_table, words),
         stamp(rows.required_column("ts_utc")),
         right(rows.required_column("right")),
@@ -68,7 +68,7 @@ struct OptionSource {
 
 using DailyPrices = std::map<instruments::Day, Price>;
 
-DailyPrices read_prices(const fs::path& file, const TableWords& words) {
+DailyPrices read_prices(const fs::path& file, const TableOptions& words) {
   DailyPrices prices;
   if (file.empty()) return prices;
   TableFile rows(file, chain_table, words);
@@ -79,7 +79,7 @@ DailyPrices read_prices(const fs::path& file, const TableWords& words) {
 
 struct UniverseSource {
   UniverseSource(const fs::path& file, const fs::path& underlying_prices, VenueId venue_, ProductId underlying_,
-                 const std::string& zone_, const TableWords& words)
+                 const std::string& zone_, const TableOptions& words)
       : rows(file, chain_table, words),
         prices(read_prices(underlying_prices, words)),
         zone(zone_),
@@ -141,7 +141,7 @@ struct UniverseSource {
 }  // namespace
 
 // Such files go contract by contract, so that all rows are held and put into the order of time.
-Recording option_recording(const fs::path& file, VenueId venue, ProductId underlying, const TableWords& words) {
+Recording option_recording(const fs::path& file, VenueId venue, ProductId underlying, const TableOptions& words) {
   OptionSource source(file, venue, underlying, words);
   auto ticks = std::make_shared<std::vector<OptionTick>>();
   while (auto tick = source.next()) {
@@ -157,7 +157,7 @@ Recording option_recording(const fs::path& file, VenueId venue, ProductId underl
 }
 
 Recording universe_recording(const fs::path& file, const fs::path& prices, VenueId venue, ProductId underlying,
-                             const std::string& zone, const TableWords& words) {
+                             const std::string& zone, const TableOptions& words) {
   return [source = std::make_shared<UniverseSource>(file, prices, venue, underlying, zone, words)] { return source->next(); };
 }
 

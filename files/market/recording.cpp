@@ -12,7 +12,7 @@ namespace fs = std::filesystem;
 
 struct BarSource {
   BarSource(const fs::path& file, std::optional<QuoteSide> side, VenueId venue, ProductId product, const std::string& timeframe,
-            const TableWords& words)
+            const TableOptions& words)
       : rows(file, side, words), length(bars::Timeframe::parse(timeframe)) {
     bar.venue = venue;
     bar.product = product;
@@ -49,7 +49,7 @@ struct BarSource {
   MarketBar bar;
 };
 
-bool holds_quotes(const fs::path& file, const TableWords& words) {
+bool holds_quotes(const fs::path& file, const TableOptions& words) {
   return TableFile(file, bar_table, words).column("bid_open").has_value();
 }
 
@@ -64,7 +64,7 @@ Time received_at(const Message& message) {
       message);
 }
 
-Recording tick_recording(const fs::path& file, VenueId venue, ProductId product, bool negative_prices, const TableWords& words) {
+Recording tick_recording(const fs::path& file, VenueId venue, ProductId product, bool negative_prices, const TableOptions& words) {
   return [rows = std::make_shared<TickFile>(file, negative_prices, words), venue, product]() -> std::optional<Message> {
     const auto named = [&](auto tick) -> std::optional<Message> {
       if (!rows->next(tick)) return std::nullopt;
@@ -96,7 +96,7 @@ Recording depth_recording(const fs::path& file, VenueId venue, ProductId product
 }
 
 std::vector<Recording> bar_recordings(const fs::path& file, VenueId venue, ProductId product, const std::string& timeframe,
-                                      const TableWords& words) {
+                                      const TableOptions& words) {
   const auto source = [&](std::optional<QuoteSide> side) -> Recording {
     return [bars = std::make_shared<BarSource>(file, side, venue, product, timeframe, words)] { return bars->next(); };
   };

@@ -11,7 +11,7 @@ using market::Level;
 using market::QuoteTick;
 using market::TradeTick;
 
-TickFile::TickFile(const std::filesystem::path& file, bool negative_prices, const TableWords& words)
+TickFile::TickFile(const std::filesystem::path& file, bool negative_prices, const TableOptions& words)
     : file_(file, tick_table, words),
       negative_prices_(negative_prices),
       machine_(wall_time()),

@@ -18,7 +18,7 @@ namespace tally {
 class TickFile {
  public:
   // `negative_prices`: of the product. Then a side whose price is zero is there, and a trade below zero is no error.
-  explicit TickFile(const std::filesystem::path& file, bool negative_prices = false, const TableWords& words = {});
+  explicit TickFile(const std::filesystem::path& file, bool negative_prices = false, const TableOptions& words = {});
 
   bool quotes() const { return bid_.has_value(); }
   // The next tick of the file's kind; false after the last.

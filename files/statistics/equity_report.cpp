@@ -72,7 +72,7 @@ EquityReport EquityRecord::report() const {
   return report;
 }
 
-EquityReport read_equity(const std::filesystem::path& file, const EquityTerms& terms, const TableWords& words) {
+EquityReport read_equity(const std::filesystem::path& file, const EquityTerms& terms, const TableOptions& words) {
   TableFile rows(file, equity_table, words);
   rows.require_time("ts_utc");
   const std::size_t equity = rows.required_column("equity");

@@ -8,7 +8,7 @@
 
 #include "market/calendar/zone.hpp"
 #include "strategy/statistics/performance.hpp"
-#include "files/tables/table_words.hpp"
+#include "files/tables/table_options.hpp"
 #include "messages/ids.hpp"
 
 namespace tally {
@@ -49,7 +49,7 @@ class EquityRecord {
 
 // Reads the file once; memory is that of one figure a day. Rows are in the order of time; of equal times the later row counts.
 // Every equity must be above zero: a return on less than nothing has no meaning. Throws InputError.
-EquityReport read_equity(const std::filesystem::path& file, const EquityTerms& terms, const TableWords& words = {});
+EquityReport read_equity(const std::filesystem::path& file, const EquityTerms& terms, const TableOptions& words = {});
 
 // Name and value of every figure, in the order of docs/statistics.md.
 struct Figure {

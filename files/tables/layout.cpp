@@ -47,7 +47,7 @@ struct SaidColumns {
 
 class LayoutSearch {
  public:
-  LayoutSearch(RowTexts& rows, const TableKind& kind, const TableWords& words, const std::string& file)
+  LayoutSearch(RowTexts& rows, const TableKind& kind, const TableOptions& words, const std::string& file)
       : rows_(rows), kind_(kind), words_(words), said_(words.columns), file_(file) {}
 
   Layout find() {
@@ -378,7 +378,7 @@ class LayoutSearch {
 
   RowTexts& rows_;
   const TableKind& kind_;
-  const TableWords& words_;
+  const TableOptions& words_;
   const SaidColumns said_;
   const std::string& file_;
   RowCells cells_;
@@ -387,7 +387,7 @@ class LayoutSearch {
 
 }  // namespace
 
-Layout layout_of(RowTexts& rows, const TableKind& kind, const TableWords& words, const std::string& file) {
+Layout layout_of(RowTexts& rows, const TableKind& kind, const TableOptions& words, const std::string& file) {
   return LayoutSearch(rows, kind, words, file).find();
 }
 

@@ -11,7 +11,7 @@
 
 #include "files/tables/column_names.hpp"
 #include "files/tables/row_texts.hpp"
-#include "files/tables/table_words.hpp"
+#include "files/tables/table_options.hpp"
 #include "files/tables/written_time.hpp"
 
 namespace tally {
@@ -40,6 +40,6 @@ struct Layout {
 };
 
 // Reads ahead in `rows` as far as it must. Throws InputError; `file` is what that is named with.
-Layout layout_of(RowTexts& rows, const TableKind& kind, const TableWords& words, const std::string& file);
+Layout layout_of(RowTexts& rows, const TableKind& kind, const TableOptions& words, const std::string& file);
 
 }  // namespace tally

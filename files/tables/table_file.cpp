@@ -19,7 +19,7 @@ RowTexts opened(const std::filesystem::path& file) {
   }
 }
 
-RowTime::Habit habit_of(const Layout& layout, const TableKind& kind, const TableWords& words) {
+RowTime::Habit habit_of(const Layout& layout, const TableKind& kind, const TableOptions& words) {
   RowTime::Habit habit;
   habit.dates = layout.dates;
   habit.epochs = &kind == &tick_table;
@@ -40,7 +40,7 @@ std::string counted(std::size_t count, const char* what, const char* many) {
 
 }  // namespace
 
-TableFile::TableFile(const std::filesystem::path& file, const TableKind& kind, const TableWords& words)
+TableFile::TableFile(const std::filesystem::path& file, const TableKind& kind, const TableOptions& words)
     : name_(file.string()), words_(words), kind_(kind), rows_(opened(file)) {
   try {
     layout_ = layout_of(rows_, kind, words, name_);

@@ -6,7 +6,7 @@
 //
 // What is left out, because it is no row: titles, blank rows, the header again, totals, remarks at the end. A file that begins
 // with the newest row is turned round. What cannot be read, or may mean two things, is an InputError with file and line. Once the
-// last row is read, TableWords::say gets one sentence of what was taken for what, where there was anything to be taken.
+// last row is read, TableOptions::say gets one sentence of what was taken for what, where there was anything to be taken.
 #pragma once
 
 #include <map>
@@ -24,7 +24,7 @@ namespace tally {
 
 class TableFile {
  public:
-  explicit TableFile(const std::filesystem::path& file, const TableKind& kind = plain_table, const TableWords& words = {});
+  explicit TableFile(const std::filesystem::path& file, const TableKind& kind = plain_table, const TableOptions& words = {});
   TableFile(const TableFile&) = delete;
 
   const std::vector<std::string>& header() const { return layout_.names; }     // by our names where they are known
@@ -115,7 +115,7 @@ class TableFile {
   bool in_order();
 
   std::string name_;
-  TableWords words_;
+  TableOptions words_;
   const TableKind& kind_;
   RowTexts rows_;
   Layout layout_;

@@ -6,7 +6,7 @@
 
 #include "actors/host/live/time_authority.hpp"
 #include "gateway/console/page_files.hpp"
-#include "gateway/door/door.hpp"
+#include "gateway/api/api_router.hpp"
 #include "gateway/people/console_certificate.hpp"
 #include "node/control/line_socket.hpp"
 
@@ -86,7 +86,7 @@ class Console::Rooms {
   People people_;
   Watches watches_;
   Runs runs_;
-  Door door_;
+  ApiRouter door_;
   const std::optional<TlsFiles> tls_;
   std::unique_ptr<HttpServer> server_;
 };

@@ -131,7 +131,7 @@ class TalkSession : public std::enable_shared_from_this<TalkSession<Stream>> {
   TalkSession(Stream stream, Serving& serving, std::shared_ptr<Counted> counted)
       : socket_(std::move(stream)), serving_(serving), counted_(std::move(counted)), patience_(socket_.get_executor()) {}
 
-  void begin(const Message& message, std::shared_ptr<Talk> talk, Bell& bell) {
+  void begin(const Message& message, std::shared_ptr<WebSocketHandler> talk, Bell& bell) {
     auto timeout = websocket::stream_base::timeout::suggested(beast::role_type::server);
     timeout.idle_timeout = std::chrono::seconds(serving_.bounds.idle_seconds);
     timeout.keep_alive_pings = true;
@@ -208,7 +208,7 @@ class TalkSession : public std::enable_shared_from_this<TalkSession<Stream>> {
   asio::steady_timer patience_;
   beast::flat_buffer buffer_;
   std::string out_;
-  std::shared_ptr<Talk> talk_;
+  std::shared_ptr<WebSocketHandler> talk_;
   bool open_ = false;
   bool writing_ = false;
 };
@@ -291,7 +291,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession<Stream>> {
       return write(std::move(*refused), message.version(), false, false, false);
     beast::get_lowest_layer(stream_).expires_never();
     const auto session = std::make_shared<TalkSession<Stream>>(std::move(stream_), serving_, counted_);
-    session->begin(message, std::move(std::get<std::shared_ptr<Talk>>(granted)), *bell);
+    session->begin(message, std::move(std::get<std::shared_ptr<WebSocketHandler>>(granted)), *bell);
   }
 
   void write(HttpAnswer answer, unsigned version, bool keep_alive, bool head, bool takes_gzip) {

@@ -38,9 +38,9 @@ struct HttpAnswer {
 };
 
 // One side of a WebSocket. All is called on the server's thread, one call at a time.
-class Talk {
+class WebSocketHandler {
  public:
-  virtual ~Talk() = default;
+  virtual ~WebSocketHandler() = default;
   virtual void hear(std::string text) = 0;
   // What to send next; nothing: not now. Asked again after each message that was taken, and after each wake().
   virtual std::optional<std::string> next() = 0;
@@ -68,7 +68,7 @@ class HttpServer {
   using Answer = std::function<void(HttpRequest, Respond)>;
   using Wake = std::function<void()>;  // from any thread, at any time
   // Whether a WebSocket may begin: a talk, or why not.
-  using Upgrade = std::function<std::variant<std::shared_ptr<Talk>, HttpAnswer>(const HttpRequest&, Wake)>;
+  using Upgrade = std::function<std::variant<std::shared_ptr<WebSocketHandler>, HttpAnswer>(const HttpRequest&, Wake)>;
 
   // Listens on `address`, HOST:PORT; port 0: any free one. Without `upgrade` there are no WebSockets. Throws std::runtime_error.
   HttpServer(const std::string& address, const std::optional<TlsFiles>& tls, Bounds bounds, Answer answer,

@@ -7,8 +7,8 @@
 #include <memory>
 #include <span>
 
-#include "gateway/mirror/happenings.hpp"
-#include "gateway/mirror/worth_line.hpp"
+#include "gateway/mirror/recent_activity.hpp"
+#include "gateway/mirror/equity_curve.hpp"
 #include "node/views/account_books.hpp"
 #include "node/views/orders.hpp"
 #include "node/storage/shard_reading.hpp"
@@ -36,8 +36,8 @@ class AccountMirror {
   ShardReading& states() { return *states_; }
   const AccountBooks& books() const { return books_; }
   const OrderFold& orders() const { return orders_; }
-  const Happenings& happenings() const { return happenings_; }
-  const WorthLine& worth() const { return worth_; }
+  const RecentActivity& happenings() const { return happenings_; }
+  const EquityCurve& worth() const { return worth_; }
   const AccountStatement& statement();  // as of now; valid until it is asked of next, or the mirror moves on
 
  private:
@@ -51,8 +51,8 @@ class AccountMirror {
   AccountBooks recorded_;  // at the prices that the journal has
   AccountBooks books_;     // at newer ones, too
   OrderFold orders_{orders_max};
-  Happenings happenings_;
-  WorthLine worth_;
+  RecentActivity happenings_;
+  EquityCurve worth_;
   Time first_at_;
   std::optional<AccountStatement> statement_;
 };

@@ -57,34 +57,34 @@ void refuse_unless_what(std::string_view what) {
     throw BadRequest("say what the token is for, in 1 to 100 bytes of one line");
 }
 
-KeptPerson& known(PeopleBook& book, std::string_view name) {
-  if (KeptPerson* person = person_in(book, name)) return *person;
+StoredUser& known(PeopleBook& book, std::string_view name) {
+  if (StoredUser* person = person_in(book, name)) return *person;
   throw NotFound("there is nobody called '" + std::string(name) + "'");
 }
 
 std::ptrdiff_t operators_in(const PeopleBook& book) {
   return std::count_if(book.people.begin(), book.people.end(),
-                       [](const KeptPerson& person) { return person.role == text_of(Role::operator_); });
+                       [](const StoredUser& person) { return person.role == text_of(Role::operator_); });
 }
 
-void refuse_last_operator(const PeopleBook& book, const KeptPerson& person) {
+void refuse_last_operator(const PeopleBook& book, const StoredUser& person) {
   if (person.role == text_of(Role::operator_) && operators_in(book) == 1)
     throw Denied("'" + person.name + "' is the last operator: add another one first");
 }
 
-void insert_person(PeopleBook& book, KeptPerson person) {
+void insert_person(PeopleBook& book, StoredUser person) {
   if (person_in(book, person.name)) throw Denied("there is a '" + person.name + "' already");
   if (book.people.size() >= People::people_max) throw Denied("there are 1,000 people already, which is the most there can be");
   const auto at =
-      std::find_if(book.people.begin(), book.people.end(), [&](const KeptPerson& other) { return other.name > person.name; });
+      std::find_if(book.people.begin(), book.people.end(), [&](const StoredUser& other) { return other.name > person.name; });
   book.people.insert(at, std::move(person));
 }
 
-Principal principal_of(const KeptPerson& person, const KeptToken& token) {
+Principal principal_of(const StoredUser& person, const StoredToken& token) {
   return {person.name, role_in(token.role), token.of, token.expires, id_of_secret(token.hash)};
 }
 
-People::Token shown(const KeptToken& token) {
+People::Token shown(const StoredToken& token) {
   return {id_of_secret(token.hash), token.what, role_in(token.role), token.of, token.made, token.expires};
 }
 
@@ -180,7 +180,7 @@ void People::drop_told(PeopleBook& book) {
 
 // ---- Sessions
 
-Time People::end_of(const KeptSession& session) {
+Time People::end_of(const StoredSession& session) {
   const std::scoped_lock lock(mutex_);
   const auto used = used_.find(session.hash);
   const Time last = used == used_.end() ? session.used : std::max(session.used, used->second);
@@ -190,10 +190,10 @@ Time People::end_of(const KeptSession& session) {
 // Writes down when each was last used, and leaves out those that are over.
 void People::keep_use(PeopleBook& book) {
   std::map<std::string, Time, std::less<>> there;
-  for (KeptPerson& person : book.people) {
-    std::erase_if(person.sessions, [&](const KeptSession& session) { return end_of(session) <= now(); });
+  for (StoredUser& person : book.people) {
+    std::erase_if(person.sessions, [&](const StoredSession& session) { return end_of(session) <= now(); });
     const std::scoped_lock lock(mutex_);
-    for (KeptSession& session : person.sessions)
+    for (StoredSession& session : person.sessions)
       if (const auto used = used_.find(session.hash); used != used_.end()) {
         session.used = std::max(session.used, used->second);
         there.insert(*used);
@@ -209,7 +209,7 @@ People::LetIn People::begin_session(const std::string& name, const PasswordHash&
   LetIn in{{name, {}, {}, began + settings_.session_ns, id_of_secret(hash)}, cookie};
   change(
       [&](PeopleBook& book) {
-        KeptPerson* person = person_in(book, name);
+        StoredUser* person = person_in(book, name);
         if (!person || person->password != proven) throw NotLetIn("the password was changed meanwhile: log in again");
         if (person->sessions.size() >= sessions_max) person->sessions.erase(person->sessions.begin());
         person->sessions.push_back({hash, began, began});
@@ -224,8 +224,8 @@ People::LetIn People::begin_session(const std::string& name, const PasswordHash&
 std::optional<Principal> People::by_session(std::string_view cookie) {
   const PeopleFile::Book book = read();
   const std::string hash = hash_of_secret(cookie);
-  for (const KeptPerson& person : book->people)
-    for (const KeptSession& session : person.sessions) {
+  for (const StoredUser& person : book->people)
+    for (const StoredSession& session : person.sessions) {
       if (session.hash != hash) continue;
       if (end_of(session) <= now()) return std::nullopt;
       const std::scoped_lock lock(mutex_);
@@ -239,27 +239,27 @@ std::optional<Principal> People::by_token(std::string_view token) {
   const PeopleFile::Book book = read();
   if (!token.starts_with(token_prefix)) return std::nullopt;
   const std::string hash = hash_of_secret(token);
-  for (const KeptPerson& person : book->people)
-    for (const KeptToken& kept : person.tokens)
+  for (const StoredUser& person : book->people)
+    for (const StoredToken& kept : person.tokens)
       if (kept.hash == hash) return kept.expires > now() ? std::optional(principal_of(person, kept)) : std::nullopt;
   return std::nullopt;
 }
 
 bool People::still_in(const Principal& who) {
   const PeopleFile::Book book = read();
-  const KeptPerson* person = person_in(*book, who.name);
+  const StoredUser* person = person_in(*book, who.name);
   if (!person) return false;
-  for (const KeptSession& session : person->sessions)
+  for (const StoredSession& session : person->sessions)
     if (id_of_secret(session.hash) == who.session) return end_of(session) > now();  // another role would have ended it
   return std::any_of(person->tokens.begin(), person->tokens.end(),
-                     [&](const KeptToken& token) { return id_of_secret(token.hash) == who.session && token.expires > now(); });
+                     [&](const StoredToken& token) { return id_of_secret(token.hash) == who.session && token.expires > now(); });
 }
 
 void People::log_out(const Principal& who) {
   change(
       [&](PeopleBook& book) {
-        if (KeptPerson* person = person_in(book, who.name))
-          std::erase_if(person->sessions, [&](const KeptSession& one) { return id_of_secret(one.hash) == who.session; });
+        if (StoredUser* person = person_in(book, who.name))
+          std::erase_if(person->sessions, [&](const StoredSession& one) { return id_of_secret(one.hash) == who.session; });
       },
       std::nullopt);
 }
@@ -284,7 +284,7 @@ PasswordHash People::hashed(std::string_view password) {
 PasswordHash People::prove(const std::string& name, std::string_view password, const std::string& address) {
   refuse_in_pause(name, address);  // before it takes a place among those who wait
   const PeopleFile::Book book = read();
-  const KeptPerson* person = person_in(*book, name);
+  const StoredUser* person = person_in(*book, name);
   const PasswordHash& kept = person && person->password ? *person->password : nobody_;
   {
     const Turn turn(*this);
@@ -312,10 +312,10 @@ void People::change_password(const Principal& who, std::string_view old, std::st
   const PasswordHash proven = prove(who.name, old, address), next = hashed(fresh);
   change(
       [&](PeopleBook& book) {
-        KeptPerson& person = known(book, who.name);
+        StoredUser& person = known(book, who.name);
         if (person.password != proven) throw NotLetIn("the password was changed meanwhile");
         person.password = next;
-        std::erase_if(person.sessions, [&](const KeptSession& one) { return id_of_secret(one.hash) != who.session; });
+        std::erase_if(person.sessions, [&](const StoredSession& one) { return id_of_secret(one.hash) != who.session; });
       },
       told("PASSWORD_CHANGED", who.name, who.name + " has another password, which they chose"));
 }
@@ -358,7 +358,7 @@ People::LetIn People::first(std::string_view token, const std::string& name, std
 std::vector<People::Person> People::list() {
   const PeopleFile::Book book = read();
   std::vector<Person> people;
-  for (const KeptPerson& kept : book->people) {
+  for (const StoredUser& kept : book->people) {
     Person person{kept.name, role_in(kept.role), kept.of, kept.password.has_value(), kept.since, kept.last_login, {}};
     std::transform(kept.tokens.begin(), kept.tokens.end(), std::back_inserter(person.tokens), shown);
     people.push_back(std::move(person));
@@ -371,7 +371,7 @@ void People::add(const std::string& name, Role role, const std::string& of, std:
   refuse_unless_name(name, "a person");
   refuse_unless_scope(role, of);
   if (!password && role == Role::operator_) throw BadRequest("an operator needs a password");
-  KeptPerson person{name, std::string(text_of(role)), of, now(), {}, {}, {}, {}};
+  StoredUser person{name, std::string(text_of(role)), of, now(), {}, {}, {}, {}};
   if (password) person.password = hashed(*password);
   change([&](PeopleBook& book) { insert_person(book, person); },
          told("PERSON_ADDED", name, name + " gets in as " + text_of(role, of) + ", says " + std::string(by)));
@@ -380,7 +380,7 @@ void People::add(const std::string& name, Role role, const std::string& of, std:
 void People::remove(const std::string& name, std::string_view by) {
   change(
       [&](PeopleBook& book) {
-        const KeptPerson& person = known(book, name);
+        const StoredUser& person = known(book, name);
         refuse_last_operator(book, person);
         book.people.erase(book.people.begin() + (&person - book.people.data()));
       },
@@ -392,7 +392,7 @@ void People::change_role(const std::string& name, Role role, const std::string& 
   const std::string text(text_of(role));
   change(
       [&](PeopleBook& book) {
-        KeptPerson& person = known(book, name);
+        StoredUser& person = known(book, name);
         if (role == Role::operator_ && !person.password)
           throw Denied("an operator needs a password: give '" + name + "' one first");
         if (role != Role::operator_) refuse_last_operator(book, person);
@@ -408,7 +408,7 @@ void People::set_password(const std::string& name, std::string_view password, st
   const PasswordHash kept = hashed(password);
   change(
       [&](PeopleBook& book) {
-        KeptPerson& person = known(book, name);
+        StoredUser& person = known(book, name);
         person.password = kept;
         person.sessions.clear();
       },
@@ -422,15 +422,15 @@ People::MadeToken People::make_token(const std::string& name, const TokenWish& w
   if (!wish.role && !wish.of.empty()) throw BadRequest("'of' goes with a role: a token without one is as its owner");
   std::string secret = std::string(token_prefix) + fresh_secret();
   const Time made = now(), expires = made + wish.days * ns_per_day;
-  KeptToken token{hash_of_secret(secret), wish.what, {}, {}, made, expires};
+  StoredToken token{hash_of_secret(secret), wish.what, {}, {}, made, expires};
   change(
       [&](PeopleBook& book) {
-        KeptPerson& person = known(book, name);
+        StoredUser& person = known(book, name);
         token.role = wish.role ? std::string(text_of(*wish.role)) : person.role;
         token.of = wish.role ? wish.of : person.of;
         if (person.role != text_of(Role::operator_) && (token.role != person.role || token.of != person.of))
           throw Denied("a token of '" + name + "' reaches what they reach: " + text_of(role_in(person.role), person.of));
-        std::erase_if(person.tokens, [&](const KeptToken& one) { return one.expires <= made; });
+        std::erase_if(person.tokens, [&](const StoredToken& one) { return one.expires <= made; });
         if (person.tokens.size() >= tokens_max) throw Denied("'" + name + "' has 32 tokens: revoke one that is not used");
         person.tokens.push_back(token);
       },
@@ -443,7 +443,7 @@ People::MadeToken People::make_token(const std::string& name, const TokenWish& w
 void People::revoke_token(const std::string& name, const std::string& id, std::string_view by) {
   change(
       [&](PeopleBook& book) {
-        const auto is_it = [&](const KeptToken& token) { return id_of_secret(token.hash) == id; };
+        const auto is_it = [&](const StoredToken& token) { return id_of_secret(token.hash) == id; };
         if (std::erase_if(known(book, name).tokens, is_it) == 0) throw NotFound("'" + name + "' has no token '" + id + "'");
       },
       told("TOKEN_REVOKED", name, "token " + id + " of " + name + " counts no more, says " + std::string(by)));

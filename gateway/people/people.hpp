@@ -136,7 +136,7 @@ class People {
   void change(const Edit& edit, const std::optional<AlertTriggered>& what);
   void drop_told(PeopleBook& book);
 
-  Time end_of(const KeptSession& session);
+  Time end_of(const StoredSession& session);
   void keep_use(PeopleBook& book);
   LetIn begin_session(const std::string& name, const PasswordHash& proven, const std::string& address);
 

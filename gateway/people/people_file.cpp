@@ -58,14 +58,14 @@ OpenFile locked(const std::filesystem::path& file) {
 
 }  // namespace
 
-const KeptPerson* person_in(const PeopleBook& book, std::string_view name) {
+const StoredUser* person_in(const PeopleBook& book, std::string_view name) {
   const auto found = std::lower_bound(book.people.begin(), book.people.end(), name,
-                                      [](const KeptPerson& person, std::string_view wanted) { return person.name < wanted; });
+                                      [](const StoredUser& person, std::string_view wanted) { return person.name < wanted; });
   return found != book.people.end() && found->name == name ? &*found : nullptr;
 }
 
-KeptPerson* person_in(PeopleBook& book, std::string_view name) {
-  return const_cast<KeptPerson*>(person_in(std::as_const(book), name));
+StoredUser* person_in(PeopleBook& book, std::string_view name) {
+  return const_cast<StoredUser*>(person_in(std::as_const(book), name));
 }
 
 PeopleFile::Stamp PeopleFile::stamp() const {

@@ -18,7 +18,7 @@
 namespace tally {
 
 // Of a token and a session only the secret's hash is kept. Roles are texts, as people write them.
-struct KeptToken {
+struct StoredToken {
   std::string hash;
   std::string what;
   std::string role;
@@ -26,37 +26,37 @@ struct KeptToken {
   Time made;
   Time expires;
 };
-BOOST_DESCRIBE_STRUCT(KeptToken, (), (hash, what, role, of, made, expires))
+BOOST_DESCRIBE_STRUCT(StoredToken, (), (hash, what, role, of, made, expires))
 
-struct KeptSession {
+struct StoredSession {
   std::string hash;
   Time made;
   Time used;  // when it was last written down
 };
-BOOST_DESCRIBE_STRUCT(KeptSession, (), (hash, made, used))
+BOOST_DESCRIBE_STRUCT(StoredSession, (), (hash, made, used))
 
-struct KeptPerson {
+struct StoredUser {
   std::string name;
   std::string role;
   std::string of;
   Time since;
   std::optional<Time> last_login;
   std::optional<PasswordHash> password;
-  std::vector<KeptToken> tokens;
-  std::vector<KeptSession> sessions;
+  std::vector<StoredToken> tokens;
+  std::vector<StoredSession> sessions;
 };
-BOOST_DESCRIBE_STRUCT(KeptPerson, (), (name, role, of, since, last_login, password, tokens, sessions))
+BOOST_DESCRIBE_STRUCT(StoredUser, (), (name, role, of, since, last_login, password, tokens, sessions))
 
 struct PeopleBook {
-  std::vector<KeptPerson> people;  // by name
+  std::vector<StoredUser> people;  // by name
   // What nobody could put on record yet, since no console was running; the first has this number.
   std::uint64_t untold_first = 0;
   std::vector<AlertTriggered> untold;
 };
 BOOST_DESCRIBE_STRUCT(PeopleBook, (), (people, untold_first, untold))
 
-const KeptPerson* person_in(const PeopleBook& book, std::string_view name);
-KeptPerson* person_in(PeopleBook& book, std::string_view name);
+const StoredUser* person_in(const PeopleBook& book, std::string_view name);
+StoredUser* person_in(PeopleBook& book, std::string_view name);
 
 class PeopleFile {
  public:

@@ -117,17 +117,17 @@ std::vector<HaltRow> halts_of(const RiskState& state) {
 }
 
 // As it would judge now: at the newest prices.
-RiskState at_present_prices(Reading& reading) {
-  RiskState state = reading.account.states().state<RiskAuthority>(reading.account.account());
-  for (const auto& [product, mark] : reading.account.books().marks)
+RiskState at_present_prices(QueryContext& query) {
+  RiskState state = query.account.states().state<RiskAuthority>(query.account.account());
+  for (const auto& [product, mark] : query.account.books().marks)
     if (const auto known = state.products.find(product); known != state.products.end() && known->second.mark_at <= mark.at)
       RiskAuthority::evolve(state, mark);
   return state;
 }
 
-Keyed<Overview> overview(Reading& reading) {
-  const AccountStatement& all = reading.account.statement();
-  const RiskState& risk = reading.account.states().state<RiskAuthority>(reading.account.account());
+Keyed<Overview> overview(QueryContext& query) {
+  const AccountStatement& all = query.account.statement();
+  const RiskState& risk = query.account.states().state<RiskAuthority>(query.account.account());
   Overview row;
   row.account = all.account;
   row.currency = all.currency;
@@ -139,26 +139,26 @@ Keyed<Overview> overview(Reading& reading) {
   }
   row.investors = static_cast<std::uint32_t>(all.investors.size());
   row.cash = all.conservation.account_cash;
-  reading.account.orders().for_each([&](const OrderView& order) { row.working_orders += is_open(order) ? 1 : 0; });
+  query.account.orders().for_each([&](const OrderView& order) { row.working_orders += is_open(order) ? 1 : 0; });
   for (const PositionCheck& check : all.conservation.positions) row.open_positions += check.account == Quantity{} ? 0 : 1;
   row.open_drifts = static_cast<std::uint32_t>(all.drifts.size());
-  row.stopped_entities = static_cast<std::uint32_t>(reading.account.states().core().stopped.size());
+  row.stopped_entities = static_cast<std::uint32_t>(query.account.states().core().stopped.size());
   row.armed = risk.armed;
   row.halts = halts_of(risk);
   row.halted = !row.halts.empty();
   row.conservation_holds = all.conservation.holds;
   row.difference = all.conservation.difference;
-  for (const auto& [product, mark] : reading.account.books().marks)
+  for (const auto& [product, mark] : query.account.books().marks)
     if (!row.prices_at || *row.prices_at < mark.at) row.prices_at = mark.at;
-  reading.account.happenings().alerts().for_each([&](const AlertRow& alert) {
+  query.account.happenings().alerts().for_each([&](const AlertRow& alert) {
     row.last_alert = alert;
     return false;
   });
   return {{"", std::move(row)}};
 }
 
-Keyed<RiskRow> risk(Reading& reading) {
-  const RiskState state = at_present_prices(reading);
+Keyed<RiskRow> risk(QueryContext& query) {
+  const RiskState state = at_present_prices(query);
   RiskRow row;
   row.armed = state.armed;
   row.halts = halts_of(state);
@@ -178,19 +178,19 @@ Keyed<RiskRow> risk(Reading& reading) {
   return {{"", std::move(row)}};
 }
 
-Keyed<AlertRow> alerts(Reading& reading) {
+Keyed<AlertRow> alerts(QueryContext& query) {
   Keyed<AlertRow> rows;
-  const std::size_t limit = reading.limit();
-  reading.account.happenings().alerts().for_each([&](const AlertRow& alert) {
+  const std::size_t limit = query.limit();
+  query.account.happenings().alerts().for_each([&](const AlertRow& alert) {
     rows.emplace_back(std::to_string(alert.offset) + '.' + std::to_string(alert.number), alert);
     return rows.size() < limit;
   });
   return rows;
 }
 
-Keyed<DriftRow> drifts(Reading& reading) {
+Keyed<DriftRow> drifts(QueryContext& query) {
   Keyed<DriftRow> rows;
-  for (const auto& [number, drift] : reading.account.books().drifts) {
+  for (const auto& [number, drift] : query.account.books().drifts) {
     DriftRow row{number,
                  drift.kind,
                  !drift.resolution,
@@ -212,20 +212,20 @@ Keyed<DriftRow> drifts(Reading& reading) {
   return rows;
 }
 
-Keyed<SpanRow> span(Reading& reading) {
-  return {{"", {{1, reading.account.first_at()}, {reading.account.offset(), reading.account.at()}}}};
+Keyed<SpanRow> span(QueryContext& query) {
+  return {{"", {{1, query.account.first_at()}, {query.account.offset(), query.account.at()}}}};
 }
 
 }  // namespace
 
 std::vector<Read> account_reads() {
   return {
-      read_of<Overview>("", "How the account stands, in one row", Seen::by_nobody_else, false, overview).with_prices(),
-      read_of<RiskRow>("risk", "What risk allows, and how near its limits are", Seen::by_nobody_else, false, risk).with_prices(),
-      read_of<AlertRow>("alerts", "What warned, newest first", Seen::by_nobody_else, true, alerts),
+      read_of<Overview>("", "How the account stands, in one row", Visibility::by_nobody_else, false, overview).with_prices(),
+      read_of<RiskRow>("risk", "What risk allows, and how near its limits are", Visibility::by_nobody_else, false, risk).with_prices(),
+      read_of<AlertRow>("alerts", "What warned, newest first", Visibility::by_nobody_else, true, alerts),
       read_of<DriftRow>("drifts", "Where the provider's books and the account's differ, and what became of it",
-                        Seen::by_nobody_else, true, drifts),
-      read_of<SpanRow>("span", "The first and the last moment that can be looked at", Seen::by_both, false, span),
+                        Visibility::by_nobody_else, true, drifts),
+      read_of<SpanRow>("span", "The first and the last moment that can be looked at", Visibility::by_both, false, span),
   };
 }
 

@@ -45,20 +45,20 @@ struct HistoryRow {
 BOOST_DESCRIBE_STRUCT(HistoryRow, (), (offset, number, at, said, message, topic, body))
 
 // Whose an entity is. Only investors and their subscriptions are anybody's.
-Owner owner_of(Reading& reading, const EntityRef& entity) {
+Owner owner_of(QueryContext& query, const EntityRef& entity) {
   if (entity.kind == EntityKind::investor) return {Role::investor, entity.key.text()};
   if (entity.kind != EntityKind::subscription) return {};
-  const auto& state = reading.account.states().state<Subscription>(entity.key);
-  return {reading.who.role, reading.who.role == Role::provider ? state.source.text() : state.investor.text()};
+  const auto& state = query.account.states().state<Subscription>(entity.key);
+  return {query.who.role, query.who.role == Role::provider ? state.source.text() : state.investor.text()};
 }
 
 // What a running node adds to what the journal says, by entity.
-std::map<std::string, boost::json::object> live_rows(const Reading& reading) {
+std::map<std::string, boost::json::object> live_rows(const QueryContext& query) {
   std::map<std::string, boost::json::object> rows;
-  if (!reading.now) return rows;
+  if (!query.now) return rows;
   try {
-    const std::string account(reading.account.account().text());
-    const boost::json::object answer = reading.node.ask({{"op", "tree"}, {"shard", account}}, account);
+    const std::string account(query.account.account().text());
+    const boost::json::object answer = query.node.ask({{"op", "tree"}, {"shard", account}}, account);
     for (const boost::json::value& row : answer.at("rows").as_array()) {
       const std::string path(row.at("path").as_string());
       const std::size_t kind = path.rfind('/', path.rfind('/') - 1);  // keys may hold slashes, but entities here do not
@@ -70,24 +70,24 @@ std::map<std::string, boost::json::object> live_rows(const Reading& reading) {
 }
 
 // Entries that a stopped one has not taken; null where it is not stopped.
-const std::vector<Offset>* waiting_for(Reading& reading, const EntityRef& entity) {
-  const auto& stopped = reading.account.states().core().stopped;
+const std::vector<Offset>* waiting_for(QueryContext& query, const EntityRef& entity) {
+  const auto& stopped = query.account.states().core().stopped;
   const auto found = stopped.find(entity);
   return found == stopped.end() ? nullptr : &found->second;
 }
 
-Keyed<ActorRow> actors(Reading& reading) {
+Keyed<ActorRow> actors(QueryContext& query) {
   Keyed<ActorRow> rows;
-  const auto live = live_rows(reading);
-  const auto kind = reading.named.given("kind");
-  for (const auto& [entity, life] : reading.account.happenings().lives()) {
+  const auto live = live_rows(query);
+  const auto kind = query.named.given("kind");
+  for (const auto& [entity, life] : query.account.happenings().lives()) {
     if (kind && *kind != shape::enumerator_name(entity.kind)) continue;
-    if (!reading.sees_all() && !may_see(reading.who, owner_of(reading, entity))) continue;
-    const std::vector<Offset>* waiting = waiting_for(reading, entity);
+    if (!query.sees_all() && !may_see(query.who, owner_of(query, entity))) continue;
+    const std::vector<Offset>* waiting = waiting_for(query, entity);
     ActorRow row{entity,
                  entity.kind,
                  std::string(entity.key.text()),
-                 reading.now ? "running" : "at rest",
+                 query.now ? "running" : "at rest",
                  life.restarts,
                  life.version,
                  waiting ? waiting->size() : 0,
@@ -105,42 +105,42 @@ Keyed<ActorRow> actors(Reading& reading) {
 }
 
 // As it was named, where there is such an entity and the one who asks may know of it. What nobody has is not made.
-EntityRef named_entity(Reading& reading) {
-  const std::string name = reading.named.text("kind") + '/' + reading.named.text("key");
-  for (const auto& [entity, life] : reading.account.happenings().lives())
-    if (text_of(entity) == name && (reading.sees_all() || may_see(reading.who, owner_of(reading, entity)))) return entity;
+EntityRef named_entity(QueryContext& query) {
+  const std::string name = query.named.text("kind") + '/' + query.named.text("key");
+  for (const auto& [entity, life] : query.account.happenings().lives())
+    if (text_of(entity) == name && (query.sees_all() || may_see(query.who, owner_of(query, entity)))) return entity;
   throw NotFound("there is no actor '" + name + "' (they are written kind/key, as actors lists them)");
 }
 
-Keyed<ActorState> state(Reading& reading) {
-  const EntityRef entity = named_entity(reading);
-  const std::vector<Offset>* waiting = waiting_for(reading, entity);
+Keyed<ActorState> state(QueryContext& query) {
+  const EntityRef entity = named_entity(query);
+  const std::vector<Offset>* waiting = waiting_for(query, entity);
   return {{"",
-           {entity, reading.account.states().state_json_of(entity), waiting != nullptr,
-            waiting ? *waiting : std::vector<Offset>{}, reading.account.happenings().lives().at(entity).last}}};
+           {entity, query.account.states().state_json_of(entity), waiting != nullptr,
+            waiting ? *waiting : std::vector<Offset>{}, query.account.happenings().lives().at(entity).last}}};
 }
 
-std::vector<Offset> newest_entries(const Reading& reading, const EntityRef& entity, std::size_t count) {
+std::vector<Offset> newest_entries(const QueryContext& query, const EntityRef& entity, std::size_t count) {
   std::vector<Offset> offsets;
-  const std::string account(reading.account.account().text());
+  const std::string account(query.account.account().text());
   const boost::json::object said =
-      reading.node.ask({{"op", "history"}, {"shard", account}, {"entity", text_of(entity)}, {"count", count}}, account);
+      query.node.ask({{"op", "history"}, {"shard", account}, {"entity", text_of(entity)}, {"count", count}}, account);
   for (const boost::json::value& offset : said.at("offsets").as_array()) offsets.push_back(offset.to_number<Offset>());
   return offsets;
 }
 
-Keyed<HistoryRow> history(Reading& reading) {
-  const EntityRef entity = named_entity(reading);
+Keyed<HistoryRow> history(QueryContext& query) {
+  const EntityRef entity = named_entity(query);
   Keyed<HistoryRow> rows;
-  const std::size_t limit = reading.named.number("limit", 50, 200);
-  const std::vector<Offset> offsets = newest_entries(reading, entity, reading.now ? limit : 1'000);
+  const std::size_t limit = query.named.number("limit", 50, 200);
+  const std::vector<Offset> offsets = newest_entries(query, entity, query.now ? limit : 1'000);
   for (auto offset = offsets.rbegin(); offset != offsets.rend() && rows.size() < limit; ++offset) {
-    if (*offset > reading.account.offset()) continue;
-    for (const EntryPtr& entry : reading.node.read(reading.account.account(), *offset, 1))
+    if (*offset > query.account.offset()) continue;
+    for (const EntryPtr& entry : query.node.read(query.account.account(), *offset, 1))
       for (std::uint32_t number = 0; number < entry->events.size(); ++number) {
         const Event& event = entry->events[number];
         const bool said = event.stream == entity;
-        if (!said && (!reading.sees_all() || event.stream.kind == entity.kind)) continue;  // what it heard may be of others
+        if (!said && (!query.sees_all() || event.stream.kind == entity.kind)) continue;  // what it heard may be of others
         rows.push_back({std::to_string(entry->offset) + '.' + std::to_string(number),
                         {entry->offset, number, entry->at, said, std::string(row_of(event.body).name),
                          std::string(topic_of(event.body)), to_json(event.body)}});
@@ -154,9 +154,9 @@ Keyed<HistoryRow> history(Reading& reading) {
 std::vector<Read> actor_reads() {
   const Parameter kind{"kind", "only actors of this kind, e.g. subscription"};
   return {
-      read_of<ActorRow>("actors", "Every actor, and how it is", Seen::by_investors, true, actors, {kind}).each(1'000),
-      read_of<ActorState>("actors/{kind}/{key}", "What an actor knows, and what restarted it", Seen::by_investors, false, state),
-      read_of<HistoryRow>("actors/{kind}/{key}/history", "What an actor heard and said, newest first", Seen::by_investors, true,
+      read_of<ActorRow>("actors", "Every actor, and how it is", Visibility::by_investors, true, actors, {kind}).each(1'000),
+      read_of<ActorState>("actors/{kind}/{key}", "What an actor knows, and what restarted it", Visibility::by_investors, false, state),
+      read_of<HistoryRow>("actors/{kind}/{key}/history", "What an actor heard and said, newest first", Visibility::by_investors, true,
                           history),
   };
 }

@@ -53,10 +53,10 @@ EventRow row_of(const Entry& entry, std::uint32_t number) {
 }
 
 // All of them: the node answers as much as is good for it at a time.
-std::vector<EntryPtr> entries_between(const Reading& reading, Offset from, Offset to) {
+std::vector<EntryPtr> entries_between(const QueryContext& query, Offset from, Offset to) {
   std::vector<EntryPtr> all;
   while (from <= to) {
-    const auto piece = reading.node.read(reading.account.account(), from, to - from + 1);
+    const auto piece = query.node.read(query.account.account(), from, to - from + 1);
     if (piece.empty()) break;
     all.insert(all.end(), piece.begin(), piece.end());
     from = all.back()->offset + 1;
@@ -64,21 +64,21 @@ std::vector<EntryPtr> entries_between(const Reading& reading, Offset from, Offse
   return all;
 }
 
-Keyed<EventRow> entries(Reading& reading) {
+Keyed<EventRow> entries(QueryContext& query) {
   Keyed<EventRow> rows;
-  const Offset last = reading.account.offset();
-  const std::size_t limit = reading.limit();
-  const auto topic = reading.named.given("topic");
+  const Offset last = query.account.offset();
+  const std::size_t limit = query.limit();
+  const auto topic = query.named.given("topic");
   std::optional<TopicFilter> filter;
   try {
     if (topic) filter = topic_filter_of(*topic);
   } catch (const std::invalid_argument& error) {
     throw BadRequest(std::string("topic: ") + error.what());
   }
-  const Offset before = reading.named.number("before", last + 1, UINT64_MAX);
+  const Offset before = query.named.number("before", last + 1, UINT64_MAX);
   for (Offset to = std::min(last, before - 1), looked = 0; to > 0 && rows.size() < limit && looked < looked_through;) {
     const Offset from = to > 256 ? to - 255 : 1;
-    const std::vector<EntryPtr> piece = entries_between(reading, from, to);
+    const std::vector<EntryPtr> piece = entries_between(query, from, to);
     for (auto entry = piece.rbegin(); entry != piece.rend() && rows.size() < limit; ++entry)
       for (std::uint32_t number = 0; number < (*entry)->events.size(); ++number)
         if (!filter || filter->takes((*entry)->events[number].body))
@@ -89,16 +89,16 @@ Keyed<EventRow> entries(Reading& reading) {
   return rows;
 }
 
-EntryPtr entry_at(const Reading& reading, Offset offset) {
-  const auto found = reading.node.read(reading.account.account(), offset, 1);
+EntryPtr entry_at(const QueryContext& query, Offset offset) {
+  const auto found = query.node.read(query.account.account(), offset, 1);
   return found.empty() ? nullptr : found.front();
 }
 
 // An actor's step may have decided much: what began a chain is its first event.
-std::vector<EventRow> causes_of(const Reading& reading, const Entry& entry) {
+std::vector<EventRow> causes_of(const QueryContext& query, const Entry& entry) {
   std::vector<EventRow> causes;
   for (Offset offset = entry.causation; offset != 0 && causes.size() < followed_max;) {
-    const EntryPtr cause = entry_at(reading, offset);
+    const EntryPtr cause = entry_at(query, offset);
     if (!cause || cause->events.empty()) break;
     causes.insert(causes.begin(), row_of(*cause, 0));
     offset = cause->causation;
@@ -106,17 +106,17 @@ std::vector<EventRow> causes_of(const Reading& reading, const Entry& entry) {
   return causes;
 }
 
-Keyed<EntryStory> story(Reading& reading) {
-  const Offset last = reading.account.offset();
-  const Offset offset = reading.named.number("entry", 0, UINT64_MAX);
-  const EntryPtr entry = offset == 0 || offset > last ? nullptr : entry_at(reading, offset);
+Keyed<EntryStory> story(QueryContext& query) {
+  const Offset last = query.account.offset();
+  const Offset offset = query.named.number("entry", 0, UINT64_MAX);
+  const EntryPtr entry = offset == 0 || offset > last ? nullptr : entry_at(query, offset);
   if (!entry) throw NotFound("there is no entry " + std::to_string(offset) + ": the last one is " + std::to_string(last));
   EntryStory story;
   story.events_in_all = entry->events.size();
   for (std::uint32_t number = 0; number < std::min(entry->events.size(), events_max); ++number)
     story.events.push_back(row_of(*entry, number));
-  story.causes = causes_of(reading, *entry);
-  for (const EntryPtr& later : entries_between(reading, offset + 1, std::min(last, offset + followed_through))) {
+  story.causes = causes_of(query, *entry);
+  for (const EntryPtr& later : entries_between(query, offset + 1, std::min(last, offset + followed_through))) {
     if (later->causation != offset || later->events.empty()) continue;
     story.more_followed = story.followed.size() == followed_max;
     if (story.more_followed) break;
@@ -129,9 +129,9 @@ Keyed<EntryStory> story(Reading& reading) {
 
 std::vector<Read> journal_reads() {
   return {
-      read_of<EventRow>("entries", "The journal, newest first", Seen::by_nobody_else, true, entries,
+      read_of<EventRow>("entries", "The journal, newest first", Visibility::by_nobody_else, true, entries,
                         {{"topic", "only these, e.g. order.*"}, {"before", "only entries before this offset"}}),
-      read_of<EntryStory>("entries/{entry}", "One entry in full, what caused it and what followed", Seen::by_nobody_else, false,
+      read_of<EntryStory>("entries/{entry}", "One entry in full, what caused it and what followed", Visibility::by_nobody_else, false,
                           story)
           .each(1'000),
   };

@@ -91,10 +91,10 @@ struct PriceRow {
 };
 BOOST_DESCRIBE_STRUCT(PriceRow, (), (product, price, source, at))
 
-Keyed<InvestorRow> investors(Reading& reading) {
+Keyed<InvestorRow> investors(QueryContext& query) {
   Keyed<InvestorRow> rows;
-  const auto only = reading.investor();
-  for (const InvestorStatement& one : reading.account.statement().investors)
+  const auto only = query.investor();
+  for (const InvestorStatement& one : query.account.statement().investors)
     if (!only || *only == one.investor.text())
       rows.push_back(
           {text(one.investor),
@@ -103,24 +103,24 @@ Keyed<InvestorRow> investors(Reading& reading) {
   return rows;
 }
 
-Keyed<StatementRow> statement(Reading& reading) {
-  const AccountStatement& all = reading.account.statement();
-  const std::string investor = *reading.investor();
+Keyed<StatementRow> statement(QueryContext& query) {
+  const AccountStatement& all = query.account.statement();
+  const std::string investor = *query.investor();
   const auto one = std::ranges::find(all.investors, investor, [](const InvestorStatement& row) { return row.investor.text(); });
   if (one == all.investors.end()) throw NotFound("there is no investor '" + investor + "'");
   return {{"", {*one, all.currency}}};
 }
 
-Keyed<WorthRow> worth(Reading& reading) {
+Keyed<WorthRow> worth(QueryContext& query) {
   Keyed<WorthRow> rows;
-  for (const WorthRow& point : reading.account.worth().points(reading.investor()))
+  for (const WorthRow& point : query.account.worth().points(query.investor()))
     rows.emplace_back(exact_iso_time(point.at), point);
   return rows;
 }
 
 // An investor is told by which rule something was not traded, not with which numbers of the account.
-IntentRow as_seen(const Reading& reading, IntentRow row) {
-  if (!reading.sees_all()) row.why.clear();
+IntentRow as_seen(const QueryContext& query, IntentRow row) {
+  if (!query.sees_all()) row.why.clear();
   return row;
 }
 
@@ -145,34 +145,34 @@ HoldingRow holding_of(SubscriptionId id, const Subscription::State& state) {
   return row;
 }
 
-Keyed<HoldingRow> subscriptions(Reading& reading) {
+Keyed<HoldingRow> subscriptions(QueryContext& query) {
   Keyed<HoldingRow> rows;
-  const auto only = reading.investor();
-  const auto source = reading.source();
-  reading.account.states().for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
+  const auto only = query.investor();
+  const auto source = query.source();
+  query.account.states().for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
     if (state.investor.empty() || (only && *only != state.investor.text()) || (source && *source != state.source.text())) return;
     rows.emplace_back(text(key), holding_of(SubscriptionId(key), state));
   });
   std::map<SubscriptionId, HoldingRow*> wanted;
   for (auto& [key, row] : rows) wanted[row.subscription] = &row;
-  reading.account.happenings().intents().for_each([&](const IntentRow& intent) {
+  query.account.happenings().intents().for_each([&](const IntentRow& intent) {
     const auto row = wanted.find(intent.subscription);
     if (row != wanted.end()) {
-      row->second->intent = as_seen(reading, intent);
+      row->second->intent = as_seen(query, intent);
       wanted.erase(row);
     }
     return !wanted.empty();
   });
-  const auto& stopped = reading.account.states().core().stopped;
+  const auto& stopped = query.account.states().core().stopped;
   for (auto& [key, row] : rows)
     row.actor_state = stopped.contains({EntityKind::subscription, row.subscription.symbol()}) ? "stopped" : "running";
   return rows;
 }
 
-Keyed<PositionRow> positions(Reading& reading) {
+Keyed<PositionRow> positions(QueryContext& query) {
   Keyed<PositionRow> rows;
-  const AccountBooks& books = reading.account.books();
-  for (const PositionCheck& check : reading.account.statement().conservation.positions) {
+  const AccountBooks& books = query.account.books();
+  for (const PositionCheck& check : query.account.statement().conservation.positions) {
     PositionRow row{check.product, check.subscriptions, check.account, {}, {}, {}, 1};
     if (const auto product = books.products.find(check.product); product != books.products.end())
       row.multiplier = static_cast<std::uint64_t>(product->second.multiplier);
@@ -190,15 +190,15 @@ bool is_own(const Principal& who, const Subscription::State& state) {
   return may_see(who, {Role::investor, state.investor.text()}) || may_see(who, {Role::provider, state.source.text()});
 }
 
-Keyed<PriceRow> prices(Reading& reading) {
+Keyed<PriceRow> prices(QueryContext& query) {
   std::set<ProductId> own;  // whoever sees only his own sees the prices of what he trades
-  if (!reading.sees_all())
-    reading.account.states().for_each<Subscription>([&](Symbol, const Subscription::State& state) {
-      if (is_own(reading.who, state)) own.insert(state.product);
+  if (!query.sees_all())
+    query.account.states().for_each<Subscription>([&](Symbol, const Subscription::State& state) {
+      if (is_own(query.who, state)) own.insert(state.product);
     });
   Keyed<PriceRow> rows;
-  for (const auto& [product, mark] : reading.account.books().marks)
-    if (reading.sees_all() || own.contains(product)) rows.push_back({text(product), {product, mark.price, mark.source, mark.at}});
+  for (const auto& [product, mark] : query.account.books().marks)
+    if (query.sees_all() || own.contains(product)) rows.push_back({text(product), {product, mark.price, mark.source, mark.at}});
   return rows;
 }
 
@@ -208,20 +208,20 @@ std::vector<Read> money_reads() {
   const Parameter investor{"investor", "only this one's"};
   const Parameter source{"source", "only what follows this one"};
   return {
-      read_of<InvestorRow>("investors", "What each investor has", Seen::by_investors, true, investors).with_prices(),
+      read_of<InvestorRow>("investors", "What each investor has", Visibility::by_investors, true, investors).with_prices(),
       read_of<StatementRow>("investors/{investor}/statement", "What an investor has, where it lies, and what it is worth",
-                            Seen::by_investors, false, statement)
+                            Visibility::by_investors, false, statement)
           .with_prices(),
-      read_of<WorthRow>("investors/{investor}/worth", "What an investor was worth over time, oldest first", Seen::by_investors,
+      read_of<WorthRow>("investors/{investor}/worth", "What an investor was worth over time, oldest first", Visibility::by_investors,
                         true, worth),
-      read_of<WorthRow>("worth", "What all investors together were worth over time, oldest first", Seen::by_nobody_else, true,
+      read_of<WorthRow>("worth", "What all investors together were worth over time, oldest first", Visibility::by_nobody_else, true,
                         worth),
-      read_of<HoldingRow>("subscriptions", "Terms and positions of subscriptions, and what led to them", Seen::by_investors, true,
+      read_of<HoldingRow>("subscriptions", "Terms and positions of subscriptions, and what led to them", Visibility::by_investors, true,
                           subscriptions, {investor, source}),
       read_of<PositionRow>("positions", "Positions by product: what subscriptions hold, and what the provider confirmed",
-                           Seen::by_nobody_else, true, positions)
+                           Visibility::by_nobody_else, true, positions)
           .with_prices(),
-      read_of<PriceRow>("prices", "The last price of each product, by which everything is valued", Seen::by_both, true, prices)
+      read_of<PriceRow>("prices", "The last price of each product, by which everything is valued", Visibility::by_both, true, prices)
           .with_prices(),
   };
 }

@@ -32,14 +32,14 @@ std::optional<std::string> Named::given(const std::string& name) const {
   return value.empty() ? std::nullopt : std::optional(value);
 }
 
-std::optional<std::string> Reading::investor() const {
+std::optional<std::string> QueryContext::investor() const {
   auto named_one = named.given("investor");
   if (who.role != Role::investor) return named_one;
   if (named_one && *named_one != who.of) throw NotFound("there is no investor '" + *named_one + "'");
   return who.of;
 }
 
-std::optional<std::string> Reading::source() const {
+std::optional<std::string> QueryContext::source() const {
   auto named_one = named.given("source");
   if (who.role != Role::provider) return named_one;
   if (named_one && *named_one != who.of) throw NotFound("there is no source '" + *named_one + "'");
@@ -48,8 +48,8 @@ std::optional<std::string> Reading::source() const {
 
 bool may_read(const Read& read, Role role) {
   const auto seen = static_cast<std::uint8_t>(read.seen);
-  if (role == Role::investor) return (seen & static_cast<std::uint8_t>(Seen::by_investors)) != 0;
-  if (role == Role::provider) return (seen & static_cast<std::uint8_t>(Seen::by_providers)) != 0;
+  if (role == Role::investor) return (seen & static_cast<std::uint8_t>(Visibility::by_investors)) != 0;
+  if (role == Role::provider) return (seen & static_cast<std::uint8_t>(Visibility::by_providers)) != 0;
   return true;
 }
 

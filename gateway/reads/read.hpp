@@ -32,7 +32,7 @@ class Named {
   std::map<std::string, std::string> values_;
 };
 
-struct Reading {
+struct QueryContext {
   AccountMirror& account;     // as of the moment that was asked for
   const RemoteJournal& node;  // for what only the journal or a running node can tell
   const Principal& who;
@@ -61,16 +61,16 @@ struct Parameter {
 };
 
 // Beside operators and auditors, who see everything.
-enum class Seen : std::uint8_t { by_nobody_else = 0, by_investors = 1, by_providers = 2, by_both = 3 };
+enum class Visibility : std::uint8_t { by_nobody_else = 0, by_investors = 1, by_providers = 2, by_both = 3 };
 
 struct Read {
   std::string path;  // below an account: "investors/{investor}/statement"
   std::string what;  // for a person
-  Seen seen = Seen::by_nobody_else;
+  Visibility seen = Visibility::by_nobody_else;
   bool list = true;  // else one row
   api::TypePtr row;
   std::vector<Parameter> parameters{};
-  std::function<Rows(Reading&)> rows;
+  std::function<Rows(QueryContext&)> rows;
   bool by_prices = false;  // changes with prices, too, not with entries alone
   bool now_only = false;   // a running node tells it: there is no past of it
   int pause_ms = 60;       // between two looks for whoever watches it
@@ -103,7 +103,7 @@ std::vector<Read> strategy_reads();
 
 // A read of one type of row: the function gives pairs of key and row.
 template <class Row>
-Read read_of(std::string path, std::string what, Seen seen, bool list, std::function<Keyed<Row>(Reading&)> rows,
+Read read_of(std::string path, std::string what, Visibility seen, bool list, std::function<Keyed<Row>(QueryContext&)> rows,
              std::vector<Parameter> parameters = {}) {
   return {std::move(path),
           std::move(what),
@@ -111,9 +111,9 @@ Read read_of(std::string path, std::string what, Seen seen, bool list, std::func
           list,
           api::type_of<Row>(),
           std::move(parameters),
-          [rows = std::move(rows)](Reading& reading) {
+          [rows = std::move(rows)](QueryContext& query) {
             Rows out;
-            for (auto& [key, row] : rows(reading)) out.push_back({key, api::json_of(row)});
+            for (auto& [key, row] : rows(query)) out.push_back({key, api::json_of(row)});
             return out;
           }};
 }

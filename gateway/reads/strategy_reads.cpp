@@ -22,34 +22,34 @@ struct StrategySource {
 BOOST_DESCRIBE_STRUCT(StrategySource, (), (file, text, version, taken, fired))
 
 // As the node tells it: the same rows as `tally strategy list --json`.
-Rows strategies(Reading& reading) {
+Rows strategies(QueryContext& query) {
   Rows rows;
-  const boost::json::object told = reading.node.ask({{"op", "strategies"}}, std::string(reading.account.account().text()));
+  const boost::json::object told = query.node.ask({{"op", "strategies"}}, std::string(query.account.account().text()));
   for (const boost::json::value& row : told.at("strategies").as_array())
     rows.push_back({std::string(row.at("strategy").as_string()), row});
   return rows;
 }
 
 // As the node tells them: the same rows as `tally model list --json`.
-Rows models(Reading& reading) {
+Rows models(QueryContext& query) {
   Rows rows;
-  const boost::json::object told = reading.node.ask({{"op", "models"}}, std::string(reading.account.account().text()));
+  const boost::json::object told = query.node.ask({{"op", "models"}}, std::string(query.account.account().text()));
   for (const boost::json::value& row : told.at("models").as_array())
     rows.push_back({std::string(row.at("model").as_string()), row});
   return rows;
 }
 
-Keyed<StrategySource> source(Reading& reading) {
-  const std::string name = reading.named.text("strategy");
+Keyed<StrategySource> source(QueryContext& query) {
+  const std::string name = query.named.text("strategy");
   const boost::json::object told =
-      reading.node.ask({{"op", "strategy_source"}, {"strategy", name}}, std::string(reading.account.account().text()));
+      query.node.ask({{"op", "strategy_source"}, {"strategy", name}}, std::string(query.account.account().text()));
   StrategySource row{std::string(told.at("file").as_string()),
                      std::string(told.at("text").as_string()),
                      told.at("version").to_number<std::uint64_t>(),
                      told.at("taken").as_bool(),
                      {}};
   const boost::json::object& lines = told.at("lines").as_object();
-  for (const auto& [key, decision] : reading.account.happenings().decisions()) {
+  for (const auto& [key, decision] : query.account.happenings().decisions()) {
     if (key.first.text() != name) continue;
     FiredRow fired{decision, {}};
     const boost::json::value* role = row.taken && decision.version == row.version ? lines.if_contains(decision.role) : nullptr;
@@ -66,7 +66,7 @@ std::vector<Read> strategy_reads() {
   return {
       Read{"strategies",
            "The strategies that the node runs",
-           Seen::by_nobody_else,
+           Visibility::by_nobody_else,
            true,
            api::type_of<boost::json::value>(),
            {},
@@ -75,7 +75,7 @@ std::vector<Read> strategy_reads() {
           .each(1'000),
       Read{"models",
            "The models that advise strategies: what they say, what they withheld, and how they do",
-           Seen::by_nobody_else,
+           Visibility::by_nobody_else,
            true,
            api::type_of<boost::json::value>(),
            {},
@@ -83,7 +83,7 @@ std::vector<Read> strategy_reads() {
           .of_now()
           .each(1'000),
       read_of<StrategySource>("strategies/{strategy}", "The file of a strategy, and the lines that decided last",
-                              Seen::by_nobody_else, false, source)
+                              Visibility::by_nobody_else, false, source)
           .of_now()
           .each(1'000),
   };

@@ -111,10 +111,10 @@ Target target_of(std::string_view path, std::string_view query, const Principal&
   throw missing();
 }
 
-Told read_now(const Target& target, Mirrors& mirrors) {
+QueryResult read_now(const Target& target, Mirrors& mirrors) {
   return mirrors.with(target.account, target.moment, [&](AccountMirror& account) {
-    Reading reading{account, mirrors.journal(), target.who, target.named, target.moment.now()};
-    return Told{target.read->rows(reading), account.offset(), account.at()};
+    QueryContext reading{account, mirrors.journal(), target.who, target.named, target.moment.now()};
+    return QueryResult{target.read->rows(reading), account.offset(), account.at()};
   });
 }
 

@@ -22,13 +22,13 @@ struct Target {
 // `path` as in "/v1/accounts/demo/orders?open=true". Throws NotFound (no such path, or none for this role) and BadRequest.
 Target target_of(std::string_view path, std::string_view query, const Principal& who, const Mirrors& mirrors);
 
-struct Told {
+struct QueryResult {
   Rows rows;
   Offset offset = 0;
   Time at;
 };
 // Reads it. Throws Failure.
-Told read_now(const Target& target, Mirrors& mirrors);
+QueryResult read_now(const Target& target, Mirrors& mirrors);
 
 // "a%20b" as "a b"; throws BadRequest on what is no such text.
 std::string unescaped(std::string_view text);

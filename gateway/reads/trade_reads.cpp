@@ -28,13 +28,13 @@ BOOST_DESCRIBE_STRUCT(OrderRow, (),
                       (order, batch, product, side, type, quantity, cumulative, leaves, average_price, fees, status, reason,
                        venue_order, commanded_at, offset))
 
-Keyed<OrderRow> venue_orders(Reading& reading) {
+Keyed<OrderRow> venue_orders(QueryContext& query) {
   Keyed<OrderRow> rows;
-  const bool open_only = reading.named.flag("open");
-  const auto product = reading.named.given("product");
-  const std::size_t limit = reading.limit();
+  const bool open_only = query.named.flag("open");
+  const auto product = query.named.given("product");
+  const std::size_t limit = query.limit();
   std::vector<const OrderView*> newest;
-  reading.account.orders().for_each([&](const OrderView& order) {
+  query.account.orders().for_each([&](const OrderView& order) {
     if ((!open_only || is_open(order)) && (!product || *product == order.batch.product.text())) newest.push_back(&order);
   });
   for (auto order = newest.rbegin(); order != newest.rend() && rows.size() < limit; ++order) {
@@ -46,13 +46,13 @@ Keyed<OrderRow> venue_orders(Reading& reading) {
   return rows;
 }
 
-Keyed<FillRow> fills(Reading& reading) {
+Keyed<FillRow> fills(QueryContext& query) {
   Keyed<FillRow> rows;
-  const auto investor = reading.investor();
-  const auto source = reading.source();
-  const auto subscription = reading.named.given("subscription"), product = reading.named.given("product");
-  const std::size_t limit = reading.limit();
-  reading.account.happenings().fills().for_each([&](const FillRow& fill) {
+  const auto investor = query.investor();
+  const auto source = query.source();
+  const auto subscription = query.named.given("subscription"), product = query.named.given("product");
+  const std::size_t limit = query.limit();
+  query.account.happenings().fills().for_each([&](const FillRow& fill) {
     const bool wanted = (!investor || *investor == fill.investor.text()) && (!source || *source == fill.source.text()) &&
                         (!subscription || *subscription == fill.subscription.text()) &&
                         (!product || *product == fill.product.text());
@@ -62,30 +62,30 @@ Keyed<FillRow> fills(Reading& reading) {
   return rows;
 }
 
-Keyed<IntentRow> intents(Reading& reading) {
+Keyed<IntentRow> intents(QueryContext& query) {
   Keyed<IntentRow> rows;
-  const auto investor = reading.investor();
-  const auto source = reading.source();
-  const auto subscription = reading.named.given("subscription");
-  const std::size_t limit = reading.limit();
-  reading.account.happenings().intents().for_each([&](const IntentRow& intent) {
+  const auto investor = query.investor();
+  const auto source = query.source();
+  const auto subscription = query.named.given("subscription");
+  const std::size_t limit = query.limit();
+  query.account.happenings().intents().for_each([&](const IntentRow& intent) {
     const bool wanted = (!investor || *investor == intent.investor.text()) && (!source || *source == intent.source.text()) &&
                         (!subscription || *subscription == intent.subscription.text());
     if (wanted) {
       rows.emplace_back(text_of(intent.intent), intent);
-      if (!reading.sees_all()) rows.back().second.why.clear();  // it may name sums of the whole account
+      if (!query.sees_all()) rows.back().second.why.clear();  // it may name sums of the whole account
     }
     return rows.size() < limit;
   });
   return rows;
 }
 
-Keyed<SignalRow> signals(Reading& reading) {
+Keyed<SignalRow> signals(QueryContext& query) {
   Keyed<SignalRow> rows;
-  const auto source = reading.source();
-  const auto product = reading.named.given("product");
-  const std::size_t limit = reading.limit();
-  reading.account.happenings().signals().for_each([&](const SignalRow& signal) {
+  const auto source = query.source();
+  const auto product = query.named.given("product");
+  const std::size_t limit = query.limit();
+  query.account.happenings().signals().for_each([&](const SignalRow& signal) {
     if ((!source || *source == signal.source.text()) && (!product || *product == signal.product.text()))
       rows.emplace_back(std::to_string(signal.offset) + '.' + std::string(signal.product.text()), signal);
     return rows.size() < limit;
@@ -94,9 +94,9 @@ Keyed<SignalRow> signals(Reading& reading) {
 }
 
 // One of the wishes that are known by heart; else it is looked for in the journal.
-const IntentRow* known(const Reading& reading, const std::string& name) {
+const IntentRow* known(const QueryContext& query, const std::string& name) {
   const IntentRow* found = nullptr;
-  reading.account.happenings().intents().for_each([&](const IntentRow& intent) {
+  query.account.happenings().intents().for_each([&](const IntentRow& intent) {
     if (text_of(intent.intent) == name) found = &intent;
     return !found;
   });
@@ -105,7 +105,7 @@ const IntentRow* known(const Reading& reading, const std::string& name) {
 
 // What an investor is told of a wish: what it wanted and what it got, without the batch, the order and the fill, which are
 // others', too.
-IntentTrace own_trace(const Reading& reading, const IntentRow& intent) {
+IntentTrace own_trace(const QueryContext& query, const IntentRow& intent) {
   IntentTrace trace;
   trace.intent = intent.intent;
   trace.investor = intent.investor;
@@ -123,7 +123,7 @@ IntentTrace own_trace(const Reading& reading, const IntentRow& intent) {
                           "execution intent",
                           {{intent.offset, intent.at, "IntentCreated", wanted + ", sized at " + intent.price.text(), "", {}}}});
   TraceStage got{"S05", "provider event", {}};
-  reading.account.happenings().fills().for_each([&](const FillRow& fill) {
+  query.account.happenings().fills().for_each([&](const FillRow& fill) {
     if (fill.intent == intent.intent)
       got.records.insert(got.records.begin(), {fill.offset,
                                                fill.at,
@@ -147,13 +147,13 @@ IntentTrace own_trace(const Reading& reading, const IntentRow& intent) {
   return trace;
 }
 
-Keyed<IntentTrace> trace(Reading& reading) {
-  const std::string name = reading.named.text("subscription") + '#' + reading.named.text("number");
-  const IntentRow* intent = known(reading, name);
+Keyed<IntentTrace> trace(QueryContext& query) {
+  const std::string name = query.named.text("subscription") + '#' + query.named.text("number");
+  const IntentRow* intent = known(query, name);
   const auto missing = [&] { return NotFound("there is no intent '" + name + "'"); };
-  if (!reading.sees_all()) {
-    if (!intent || !may_see(reading.who, {Role::investor, intent->investor.text()})) throw missing();
-    return {{"", own_trace(reading, *intent)}};
+  if (!query.sees_all()) {
+    if (!intent || !may_see(query.who, {Role::investor, intent->investor.text()})) throw missing();
+    return {{"", own_trace(query, *intent)}};
   }
   IntentId id;
   try {
@@ -162,9 +162,9 @@ Keyed<IntentTrace> trace(Reading& reading) {
     throw missing();
   }
   const Offset from = intent ? intent->offset : 1;
-  auto found = traces(reading.node, reading.account.account(), id, from, std::min(reading.account.offset(), from + traced_max));
+  auto found = traces(query.node, query.account.account(), id, from, std::min(query.account.offset(), from + traced_max));
   if (found.empty()) throw missing();
-  found.front().venue = reading.account.books().account.venue;
+  found.front().venue = query.account.books().account.venue;
   return {{"", std::move(found.front())}};
 }
 
@@ -174,15 +174,15 @@ std::vector<Read> trade_reads() {
   const Parameter investor{"investor", "only this one's"}, source{"source", "only what follows this one"};
   const Parameter subscription{"subscription", "only this one's"}, product{"product", "only this one"};
   return {
-      read_of<SignalRow>("signals", "What signal sources said, newest first", Seen::by_providers, true, signals,
+      read_of<SignalRow>("signals", "What signal sources said, newest first", Visibility::by_providers, true, signals,
                          {source, product}),
-      read_of<IntentRow>("intents", "What subscriptions wanted to trade, and what became of it, newest first", Seen::by_investors,
+      read_of<IntentRow>("intents", "What subscriptions wanted to trade, and what became of it, newest first", Visibility::by_investors,
                          true, intents, {investor, source, subscription}),
-      read_of<IntentTrace>("intents/{subscription}/{number}", "One wish from the signal to the last fill", Seen::by_investors,
+      read_of<IntentTrace>("intents/{subscription}/{number}", "One wish from the signal to the last fill", Visibility::by_investors,
                            false, trace),
-      read_of<OrderRow>("orders", "Orders at the venue, newest first", Seen::by_nobody_else, true, venue_orders,
+      read_of<OrderRow>("orders", "Orders at the venue, newest first", Visibility::by_nobody_else, true, venue_orders,
                         {{"open", "true: only those that work"}, product}),
-      read_of<FillRow>("fills", "Each subscription's share of each fill, newest first", Seen::by_investors, true, fills,
+      read_of<FillRow>("fills", "Each subscription's share of each fill, newest first", Visibility::by_investors, true, fills,
                        {investor, source, subscription, product}),
   };
 }

@@ -116,7 +116,7 @@ void Runs::read_kept() {
     if (error != std::errc() || end != name.data() + name.size() || number <= 0) continue;
     last_ = std::max(last_, number);
     try {
-      KeptRun kept;
+      StoredRun kept;
       json_codec::read(boost::json::parse(read_file(folder(number).record())), JsonPath(), kept);
       Held& held = runs_[number];
       held.kept = std::move(kept);

@@ -24,12 +24,12 @@ struct RunSettings {
   std::vector<std::filesystem::path> data_files = {};  // folders whose files a backtest may name
 };
 
-struct KeptRun {  // as it stands in run.json
+struct StoredRun {  // as it stands in run.json
   Run run;
   RunAsked asked;
   std::string key;
 };
-BOOST_DESCRIBE_STRUCT(KeptRun, (), (run, asked, key))
+BOOST_DESCRIBE_STRUCT(StoredRun, (), (run, asked, key))
 
 class Runs {
  public:
@@ -53,7 +53,7 @@ class Runs {
 
  private:
   struct Held {
-    KeptRun kept;
+    StoredRun kept;
     std::atomic<bool> stops{false};
     bool goes = false;  // removed once it has ended
   };

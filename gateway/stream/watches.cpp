@@ -50,7 +50,7 @@ struct Watches::Watch {
   bool moved = true;  // since it was read
 };
 
-class Watches::Viewer final : public Talk {
+class Watches::Viewer final : public WebSocketHandler {
  public:
   Viewer(Watches& all, Principal who, HttpServer::Wake wake) : all_(all), who_(std::move(who)), wake_(std::move(wake)) {
     std::lock_guard lock(all_.mutex_);
@@ -220,7 +220,7 @@ void Watches::stop() {
   if (past_reader_.joinable()) past_reader_.join();
 }
 
-std::shared_ptr<Talk> Watches::begin(const Principal& who, HttpServer::Wake wake) {
+std::shared_ptr<WebSocketHandler> Watches::begin(const Principal& who, HttpServer::Wake wake) {
   return std::make_shared<Viewer>(*this, who, std::move(wake));
 }
 
@@ -280,7 +280,7 @@ void Watches::look(const std::vector<Symbol>& moved) {
 
 void Watches::read(Watch& watch) {
   try {
-    const Told told = read_now(watch.target, mirrors_);
+    const QueryResult told = read_now(watch.target, mirrors_);
     std::lock_guard lock(mutex_);
     const bool changed = watch.rows.take(told.rows) || !watch.read;
     watch.offset = told.offset;

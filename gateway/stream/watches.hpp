@@ -38,7 +38,7 @@ class Watches {
 
   void stop();  // tells nobody anything more
 
-  std::shared_ptr<Talk> begin(const Principal& who, HttpServer::Wake wake);
+  std::shared_ptr<WebSocketHandler> begin(const Principal& who, HttpServer::Wake wake);
 
  private:
   class Viewer;

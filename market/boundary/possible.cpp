@@ -21,10 +21,10 @@ std::string how_late(Time at, Time machine) {
 }
 
 // Of a product that is not known here nobody can say which prices it has; a report that names none is of one of ours.
-bool trades_at(Price price, ProductId product, const Ground& ground) {
+bool trades_at(Price price, ProductId product, const Context& context) {
   if (price > Price{}) return true;
-  if (product.empty()) return std::ranges::any_of(ground.products, &ProductDefined::negative_prices);
-  const ProductDefined* const known = ground.find(product);
+  if (product.empty()) return std::ranges::any_of(context.products, &ProductDefined::negative_prices);
+  const ProductDefined* const known = context.find(product);
   return !known || may_trade_at(price, known->negative_prices);
 }
 
@@ -36,17 +36,17 @@ std::string no_price(Price price, ProductId product) {
 bool beyond(Quantity quantity) { return quantity > quantity_max || quantity < -quantity_max; }
 bool beyond(Money amount) { return amount > amount_max || amount < -amount_max; }
 
-bool beyond(Price price, Quantity quantity, ProductId product, const Ground& ground) {
-  const ProductDefined* const known = ground.find(product);
+bool beyond(Price price, Quantity quantity, ProductId product, const Context& context) {
+  const ProductDefined* const known = context.find(product);
   return beyond_measure([&] { return notional(price, quantity, known ? known->multiplier : 1); });
 }
 
 // Whether what the account holds would be worth too much. At a price not far from the last one it is worth about what it was.
-bool held_beyond(Price price, ProductId product, const Ground& ground) {
-  if (!ground.held || !ground.last || product.empty()) return false;
-  const std::optional<Price> last = ground.last(product);
+bool held_beyond(Price price, ProductId product, const Context& context) {
+  if (!context.held || !context.last || product.empty()) return false;
+  const std::optional<Price> last = context.last(product);
   if (last && abs(price).units() / 10 <= abs(*last).units()) return false;
-  return beyond(price, ground.held(product), product, ground);
+  return beyond(price, context.held(product), product, context);
 }
 
 std::string worth_of_held(Price price) {
@@ -54,16 +54,16 @@ std::string worth_of_held(Price price) {
 }
 
 // What a tick says of a product.
-std::optional<Refusal> no_price_of_now(ProductId product, Price price, Time at, const Ground& ground) {
+std::optional<Refusal> no_price_of_now(ProductId product, Price price, Time at, const Context& context) {
   const std::string subject(product.text());
-  if (is_future(at, ground.machine)) return Refusal{impossible_time, subject, "the price is of " + how_late(at, ground.machine)};
-  if (!trades_at(price, product, ground)) return Refusal{impossible_price, subject, no_price(price, product)};
-  if (held_beyond(price, product, ground)) return Refusal{impossible_amount, subject, worth_of_held(price)};
+  if (is_future(at, context.machine)) return Refusal{impossible_time, subject, "the price is of " + how_late(at, context.machine)};
+  if (!trades_at(price, product, context)) return Refusal{impossible_price, subject, no_price(price, product)};
+  if (held_beyond(price, product, context)) return Refusal{impossible_amount, subject, worth_of_held(price)};
   return std::nullopt;
 }
 
 // Why a venue cannot say that to this account; empty where it can.
-std::string no_word_of_venue(const Message& said, const Ground& ground) {
+std::string no_word_of_venue(const Message& said, const Context& context) {
   return std::visit(
       [&]<class M>(const M& body) -> std::string {
         if constexpr (!requires { M::about; })
@@ -71,9 +71,9 @@ std::string no_word_of_venue(const Message& said, const Ground& ground) {
         else if constexpr (M::about.speaker != Speaker::venue)
           return "a venue cannot say that";
         else if constexpr (std::same_as<M, TradeReported>)
-          return no_word_of_venue(Message(body.trade), ground);
+          return no_word_of_venue(Message(body.trade), context);
         else if constexpr (requires { body.account.symbol(); })
-          return ground.account.empty() || body.account.empty() || body.account == ground.account
+          return context.account.empty() || body.account.empty() || body.account == context.account
                      ? std::string()
                      : "it is about account " + std::string(body.account.text());
         else
@@ -83,12 +83,12 @@ std::string no_word_of_venue(const Message& said, const Ground& ground) {
 }
 
 // What a venue's question was answered with: each part by itself.
-void judge_state(VenueStateReported& state, const Ground& ground, Time now, Judged& judged) {
-  if (is_future(state.at, ground.machine)) state.at = now;
+void judge_state(VenueStateReported& state, const Context& context, Time now, Judged& judged) {
+  if (is_future(state.at, context.machine)) state.at = now;
   for (auto* reports : {&state.executions, &state.open_orders})
     std::erase_if(*reports, [&](ExecutionReported& one) {
       Message message = std::move(one);
-      Judged its = judge(message, ground, now);
+      Judged its = validate(message, context, now);
       one = std::get<ExecutionReported>(std::move(message));
       std::move(its.refused.begin(), its.refused.end(), std::back_inserter(judged.refused));
       return !its.goes_on;
@@ -103,19 +103,19 @@ void judge_state(VenueStateReported& state, const Ground& ground, Time now, Judg
 
 }  // namespace
 
-const ProductDefined* Ground::find(ProductId product) const {
+const ProductDefined* Context::find(ProductId product) const {
   const auto known = std::ranges::find(products, product, &ProductDefined::product);
   return known == products.end() ? nullptr : &*known;
 }
 
-std::optional<Refusal> refusal(const BarObserved& bar, const Ground& ground) {
+std::optional<Refusal> refusal(const BarObserved& bar, const Context& context) {
   const auto refuse = [&](RuleId rule, std::string reason) {
     return Refusal{rule, std::string(bar.product.text()), std::move(reason)};
   };
-  if (is_future(bar.closed_at, ground.machine))
-    return refuse(impossible_time, "the bar closes " + how_late(bar.closed_at, ground.machine));
+  if (is_future(bar.closed_at, context.machine))
+    return refuse(impossible_time, "the bar closes " + how_late(bar.closed_at, context.machine));
   if (bar.closed_at <= bar.opened_at) return refuse(impossible_time, "the bar closes no later than it opens");
-  if (!trades_at(bar.low, bar.product, ground)) return refuse(impossible_price, no_price(bar.low, bar.product));
+  if (!trades_at(bar.low, bar.product, context)) return refuse(impossible_price, no_price(bar.low, bar.product));
   if (bar.high < std::max({bar.open, bar.close, bar.low}))
     return refuse(impossible_bar, "the high " + bar.high.text() + " is not the highest price of the bar");
   if (bar.low > std::min(bar.open, bar.close))
@@ -123,23 +123,23 @@ std::optional<Refusal> refusal(const BarObserved& bar, const Ground& ground) {
   if (bar.volume < Quantity{} || beyond(bar.volume))
     return refuse(impossible_quantity, "the volume " + bar.volume.text() + " cannot have been traded");
   for (const Price price : {bar.high, bar.low})
-    if (held_beyond(price, bar.product, ground)) return refuse(impossible_amount, worth_of_held(price));
+    if (held_beyond(price, bar.product, context)) return refuse(impossible_amount, worth_of_held(price));
   return std::nullopt;
 }
 
-std::optional<Refusal> refusal(const MarkCaptured& mark, const Ground& ground) {
-  return no_price_of_now(mark.product, mark.price, mark.at, ground);
+std::optional<Refusal> refusal(const MarkCaptured& mark, const Context& context) {
+  return no_price_of_now(mark.product, mark.price, mark.at, context);
 }
 
 // Where it has no two sides nobody trades at its middle.
-std::optional<Refusal> refusal(const MidPriceCaptured& top, const Ground& ground) {
-  if (top.state == BookState::two_sided) return no_price_of_now(top.product, top.mid, top.at, ground);
-  if (!is_future(top.at, ground.machine)) return std::nullopt;
-  return Refusal{impossible_time, std::string(top.product.text()), "the book is of " + how_late(top.at, ground.machine)};
+std::optional<Refusal> refusal(const MidPriceCaptured& top, const Context& context) {
+  if (top.state == BookState::two_sided) return no_price_of_now(top.product, top.mid, top.at, context);
+  if (!is_future(top.at, context.machine)) return std::nullopt;
+  return Refusal{impossible_time, std::string(top.product.text()), "the book is of " + how_late(top.at, context.machine)};
 }
 
 // Whether the trade is one of an order of ours is for the broker session; its time is judged apart.
-std::optional<Refusal> refusal(const ExecutionReported& report, const Ground& ground) {
+std::optional<Refusal> refusal(const ExecutionReported& report, const Context& context) {
   const auto refuse = [&](RuleId rule, std::string reason) {
     const std::string_view id = report.execution.empty() ? report.order.text() : report.execution.text();
     return Refusal{rule, std::string(id), std::move(reason)};
@@ -147,55 +147,55 @@ std::optional<Refusal> refusal(const ExecutionReported& report, const Ground& gr
   for (const Quantity quantity : {report.last_quantity, report.cumulative_quantity, report.leaves_quantity})
     if (beyond(quantity)) return refuse(impossible_quantity, "nobody orders " + quantity.text());
   if (report.type != ExecutionType::trade) return std::nullopt;
-  if (!trades_at(report.last_price, report.product, ground))
+  if (!trades_at(report.last_price, report.product, context))
     return refuse(impossible_price, no_price(report.last_price, report.product));
   if (report.last_quantity <= Quantity{}) return refuse(impossible_quantity, "a trade of " + report.last_quantity.text());
   if (beyond(report.fee)) return refuse(impossible_amount, "a fee of " + report.fee.text());
-  if (beyond(report.last_price, report.last_quantity, report.product, ground))
+  if (beyond(report.last_price, report.last_quantity, report.product, context))
     return refuse(impossible_amount, "a trade of " + report.last_quantity.text() + " at " + report.last_price.text());
-  if (held_beyond(report.last_price, report.product, ground)) return refuse(impossible_amount, worth_of_held(report.last_price));
+  if (held_beyond(report.last_price, report.product, context)) return refuse(impossible_amount, worth_of_held(report.last_price));
   return std::nullopt;
 }
 
 // A price of zero is none: a transfer has no price.
-std::optional<Refusal> refusal(const VenueFactReported& fact, const Ground& ground) {
+std::optional<Refusal> refusal(const VenueFactReported& fact, const Context& context) {
   const auto refuse = [&](RuleId rule, std::string reason) {
     return Refusal{rule, std::string(fact.execution.text()), std::move(reason)};
   };
-  if (fact.price != Price{} && !trades_at(fact.price, fact.product, ground))
+  if (fact.price != Price{} && !trades_at(fact.price, fact.product, context))
     return refuse(impossible_price, no_price(fact.price, fact.product));
   if (beyond(fact.quantity)) return refuse(impossible_quantity, "a change of " + fact.quantity.text());
-  if (beyond(fact.amount) || beyond(fact.price, fact.quantity, fact.product, ground))
+  if (beyond(fact.amount) || beyond(fact.price, fact.quantity, fact.product, context))
     return refuse(impossible_amount, "an amount beyond all measure: " + fact.amount.text());
   return std::nullopt;
 }
 
-std::optional<Refusal> refusal(const TradeRevisionReported& revision, const Ground& ground) {
-  if (!revision.price || trades_at(*revision.price, {}, ground)) return std::nullopt;
+std::optional<Refusal> refusal(const TradeRevisionReported& revision, const Context& context) {
+  if (!revision.price || trades_at(*revision.price, {}, context)) return std::nullopt;
   return Refusal{impossible_price, std::string(revision.execution.text()), no_price(*revision.price, {})};
 }
 
-std::optional<Refusal> refusal(const InstrumentReported& instrument, const Ground&) {
+std::optional<Refusal> refusal(const InstrumentReported& instrument, const Context&) {
   const bool below = instrument.lot < Quantity{} || instrument.tick < Price{} || instrument.quantity_min < Quantity{} ||
                      instrument.quantity_max < Quantity{} || instrument.notional_min < Money{};
   if (!below) return std::nullopt;
   return Refusal{impossible_quantity, std::string(instrument.product.text()), "a lot, tick or bound below zero"};
 }
 
-std::optional<Refusal> refusal(const Message& command, const Ground& ground) {
+std::optional<Refusal> refusal(const Message& command, const Context& context) {
   const auto priced = [&](const std::optional<Price>& price, ProductId product) -> std::optional<Refusal> {
-    if (!price || trades_at(*price, product, ground)) return std::nullopt;
+    if (!price || trades_at(*price, product, context)) return std::nullopt;
     return Refusal{impossible_price, std::string(product.text()), no_price(*price, product)};
   };
   if (const auto* correction = std::get_if<CorrectFill>(&command)) {
     const FillShares& fill = correction->fill;
     if (auto why = priced(correction->price, fill.batch.product)) return why;
-    if (!correction->price || !beyond(*correction->price, fill.quantity, fill.batch.product, ground)) return std::nullopt;
+    if (!correction->price || !beyond(*correction->price, fill.quantity, fill.batch.product, context)) return std::nullopt;
     return Refusal{impossible_amount, std::string(correction->execution.text()),
                    "a trade of " + abs(fill.quantity).text() + " at " + correction->price->text()};
   }
   if (const auto* drift = std::get_if<ResolveDrift>(&command))
-    return priced(drift->price, ground.drifted && drift->price ? ground.drifted(drift->drift) : ProductId{});
+    return priced(drift->price, context.drifted && drift->price ? context.drifted(drift->drift) : ProductId{});
   return std::nullopt;
 }
 
@@ -214,20 +214,20 @@ void judge_trade(TradeReported& trade, const auto& take, Judged& judged) {
 
 }  // namespace
 
-Judged judge(Message& said, const Ground& ground, Time now) {
+Judged validate(Message& said, const Context& context, Time now) {
   Judged judged;
-  if (std::string why = no_word_of_venue(said, ground); !why.empty()) {
+  if (std::string why = no_word_of_venue(said, context); !why.empty()) {
     judged.refused.push_back({impossible_report, "venue", std::move(why)});
     judged.goes_on = false;
     return judged;
   }
   const auto take = [&](auto& fact, const std::string& subject) {
-    if (auto why = refusal(fact, ground)) {
+    if (auto why = refusal(fact, context)) {
       judged.refused.push_back(*std::move(why));
       judged.goes_on = false;
-    } else if (is_future(fact.at, ground.machine)) {
+    } else if (is_future(fact.at, context.machine)) {
       judged.refused.push_back(
-          {impossible_time, subject, "it is said to be of " + how_late(fact.at, ground.machine) + "; it counts from now"});
+          {impossible_time, subject, "it is said to be of " + how_late(fact.at, context.machine) + "; it counts from now"});
       fact.at = now;
     }
   };
@@ -244,7 +244,7 @@ Judged judge(Message& said, const Ground& ground, Time now) {
   else if (auto* instrument = std::get_if<InstrumentReported>(&said))
     take(*instrument, std::string(instrument->product.text()));
   else if (auto* state = std::get_if<VenueStateReported>(&said))
-    judge_state(*state, ground, now, judged);
+    judge_state(*state, context, now, judged);
   return judged;
 }
 

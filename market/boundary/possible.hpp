@@ -47,7 +47,7 @@ bool beyond_measure(const Sum& sum) {
 
 // What the judge goes by. What the account's books say is asked for only where a price alone does not tell; where nobody can say
 // it, nothing is judged by it.
-struct Ground {
+struct Context {
   std::span<const ProductDefined> products;               // of the account or venue; of others only the shape is judged
   Time machine;                                           // the machine's own clock
   AccountId account{};                                    // whose venue speaks; empty: anybody's
@@ -57,6 +57,7 @@ struct Ground {
 
   const ProductDefined* find(ProductId product) const;
 };
+using Ground = Context;  // released name
 
 struct Refusal {
   RuleId rule;          // IMPOSSIBLE_TIME, _PRICE, _BAR, _QUANTITY, _AMOUNT, _REPORT
@@ -71,16 +72,16 @@ constexpr bool may_trade_at(Price price, bool negative_prices) { return negative
 // Whether a refusal, in words, is one of these: then the same is refused again however often it is offered.
 inline bool stays_refused(std::string_view refusal) { return refusal.find("IMPOSSIBLE_") != std::string_view::npos; }
 
-std::optional<Refusal> refusal(const BarObserved& bar, const Ground& ground);
-std::optional<Refusal> refusal(const MarkCaptured& mark, const Ground& ground);
-std::optional<Refusal> refusal(const MidPriceCaptured& top, const Ground& ground);
-std::optional<Refusal> refusal(const ExecutionReported& report, const Ground& ground);
-std::optional<Refusal> refusal(const VenueFactReported& fact, const Ground& ground);
-std::optional<Refusal> refusal(const TradeRevisionReported& revision, const Ground& ground);
-std::optional<Refusal> refusal(const InstrumentReported& instrument, const Ground& ground);
+std::optional<Refusal> refusal(const BarObserved& bar, const Context& context);
+std::optional<Refusal> refusal(const MarkCaptured& mark, const Context& context);
+std::optional<Refusal> refusal(const MidPriceCaptured& top, const Context& context);
+std::optional<Refusal> refusal(const ExecutionReported& report, const Context& context);
+std::optional<Refusal> refusal(const VenueFactReported& fact, const Context& context);
+std::optional<Refusal> refusal(const TradeRevisionReported& revision, const Context& context);
+std::optional<Refusal> refusal(const InstrumentReported& instrument, const Context& context);
 
 // A person's command that names a price.
-std::optional<Refusal> refusal(const Message& command, const Ground& ground);
+std::optional<Refusal> refusal(const Message& command, const Context& context);
 
 // What a venue says, on its way to an account whose time is `now`. Takes out of it what cannot be so, and says why; what is left
 // goes on, unless `goes_on` is false: so it is with what is no word of a venue (a deposit, say), or about another account. Of a
@@ -89,6 +90,7 @@ struct Judged {
   bool goes_on = true;
   std::vector<Refusal> refused;
 };
-Judged judge(Message& said, const Ground& ground, Time now);
+Judged validate(Message& said, const Context& context, Time now);
+inline Judged judge(Message& said, const Context& context, Time now) { return validate(said, context, now); }  // released name
 
 }  // namespace tally::boundary

@@ -13,7 +13,7 @@
 #include "node/core/command_intake.hpp"
 #include "node/control/control_client.hpp"
 #include "node/core/failure.hpp"
-#include "node/storage/node_turn.hpp"
+#include "node/storage/directory_lock.hpp"
 #include "node/storage/own_journal.hpp"
 #include "node/storage/remote_journal.hpp"
 
@@ -156,7 +156,7 @@ auto patiently(Open open) {
 
 // Before a command opens the directory itself.
 void let_nodes_go_first(const DataDirectory& data) {
-  if (NodeTurn::is_taken(data)) throw Unreachable("a node is starting on " + data.path.string());
+  if (DirectoryLock::is_taken(data)) throw Unreachable("a node is starting on " + data.path.string());
 }
 
 void refuse_cluster_directory(const DataDirectory& data) {

@@ -12,9 +12,9 @@
 #include "messages/catalog.hpp"
 #include "messages/formats.hpp"
 #include "node/core/command_intake.hpp"
-#include "node/account/doubts.hpp"
+#include "node/account/typo_warnings.hpp"
 #include "node/core/fresh_key.hpp"
-#include "node/account/held_change.hpp"
+#include "node/account/profile_guard.hpp"
 #include "node/account/pro_rata.hpp"
 #include "node/account/recorded_fill.hpp"
 #include "node/storage/shard_configuration.hpp"
@@ -25,7 +25,7 @@
 #include "node/venue/remote_bar_tape.hpp"
 #include "node/venue/remote_venue_link.hpp"
 #include "node/storage/shard_reading.hpp"
-#include "node/account/worth_in_doubt.hpp"
+#include "node/account/withdrawal_guard.hpp"
 
 namespace tally {
 namespace {
@@ -269,8 +269,8 @@ void AccountNode::command(Message message, const std::string& producer, Node::Do
 
 bool AccountNode::can_say(const Message& message) const { return !format_ || format_of(message) <= format_(); }
 
-boundary::Ground AccountNode::ground() const {
-  boundary::Ground ground{profile_.products, wall_clock(), profile_.account.account};
+boundary::Context AccountNode::ground() const {
+  boundary::Context ground{profile_.products, wall_clock(), profile_.account.account};
   ground.last = [this](ProductId product) {
     const auto mark = market_.mark(product);
     const auto top = market_.top(product);
@@ -306,7 +306,7 @@ bool AccountNode::admits(const Said& said) {
 
 // Of a trade that cannot be as it was told the venue's own records are asked for: what it holds of it must have an owner.
 bool AccountNode::admit(Message& said) {
-  const boundary::Judged judged = boundary::judge(said, ground(), time_->now());
+  const boundary::Judged judged = boundary::validate(said, ground(), time_->now());
   for (const boundary::Refusal& refusal : judged.refused) refuse(refusal);
   if (!judged.goes_on && refusals_.may_ask(wall_clock()))
     node_->submit(account(), {RequestReconciliation{fresh_key(), "impossible report"}}, name_);

@@ -101,7 +101,7 @@ class AccountNode {
   std::string refusal_of(const Message& command) const;
   void see(std::span<const BarObserved> bars, const std::string& source);
   void tell_marks(std::vector<MarkCaptured> marks);
-  boundary::Ground ground() const;
+  boundary::Context ground() const;
   template <class Said>
   bool admits(const Said& said);
   bool admit(Message& said);

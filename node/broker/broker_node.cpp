@@ -197,7 +197,7 @@ void BrokerNode::settle() {
   journal_->wait_committed(shard_, end);
 }
 
-void BrokerNode::ring(DoorBell bell) {
+void BrokerNode::ring(VenueListener bell) {
   std::lock_guard lock(bell_mutex_);
   bell_ = std::move(bell);
 }
@@ -315,9 +315,9 @@ std::vector<OrderCommanded> BrokerNode::working_orders(AccountId account) {
 
 bool BrokerNode::is_report(const Event& event) const { return from_venue(event.body); }
 
-BrokerStanding BrokerNode::standing_now() const {
+BrokerStatus BrokerNode::standing_now() const {
   std::lock_guard lock(mutex_);
-  BrokerStanding standing;
+  BrokerStatus standing;
   standing.venue = options_.venue.text();
   standing.account = options_.account;
   standing.running = true;

@@ -22,7 +22,7 @@
 
 #include "actors/host/live/time_authority.hpp"
 #include "node/broker/broker_record.hpp"
-#include "node/broker/broker_standing.hpp"
+#include "node/broker/broker_status.hpp"
 #include "node/venue/served_venue.hpp"
 
 namespace tally {
@@ -48,7 +48,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   // Orders leave from now on. Who says so, and why, goes on record; both may be empty where the record has such a word. Throws
   // Denied where it has none.
   void go_live(const std::string& by, const std::string& reason);
-  BrokerStanding standing_now() const;
+  BrokerStatus standing_now() const;
 
   // ---- the door's side ----
   std::string refusal(AccountId account) const override;
@@ -65,7 +65,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   bool simulated() const override { return false; }
   std::string standing() const override;
   void settle() override;
-  void ring(DoorBell bell) override;
+  void ring(VenueListener bell) override;
 
   // ---- the adapter's side ----
   void say(std::vector<Message> reports) override;
@@ -119,7 +119,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   Time since_;
 
   std::mutex bell_mutex_;
-  DoorBell bell_;
+  VenueListener bell_;
 
   std::mutex asked_mutex_;  // of what waits for the threads
   std::condition_variable wake_;

@@ -30,7 +30,7 @@ LineSocket listen_here(const std::string& address) {
   }
 }
 
-std::optional<BrokerStanding> standing_of_running(const DataDirectory& data) {
+std::optional<BrokerStatus> standing_of_running(const DataDirectory& data) {
   if (!fs::exists(venue_address_file(data))) return std::nullopt;
   try {
     auto socket = LineSocket::connect_tcp(read_file(venue_address_file(data)), protocol::connect_seconds);
@@ -42,7 +42,7 @@ std::optional<BrokerStanding> standing_of_running(const DataDirectory& data) {
     const protocol::FromVenue said = protocol::read_from_venue(*line);
     const auto* answer = std::get_if<protocol::Audited>(&said);
     if (!answer || answer->json == "{}") throw NotFound("what runs in " + data.path.string() + " is no broker");
-    BrokerStanding standing;
+    BrokerStatus standing;
     json_codec::read(boost::json::parse(answer->json), JsonPath(), standing);
     return standing;
   } catch (const SocketError& error) {
@@ -53,10 +53,10 @@ std::optional<BrokerStanding> standing_of_running(const DataDirectory& data) {
 }
 
 // The desk of nobody: for whoever looks at what a process left.
-BrokerStanding standing_left(const Journal& journal, Symbol shard) {
+BrokerStatus standing_left(const Journal& journal, Symbol shard) {
   BrokerRecord record;
   for_each_entry(journal, shard, 1, journal.committed(shard), [&](const Entry& entry) { record.take(entry); });
-  BrokerStanding standing;
+  BrokerStatus standing;
   standing.venue = shard.text().substr(venue_prefix.size());
   standing.account = record.account();
   standing.why = "the broker's process does not run";
@@ -122,7 +122,7 @@ BrokerProcess::BrokerProcess(const DataDirectory& data, const BrokerConfig& conf
 BrokerProcess::~BrokerProcess() = default;
 
 std::string BrokerProcess::address() const { return parts_->server->address(); }
-BrokerStanding BrokerProcess::standing() const { return parts_->node.standing_now(); }
+BrokerStatus BrokerProcess::standing() const { return parts_->node.standing_now(); }
 
 void at_desk(const DataDirectory& data, const BrokerConfig& config, BrokerAdapter& adapter,
              const std::function<void(BrokerDesk&)>& act) {
@@ -136,7 +136,7 @@ void at_desk(const DataDirectory& data, const BrokerConfig& config, BrokerAdapte
   }
 }
 
-BrokerStanding standing_of(const DataDirectory& data) {
+BrokerStatus standing_of(const DataDirectory& data) {
   if (auto standing = standing_of_running(data)) return *std::move(standing);
   if (!data.has_journal()) throw NotFound("no broker's record in " + data.path.string());
   const auto journal = open_own_journal(data, 0);

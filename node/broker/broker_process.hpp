@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "node/broker/broker_config.hpp"
-#include "node/broker/broker_standing.hpp"
+#include "node/broker/broker_status.hpp"
 #include "node/config/data_directory.hpp"
 
 namespace tally {
@@ -32,7 +32,7 @@ class BrokerProcess {
   BrokerProcess& operator=(const BrokerProcess&) = delete;
 
   std::string address() const;
-  BrokerStanding standing() const;
+  BrokerStatus standing() const;
 
  private:
   struct Parts;
@@ -45,6 +45,6 @@ void at_desk(const DataDirectory& data, const BrokerConfig& config, BrokerAdapte
              const std::function<void(BrokerDesk&)>& act);
 
 // Asks the broker's process that runs on the directory, else reads what it left. Throws Failure where there is neither.
-BrokerStanding standing_of(const DataDirectory& data);
+BrokerStatus standing_of(const DataDirectory& data);
 
 }  // namespace tally

@@ -33,7 +33,7 @@
 #include "node/cluster/peer_clocks.hpp"
 #include "node/cluster/peer_links.hpp"
 #include "node/cluster/system_log.hpp"
-#include "node/cluster/untold_reports.hpp"
+#include "node/cluster/pending_reports.hpp"
 #include "node/control/control_server.hpp"
 #include "node/core/metric_family.hpp"
 #include "node/topics/cursor_keeper.hpp"
@@ -105,7 +105,7 @@ class ClusterNode {
   Fitness fitness_;
   LeaderCalls leaders_;
   HandOvers hand_overs_;
-  UntoldReports reports_;
+  PendingReports reports_;
   AccountFounding founding_;
   const ClusterView view_;
   std::unique_ptr<TopicServer> topics_;

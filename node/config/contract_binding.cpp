@@ -10,7 +10,7 @@
 namespace tally {
 namespace {
 
-void read_words(YamlSection& section, ContractWords& words) {
+void read_words(YamlSection& section, ContractOptions& words) {
   const auto maybe = [&]<class T>(std::string_view key, T& value) {
     if (section.has(key)) value = section.value<T>(key);
   };
@@ -35,7 +35,7 @@ void read_words(YamlSection& section, ContractWords& words) {
   maybe("expectContracts", words.contracts);
 }
 
-void check_words(const YamlSection& section, const ContractWords& words) {
+void check_words(const YamlSection& section, const ContractOptions& words) {
   if (words.right.empty() == words.roll.empty())
     section.refuse("underlying", "needs either roll, of futures, or right, of options");
   if (!words.ties.empty() && words.ties != "lower" && words.ties != "higher" && words.ties != "reject")

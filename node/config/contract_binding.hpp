@@ -10,7 +10,7 @@
 #include <functional>
 #include <memory>
 
-#include "files/chains/contract_words.hpp"
+#include "files/chains/contract_options.hpp"
 #include "files/chains/option_chain_files.hpp"
 #include "messages/configuration.hpp"
 
@@ -25,7 +25,7 @@ class YamlSection;
 struct ContractBinding {
   std::string role;
   ProductId underlying;
-  ContractWords words;
+  ContractOptions words;
   bool reads_underlying = false;  // its rules read bars of the underlying itself, and not those of the future that is meant
   OptionChainFiles files;         // of futures the chain alone
   std::string holidays, market = "Equity-usa-[*]", zone;

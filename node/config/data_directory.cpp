@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "node/core/account_choice.hpp"
-#include "node/core/kept_file.hpp"
+#include "node/core/checksummed_file.hpp"
 #include "node/config/profile.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/private_directory.hpp"

@@ -8,7 +8,7 @@
 #include "files/yaml_document.hpp"
 #include "node/config/read_feed_settings.hpp"
 #include "node/config/read_indicator_settings.hpp"
-#include "node/core/kept_file.hpp"
+#include "node/core/checksummed_file.hpp"
 #include "node/control/line_socket.hpp"
 #include "node/config/read_paper_settings.hpp"
 #include "node/core/risk_text.hpp"

@@ -11,7 +11,7 @@
 #include "messages/stored.hpp"
 #include "node/operations/entity_history.hpp"
 #include "node/core/failure.hpp"
-#include "node/storage/kept_fold.hpp"
+#include "node/storage/cached_fold.hpp"
 #include "node/core/request_fields.hpp"
 #include "persistence/rocksdb_journal.hpp"
 #include "persistence/wire.hpp"

@@ -30,8 +30,8 @@ ModelMode mode_at(const json::object& request) {
   throw BadRequest("to must be off, shadow or live");
 }
 
-ModelWish wish_of(const json::object& request) {
-  ModelWish wish;
+ModelRequest wish_of(const json::object& request) {
+  ModelRequest wish;
   wish.model = text_at(request, "model");
   if (wish.model.empty()) throw BadRequest("a model needs a name");
   static_cast<void>(Symbol(wish.model));  // of the characters that names have
@@ -49,7 +49,7 @@ void add_model_operations(ControlServer::Operations& operations, AccountNode& no
   using Change = StrategyRunner::ModelChange;
   operations["models"] = [&node](const json::object&) { return models(node); };
   operations["model_adopt"] = [&node](const json::object& request) {
-    ModelWish wish = wish_of(request);
+    ModelRequest wish = wish_of(request);
     wish.hash = text_at(request, "hash");
     wish.mode = mode_at(request);
     if (wish.mode == ModelMode::off) throw BadRequest("a model is adopted to be looked at, or live");
@@ -57,7 +57,7 @@ void add_model_operations(ControlServer::Operations& operations, AccountNode& no
     return models(node);
   };
   operations["model_switch"] = [&node](const json::object& request) {
-    ModelWish wish = wish_of(request);
+    ModelRequest wish = wish_of(request);
     wish.mode = mode_at(request);
     strategies_of(node).change_model(Change::switch_over, wish);
     return models(node);

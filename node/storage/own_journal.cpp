@@ -4,7 +4,7 @@
 #include <unistd.h>
 
 #include "node/core/failure.hpp"
-#include "persistence/journal_at_rest.hpp"
+#include "persistence/read_only_journal.hpp"
 #include "persistence/journal_opening.hpp"
 #include "persistence/private_directory.hpp"
 
@@ -25,7 +25,7 @@ auto told(const DataDirectory& data, Open open) {
     throw damaged(damage);
   } catch (const JournalCorrupt& damage) {
     throw damaged(damage);
-  } catch (const JournalHeld&) {
+  } catch (const JournalLocked&) {
     throw Unreachable(data.path.string() + " is held by another process that does not answer on its socket");
   }
 }
@@ -48,7 +48,7 @@ std::shared_ptr<RocksDbJournal> open_own_journal(const DataDirectory& data, std:
 
 std::shared_ptr<const Journal> open_resting_journal(const DataDirectory& data) {
   if (untabled_bytes(data.journal()) > untabled_bytes_max && may_write(data.journal() / "data")) open_own_journal(data, 0);
-  return told(data, [&] { return std::make_shared<const JournalAtRest>(data.journal()); });
+  return told(data, [&] { return std::make_shared<const ReadOnlyJournal>(data.journal()); });
 }
 
 }  // namespace tally

@@ -5,7 +5,7 @@
 #include "messages/hex.hpp"
 #include "messages/stored.hpp"
 #include "node/core/failure.hpp"
-#include "node/storage/kept_fold.hpp"
+#include "node/storage/cached_fold.hpp"
 #include "persistence/wire.hpp"
 
 namespace tally {

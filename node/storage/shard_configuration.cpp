@@ -10,7 +10,7 @@
 #include "node/core/command_intake.hpp"
 #include "node/core/failure.hpp"
 #include "node/config/profile.hpp"
-#include "node/storage/set_by_hand.hpp"
+#include "node/storage/operator_overrides.hpp"
 #include "node/storage/shard_reading.hpp"
 
 namespace tally {

@@ -6,7 +6,7 @@
 #include "actors/host/shard/standby.hpp"
 #include "actors/programs.hpp"
 #include "node/core/shard_names.hpp"
-#include "persistence/journal_at_rest.hpp"
+#include "persistence/read_only_journal.hpp"
 
 namespace tally {
 namespace {
@@ -15,7 +15,7 @@ const Program& program_of(Symbol shard) { return is_venue_shard(shard) ? venue_p
 
 // No node will take one while none runs: so the first reader does, and all who come after him begin there.
 void leave_snapshot(const Journal& journal, Symbol shard) {
-  const auto* const at_rest = dynamic_cast<const JournalAtRest*>(&journal);
+  const auto* const at_rest = dynamic_cast<const ReadOnlyJournal*>(&journal);
   if (!at_rest) return;
   const Offset committed = journal.committed(shard);
   const auto known = journal.snapshot(shard, core_row(shard));

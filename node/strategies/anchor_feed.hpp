@@ -13,7 +13,7 @@ namespace tally {
 struct BarStamp {
   bool at_end = false;              // stamped with its end; else with its opening, and it lasts as long as the anchor
   std::optional<QuoteSide> side;    // of quotes
-  TableWords words;                 // of the file
+  TableOptions words;                 // of the file
 };
 
 class AnchorFeed {

@@ -70,9 +70,9 @@ json::object row_of(const StrategyMember& member, Symbol model) {
 
 }  // namespace
 
-json::array model_rows(const ModelDesk& desk, const std::vector<const StrategyMember*>& strategies) {
+json::array model_rows(const ModelRegistry& desk, const std::vector<const StrategyMember*>& strategies) {
   json::array rows;
-  for (const ModelStanding& standing : desk.standing()) {
+  for (const ModelStatus& standing : desk.standing()) {
     const ModelAdopted& adopted = standing.adopted;
     json::array products, damped;
     for (const ModelAtWork& at_work : standing.products) products.push_back(row_of(at_work));

@@ -4,13 +4,13 @@
 #include <boost/json/array.hpp>
 #include <vector>
 
-#include "node/strategies/model_desk.hpp"
+#include "node/strategies/model_registry.hpp"
 
 namespace tally {
 
 class StrategyMember;
 
 // A row a model. What only its file knows is there where the file is; what has no value is left out.
-boost::json::array model_rows(const ModelDesk& desk, const std::vector<const StrategyMember*>& strategies);
+boost::json::array model_rows(const ModelRegistry& desk, const std::vector<const StrategyMember*>& strategies);
 
 }  // namespace tally

@@ -38,7 +38,7 @@ json::object object_of(const StrategyCheckpoint::Member& member) {
           {"missed", member.missed}};
 }
 
-json::object object_of(const ModelDesk::State& models) {
+json::object object_of(const ModelRegistry::State& models) {
   json::array facts, advisers;
   for (const Message& fact : models.facts) facts.push_back(to_json(fact));
   for (const auto& adviser : models.advisers)
@@ -62,8 +62,8 @@ StrategyCheckpoint::Member member_of(const json::value& row) {
   return member;
 }
 
-ModelDesk::State models_of(const json::value& row) {
-  ModelDesk::State models;
+ModelRegistry::State models_of(const json::value& row) {
+  ModelRegistry::State models;
   for (const json::value& fact : row.at("facts").as_array()) models.facts.push_back(message_from_json(fact));
   for (const json::value& key : row.at("keys").as_array()) models.keys.emplace_back(std::string_view(key.as_string()));
   for (const json::value& adviser : row.at("advisers").as_array())

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "messages/strategies.hpp"
-#include "node/strategies/model_desk.hpp"
+#include "node/strategies/model_registry.hpp"
 #include "persistence/journal.hpp"
 
 namespace tally {
@@ -27,7 +27,7 @@ struct StrategyCheckpoint {
   Offset taken = 0;                      // of the tape: entries up to here are
   EntryPtr last;                         // the last of the tape that was taken, to be told from another tape's; may be null
   std::vector<Member> members;
-  ModelDesk::State models;
+  ModelRegistry::State models;
 };
 
 void keep_checkpoint(const Journal& journal, Symbol account, Symbol tape, const StrategyCheckpoint& checkpoint);

@@ -432,7 +432,7 @@ void StrategyRunner::record(SignalSourceId strategy, const Message& fact) {
 
 void StrategyRunner::open_desk(const std::vector<StrategySetting>& settings) {
   if (std::all_of(settings.begin(), settings.end(), [](const StrategySetting& one) { return one.contracts.empty(); })) return;
-  desk_.emplace(ContractDesk::Ports{
+  desk_.emplace(ContractRoller::Ports{
       [this](SignalSourceId strategy, std::vector<Message> facts, Time) {
         const Outcome outcome = recorded(std::move(facts), producer_of(strategy));
         throw_if_not_recorded(outcome);
@@ -530,7 +530,7 @@ bool StrategyRunner::switch_strategy(SignalSourceId strategy, bool running, cons
   return true;
 }
 
-void StrategyRunner::change_model(ModelChange change, const ModelWish& wish) {
+void StrategyRunner::change_model(ModelChange change, const ModelRequest& wish) {
   std::lock_guard lock(mutex_);
   if (!begun_ || !caught_up_) throw TryAgain("what is recorded of models is still being read: try again in a moment");
   if (models_.was_done(wish.key)) return;

@@ -27,8 +27,8 @@
 
 #include "actors/host/live/node.hpp"
 #include "node/models/model_files.hpp"
-#include "node/strategies/contract_desk.hpp"
-#include "node/strategies/model_desk.hpp"
+#include "node/strategies/contract_roller.hpp"
+#include "node/strategies/model_registry.hpp"
 #include "node/strategies/strategy_member.hpp"
 #include "node/venue/bar_tape.hpp"
 #include "node/storage/shard_reading.hpp"
@@ -83,7 +83,7 @@ class StrategyRunner {
   // What a person decides of a model, from the very next bar on. The same key again changes nothing. Throws Denied, NotFound,
   // BadRequest, Refused, OutcomeUnknown.
   enum class ModelChange : std::uint8_t { adopt, switch_over, roll_back };
-  void change_model(ModelChange change, const ModelWish& wish);
+  void change_model(ModelChange change, const ModelRequest& wish);
   boost::json::array models() const;   // as model_rows.hpp tells them
   // Looks at the files now rather than within a second.
   void reload();
@@ -133,7 +133,7 @@ class StrategyRunner {
   bool stopping_ = false;
 
   mutable std::mutex mutex_;   // over all that follows
-  ModelDesk models_;
+  ModelRegistry models_;
   std::vector<std::unique_ptr<StrategyMember>> members_;
   const StrategyMember::Learn learn_;
   const StrategyMember::Record record_;
@@ -146,7 +146,7 @@ class StrategyRunner {
   Offset kept_at_ = 0;
   EntryPtr last_;              // of the tape, that was taken
   std::deque<Said> said_;      // of the last entry, to be recorded
-  std::optional<ContractDesk> desk_;         // where a role trades contracts
+  std::optional<ContractRoller> desk_;         // where a role trades contracts
   std::unique_ptr<ShardReading> account_;    // as its log says, for the desk
   Offset account_read_ = 0;
   std::string desk_trouble_;

@@ -15,10 +15,11 @@
 namespace tally {
 
 // What a venue tells its door, from any thread.
-struct DoorBell {
+struct VenueListener {
   std::function<void()> recorded;  // its record has grown, and nobody at the door asked for it
   std::function<void()> compare;   // it may have missed something: accounts are to ask for its records
 };
+using DoorBell = VenueListener;  // released name
 
 class ServedVenue {
  public:
@@ -47,7 +48,7 @@ class ServedVenue {
   virtual bool simulated() const = 0;                    // nobody's money is there
   virtual std::string standing() const { return "{}"; }  // how it is, as JSON, for an operator
   virtual void settle() = 0;                             // returns when all that was taken is answered
-  virtual void ring(DoorBell) {}                         // by which its door hears from it; an empty one ends that
+  virtual void ring(VenueListener) {}                         // by which its door hears from it; an empty one ends that
 };
 
 }  // namespace tally

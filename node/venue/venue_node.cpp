@@ -41,8 +41,8 @@ void VenueNode::take(Message message, const std::string& producer, Done done) {
 }
 
 // Of what accounts hold the most counts: a price that is possible for each of them.
-boundary::Ground VenueNode::ground() const {
-  boundary::Ground ground{products_, wall_clock()};
+boundary::Context VenueNode::ground() const {
+  boundary::Context ground{products_, wall_clock()};
   ground.last = [this](ProductId product) {
     std::lock_guard lock(mutex_);
     const auto bar = newest_.find(product);

@@ -43,7 +43,7 @@ class VenueNode final : public ServedVenue {
   void settle() override { node_->settle(); }
 
  private:
-  boundary::Ground ground() const;
+  boundary::Context ground() const;
   void remember(std::span<const BarObserved> bars);
 
   const std::vector<ProductDefined> products_;

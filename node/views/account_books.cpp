@@ -1,6 +1,6 @@
 #include "node/views/account_books.hpp"
 
-#include "node/storage/kept_fold.hpp"
+#include "node/storage/cached_fold.hpp"
 
 namespace tally {
 

@@ -3,7 +3,7 @@
 #include <map>
 
 #include "actors/broker_session/rules.hpp"
-#include "node/storage/kept_rows.hpp"
+#include "node/storage/cached_rows.hpp"
 
 namespace tally {
 
@@ -172,7 +172,7 @@ std::vector<OrderView> orders(const Journal& journal, Symbol account, const std:
   using Rows = std::vector<KnownOrder>;
   std::string what = "orders/2/";
   kept_fold::add_layout<Rows>(what);
-  KeptRows kept(directory, account, what);
+  CachedRows kept(directory, account, what);
   OrderFold fold;
   Offset before = 0;
   std::size_t read = 0;

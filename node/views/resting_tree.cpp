@@ -2,7 +2,7 @@
 
 #include <map>
 
-#include "node/storage/kept_fold.hpp"
+#include "node/storage/cached_fold.hpp"
 
 namespace tally {
 namespace {

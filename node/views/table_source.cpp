@@ -8,7 +8,7 @@
 #include "files/wall_time.hpp"
 #include "node/indicator_tables/price_table.hpp"
 #include "node/core/failure.hpp"
-#include "node/storage/kept_rows.hpp"
+#include "node/storage/cached_rows.hpp"
 #include "node/config/profile.hpp"
 #include "node/views/indicator_source.hpp"
 #include "node/views/latest_rows.hpp"

@@ -21,7 +21,7 @@ const char* side_words(Side side) { return side == Side::buy ? "buy " : "sell ";
 
 // Rules, kinds and counts: they say the same of everybody.
 template <class T>
-Said::Piece words(const T& word) {
+RedactableText::Piece words(const T& word) {
   if constexpr (std::is_enum_v<T>)
     return std::string(shape::enumerator_name(word));
   else if constexpr (std::is_integral_v<T>)
@@ -31,8 +31,8 @@ Said::Piece words(const T& word) {
 }
 
 template <class... Parts>
-Said said(const Parts&... parts) {
-  Said said;
+RedactableText said(const Parts&... parts) {
+  RedactableText said;
   (said << ... << parts);
   return said;
 }
@@ -70,7 +70,7 @@ class TraceFold {
         if (IntentTrace* trace = find(intent)) visit(*trace);
   }
 
-  void record(IntentTrace& trace, Stage stage, const char* what, const Said& text, std::string note = {}) {
+  void record(IntentTrace& trace, Stage stage, const char* what, const RedactableText& text, std::string note = {}) {
     trace.stages[stage].records.push_back({offset_, at_, what, text.text(), std::move(note), text});
   }
 
@@ -92,7 +92,7 @@ class TraceFold {
     trace.risk_decision = "not judged";
     trace.provider_callback = "none";
     trace.operator_flag = "working";
-    Said wish = said(words(created.reason), ": close ", with_sign(created.close), ", open ", with_sign(created.open), " ",
+    RedactableText wish = said(words(created.reason), ": close ", with_sign(created.close), ", open ", with_sign(created.open), " ",
                      created.product, ", sized at ", created.price, ", virtual capital ", created.virtual_capital);
     if (created.stop_loss_ratio) wish << ", stop " << *created.stop_loss_ratio;
     record(trace, intent_stage, "IntentCreated", wish, created.price_source);
@@ -195,7 +195,7 @@ class TraceFold {
       if (!trace) continue;
       trace->filled += corrected.change_of(row.quantity);
       trace->confirmed_position += corrected.change_of(row.quantity);
-      Said change = said(with_sign(row.quantity), " at ", corrected.was);
+      RedactableText change = said(with_sign(row.quantity), " at ", corrected.was);
       if (corrected.price)
         change << " was at " << *corrected.price;
       else
@@ -235,7 +235,7 @@ class TraceFold {
     of_provider(order.batch, "OrderInDoubt", "nobody knows whether the venue has it", "unknown", order.reason);
   }
 
-  void of_provider(const BatchId& batch, const char* what, const Said& text, const char* callback, const std::string& note = {}) {
+  void of_provider(const BatchId& batch, const char* what, const RedactableText& text, const char* callback, const std::string& note = {}) {
     each_of(batch, [&](IntentTrace& trace) {
       if (*callback != 0 && trace.filled == Quantity{}) trace.provider_callback = callback;
       record(trace, provider, what, text, note);
@@ -309,7 +309,7 @@ class TraceFold {
     record(trace, operator_view, "Summary",
            said("target ", with_sign(trace.desired_position), ", filled ", with_sign(trace.filled), ", confirmed ",
                 with_sign(trace.confirmed_position), ", residual ", with_sign(trace.residual), ": ",
-                Said::Piece(trace.operator_flag)));
+                RedactableText::Piece(trace.operator_flag)));
   }
 
   std::optional<IntentId> only_;

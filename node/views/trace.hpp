@@ -10,7 +10,7 @@
 //   it stands now, in one line, with flags
 #pragma once
 
-#include "node/account/said.hpp"
+#include "node/account/redactable_text.hpp"
 #include "persistence/journal.hpp"
 
 namespace tally {
@@ -21,7 +21,7 @@ struct TraceRecord {
   std::string what;        // the event's type
   std::string text;        // for a person
   std::string note;        // somebody's own words: a venue's, an operator's, where a price is from
-  Said said;               // the text, in pieces
+  RedactableText said;               // the text, in pieces
 };
 BOOST_DESCRIBE_STRUCT(TraceRecord, (), (offset, at, what, text, note))
 

@@ -44,16 +44,16 @@ double seconds_since(const IntentTrace& trace, Time at) {
   return static_cast<double>(ms / unit * unit) / 1000;
 }
 
-std::string told(const IntentTrace& trace, const Said& said, Aliases& aliases) {
+std::string told(const IntentTrace& trace, const RedactableText& said, Aliases& aliases) {
   std::string text;
-  for (const Said::Piece& piece : said.pieces())
+  for (const RedactableText::Piece& piece : said.pieces())
     std::visit(
         [&]<class P>(const P& part) {
           if constexpr (std::same_as<P, std::string>)
             text += part;
-          else if constexpr (std::same_as<P, Said::Name>)
+          else if constexpr (std::same_as<P, RedactableText::Name>)
             text += aliases.of(part.kind, part.text);
-          else if constexpr (std::same_as<P, Said::Amount>)
+          else if constexpr (std::same_as<P, RedactableText::Amount>)
             text += share_of(trace, part.quantity, part.with_sign);
           else
             text += "(not shown)";

@@ -2,7 +2,7 @@
 // profile names. And what such a table came to, kept for the next reader beside the account's journal.
 #pragma once
 
-#include "node/storage/kept_fold.hpp"
+#include "node/storage/cached_fold.hpp"
 #include "node/access/node_access.hpp"
 #include "node/venue/bar_tape.hpp"
 

@@ -35,12 +35,13 @@ struct Reliability {
 };
 BOOST_DESCRIBE_STRUCT(Reliability, (), (rows, said, came))
 
-struct FeatureWorth {
+struct FeatureImportance {
   std::string feature;
   Ratio auc_lost;  // where its values are shuffled
-  bool operator==(const FeatureWorth&) const = default;
+  bool operator==(const FeatureImportance&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(FeatureWorth, (), (feature, auc_lost))
+BOOST_DESCRIBE_STRUCT(FeatureImportance, (), (feature, auc_lost))
+using FeatureWorth = FeatureImportance;  // released name
 
 struct ModelFacts {
   std::string program;    // that wrote the file: "tally 0.1.0"
@@ -61,7 +62,7 @@ struct ModelFacts {
   std::uint64_t attempts = 1;         // on these bars, this one included
   std::vector<Fold> folds;
   std::vector<Reliability> reliability;
-  std::vector<FeatureWorth> worth;
+  std::vector<FeatureImportance> worth;
   bool operator==(const ModelFacts&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(ModelFacts, (),

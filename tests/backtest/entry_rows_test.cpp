@@ -6,8 +6,8 @@
 
 using namespace tally;
 using namespace tally::backtest;
-using straight::As;
-using straight::Row;
+using fast_path::As;
+using fast_path::Row;
 
 namespace {
 

@@ -1,7 +1,7 @@
 // What is said to the venue and what its words mean, without a socket.
-#include "venues/binance_spot/fate.hpp"
+#include "venues/binance_spot/placement_result.hpp"
 #include "venues/binance_spot/instrument.hpp"
-#include "venues/binance_spot/pace.hpp"
+#include "venues/binance_spot/weight_limiter.hpp"
 #include "venues/binance_spot/reports.hpp"
 #include "venues/binance_spot/requests.hpp"
 #include "tests/binance_spot/rig.hpp"
@@ -66,26 +66,26 @@ TEST_CASE("What an answer means for an order") {
     unsigned status;
     std::int64_t code;
     const char* text;
-    Fate fate;
+    PlacementResult fate;
   };
   for (const Row& row :
-       {Row{400, -1013, "Filter failure: NOTIONAL", Fate::never_arrived}, Row{400, -1021, "", Fate::never_arrived},
-        Row{400, -1022, "", Fate::refused}, Row{400, -1102, "", Fate::refused}, Row{400, -1111, "", Fate::refused},
-        Row{400, -2014, "", Fate::refused}, Row{401, -2015, "", Fate::refused},
-        Row{400, -1015, "Too many new orders.", Fate::refused},
-        Row{400, -2010, "Account has insufficient balance for requested action.", Fate::refused},
-        Row{400, -2010, "Duplicate order sent.", Fate::in_doubt}, Row{400, -1006, "", Fate::in_doubt},
-        Row{400, -1007, "", Fate::in_doubt}, Row{400, -1000, "", Fate::in_doubt}, Row{400, -1001, "", Fate::in_doubt},
-        Row{503, -1008, "", Fate::in_doubt}, Row{500, -2010, "whatever it says", Fate::in_doubt},
-        Row{429, -1003, "", Fate::in_doubt}, Row{0, 0, "no answer in time", Fate::in_doubt},
-        Row{400, -9999, "a code of tomorrow", Fate::in_doubt}}) {
+       {Row{400, -1013, "Filter failure: NOTIONAL", PlacementResult::never_arrived}, Row{400, -1021, "", PlacementResult::never_arrived},
+        Row{400, -1022, "", PlacementResult::refused}, Row{400, -1102, "", PlacementResult::refused}, Row{400, -1111, "", PlacementResult::refused},
+        Row{400, -2014, "", PlacementResult::refused}, Row{401, -2015, "", PlacementResult::refused},
+        Row{400, -1015, "Too many new orders.", PlacementResult::refused},
+        Row{400, -2010, "Account has insufficient balance for requested action.", PlacementResult::refused},
+        Row{400, -2010, "Duplicate order sent.", PlacementResult::in_doubt}, Row{400, -1006, "", PlacementResult::in_doubt},
+        Row{400, -1007, "", PlacementResult::in_doubt}, Row{400, -1000, "", PlacementResult::in_doubt}, Row{400, -1001, "", PlacementResult::in_doubt},
+        Row{503, -1008, "", PlacementResult::in_doubt}, Row{500, -2010, "whatever it says", PlacementResult::in_doubt},
+        Row{429, -1003, "", PlacementResult::in_doubt}, Row{0, 0, "no answer in time", PlacementResult::in_doubt},
+        Row{400, -9999, "a code of tomorrow", PlacementResult::in_doubt}}) {
     CAPTURE(row.status, row.code, row.text);
     CHECK(fate_of(refusal(row.status, row.code, row.text)) == row.fate);
   }
 }
 
 TEST_CASE("Questions keep to our share of the weight, and to every pause that the venue asks for") {
-  Pace pace(100);
+  WeightLimiter pace(100);
   const Time now{1'760'000'040 * ns_per_s};
   CHECK(pace.take(80, now));
   CHECK_FALSE(pace.take(40, now));

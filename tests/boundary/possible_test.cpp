@@ -6,7 +6,7 @@
 #include "tests/catch.hpp"
 
 using namespace tally;
-using boundary::Ground;
+using boundary::Context;
 
 namespace {
 
@@ -19,7 +19,7 @@ ProductDefined product(const char* name, bool negative_prices) {
   return defined;
 }
 const std::vector<ProductDefined> products{product("SPY", false), product("OIL", true)};
-const Ground ground{products, machine};
+const Context ground{products, machine};
 
 Price price(const char* text) { return Price::parse(text); }
 
@@ -130,7 +130,7 @@ TEST_CASE("A trade that cannot have been is refused; one that is real and fits n
   unnamed.product = {};
   unnamed.last_price = price("-1");
   CHECK_FALSE(boundary::refusal(unnamed, ground));  // it may be of the oil
-  CHECK(boundary::refusal(unnamed, Ground{{products.data(), 1}, machine}));
+  CHECK(boundary::refusal(unnamed, Context{{products.data(), 1}, machine}));
 }
 
 TEST_CASE("A trade of a time that has not come counts from now") {
@@ -138,7 +138,7 @@ TEST_CASE("A trade of a time that has not come counts from now") {
   late.at = machine + 73 * 365 * ns_per_day;
   Message said = late;
   const Time now{1'700'000'000 * ns_per_s};
-  const auto judged = boundary::judge(said, ground, now);
+  const auto judged = boundary::validate(said, ground, now);
   CHECK(judged.goes_on);
   REQUIRE(judged.refused.size() == 1);
   CHECK(judged.refused[0].rule == RuleId("IMPOSSIBLE_TIME"));
@@ -147,16 +147,16 @@ TEST_CASE("A trade of a time that has not come counts from now") {
 }
 
 TEST_CASE("A venue moves no money and speaks of no other account") {
-  const Ground ours{products, machine, AccountId("demo")};
+  const Context ours{products, machine, AccountId("demo")};
   Message deposit = DepositFunds{IdempotencyKey("k"), InvestorId("ann"), Money::whole(5)};
-  CHECK_FALSE(boundary::judge(deposit, ours, machine).goes_on);
+  CHECK_FALSE(boundary::validate(deposit, ours, machine).goes_on);
   ExecutionReported report = trade();
   report.account = AccountId("other");
   Message other = report;
-  CHECK_FALSE(boundary::judge(other, ours, machine).goes_on);
+  CHECK_FALSE(boundary::validate(other, ours, machine).goes_on);
   report.account = AccountId("demo");
   Message own = report;
-  CHECK(boundary::judge(own, ours, machine).goes_on);
+  CHECK(boundary::validate(own, ours, machine).goes_on);
 }
 
 TEST_CASE("Of a venue's records only what cannot be is taken out") {
@@ -167,7 +167,7 @@ TEST_CASE("Of a venue's records only what cannot be is taken out") {
   state.executions[1].execution = ExecutionId("x-2");
   state.positions = {{ProductId("SPY"), Quantity::whole(750)}};
   Message said = state;
-  const auto judged = boundary::judge(said, ground, machine);
+  const auto judged = boundary::validate(said, ground, machine);
   CHECK(judged.goes_on);
   REQUIRE(judged.refused.size() == 1);
   CHECK(judged.refused[0].subject == "x-2");
@@ -179,7 +179,7 @@ TEST_CASE("Of a venue's records only what cannot be is taken out") {
 
   state.positions[0].quantity = boundary::quantity_max + Quantity::whole(1);
   said = state;
-  CHECK(boundary::judge(said, ground, machine).refused.size() == 2);
+  CHECK(boundary::validate(said, ground, machine).refused.size() == 2);
   CHECK_FALSE(std::get<VenueStateReported>(said).complete);  // nobody knows what it holds
 }
 
@@ -192,8 +192,8 @@ TEST_CASE("A price that a person gives is judged as any other") {
   ResolveDrift drift;
   drift.price = price("-1");
   CHECK_FALSE(boundary::refusal(Message(drift), ground));  // it may be of the oil
-  CHECK(boundary::refusal(Message(drift), Ground{{products.data(), 1}, machine}));
-  Ground known = ground;
+  CHECK(boundary::refusal(Message(drift), Context{{products.data(), 1}, machine}));
+  Context known = ground;
   known.drifted = [](std::uint64_t number) { return ProductId(number == 1 ? "SPY" : "OIL"); };
   drift.drift = 1;
   CHECK(rule_of(boundary::refusal(Message(drift), known)) == "IMPOSSIBLE_PRICE");
@@ -204,7 +204,7 @@ TEST_CASE("A price that a person gives is judged as any other") {
 }
 
 TEST_CASE("A tick is judged as a bar is: its time, its price, and what would be held at it") {
-  Ground books = ground;
+  Context books = ground;
   books.held = [](ProductId) { return Quantity::whole(714'285'714'285'714); };
   books.last = [](ProductId) { return std::optional(price("0.000000007")); };
   const Row<MarkCaptured> rows[] = {
@@ -244,7 +244,7 @@ TEST_CASE("A price at which a fill, or what is held, would be worth more than al
   CHECK_FALSE(boundary::refusal(wrong, ground));  // nobody can say what is held
   Quantity held = Quantity::whole(714'285'714'285'714);
   int asked = 0;
-  Ground books = ground;
+  Context books = ground;
   books.held = [&](ProductId) { return ++asked, held; };
   books.last = [](ProductId) { return std::optional(price("0.000000007")); };
   CHECK(rule_of(boundary::refusal(wrong, books)) == "IMPOSSIBLE_AMOUNT");

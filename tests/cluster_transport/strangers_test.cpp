@@ -4,7 +4,7 @@
 #include <sys/socket.h>
 
 #include "actors/host/cluster/sockets.hpp"
-#include "actors/host/cluster/strangers.hpp"
+#include "actors/host/cluster/pending_handshakes.hpp"
 #include "tests/cluster_transport/node.hpp"
 
 using namespace tally;
@@ -29,14 +29,14 @@ struct Pair {
 }  // namespace
 
 TEST_CASE("Where strangers have all places, the address that has most of them gives up its oldest one") {
-  Strangers strangers;
+  PendingHandshakes strangers;
   std::vector<std::unique_ptr<Pair>> pairs;
   const auto enter = [&](const std::string& address) {
     pairs.push_back(std::make_unique<Pair>());
     return strangers.enter(address, pairs.back()->here.duplicate());
   };
   REQUIRE(enter("10.0.0.2"));
-  for (std::size_t n = 1; n < Strangers::places_max; ++n) REQUIRE(enter("10.0.0.9"));
+  for (std::size_t n = 1; n < PendingHandshakes::places_max; ++n) REQUIRE(enter("10.0.0.9"));
   for (const auto& pair : pairs) CHECK_FALSE(pair->ended());
   REQUIRE(enter("10.0.0.3"));
   CHECK_FALSE(pairs[0]->ended());
@@ -44,7 +44,7 @@ TEST_CASE("Where strangers have all places, the address that has most of them gi
   CHECK_FALSE(pairs[2]->ended());
   CHECK_FALSE(pairs.back()->ended());
   // Threads of those that were given up end soon; there is a bound on them all the same.
-  while (pairs.size() < Strangers::all_max) REQUIRE(enter("10.0.0.9"));
+  while (pairs.size() < PendingHandshakes::all_max) REQUIRE(enter("10.0.0.9"));
   CHECK_FALSE(enter("10.0.0.9"));
   strangers.leave(2);
   CHECK(enter("10.0.0.4"));

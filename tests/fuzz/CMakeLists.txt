@@ -3,7 +3,7 @@
 set(patterns messages/*.cpp market/*/*.cpp strategy/*/*.cpp files/*.cpp files/*/*.cpp persistence/*.cpp persistence/*/*.cpp
     actors/host/cluster/session/*.cpp actors/host/cluster/sockets.cpp actors/risk_authority/rules.cpp actors/risk_authority/exposure.cpp
     node/*/read_*.cpp node/config/contract_binding.cpp node/config/profile.cpp node/config/scalar_place.cpp node/control/line_socket.cpp
-    node/core/failure.cpp node/core/kept_file.cpp node/core/request_fields.cpp node/core/risk_text.cpp node/models/feature_file.cpp
+    node/core/failure.cpp node/core/checksummed_file.cpp node/core/request_fields.cpp node/core/risk_text.cpp node/models/feature_file.cpp
     node/strategies/strategy_file.cpp node/venue/venue_protocol.cpp)
 list(TRANSFORM patterns PREPEND ${PROJECT_SOURCE_DIR}/)
 glob_sources(sources ${patterns})

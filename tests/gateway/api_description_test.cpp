@@ -1,4 +1,4 @@
-#include "gateway/door/api_description.hpp"
+#include "gateway/api/api_description.hpp"
 
 #include "tests/catch.hpp"
 #include "tests/ended.hpp"

@@ -1,5 +1,5 @@
 // Who may see and do what, over every route that there is.
-#include "gateway/door/action.hpp"
+#include "gateway/api/action.hpp"
 #include "tests/gateway/running_console.hpp"
 
 using namespace tally;
@@ -135,12 +135,12 @@ TEST_CASE("Every action is refused to those whom the table does not name, and no
   for (const Action& action : actions()) {
     const std::string path = with(action.path, {{"account", "demo"}, {"name", "ada"}, {"id", "none"}, {"strategy", "none"}});
     CAPTURE(action.verb, path);
-    if (action.whom == For::anybody) continue;
+    if (action.whom == Access::anybody) continue;
     CHECK(console.ask(action.verb, path, "").status == 401);
     CHECK(console.ask(action.verb, path, "tally_0000").status == 401);
-    if (action.whom == For::everybody) continue;
-    if (action.whom != For::all_seeing) CHECK(console.ask(action.verb, path, auditor, "{}").status == 403);
-    if (action.whom == For::some) continue;
+    if (action.whom == Access::everybody) continue;
+    if (action.whom != Access::all_seeing) CHECK(console.ask(action.verb, path, auditor, "{}").status == 403);
+    if (action.whom == Access::some) continue;
     CHECK(console.ask(action.verb, path, investor, "{}").status == 403);
     CHECK(console.ask(action.verb, path, provider, "{}").status == 403);
   }

@@ -17,7 +17,7 @@ using std::chrono::steady_clock;
 
 namespace {
 
-class Endless final : public Talk {
+class Endless final : public WebSocketHandler {
  public:
   explicit Endless(std::atomic<int>& open) : open_(open) { ++open_; }
   ~Endless() override { --open_; }

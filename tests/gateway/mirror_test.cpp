@@ -77,7 +77,7 @@ TEST_CASE("A subscription's fills add up to its position, and an intent's to wha
 }
 
 TEST_CASE("What somebody was worth is told in a bounded number of points, the last as of the end") {
-  WorthLine line;
+  EquityCurve line;
   for (std::int64_t minute = 0; minute < 100'000; ++minute) {
     const Time at{minute * 60'000'000'000};
     if (!line.wants(at)) continue;
@@ -85,8 +85,8 @@ TEST_CASE("What somebody was worth is told in a bounded number of points, the la
     line.add(InvestorId("ann"), Money::whole(minute), Money::whole(1));
   }
   const auto points = line.points("ann");
-  CHECK(points.size() <= WorthLine::points_max);
-  CHECK(points.size() >= WorthLine::points_max / 2);
+  CHECK(points.size() <= EquityCurve::points_max);
+  CHECK(points.size() >= EquityCurve::points_max / 2);
   CHECK(points.front().worth == Money{});
   CHECK(std::ranges::is_sorted(points, {}, &WorthRow::at));
   CHECK(line.points("bob").empty());

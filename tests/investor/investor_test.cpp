@@ -257,7 +257,7 @@ TEST_CASE("A key moves money once, however many newer ones came, however late it
   const Investor::State state = read_state<Investor::State>(store_state(world.investor("ada")));
   CHECK(store_state(state) == store_state(world.investor("ada")));
   CHECK(state.answered.look({{}, key("first")}, {Investor::Asked::deposit, {}, {}, {}, Money::whole(1'000), false, {}}) ==
-        KeyKnown::same);
+        KeyMatch::same);
   CHECK(boost::json::serialize(state_json(Investor::shown(state))).size() < 2'000'000);  // old ones are counted, not listed
 }
 

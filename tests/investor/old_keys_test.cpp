@@ -1,5 +1,5 @@
 // Keys of long ago, against a map.
-#include "actors/old_keys.hpp"
+#include "actors/key_fingerprints.hpp"
 
 #include <map>
 #include <random>
@@ -12,7 +12,7 @@ using namespace tally;
 TEST_CASE("Each of a hundred thousand old keys is found with what was said, and no other key is") {
   std::mt19937_64 random(7);
   std::map<std::uint64_t, std::uint32_t> known;
-  OldKeys keys;
+  KeyFingerprints keys;
   for (int i = 0; i < 100'000; ++i) {
     const std::uint64_t key = random();
     const auto content = static_cast<std::uint32_t>(random());
@@ -25,7 +25,7 @@ TEST_CASE("Each of a hundred thousand old keys is found with what was said, and 
   CHECK(wrong == 0);
   const auto bytes = store_state(keys);
   CHECK(bytes.size() < 16 * known.size());
-  CHECK(store_state(read_state<OldKeys>(bytes)) == bytes);
+  CHECK(store_state(read_state<KeyFingerprints>(bytes)) == bytes);
   CHECK(keys.counted().size() == keys.size());
   CHECK_FALSE(keys.counted().find(known.begin()->first));
 }

@@ -11,7 +11,7 @@
 #include "app/job/scenarios/play.hpp"
 #include "gateway/metrics/account_metrics.hpp"
 #include "gateway/metrics/metrics_endpoint.hpp"
-#include "gateway/metrics/patient_metrics.hpp"
+#include "gateway/metrics/retrying_metrics_server.hpp"
 #include "node/control/line_socket.hpp"
 #include "tests/catch.hpp"
 #include "tests/ended.hpp"
@@ -183,14 +183,14 @@ TEST_CASE("Metrics: a port that is taken is waited for, and keeps no node from r
   const int port = other->port();
   const std::string address = "127.0.0.1:" + std::to_string(port);
   std::vector<std::string> said;
-  PatientMetrics metrics(address, {}, [&](const std::string& why) { said.push_back(why); });
+  RetryingMetricsServer metrics(address, {}, [&](const std::string& why) { said.push_back(why); });
   REQUIRE(said.size() == 1);
   CHECK(said.front().find("cannot listen on " + address) != std::string::npos);
   CHECK(metrics.port() == 0);
   other.reset();
   CHECK(eventually([&] { return metrics.port() == port; }));
   CHECK(get(port, "/metrics").find("200 OK") != std::string::npos);
-  CHECK_THROWS_AS(PatientMetrics("9464", {}), SocketError);  // no port will ever be free there
+  CHECK_THROWS_AS(RetryingMetricsServer("9464", {}), SocketError);  // no port will ever be free there
 }
 
 TEST_CASE("Metrics: what cannot be read is counted, and keeps neither the rest nor the process from going on") {

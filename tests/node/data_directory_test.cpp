@@ -7,7 +7,7 @@
 #include <thread>
 
 #include "node/core/failure.hpp"
-#include "node/storage/node_turn.hpp"
+#include "node/storage/directory_lock.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/private_directory.hpp"
 #include "tests/catch.hpp"
@@ -77,13 +77,13 @@ TEST_CASE("What root does in somebody's directory changes nobody's rights") {
 TEST_CASE("A node that starts has the turn until it gives it back") {
   TemporaryDirectory directory;
   const DataDirectory data{directory.path()};
-  CHECK_FALSE(NodeTurn::is_taken(data));
+  CHECK_FALSE(DirectoryLock::is_taken(data));
   {
-    const NodeTurn turn(data);
-    CHECK(NodeTurn::is_taken(data));
-    CHECK(NodeTurn::is_taken(data));  // asking takes nothing
+    const DirectoryLock turn(data);
+    CHECK(DirectoryLock::is_taken(data));
+    CHECK(DirectoryLock::is_taken(data));  // asking takes nothing
   }
-  CHECK_FALSE(NodeTurn::is_taken(data));
+  CHECK_FALSE(DirectoryLock::is_taken(data));
 }
 
 TEST_CASE("Copies of a profile, and what editors leave beside it, are no accounts") {

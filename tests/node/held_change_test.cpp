@@ -1,6 +1,6 @@
 // What a profile may not change while something is held, or once money came in: an account that is started again with another
 // one.
-#include "node/account/held_change.hpp"
+#include "node/account/profile_guard.hpp"
 #include "tests/catch.hpp"
 #include "tests/node/account_story.hpp"
 

@@ -1,5 +1,5 @@
 // What a person set of limits and budgets, over starts with a changed profile.
-#include "node/storage/set_by_hand.hpp"
+#include "node/storage/operator_overrides.hpp"
 
 #include "actors/risk_authority/risk_authority.hpp"
 #include "node/core/fresh_key.hpp"

@@ -4,7 +4,7 @@
 #include <fstream>
 
 #include "persistence/atomic_file.hpp"
-#include "persistence/journal_at_rest.hpp"
+#include "persistence/read_only_journal.hpp"
 #include "persistence/journal_opening.hpp"
 #include "persistence/rocksdb_journal.hpp"
 #include "persistence/verify.hpp"
@@ -50,7 +50,7 @@ TEST_CASE("A journal with entries that lost its id is refused, and gets no other
   }
   fs::remove(file);
   CHECK_THROWS_AS(RocksDbJournal(directory.path()), JournalCorrupt);
-  CHECK_THROWS_AS(JournalAtRest(directory.path()), JournalCorrupt);
+  CHECK_THROWS_AS(ReadOnlyJournal(directory.path()), JournalCorrupt);
   CHECK_THROWS_AS(node_identity(directory.path()), JournalCorrupt);
   CHECK_FALSE(verify(directory.path()).sound());
   CHECK(verify(directory.path(), JournalOwner::nobody).sound());

@@ -8,9 +8,9 @@
 #include <future>
 #include <thread>
 
-#include "node/storage/log_check.hpp"
+#include "node/storage/journal_scrubber.hpp"
 #include "persistence/atomic_file.hpp"
-#include "persistence/journal_at_rest.hpp"
+#include "persistence/read_only_journal.hpp"
 #include "persistence/journal_opening.hpp"
 #include "persistence/rocksdb_journal.hpp"
 #include "persistence/verify.hpp"
@@ -97,7 +97,7 @@ TEST_CASE("A journal at rest is what was written, for any number of readers, and
   const TemporaryDirectory directory;
   make(directory.path());
   {
-    const JournalAtRest one(directory.path()), other(directory.path());
+    const ReadOnlyJournal one(directory.path()), other(directory.path());
     CHECK(all_there(one));
     CHECK(all_there(other));
     CHECK(one.shards() == std::vector{shard});
@@ -105,11 +105,11 @@ TEST_CASE("A journal at rest is what was written, for any number of readers, and
     CHECK(one.read(shard, many, 5).size() == 1);
     CHECK(one.read(shard, many + 1, 5).empty());
     CHECK(is_journal_held(directory.path()));
-    CHECK_THROWS_AS(RocksDbJournal(directory.path(), small()), JournalHeld);
+    CHECK_THROWS_AS(RocksDbJournal(directory.path(), small()), JournalLocked);
   }
   RocksDbJournal writing(directory.path(), small());
-  CHECK_THROWS_AS(JournalAtRest(directory.path()), JournalHeld);
-  CHECK_THROWS_AS(JournalAtRest(directory.path()), JournalHeld);  // the first refusal took nothing from the writer
+  CHECK_THROWS_AS(ReadOnlyJournal(directory.path()), JournalLocked);
+  CHECK_THROWS_AS(ReadOnlyJournal(directory.path()), JournalLocked);  // the first refusal took nothing from the writer
 }
 
 TEST_CASE("What is damaged in an old part is found by verify, by a running node and by whoever reads it") {
@@ -131,10 +131,10 @@ TEST_CASE("What is damaged in an old part is found by verify, by a running node 
 
     std::promise<Offset> told;
     int times = 0;
-    LogCheck::Pace pace;
+    JournalScrubber::Pace pace;
     pace.before_first = pace.between = std::chrono::milliseconds(1);
     pace.rest = 0;
-    const LogCheck check(
+    const JournalScrubber check(
         journal,
         [&](const JournalDamaged& damage) {
           if (++times == 1) told.set_value(damage.offset);
@@ -151,17 +151,17 @@ TEST_CASE("What is damaged in an old part is found by verify, by a running node 
   }
   fs::remove_all(directory.path() / "cache");  // nobody knows any more that it was whole once
   CHECK_THROWS_AS(RocksDbJournal(directory.path(), small()), JournalDamaged);
-  CHECK_THROWS_AS(JournalAtRest(directory.path()), JournalDamaged);
+  CHECK_THROWS_AS(ReadOnlyJournal(directory.path()), JournalDamaged);
 }
 
 TEST_CASE("A check of a log that is whole gets to its end, and begins again") {
   const TemporaryDirectory directory;
   make(directory.path(), 5'000);
   const auto journal = std::make_shared<RocksDbJournal>(directory.path(), small());
-  LogCheck::Pace pace;
+  JournalScrubber::Pace pace;
   pace.before_first = std::chrono::milliseconds(1);
   pace.rest = 0;
-  const LogCheck check(
+  const JournalScrubber check(
       journal, [](const JournalDamaged& damage) { FAIL(damage.what()); }, pace);
   const auto checked = [&] {
     const auto metrics = check.metrics();
@@ -184,7 +184,7 @@ TEST_CASE("The end of a log is read at each opening: what it lacks is never over
   fs::remove_all(directory.path() / "data");  // a log from before, beside marks and a cache of now
   fs::copy(older.path() / "data", directory.path() / "data", fs::copy_options::recursive);
   CHECK_THROWS_AS(RocksDbJournal(directory.path(), small()), JournalDamaged);
-  CHECK_THROWS_AS(JournalAtRest(directory.path()), JournalDamaged);
+  CHECK_THROWS_AS(ReadOnlyJournal(directory.path()), JournalDamaged);
 }
 
 TEST_CASE("Who may only read a journal reads it, and root who reads one changes nobody's rights") {
@@ -206,7 +206,7 @@ TEST_CASE("Who may only read a journal reads it, and root who reads one changes 
   if (somebody_else == 0) {
     int code = 1;
     if (::setgroups(0, nullptr) == 0 && ::setgid(stranger) == 0 && ::setuid(stranger) == 0) try {
-        code = all_there(JournalAtRest(journal)) ? 0 : 2;
+        code = all_there(ReadOnlyJournal(journal)) ? 0 : 2;
       } catch (...) {
         code = 3;
       }
@@ -218,7 +218,7 @@ TEST_CASE("Who may only read a journal reads it, and root who reads one changes 
   CHECK(WEXITSTATUS(ended) == 0);
   CHECK(rights_in(journal) == before);
 
-  CHECK(all_there(JournalAtRest(journal)));
+  CHECK(all_there(ReadOnlyJournal(journal)));
   const auto after = rights_in(journal);
   for (const auto& [path, rights] : before) CHECK(after.at(path) == rights);
   CHECK(after.size() > before.size());  // what was left in the cache

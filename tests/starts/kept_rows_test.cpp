@@ -6,7 +6,7 @@
 #include <fstream>
 #include <random>
 
-#include "node/storage/kept_rows.hpp"
+#include "node/storage/cached_rows.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/memory_journal.hpp"
 #include "tests/catch.hpp"
@@ -145,7 +145,7 @@ TEST_CASE("While one writes rows the others do without, and find those that they
     kept_fold::add_layout<std::pair<Sum, SumAt>>(layout);
     return layout;
   }();
-  KeptRows reader(directory.path(), shard, what), writer(directory.path(), shard, what), late(directory.path(), shard, what);
+  CachedRows reader(directory.path(), shard, what), writer(directory.path(), shard, what), late(directory.path(), shard, what);
   const auto end = reader.end(journal);
   REQUIRE(end);
   REQUIRE(writer.end(journal));
@@ -171,7 +171,7 @@ TEST_CASE("What is begun and not finished is gone") {
   MemoryJournal journal;
   samples::append_up_to(journal, shard, 5'000);
   {
-    KeptRows begun(directory.path(), shard, "sums/1");
+    CachedRows begun(directory.path(), shard, "sums/1");
     REQUIRE(begun.begin_anew());
     begun.add(store_state(std::vector<SumAt>{{1, 1}}));
   }

@@ -98,7 +98,7 @@ TEST_CASE("Dependencies point one way") {
     if (under(include.file, {"actors/host/deterministic/"}))
       CHECK(under(include.what,
                   {"messages/", "persistence/", "actors/entity.hpp", "actors/host/shard/", "actors/host/deterministic/"}));
-    if (under(include.file, {"actors/host/backtest/"}) && !under(include.file, {"actors/host/backtest/straight/"}))  // a host of whole accounts: it knows the venue and the strategies
+    if (under(include.file, {"actors/host/backtest/"}) && !under(include.file, {"actors/host/backtest/fast_path/"}))  // a host of whole accounts: it knows the venue and the strategies
       CHECK(under(include.what, {"messages/", "actors/host/shard/", "actors/host/deterministic/", "actors/host/backtest/",
                                  "actors/programs.hpp", "actors/simulated_exchange/", "strategy/engine/"}));
     if (under(include.file, {"actors/host/live/"}))

@@ -8,7 +8,7 @@ using namespace tally;
 namespace {
 
 // "2024-01-02T14:30:00Z AAPL buy 10 185.64 fee 1 USD x1", a trade each.
-std::vector<std::string> fills_in(const std::string& text, TableWords words = {}, std::string* said = nullptr) {
+std::vector<std::string> fills_in(const std::string& text, TableOptions words = {}, std::string* said = nullptr) {
   const WrittenFile file(text);
   words.say = [&](const std::string& sentence) {
     if (said) *said = sentence;

@@ -24,7 +24,7 @@ class WrittenFile {
 
 // "2024-01-02T14:30:00Z 1 3 0.5 2 10", a row each; "-" where it has no price. `said` gets the sentence of what was taken for
 // what.
-inline std::vector<std::string> bars_in(const std::string& bytes, TableWords words = {}, std::string* said = nullptr) {
+inline std::vector<std::string> bars_in(const std::string& bytes, TableOptions words = {}, std::string* said = nullptr) {
   const WrittenFile file(bytes);
   words.say = [&](const std::string& sentence) {
     if (said) *said = sentence;
@@ -41,7 +41,7 @@ inline std::vector<std::string> bars_in(const std::string& bytes, TableWords wor
 }
 
 // What is said instead of reading.
-inline std::string refusal_of(const std::string& bytes, const TableWords& words = {}) {
+inline std::string refusal_of(const std::string& bytes, const TableOptions& words = {}) {
   try {
     bars_in(bytes, words);
   } catch (const TextFileError& error) {

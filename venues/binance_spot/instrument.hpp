@@ -1,7 +1,7 @@
 // A symbol as exchangeInfo has it: what it is made of, and what an order must keep to. Pure.
 #pragma once
 
-#include "venues/binance_spot/words.hpp"
+#include "venues/binance_spot/protocol.hpp"
 
 namespace tally::binance_spot {
 

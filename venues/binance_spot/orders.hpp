@@ -12,7 +12,7 @@
 #include <map>
 #include <set>
 
-#include "venues/binance_spot/fate.hpp"
+#include "venues/binance_spot/placement_result.hpp"
 #include "venues/binance_spot/reports.hpp"
 #include "venues/broker.hpp"
 

@@ -1,7 +1,7 @@
 // Trades and transfers as the account hears of them. Pure.
 #pragma once
 
-#include "venues/binance_spot/words.hpp"
+#include "venues/binance_spot/protocol.hpp"
 #include "messages/message.hpp"
 
 namespace tally::binance_spot {

@@ -367,7 +367,7 @@ void Session::take_bad(const Question& question, const Reply& reply, Time now) {
 
 void Session::take_refused_order(const Question& question, const Reply& reply, Time now) {
   Told told;
-  if (fate_of(reply) == Fate::in_doubt)
+  if (fate_of(reply) == PlacementResult::in_doubt)
     orders_.unanswered(question.name, reply.text, now, told);
   else
     orders_.refused(question.name, reply.text, now, told);

@@ -12,7 +12,7 @@
 #include "venues/binance_spot/instrument.hpp"
 #include "venues/binance_spot/links.hpp"
 #include "venues/binance_spot/orders.hpp"
-#include "venues/binance_spot/pace.hpp"
+#include "venues/binance_spot/weight_limiter.hpp"
 #include "venues/binance_spot/requests.hpp"
 
 namespace tally::binance_spot {
@@ -124,7 +124,7 @@ class Session : public Speaker {
   BrokerDesk& desk_;
   AccountId account_;
   Links links_;
-  Pace pace_;
+  WeightLimiter pace_;
   Orders orders_;
   std::vector<Market> markets_;
   std::vector<std::optional<InstrumentReported>> instruments_;

@@ -36,7 +36,7 @@ const FixLineSettings& FixAdapter::line_settings(bool drop_copy) const {
 
 void FixAdapter::start(BrokerDesk& desk) {
   desk_ = &desk;
-  hearing_ = std::make_unique<FixHearing>(settings_, words_, desk);
+  hearing_ = std::make_unique<FixReportHandler>(settings_, words_, desk);
   orders_ = std::make_unique<FixLine>(settings_.orders, directory_of(false), [this](const FixMessage& one) { hear(one, false); });
   if (settings_.drop_copy)
     copy_ =

@@ -11,7 +11,7 @@
 #include <filesystem>
 #include <thread>
 
-#include "venues/fix/fix_hearing.hpp"
+#include "venues/fix/fix_report_handler.hpp"
 #include "venues/fix/fix_inquiry.hpp"
 #include "venues/fix/fix_line.hpp"
 #include "venues/fix/fix_market.hpp"
@@ -81,7 +81,7 @@ class FixAdapter final : public BrokerAdapter {
   const FixOrders words_;
   const std::filesystem::path directory_;
   BrokerDesk* desk_ = nullptr;
-  std::unique_ptr<FixHearing> hearing_;
+  std::unique_ptr<FixReportHandler> hearing_;
   std::unique_ptr<FixLine> orders_;
   std::unique_ptr<FixLine> copy_;
   std::unique_ptr<FixLine> prices_;

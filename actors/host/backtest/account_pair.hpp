@@ -14,7 +14,7 @@
 #include <optional>
 
 #include "actors/host/backtest/solvency.hpp"
-#include "actors/host/backtest/straight/way.hpp"
+#include "actors/host/backtest/fast_path/fast_path.hpp"
 #include "actors/host/deterministic/deterministic_host.hpp"
 #include "actors/simulated_exchange/state.hpp"
 
@@ -36,9 +36,9 @@ class AccountPair {
     std::string price_source = "bars";   // what a mark names
     std::optional<Ratio> liquidation{};  // the share of its positions' worth that equity must keep; none: nothing is liquidated
     std::function<void(Time)> liquidated{};  // it has been, and all that it led to is done
-    straight::Way::OnFill fill{};            // of the usual way, in place of entries; empty: entities take everything
+    fast_path::FastPath::OnFill fill{};            // of the usual way, in place of entries; empty: entities take everything
     const NewestBars* newest = nullptr;
-    straight::Keeper keeper{};               // where entries are kept, and may be kept as rows; else both are empty
+    fast_path::Keeper keeper{};               // where entries are kept, and may be kept as rows; else both are empty
     // The same as `capture`, at the prices of these bars.
     std::function<void(std::span<const BarObserved>, const Message& input, std::vector<Message>& captured)> recall{};
     std::vector<ProductId> products{};       // with bars, in the order of their series
@@ -93,7 +93,7 @@ class AccountPair {
   DeterministicHost& account() { return by_entities(), account_; }
   DeterministicHost& venue() { return by_entities(), venue_; }
   // What went the usual way since this was asked last, and no entry said.
-  straight::Untold untold();
+  fast_path::SkippedCounts untold();
   std::uint64_t went_straight() const { return went_straight_ + (way_ ? way_->taken().size() : 0); }  // inputs so far
   // Every entity; of its state nothing is promised.
   template <class Visit>
@@ -118,7 +118,7 @@ class AccountPair {
   void try_straight();
   void by_entities();
   void by_entities(Time now);
-  void redo(const straight::Way& way, const straight::Taken& taken, std::size_t& found);
+  void redo(const fast_path::FastPath& way, const fast_path::BufferedInput& taken, std::size_t& found);
   std::optional<MarkCaptured> newest_mark(ProductId product) const;
 
   Symbol account_name_, venue_name_;
@@ -130,9 +130,9 @@ class AccountPair {
   std::optional<Solvency> solvency_;
   const SimulatedExchangeState* exchange_ = nullptr;
 
-  std::unique_ptr<straight::Way> way_;             // while it is gone
+  std::unique_ptr<fast_path::FastPath> way_;             // while it is gone
   bool recalls_ = false;                           // entities take what came meanwhile: it was said already
-  straight::Untold untold_;
+  fast_path::SkippedCounts untold_;
   std::uint64_t went_straight_ = 0;
   std::uint64_t ways_ = 0;
   std::uint32_t patience_ = 1, wait_ = 0;          // signals until it is tried again

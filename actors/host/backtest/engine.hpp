@@ -52,8 +52,8 @@ struct EngineHooks {
   std::optional<Ratio> liquidation{};            // the share of its positions' worth that equity must keep; none: whatever comes
   std::function<void(Time)> liquidated{};        // when the venue has closed what could no longer be paid for; may be empty
   ContractHooks contracts{};                     // may be empty
-  straight::Way::OnFill fill{};                  // of what goes the usual way, for which `sink` hears no entry; empty: it hears all
-  straight::Keeper keeper{};                     // where these entries are kept all the same; may be empty
+  fast_path::FastPath::OnFill fill{};                  // of what goes the usual way, for which `sink` hears no entry; empty: it hears all
+  fast_path::Keeper keeper{};                     // where these entries are kept all the same; may be empty
 };
 
 class Engine {

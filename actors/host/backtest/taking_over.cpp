@@ -2,7 +2,7 @@
 #include <stdexcept>
 
 #include "actors/host/backtest/account_pair.hpp"
-#include "actors/host/backtest/straight/reading.hpp"
+#include "actors/host/backtest/fast_path/reading.hpp"
 #include "strategy/engine/intent.hpp"
 
 namespace tally::backtest {
@@ -26,9 +26,9 @@ void AccountPair::hear(const StrategyIntent& intent, std::size_t series) {
 // It costs little, and nothing is gained where it ends soon.
 void AccountPair::try_straight() {
   if (wait_ > 0) return void(--wait_);
-  if (auto account = straight::read(account_, venue_, hooks_.products, hooks_.liquidation)) {
+  if (auto account = fast_path::read(account_, venue_, hooks_.products, hooks_.liquidation)) {
     ++ways_;
-    way_ = std::make_unique<straight::Way>(std::move(*account), hooks_.fill, *hooks_.newest, hooks_.price_source);
+    way_ = std::make_unique<fast_path::FastPath>(std::move(*account), hooks_.fill, *hooks_.newest, hooks_.price_source);
     if (hooks_.keeper.row) way_->write(account_, venue_, hooks_.keeper);
   } else {
     wait_ = patience_;
@@ -36,7 +36,7 @@ void AccountPair::try_straight() {
   }
 }
 
-straight::Untold AccountPair::untold() {
+fast_path::SkippedCounts AccountPair::untold() {
   if (way_) untold_ += std::exchange(way_->untold(), {});
   return std::exchange(untold_, {});
 }
@@ -44,17 +44,17 @@ straight::Untold AccountPair::untold() {
 // What it came to is what the entities make of the same inputs, or nothing of it is to be trusted.
 void AccountPair::by_entities() {
   if (!way_) return;
-  const std::unique_ptr<const straight::Way> gone = std::move(way_);
-  const straight::Way& way = *gone;
+  const std::unique_ptr<const fast_path::FastPath> gone = std::move(way_);
+  const fast_path::FastPath& way = *gone;
   ++ways_;
   untold_ += way.untold();
   went_straight_ += way.taken().size();
   recalls_ = true;
   std::size_t found = 0;
-  for (const straight::Taken& taken : way.taken()) redo(way, taken, found);
+  for (const fast_path::BufferedInput& taken : way.taken()) redo(way, taken, found);
   recalls_ = false;
   if (!way.account().waits_for_bars()) {
-    const auto now = straight::read(account_, venue_, hooks_.products, hooks_.liquidation);
+    const auto now = fast_path::read(account_, venue_, hooks_.products, hooks_.liquidation);
     if (!now || !now->same_as(way.account()))
       throw std::logic_error("backtest: straight code and the account's entities differ. Please report this.");
   }
@@ -70,8 +70,8 @@ void AccountPair::by_entities(Time now) {
   deliver(now);
 }
 
-void AccountPair::redo(const straight::Way& way, const straight::Taken& taken, std::size_t& found) {
-  using What = straight::Taken::What;
+void AccountPair::redo(const fast_path::FastPath& way, const fast_path::BufferedInput& taken, std::size_t& found) {
+  using What = fast_path::BufferedInput::What;
   const auto take = [&](std::span<const BarObserved> bars, Message input, const char* producer) {
     input_.clear();
     hooks_.recall(bars, input, input_);
@@ -101,7 +101,7 @@ void AccountPair::redo(const straight::Way& way, const straight::Taken& taken, s
     case What::prices:
       input_.clear();
       if (!taken.known) input_.emplace_back(mark_of(taken.bar));
-      if (taken.whom.crossed != straight::Reached::nobody)
+      if (taken.whom.crossed != fast_path::Reached::nobody)
         reached(EntityKind::subscription, way.account().places()[taken.place].subscription.symbol());
       if (taken.whom.peak) reached(EntityKind::risk_authority, account_name_);
       account_.submit(std::span(input_), taken.now, "prices");

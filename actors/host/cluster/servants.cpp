@@ -14,7 +14,7 @@
 #include <map>
 #include <mutex>
 
-#include "actors/host/cluster/strangers.hpp"
+#include "actors/host/cluster/pending_handshakes.hpp"
 
 namespace tally::cluster {
 namespace {
@@ -193,7 +193,7 @@ class TlsDoorman : public caf::io::network::doorman_impl {
     });
   }
 
-  Strangers strangers_;
+  PendingHandshakes strangers_;
 };
 
 }  // namespace

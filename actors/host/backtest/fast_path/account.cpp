@@ -1,0 +1,364 @@
+#include "actors/host/backtest/fast_path/account.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "actors/capital.hpp"
+#include "actors/host/backtest/fast_path/mutations.hpp"
+#include "actors/risk_authority/exposure.hpp"
+#include "actors/simulated_exchange/matching.hpp"
+#include "actors/subscription/sizing.hpp"
+#include "messages/formats.hpp"
+
+namespace tally::backtest::fast_path {
+namespace {
+
+constexpr std::int64_t peak_parts = 1'000;  // of the highest equity: by so much it may be passed before a mark is recorded
+constexpr Ratio one = Ratio::whole(1);
+
+std::int64_t day_of(Time at) { return at.ns / ns_per_day; }
+
+Quantity signed_by(Side side, Quantity quantity) { return side == Side::buy ? quantity : -quantity; }
+
+// The most that the place can come to hold while `net` more is carried out, at the mark.
+Money exposed(const TradedProduct& place, Quantity net) {
+  return abs(notional(place.mark, std::max(abs(place.position), abs(place.position + net)), place.product.multiplier));
+}
+// What that is more than it holds.
+Money more_exposed(const TradedProduct& place, Quantity net) { return exposed(place, net) - abs(place.worth(place.mark)); }
+
+void measure(TradedProduct& place) {
+  if (!place.holds()) return;
+  place.reach = 1 / (static_cast<double>(abs(place.position).units()) * static_cast<double>(place.product.multiplier));
+  if (place.guard) place.guard_price = std::abs(static_cast<double>(place.guard->units())) * place.reach;
+}
+
+bool is_pending(const TradedProduct& place) { return !place.holds() && place.order && place.order->opens != Quantity{}; }
+
+// The bound of a price, in its units, moved inwards by more than a double may be wrong: who is asked too early says so.
+Price within(double bound, int inwards) {
+  constexpr double margin = 1e-12, most = 9.2e18;
+  const double moved = bound + inwards * (std::abs(bound) * margin + 1);
+  return Price::from_units(static_cast<std::int64_t>(std::clamp(moved, -most, most)));
+}
+
+}  // namespace
+
+Account::Account(Rules rules, Risk risk, std::vector<TradedProduct> places) : rules_(rules), risk_(risk), places_(std::move(places)) {
+  risk_.held = std::ranges::count_if(places_, &TradedProduct::holds);
+  for (TradedProduct& place : places_) {
+    risk_.marked.replace({}, place.worth(place.mark));
+    measure(place);
+  }
+  renew_bounds();
+}
+
+// ---- the risk authority's measures ----
+const Worth& Account::priced() const {
+  if (priced_) return *priced_;
+  Worth sum;
+  for (const TradedProduct& place : places_) sum.replace({}, place.worth(place.price));
+  return priced_.emplace(sum);
+}
+
+void Account::renew_bounds() {
+  const Money allowed = share_of(std::max(risk_.peak, Money{}), *rules_.limits.drawdown_max);
+  risk_.least = std::max(risk_.peak - allowed, risk_.day_start - *rules_.limits.daily_loss_max);
+  if (mutated(Mutation::ignores_the_daily_loss)) risk_.least = risk_.peak - allowed;
+  risk_.most = risk_.peak + Money::from_units(risk_.peak.units() / peak_parts);
+}
+
+void Account::raise_peak() {
+  const Money now = equity();
+  if (now <= risk_.peak || mutated(Mutation::forgets_the_peak)) return;
+  risk_.peak = now;
+  renew_bounds();
+}
+
+void Account::begin_day(Time at) {
+  risk_.day = day_of(at);
+  if (!mutated(Mutation::forgets_the_day)) risk_.day_start = equity();
+  renew_bounds();
+}
+
+// It is told the newest price.
+void Account::mark(TradedProduct& place) {
+  if (day_of(place.price_at) > risk_.day) begin_day(place.price_at);
+  risk_.marked.replace(place.worth(place.mark), place.worth(place.price));
+  place.mark = place.price;
+  if (risk_.held == 0) raise_peak();
+}
+
+bool Account::carries(Money gross, Money equity) const {
+  const Money carrying = equity - risk_.idle;
+  if (carrying <= Money{}) return false;
+  const Ratio most = *rules_.limits.leverage_max;
+  return (gross <= carrying && most >= one) || gross <= share_of(carrying, most);
+}
+
+// Whether it has nothing to say of losses and sizes, by the marks that it knows.
+bool Account::within_limits() const {
+  const Money gross = risk_.marked.gross;
+  return equity() >= risk_.least && gross <= *rules_.limits.gross_notional_max && (risk_.held == 0 || carries(gross, equity()));
+}
+
+bool Account::opens_somewhere() const { return std::ranges::any_of(places_, is_pending); }
+
+// Whether it judges this place's input without being told of other prices (PriceWatches::complete).
+bool Account::knows_enough(std::size_t which) const {
+  if (risk_.held == 0 || (risk_.held == 1 && places_[which].holds())) return true;
+  const TradedProduct& place = places_[which];
+  const Money believed = equity() - place.worth(place.mark) + place.worth(place.price);
+  const Money off = risk_.cash + priced().net - believed;
+  if (off == Money{}) return true;
+  return abs(off) <= risk_.most - risk_.peak && risk_.least <= believed && believed <= risk_.most && believed >= risk_.idle;
+}
+
+// The ladder of rules, of an opening of this place that nets to `net`. Its mark is known and new, and it has no order.
+bool Account::may_open(const TradedProduct& place, Quantity net) const {
+  const RiskLimits& limits = rules_.limits;
+  if (abs(net) > *limits.order_quantity_max) return false;
+  if (abs(notional(place.mark, net, place.product.multiplier)) > *limits.order_notional_max) return false;
+  if (abs(place.position + net) > *limits.position_max && !mutated(Mutation::ignores_the_position_limit)) return false;
+  Money before = risk_.marked.gross;
+  std::int64_t open = risk_.held - place.holds();
+  if (risk_.orders > 0)
+    for (const TradedProduct& other : places_) {
+      if (!other.order) continue;
+      before += more_exposed(other, signed_by(other.order->side, other.order->quantity));
+      open += limits.reserve_on_open && is_pending(other);
+    }
+  const Money after = before + more_exposed(place, net);
+  if (after > before && (after > *limits.gross_notional_max || !carries(after, equity()))) return false;
+  if (!place.holds() && open >= *limits.open_positions_max) return false;
+  return limits.allow_short || net > Quantity{};
+}
+
+// ---- inputs ----
+// Numbers are what they were where anything is not as usual, a number that does not fit included.
+template <class Act>
+std::invoke_result_t<Act, TradedProduct&> Account::attempt(std::size_t which, Act act) {
+  const Standing before = places_[which];
+  const Risk risk = risk_;
+  try {
+    if (auto done = act(places_[which]); done && goes_on(which)) return done;
+  } catch (const DecimalError&) {
+  }
+  static_cast<Standing&>(places_[which]) = before;
+  risk_ = risk;
+  priced_.reset();
+  return {};
+}
+
+// After an input: whether prices lead to nothing unusual.
+bool Account::goes_on(std::size_t which) {
+  const auto whom = reached(false, which);
+  if (whom) by_input_ = *whom;
+  return whom.has_value();
+}
+
+// What the subscription wants.
+std::optional<SizedIntent> Account::wish(const TradedProduct& place, Direction direction, const std::optional<Ratio>& stop) const {
+  SizedIntent wished;
+  wished.closes = -place.position;
+  wished.capital = place.cash + place.worth(place.price);
+  if (direction.value == 0) return wished;
+  if (!place.terms.active || (place.terms.stop_required && !stop) || wished.capital <= Money{}) return std::nullopt;
+  if (stop && (*stop <= Ratio{} || *stop > one)) return std::nullopt;
+  const Quantity size =
+      size_of({wished.capital, stop.value_or(one), place.price, place.product.lot, place.product.multiplier}, place.terms);
+  if (size == Quantity{}) return std::nullopt;
+  wished.opens = direction.value > 0 ? size : -size;
+  return wished;
+}
+
+std::optional<SizedIntent> Account::signal(std::size_t which, Direction direction, const std::optional<Ratio>& stop, Time now) {
+  return attempt(which, [&](TradedProduct& place) -> std::optional<SizedIntent> {
+    if (place.subscription.empty() || place.order || place.price_at != now || place.price <= Price{}) return std::nullopt;
+    if (direction.value == sign(place.position) || !knows_enough(which)) return std::nullopt;
+    std::optional<SizedIntent> wished = wish(place, direction, stop);
+    if (!wished) return std::nullopt;
+    mark(place);
+    if (!within_limits()) return std::nullopt;
+    raise_peak();  // with the batch
+    const Quantity net = wished->closes + wished->opens;
+    const bool opens = wished->opens != Quantity{};
+    if (opens) {
+      if (!may_open(place, net)) return std::nullopt;
+      wished->expires_at = now + rules_.limits.reservation_ttl_ms * ns_per_ms;
+      wished->sets_sweep = risk_.sweep_at == Time{} || wished->expires_at < risk_.sweep_at;
+      wished->sets_day = risk_.day_at == Time{};
+      if (wished->sets_sweep) risk_.sweep_at = wished->expires_at;
+      if (wished->sets_day) risk_.day_at = Time{(day_of(now) + 1) * ns_per_day};
+    }
+    ++place.intents;
+    ++place.batches;
+    ++risk_.orders;
+    place.order = Order{net > Quantity{} ? Side::buy : Side::sell, abs(net), wished->opens, std::nullopt,
+                        now + rules_.venue.latency_ms * ns_per_ms};
+    if (opens) place.order->stop = stop.value_or(one);
+    place.heard = place.price;
+    return wished;
+  });
+}
+
+std::optional<Traded> Account::trade(std::size_t which, const BarObserved& bar) {
+  const std::optional<Traded> traded = attempt(which, [&](TradedProduct& place) -> std::optional<Traded> {
+    const Order order = *place.order;
+    const VenueConfigured& venue = rules_.venue;
+    const Quantity fills = matching::fillable(venue, place.product, order.quantity, bar.volume, Quantity{});
+    if (fills != order.quantity && !mutated(Mutation::ignores_the_volume)) return std::nullopt;
+    asked_.side = order.side;
+    const auto quote = matching::quote(venue, nullptr, place.product, asked_, order.arrives_at, bar, order.quantity,
+                                       matching::within_bars(newest_rules));
+    if (!quote || quote->maker) return std::nullopt;
+
+    Traded done;
+    done.price = quote->price;
+    done.quantity = signed_by(order.side, order.quantity);
+    done.fee = matching::fee(done.price, order.quantity, place.product.multiplier, venue.taker_fee);
+    done.at = quote->at;
+    const Money change = -notional(done.price, done.quantity, place.product.multiplier) - done.fee;
+    const WholeUnits parts = whole_units(change, place.product.minimum_unit);
+    done.cash = parts.whole;
+    done.residual = parts.residual;
+
+    risk_.cash += change;
+    place.cash += mutated(Mutation::loses_the_residual) ? parts.whole : change;
+    risk_.held -= place.holds();
+    const Money was = place.worth(place.mark);
+    place.position += done.quantity;
+    risk_.marked.replace(was, place.worth(place.mark));
+    priced_.reset();
+    risk_.held += place.holds();
+    place.guard.reset();
+    if (place.holds()) {
+      const Money cost = place.worth(done.price);
+      place.guard = cost - scaled(abs(cost), *order.stop, one, Rounding::up);
+    }
+    measure(place);
+    place.order.reset();
+    --risk_.orders;
+    place.heard = done.price;
+    if (risk_.held == 0) raise_peak();
+    return done;
+  });
+  if (traded) renew_quiet();
+  return traded;
+}
+
+// ---- deadlines ----
+// All marks come with it. A sweep finds no approval without its order.
+std::optional<bool> Account::deadline() {
+  before_.resize(places_.size());
+  std::ranges::transform(places_, before_.begin(), &TradedProduct::mark);
+  const Risk risk = risk_;
+  try {
+    const bool day = next_is_day();
+    const Time at = next_deadline();
+    for (TradedProduct& place : places_)
+      if (place.price_at != Time{}) mark(place);
+    (day ? risk_.day_at : risk_.sweep_at) = {};
+    const bool next = day && (risk_.held > 0 || opens_somewhere());
+    if (day) {
+      begin_day(at);
+      raise_peak();
+      if (next) risk_.day_at = Time{(day_of(at) + 1) * ns_per_day};
+    }
+    if (within_limits() && goes_on(Reached::nobody)) {
+      if (day) renew_quiet();
+      return next;
+    }
+  } catch (const DecimalError&) {
+  }
+  for (std::size_t i = 0; i < places_.size(); ++i) places_[i].mark = before_[i];
+  risk_ = risk;
+  return std::nullopt;
+}
+
+// ---- prices ----
+std::optional<Reached> Account::reached(bool all, std::size_t which) const {
+  Reached reached;
+  if (risk_.held == 0) return reached;
+  const Money equity = risk_.cash + priced().net, gross = priced().gross;
+  for (std::size_t i = all ? 0 : which; i < places_.size() && (all || i == which); ++i) {
+    const TradedProduct& place = places_[i];
+    if (!place.holds() || !place.guard || place.worth(place.price) > *place.guard) continue;
+    if (reached.crossed != Reached::nobody || !knows_enough(i)) return std::nullopt;
+    reached.crossed = i;
+  }
+  if (equity < risk_.least || equity <= Money{} || gross > *rules_.limits.gross_notional_max || !carries(gross, equity))
+    return std::nullopt;
+  if (rules_.liquidation && *rules_.liquidation > Ratio{} && share_of(gross, *rules_.liquidation) >= equity) return std::nullopt;
+  reached.peak = equity > risk_.most;
+  const bool alone = risk_.held == 1 && reached.crossed == Reached::nobody;
+  return reached.peak && !alone ? std::nullopt : std::optional(reached);
+}
+
+std::size_t Account::place_of(const Reached& whom) const {
+  if (whom.crossed != Reached::nobody) return whom.crossed;
+  return static_cast<std::size_t>(std::ranges::find_if(places_, &TradedProduct::holds) - places_.begin());
+}
+
+bool Account::knows_price(const Reached& whom) const {
+  const TradedProduct& place = places_[place_of(whom)];
+  return (whom.crossed == Reached::nobody ? place.mark : place.heard) == place.price;
+}
+
+bool Account::tell(const Reached& whom) {
+  const std::optional<bool> told = attempt(place_of(whom), [&](TradedProduct& place) -> std::optional<bool> {
+    mark(place);
+    if (!within_limits()) return std::nullopt;
+    if (whom.crossed != Reached::nobody && !mutated(Mutation::warns_again)) place.guard.reset();
+    if (whom.crossed != Reached::nobody) place.heard = place.price;
+    if (whom.peak) raise_peak();
+    return true;
+  });
+  if (told) renew_quiet();
+  return told.has_value();
+}
+
+// Each place may move by its part of what all may. Where that cannot be computed every price is looked at.
+void Account::renew_quiet() {
+  ++changes_;
+  if (risk_.held == 0) return;
+  try {
+    share_room();
+  } catch (const DecimalError&) {
+    for (TradedProduct& place : places_) place.quiet = {Price::from_units(INT64_MAX), Price::from_units(INT64_MIN)};
+  }
+}
+
+void Account::share_room() {
+  const Money equity = risk_.cash + priced().net, gross = priced().gross;
+  const Ratio leverage = *rules_.limits.leverage_max;
+  const Int128 carried = share_of(std::max(equity - risk_.idle, Money{}), leverage).units();
+  Int128 either = std::min((*rules_.limits.gross_notional_max - gross).units(),
+                           (carried - gross.units()) / (leverage.units() / one.units() + 2));
+  if (rules_.liquidation && *rules_.liquidation > Ratio{})
+    either = std::min(either, (equity - share_of(gross, *rules_.liquidation)).units() / 2 - 1);
+  const auto part = [this](Int128 room) { return std::max(static_cast<double>(room), 0.0) / static_cast<double>(risk_.held); };
+  const double falls = part(std::min({(equity - risk_.least).units(), equity.units() - 1, either}));
+  const double rises = part(std::min((risk_.most - equity).units(), either));
+  for (TradedProduct& place : places_) {
+    if (!place.holds()) continue;
+    const bool bought = place.position > Quantity{};
+    const auto price = static_cast<double>(place.price.units());
+    double from = price - (bought ? falls : rises) * place.reach, to = price + (bought ? rises : falls) * place.reach;
+    if (place.guard && bought) from = std::max(from, place.guard_price);
+    if (place.guard && !bought) to = std::min(to, place.guard_price);
+    place.quiet = {within(from, 1), within(to, -1)};
+  }
+}
+
+bool Account::same_as(const Account& other) const {
+  const Risk &a = risk_, &b = other.risk_;
+  const bool same = a.cash == b.cash && a.idle == b.idle && a.peak == b.peak && a.day == b.day && a.day_start == b.day_start &&
+                    a.sweep_at == b.sweep_at && a.day_at == b.day_at;
+  return same && std::ranges::equal(places_, other.places_, [](const TradedProduct& x, const TradedProduct& y) {
+           return x.subscription == y.subscription && x.cash == y.cash && x.position == y.position && x.guard == y.guard &&
+                  x.intents == y.intents && x.batches == y.batches && x.mark == y.mark && x.heard == y.heard;
+         });
+}
+
+}  // namespace tally::backtest::straight

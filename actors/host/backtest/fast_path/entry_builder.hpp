@@ -1,0 +1,106 @@
+// What the entities of a straight account say, entry by entry, of one usual cascade: a function of some values and of what stays
+// the same of a place.
+#pragma once
+
+#include "actors/host/backtest/fast_path/account.hpp"
+#include "messages/entry.hpp"
+
+namespace tally::backtest::fast_path {
+
+// What changes from one signal to the next, in the account's shard until the venue has the order.
+struct SignalValues {
+  std::uint64_t offset = 0;  // of the entry before the first
+  std::uint64_t of_signal = 0, of_subscription = 0, of_book = 0, of_risk = 0,
+                of_session = 0;  // the last of each stream before it
+  std::uint64_t intent = 0, batch = 0;
+  Time now;
+  Price mark, bid, ask;
+  std::uint64_t book_hash = 0;
+  Ratio stop;
+  Quantity position, closes, opens, ordered;
+  Money capital;
+  Time expires_at, next_day, arrives_at;
+  ClientOrderId order;
+};
+BOOST_DESCRIBE_STRUCT(SignalValues, (),
+                      (offset, of_signal, of_subscription, of_book, of_risk, of_session, intent, batch, now, mark, bid, ask,
+                       book_hash, stop, position, closes, opens, ordered, capital, expires_at, next_day, arrives_at, order))
+
+// The same in the venue's shard.
+struct OrderValues {
+  std::uint64_t offset = 0, of_exchange = 0, batch = 0;
+  Time now, arrives_at;
+  Quantity ordered;
+  ClientOrderId order;
+};
+BOOST_DESCRIBE_STRUCT(OrderValues, (), (offset, of_exchange, batch, now, arrives_at, ordered, order))
+
+// A fill, in the account's shard and in the venue's.
+struct FillValues {
+  std::uint64_t offset = 0, of_book = 0, of_session = 0, intent = 0, batch = 0;
+  Time now, at;
+  Price price;
+  Quantity ordered, change;
+  Money fee, cash, residual;
+  ClientOrderId order;
+};
+BOOST_DESCRIBE_STRUCT(FillValues, (),
+                      (offset, of_book, of_session, intent, batch, now, at, price, ordered, change, fee, cash, residual, order))
+struct BarValues {
+  std::uint64_t offset = 0, of_exchange = 0;
+  Price open, high, low, close;
+  Quantity volume;
+  Time opened_at, now, at;
+  Price price;
+  Quantity ordered;
+  Money fee;
+  ClientOrderId order;
+};
+BOOST_DESCRIBE_STRUCT(BarValues, (),
+                      (offset, of_exchange, open, high, low, close, volume, opened_at, now, at, price, ordered, fee, order))
+
+// A deadline of the risk authority, with all marks.
+struct DeadlineValues {
+  std::uint64_t offset = 0, of_risk = 0;
+  Time at, next_day;
+  std::vector<Price> marks;  // ascending by product
+  std::vector<Time> marked_at;
+};
+BOOST_DESCRIBE_STRUCT(DeadlineValues, (), (offset, of_risk, at, next_day, marks, marked_at))
+
+// What tells one kind of cascade from another.
+struct Kind {
+  int direction = 0;      // of the signal
+  Side side = Side::buy;  // of the order
+  bool has_stop = false, sets_sweep = false, sets_day = false, two_sided = false;
+  bool of_day = false;  // a deadline
+  bool operator==(const Kind&) const = default;
+};
+
+class EntryBuilder {
+ public:
+  // `key`: of its strategy's signals, without the time at the end.
+  EntryBuilder(const Rules& rules, const TradedProduct& place, Symbol venue, const std::string& price_source, const std::string& key)
+      : rules_(rules), place_(place), venue_(venue), price_source_(price_source), key_(key) {}
+
+  std::vector<Entry> of(const SignalValues& said, const Kind& kind) const;
+  std::vector<Entry> of(const OrderValues& said, const Kind& kind) const;
+  std::vector<Entry> of(const FillValues& said, const Kind& kind) const;
+  std::vector<Entry> of(const BarValues& said, const Kind& kind) const;
+
+ private:
+  ExecutionReported report(const ClientOrderId& order, char which, Side side) const;
+  ExecutionReported acceptance(const ClientOrderId& order, Quantity ordered, Time at, Side side) const;
+  OrderCommanded command(const ClientOrderId& order, std::uint64_t batch, Quantity ordered, Time now, Side side) const;
+
+  const Rules& rules_;
+  const TradedProduct& place_;
+  Symbol venue_;
+  const std::string& price_source_;
+  const std::string& key_;
+};
+
+std::vector<Entry> words_of(const DeadlineValues& said, const Kind& kind, AccountId account, std::span<const ProductId> products,
+                            const std::string& price_source);
+
+}  // namespace tally::backtest::straight

@@ -1,0 +1,196 @@
+#include "actors/host/backtest/fast_path/fast_path.hpp"
+
+#include <algorithm>
+
+#include "actors/risk_authority/deadlines.hpp"
+#include "actors/subscription/rules.hpp"
+
+namespace tally::backtest::fast_path {
+namespace {
+
+// Of one usual cascade, in all shards but the strategies'.
+constexpr std::uint64_t events_of_signal = 15, events_of_forced_flat = 1, events_of_trade = 4;  // and the fill that is told
+constexpr std::uint64_t events_of_prices = 1, events_of_alert = 1;                              // and the price, where it is new
+constexpr int told_max = 4;  // of the same prices, one after another
+
+}  // namespace
+
+FastPath::FastPath(Account account, OnFill on_fill, const NewestBars& newest, std::string price_source)
+    : account_(std::move(account)),
+      on_fill_(std::move(on_fill)),
+      newest_(newest),
+      price_source_(std::move(price_source)),
+      speakers_(account_.places().size()) {
+  for (const TradedProduct& place : account_.places()) {
+    by_name_.push_back(names_.size());
+    names_.emplace_back(account_.rules().account, place.product.product);
+  }
+  std::ranges::sort(by_name_, {}, [this](std::size_t place) { return account_.places()[place].product.product; });
+  FillSplit split;
+  split.sources.resize(1);
+  split.rows.resize(1);
+  fill_.events.push_back({{}, 0, std::move(split)});
+  look();
+  account_.renew_quiet();  // something may be held already
+}
+
+void FastPath::write(DeterministicHost& account, DeterministicHost& venue, const Keeper& keeper) {
+  pen_.emplace(account_, account, venue, keeper, price_source_);
+}
+
+void FastPath::look() {
+  if (std::exchange(looked_, newest_.changes) == newest_.changes) return;
+  for (std::size_t i = 0; i < names_.size(); ++i)
+    if (const BarObserved* bar = newest_.of(i)) account_.see(i, *bar);
+}
+
+BufferedInput& FastPath::note(BufferedInput::What what, std::size_t place, Time now) {
+  BufferedInput& taken = taken_.emplace_back();
+  taken.what = what;
+  taken.place = static_cast<std::uint32_t>(place);
+  taken.now = now;
+  return taken;
+}
+
+bool FastPath::signal(std::size_t which, const StrategyIntent& intent) {
+  const TradedProduct& place = account_.places()[which];
+  std::optional<StrategyIntent>& speaker = speakers_[which];
+  if (place.source != intent.strategy) return false;
+  if (taken_.size() * sizeof(BufferedInput) + found_.size() * sizeof(PriceAtDeadline) >= kept_bytes_max) return false;
+  if (speaker && (speaker->version != intent.version || speaker->params_hash != intent.params_hash)) return false;
+  look();
+  const auto wished = account_.signal(which, intent.direction, intent.stop_loss_ratio, intent.anchor_closed_at);
+  if (!wished) return false;
+  if (!speaker) {
+    speaker = intent;
+    speaker->evidence.clear();
+  }
+  BufferedInput& taken = note(BufferedInput::What::signal, which, intent.anchor_closed_at);
+  taken.direction = intent.direction;
+  taken.stop = intent.stop_loss_ratio;
+  taken.bar = *newest_.of(which);
+  if (pen_) pen_->signal(which, *wished, intent, place.position);
+  ++untold_.signals;
+  ++untold_.orders;
+  untold_.events +=
+      events_of_signal + (intent.direction.value == 0 ? events_of_forced_flat : 0) + wished->sets_sweep + wished->sets_day;
+  return true;
+}
+
+bool FastPath::trade(std::size_t which, const BarObserved& bar) {
+  look();
+  const auto traded = account_.trade(which, bar);
+  if (!traded) return false;
+  note(BufferedInput::What::bar, which, bar.closed_at).bar = bar;
+  if (pen_) pen_->trade(which, *traded, bar);
+  untold_.events += events_of_trade;
+
+  const TradedProduct& place = account_.places()[which];
+  auto& split = std::get<FillSplit>(fill_.events.front().body);
+  split.batch = {place.product.product, BatchKind::shared, place.batches};
+  split.order = pen_ ? pen_->order(which) : names_[which].of(place.batches);
+  split.execution = execution_of(split.order, '1');
+  split.price = traded->price;
+  split.quantity = traded->quantity;
+  split.fee = traded->fee;
+  split.multiplier = place.product.multiplier;
+  split.sources.front() = {place.source, traded->quantity};
+  split.rows.front() = {
+      {place.subscription, place.intents}, place.investor, traded->quantity, traded->cash, traded->fee, traded->residual};
+  split.at = traded->at;
+  fill_.at = bar.closed_at;
+  on_fill_(fill_);
+  return true;
+}
+
+Deadline FastPath::deadline_of(bool is_day, Time at) const {
+  return {at, {EntityKind::risk_authority, account_.rules().account.symbol()}, is_day ? deadlines::day_begin : deadlines::sweep};
+}
+
+bool FastPath::deadline() {
+  look();
+  const Time at = account_.next_deadline();
+  const bool is_day = account_.next_is_day();
+  const auto next = account_.deadline();
+  if (!next) return false;
+  note(BufferedInput::What::deadline, 0, at).is_day = is_day;
+  if (pen_) write_deadline(is_day, at, *next);
+  for (std::size_t i = 0; i < names_.size(); ++i) {
+    const BarObserved* bar = newest_.of(i);
+    found_.push_back(bar ? PriceAtDeadline{bar->close, bar->closed_at} : PriceAtDeadline{});
+    untold_.events += bar != nullptr;
+  }
+  untold_.events += 1 + *next;
+  return true;
+}
+
+bool FastPath::tell(Time now, bool all, std::size_t which) try {
+  look();
+  for (int times = 0;; ++times) {
+    const auto whom = all || times > 0 ? account_.reached(all, which) : account_.reached_by_input();
+    if (!whom) return false;
+    if (!whom->any()) return true;
+    const std::size_t place = account_.place_of(*whom);
+    const bool known = account_.knows_price(*whom);
+    if (times == told_max || !account_.tell(*whom)) return false;
+    BufferedInput& taken = note(BufferedInput::What::prices, place, now);
+    taken.whom = *whom;
+    taken.known = known;
+    taken.bar = *newest_.of(place);
+    if (pen_) write_prices(taken);
+    const bool crossed = whom->crossed != Reached::nobody;
+    untold_.alerts += crossed;
+    untold_.events += events_of_prices + !known + (crossed ? events_of_alert : 0);
+  }
+} catch (const DecimalError&) {  // a worth that no number holds
+  return false;
+}
+
+MarkCaptured FastPath::mark_of(std::size_t place) const {
+  const BarObserved& bar = *newest_.of(place);
+  return {bar.product, bar.close, price_source_, bar.closed_at, {}};
+}
+
+void FastPath::write_deadline(bool is_day, Time at, bool next) {
+  said_.at = at;
+  said_.next_day = account_.risk().day_at;
+  said_.marks.clear();
+  said_.marked_at.clear();
+  marked_.clear();
+  for (const std::size_t place : by_name_) {
+    const BarObserved* bar = newest_.of(place);
+    if (!bar) continue;
+    marked_.push_back(bar->product);
+    said_.marks.push_back(bar->close);
+    said_.marked_at.push_back(bar->closed_at);
+  }
+  pen_->deadline(is_day, next, marked_, said_);
+}
+
+void FastPath::write_prices(const BufferedInput& taken) {
+  const MarkCaptured mark = mark_of(taken.place);
+  std::vector<Message> input;
+  if (!taken.known) input.emplace_back(mark);
+  const auto reached = [&](EntityKind kind, Symbol key) {
+    input.emplace_back(PriceReached{{kind, key}, mark.product, mark.price, mark.source, mark.at});
+  };
+  const SubscriptionId subscription = account_.places()[taken.place].subscription;
+  const bool crossed = taken.whom.crossed != Reached::nobody;
+  if (crossed) reached(EntityKind::subscription, subscription.symbol());
+  if (taken.whom.peak) reached(EntityKind::risk_authority, account_.rules().account.symbol());
+  pen_->input(taken.now, "prices", std::move(input));
+  if (!crossed) return;
+  pen_->follow(EntityKind::subscription, taken.place,
+               AlertTriggered{rules::stop_loss_crossed, Severity::warning, std::string(subscription.text()),
+                              "the mark " + mark.price.text() + " is beyond the stop distance of the open position", taken.now});
+}
+
+StrategyIntent FastPath::word_of(const BufferedInput& signal) const {
+  StrategyIntent intent = *speakers_[signal.place];
+  intent.anchor_closed_at = signal.now;
+  intent.direction = signal.direction;
+  intent.stop_loss_ratio = signal.stop;
+  return intent;
+}
+
+}  // namespace tally::backtest::straight

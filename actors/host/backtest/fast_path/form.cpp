@@ -1,0 +1,326 @@
+#include "actors/host/backtest/fast_path/form.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+#include "messages/stored.hpp"
+#include "messages/stored_reader.hpp"
+
+namespace tally::backtest::fast_path {
+namespace {
+
+constexpr std::uint64_t counted_max = 12;  // entries and events of a stream in one form
+constexpr std::size_t least_mark = 8;      // bytes: a value that is shorter may be like something else
+constexpr std::size_t digits_max = 20;
+
+// Goes through an entry's stored bytes (docs/formats/stored-bytes.md).
+struct Walk {
+  std::span<const std::uint8_t> left;
+
+  std::uint64_t number() {
+    std::uint64_t value = 0;
+    for (int shift = 0;; shift += 7) {
+      const std::uint8_t byte = left.front();
+      left = left.subspan(1);
+      value |= static_cast<std::uint64_t>(byte & 0x7F) << shift;
+      if (byte < 0x80) return value;
+    }
+  }
+  void skip(std::size_t bytes) { left = left.subspan(bytes); }
+  void name() {
+    const std::uint8_t code = left.front();
+    if (code == 0xFF) return skip(3 + left[2]);
+    skip(1 + (code & 15));
+  }
+  void envelope() {
+    const std::uint8_t shape = left.front();
+    skip(1);
+    const int numbers = 4 + !(shape & 1) + !(shape & 2);
+    for (int i = 0; i < numbers; ++i) number();
+    if (shape & 4) skip(number());
+    number();  // of events
+  }
+  // To the length of an event's payload, which it returns.
+  std::uint64_t event() {
+    number();  // the kind
+    name();
+    for (int i = 0; i < 3; ++i) number();
+    return Walk{left}.number();
+  }
+};
+
+bool begins_with(std::span<const std::uint8_t> bytes, std::span<const std::uint8_t> what) {
+  return bytes.size() >= what.size() && bytes.front() == what.front() && std::memcmp(bytes.data(), what.data(), what.size()) == 0;
+}
+
+// A number in digits; returns the end.
+std::uint8_t* put_digits(Int128 number, std::uint8_t* to) {
+  char* const text = reinterpret_cast<char*>(to);
+  return reinterpret_cast<std::uint8_t*>(std::to_chars(text, text + digits_max, static_cast<std::int64_t>(number)).ptr);
+}
+
+}  // namespace
+
+Form::Form(std::span<const Entry> entries, const Row& values) {
+  for (std::size_t i = 0; i < values.size(); ++i) kinds_.push_back(values.kind(i));
+  slots_.resize(kinds_.size());
+  sizes_.resize(kinds_.size());
+  store_values(values);
+  std::vector<std::byte> stored;
+  for (const Entry& entry : entries) {
+    stored.clear();
+    store_entry(entry, stored);
+    events_ += static_cast<std::uint32_t>(entry.events.size());
+    Walk walk{{reinterpret_cast<const std::uint8_t*>(stored.data()), stored.size()}};
+    auto from = walk.left;
+    walk.envelope();
+    for (std::size_t i = 0; i < entry.events.size(); ++i) {
+      const std::uint64_t size = walk.event();
+      cut(from.first(from.size() - walk.left.size()), values);
+      walk.number();
+      add({}, Gap::open, size >= 0x80 ? 2 : 1);
+      cut(walk.left.first(size), values);
+      add({}, Gap::close);
+      walk.skip(size);
+      from = walk.left;
+    }
+    add({}, Gap::end);
+  }
+  make_room();
+  std::vector<std::byte> whole;
+  store(whole);
+  fingerprint_ = std::hash<std::string_view>()({reinterpret_cast<const char*>(whole.data()), whole.size()});
+}
+
+// Slots for all that stands in a gap.
+void Form::make_room() {
+  entries_ = static_cast<std::size_t>(std::ranges::count(pieces_, Gap::end, &Piece::gap));
+  for (Piece& piece : pieces_) {
+    piece.slot = piece.value;
+    if (piece.gap != Gap::counted && piece.gap != Gap::digits) continue;
+    const Derived wanted{piece.value, piece.plus, piece.gap == Gap::digits};
+    const auto known = std::ranges::find(derived_, wanted);
+    piece.slot = static_cast<std::uint16_t>(kinds_.size() + static_cast<std::size_t>(known - derived_.begin()));
+    if (known == derived_.end()) derived_.push_back(wanted);
+  }
+  slots_.resize(kinds_.size() + derived_.size());
+  sizes_.assign((slots_.size() + 7) / 8 * 8, 0);
+  layouts_.resize(layouts_max);
+}
+
+// Where a value stands there is a gap; what is between is text.
+void Form::cut(std::span<const std::uint8_t> bytes, const Row& values) {
+  auto text = bytes;
+  const auto gap = [&](Gap what, std::size_t size, std::size_t value, std::uint64_t plus = 0) {
+    add(text.first(text.size() - bytes.size()), what, value, plus);
+    text = bytes = bytes.subspan(size);
+    return true;
+  };
+  std::array<bool, 256> third_bytes{};  // that a gap can have: those before may be counted on
+  for (std::size_t digit = '0'; digit <= '9'; ++digit) third_bytes[digit] = true;
+  for (std::size_t i = 0; i < values.size(); ++i) third_bytes[slots_[i][2]] = third_bytes[slots_[i][3]] = true;
+  const auto found = [&] {
+    if (bytes.size() < least_mark || !third_bytes[bytes[2]]) return false;
+    for (std::size_t i = 0; i < values.size(); ++i) {
+      const std::span value(slots_[i].data(), sizes_[i]);
+      if (begins_with(bytes, value)) return gap(Gap::value, value.size(), i);
+      if (values.kind(i) == As::text && begins_with(bytes, value.subspan(1))) return gap(Gap::inner, value.size() - 1, i);
+      std::array<std::uint8_t, digits_max + 8> other;
+      if (values.kind(i) == As::number && bytes.front() >= '0' && bytes.front() <= '9') {
+        const std::span digits(other.data(), put_digits(values.number(i), other.data()));
+        if (begins_with(bytes, digits)) return gap(Gap::digits, digits.size(), i);
+      }
+      if (values.kind(i) != As::count || std::memcmp(bytes.data() + 2, value.data() + 2, least_mark - 3) != 0) continue;
+      for (std::uint64_t plus = 1; plus <= counted_max; ++plus) {
+        const std::span sum(other.data(), put_varint(static_cast<std::uint64_t>(values.number(i)) + plus, other.data()));
+        if (begins_with(bytes, sum)) return gap(Gap::counted, sum.size(), i, plus);
+      }
+    }
+    return false;
+  };
+  while (!bytes.empty())
+    if (!found()) bytes = bytes.subspan(1);
+  if (!text.empty()) add(text, Gap::none);
+}
+
+void Form::add(std::span<const std::uint8_t> text, Gap gap, std::size_t value, std::uint64_t plus) {
+  if (text.empty() && !pieces_.empty() && pieces_.back().gap == Gap::none) {
+    pieces_.back().gap = gap;
+    pieces_.back().value = static_cast<std::uint8_t>(value);
+    pieces_.back().plus = static_cast<std::uint8_t>(plus);
+    return;
+  }
+  pieces_.push_back({static_cast<std::uint32_t>(text_.size()), static_cast<std::uint16_t>(text.size()), gap,
+                     static_cast<std::uint8_t>(value), static_cast<std::uint8_t>(plus)});
+  text_.insert(text_.end(), text.begin(), text.end());
+}
+
+void Form::store_values(const Row& row) {
+  Slot* const slots = slots_.data();
+  std::uint8_t* const sizes = sizes_.data();
+  const std::size_t count = row.size();
+  for (std::size_t i = 0; i < count; ++i) sizes[i] = static_cast<std::uint8_t>(row.store(i, slots[i].data()));
+}
+
+// A sum has the bytes of the number that was counted from but for the lowest, unless seven bits are too few for that one.
+void Form::derive(const Row& row) {
+  Slot *const slots = slots_.data(), *slot = slots + kinds_.size();
+  std::uint8_t *const sizes = sizes_.data(), *size = sizes + kinds_.size();
+  for (const Derived derived : derived_) {
+    std::uint8_t* const to = (slot++)->data();
+    const auto number = static_cast<std::uint64_t>(row.number(derived.value));
+    if (!derived.digits && (number & 0x7F) + derived.plus < 0x80) {
+      std::memcpy(to, slots[derived.value].data(), varint_size_max);
+      *to = static_cast<std::uint8_t>(slots[derived.value][0] + derived.plus);
+      *size++ = sizes[derived.value];
+      continue;
+    }
+    const std::uint8_t* const end =
+        derived.digits ? put_digits(row.number(derived.value), to) : put_varint(number + derived.plus, to);
+    *size++ = static_cast<std::uint8_t>(end - to);
+  }
+}
+
+Form::Layout& Form::find_layout() {
+  std::uint64_t hash = 0, word = 0;
+  for (std::size_t i = 0; i < sizes_.size(); i += sizeof word) {
+    std::memcpy(&word, &sizes_[i], sizeof word);
+    hash = std::rotl(hash, 5) + word;
+  }
+  last_ = hash * 0x9E37'79B9'7F4A'7C15 / (UINT64_MAX / layouts_max + 1);
+  Layout& layout = layouts_[last_];
+  if (layout.sizes != sizes_) lay_out(layout);
+  return layout;
+}
+
+void Form::lay_out(Layout& layout) const {
+  layout.sizes = sizes_;
+  layout.ends.clear();
+  for (auto& copies : layout.copies) copies.clear();
+  layout.filled.resize(std::max(layout.filled.size(), text_.size() + pieces_.size() * (sizeof(Slot) + varint_size_max)));
+  std::uint8_t *const begin = layout.filled.data(), *to = begin;
+  const auto copy = [&](std::size_t from, std::size_t size) {
+    if (size == 0) return;
+    const std::size_t width =
+        std::min<std::size_t>(std::bit_width(size) - 1, 4);  // two copies of that many bytes reach from end to end
+    layout.copies[width].push_back({static_cast<std::uint32_t>(to - begin), static_cast<std::uint32_t>(from),
+                                    static_cast<std::uint32_t>(size) - (1U << width)});
+    to += size;
+  };
+  for (std::size_t i = 0; i < pieces_.size(); ++i) {
+    const Piece& piece = pieces_[i];
+    std::memcpy(to, text_.data() + piece.at, piece.size);
+    to += piece.size;
+    switch (piece.gap) {
+      case Gap::none:
+      case Gap::close:
+        break;
+      case Gap::value:
+      case Gap::counted:
+      case Gap::digits:
+        copy(piece.slot * sizeof(Slot), sizes_[piece.slot]);
+        break;
+      case Gap::inner:
+        copy(piece.slot * sizeof(Slot) + 1, sizes_[piece.slot] - std::size_t{1});
+        break;
+      case Gap::open:
+        to = put_varint(payload_from(i + 1), to);
+        break;
+      case Gap::end:
+        layout.ends.push_back(static_cast<std::uint32_t>(to - begin));
+        break;
+    }
+  }
+  layout.size = static_cast<std::size_t>(to - begin);
+}
+
+// The length of what stands from there to where it is closed.
+std::size_t Form::payload_from(std::size_t piece) const {
+  std::size_t length = 0;
+  for (;; ++piece) {
+    const Piece& part = pieces_[piece];
+    length += part.size;
+    if (part.gap == Gap::close) return length;
+    if (part.gap != Gap::none) length += sizes_[part.slot] - std::size_t{part.gap == Gap::inner};
+  }
+}
+
+std::span<const std::byte> Form::fill(const Row& row) {
+  store_values(row);
+  derive(row);
+  Layout& layout = find_layout();
+  std::uint8_t* const entries = layout.filled.data();
+  const std::uint8_t* const values = slots_.front().data();
+  const auto copy = [&](auto width) {
+    for (const Copy one : layout.copies[std::bit_width(width()) - 1]) {
+      std::memcpy(entries + one.to, values + one.from, width());
+      if (width() > 1) std::memcpy(entries + one.to + one.rest, values + one.from + one.rest, width());
+    }
+  };
+  copy(std::integral_constant<std::size_t, 1>());
+  copy(std::integral_constant<std::size_t, 2>());
+  copy(std::integral_constant<std::size_t, 4>());
+  copy(std::integral_constant<std::size_t, 8>());
+  copy(std::integral_constant<std::size_t, 16>());
+  return std::as_bytes(std::span(layout.filled).first(layout.size));
+}
+
+// ---- kept beside its rows: kinds of values, pieces, text; each number a varint ----
+void Form::store(std::vector<std::byte>& out) const {
+  StoreWriter writer;
+  const auto put = [&](std::uint64_t number) {
+    writer.reserve(varint_size_max);
+    writer.put_varint(number);
+  };
+  put(events_);
+  put(kinds_.size());
+  for (const As kind : kinds_) put(static_cast<std::uint64_t>(kind));
+  put(pieces_.size());
+  for (const Piece& piece : pieces_) {
+    put(piece.size);
+    put(static_cast<std::uint64_t>(piece.gap));
+    put(piece.value);
+    put(piece.plus);
+  }
+  writer.reserve(text_.size());
+  writer.put_bytes(text_.data(), text_.size());
+  writer.append_to(out);
+}
+
+Form Form::read(std::span<const std::byte> stored) {
+  StoreReader in(stored);
+  const auto take = [&](std::uint64_t most) {
+    const std::uint64_t number = in.take_varint();
+    if (number > most) in.refuse("a form that there is not");
+    return number;
+  };
+  Form form;
+  form.events_ = static_cast<std::uint32_t>(take(1 << 16));
+  for (std::uint64_t left = take(Row::values_max); left > 0; --left) form.kinds_.push_back(static_cast<As>(take(3)));
+  form.pieces_.resize(take(1 << 16));
+  std::size_t size = 0;
+  bool open = false;
+  for (Piece& piece : form.pieces_) {
+    piece.at = static_cast<std::uint32_t>(size);
+    piece.size = static_cast<std::uint16_t>(take(UINT16_MAX));
+    piece.gap = static_cast<Gap>(take(static_cast<std::uint64_t>(Gap::end)));
+    const bool of_row = piece.gap >= Gap::value && piece.gap <= Gap::digits;
+    piece.value = static_cast<std::uint8_t>(take(of_row ? form.kinds_.size() - 1 : 2));
+    piece.plus = static_cast<std::uint8_t>(take(UINT8_MAX));
+    size += piece.size;
+    const bool fits = piece.gap == Gap::open    ? !open && piece.value > 0
+                      : piece.gap == Gap::close ? open
+                      : piece.gap == Gap::inner ? form.kinds_[piece.value] == As::text
+                                                : true;
+    if (!fits || (of_row && form.kinds_.empty())) in.refuse("a form that does not hold together");
+    open = piece.gap == Gap::open || (open && piece.gap != Gap::close);
+  }
+  const auto text = in.take_bytes(size);
+  const auto* const begin = reinterpret_cast<const std::uint8_t*>(text.data());
+  form.text_.assign(begin, begin + text.size());
+  in.finish();
+  form.make_room();
+  return form;
+}
+
+}  // namespace tally::backtest::straight

@@ -1,0 +1,74 @@
+#include "actors/host/backtest/fast_path/intent_rows.hpp"
+
+#include <algorithm>
+
+#include "messages/stored.hpp"
+
+namespace tally::backtest::fast_path {
+namespace {
+
+constexpr std::size_t numbers_max = 6;
+
+bool is_like(const StrategyIntent& one, const StrategyIntent& other) {
+  const auto reads_the_same = [](const StrategyReading& a, const StrategyReading& b) { return a.name == b.name; };
+  return one.product == other.product && one.direction.value == other.direction.value && one.strategy == other.strategy &&
+         one.version == other.version && one.params_hash == other.params_hash && one.rule == other.rule &&
+         one.role == other.role && one.stop_loss_ratio.has_value() == other.stop_loss_ratio.has_value() &&
+         one.size_hint.has_value() == other.size_hint.has_value() && one.confidence.has_value() == other.confidence.has_value() &&
+         one.run_id == other.run_id && std::ranges::equal(one.evidence, other.evidence, reads_the_same);
+}
+
+bool fits(const Entry& entry, const StrategyIntent& word) {
+  const auto fits = [](const StrategyReading& reading) { return reading.value.size() <= Row::text_max; };
+  return !word.tape && entry.at == word.anchor_closed_at && entry.recorded_at == entry.at && entry.correlation == entry.offset &&
+         word.evidence.size() + numbers_max <= Row::values_max && std::ranges::all_of(word.evidence, fits);
+}
+
+void write(const Event& event, Offset offset, const StrategyIntent& word, Row& row) {
+  row.clear();
+  row.add(offset);
+  row.add(event.stream_sequence);
+  row.add(word.anchor_closed_at);
+  if (word.stop_loss_ratio) row.add(*word.stop_loss_ratio);
+  if (word.size_hint) row.add(*word.size_hint);
+  if (word.confidence) row.add(*word.confidence);
+  for (const StrategyReading& reading : word.evidence) row.add(std::string_view(reading.value));
+}
+
+}  // namespace
+
+std::optional<IntentRows::Said> IntentRows::row_of(const Entry& entry) {
+  const auto* word = entry.events.size() == 1 ? std::get_if<StrategyIntent>(&entry.events.front().body) : nullptr;
+  if (!word || !fits(entry, *word)) return std::nullopt;
+  std::vector<Known>& near = known_[std::uint64_t{word->product.symbol().index()} << 2 | (word->direction.value & 3)];
+  auto known = std::ranges::find_if(near, [&](const Known& one) { return is_like(one.like, *word); });
+  if (known == near.end()) known = near.insert(near.end(), learn(entry, *word));
+  if (!known->form) return std::nullopt;
+  write(entry.events.front(), entry.offset, *word, row_);
+  return Said{*known->form, row_};
+}
+
+// Makes the same entry of values that are like nothing else.
+IntentRows::Known IntentRows::learn(const Entry& entry, const StrategyIntent& word) {
+  constexpr std::int64_t far = 0x3A5B'7C9D'1E2F'4638;
+  Entry trial = entry;
+  Event& event = trial.events.front();
+  auto& like = std::get<StrategyIntent>(event.body);
+  trial.offset = trial.correlation = std::uint64_t{far} + 0x0101'0000'0000;
+  event.stream_sequence = std::uint64_t{far} + 0x0202'0000'0000;
+  trial.at = trial.recorded_at = like.anchor_closed_at = Time{far + 0x0303'0303'0303};
+  if (like.stop_loss_ratio) like.stop_loss_ratio = Ratio::from_units(far + 0x0404'0404'0404);
+  if (like.size_hint) like.size_hint = Quantity::from_units(far + 0x0505'0505'0505);
+  if (like.confidence) like.confidence = Ratio::from_units(far + 0x0606'0606'0606);
+  for (std::size_t i = 0; i < like.evidence.size(); ++i)
+    like.evidence[i].value = "~reading~" + std::to_string(1'000'000 + i) + '~';
+  write(event, trial.offset, like, row_);
+  Form form({&trial, 1}, row_);
+
+  write(entry.events.front(), entry.offset, word, row_);
+  std::vector<std::byte> stored;
+  store_entry(entry, stored);
+  return {word, std::ranges::equal(form.fill(row_), stored) ? std::optional(std::move(form)) : std::nullopt};
+}
+
+}  // namespace tally::backtest::straight

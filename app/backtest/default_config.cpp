@@ -1,0 +1,254 @@
+#include "app/backtest/default_config.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+
+#include "app/exit_code.hpp"
+#include "files/bar_rows.hpp"
+#include "files/time_text.hpp"
+#include "node/config/data_directory.hpp"
+#include "node/strategies/strategy_file.hpp"
+
+namespace tally::backtest {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::int64_t ns_per_minute = 60 * ns_per_s;
+constexpr std::int64_t deposit = 100'000;
+constexpr int decimals_max = 5;  // more of them, at prices above 1, are binary fractions written out
+
+struct Bars {
+  std::string product;
+  std::string file;  // empty: generated
+  std::string count = "4800", seed;
+  std::int64_t distance_ns = 0;  // the shortest between two bars
+  int price_decimals = 0, volume_decimals = 0;
+  double price = 0;  // the last
+  bool saturdays = false;
+};
+
+[[noreturn]] void refuse(const std::string& why) { throw CommandFailed(exit_usage, why); }
+
+Bars bars_of(const std::string& text) {
+  Bars bars;
+  const std::size_t equals = text.find('=');
+  const std::string from = equals == std::string::npos ? text : text.substr(equals + 1);
+  bars.product = equals == std::string::npos ? fs::path(from).filename().string() : text.substr(0, equals);
+  if (equals == std::string::npos) bars.product = bars.product.substr(0, bars.product.find('.'));
+  if (from.empty() || bars.product.empty()) refuse("--bars: '" + text + "' is not PRODUCT=FILE, such as AAPL=yahoo.csv");
+  if (from != "generate" && !from.starts_with("generate:")) {
+    bars.file = from;
+    return bars;
+  }
+  const std::size_t count = from.find(':'), seed = count == std::string::npos ? count : from.find(':', count + 1);
+  if (count != std::string::npos) bars.count = from.substr(count + 1, seed == std::string::npos ? seed : seed - count - 1);
+  if (seed != std::string::npos) bars.seed = from.substr(seed + 1);
+  bars.distance_ns = ns_per_minute;
+  bars.saturdays = true;
+  return bars;
+}
+
+// The decimals that a price needs, whatever zeros it is written with.
+int decimals_of(const WrittenDecimal& written) {
+  const std::string text = written.value.text();
+  const std::size_t point = text.find('.');
+  return point == std::string::npos ? 0 : static_cast<int>(text.size() - point - 1);
+}
+
+// Reads the whole file once.
+void measure(Bars& bars, TableOptions words) {
+  words.say = {};  // whoever runs the backtest is told then
+  BarRows rows(bars.file, std::nullopt, words);
+  BarRow row;
+  std::optional<Time> last;
+  std::int64_t shortest = INT64_MAX;
+  while (rows.next(row)) {
+    if (!row.priced) continue;
+    const Time at = time_of_iso(rows.daily() ? row.stamp + "T00:00:00Z" : row.stamp);
+    const std::int64_t distance = last ? std::abs(at.ns - last->ns) : 0;
+    if (distance > 0) shortest = std::min(shortest, distance);
+    last = at;
+    for (const WrittenDecimal& price : row.prices) bars.price_decimals = std::max(bars.price_decimals, decimals_of(price));
+    bars.volume_decimals = std::max(bars.volume_decimals, decimals_of(row.volume));
+    bars.price = std::stod(row.prices[3].text());
+    bars.saturdays = bars.saturdays || (at.ns / ns_per_day + 4) % 7 == 6;
+  }
+  if (shortest == INT64_MAX) refuse(bars.file + " has fewer than two bars with a price");
+  bars.distance_ns = std::min(shortest, ns_per_day);
+  if (bars.price >= 1 && bars.price_decimals > decimals_max) bars.price_decimals = 2;
+  if (bars.volume_decimals > decimals_max) bars.volume_decimals = 0;
+  const double least = static_cast<double>(deposit) / 100;
+  for (double lot = std::pow(10, -bars.volume_decimals); lot * bars.price > least; lot /= 10) ++bars.volume_decimals;
+}
+
+std::string length_text(std::int64_t ns) {
+  if (ns == ns_per_day) return "1d";
+  for (const auto& [unit, name] : {std::pair{60 * ns_per_minute, 'h'}, {ns_per_minute, 'm'}, {ns_per_s, 's'}})
+    if (ns % unit == 0) return std::to_string(ns / unit) + name;
+  refuse("bars that are shorter than a second are no bars here: tally bars makes some of ticks");
+}
+
+std::string step(int decimals) {
+  return decimals == 0 ? "1" : "0." + std::string(static_cast<std::size_t>(decimals - 1), '0') + '1';
+}
+
+std::string quoted(const std::string& text) {
+  std::string out = "'";
+  for (const char c : text) out += c == '\'' ? "''" : std::string(1, c);
+  return out + '\'';
+}
+
+std::string seen_from(const fs::path& folder, const fs::path& file) {
+  const fs::path whole = fs::absolute(file).lexically_normal();
+  const fs::path near = whole.lexically_relative(fs::absolute(folder.empty() ? "." : folder).lexically_normal());
+  return quoted(near.empty() || *near.begin() == ".." ? whole.string() : near.string());
+}
+
+// As it is named, or one that came with the program.
+fs::path strategy_file(const std::string& named) {
+  if (fs::exists(named)) return named;
+  const fs::path folder = profile_file({}, {}).parent_path() / "strategies";
+  fs::path ours = folder / (named + ".yaml");
+  if (named.find('/') == std::string::npos && fs::exists(ours)) return ours;
+  std::string names;
+  if (fs::exists(folder))
+    for (const fs::directory_entry& entry : fs::directory_iterator(folder)) names += ' ' + entry.path().stem().string();
+  refuse("--strategy: there is no file '" + named + "'; examples to begin with:" + names);
+}
+
+strategy::ProgramPtr program_of(const fs::path& file) {
+  try {
+    return load_strategy_file(file.string());
+  } catch (const StrategyFileError& error) {
+    std::string lines;
+    for (const FileMistake& mistake : error.found) lines += (lines.empty() ? "" : "\n") + error.text(mistake);
+    refuse(lines);
+  }
+}
+
+// A strategy with one role runs on each product by itself, one with several on all together.
+struct Assignment {
+  std::string name;  // the source of its signals
+  bool renamed = false;
+  std::map<std::string, std::string> bind;
+};
+
+std::vector<Assignment> assignments_of(const StrategyDefinition& definition, const std::vector<Bars>& bars) {
+  const std::string name(definition.strategy.text());
+  std::vector<Assignment> runs;
+  if (definition.roles.size() == 1) {
+    for (const Bars& one : bars)
+      runs.push_back(
+          {bars.size() == 1 ? name : name + '-' + one.product, bars.size() > 1, {{definition.roles.front(), one.product}}});
+    return runs;
+  }
+  std::string roles;
+  for (const std::string& role : definition.roles) roles += (roles.empty() ? "" : ", ") + role;
+  if (bars.size() != definition.roles.size())
+    refuse("strategy '" + name + "' reads " + std::to_string(definition.roles.size()) + " products at once (" + roles +
+           "): say --bars that often, in this order");
+  runs.push_back({name, false, {}});
+  for (std::size_t i = 0; i < bars.size(); ++i) runs.back().bind[definition.roles[i]] = bars[i].product;
+  return runs;
+}
+
+std::string products_text(const std::vector<Bars>& bars) {
+  std::string text;
+  for (const Bars& one : bars) {
+    if (one.file.empty()) continue;  // the profile knows it
+    text += "  - {product: " + quoted(one.product) + ", tick: " + step(one.price_decimals) +
+            ", lot: " + step(one.volume_decimals) + ", multiplier: 1}\n";
+  }
+  return text.empty() ? text : "products:                     # tick and lot: as finely as the file is written\n" + text;
+}
+
+// What was said of the files, as the configuration says it.
+std::string words_text(const TableOptions& words) {
+  std::string text;
+  for (const auto& [key, word] :
+       {std::pair{"columns", &words.columns}, {"time", &words.time}, {"fileZone", &words.file_zone}, {"symbol", &words.symbol}})
+    if (!word->empty()) text += std::string(", ") + key + ": " + quoted(*word);
+  return text;
+}
+
+std::string bars_text(const std::vector<Bars>& bars, const fs::path& folder, const TableOptions& words) {
+  std::string text = "bars:\n";
+  for (const Bars& one : bars) {
+    text += "  - {product: " + quoted(one.product) + ", ";
+    if (!one.file.empty())
+      text += "file: " + seen_from(folder, one.file) + words_text(words) + "}\n";
+    else
+      text += "generate: {count: " + one.count + (one.seed.empty() ? "" : ", seed: " + one.seed) + "}}\n";
+  }
+  return text;
+}
+
+std::string strategies_text(const std::vector<Assignment>& runs, const std::string& file, const std::string& anchor) {
+  std::string text = "strategies:\n";
+  for (const Assignment& run : runs) {
+    text += "  - file: " + file + '\n';
+    if (run.renamed) text += "    name: " + quoted(run.name) + '\n';
+    if (!anchor.empty()) text += "    anchor: " + anchor + "                # instead of the shorter one in the file\n";
+    text += "    bind: {";
+    for (const auto& [role, product] : run.bind) text += (text.back() == '{' ? "" : ", ") + role + ": " + quoted(product);
+    text += "}\n";
+  }
+  return text;
+}
+
+// A stop says what a trade may lose; without one all of the capital is at stake.
+std::string subscriptions_text(const std::vector<Assignment>& runs, const StrategyDefinition& definition) {
+  const bool stops =
+      std::ranges::none_of(definition.rules, [](const StrategyRules& rules) { return rules.stop_loss_ratio.empty(); });
+  std::size_t count = 0;
+  for (const Assignment& run : runs) count += run.bind.size();
+  std::string text = "investors:\n  - {investor: me, deposit: " + std::to_string(deposit) + "}\nsubscriptions:\n";
+  std::size_t number = 0;
+  for (const Assignment& run : runs)
+    for (const auto& [role, product] : run.bind)
+      text +=
+          "  - subscription: me-" + std::to_string(++number) + "\n    investor: me\n    source: " + quoted(run.name) +
+          "\n    product: " + quoted(product) + "\n    capital: " + std::to_string(deposit / static_cast<std::int64_t>(count)) +
+          "\n    riskFraction: " +
+          (stops ? "0.01          # of its capital, lost where a stop is met\n" : "1             # the strategy says no stop\n") +
+          "    leverageMax: 1\n    lossMax: none\n    notionalMax: none\n    stopRequired: " + (stops ? "true" : "false") +
+          "\n    active: true\n";
+  return text;
+}
+
+}  // namespace
+
+std::string made_up_config(const std::vector<std::string>& asked, const std::string& strategy, const TableOptions& words,
+                           const fs::path& folder) {
+  std::vector<Bars> bars;
+  for (const std::string& text : asked) {
+    bars.push_back(bars_of(text));
+    if (!bars.back().file.empty()) measure(bars.back(), words);
+    if (bars.back().distance_ns != bars.front().distance_ns)
+      refuse("--bars: those of " + bars.front().product + " are " + length_text(bars.front().distance_ns) + " apart, those of " +
+             bars.back().product + ' ' + length_text(bars.back().distance_ns) + "; tally resample makes the finer ones coarser");
+  }
+  const fs::path file = strategy_file(strategy);
+  const strategy::ProgramPtr program = program_of(file);
+  const StrategyDefinition& definition = program->definition;
+  const std::string timeframe = length_text(bars.front().distance_ns);
+  if (program->anchor_ns > bars.front().distance_ns)
+    refuse("'" + file.string() + "' decides on bars of " + definition.anchor + ", and these are of " + timeframe +
+           ": tally resample --to " + definition.anchor + " --bars FILE --out COARSER.csv makes such ones");
+  const std::vector<Assignment> runs = assignments_of(definition, bars);
+  const bool every_day = std::ranges::any_of(bars, &Bars::saturdays);
+  return "# Made up by tally backtest from a strategy and its bars. Change what you know better; reference: docs/backtests.md\n"
+         "backtest: " +
+         quoted(std::string(definition.strategy.text())) + "\ntimeframe: " + timeframe +
+         "                 # the shortest distance between two bars\n" + products_text(bars) + bars_text(bars, folder, words) +
+         strategies_text(runs, seen_from(folder, file), program->anchor_ns < bars.front().distance_ns ? timeframe : "") +
+         subscriptions_text(runs, definition) +
+         "costs:                        # of the notional; the spread in ticks on each side of the price\n"
+         "  {takerFee: 0.0004, makerFee: 0.0002, halfSpreadTicks: 1, slippageTicks: 0, slippage: 0}\n"
+         "statistics: {zone: UTC, " +
+         (every_day ? "days: calendar, periodsPerYear: 365" : "days: observed, periodsPerYear: 252") + ", riskFree: 0}\n";
+}
+
+}  // namespace tally::backtest

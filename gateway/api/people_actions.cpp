@@ -1,0 +1,192 @@
+// Getting in, and who does.
+#include "gateway/api/action.hpp"
+#include "gateway/api/session_cookie.hpp"
+
+namespace tally {
+namespace {
+
+struct Login {
+  std::string name;
+  std::string password;
+};
+BOOST_DESCRIBE_STRUCT(Login, (), (name, password))
+
+struct FirstLogin {
+  std::string token;
+  std::string name;
+  std::string password;
+};
+BOOST_DESCRIBE_STRUCT(FirstLogin, (), (token, name, password))
+
+struct NewPassword {
+  std::string old;
+  std::string fresh;
+};
+BOOST_DESCRIBE_STRUCT(NewPassword, (), (old, fresh))
+
+struct Me {
+  std::string name;
+  std::string role;
+  std::string of;  // the investor or signal source whom they stand for
+  Time expires;
+};
+BOOST_DESCRIBE_STRUCT(Me, (), (name, role, of, expires))
+
+struct TokenRow {
+  std::string id;
+  std::string what;
+  std::string role;
+  std::string of;
+  Time made;
+  Time expires;
+};
+BOOST_DESCRIBE_STRUCT(TokenRow, (), (id, what, role, of, made, expires))
+
+struct PersonRow {
+  std::string name;
+  std::string role;
+  std::string of;
+  bool password = false;
+  Time since;
+  std::optional<Time> last_login;
+  std::vector<TokenRow> tokens;
+};
+BOOST_DESCRIBE_STRUCT(PersonRow, (), (name, role, of, password, since, last_login, tokens))
+
+struct PeopleRow {
+  std::vector<PersonRow> rows;
+};
+BOOST_DESCRIBE_STRUCT(PeopleRow, (), (rows))
+
+struct NewPerson {
+  std::string name;
+  std::string role;
+  std::optional<std::string> of;
+  std::optional<std::string> password;  // none: tokens alone let them in
+};
+BOOST_DESCRIBE_STRUCT(NewPerson, (), (name, role, of, password))
+
+struct TokenAsked {
+  std::string what;
+  std::optional<std::int32_t> days;
+  std::optional<std::string> role;
+  std::optional<std::string> of;
+};
+BOOST_DESCRIBE_STRUCT(TokenAsked, (), (what, days, role, of))
+
+struct TokenMade {
+  std::string secret;  // shown this once
+  TokenRow token;
+};
+BOOST_DESCRIBE_STRUCT(TokenMade, (), (secret, token))
+
+Role role_named(const std::string& text) {
+  if (const auto role = role_of(text)) return *role;
+  throw BadRequest("role is operator, auditor, investor or provider");
+}
+
+Me me_of(const Principal& who) { return {who.name, std::string(text_of(who.role)), who.of, who.expires}; }
+
+TokenRow row_of(const People::Token& token) {
+  return {token.id, token.what, std::string(text_of(token.role)), token.of, token.made, token.expires};
+}
+
+HttpAnswer let_in(const RequestContext& context, const People::LetIn& in) {
+  HttpAnswer answer = json_response(me_of(in.who));
+  answer.headers.emplace_back("Set-Cookie", session_cookie(in.cookie, context.request.secure));
+  return answer;
+}
+
+HttpAnswer log_in(RequestContext& context) {
+  const auto login = parse_body<Login>(context);
+  return let_in(context, context.people.log_in(login.name, login.password, context.request.peer));
+}
+
+HttpAnswer first(RequestContext& context) {
+  const auto login = parse_body<FirstLogin>(context);
+  return let_in(context, context.people.first(login.token, login.name, login.password, context.request.peer));
+}
+
+HttpAnswer log_out(RequestContext& context) {
+  context.people.log_out(context.who);
+  HttpAnswer answer = json_answer(boost::json::object{});
+  answer.headers.emplace_back("Set-Cookie", session_cookie("", context.request.secure));
+  return answer;
+}
+
+HttpAnswer change_password(RequestContext& context) {
+  const auto change = parse_body<NewPassword>(context);
+  context.people.change_password(context.who, change.old, change.fresh, context.request.peer);
+  return json_answer(boost::json::object{});
+}
+
+// Whoever does not see everything sees themselves, with their tokens.
+HttpAnswer list(RequestContext& context) {
+  const bool all = rights_of(context.who.role).sees == Reach::all;
+  PeopleRow people;
+  for (const People::Person& one : context.people.list()) {
+    if (!all && one.name != context.who.name) continue;
+    PersonRow row{one.name, std::string(text_of(one.role)), one.of, one.password, one.since, one.last_login, {}};
+    for (const People::Token& token : one.tokens) row.tokens.push_back(row_of(token));
+    people.rows.push_back(std::move(row));
+  }
+  return json_response(people);
+}
+
+HttpAnswer add(RequestContext& context) {
+  const auto person = parse_body<NewPerson>(context);
+  context.people.add(person.name, role_named(person.role), person.of.value_or(""),
+                    person.password ? std::optional<std::string_view>(*person.password) : std::nullopt, context.who.name);
+  return json_answer(boost::json::object{}, 201);
+}
+
+HttpAnswer remove(RequestContext& context) {
+  context.people.remove(context.named.text("name"), context.who.name);
+  return json_answer(boost::json::object{});
+}
+
+// An operator makes tokens for anybody, others for themselves.
+void refuse_others(const RequestContext& context) {
+  if (context.who.role != Role::operator_ && context.named.text("name") != context.who.name)
+    throw Forbidden("only an operator sees to other people's tokens");
+}
+
+HttpAnswer make_token(RequestContext& context) {
+  refuse_others(context);
+  const auto asked = parse_body<TokenAsked>(context);
+  People::TokenWish wish{asked.what, asked.days.value_or(90), {}, asked.of.value_or("")};
+  if (asked.role) wish.role = role_named(*asked.role);
+  const People::MadeToken made = context.people.make_token(context.named.text("name"), wish, context.who.name);
+  return json_response(TokenMade{made.secret, row_of(made.token)}, 201);
+}
+
+HttpAnswer revoke_token(RequestContext& context) {
+  refuse_others(context);
+  context.people.revoke_token(context.named.text("name"), context.named.text("id"), context.who.name);
+  return json_answer(boost::json::object{});
+}
+
+}  // namespace
+
+std::vector<Action> people_actions() {
+  using api::type_of;
+  return {
+      {"POST", "/v1/login", "Let somebody in by name and password", Access::anybody, type_of<Login>(), type_of<Me>(), log_in},
+      {"POST", "/v1/first", "Make the first operator, with the token that the first start printed", Access::anybody,
+       type_of<FirstLogin>(), type_of<Me>(), first},
+      {"POST", "/v1/logout", "End this session", Access::everybody, nullptr, nullptr, log_out},
+      {"POST", "/v1/password", "Change one's own password", Access::everybody, type_of<NewPassword>(), nullptr, change_password},
+      {"GET", "/v1/me", "Who one is here", Access::everybody, nullptr, type_of<Me>(),
+       [](RequestContext& context) { return json_response(me_of(context.who)); }},
+      {"GET", "/v1/people", "Who gets in; of investors and providers themselves", Access::everybody, nullptr, type_of<PeopleRow>(),
+       list},
+      {"POST", "/v1/people", "Let somebody get in from now on", Access::operators, type_of<NewPerson>(), nullptr, add},
+      {"DELETE", "/v1/people/{name}", "Let somebody in no more: sessions and tokens end at once", Access::operators, nullptr,
+       nullptr, remove},
+      {"POST", "/v1/people/{name}/tokens", "Make a token for a program; the answer shows it, once", Access::some,
+       type_of<TokenAsked>(), type_of<TokenMade>(), make_token},
+      {"DELETE", "/v1/people/{name}/tokens/{id}", "End a token", Access::some, nullptr, nullptr, revoke_token},
+  };
+}
+
+}  // namespace tally

@@ -1,0 +1,51 @@
+#include "gateway/metrics/retrying_metrics_server.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <chrono>
+
+#include "node/control/line_socket.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::chrono::seconds look_again{2};
+
+}  // namespace
+
+RetryingMetricsServer::RetryingMetricsServer(std::string address, std::vector<MetricsEndpoint::Source> sources, const Missing& missing)
+    : address_(std::move(address)), sources_(std::move(sources)) {
+  is_name(address_);
+  const std::string why = listen();
+  if (why.empty()) return;
+  spdlog::error("{}: this node runs without metrics, and serves them once it can; a second node needs an address of its own",
+                why);
+  if (missing) missing(why);
+  waiting_ = std::jthread([this](const std::stop_token& stop) { wait(stop); });
+}
+
+int RetryingMetricsServer::port() const {
+  std::lock_guard lock(mutex_);
+  return endpoint_ ? endpoint_->port() : 0;
+}
+
+std::string RetryingMetricsServer::listen() {
+  try {
+    auto endpoint = std::make_unique<MetricsEndpoint>(address_, sources_);
+    std::lock_guard lock(mutex_);
+    endpoint_ = std::move(endpoint);
+  } catch (const std::runtime_error& error) {
+    return error.what();
+  }
+  spdlog::info("metrics on http://{}/metrics", address_);
+  return {};
+}
+
+void RetryingMetricsServer::wait(const std::stop_token& stop) {
+  do {
+    std::unique_lock lock(mutex_);
+    stopped_.wait_for(lock, stop, look_again, [] { return false; });
+  } while (!stop.stop_requested() && !listen().empty());
+}
+
+}  // namespace tally

@@ -1,0 +1,78 @@
+#include "node/account/profile_guard.hpp"
+
+#include <functional>
+#include <optional>
+
+#include "actors/netting_book/netting_book.hpp"
+#include "actors/reconciliation/reconciliation.hpp"
+#include "actors/subscription/subscription.hpp"
+#include "node/config/profile.hpp"
+#include "node/storage/shard_reading.hpp"
+
+namespace tally {
+namespace {
+
+Quantity rest_of(Quantity held, Quantity lot) {
+  return lot > Quantity{} ? Quantity::from_units(abs(held).units() % lot.units()) : Quantity{};
+}
+
+// What the profile does to a product, which positions are in its way, and what to do first.
+struct Change {
+  std::string what;
+  std::function<bool(Quantity)> is_in_the_way;
+  std::string first;
+};
+
+// None: it is as it was, or nobody can be hurt.
+std::optional<Change> change_of(const ProductDefined& before, const ProductDefined* after) {
+  const std::string name(before.product.text());
+  const auto is_held = [](Quantity position) { return position != Quantity{}; };
+  if (!after) return Change{"leaves out " + name, is_held, "nobody could close that. Put it back, close that, then leave it out"};
+  if (after->multiplier != before.multiplier)
+    return Change{"has a multiplier of " + std::to_string(after->multiplier) + " for " + name + ", and it was " +
+                      std::to_string(before.multiplier),
+                  is_held, "that was paid by the old one. Start with the old multiplier, close that, then change it"};
+  if (rest_of(before.lot, after->lot) == Quantity{}) return std::nullopt;  // finer
+  return Change{"has a lot of " + after->lot.text() + " for " + name + ", and it was " + before.lot.text(),
+                [was = before.lot, is = after->lot](Quantity position) { return rest_of(position, is) > rest_of(position, was); },
+                "that is no whole number of lots. Start with the old lot, close that, then change it"};
+}
+
+// Who or what is in the way of a change; empty: nothing.
+std::string in_the_way(ShardReading& account, ProductId product, const Change& change) {
+  std::string found;
+  account.for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
+    if (found.empty() && state.product == product && change.is_in_the_way(state.position))
+      found = std::string(key.text()) + " holds " + state.position.text();
+  });
+  if (found.empty() && !account.state<NettingBook>(product.symbol()).open.empty()) found = "an order of it works";
+  return found;
+}
+
+}  // namespace
+
+void refuse_change_of_what_is_held(const Journal& journal, Symbol account, const StartingPoint& point,
+                                   const std::vector<Message>& wanted) {
+  std::optional<ShardReading> reading;  // of the whole account, so only where it is needed
+  const auto read = [&]() -> ShardReading& { return reading ? *reading : reading.emplace(journal, account); };
+
+  std::map<ProductId, const ProductDefined*> after;
+  for (const Message& message : wanted) {
+    if (const auto* product = std::get_if<ProductDefined>(&message)) after[product->product] = product;
+    const auto* configured = std::get_if<AccountConfigured>(&message);
+    if (!configured || !point.account || configured->currency == point.account->currency) continue;
+    if (!read().state<Reconciliation>(account).investors.empty())
+      throw ProfileError("the profile's currency is " + configured->currency + ", and was " + point.account->currency +
+                         ": every amount on record is in that. An account in another currency is another account: name another "
+                         "--data directory");
+  }
+  for (const auto& [product, before] : point.products) {
+    const auto defined = after.find(product);
+    const auto change = change_of(before, defined == after.end() ? nullptr : defined->second);
+    if (!change) continue;
+    if (const std::string what = in_the_way(read(), product, *change); !what.empty())
+      throw ProfileError("the profile " + change->what + ": " + what + ", and " + change->first);
+  }
+}
+
+}  // namespace tally

@@ -1,0 +1,59 @@
+// A sentence of a record, in pieces, so that it can be told without who, how much and at which price.
+#pragma once
+
+#include <concepts>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "messages/decimal.hpp"
+#include "messages/ids.hpp"
+
+namespace tally {
+
+class RedactableText {
+ public:
+  struct Name {
+    const char* kind;  // "product"
+    std::string text;
+  };
+  struct Amount {  // of a product
+    Quantity quantity;
+    bool with_sign = false;
+  };
+  struct Figure {  // a price, money or a ratio
+    std::string text;
+  };
+  using Piece = std::variant<std::string, Name, Amount, Figure>;
+
+  RedactableText() = default;
+  RedactableText(const char* words) : pieces_{std::string(words)} {}
+
+  RedactableText& operator<<(const Piece& piece) {
+    pieces_.push_back(piece);
+    return *this;
+  }
+  RedactableText& operator<<(const char* words) { return *this << Piece(std::string(words)); }
+  RedactableText& operator<<(Quantity quantity) { return *this << Piece(Amount{quantity}); }
+  template <class Decimal>
+  requires std::same_as<Decimal, Price> || std::same_as<Decimal, Money> || std::same_as<Decimal, Ratio> RedactableText& operator<<(
+      Decimal figure) {
+    return *this << Piece(Figure{figure.text()});
+  }
+  RedactableText& operator<<(ProductId product) { return *this << Piece(Name{"product", std::string(product.text())}); }
+  RedactableText& operator<<(const BatchId& batch) { return *this << Piece(Name{"batch", text_of(batch)}); }
+  RedactableText& operator<<(const ClientOrderId& order) { return *this << Piece(Name{"order", std::string(order.text())}); }
+  RedactableText& operator<<(const VenueOrderId& order) { return *this << Piece(Name{"venue-order", std::string(order.text())}); }
+
+  const std::vector<Piece>& pieces() const { return pieces_; }
+  std::string text() const;
+
+ private:
+  std::vector<Piece> pieces_;
+};
+using Said = RedactableText;  // released name
+
+inline RedactableText::Piece with_sign(Quantity quantity) { return RedactableText::Amount{quantity, true}; }
+std::string text_of(const RedactableText::Amount& amount);
+
+}  // namespace tally

@@ -1,0 +1,31 @@
+#include "node/account/withdrawal_guard.hpp"
+
+#include <algorithm>
+
+#include "actors/investor/investor.hpp"
+#include "actors/reconciliation/reconciliation.hpp"
+#include "node/storage/shard_reading.hpp"
+
+namespace tally {
+
+std::string worth_in_doubt(const Journal& journal, Symbol account, const WithdrawFunds& withdrawal, bool prices_known) {
+  ShardReading reading(journal, account);
+  const Investor::State& investor = reading.state<Investor>(withdrawal.investor.symbol());
+  if (investor.answered.look({{}, withdrawal.key}, {}) != KeyMatch::no) return "";  // it is told what became of it
+  const auto& drifts = reading.state<Reconciliation>(account).drifts;
+  const auto doubted = std::ranges::find_if(investor.holdings, [&](const auto& holding) {
+    const auto of_it = [&](const auto& drift) {
+      return drift.second.kind == DriftKind::position && drift.second.product == holding.second.product;
+    };
+    return holding.second.stake.position != Quantity{} && (!prices_known || std::ranges::any_of(drifts, of_it));
+  });
+  if (doubted == investor.holdings.end()) return "";
+  const std::string whose(withdrawal.investor.text()), product(doubted->second.product.text());
+  if (!prices_known)
+    return "PRICE_UNKNOWN: the venue cannot be reached, and what " + whose + " may take out depends on what " + product +
+           " is worth now; ask again when it is back";
+  return "DRIFT_OPEN: the provider does not hold as much " + product + " as the books say, and " + whose +
+         " may have less of it than it seems; give the drift to who has to carry it (tally drift list), and ask again";
+}
+
+}  // namespace tally

@@ -1,0 +1,55 @@
+#include "node/storage/directory_lock.hpp"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <chrono>
+#include <system_error>
+#include <thread>
+
+#include "node/core/failure.hpp"
+
+namespace tally {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr auto patience = 10s;
+
+std::filesystem::path file_of(const DataDirectory& data) { return data.path / "starting"; }
+
+// Of the open file, not of the process: two nodes of one process differ, too.
+struct flock whole_file(short type) {
+  struct flock lock {};
+  lock.l_type = type;
+  lock.l_whence = SEEK_SET;
+  return lock;
+}
+
+}  // namespace
+
+DirectoryLock::DirectoryLock(const DataDirectory& data) : file_(::open(file_of(data).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600)) {
+  if (file_ < 0) throw std::system_error(errno, std::generic_category(), file_of(data).string());
+  struct flock lock = whole_file(F_WRLCK);
+  for (const auto until = std::chrono::steady_clock::now() + patience; ::fcntl(file_, F_OFD_SETLK, &lock) != 0;) {
+    if (std::chrono::steady_clock::now() > until) {
+      ::close(file_);
+      throw Unreachable("a node is starting on " + data.path.string() + " already");
+    }
+    std::this_thread::sleep_for(50ms);
+  }
+}
+
+DirectoryLock::~DirectoryLock() { ::close(file_); }
+
+bool DirectoryLock::is_taken(const DataDirectory& data) {
+  const int file = ::open(file_of(data).c_str(), O_RDONLY | O_CLOEXEC);
+  if (file < 0) return false;
+  struct flock lock = whole_file(F_RDLCK);
+  const bool asked = ::fcntl(file, F_OFD_GETLK, &lock) == 0;
+  ::close(file);
+  return asked && lock.l_type != F_UNLCK;
+}
+
+}  // namespace tally

@@ -1,0 +1,132 @@
+#include "node/storage/journal_scrubber.hpp"
+
+#include <spdlog/spdlog.h>
+#include <sys/resource.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <algorithm>
+
+#include "persistence/checked_row.hpp"
+#include "persistence/wire.hpp"
+
+namespace tally {
+namespace {
+
+using CheckClock = std::chrono::steady_clock;
+
+constexpr Offset entries_between_notes = 65'536;  // of how far it got
+
+// Of this thread alone: it runs, and reads, where nobody else wants to.
+void yield_to_everybody() {
+  constexpr int of_a_process = 1, idle_class = 3 << 13;
+  const auto self = static_cast<id_t>(::syscall(SYS_gettid));
+  ::setpriority(PRIO_PROCESS, self, 19);
+  ::syscall(SYS_ioprio_set, of_a_process, self, idle_class);
+}
+
+std::string note_key(Symbol shard) { return "log-check/" + std::string(shard.text()); }
+
+Offset noted(const Journal& journal, Symbol shard) {
+  const std::string key = note_key(shard);
+  const auto row = journal.cache().read(key);
+  const auto body = row ? checked_body(key, *row) : std::nullopt;
+  return body ? wire::Reader(*body).be<std::uint64_t>() : 0;
+}
+
+void note(const Journal& journal, Symbol shard, Offset checked) {
+  const std::string key = note_key(shard);
+  std::string body;
+  wire::append_be(body, std::uint64_t{checked});
+  const CacheRow row{key, checked_value(key, body)};
+  journal.cache().write({&row, 1}, {});
+}
+
+}  // namespace
+
+JournalScrubber::JournalScrubber(std::shared_ptr<const Journal> journal, DamageCallback told, Pace pace)
+    : journal_(std::move(journal)),
+      told_(std::move(told)),
+      pace_(pace),
+      thread_([this](const std::stop_token& stop) { run(stop); }) {}
+
+JournalScrubber::~JournalScrubber() = default;
+
+std::vector<MetricFamilyOf> JournalScrubber::metrics() const {
+  using Kind = MetricFamilyOf::Kind;
+  std::vector<MetricFamilyOf> all{{"tally_log_checked_entries",
+                                   "Stored entries that were read again and found whole, of the pass under way",
+                                   Kind::gauge,
+                                   {}},
+                                  {"tally_log_damaged", "1 where stored entries are not what was written", Kind::gauge, {}}};
+  std::lock_guard lock(mutex_);
+  for (const auto& [shard, seen] : seen_) {
+    const std::vector<std::pair<std::string, std::string>> labels{{"shard", std::string(shard.text())}};
+    all[0].samples.push_back({labels, static_cast<double>(seen.checked)});
+    all[1].samples.push_back({labels, seen.damaged_at > 0 ? 1.0 : 0.0});
+  }
+  return all;
+}
+
+void JournalScrubber::run(const std::stop_token& stop) {
+  yield_to_everybody();
+  for (auto time = pace_.before_first; pause(stop, time); time = pace_.between) {
+    try {
+      pass(stop);
+    } catch (const std::exception& error) {
+      spdlog::warn("the log is not checked: {}", error.what());
+    }
+  }
+}
+
+void JournalScrubber::pass(const std::stop_token& stop) {
+  for (const Symbol shard : journal_->shards()) {
+    const Offset end = journal_->committed(shard);
+    Offset from = noted(*journal_, shard) + 1;
+    if (from > end) from = 1;
+    for (Offset unnoted = 0; from <= end;) {
+      const Offset to = std::min(end, from + pace_.piece - 1);
+      const auto began = CheckClock::now();
+      if (!read_piece(shard, from, to)) break;
+      unnoted += to - from + 1;
+      from = to + 1;
+      if (unnoted >= entries_between_notes || from > end) {
+        note(*journal_, shard, from > end ? 0 : to);
+        unnoted = 0;
+      }
+      if (!pause(stop, (CheckClock::now() - began) * pace_.rest)) return;
+    }
+  }
+}
+
+// False where something is damaged: what lies behind it is read again once it was mended.
+bool JournalScrubber::read_piece(Symbol shard, Offset from, Offset to) {
+  try {
+    for_each_entry(*journal_, shard, from, to, [](const Entry&) {});
+  } catch (const JournalDamaged& damage) {
+    found(damage);
+    return false;
+  }
+  std::lock_guard lock(mutex_);
+  Seen& seen = seen_[shard];
+  seen.checked = to;
+  if (from <= seen.damaged_at && seen.damaged_at <= to) seen.damaged_at = 0;
+  return true;
+}
+
+void JournalScrubber::found(const JournalDamaged& damage) {
+  {
+    std::lock_guard lock(mutex_);
+    if (std::exchange(seen_[damage.shard].damaged_at, damage.offset) == damage.offset) return;
+  }
+  spdlog::error("{}; see tally journal verify, and docs/runbooks/recovery.md", damage.what());
+  if (told_) told_(damage);
+}
+
+bool JournalScrubber::pause(const std::stop_token& stop, std::chrono::nanoseconds time) {
+  std::unique_lock lock(mutex_);
+  wake_.wait_for(lock, stop, time, [&] { return stop.stop_requested(); });
+  return !stop.stop_requested();
+}
+
+}  // namespace tally

@@ -1,0 +1,68 @@
+#include "node/storage/operator_overrides.hpp"
+
+#include "messages/shape.hpp"
+#include "node/core/fresh_key.hpp"
+#include "node/core/risk_text.hpp"
+#include "node/storage/starting_point.hpp"
+
+namespace tally {
+namespace {
+
+using Budgets = decltype(RiskState::budgets);
+
+template <class T>
+T kept(const T& before, const T& now, const T& in_force) {
+  return now == before ? in_force : now;
+}
+
+Budgets budgets_of(const ChangeBudgets& said) {
+  Budgets budgets;
+  for (const BudgetChange& one : said.budgets)
+    if (one.weight) budgets.insert_or_assign(one.source, *one.weight);
+  return budgets;
+}
+
+std::optional<Ratio> weight_in(const Budgets& budgets, SignalSourceId source) {
+  const auto found = budgets.find(source);
+  return found == budgets.end() ? std::nullopt : std::optional(found->second);
+}
+
+}  // namespace
+
+std::optional<ChangeLimits> limits_to_keep(const RiskState& state, const ChangeLimits& before, const ChangeLimits& now) {
+  ChangeLimits keep{fresh_key(), OperatorId(set_by_hand), now.limits, now.picker_key};
+  shape::for_each_member<RiskLimits>([&](auto member) {
+    keep.limits.*(member.pointer) =
+        kept(before.limits.*(member.pointer), now.limits.*(member.pointer), state.limits.*(member.pointer));
+  });
+  const auto picker_key = [](const ChangeLimits& said) { return said.picker_key.value_or(PickerKey::account); };
+  if (picker_key(before) == picker_key(now) && picker_key(now) != state.picker_key) keep.picker_key = state.picker_key;
+  const bool as_said = limits_as_text(keep.limits, picker_key(keep)) == limits_as_text(now.limits, picker_key(now));
+  return as_said ? std::nullopt : std::optional(keep);
+}
+
+std::optional<ChangeBudgets> budgets_to_keep(const RiskState& state, const ChangeBudgets& before, const ChangeBudgets& now) {
+  const Budgets old = budgets_of(before), fresh = budgets_of(now);
+  ChangeBudgets keep{fresh_key(), OperatorId(set_by_hand)};
+  const auto keep_one = [&](SignalSourceId source) {
+    const auto said = weight_in(fresh, source), in_force = weight_in(state.budgets, source);
+    if (said == weight_in(old, source) && said != in_force) keep.budgets.push_back({source, in_force});
+  };
+  for (const auto& [source, weight] : state.budgets) keep_one(source);
+  for (const auto& [source, weight] : fresh)
+    if (!state.budgets.contains(source)) keep_one(source);
+  if (before.on == now.on && now.on && *now.on != state.budgets_on) keep.on = state.budgets_on;
+  return keep.budgets.empty() && !keep.on ? std::nullopt : std::optional(std::move(keep));
+}
+
+std::string changed_limits(const RiskState& state, const ChangeLimits& now) {
+  const auto old = limits_as_text(state.limits, state.picker_key);
+  const auto fresh = limits_as_text(now.limits, now.picker_key.value_or(state.picker_key));
+  std::string text;
+  for (std::size_t i = 0; i < fresh.size(); ++i)
+    if (old[i].second != fresh[i].second)
+      text += (text.empty() ? "" : ", ") + fresh[i].first + ' ' + old[i].second + " -> " + fresh[i].second;
+  return text;
+}
+
+}  // namespace tally

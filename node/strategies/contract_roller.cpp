@@ -1,0 +1,170 @@
+#include "node/strategies/contract_roller.hpp"
+
+#include <algorithm>
+
+#include "strategy/engine/intent.hpp"
+
+namespace tally {
+namespace {
+
+// Bars that close at that time, and what is said of them, come first: no bar closes at the very moment of a look.
+constexpr std::int64_t after_bars_ns = ns_per_ms;
+
+std::filesystem::file_time_type written_at(const std::filesystem::path& file) {
+  std::error_code missing;
+  return std::filesystem::last_write_time(file, missing);
+}
+
+}  // namespace
+
+strategy::Subscriber subscriber_of(SubscriptionId subscription, const Subscription::State& state) {
+  const bool flat = state.position == Quantity{} && outstanding(state) == Quantity{};
+  return {subscription, state.investor, state.product, state.terms, state.entry, flat};
+}
+
+void ContractRoller::add(SignalSourceId strategy, const ContractBinding& binding,
+                       std::shared_ptr<const instruments::ContractRule> rule) {
+  roles_.push_back({strategy, binding, std::move(rule), {}, {}, written_at(binding.files.chain)});
+  roles_.back().state.underlying = binding.underlying;
+}
+
+// ---- what is recorded
+
+bool ContractRoller::takes(const StrategyIntent& said) const {
+  return std::ranges::any_of(
+      roles_, [&](const Role& one) { return one.strategy == said.strategy && one.binding.underlying == said.product; });
+}
+
+void ContractRoller::fold(SignalSourceId strategy, const Message& fact) {
+  for (Role& role : roles_) {
+    if (role.strategy != strategy) continue;
+    std::visit(
+        [&]<class M>(const M& body) {
+          if constexpr (requires { evolve(role.state, body); }) evolve(role.state, body);
+        },
+        fact);
+  }
+}
+
+void ContractRoller::forget() {
+  for (Role& role : roles_) {
+    role.state = {};
+    role.state.underlying = role.binding.underlying;
+    role.looked = {};
+  }
+}
+
+// ---- at work
+
+void ContractRoller::go_on(Time now) {
+  for (Role& role : roles_)
+    while (step(role, now)) {
+    }
+}
+
+bool ContractRoller::waits() const {
+  return std::ranges::any_of(roles_, [](const Role& role) { return strategy::waits(role.state); });
+}
+
+std::vector<strategy::Subscriber> ContractRoller::subscribers(const Role& role) const {
+  std::vector<strategy::Subscriber> all = ports_.subscribers(role.strategy);
+  std::erase_if(all, [&](const strategy::Subscriber& one) {
+    return one.product != role.state.underlying && !strategy::is_contract_of(role.state.underlying, one.product);
+  });
+  return all;
+}
+
+void ContractRoller::record(Role& role, const std::vector<Message>& facts, Time now) {
+  ports_.record(role.strategy, facts, now);
+  for (const Message& fact : facts) fold(role.strategy, fact);
+}
+
+// False where nothing can be done now.
+bool ContractRoller::step(Role& role, Time now) {
+  const strategy::ContractRole& state = role.state;
+  const bool wishes = state.wish && state.wish->direction.value != 0;
+  if (state.choice == strategy::ContractChoice::none && (state.told.value == 0 || wishes)) return false;
+  if (state.choice == strategy::ContractChoice::rejected && state.told.value == 0) return false;
+  const strategy::ContractOutlook outlook{!state.contract.empty() && role.rule->ends(state.contract.text(), now),
+                                          strategy::waits(state) && ports_.is_priced(state.next, now)};
+  const strategy::ContractStep next = next_step(state, subscribers(role), outlook);
+  if (const auto* asked = std::get_if<strategy::ChooseContract>(&next)) {
+    if (ports_.is_late && ports_.is_late(role.strategy, asked->at, now))
+      record(
+          role,
+          {InstrumentRejected{state.underlying, role.rule->text(), asked->at, RuleId("LATE"), "the opening comes too late", {}}},
+          now);
+    else
+      choose(role, asked->at, now);
+  } else if (const auto* define = std::get_if<strategy::DefineContract>(&next)) {
+    record(role, {product_of(role.binding, define->contract)}, now);
+  } else if (const auto* move = std::get_if<ChangeSubscription>(&next)) {
+    record(role, {*move}, now);
+  } else if (const auto* say = std::get_if<strategy::SayDirection>(&next)) {
+    record(role, {strategy::signal_of(say->intent), say->intent}, now);
+    role.looked = now;
+  } else {
+    return false;
+  }
+  return true;
+}
+
+void ContractRoller::choose(Role& role, Time at, Time now) {
+  std::visit([&](const auto& answer) { record(role, {answer}, now); }, role.rule->meant(at));
+}
+
+// As the hour has it and not whoever looks: somebody else who looks for the same reason says the same.
+Time ContractRoller::Role::look_before(Time now) const {
+  const Zone& zone = rule->zone();
+  const std::int64_t after_midnight = binding.look_ns + after_bars_ns;
+  const Time today{zone.day_start(now.ns) + after_midnight};
+  return today <= now ? today : Time{zone.day_start(zone.day_start(now.ns) - 1) + after_midnight};
+}
+
+std::optional<Time> ContractRoller::Role::next_look() const {
+  const bool is_choosing = state.choice == strategy::ContractChoice::wanted || state.choice == strategy::ContractChoice::found;
+  if (state.told.value == 0 || is_choosing) return std::nullopt;
+  const Zone& zone = rule->zone();
+  const std::int64_t after_midnight = binding.look_ns + after_bars_ns;
+  const Time today{zone.day_start(looked.ns) + after_midnight};
+  return looked < today ? today : Time{zone.day_end(looked.ns) + after_midnight};
+}
+
+std::optional<Time> ContractRoller::next_look() const {
+  std::optional<Time> first;
+  for (const Role& role : roles_)
+    if (const auto look = role.next_look(); look && (!first || *look < *first)) first = look;
+  return first;
+}
+
+void ContractRoller::look(Time now) {
+  for (Role& role : roles_) {
+    const auto due = role.next_look();
+    if (!due || *due > now) continue;
+    const Time at = role.look_before(now);
+    if (!role.rule->stays(role.state.contract.text(), at)) choose(role, at, now);
+    role.looked = now;
+  }
+}
+
+std::optional<ProductId> ContractRoller::read_as(SignalSourceId strategy, const BarObserved& bar) const {
+  for (const Role& role : roles_) {
+    if (role.strategy != strategy || role.binding.reads_underlying) continue;
+    const ProductId underlying = role.binding.underlying;
+    if (bar.product == underlying) return std::nullopt;
+    if (strategy::is_contract_of(underlying, bar.product))
+      return role.rule->read_at(bar.opened_at) == bar.product.text() ? std::optional(underlying) : std::nullopt;
+  }
+  return bar.product;
+}
+
+void ContractRoller::reload() {
+  for (Role& role : roles_) {
+    const auto written = written_at(role.binding.files.chain);
+    if (role.binding.is_option() || written == role.written) continue;
+    role.written = written;
+    role.rule = contract_rule_of(role.binding);
+  }
+}
+
+}  // namespace tally

@@ -1,0 +1,282 @@
+#include "node/strategies/model_registry.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+
+#include "strategy/engine/anchor_bars.hpp"
+#include "node/core/failure.hpp"
+#include "node/models/model_files.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::int64_t book_kept_ns = 7 * ns_per_day;  // a moment is judged long before
+
+bool has_sides(const ModelAdopted& adopted) {
+  try {
+    return advice::Label::parse(adopted.label).has_sides();
+  } catch (const std::invalid_argument&) {
+    return true;
+  }
+}
+
+indicators::Bar bar_of(const BarObserved& bar) { return strategy::anchor_bar_of(bar, 0).bar; }
+
+}  // namespace
+
+ModelRegistry::ModelRegistry(std::filesystem::path directory) : directory_(std::move(directory)) {}
+
+// ---- from what was recorded to where it was
+
+void ModelRegistry::forget() {
+  book_->forget();
+  named_.clear();
+  keys_.clear();
+  known_until_ = newest_ = Time{INT64_MIN};
+  told_.clear();
+}
+
+void ModelRegistry::known_until(Time closed_at) { known_until_ = std::max(known_until_, closed_at); }
+
+void ModelRegistry::take_fact(const Message& fact) {
+  if (const auto* given = std::get_if<AdviceGiven>(&fact)) {
+    known_until(given->anchor_closed_at);
+    Named& named = named_[given->model];
+    named.said.insert_or_assign(given->product, *given);
+    write_down(named, *given);
+  } else if (const auto* switched = std::get_if<ModelSwitched>(&fact)) {
+    known_until(switched->after);
+    keys_.insert(std::string(switched->key.text()));
+    Named& named = named_[switched->model];
+    named.mode = switched->mode;
+    named.switched_by = switched->by;
+    named.why_switched = switched->reason;
+    if (named.mode == ModelMode::off) named.advisers.clear(), named.kept.clear();
+  } else if (const auto* adopted = std::get_if<ModelAdopted>(&fact)) {
+    known_until(adopted->after);
+    keys_.insert(std::string(adopted->key.text()));
+    Named& named = named_[adopted->model];
+    const bool another = named.line.empty() || named.line.back().hash != adopted->hash;
+    const bool gone_back = another && named.line.size() > 1 && named.line[named.line.size() - 2].hash == adopted->hash;
+    if (gone_back) named.line.pop_back();
+    if (gone_back || !another) named.line.pop_back();
+    named.line.push_back(*adopted);
+    if (another) named.since = adopted->after;
+    named.mode = adopted->mode;
+    named.switched_by = {};
+    named.why_switched.clear();
+    named.sides = has_sides(*adopted);
+    if (!another) return;
+    named.advisers.clear();
+    named.kept.clear();
+    named.file = nullptr;
+    look_for_file(named);
+  }
+}
+
+void ModelRegistry::look_for_file(Named& named) const {
+  if (named.file || named.line.empty()) return;
+  const ModelHash& hash = named.line.back().hash;
+  try {
+    named.file = load_model(directory_, hash);
+    named.trouble = named.file ? "" : "there is no " + (directory_ / (std::string(hash.text()) + ".model")).string() + " here";
+  } catch (const std::exception& error) {
+    named.trouble = error.what();
+  }
+}
+
+void ModelRegistry::look_for_files() {
+  for (auto& [name, named] : named_) {
+    const bool was_here = named.file != nullptr;
+    const std::string trouble = named.trouble;
+    look_for_file(named);
+    if (!was_here && named.file && !trouble.empty()) spdlog::info("model {}: its file is here now", name);
+    if (!named.trouble.empty() && named.trouble != trouble)
+      spdlog::warn("model {}: no advice from this node: {}", name, named.trouble);
+  }
+}
+
+ModelRegistry::State ModelRegistry::state() const {
+  State state;
+  state.keys.assign(keys_.begin(), keys_.end());
+  for (const auto& [name, named] : named_) {
+    if (named.line.empty()) continue;
+    state.facts.insert(state.facts.end(), named.line.begin(), named.line.end());
+    std::get<ModelAdopted>(state.facts.back()).after = named.since;
+    if (!named.why_switched.empty())
+      state.facts.emplace_back(
+          ModelSwitched{IdempotencyKey("kept"), named.switched_by, name, named.mode, named.why_switched, named.since});
+    for (const auto& [product, said] : named.said) state.facts.emplace_back(said);
+    for (const auto& [product, adviser] : named.advisers) state.advisers.push_back({name, product, adviser.checkpoint()});
+  }
+  return state;
+}
+
+void ModelRegistry::restore(const State& kept) {
+  for (const Message& fact : kept.facts) take_fact(fact);
+  keys_ = {kept.keys.begin(), kept.keys.end()};
+  for (const State::AtWork& at_work : kept.advisers) named_[at_work.model].kept[at_work.product] = at_work.bytes;
+}
+
+// ---- at work
+
+advice::Adviser* ModelRegistry::adviser_of(Named& named, ProductId product, const Past& past) const {
+  if (!named.file || named.mode == ModelMode::off) return nullptr;
+  const auto known = named.advisers.find(product);
+  if (known != named.advisers.end()) return &known->second;
+  advice::Adviser adviser(named.file);
+  const auto kept = named.kept.find(product);
+  if (kept != named.kept.end()) {
+    adviser.resume(kept->second);
+    named.kept.erase(kept);
+  } else {
+    past([&](const BarObserved& bar) {
+      if (bar.closed_at - bar.opened_at == named.file->features()->anchor_ns())
+        adviser.take(bar.closed_at.ns, bar_of(bar), bar.closed_at > named.since);
+    });
+  }
+  return &named.advisers.emplace(product, std::move(adviser)).first->second;
+}
+
+void ModelRegistry::take(const std::string& model, const BarObserved& bar, const Past& past, bool all_known) {
+  const auto found = named_.find(model);
+  if (found == named_.end() || found->second.line.empty()) return;
+  Named& named = found->second;
+  advice::Adviser* const adviser = adviser_of(named, bar.product, past);
+  std::optional<Ratio> confidence;
+  if (adviser) {
+    const bool another_strategy_reads_it_too = bar.closed_at.ns <= adviser->closed_at();
+    if (another_strategy_reads_it_too || bar.closed_at - bar.opened_at != adviser->model().features()->anchor_ns()) return;
+    confidence = adviser->take(bar.closed_at.ns, bar_of(bar), bar.closed_at > named.since);
+  }
+  if (!adviser) named.kept.erase(bar.product);  // a bar has passed that the state knows nothing of
+  if (bar.closed_at <= known_until_) return;
+  if (!adviser && named.mode != ModelMode::off && !all_known) return;
+  say(named, bar, confidence);
+  if (adviser && named.mode == ModelMode::live) step_back(named, bar);
+}
+
+void ModelRegistry::say(Named& named, const BarObserved& bar, std::optional<Ratio> confidence) {
+  const ModelAdopted& adopted = named.line.back();
+  const AdviceGiven given{
+      adopted.model, adopted.hash, adopted.features, bar.product, bar.closed_at, confidence, named.mode != ModelMode::live};
+  const auto last = named.said.find(bar.product);
+  const bool silent = last == named.said.end() || !last->second.confidence;
+  if (silent && !confidence) return;
+  if (!silent && confidence == last->second.confidence && given.shadow == last->second.shadow && given.hash == last->second.hash)
+    return;
+  named.said.insert_or_assign(bar.product, given);
+  write_down(named, given);
+  book_->forget_before(bar.closed_at.ns - book_kept_ns);
+  told_.emplace_back(given);
+}
+
+void ModelRegistry::write_down(const Named& named, const AdviceGiven& given) {
+  book_->write(given.model, given.product,
+               {given.anchor_closed_at.ns, given.confidence, !given.shadow, named.sides, strategy::short_name(given.hash)});
+}
+
+void ModelRegistry::step_back(Named& named, const BarObserved& bar) {
+  const auto doubt = named.advisers.at(bar.product).doubt();
+  if (!doubt) return;
+  const ModelAdopted& adopted = named.line.back();
+  ModelSwitched switched;
+  switched.key =
+      IdempotencyKey("doubt-" + std::string(strategy::short_name(adopted.hash).text()) + '-' + std::to_string(bar.closed_at.ns));
+  switched.model = adopted.model;
+  switched.mode = ModelMode::shadow;
+  switched.reason = *doubt + " (" + std::string(bar.product.text()) + ")";
+  switched.after = bar.closed_at;
+  spdlog::warn("model {} is only looked at from here on: {}", switched.model, switched.reason);
+  take_fact(switched);
+  told_.emplace_back(std::move(switched));
+}
+
+// ---- people
+
+const ModelRegistry::Named& ModelRegistry::named(const std::string& model) const {
+  const auto found = named_.find(model);
+  if (found != named_.end() && !found->second.line.empty()) return found->second;
+  throw NotFound("no model was adopted as '" + model + "'");
+}
+
+// It would step back at the next bar.
+void ModelRegistry::refuse_doubtful(const Named& named, const ModelHash& hash) const {
+  if (named.line.back().hash != hash) return;
+  for (const auto& [product, adviser] : named.advisers)
+    if (const auto doubt = adviser.doubt())
+      throw Denied("DOUBTFUL: it would step back by itself at once: " + *doubt + " (" + std::string(product.text()) + ")");
+}
+
+ModelAdopted ModelRegistry::adoption(const ModelRequest& wish) const {
+  const std::vector<ModelHash> meant = models_like(directory_, wish.hash);
+  if (meant.empty()) throw NotFound("no model in " + directory_.string() + "/ of this node begins with '" + wish.hash + "'");
+  if (meant.size() > 1)
+    throw BadRequest("'" + wish.hash + "' begins " + std::to_string(meant.size()) + " models: say more of the one that is meant");
+  advice::ModelPtr model;
+  try {
+    model = load_model(directory_, meant.front());
+  } catch (const advice::ModelError& error) {
+    throw Damaged(error.what());
+  }
+  if (!model) throw NotFound("the model went away");
+  const advice::ModelFacts& facts = model->facts();
+  if (facts.verdict != advice::Verdict::edge)
+    throw Denied("NO_EDGE: " + (facts.why.empty() ? "on bars that it had not seen it did no better than luck" : facts.why));
+  if (const auto& columns = model->features()->definition().columns; !columns.empty())
+    throw Denied("NEEDS_COLUMN: it reads '" + columns.front() + "', which a node is not told");
+  if (const auto known = named_.find(wish.model);
+      wish.mode == ModelMode::live && known != named_.end() && !known->second.line.empty())
+    refuse_doubtful(known->second, model->hash());
+  return {wish.key,  wish.by,     wish.model, model->hash(), model->features()->hash(), model->label().text(),
+          wish.mode, wish.reason, newest_};
+}
+
+ModelSwitched ModelRegistry::switching(const ModelRequest& wish) const {
+  const Named& named = this->named(wish.model);
+  if (wish.mode == ModelMode::live) refuse_doubtful(named, named.line.back().hash);
+  const std::string reason = wish.reason.empty() ? "switched by hand" : wish.reason;
+  return {wish.key, wish.by, wish.model, wish.mode, reason, newest_};
+}
+
+ModelAdopted ModelRegistry::rollback(const ModelRequest& wish) const {
+  const Named& named = this->named(wish.model);
+  if (named.line.size() < 2) throw Denied("NO_MODEL_BEFORE: '" + wish.model + "' has been no other model to go back to");
+  ModelAdopted before = named.line[named.line.size() - 2];
+  before.key = wish.key;
+  before.by = wish.by;
+  before.mode = named.mode;
+  before.after = newest_;
+  before.reason = "back from " + std::string(strategy::short_name(named.line.back().hash).text()) +
+                  (wish.reason.empty() ? "" : ": " + wish.reason);
+  return before;
+}
+
+std::vector<ModelStatus> ModelRegistry::standing() const {
+  std::vector<ModelStatus> all;
+  for (const auto& [name, named] : named_) {
+    if (named.line.empty()) continue;
+    ModelStatus row;
+    row.adopted = named.line.back();
+    row.adopted.mode = named.mode;
+    if (named.line.size() > 1) row.before = named.line[named.line.size() - 2].hash;
+    row.switched_by = named.switched_by;
+    row.why_switched = named.why_switched;
+    row.file = named.file;
+    row.trouble = named.trouble;
+    std::set<ProductId> products;
+    for (const auto& [product, said] : named.said) products.insert(product);
+    for (const auto& [product, adviser] : named.advisers) products.insert(product);
+    for (const ProductId product : products) {
+      const auto said = named.said.find(product);
+      const auto adviser = named.advisers.find(product);
+      row.products.push_back({product, said == named.said.end() ? std::nullopt : std::optional(said->second),
+                              adviser == named.advisers.end() ? nullptr : &adviser->second});
+    }
+    all.push_back(std::move(row));
+  }
+  return all;
+}
+
+}  // namespace tally

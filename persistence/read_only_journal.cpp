@@ -1,0 +1,129 @@
+#include "persistence/read_only_journal.hpp"
+
+#include <algorithm>
+
+#include "persistence/checked_part.hpp"
+#include "persistence/journal_directory.hpp"
+#include "persistence/journal_opening.hpp"
+#include "persistence/log_walk.hpp"
+#include "persistence/replication/identity.hpp"
+#include "persistence/replication/opened_shard.hpp"
+#include "persistence/replication/stored_group.hpp"
+#include "persistence/snapshot_rows.hpp"
+#include "persistence/watermark.hpp"
+
+namespace tally {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::size_t resting_buffer_bytes = std::size_t{64} << 20;
+constexpr std::size_t resting_read_bytes_max = std::size_t{8} << 20;  // of one read()
+
+const fs::path& journal_directory(const fs::path& directory) {
+  check_marker(directory);
+  replication::require_identity(directory);
+  return directory;
+}
+
+// What a mark says where there is one.
+std::uint64_t mark_of_shard(const std::vector<std::uint64_t>& marks, log_format::ShardNumber number) {
+  return number < marks.size() ? marks[number] : 0;
+}
+
+}  // namespace
+
+ReadOnlyJournal::ReadOnlyJournal(const fs::path& directory)
+    : directory_(journal_directory(directory)),
+      lock_(directory),
+      log_(directory, LogDatabase::Mode::read, resting_buffer_bytes),
+      cache_(directory) {
+  const auto acknowledged = Watermark::read_all(directory / "watermark");
+  const auto promised = Watermark::read_all(directory / "promises");
+  const auto names = read_directory(log_);
+  check_directory(log_, names);
+  for (const auto& [number, name] : names)
+    open(number, name, {mark_of_shard(acknowledged, number), mark_of_shard(promised, number)});
+}
+
+void ReadOnlyJournal::open(log_format::ShardNumber number, Symbol name, const replication::SecondRecords& records) {
+  const Offset checked = checked_part::end(cache_, log_, number, name);
+  const replication::OpenedShard opened = replication::open_shard(log_, number, name, records, checked);
+  if (!opened.loss.empty()) throw JournalDamaged(name, opened.end + 1, opened.loss);
+  if (checked_part::is_worth_keeping(checked, opened.link.last, opened.read_bytes)) checked_part::put(cache_, name, opened.link);
+  // As RocksDbJournal: of a log that only this disk has, all that is on it is committed.
+  const auto members = replication::newest_members(opened.stored.stored);
+  const auto self = replication::stored_identity(directory_);
+  const bool only = self && members.size() == 1 && members.front() == consensus::Member{*self, consensus::Duty::voter};
+  const Offset committed = only ? opened.end : std::min(opened.end, opened.stored.marks.offset_at(opened.stored.committed));
+  shards_[name] = {number, opened.end, committed};
+  snapshot_rows::remove_foreign(cache_, name, opened.end, [&](Offset offset) { return read(name, offset, 1).at(0); });
+}
+
+const ReadOnlyJournal::Shard* ReadOnlyJournal::find(Symbol shard) const {
+  const auto it = shards_.find(shard);
+  return it == shards_.end() ? nullptr : &it->second;
+}
+
+void ReadOnlyJournal::append(Symbol, Offset, std::span<const EntryPtr>, Commit) {
+  throw JournalError("this journal was opened only to be read");
+}
+
+Offset ReadOnlyJournal::end(Symbol shard) const {
+  const Shard* found = find(shard);
+  return found ? found->end : 0;
+}
+
+Offset ReadOnlyJournal::committed(Symbol shard) const {
+  const Shard* found = find(shard);
+  return found ? found->committed : 0;
+}
+
+void ReadOnlyJournal::wait_committed(Symbol shard, Offset offset) {
+  if (offset > committed(shard)) throw JournalError("waiting for an entry of a journal that nobody writes");
+}
+
+std::vector<EntryPtr> ReadOnlyJournal::read(Symbol shard, Offset from, std::size_t count) const {
+  const Shard* found = find(shard);
+  if (!found || from == 0 || from > found->end || count == 0) return {};
+  const Offset beyond = count <= found->end - from ? from + count : found->end + 1;
+  return read_entries(log_, found->number, shard, from, beyond, resting_read_bytes_max);
+}
+
+void ReadOnlyJournal::visit(Symbol shard, Offset from, Offset to, const Visit& visit) const {
+  const Shard* found = find(shard);
+  if (!found || from == 0 || from > std::min(to, found->end)) return;
+  visit_entries(log_, found->number, shard, from, std::min(to, found->end) + 1, SIZE_MAX, visit);
+}
+
+std::vector<Symbol> ReadOnlyJournal::shards() const {
+  std::vector<Symbol> names;
+  for (const auto& [name, shard] : shards_)
+    if (shard.end > 0) names.push_back(name);
+  return names;
+}
+
+void ReadOnlyJournal::leave_snapshots(Symbol shard, std::span<const SnapshotRow> rows) const {
+  Offset newest = 0;
+  for (const SnapshotRow& row : rows) newest = std::max(newest, row.offset);
+  if (newest == 0 || newest > committed(shard)) return;
+  snapshot_rows::put_witness(cache_, shard, *read(shard, newest, 1).at(0));
+  snapshot_rows::put(cache_, shard, rows);
+}
+
+std::optional<Journal::SnapshotRow> ReadOnlyJournal::snapshot(Symbol shard, const EntityRef& entity) const {
+  return snapshot_rows::newest(cache_, shard, entity);
+}
+std::vector<Journal::SnapshotRow> ReadOnlyJournal::snapshots(Symbol shard) const {
+  return snapshot_rows::newest_of_each(cache_, shard);
+}
+
+std::uint64_t untabled_bytes(const fs::path& journal_directory) {
+  std::uint64_t bytes = 0;
+  std::error_code gone;
+  for (const fs::directory_entry& file : fs::directory_iterator(journal_directory / "data", gone))
+    if (file.path().extension() == ".log") bytes += file.file_size(gone);
+  return bytes;
+}
+
+}  // namespace tally

@@ -1,0 +1,80 @@
+// The straight code of backtests is a second place that knows the rules. Here it is held against the first.
+#include <cstdlib>
+
+#include "actors/broker_session/client_order_id.hpp"
+#include "tests/fast_path/world.hpp"
+
+using namespace tally;
+using namespace tally::backtest;
+using fast_path::Mutation;
+
+namespace {
+
+// TALLY_SEEDS=2000 searches longer.
+const std::uint64_t seeds = std::getenv("TALLY_SEEDS") ? std::strtoull(std::getenv("TALLY_SEEDS"), nullptr, 10) : 160;
+
+struct Stage {
+  Place place;
+  Stage() { write_worlds(place); }
+};
+
+// The first seed whose two runs differ.
+std::optional<std::uint64_t> first_difference(const Place& place) {
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    const World world(place, seed);
+    try {
+      if (!difference(world.run(By::entities), world.run(By::straight_code)).empty()) return seed;
+    } catch (const std::logic_error&) {  // it noticed by itself, when the entities took over
+      return seed;
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+TEST_CASE("Whichever way inputs go, figures, trades, states and every byte of the journal are the same") {
+  const Stage stage;
+  std::uint64_t fills = 0, usual = 0;
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    CAPTURE(seed);
+    const World world(stage.place, seed);
+    const Left by_entities = world.run(By::entities), left = world.run(By::straight_code);
+    CHECK(difference(by_entities, left) == "");
+    CHECK(difference(by_entities, world.run(By::straight_code_that_writes)) == "");
+    CHECK(by_entities.straight == 0);
+    fills += left.fills;
+    usual += left.straight;
+  }
+  CAPTURE(fills, usual);
+  CHECK(fills > 5'000);
+  CHECK(usual > 5'000);
+}
+
+TEST_CASE("Whoever waits for prices hears of the first that he waits for, however far ahead bars are known") {
+  const Stage stage;
+  std::vector<std::uint64_t> some{350, 1'346};  // where a deadline leaves other bounds, and a price soon is beyond them
+  for (std::uint64_t seed = 1; seed <= seeds / 4; ++seed) some.push_back(seed);
+  for (const std::uint64_t seed : some) {
+    CAPTURE(seed);
+    const World world(stage.place, seed);
+    CHECK(difference(world.run(By::entities), world.run(By::entities, true)) == "");
+  }
+}
+
+TEST_CASE("Each defect of the straight code is noticed") {
+  const Stage stage;
+  for (const Mutation mutation : fast_path::all_mutations) {
+    CAPTURE(static_cast<int>(mutation));
+    fast_path::active_mutation = mutation;
+    const auto noticed = first_difference(stage.place);
+    fast_path::active_mutation = Mutation::none;
+    CHECK(noticed.has_value());
+  }
+}
+
+TEST_CASE("Orders have the names that their session gives them") {
+  fast_path::OrderNames names(AccountId("an-account"), ProductId("BTC-USD"));
+  for (const std::uint64_t batch : {1ull, 9ull, 10ull, 12'345ull, 1'234'567'890'123ull})
+    CHECK(names.of(batch) == client_order_id(Symbol("an-account"), {ProductId("BTC-USD"), BatchKind::shared, batch}, 1, 0));
+}

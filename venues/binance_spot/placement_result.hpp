@@ -1,0 +1,39 @@
+// What an answer to a new order means for it. Pure.
+//
+//   refused        the venue judged it and has none
+//   never_arrived  it did not come as far as the engine, and never will
+//   in_doubt       nobody knows: the venue is asked, and the order is never sent again
+#pragma once
+
+#include <string_view>
+
+#include "venues/binance_spot/protocol.hpp"
+
+namespace tally::binance_spot {
+
+enum class PlacementResult : std::uint8_t { refused, never_arrived, in_doubt };
+using Fate = PlacementResult;  // released name
+
+constexpr std::int64_t out_of_window = -1021, against_filters = -1013, no_such_order = -2013, archived_order = -2026,
+                       unknown_symbol = -1121;
+
+// Of an answer that is not good. Whatever is not known to be a refusal is none.
+inline PlacementResult fate_of(const Reply& reply) {
+  if (reply.status == 0 || reply.status >= 500) return PlacementResult::in_doubt;
+  switch (reply.code) {
+    case against_filters:
+    case out_of_window:
+      return PlacementResult::never_arrived;
+    case -1015:  // too many orders
+    case -1022:  // signature
+    case -2014:  // key
+    case -2015:
+      return PlacementResult::refused;
+    case -2010:  // of an id that is open the order may be ours
+      return reply.text.find("Duplicate order") == std::string::npos ? PlacementResult::refused : PlacementResult::in_doubt;
+    default:
+      return reply.code <= -1100 && reply.code > -1200 ? PlacementResult::refused : PlacementResult::in_doubt;
+  }
+}
+
+}  // namespace tally::binance_spot

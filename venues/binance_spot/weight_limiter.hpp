@@ -1,0 +1,53 @@
+// When the venue may be asked: within our share of an address's weight a minute, and never while it has told us to wait. Pure.
+#pragma once
+
+#include <algorithm>
+
+#include "venues/binance_spot/protocol.hpp"
+
+namespace tally::binance_spot {
+
+class WeightLimiter {
+ public:
+  explicit WeightLimiter(std::int64_t weight_per_minute) : share_(weight_per_minute) {}
+
+  bool paused(Time now) const { return now < paused_until_; }
+  Time paused_until() const { return paused_until_; }
+
+  // Whether a request of this weight may go now; counted where it may.
+  bool take(std::int64_t weight, Time now) {
+    turn(now);
+    if (paused(now) || (used_ > 0 && used_ + weight > share_)) return false;
+    used_ += weight;
+    return true;
+  }
+
+  // What each answer says. True: the venue has just told us to wait.
+  bool heard(const Reply& reply, Time now) {
+    turn(now);
+    if (reply.weight) {
+      used_ = reply.weight->used;
+      if (reply.weight->limit > 0) share_ = std::min(share_, reply.weight->limit);
+    }
+    if (reply.status != 429 && reply.status != 418) return false;
+    constexpr std::int64_t without_a_word_ns = 60 * ns_per_s, longest_ns = 4 * ns_per_day;  // its longest ban has three days
+    const Time said = reply.retry_at_ms > 0 && reply.retry_at_ms < INT64_MAX / ns_per_ms ? Time{reply.retry_at_ms * ns_per_ms}
+                                                                                         : now + without_a_word_ns;
+    paused_until_ = std::max(paused_until_, std::clamp(said, now + ns_per_s, now + longest_ns));
+    return true;
+  }
+
+ private:
+  void turn(Time now) {  // the venue counts by whole minutes
+    const std::int64_t minute = now.ns / (60 * ns_per_s);
+    if (minute != minute_) used_ = 0;
+    minute_ = minute;
+  }
+
+  std::int64_t share_;
+  std::int64_t used_ = 0, minute_ = 0;
+  Time paused_until_{INT64_MIN};
+};
+using Pace = WeightLimiter;  // released name
+
+}  // namespace tally::binance_spot

@@ -1,0 +1,213 @@
+#include "venues/fix/fix_report_handler.hpp"
+
+#include <algorithm>
+
+#include "venues/fix/fix_values.hpp"
+
+namespace tally {
+
+std::optional<DeskOrder> FixReportHandler::find(const FixReport& report) const {
+  for (const std::string& name : {report.id, report.original})
+    if (!name.empty())
+      if (auto order = desk_.find(name)) return order;
+  if (report.venue_order.empty() || report.venue_order == "NONE" || report.venue_order == "0") return std::nullopt;
+  const auto id = fix_id<VenueOrderId>(report.venue_order);
+  for (DeskOrder& order : desk_.open_orders())
+    if (order.venue_order == id) return std::move(order);
+  return std::nullopt;
+}
+
+void FixReportHandler::report(const FixReport& report, bool copied) {
+  const std::optional<DeskOrder> order = find(report);
+  if (!order) return stranger(report);
+  const ClientOrderId& id = order->command.order;
+  if (report.trade()) return traded(report, *order);
+  if (report.type == 'G' || report.type == 'H') return revised(report, *order);
+  if (copied && (order->closed || !report.ended())) return;
+  switch (report.type) {
+    case '0':
+    case 'L':
+      return say(say_report(report, ExecutionType::accepted, *order));
+    case '5': {
+      now_goes_by(id, report.id);
+      if (const auto number = change_number(id, report.id)) changed(id, *number, true, report.text, report.at);
+      return;
+    }
+    case '4':
+    case 'C':
+      return ended(report, *order);
+    case '3':  // an order that works until it is cancelled goes on tomorrow
+      if (order->command.time_in_force == TimeInForce::day) ended(report, *order);
+      return;
+    case '8':
+      return rejected(report, *order);
+    case 'D':
+      return restated(report, *order);
+    default:
+      return;  // pending, stopped, suspended, calculated: what comes of it is said
+  }
+}
+
+void FixReportHandler::traded(const FixReport& report, const DeskOrder& order) {
+  desk_.say(say_trade(report, order));
+  if (report.status != '2') return;
+  // Whole at the broker, which has made the order smaller than it was: nothing more will come.
+  const std::optional<DeskOrder> now = desk_.find(std::string(order.command.order.text()));
+  if (now && !now->closed && now->leaves() > Quantity{} && report.cumulative == now->filled) ended(report, *now);
+  if (!now || now->closed) forget(order.command.order);
+}
+
+void FixReportHandler::ended(const FixReport& report, const DeskOrder& order) {
+  const bool expired = report.status == 'C' || report.status == '3' || report.type == 'C' || report.type == '3';
+  say(say_report(report, expired ? ExecutionType::expired : ExecutionType::canceled, order));
+  forget(order.command.order);
+}
+
+void FixReportHandler::rejected(const FixReport& report, const DeskOrder& order) {
+  const ClientOrderId& id = order.command.order;
+  if (const auto number = change_number(id, report.id)) return changed(id, *number, false, report.text, report.at);
+  if (report.id != id.text()) return say(say_report(report, ExecutionType::cancel_rejected, order));
+  constexpr int duplicate = 6;  // it has one of this id: this one, sent once
+  if (report.reason == duplicate) return doubt();
+  say(say_report(report, ExecutionType::rejected, order));
+  forget(id);
+}
+
+void FixReportHandler::restated(const FixReport& report, const DeskOrder& order) {
+  if (report.ended()) return ended(report, order);
+  desk_.note("ORDER_RESTATED", Severity::warning, std::string(order.command.order.text()),
+             "the broker has changed the order by itself: " + report.text);
+  doubt();
+}
+
+void FixReportHandler::cancel_refused(const FixMessage& message) {
+  FixReport refusal;
+  refusal.id = message.text(11);
+  refusal.original = message.text(41);
+  refusal.venue_order = message.text(37);
+  refusal.text = message.text(58).empty() ? "the broker gives the reason " + message.text(102) : message.text(58);
+  refusal.at = desk_.now();
+  const std::optional<DeskOrder> order = find(refusal);
+  if (!order) return;
+  const ClientOrderId& id = order->command.order;
+  const std::string reason = message.text(102);
+  if (const auto number = change_number(id, refusal.id))
+    changed(id, *number, false, refusal.text, refusal.at);
+  else if (reason != "3")
+    say(say_report(refusal, ExecutionType::cancel_rejected, *order));  // 3: another cancel is under way
+  if (reason == "0" || reason == "1") doubt();                         // too late, or unknown
+}
+
+// ---- trades that were corrected or never were ----
+std::optional<ExecutionReported> FixReportHandler::trade_of(const FixReport& revision, const DeskOrder& order) const {
+  std::string wanted(fix_id<ExecutionId>(revision.reference).text());
+  {
+    const std::lock_guard lock(mutex_);
+    if (const auto found = corrected_.find(revision.reference); found != corrected_.end()) wanted = found->second.text();
+  }
+  for (const ExecutionReported& trade : desk_.executions({})) {
+    if (trade.type != ExecutionType::trade || trade.order != order.command.order) continue;
+    if (trade.execution.text() == wanted) return trade;
+    if (settings_.daily_execution_ids && trade.execution.text().ends_with(":" + wanted)) return trade;
+  }
+  return std::nullopt;
+}
+
+void FixReportHandler::revised(const FixReport& report, const DeskOrder& order) {
+  const std::optional<ExecutionReported> trade = trade_of(report, order);
+  TradeRevisionReported revision;
+  revision.order = order.command.order;
+  revision.execution = trade ? trade->execution : fix_id<ExecutionId>(report.reference);
+  revision.revision = fix_id<ExecutionId>(report.execution);
+  revision.text = report.text;
+  revision.at = report.at;
+  revision.account = order.command.account;
+  if (report.type == 'H') return desk_.say({Message(revision)});
+  if (!trade) {  // it was missed: this is all of it. Should it still come, it is known by then
+    FixReport missed = report;
+    missed.execution = report.reference;
+    return desk_.say(say_trade(missed, order));
+  }
+  if (report.last_quantity == trade->last_quantity || report.last_quantity == Quantity{}) {
+    {
+      const std::lock_guard lock(mutex_);
+      if (corrected_.size() < remembered_max) corrected_.emplace(report.execution, trade->execution);
+    }
+    revision.price = report.last_price;
+    return desk_.say({Message(revision)});
+  }
+  std::vector<Message> said{Message(revision)};  // another quantity: the old one never was, and this one is
+  for (Message& one : say_trade(report, order)) said.push_back(std::move(one));
+  desk_.say(std::move(said));
+}
+
+// ---- changes ----
+std::string FixReportHandler::current_name(const DeskOrder& order) const {
+  const std::lock_guard lock(mutex_);
+  const auto found = current_.find(order.command.order);
+  return found == current_.end() ? std::string(order.command.order.text()) : found->second;
+}
+
+void FixReportHandler::now_goes_by(const ClientOrderId& order, const std::string& name) {
+  if (name != order.text() && !change_number(order, name)) return;  // a cancel's
+  const std::lock_guard lock(mutex_);
+  current_[order] = name;
+}
+
+void FixReportHandler::expect_change(const ClientOrderId& order, std::uint32_t number, std::uint64_t logon) {
+  const std::lock_guard lock(mutex_);
+  Change& change = changes_[order];
+  if (change.number != number) change = {number, logon, {}};
+}
+
+bool FixReportHandler::repeat_answer(const ClientOrderId& order, std::uint32_t number) {
+  std::optional<OrderChangeReported> answer;
+  {
+    const std::lock_guard lock(mutex_);
+    const auto found = changes_.find(order);
+    if (found != changes_.end() && found->second.number == number) answer = found->second.answer;
+  }
+  if (answer) desk_.say({Message(*answer)});
+  return answer.has_value();
+}
+
+void FixReportHandler::changed(const ClientOrderId& order, std::uint32_t number, bool yes, const std::string& text, Time at) {
+  const OrderChangeReported answer{order, number, yes, text, at, desk_.account()};
+  desk_.say({Message(answer)});
+  const std::lock_guard lock(mutex_);
+  const auto found = changes_.find(order);
+  if (found != changes_.end() && found->second.number == number) found->second.answer = answer;
+}
+
+std::uint32_t FixReportHandler::open_change(const ClientOrderId& order, std::uint64_t logon) const {
+  const std::lock_guard lock(mutex_);
+  const auto found = changes_.find(order);
+  return found == changes_.end() || found->second.answer || found->second.logon >= logon ? 0 : found->second.number;
+}
+
+void FixReportHandler::forget(const ClientOrderId& order) {
+  const std::lock_guard lock(mutex_);
+  current_.erase(order);
+  changes_.erase(order);
+}
+
+// ---- what is not ours ----
+void FixReportHandler::stranger(const FixReport& report) {
+  const ProductId product = words_.product_of(report.symbol);
+  const bool taken_back = report.type == 'H';
+  if ((report.trade() || taken_back) && !product.empty())
+    desk_.say({Message(say_stranger(report, product, desk_.account(), taken_back))});
+  const bool unclear = report.type == 'G' || ((report.trade() || taken_back) && product.empty());
+  {
+    const std::lock_guard lock(mutex_);
+    if (strangers_.size() >= remembered_max) strangers_.clear();
+    if (!strangers_.insert(report.venue_order).second && !unclear) return;
+  }
+  if (unclear)
+    return desk_.note("TRADE_OF_OTHERS", Severity::warning, report.venue_order,
+                      "a trade or its correction in " + report.symbol + " is not booked: " + report.execution);
+  desk_.note("ORDER_OF_OTHERS", Severity::info, report.venue_order,
+             "an order that is not this account's node's (" + report.id + ", " + report.symbol + "): it is left alone");
+}
+
+}  // namespace tally
