@@ -1,4 +1,4 @@
-// How the programs end. Scripts may rely on these numbers; docs/command-line.md and --help name the same ones.
+// How the programs end. Scripts may rely on these numbers; docs/reference/command-line.md and --help name the same ones.
 #pragma once
 
 #include "node/core/failure.hpp"

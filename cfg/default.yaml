@@ -25,7 +25,7 @@ venue:                         # the simulated exchange; a pure, seeded entity i
   duplicateProbability: 0
   takerFee: 0.0004             # of the notional
   makerFee: 0.0002
-                               # impact, latency, halts, queue: may be left out, see docs/backtests.md
+                               # impact, latency, halts, queue: may be left out, see docs/backtesting.md
 
 products:
   - product: BTC-USD

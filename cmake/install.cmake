@@ -1,5 +1,5 @@
 # Where the programs and what they need go: cmake --install build/release --component programs, or as a package for Debian: cpack.
-# docs/installing.md says the same for people.
+# docs/install.md says the same for people.
 set(shared ${CMAKE_INSTALL_DATADIR}/tallystick)
 install(TARGETS tally tallyd RUNTIME COMPONENT programs)
 install(DIRECTORY cfg DESTINATION ${shared} COMPONENT programs PATTERN tallyd.service EXCLUDE PATTERN tallystick_test.yml EXCLUDE)

@@ -1,5 +1,5 @@
 // Rows of a recorded bar file of any form: trades, quotes, daily files, several contracts in one file, what `tally resample`
-// wrote, and what other programs write (docs/formats/csv.md). Prices are the decimals that they were written as.
+// wrote, and what other programs write (docs/reference/csv.md). Prices are the decimals that they were written as.
 //
 // Prices are open, high, low, close with volume, or bid_open..bid_close and ask_open..ask_close; what stands before them is the
 // key: the time, and whatever tells contracts apart (expiry_code). Further columns do not matter. A quote's volume is 0: sizes

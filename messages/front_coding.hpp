@@ -1,4 +1,4 @@
-// How a name is written after the last one of its type (docs/formats/stored-bytes.md, "Names").
+// How a name is written after the last one of its type (docs/internals/formats/stored-bytes.md, "Names").
 #pragma once
 
 #include <algorithm>

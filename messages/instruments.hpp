@@ -7,7 +7,7 @@
 namespace tally {
 
 // A contract of the chosen expiry and right, or a future of the chain, and every filter that it fails, in the order of the table
-// of rules (docs/instrument-resolver-rules.md). Prices in the quote currency, quantities in contracts; missing is unknown.
+// of rules (docs/reference/instrument-resolver-rules.md). Prices in the quote currency, quantities in contracts; missing is unknown.
 struct ConsideredContract {
   std::string name;                      // "TWX-2014-06-21-C-72.5", "ES-2013-12-20"
   std::int64_t expiry = 0;               // days since 1970-01-01

@@ -23,7 +23,7 @@ constexpr std::array<std::string_view, 17> signal_trader_events{
 
 constexpr std::string_view opening =
     "# Messages\n\n"
-    "Every command and event, derived from the structs in `messages/`. Written by `tally schema --reference > docs/messages.md`; "
+    "Every command and event, derived from the structs in `messages/`. Written by `tally schema --reference > docs/reference/messages.md`; "
     "a test\n"
     "fails where this page and the code differ. What a message means is said above its struct; how it is stored in\n"
     "[formats/stored-bytes.md](formats/stored-bytes.md); `tally schema NAME` prints its JSON Schema.\n\n"

@@ -1,4 +1,4 @@
-// The reference page of all messages, as Markdown: docs/messages.md is its output.
+// The reference page of all messages, as Markdown: docs/reference/messages.md is its output.
 #pragma once
 
 #include <string>

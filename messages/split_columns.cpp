@@ -1,5 +1,5 @@
 // How a fill's split is stored from format 4 on: its rows as columns of what does not follow from the rest (grammar:
-// docs/formats/stored-bytes.md, "A fill's rows").
+// docs/internals/formats/stored-bytes.md, "A fill's rows").
 //
 // A row's cash and residual follow from its quantity and fee, and its fee nearly from the whole one. They are computed modulo
 // 2^128 by an arithmetic that is this form's own: it has an answer for whatever a split says, and stays when the book's rules

@@ -1,4 +1,4 @@
-// Stored bytes: the compact form in journals, snapshots and between nodes. Grammar: docs/formats/stored-bytes.md.
+// Stored bytes: the compact form in journals, snapshots and between nodes. Grammar: docs/internals/formats/stored-bytes.md.
 #pragma once
 
 #include <cstddef>

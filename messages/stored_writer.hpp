@@ -1,4 +1,4 @@
-// Writes the primitives of stored bytes (grammar: docs/formats/stored-bytes.md) into a raw buffer.
+// Writes the primitives of stored bytes (grammar: docs/internals/formats/stored-bytes.md) into a raw buffer.
 //
 // The fast path has one bounds check a message: reserve(n) first, then up to n bytes of put_* without checks. The buffer
 // is the thread's spare one, so that a payload costs no allocation until append_to copies it into its vector.

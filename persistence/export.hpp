@@ -5,7 +5,7 @@
 //
 // Laws: importing an export into an empty journal gives entries with equal stored bytes, or throws. `out` appears whole
 // or not at all. A shard's directory is its name with everything outside [A-Za-z0-9._-], and a leading dot, as %XX.
-// Formats: docs/formats/journal.md.
+// Formats: docs/internals/formats/journal.md.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// The rows of the log: keys, entry values, chain links. Grammar and worked example: docs/formats/journal.md.
+// The rows of the log: keys, entry values, chain links. Grammar and worked example: docs/internals/formats/journal.md.
 #pragma once
 
 #include <array>

@@ -1,7 +1,7 @@
-// The durable journal: one RocksDB per node for all its shards, each of them a consensus log. Format: docs/formats/journal.md.
+// The durable journal: one RocksDB per node for all its shards, each of them a consensus log. Format: docs/internals/formats/journal.md.
 //
 // By itself a node is the only member of each group: what is durable here is committed. With a transport, groups have members
-// on other nodes, committed is what a majority has durably, and only the node that leads a shard writes it (docs/consensus.md).
+// on other nodes, committed is what a majority has durably, and only the node that leads a shard writes it (docs/internals/consensus.md).
 //
 //   <directory>/JOURNAL     says that this is a journal, and its format
 //   <directory>/NODE        who this disk is among others: a random id, made with the journal

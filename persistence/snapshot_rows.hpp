@@ -1,5 +1,5 @@
 // Snapshots as cache rows. A row that fails its checksum, or is filed under another entity's key, reads as absent with a log
-// line. Format: docs/formats/journal.md.
+// line. Format: docs/internals/formats/journal.md.
 #pragma once
 
 #include <functional>

@@ -6,7 +6,7 @@
 //   in quota     |allotment - Q*w/W| < 1
 //   monotone     no allotment is below what it was at the stop before
 //   order-free   depends on weights, ties and stops; on the order of the rows only where due times and ties are equal
-// However large the step, it takes O(rows). Method and proof: docs/decisions/0002-exact-split.md.
+// However large the step, it takes O(rows). Method and proof: docs/internals/decisions/0002-exact-split.md.
 #pragma once
 
 #include <boost/describe.hpp>

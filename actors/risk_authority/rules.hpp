@@ -1,4 +1,4 @@
-// Every reason for which the risk authority says no, in one table. docs/risk-rules.md is this table; a test compares.
+// Every reason for which the risk authority says no, in one table. docs/reference/risk-rules.md is this table; a test compares.
 //
 // The ladder of openings: a batch's rules are asked in the table's order and the first that is broken denies *all*
 // openings of the offending direction; then the ladder begins again with what is left, because the rest may net
@@ -129,7 +129,7 @@ std::optional<InvalidLimit> invalid_limit(const RiskLimits& limits);
 // What the budgets would be after a change; throws std::invalid_argument with what makes no sense.
 std::vector<SourceBudget> changed_budgets(const RiskState& state, const ChangeBudgets& change);
 
-// docs/risk-rules.md
+// docs/reference/risk-rules.md
 std::string rules_page();
 
 // A batch is judged in the cascade that formed it. One that comes later waited for a stopped entity.

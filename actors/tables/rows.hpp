@@ -173,7 +173,7 @@ struct UnrealizedPnlLatest {
 };
 BOOST_DESCRIBE_STRUCT(UnrealizedPnlLatest, (), (accountId, strategyId, symbol, unrealizedPnl, currentPrice, avgPrice, netQty, ts))
 
-// ---- of what is computed, not of the account's facts: figures of returns and indicators, rounded as docs/tables.md says ----
+// ---- of what is computed, not of the account's facts: figures of returns and indicators, rounded as docs/reference/tables.md says ----
 struct IndicatorHistory {
   static constexpr About about{"indicator_history", 0, "indicators of final bars, as the profile asks for them"};
   ProductId symbol;

@@ -1,6 +1,6 @@
 // What the real market said of the products that trade in a recorded book: messages of all of them in order of time.
 //
-// A depth recording goes through the venue's own rules of sequence (docs/market-data.md): until the first snapshot, and after a
+// A depth recording goes through the venue's own rules of sequence (docs/reference/market-data.md): until the first snapshot, and after a
 // gap until the next, the book is not known, which an empty snapshot says. Time is the venue's own, where a message has it, and
 // never goes back within a recording: what is earlier than the message before it was said then, too. Memory is that of the
 // books and of the generated bars, and does not grow with a recording.

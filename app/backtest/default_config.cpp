@@ -239,7 +239,7 @@ std::string made_up_config(const std::vector<std::string>& asked, const std::str
            ": tally resample --to " + definition.anchor + " --bars FILE --out COARSER.csv makes such ones");
   const std::vector<Assignment> runs = assignments_of(definition, bars);
   const bool every_day = std::ranges::any_of(bars, &Bars::saturdays);
-  return "# Made up by tally backtest from a strategy and its bars. Change what you know better; reference: docs/backtests.md\n"
+  return "# Made up by tally backtest from a strategy and its bars. Change what you know better; reference: docs/backtesting.md\n"
          "backtest: " +
          quoted(std::string(definition.strategy.text())) + "\ntimeframe: " + timeframe +
          "                 # the shortest distance between two bars\n" + products_text(bars) + bars_text(bars, folder, words) +

@@ -8,7 +8,7 @@ namespace tally {
 void add_backtest_command(Command app, CommandLine& line) {
   Command command = app.add_subcommand(
       "backtest",
-      "Try strategies on past prices: with --bars and --strategy, or all of it in a file, --config (docs/backtests.md)");
+      "Try strategies on past prices: with --bars and --strategy, or all of it in a file, --config (docs/backtesting.md)");
   const auto asked = std::make_shared<backtest::Asked>();
   command.add_option("--bars", asked->bars,
                      "PRODUCT=FILE.csv, e.g. AAPL=yahoo.csv, or BTC-USD=generate for made-up ones; may be given several times");
@@ -35,7 +35,7 @@ void add_backtest_command(Command app, CommandLine& line) {
   command.add_option("--statistic", asked->statistic, "What a walk forward chooses by (default: sharpe)");
   command.add_option("--model", asked->models,
                      "NAME=HASH: let that model damp the strategies whose dampers name it, and compare with the same run without; "
-                     "of bars that it has not seen (docs/advice.md)");
+                     "of bars that it has not seen (docs/reference/advice.md)");
   command.add_option("--jobs", asked->jobs, "Threads of a sweep (default: one a core)");
   add_table_options(command, asked->words);
   command.add_flag("--json", line.json, "Print JSON instead of a table");

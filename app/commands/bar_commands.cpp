@@ -222,7 +222,7 @@ void resample(const CommandLine& line, const ResampleAsked& asked) {
 }  // namespace
 
 void add_bar_commands(Command app, CommandLine& line) {
-  Command of = app.add_subcommand("indicators", "Indicators over a file of bars, one column per output (docs/indicators.md)");
+  Command of = app.add_subcommand("indicators", "Indicators over a file of bars, one column per output (docs/reference/indicators.md)");
   const auto columns = std::make_shared<IndicatorsAsked>();
   add_bars_options(of, line, *columns);
   of.add_option("--spec", columns->specs, "e.g. 'ema(30)', 'macd(12,26,9)'; may be given several times");

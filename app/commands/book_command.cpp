@@ -189,7 +189,7 @@ void replay(CommandLine& line, const BookAsked& asked) {
 
 void add_book_command(Command app, CommandLine& line) {
   Command command =
-      app.add_subcommand("book", "The order book of a recording, and what its feed was like (docs/market-data.md)");
+      app.add_subcommand("book", "The order book of a recording, and what its feed was like (docs/reference/market-data.md)");
   const auto asked = std::make_shared<BookAsked>();
   command.add_option("--depth", asked->depth, "A CSV file of snapshots and updates, plain or gzip").required();
   command.add_option("--top", asked->top, "How many levels of each side (default: 5)").within(1, 1'000);

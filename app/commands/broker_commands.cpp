@@ -209,7 +209,7 @@ void add_broker_commands(Command app, CommandLine& line) {
   for (const BrokerKind& kind : broker_kinds()) {
     Command running =
         add_command(group, kind.name, kind.what + ", until SIGTERM or Ctrl-C. A dry run, unless --live is said", line);
-    running.add_option("--config", asked->config, "YAML file: see docs/brokers.md").required();
+    running.add_option("--config", asked->config, "YAML file: see docs/live-trading.md").required();
     running.add_option("--listen", asked->listen, "HOST:PORT of this machine (default: as the file says)");
     running.add_flag("--live", asked->live, "Orders leave. Left out, what would be sent is printed, and every order refused");
     running.add_option("--by", asked->by, "Who says that orders may leave; needed once a data directory");

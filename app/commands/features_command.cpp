@@ -47,7 +47,7 @@ void check(const CommandLine& line, const std::string& file, const FeatureBarsOp
 }  // namespace
 
 void add_features_command(Command app, CommandLine& line) {
-  Command group = add_group(app, "features", "What models read of the bars (docs/models.md)");
+  Command group = add_group(app, "features", "What models read of the bars (docs/reference/models.md)");
   Command command =
       group.add_subcommand("check", "Every mistake of a feature file, its hash, and whether it sees ahead (exit code 6)");
   struct Asked {

@@ -185,7 +185,7 @@ void status(const CommandLine& line) {
 }  // namespace
 
 void add_feed_commands(Command app, CommandLine& line) {
-  Command group = add_group(app, "feed", "Live market data (docs/market-data.md)");
+  Command group = add_group(app, "feed", "Live market data (docs/reference/market-data.md)");
   Command command = group.add_subcommand("run", "Record a venue's public market data on a tape, until Ctrl-C");
   const auto asked = std::make_shared<FeedAsked>();
   command.add_option("--config", asked->config, "The feed's YAML file, e.g. cfg/feeds/binance.yaml").required();

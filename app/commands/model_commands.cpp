@@ -170,7 +170,7 @@ void add_common_options(Command command, CommandLine& line, Asked& asked) {
 }  // namespace
 
 Command add_model_commands(Command app, CommandLine& line) {
-  Command group = add_group(app, "model", "Models that advise: train, judge and keep them (docs/models.md)");
+  Command group = add_group(app, "model", "Models that advise: train, judge and keep them (docs/reference/models.md)");
   const auto to_train = std::make_shared<Asked>(), to_import = std::make_shared<Asked>();
 
   Command trained = group.add_subcommand("train", "Train and judge a model; exit code 6 where there is nothing, as usual");

@@ -302,7 +302,7 @@ void add_future_terms(Command command, ResolveAsked& asked) {
 
 void add_resolve_command(Command app, CommandLine& line) {
   Command command =
-      app.add_subcommand("resolve", "An option or future by rule, with the evidence (docs/instrument-resolver.md)");
+      app.add_subcommand("resolve", "An option or future by rule, with the evidence (docs/reference/instrument-resolver.md)");
   const auto asked = std::make_shared<ResolveAsked>();
   asked->words.roll = "days:0";
   command.add_option("--underlying", asked->underlying, "Its name, e.g. TWX").required();

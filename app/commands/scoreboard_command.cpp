@@ -66,7 +66,7 @@ void show_scoreboard(const CommandLine& line) {
 
 void add_scoreboard_command(Command app, CommandLine& line) {
   add_account_command(app, "scoreboard",
-              "What each strategy did on paper, net of fees, day by day, and the weight that follows (docs/scoreboard.md)", line)
+              "What each strategy did on paper, net of fees, day by day, and the weight that follows (docs/reference/scoreboard.md)", line)
       .callback([&line] { show_scoreboard(line); });
 }
 

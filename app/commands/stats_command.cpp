@@ -89,7 +89,7 @@ void stats(const CommandLine& line, const StatsAsked& asked) {
 }  // namespace
 
 void add_stats_command(Command app, CommandLine& line) {
-  Command command = app.add_subcommand("stats", "Statistics of a series of equity by daily closes (docs/statistics.md)");
+  Command command = app.add_subcommand("stats", "Statistics of a series of equity by daily closes (docs/reference/statistics.md)");
   const auto asked = std::make_shared<StatsAsked>();
   command.add_option("--equity", asked->equity, "A CSV file, plain or gzip, with the columns ts_utc and equity").required();
   command.add_option("--zone", asked->zone, "The IANA time zone whose days count (default: Europe/Oslo)");

@@ -1,4 +1,4 @@
-// The options that settle what a file leaves open, for every command that reads a table (docs/formats/csv.md).
+// The options that settle what a file leaves open, for every command that reads a table (docs/reference/csv.md).
 #pragma once
 
 #include "app/commands/command.hpp"

@@ -1,4 +1,4 @@
-// tally tape: the market data tape as its own program would see it (docs/formats/tape.md). Needs no account.
+// tally tape: the market data tape as its own program would see it (docs/internals/formats/tape.md). Needs no account.
 #include <charconv>
 #include <chrono>
 #include <iostream>
@@ -293,7 +293,7 @@ void add_read(Command group) {
 
 void add_record(Command group, CommandLine& line) {
   Command command =
-      add_tape_command(group, "record", "Record files (docs/market-data.md), merged by the time they were received");
+      add_tape_command(group, "record", "Record files (docs/reference/market-data.md), merged by the time they were received");
   const auto asked = std::make_shared<RecordAsked>();
   add_tape_option(command, asked->words);
   command.add_option("--venue", asked->venue, "Who said it (default: recorded)");

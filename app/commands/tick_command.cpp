@@ -195,7 +195,7 @@ void bars_of(const CommandLine& line, const TicksAsked& asked) {
 }  // namespace
 
 void add_tick_command(Command app, CommandLine& line) {
-  Command command = app.add_subcommand("bars", "Bars of recorded ticks, and what their feed was like (docs/market-data.md)");
+  Command command = app.add_subcommand("bars", "Bars of recorded ticks, and what their feed was like (docs/reference/market-data.md)");
   const auto asked = std::make_shared<TicksAsked>();
   command.add_option("--ticks", asked->ticks, "A CSV file of trades or quotes, plain or gzip");
   command.add_option("--tape", asked->tape, "Or a tape: trades of --product, or with --side its quotes");

@@ -1,7 +1,7 @@
 # As crossing.yaml, but BTC-USD trades in a book of orders, with latencies that vary, and SPY in bars where a large order moves the
 # price and the venue halts for ten minutes. The book is generated from the bars, so that this needs no data and no network:
 #   tally backtest --config cfg/backtests/book.yaml
-# A recorded one: `depth: FILE` instead of `generate`. Reference: docs/backtests.md.
+# A recorded one: `depth: FILE` instead of `generate`. Reference: docs/backtesting.md.
 
 backtest: book
 profile: account.yaml

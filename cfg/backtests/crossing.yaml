@@ -1,7 +1,7 @@
 # A first backtest: one strategy, two products of generated bars, two investors. It needs no data and no network:
 #   tally backtest --config cfg/backtests/crossing.yaml
 # No rule earns on generated bars but by luck, and costs are certain.
-# Reference: docs/backtests.md. Files are found from where this one lies.
+# Reference: docs/backtesting.md. Files are found from where this one lies.
 
 backtest: crossing
 profile: account.yaml             # products, venue, risk limits

@@ -1,5 +1,5 @@
 # An account at Binance spot: tally broker binance --config cfg/brokers/binance.yaml. Below `binance` every key must be there, and no
-# other; docs/brokers-binance.md says what they do.
+# other; docs/reference/brokers-binance.md says what they do.
 broker: binance
 venue: binance                     # as venue.venue of the account's profile
 account: demo                      # the only account that is served

@@ -1,4 +1,4 @@
-# A broker that speaks FIX 4.4. docs/brokers.md explains what is asked of it, and how to encrypt the way there.
+# A broker that speaks FIX 4.4. docs/live-trading.md explains what is asked of it, and how to encrypt the way there.
 broker: fix
 venue: fix                 # as the profile's section `venue` calls it
 account: demo

@@ -1,5 +1,5 @@
 # A live feed of market data, recorded on a tape: tally feed run --config cfg/feeds/binance.yaml
-# Every key must be there, and no other. Only public data is read: there is no key and no account. docs/market-data.md says what
+# Every key must be there, and no other. Only public data is read: there is no key and no account. docs/reference/market-data.md says what
 # each rule does.
 
 venue: binance

@@ -1,6 +1,6 @@
 // Recorded ticks from a CSV file, normalised to TradeTick and QuoteTick.
 //
-// Two forms, told apart by the header, and what other programs write of them (docs/formats/csv.md):
+// Two forms, told apart by the header, and what other programs write of them (docs/reference/csv.md):
 //   ts_utc,price,size      trades; the size may be called amount
 //   ts_utc,bid,ask         quotes; bid_size and ask_size where the feed knows them
 // and in both, where they are there: exchange (text), conditions_hex (flags), suspicious (0 or 1). Further columns do not matter.

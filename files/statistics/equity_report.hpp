@@ -51,7 +51,7 @@ class EquityRecord {
 // Every equity must be above zero: a return on less than nothing has no meaning. Throws InputError.
 EquityReport read_equity(const std::filesystem::path& file, const EquityTerms& terms, const TableOptions& words = {});
 
-// Name and value of every figure, in the order of docs/statistics.md.
+// Name and value of every figure, in the order of docs/reference/statistics.md.
 struct Figure {
   std::string name;
   std::variant<double, std::uint64_t, std::string> value;

@@ -1,5 +1,5 @@
 // Who gets into the console of a node, and as what. People, their tokens and their sessions are kept in DATA/console/people.json
-// (docs/console.md), which `tally user` changes, too: what it did counts from the next call on.
+// (docs/console-and-api.md), which `tally user` changes, too: what it did counts from the next call on.
 //
 // Every call may come from any thread. Those that take a password cost a tenth of a second, and those that change something a
 // write that is synced: both belong on a worker. The others are quick.

@@ -1,4 +1,4 @@
-// How a run stands, and how it ended, from what it printed and its exit code. docs/command-line.md has the codes.
+// How a run stands, and how it ended, from what it printed and its exit code. docs/reference/command-line.md has the codes.
 #pragma once
 
 #include <string_view>

@@ -1,4 +1,4 @@
-// Every reason for which the resolver names no instrument, in one table. docs/instrument-resolver-rules.md is this table; a
+// Every reason for which the resolver names no instrument, in one table. docs/reference/instrument-resolver-rules.md is this table; a
 // test compares.
 #pragma once
 
@@ -51,7 +51,7 @@ struct RejectionRule {
 std::span<const RejectionRule> rejection_rules();
 std::string_view id_of(Rejected rejected);
 
-// docs/instrument-resolver-rules.md
+// docs/reference/instrument-resolver-rules.md
 std::string rules_page();
 
 }  // namespace tally::instruments

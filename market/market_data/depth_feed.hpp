@@ -3,7 +3,7 @@
 //   linked updates (futures): previous_final_update_id is the final_update_id before
 //   contiguous ones (spot), which name no previous one: first_update_id is the final_update_id before and one
 //
-// What each kind of wrong input does is stated in docs/market-data.md; every one has a counter, and nothing is repaired.
+// What each kind of wrong input does is stated in docs/reference/market-data.md; every one has a counter, and nothing is repaired.
 //
 //   waiting ──snapshot──> synchronized ──gap──> gapped ──snapshot that the kept updates continue──> synchronized
 //

@@ -1,5 +1,5 @@
 // What a feed of ticks says, looked at tick by tick: which are of no use, what stands on both sides, and counters of all that
-// is odd. Rules: docs/market-data.md.
+// is odd. Rules: docs/reference/market-data.md.
 #pragma once
 
 #include "market/market_data/arrivals.hpp"

@@ -9,7 +9,7 @@
 namespace tally {
 namespace {
 
-// What the venue would refuse, and a book does not order (docs/orders.md).
+// What the venue would refuse, and a book does not order (docs/reference/orders.md).
 constexpr std::array<std::string_view, 5> not_ordered{"NOT_TRADING", "LOT_NOT_OF_VENUE", "QUANTITY_BELOW_MINIMUM",
                                                       "NOTIONAL_BELOW_MINIMUM", "ORDER_DENIED"};
 

@@ -4,7 +4,7 @@
 //
 // Two nodes that add the same account at once, a retry, a leader that falls in between: one entry of a name is committed, every
 // node reads the same one, and founds the same log by it. No node's disk is needed in particular. Format:
-// docs/formats/account-directory.md.
+// docs/internals/formats/account-directory.md.
 #pragma once
 
 #include <atomic>

@@ -4,7 +4,7 @@
 //   bind: {main: {underlying: TWX, right: call, rank: "otm:1", expiry: "monthly,min-days:20,roll:5", chain: TWX_quotes.csv,
 //                 underlyingBars: TWX.csv, tick: 0.01, multiplier: 100}}
 //
-// The words are those of `tally resolve`, as keys (docs/instrument-resolver.md).
+// The words are those of `tally resolve`, as keys (docs/reference/instrument-resolver.md).
 #pragma once
 
 #include <functional>

@@ -1,4 +1,4 @@
-// How strategies are tried on paper, and what weights follow from it (docs/scoreboard.md). Without the section `paper` of a
+// How strategies are tried on paper, and what weights follow from it (docs/reference/scoreboard.md). Without the section `paper` of a
 // profile it is as it stands here.
 #pragma once
 

@@ -1,4 +1,4 @@
-// A feature file, YAML or JSON (docs/models.md): read and compiled, and every mistake told with its place in the file.
+// A feature file, YAML or JSON (docs/reference/models.md): read and compiled, and every mistake told with its place in the file.
 #pragma once
 
 #include <string>

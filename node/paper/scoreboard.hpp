@@ -1,4 +1,4 @@
-// What strategies did on paper, day by day, and the weights that follow (formulas: docs/scoreboard.md). Pure: days go in, rows of
+// What strategies did on paper, day by day, and the weights that follow (formulas: docs/reference/scoreboard.md). Pure: days go in, rows of
 // strategy_perf_latest and strategy_weights_latest come out.
 //
 // Law: rows are a function of the days in their order; the same days give the same rows, byte for byte.

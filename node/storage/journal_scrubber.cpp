@@ -119,7 +119,7 @@ void JournalScrubber::found(const JournalDamaged& damage) {
     std::lock_guard lock(mutex_);
     if (std::exchange(seen_[damage.shard].damaged_at, damage.offset) == damage.offset) return;
   }
-  spdlog::error("{}; see tally journal verify, and docs/runbooks/recovery.md", damage.what());
+  spdlog::error("{}; see tally journal verify, and docs/operations.md", damage.what());
   if (told_) told_(damage);
 }
 

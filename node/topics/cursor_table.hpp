@@ -1,7 +1,7 @@
 // How far named consumers of topics are: one row a name and shard. Pure.
 //
 // Every node has the table and passes on what changes; two that were apart merge, and end with the same rows whatever came first
-// (docs/decisions/0026-cursors-merge.md): of two rows of one place the one of the later epoch counts, in one epoch the one that
+// (docs/internals/decisions/0026-cursors-merge.md): of two rows of one place the one of the later epoch counts, in one epoch the one that
 // is further. Moving or dropping a cursor begins an epoch; whatever was acknowledged in an older one changes nothing.
 #pragma once
 

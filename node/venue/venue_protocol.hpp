@@ -1,4 +1,4 @@
-// What an account's node and a venue process say to each other: one JSON object a line. Grammar: docs/formats/venue-protocol.md.
+// What an account's node and a venue process say to each other: one JSON object a line. Grammar: docs/internals/formats/venue-protocol.md.
 // Pure: values to text and back.
 #pragma once
 

@@ -1,4 +1,4 @@
-// A venue's door: sessions of accounts, and those who show it bars, over TCP. Protocol: docs/formats/venue-protocol.md.
+// A venue's door: sessions of accounts, and those who show it bars, over TCP. Protocol: docs/internals/formats/venue-protocol.md.
 //
 // A session's reports are read from the venue's journal by a cursor of its own, never queued: a slow reader costs one thread and
 // what one read holds, and is cut off at the limits below.

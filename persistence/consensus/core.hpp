@@ -6,7 +6,7 @@
 //   3. committed   applied in order; what depends on the role (effects, reads, answers) asks the role again
 //
 // Laws: at most one leader a term; what was handed out as committed is in every later leader's log, at its index; a
-// promise (vote, acknowledgement) leaves only when what it rests on is durable here. Docs: docs/consensus.md.
+// promise (vote, acknowledgement) leaves only when what it rests on is durable here. Docs: docs/internals/consensus.md.
 //
 // Nothing here reads a clock, draws a number, writes, sends or locks. Time and the seed of the jitter are inputs.
 #pragma once

@@ -1,6 +1,6 @@
 // The words of the consensus core: log entries, configurations, messages, what is to be persisted. Plain values.
 //
-// Rules, inputs and outputs are told in docs/consensus.md. Times are nanoseconds of one node's monotonic clock; no
+// Rules, inputs and outputs are told in docs/internals/consensus.md. Times are nanoseconds of one node's monotonic clock; no
 // two nodes' times are ever compared.
 #pragma once
 

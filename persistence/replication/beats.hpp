@@ -1,5 +1,5 @@
 // Heartbeats shared per pair of nodes: what the replicas of one node have to say to another in one pass, heartbeats and answers
-// to them, of all shards, leaves as one frame. Grammar in docs/formats/replication-frames.md.
+// to them, of all shards, leaves as one frame. Grammar in docs/internals/formats/replication-frames.md.
 //
 // Laws
 //  - Its rows are the messages that would have left by themselves, unchanged: leases, reads and elections know nothing of this.

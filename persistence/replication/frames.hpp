@@ -1,5 +1,5 @@
 // What replicas say to each other, as bytes: consensus messages, and requests for history from a leader's disk. Opaque to
-// the transport; grammar in docs/formats/replication-frames.md.
+// the transport; grammar in docs/internals/formats/replication-frames.md.
 #pragma once
 
 #include <optional>

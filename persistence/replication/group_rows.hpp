@@ -1,5 +1,5 @@
 // The rows beside a shard's entries that make its log a consensus log: what the replica promised, where its log in memory
-// begins, and the entries that are not the journal's. Grammar: docs/formats/journal.md.
+// begins, and the entries that are not the journal's. Grammar: docs/internals/formats/journal.md.
 #pragma once
 
 #include <optional>

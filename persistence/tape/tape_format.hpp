@@ -1,4 +1,4 @@
-// The bytes of a tape's segments: their head, their records, their seal. Pure. Grammar and worked example: docs/formats/tape.md.
+// The bytes of a tape's segments: their head, their records, their seal. Pure. Grammar and worked example: docs/internals/formats/tape.md.
 #pragma once
 
 #include <cstddef>

@@ -54,7 +54,7 @@ class TapeReader {
   std::optional<Missing> missing_;
 };
 
-// Throws TapeError where `directory` is no tape; what the words mean: docs/formats/tape.md.
+// Throws TapeError where `directory` is no tape; what the words mean: docs/internals/formats/tape.md.
 void require_tape(const std::filesystem::path& directory);
 
 }  // namespace tally

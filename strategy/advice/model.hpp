@@ -1,4 +1,4 @@
-// A model that was trained or imported: what its file holds, and what it says of a row. The file: docs/formats/model.md.
+// A model that was trained or imported: what its file holds, and what it says of a row. The file: docs/internals/formats/model.md.
 //
 // Laws: the same row gives the same confidence, on every machine and whatever trained it: sums of floats in a fixed order, and a
 // table of steps. Nothing in a model changes.

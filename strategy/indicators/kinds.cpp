@@ -1,4 +1,4 @@
-// The table of indicators. A new one is a row here, a class beside, and a section of docs/indicators.md.
+// The table of indicators. A new one is a row here, a class beside, and a section of docs/reference/indicators.md.
 #include "strategy/indicators/bollinger.hpp"
 #include "strategy/indicators/channel.hpp"
 #include "strategy/indicators/deviation.hpp"

@@ -1,4 +1,4 @@
-// Moving averages of one series, for use without a virtual call. Formulas and first values: docs/indicators.md.
+// Moving averages of one series, for use without a virtual call. Formulas and first values: docs/reference/indicators.md.
 #pragma once
 
 #include <concepts>

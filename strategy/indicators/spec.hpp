@@ -5,7 +5,7 @@
 //   number     = an unsigned decimal; whole where the parameter is a period
 //
 // Without numbers every parameter has its standard value; else all must be given. Names, parameters and their bounds, columns
-// and formulas: docs/indicators.md.
+// and formulas: docs/reference/indicators.md.
 #pragma once
 
 #include <memory>

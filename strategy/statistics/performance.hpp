@@ -1,4 +1,4 @@
-// What a series of daily closes is worth as a record. docs/statistics.md gives every formula by its name.
+// What a series of daily closes is worth as a record. docs/reference/statistics.md gives every formula by its name.
 //
 // Daily returns r_t = close_t / close_(t-1) - 1, the first against the starting equity; flat days count. Where a figure has no
 // value (a ratio of zero by zero, a deviation of one day) it is NaN; where only its divisor is zero it is infinite.

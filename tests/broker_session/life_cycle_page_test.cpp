@@ -1,4 +1,4 @@
-// docs/order-life-cycle.md is generated from the transition table. TALLY_WRITE_DOCS=1 writes it anew.
+// docs/reference/order-life-cycle.md is generated from the transition table. TALLY_WRITE_DOCS=1 writes it anew.
 #include <cstdlib>
 #include <fstream>
 #include <sstream>
@@ -47,7 +47,7 @@ std::string life_cycle_page() {
 }  // namespace
 
 TEST_CASE("The page on the order life cycle shows the transition table as it is") {
-  const std::string path = std::string(TALLY_SOURCE_DIR) + "/docs/order-life-cycle.md";
+  const std::string path = std::string(TALLY_SOURCE_DIR) + "/docs/reference/order-life-cycle.md";
   if (const char* write = std::getenv("TALLY_WRITE_DOCS"); write && *write == '1') std::ofstream(path) << life_cycle_page();
   std::ifstream file(path);
   const std::string stored((std::istreambuf_iterator<char>(file)), {});

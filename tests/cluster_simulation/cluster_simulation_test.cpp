@@ -1,4 +1,4 @@
-// Bounded in ctest; longer with TALLY_SIMULATION_SEEDS=COUNT and TALLY_SIMULATION_FIRST=SEED (docs/simulation.md).
+// Bounded in ctest; longer with TALLY_SIMULATION_SEEDS=COUNT and TALLY_SIMULATION_FIRST=SEED (docs/internals/simulation.md).
 #include <spdlog/spdlog.h>
 
 #include "tests/catch.hpp"

@@ -1,4 +1,4 @@
-// Scenarios: docs/consensus.md says where each was found.
+// Scenarios: docs/internals/consensus.md says where each was found.
 #include "tests/catch.hpp"
 #include "tests/consensus/scenarios.hpp"
 

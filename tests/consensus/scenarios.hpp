@@ -1,5 +1,5 @@
 // Histories in which real libraries lost or forked data. Each throws Broken where the core does the same. Their titles
-// are in scenario_test.cpp, where each was found in docs/consensus.md.
+// are in scenario_test.cpp, where each was found in docs/internals/consensus.md.
 #pragma once
 
 #include <span>

@@ -1,4 +1,4 @@
-// The formulas of docs/indicators.md, computed anew from the whole history at every bar, against what the indicators keep.
+// The formulas of docs/reference/indicators.md, computed anew from the whole history at every bar, against what the indicators keep.
 #include <cmath>
 #include <functional>
 #include <map>

@@ -139,7 +139,7 @@ TEST_CASE("A mistake is told with its column, and with what may have been meant"
 }
 
 TEST_CASE("The page of indicators has a row for each, with its standard spec, version, columns and first row") {
-  std::ifstream page(TALLY_SOURCE_DIR "/docs/indicators.md");
+  std::ifstream page(TALLY_SOURCE_DIR "/docs/reference/indicators.md");
   REQUIRE(page);
   std::map<std::string, std::vector<std::string>> rows;  // spec -> its cells
   for (std::string line; std::getline(page, line);) {

@@ -206,7 +206,7 @@ TEST_CASE("Ranks are written as they are read, and nothing else is read") {
 }
 
 TEST_CASE("The page of resolver rules is the table") {
-  std::ifstream file(TALLY_SOURCE_DIR "/docs/instrument-resolver-rules.md");
+  std::ifstream file(TALLY_SOURCE_DIR "/docs/reference/instrument-resolver-rules.md");
   std::stringstream page;
   page << file.rdbuf();
   CHECK(page.str() == rules_page());

@@ -11,7 +11,7 @@ namespace {
 
 // The bytes of the page's block "```stored-bytes NAME": what stands left of two spaces, line by line.
 std::string bytes_on_page(const std::string& name) {
-  const auto page = test::read_file(TALLY_SOURCE_DIR "/docs/formats/stored-bytes.md");
+  const auto page = test::read_file(TALLY_SOURCE_DIR "/docs/internals/formats/stored-bytes.md");
   REQUIRE(page);
   const std::string opening = "```stored-bytes " + name + "\n";
   const auto begin = page->find(opening);
@@ -69,7 +69,7 @@ FillSplit split_of_the_page() {
 
 }  // namespace
 
-TEST_CASE("The worked examples of docs/formats/stored-bytes.md are what the code writes") {
+TEST_CASE("The worked examples of docs/internals/formats/stored-bytes.md are what the code writes") {
   CHECK(test::hex(test::stored(input_of_the_page())) == bytes_on_page("input"));
   CHECK(test::hex(test::stored(step_of_the_page())) == bytes_on_page("step"));
   CHECK(test::hex(test::stored(split_of_the_page())) == bytes_on_page("split"));

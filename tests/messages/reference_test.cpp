@@ -7,9 +7,9 @@
 
 using namespace tally;
 
-TEST_CASE("The page docs/messages.md is what the code says today") {
-  const auto page = test::read_file(TALLY_SOURCE_DIR "/docs/messages.md");
-  INFO("write it anew with: tally schema --reference > docs/messages.md");
+TEST_CASE("The page docs/reference/messages.md is what the code says today") {
+  const auto page = test::read_file(TALLY_SOURCE_DIR "/docs/reference/messages.md");
+  INFO("write it anew with: tally schema --reference > docs/reference/messages.md");
   REQUIRE(page.has_value());
   CHECK(*page == message_reference());
 }

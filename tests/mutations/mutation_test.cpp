@@ -71,7 +71,7 @@ std::string by_seed() {
 
 }  // namespace
 
-// What the simulation finds without being told where to look; a long run: [.long], in docs/consensus.md.
+// What the simulation finds without being told where to look; a long run: [.long], in docs/internals/consensus.md.
 TEST_CASE("The simulation alone against each defect", "[.long]") {
   const char* only = std::getenv("TALLY_MUTATION");
   for (const Defect& defect : defects) {

@@ -64,7 +64,7 @@ TEST_CASE("A million random fills are split exactly, in quota, without a lot tak
 
 namespace {
 
-// The rule as docs/decisions/0002-exact-split.md states it: plain division, all candidates sorted.
+// The rule as docs/internals/decisions/0002-exact-split.md states it: plain division, all candidates sorted.
 Lots plain_rule(const std::vector<Share>& shares, std::int64_t given) {
   struct Due {
     Int128 missing;

@@ -1,4 +1,4 @@
-// The worked example of docs/formats/journal.md, and rows that older builds wrote.
+// The worked example of docs/internals/formats/journal.md, and rows that older builds wrote.
 #include "messages/hex.hpp"
 #include "messages/stored.hpp"
 #include "persistence/atomic_file.hpp"
@@ -30,7 +30,7 @@ std::string hex_of(std::string_view text) { return to_hex(wire::bytes_of(text));
 
 // The page with its spaces and line ends taken out: examples are broken over lines there.
 std::string page() {
-  std::string text = read_file(std::string(TALLY_SOURCE_DIR) + "/docs/formats/journal.md");
+  std::string text = read_file(std::string(TALLY_SOURCE_DIR) + "/docs/internals/formats/journal.md");
   std::erase_if(text, [](char c) { return c == ' ' || c == '\n'; });
   return text;
 }

@@ -17,7 +17,7 @@ namespace {
 
 // The bytes of the page's block "```tape NAME": what stands left of two spaces, line by line, without the spaces between.
 std::string bytes_on_page(const std::string& name) {
-  const std::string page = file_bytes(TALLY_SOURCE_DIR "/docs/formats/tape.md");
+  const std::string page = file_bytes(TALLY_SOURCE_DIR "/docs/internals/formats/tape.md");
   const std::string opening = "```tape " + name + "\n";
   const auto begin = page.find(opening);
   REQUIRE(begin != std::string::npos);
@@ -52,7 +52,7 @@ Bytes segment_of_the_page() {
 
 }  // namespace
 
-TEST_CASE("The worked example of docs/formats/tape.md is what the code writes, and reads") {
+TEST_CASE("The worked example of docs/internals/formats/tape.md is what the code writes, and reads") {
   const Bytes bytes = segment_of_the_page();
   CHECK(to_hex(bytes) == bytes_on_page("segment"));
   REQUIRE(parse_segment_head(bytes));

@@ -124,7 +124,7 @@ TEST_CASE("A frame of heartbeats that is cut, changed in one bit or noise says n
 }
 
 TEST_CASE("The page's worked example of heartbeats is what is said") {
-  std::string page = read_file(std::string(TALLY_SOURCE_DIR) + "/docs/formats/replication-frames.md");
+  std::string page = read_file(std::string(TALLY_SOURCE_DIR) + "/docs/internals/formats/replication-frames.md");
   std::erase_if(page, [](char c) { return c == ' ' || c == '\n'; });
   Sent sent;
   {

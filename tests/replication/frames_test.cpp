@@ -69,7 +69,7 @@ TEST_CASE("Every kind of frame is read back as it was said") {
 }
 
 TEST_CASE("The page's worked example is what is said") {
-  std::string page = read_file(std::string(TALLY_SOURCE_DIR) + "/docs/formats/replication-frames.md");
+  std::string page = read_file(std::string(TALLY_SOURCE_DIR) + "/docs/internals/formats/replication-frames.md");
   std::erase_if(page, [](char c) { return c == ' ' || c == '\n'; });
   const Frame frame = encode_frame({shard, 3, 9, 11, 12, Body(VoteReply{false, true})});
   INFO(to_hex(frame));

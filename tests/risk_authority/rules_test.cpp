@@ -259,7 +259,7 @@ TEST_CASE("A batch that was judged is not judged again") {
 }
 
 TEST_CASE("The page of risk rules is the table") {
-  std::ifstream file(TALLY_SOURCE_DIR "/docs/risk-rules.md");
+  std::ifstream file(TALLY_SOURCE_DIR "/docs/reference/risk-rules.md");
   std::stringstream page;
   page << file.rdbuf();
   CHECK(page.str() == rules_page());

@@ -1,4 +1,4 @@
-// Bounded in ctest; longer with TALLY_SIMULATION_SEEDS=COUNT and TALLY_SIMULATION_FIRST=SEED (docs/consensus.md).
+// Bounded in ctest; longer with TALLY_SIMULATION_SEEDS=COUNT and TALLY_SIMULATION_FIRST=SEED (docs/internals/consensus.md).
 #include <string>
 
 #include "tests/catch.hpp"

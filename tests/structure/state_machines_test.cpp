@@ -1,4 +1,4 @@
-// docs/state-machines.md against the closed lists of the entities.
+// docs/internals/state-machines.md against the closed lists of the entities.
 #include <fstream>
 #include <map>
 #include <regex>
@@ -19,7 +19,7 @@ using Names = std::set<std::string>;
 // Labels of the transitions under each "### entity" heading.
 std::map<std::string, Names> drawn() {
   static const std::regex heading(R"(^### (\w+))"), transition(R"(-->\s*\w+:\s*(\w+))");
-  std::ifstream page(TALLY_SOURCE_DIR "/docs/state-machines.md");
+  std::ifstream page(TALLY_SOURCE_DIR "/docs/internals/state-machines.md");
   REQUIRE(page);
   std::map<std::string, Names> labels;
   std::string entity;

@@ -1,5 +1,5 @@
 // One connection to the venue as a pure machine: what came goes in, with its time; what to do and what to publish comes out. No
-// socket, no clock, no thread, no randomness of its own. Rules, states and counters: docs/market-data.md.
+// socket, no clock, no thread, no randomness of its own. Rules, states and counters: docs/reference/market-data.md.
 //
 //   waiting ──time──> connecting ──connected──> connected ──lost──> waiting, longer each time
 //

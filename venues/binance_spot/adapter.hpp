@@ -1,5 +1,5 @@
 // The broker Binance spot: an account's orders over the WebSocket API, with REST as the way to ask while that is away.
-// docs/brokers-binance.md says how it behaves.
+// docs/reference/brokers-binance.md says how it behaves.
 #pragma once
 
 #include <memory>

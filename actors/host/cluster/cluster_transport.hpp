@@ -4,7 +4,7 @@
 // Laws, beside those of the port
 //  - Without certificates it listens on loopback addresses only, dials loopback addresses only, and does not start otherwise.
 //  - A node that nobody added may connect, if its certificate proves it: its frames are delivered, and it can be answered.
-//  - Of a peer that does not read, at most the session's window is in CAF's hands; see docs/cluster-transport.md.
+//  - Of a peer that does not read, at most the session's window is in CAF's hands; see docs/internals/cluster-transport.md.
 #pragma once
 
 #include <filesystem>

@@ -13,7 +13,7 @@ constexpr std::uint64_t counted_max = 12;  // entries and events of a stream in 
 constexpr std::size_t least_mark = 8;      // bytes: a value that is shorter may be like something else
 constexpr std::size_t digits_max = 20;
 
-// Goes through an entry's stored bytes (docs/formats/stored-bytes.md).
+// Goes through an entry's stored bytes (docs/internals/formats/stored-bytes.md).
 struct Walk {
   std::span<const std::uint8_t> left;
 

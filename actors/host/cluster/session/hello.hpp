@@ -1,4 +1,4 @@
-// How two nodes prove to each other who they are before a session begins; docs/cluster-transport.md draws it.
+// How two nodes prove to each other who they are before a session begins; docs/internals/cluster-transport.md draws it.
 //
 //   caller                                  answerer
 //     hello   {who, nonce}          ──────>

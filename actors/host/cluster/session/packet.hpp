@@ -1,5 +1,5 @@
 // What travels between two nodes: packets, each either a part of the conversation that begins a session or a part of the
-// session. docs/formats/cluster-packets.md is the grammar; integers are big-endian.
+// session. docs/internals/formats/cluster-packets.md is the grammar; integers are big-endian.
 #pragma once
 
 #include <array>

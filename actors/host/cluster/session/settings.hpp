@@ -1,4 +1,4 @@
-// Bounds and times of what goes on between two nodes. docs/cluster-transport.md says what each of them bounds.
+// Bounds and times of what goes on between two nodes. docs/internals/cluster-transport.md says what each of them bounds.
 #pragma once
 
 #include <cstddef>
