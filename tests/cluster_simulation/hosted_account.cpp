@@ -5,6 +5,7 @@
 #include "actors/programs.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "persistence/leadership_lost.hpp"
+#include "persistence/replication/mutations.hpp"
 
 namespace tally::cluster_simulation {
 
@@ -146,6 +147,9 @@ void HostedAccount::committed(Offset offset) {
 }
 
 void HostedAccount::release(const Entry& entry) {
+  // The gate's deliberate defects: it forgets its term, or how far it has released.
+  if (replication::defective(replication::Defect::releases_older_terms)) gate_ = EffectGate(entry.term, 0);
+  if (replication::defective(replication::Defect::releases_twice)) gate_ = EffectGate(term_, 0);
   gate_.release(entry, [&](const Entry& standing, const Event& event, Port port) {
     if (port == Port::venue) hands_.effect(standing, event);
   });

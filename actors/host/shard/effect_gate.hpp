@@ -3,7 +3,6 @@
 #pragma once
 
 #include "messages/entry.hpp"
-#include "persistence/replication/mutations.hpp"
 
 namespace tally {
 
@@ -33,11 +32,7 @@ class EffectGate {
   // repeats are ignored.
   template <class Perform>
   void release(const Entry& committed, Perform perform) {
-    using replication::Defect, replication::defective;
-    const bool older = committed.term != term_ && !defective(Defect::releases_older_terms);
-    const bool again =
-        committed.offset <= released_ && !defective(Defect::releases_twice) && !defective(Defect::releases_older_terms);
-    if (older || again) return;
+    if (committed.term != term_ || committed.offset <= released_) return;
     released_ = committed.offset;
     for (const Event& event : committed.events)
       if (const Port port = port_of(event); port != Port::none) perform(committed, event, port);
