@@ -1,4 +1,4 @@
-// The straight code of backtests is a second place that knows the rules. Here it is held against the first.
+// The backtest fast path repeats the entities' rules. These tests compare the two.
 #include <cstdlib>
 
 #include "actors/broker_session/client_order_id.hpp"
@@ -23,7 +23,7 @@ std::optional<std::uint64_t> first_difference(const Place& place) {
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     const World world(place, seed);
     try {
-      if (!difference(world.run(By::entities), world.run(By::straight_code)).empty()) return seed;
+      if (!difference(world.run(By::entities), world.run(By::fast_path)).empty()) return seed;
     } catch (const std::logic_error&) {  // it noticed by itself, when the entities took over
       return seed;
     }
@@ -39,12 +39,12 @@ TEST_CASE("Whichever way inputs go, figures, trades, states and every byte of th
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     CAPTURE(seed);
     const World world(stage.place, seed);
-    const Left by_entities = world.run(By::entities), left = world.run(By::straight_code);
+    const Left by_entities = world.run(By::entities), left = world.run(By::fast_path);
     CHECK(difference(by_entities, left) == "");
-    CHECK(difference(by_entities, world.run(By::straight_code_that_writes)) == "");
-    CHECK(by_entities.straight == 0);
+    CHECK(difference(by_entities, world.run(By::fast_path_with_journal)) == "");
+    CHECK(by_entities.fast_inputs == 0);
     fills += left.fills;
-    usual += left.straight;
+    usual += left.fast_inputs;
   }
   CAPTURE(fills, usual);
   CHECK(fills > 5'000);
@@ -62,7 +62,7 @@ TEST_CASE("Whoever waits for prices hears of the first that he waits for, howeve
   }
 }
 
-TEST_CASE("Each defect of the straight code is noticed") {
+TEST_CASE("Each deliberate defect of the fast path is detected") {
   const Stage stage;
   for (const Mutation mutation : fast_path::all_mutations) {
     CAPTURE(static_cast<int>(mutation));

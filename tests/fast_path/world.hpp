@@ -1,5 +1,5 @@
-// Random accounts in random markets, run in three ways: by the entities alone, straight where that is usual, and so with entries
-// kept.
+// Random accounts in random markets, run in three ways: by the entities alone, on the fast path, and on the fast path with a
+// journal.
 #pragma once
 
 #include <random>
@@ -13,7 +13,7 @@
 
 namespace tally::backtest {
 
-enum class By { entities, straight_code, straight_code_that_writes };
+enum class By { entities, fast_path, fast_path_with_journal };
 
 // What a run leaves, as texts that can be compared.
 struct Left {
@@ -21,7 +21,7 @@ struct Left {
   std::map<std::string, std::vector<std::byte>> states;  // of every entity and both shards
   std::map<std::string, std::vector<std::vector<std::byte>>> journal;  // by shard, where it is kept: each entry
   std::uint64_t fills = 0;
-  std::uint64_t straight = 0;  // inputs that no entity took at once
+  std::uint64_t fast_inputs = 0;  // inputs that no entity took at once
 };
 
 class World {
@@ -56,7 +56,7 @@ class World {
     make_bars();
   }
 
-  const Config& config() const { return config_; }
+  Config& config() { return config_; }
 
   // `by_moment`: bars come a moment at a time, so that nobody can look ahead.
   Left run(By by, bool by_moment = false) const {
@@ -75,11 +75,11 @@ class World {
     listeners.record.equity = [&](Time at, Money equity, Money cash) {
       say("equity", std::to_string(at.ns), equity.text(), cash.text());
     };
-    if (by != By::straight_code)
+    if (by != By::fast_path)
       listeners.journal = [&](Symbol shard, const Entry& entry) {
         store_entry(entry, left.journal[std::string(shard.text())].emplace_back());
       };
-    if (by == By::straight_code_that_writes)
+    if (by == By::fast_path_with_journal)
       listeners.rows = [&](Symbol shard, fast_path::Form& form, const fast_path::Row& row) {
         const auto filled = form.fill(row);
         std::size_t begin = 0;
@@ -97,7 +97,7 @@ class World {
         run.take(chunk);
     run.finish();
     left.fills = run.record().happened().fills;
-    left.straight = run.engine().pair().went_straight();
+    left.fast_inputs = run.engine().pair().went_straight();
     say("happened", text_of(run.record().happened()));
     say("cash", run.record().cash().text(), run.record().fees().text());
     for (const TradingStop& stop : run.record().stops())

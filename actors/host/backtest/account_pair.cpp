@@ -1,5 +1,6 @@
 #include "actors/host/backtest/account_pair.hpp"
 
+#include "actors/host/backtest/fast_path/coverage.hpp"
 #include "actors/host/shard/effect_gate.hpp"
 #include "actors/programs.hpp"
 #include "actors/simulated_exchange/liquidation.hpp"
@@ -92,7 +93,7 @@ void AccountPair::configure_venue(Message message, Time now) {
 }
 
 void AccountPair::show(const BarObserved& bar, std::size_t series) {
-  if (way_ && way_->trade(series, bar)) {
+  if (way_ && fast_path::covers(bar) && way_->trade(series, bar)) {
     if (!way_->tell(bar.closed_at, false, series)) by_entities(bar.closed_at);
     return;
   }

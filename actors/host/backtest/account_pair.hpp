@@ -3,7 +3,7 @@
 // at once: an entry is committed when it is appended.
 //
 // While everything goes its usual way and nobody keeps the entries, straight code takes the inputs in the entities' place
-// (straight/account.hpp). Whatever else comes, or asks for an entity, first lets the entities take what came meanwhile.
+// (fast_path/account.hpp). Whatever else comes, or asks for an entity, first lets the entities take what came meanwhile.
 //
 // Laws
 //  - No input is taken before everything that the one before led to, in both shards, has been taken.

@@ -1,7 +1,8 @@
-// How an account goes from its entities to straight code, and back.
+// The switch from the entities to the fast path, and back.
 #include <stdexcept>
 
 #include "actors/host/backtest/account_pair.hpp"
+#include "actors/host/backtest/fast_path/coverage.hpp"
 #include "actors/host/backtest/fast_path/reading.hpp"
 #include "strategy/engine/intent.hpp"
 
@@ -16,7 +17,7 @@ constexpr std::uint32_t patience_max = 1 << 12;
 void AccountPair::hear(const StrategyIntent& intent, std::size_t series) {
   const Time now = intent.anchor_closed_at;
   if (!way_ && hooks_.fill) try_straight();
-  if (way_ && series < hooks_.products.size() && way_->signal(series, intent)) {
+  if (way_ && series < hooks_.products.size() && fast_path::covers(intent) && way_->signal(series, intent)) {
     if (!way_->tell(now, false, series)) by_entities(now);
     return;
   }
@@ -56,7 +57,7 @@ void AccountPair::by_entities() {
   if (!way.account().waits_for_bars()) {
     const auto now = fast_path::read(account_, venue_, hooks_.products, hooks_.liquidation);
     if (!now || !now->same_as(way.account()))
-      throw std::logic_error("backtest: straight code and the account's entities differ. Please report this.");
+      throw std::logic_error("the backtest fast path disagrees with the account's entities. Use --no-fast-path and report this.");
   }
   account_.watches_were_asked();
   patience_ = way.taken().size() < worth_it ? std::min(2 * patience_, patience_max) : 1;

@@ -44,7 +44,8 @@ Price within(double bound, int inwards) {
 
 }  // namespace
 
-Account::Account(Rules rules, Risk risk, std::vector<TradedProduct> places) : rules_(rules), risk_(risk), places_(std::move(places)) {
+Account::Account(Rules rules, Risk risk, std::vector<TradedProduct> places)
+    : rules_(rules), risk_(risk), places_(std::move(places)) {
   risk_.held = std::ranges::count_if(places_, &TradedProduct::holds);
   for (TradedProduct& place : places_) {
     risk_.marked.replace({}, place.worth(place.mark));
@@ -158,7 +159,8 @@ bool Account::goes_on(std::size_t which) {
 }
 
 // What the subscription wants.
-std::optional<SizedIntent> Account::wish(const TradedProduct& place, Direction direction, const std::optional<Ratio>& stop) const {
+std::optional<SizedIntent> Account::wish(const TradedProduct& place, Direction direction,
+                                         const std::optional<Ratio>& stop) const {
   SizedIntent wished;
   wished.closes = -place.position;
   wished.capital = place.cash + place.worth(place.price);
@@ -361,4 +363,4 @@ bool Account::same_as(const Account& other) const {
          });
 }
 
-}  // namespace tally::backtest::straight
+}  // namespace tally::backtest::fast_path

@@ -1,14 +1,14 @@
-// An account in which everything goes its usual way, as numbers; and what its entities would decide, as straight code.
+// The fast path's model of an account: plain numbers, and the entities' decisions for the most common cascade.
 //
-// Usual: one subscription trades a product, to one source. Its signal is sized, nets with nothing, is approved and becomes one
-// order at the market, which the next bar fills whole. Deadlines find nothing to do, and prices lead to nothing but a stop that
-// is crossed or a new highest equity.
+// In that cascade one subscription follows one source in a product. Its signal is sized, nets with nothing, is approved and
+// becomes one market order, which the next bar fills completely. Deadlines have nothing to do. Prices can only cross a stop
+// distance or set a new equity peak.
 //
-// Laws
-//  - Every input is judged before anything of it is said. Where it could lead to anything else the answer is no, and the numbers
-//    are what they were: then the entities go on.
-//  - What is said is what the entities say, to the last unit (tests/fast_path holds the two against each other).
-//  - Rules that are functions of plain values are the entities' own: sizing, matching, fees, shares of limits.
+// Invariants
+//  - An input is evaluated before anything is emitted. If it could lead to anything else, it is refused and the account is
+//    unchanged. The entities then take over.
+//  - The result equals the entities' result to the last unit. tests/fast_path compares the two.
+//  - Sizing, matching, fees and shares of limits call the entities' own functions. coverage.hpp lists the repeated risk rules.
 #pragma once
 
 #include <optional>
@@ -28,7 +28,7 @@ struct Order {
   Time arrives_at;
 };
 
-// What changes of a place.
+// The mutable part of a TradedProduct.
 struct Standing {
   Money cash;  // the subscription's, with its share of the buffer
   Quantity position;
@@ -98,7 +98,7 @@ struct Rules {
   std::optional<Ratio> liquidation;  // the share of its positions' worth that equity must keep
 };
 
-// What followed from an input.
+// The intent that a signal led to.
 struct SizedIntent {
   Quantity closes, opens;  // signed
   Money capital;
@@ -190,4 +190,4 @@ class Account {
   std::uint64_t changes_ = 0;
 };
 
-}  // namespace tally::backtest::straight
+}  // namespace tally::backtest::fast_path

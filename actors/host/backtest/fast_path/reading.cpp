@@ -4,6 +4,8 @@
 
 #include "actors/broker_session/broker_session.hpp"
 #include "actors/capital.hpp"
+#include "actors/host/backtest/fast_path/coverage.hpp"
+#include "actors/investor/investor.hpp"
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
 #include "actors/risk_authority/deadlines.hpp"
@@ -11,17 +13,31 @@
 #include "actors/signal/signal.hpp"
 #include "actors/simulated_exchange/simulated_exchange.hpp"
 #include "actors/subscription/subscription.hpp"
-#include "messages/formats.hpp"
 
 namespace tally::backtest::fast_path {
 namespace {
 
 constexpr std::int64_t lifetime_max_ms = 36'500 * (ns_per_day / ns_per_ms);  // of an approval: a later end may be beyond all time
 
-// One overload an entity: whether it is as usual. What it knows of a product goes to that product's place.
-class Reading {
+bool covers_terms(const SubscriptionTerms& terms) {
+  return sets_only<"risk_fraction leverage_max loss_max notional_max stop_required active">(terms);
+}
+
+bool covers_limits(const RiskLimits& limits) {
+  return sets_only<
+             "position_max order_quantity_max order_notional_max gross_notional_max leverage_max drawdown_max daily_loss_max "
+             "open_positions_max sell_requires_long allow_short reserve_on_open reservation_ttl_ms mark_age_ms_max "
+             "reject_alert_count reject_alert_window_ms">(limits) &&
+         limits.position_max && limits.order_quantity_max && limits.order_notional_max && limits.gross_notional_max &&
+         limits.leverage_max && limits.drawdown_max && limits.daily_loss_max && limits.open_positions_max &&
+         limits.reservation_ttl_ms <= lifetime_max_ms;
+}
+
+// One overload of take() per entity. Each copies the state that the fast path needs, and returns whether it covers that state.
+// List a new field only after the fast path handles it, or if it cannot affect a signal, a fill, a deadline or a price.
+class StateReader {
  public:
-  Reading(std::span<const ProductId> products, std::optional<Ratio> liquidation) {
+  StateReader(std::span<const ProductId> products, std::optional<Ratio> liquidation) {
     for (const ProductId product : products) {
       places_.emplace_back();
       places_.back().product.product = product;
@@ -31,7 +47,7 @@ class Reading {
 
   bool take(const ShardState& core, Symbol account) {
     rules_.account = AccountId(account);
-    return core.stopped.empty() && core.aside.empty() && core.end == core.cursor;
+    return sets_only<"end cursor correlation now deadlines folds_aside_from resumed_at rules">(core) && core.end == core.cursor;
   }
 
   bool take(AnyCell& cell) {
@@ -39,7 +55,7 @@ class Reading {
       case EntityKind::signal:
         return take(ProductId(cell.ref().key), cell.state_of<Signal>());
       case EntityKind::investor:
-        return true;  // it only folds what trades bring
+        return take(cell.state_of<Investor>());
       case EntityKind::subscription:
         return take(SubscriptionId(cell.ref().key), cell.state_of<Subscription>());
       case EntityKind::netting_book:
@@ -80,15 +96,27 @@ class Reading {
     return place == places_.end() ? nullptr : &*place;
   }
 
-  // Of all who ever subscribed to anything on the product there is one.
-  bool take(ProductId, const Signal::State& state) { return state.owners.size() <= 1; }
+  // The product has had at most one subscription.
+  bool take(ProductId, const Signal::State& state) {
+    return sets_only<"lot multiplier mark mark_source mark_at subscribers owners answered">(state) && state.owners.size() <= 1;
+  }
+
+  bool take(const Investor::State& state) {
+    return sets_only<"unallotted buffer holdings marks answered released">(state) &&
+           std::ranges::all_of(state.holdings, [](const auto& holding) {
+             return sets_only<"source product terms version allotted buffer stake">(holding.second);
+           });
+  }
 
   bool take(SubscriptionId name, const Subscription::State& state) {
     TradedProduct* place = place_of(state.product);
-    const bool usual = !state.investor.empty() && place && place->subscription.empty() && outstanding(state) == Quantity{} &&
-                       !state.withdrawal && !state.entry && !state.pays_in_kind && state.dust == Quantity{} &&
-                       state.lots.size() == (state.position == Quantity{} ? 0 : 1);
-    if (!usual) return false;
+    const bool covered =
+        sets_only<
+            "investor source product terms version cash buffer position lots realized fees stop_loss_ratio stop_alerted price "
+            "price_source price_at lot multiplier heard intent intents flat_retries answered taken">(state) &&
+        covers_terms(state.terms) && !state.investor.empty() && place && place->subscription.empty() &&
+        outstanding(state) == Quantity{} && state.lots.size() == (state.position == Quantity{} ? 0 : 1);
+    if (!covered) return false;
     place->subscription = name;
     place->investor = state.investor;
     place->source = state.source;
@@ -105,8 +133,10 @@ class Reading {
 
   bool take(ProductId product, const NettingBook::State& state) {
     if (TradedProduct* place = place_of(product)) place->batches = state.shared.formed;
-    return state.netting_window_ms == 0 && !state.window && !state.bounds && state.shared.waiting.empty() &&
-           state.withdrawals.waiting.empty() && state.open.empty() && state.undivided.empty() && state.drift == Quantity{};
+    return sets_only<
+               "lot multiplier minimum_unit mid_wait_ms mid_age_ms_max mark mark_at mid shared withdrawals ended position tick">(
+               state) &&
+           sets_only<"formed returns">(state.shared) && sets_only<"formed returns">(state.withdrawals);
   }
 
   bool take(const RiskState& state) {
@@ -119,40 +149,44 @@ class Reading {
     risk_.day_start = state.day_start;
     risk_.sweep_at = state.sweep_at;
     risk_.day_at = state.day_at;
-    const RiskLimits& limits = state.limits;
-    const bool limited = limits.position_max && limits.order_quantity_max && limits.order_notional_max &&
-                         limits.gross_notional_max && limits.leverage_max && limits.drawdown_max && limits.daily_loss_max &&
-                         limits.open_positions_max && limits.reservation_ttl_ms <= lifetime_max_ms;
-    const bool free = state.armed && state.halts.empty() && state.scoped_halts.empty() && state.switched_off.empty() &&
-                      state.violated.empty() && !state.budgets_on && state.budgets.empty() &&
-                      state.picker_key == PickerKey::account;
-    return limited && free && state.rules == newest_rules && state.peak > Money{} &&
+    return sets_only<
+               "limits limits_version limits_key armed halt_count rearm_count rearm_pending rearm_key rearm_scope keys back_on "
+               "subscribers cash peak day day_start seen_at rules idle marked_at day_at products totals sources unattributed "
+               "sweep_at rejections reject_alert_at">(state) &&
+           covers_limits(state.limits) && state.armed && state.rules == covered_rules_version && state.peak > Money{} &&
            std::ranges::all_of(state.products, [this](const auto& known) { return take(known.first, known.second); });
   }
 
   bool take(ProductId id, const ProductRisk& product) {
     TradedProduct* place = place_of(id);
     if (place) place->mark = product.mark;
-    return (place || product.position == Quantity{}) && product.drift == Quantity{} && product.assigned.empty() &&
-           product.reservations.empty() && product.least == Quantity{} && product.least_worth == Money{};
+    return sets_only<"position mark mark_at multiplier sources judged_shared judged_withdrawal">(product) &&
+           (place || product.position == Quantity{});
   }
 
   bool take(const BrokerSessionState& state) {
-    return state.open.empty() && state.approvals.empty() && state.looks.empty() && state.generation == 0 &&
-           state.watch_at == Time{};
+    return sets_only<"venue closed closed_in_order forgotten_to last_question rules lots">(state);
   }
 
-  bool take(const ReconciliationState& state) { return !state.request && state.drifts.empty() && state.orders.empty(); }
+  bool take(const ReconciliationState& state) {
+    return sets_only<
+        "overlap_ms request_count clean asked_at folded_to drift_count positions subscriptions investors currency minimum_unit "
+        "facts "
+        "rules answered cash balance">(state);
+  }
 
   bool take(const SimulatedExchangeState& state) {
-    if (!state.settings || state.models || !state.books.empty() || state.rules != newest_rules) return false;
+    if (!sets_only<"settings markets orders closed positions trades since rules">(state)) return false;
+    if (!state.settings || state.rules != covered_rules_version) return false;
     rules_.venue = *state.settings;
     for (const auto& [id, market] : state.markets) {
-      if (!market.working.empty() || market.product.negative_prices) return false;
+      if (!sets_only<"product bar bar_is_new taken">(market)) return false;
+      if (!sets_only<"product lot tick multiplier minimum_unit mid_wait_ms mid_age_ms_max">(market.product)) return false;
       if (TradedProduct* place = place_of(id)) place->product = market.product;
     }
-    const VenueConfigured& venue = *state.settings;
-    return venue.fills != FillModel::same_close && venue.reject_probability == Ratio{} && venue.duplicate_probability == Ratio{};
+    return sets_only<"venue seed fills latency_ms half_spread_ticks slippage_ticks slippage participation taker_fee maker_fee">(
+               rules_.venue) &&
+           rules_.venue.fills != FillModel::same_close;
   }
 
   Rules rules_;
@@ -164,13 +198,15 @@ class Reading {
 
 std::optional<Account> read(DeterministicHost& account, DeterministicHost& venue, std::span<const ProductId> products,
                             std::optional<Ratio> liquidation) {
-  Reading reading(products, liquidation);
-  bool usual = reading.take(venue.core().state(), account.core().shard()) && venue.core().state().deadlines.empty() &&
-               reading.take(account.core().state(), account.core().shard());
+  static const bool covers_all_rules = first_uncovered(opening_rules(), alert_rules()).empty();
+  if (!covers_all_rules) return std::nullopt;
+  StateReader reading(products, liquidation);
+  bool covered = reading.take(venue.core().state(), account.core().shard()) && venue.core().state().deadlines.empty() &&
+                 reading.take(account.core().state(), account.core().shard());
   for (DeterministicHost* host : {&account, &venue})
-    host->for_each_cell([&](AnyCell& cell) { usual = usual && reading.take(cell); });
-  if (!usual || !reading.has_no_other(account.core().state().deadlines)) return std::nullopt;
+    host->for_each_cell([&](AnyCell& cell) { covered = covered && reading.take(cell); });
+  if (!covered || !reading.has_no_other(account.core().state().deadlines)) return std::nullopt;
   return reading.account();
 }
 
-}  // namespace tally::backtest::straight
+}  // namespace tally::backtest::fast_path

@@ -1,4 +1,4 @@
-// Reads what entities know as the numbers of a straight account, where everything of it is usual.
+// Conversion of the entities' state into the fast path's Account.
 #pragma once
 
 #include <span>
@@ -8,9 +8,9 @@
 
 namespace tally::backtest::fast_path {
 
-// None where one of the entities is in any other state than between two usual cascades, or is set up so that there are no usual
-// ones. `products`: those that have bars. Their newest prices are not known yet.
+// Returns nothing unless the fast path covers the state and settings of every entity (coverage.hpp). `products` are those with
+// bars. The result does not have their newest prices yet.
 std::optional<Account> read(DeterministicHost& account, DeterministicHost& venue, std::span<const ProductId> products,
                             std::optional<Ratio> liquidation);
 
-}  // namespace tally::backtest::straight
+}  // namespace tally::backtest::fast_path
