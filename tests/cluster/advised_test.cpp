@@ -156,11 +156,19 @@ TEST_CASE("When the leader is killed while a model advises, the next one goes on
   cluster.show(std::span(bars).subspan(300));
   REQUIRE(eventually([&] { return cluster.judged(bars.back()); }));
   CHECK(cluster.leader() != fallen);
-  cluster.stop();
 
   const Said expected = said_without_a_fall(bars, cluster.file());
   REQUIRE(expected.advice.size() > 100);
   REQUIRE(expected.intents.size() > 30);
+  // The leader evaluates a bar before the records of that bar are committed, and a follower learns of a commit later still. A
+  // stopped node reads only what it knew to be committed, so wait for each node first.
+  for (const std::string& name : cluster.left())
+    REQUIRE(eventually([&] {
+      const Said said = cluster.said(name);
+      return said.advice.size() >= expected.advice.size() && said.intents.size() >= expected.intents.size();
+    }));
+  cluster.stop();
+
   for (const std::string& name : cluster.left()) {
     CAPTURE(name);
     const Said said = cluster.said(name);
