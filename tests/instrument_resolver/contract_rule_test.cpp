@@ -110,7 +110,7 @@ TEST_CASE("An option is never bought on its last day of trading") {
 }
 
 TEST_CASE("Whatever the figures, what is meant never goes back, stays while it is meant, and never ends that day") {
-  rc::check([] {
+  REQUIRE(rc::check([] {
     std::vector<FutureChain> chains;
     const Day first = day_of("2013-12-01");
     for (Day day = first; day < first + 40; ++day) {
@@ -134,5 +134,5 @@ TEST_CASE("Whatever the figures, what is meant never goes back, stays while it i
       RC_ASSERT(!rule.ends(*name, now));
       before = *name;
     }
-  });
+  }));
 }

@@ -75,7 +75,7 @@ TEST_CASE("The tables of failures have an end, and keep those who failed most") 
 }
 
 TEST_CASE("Whatever is tried and when, nobody waits longer than the bound, and time alone ends each pause") {
-  rc::check("pauses are bounded", [](const std::vector<std::pair<std::uint8_t, std::uint16_t>>& tries) {
+  REQUIRE(rc::check("pauses are bounded", [](const std::vector<std::pair<std::uint8_t, std::uint16_t>>& tries) {
     LoginPauses pauses;
     Time now = start;
     for (const auto& [who, pause_s] : tries) {
@@ -86,7 +86,7 @@ TEST_CASE("Whatever is tried and when, nobody waits longer than the bound, and t
       RC_ASSERT(waits >= 0 && waits <= 900);
       RC_ASSERT(pauses.pause_s(name, address, now + waits * ns_per_s) == 0);
     }
-  });
+  }));
 }
 
 TEST_CASE("Failed logins become few events, which count them all") {

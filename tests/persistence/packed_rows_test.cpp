@@ -122,7 +122,7 @@ Offset first_bad(const LogRows& log) {
 }  // namespace
 
 TEST_CASE("Whatever rounds append, drop and pack, each entry is read as it was written, from wherever one begins") {
-  rc::check([] {
+  REQUIRE(rc::check([] {
     Log log;
     const int rounds = *rc::gen::inRange(1, 12);
     for (int round = 1; round <= rounds; ++round) {
@@ -144,7 +144,7 @@ TEST_CASE("Whatever rounds append, drop and pack, each entry is read as it was w
     };
     RC_ASSERT(log.read(from, beyond) == std::vector<std::string>(at(from), at(beyond)));
     RC_ASSERT(first_bad(log.disk) == 0);
-  });
+  }));
 }
 
 TEST_CASE("What waits together shares rows, up to their bound; where it may not, each entry has its own") {

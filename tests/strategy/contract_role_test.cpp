@@ -249,7 +249,7 @@ TEST_CASE("Contracts are told from products by their names") {
 TEST_CASE(
     "Whatever comes when, nobody holds two contracts, a step taken twice changes nothing, and in the end all hold what is "
     "wished") {
-  rc::check([] {
+  REQUIRE(rc::check([] {
     Account account(drawn(1, 3));
     const std::vector<ProductId> contracts{december, march, june};
     std::size_t meant = 0;
@@ -312,5 +312,5 @@ TEST_CASE(
       RC_ASSERT(account.subscribers[i].product == contracts[meant]);
       RC_ASSERT(account.held[i].position == wish);
     }
-  });
+  }));
 }

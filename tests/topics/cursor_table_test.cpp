@@ -36,7 +36,7 @@ TopicCursor any_row() {
 }  // namespace
 
 TEST_CASE("Tables that were apart end alike, in whatever order and however often they hear of each other's rows") {
-  rc::check([] {
+  REQUIRE(rc::check([] {
     std::vector<TopicCursor> rows(static_cast<std::size_t>(*rc::gen::inRange(0, 24)));
     for (TopicCursor& row : rows) row = any_row();
     const CursorTable first = of(rows);
@@ -54,7 +54,7 @@ TEST_CASE("Tables that were apart end alike, in whatever order and however often
     RC_ASSERT(left.rows() == right.rows());
     RC_ASSERT(left.rows() == first.rows());
     for (const TopicCursor& row : left.rows()) RC_ASSERT_FALSE(left.merge(row));
-  });
+  }));
 }
 
 TEST_CASE("Within an epoch a cursor only goes on") {
