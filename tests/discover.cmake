@@ -21,7 +21,7 @@ foreach(title IN LISTS titles)
   string(REPLACE "<open>" "<backslash><open>" pattern "${pattern}")
   string(REPLACE "<close>" "<backslash><close>" pattern "${pattern}")
   string(APPEND script "add_test([==[${PREFIX}: ${title}]==] [==[${PROGRAM}]==] [==[${pattern}]==] ${unmatched})\n"
-                       "set_tests_properties([==[${PREFIX}: ${title}]==] PROPERTIES LABELS ${LABEL} SKIP_REGULAR_EXPRESSION [==[SKIPPED: ]==])\n")
+                       "set_tests_properties([==[${PREFIX}: ${title}]==] PROPERTIES LABELS ${LABEL} SKIP_RETURN_CODE 77)\n")
 endforeach()
 string(REPLACE "<open>" "[" script "${script}")
 string(REPLACE "<close>" "]" script "${script}")

@@ -7,6 +7,7 @@
 #include "tests/ended.hpp"
 #include "tests/files/report_files.hpp"
 #include "tests/places.hpp"
+#include "tests/skip.hpp"
 
 using namespace tally;
 namespace json = boost::json;
@@ -109,7 +110,7 @@ TEST_CASE("tally stats prints every figure, refuses what it cannot mean, and wri
 
 TEST_CASE("The figures are those that Python's standard library finds over the same file") {
   if (!has_python()) {
-    std::cout << "SKIPPED: needs python3 with zoneinfo\n";
+    skip_test("needs python3 with zoneinfo");
     return;
   }
   const Folder folder;

@@ -86,7 +86,7 @@ TEST_CASE("Every figure of a run can be what it is judged by, except those that 
   CHECK(check_statistic("expectancy") == "expectancy");
   CHECK(check_statistic("expected_shortfall_95") == "expected_shortfall_95");
   CHECK_THROWS_AS(check_statistic("max_drawdown_peak_date"), std::invalid_argument);
-  CHECK_THROWS_WITH(check_statistic("sharp"), Catch::Contains("sharpe"));
+  CHECK_THROWS_WITH(check_statistic("sharp"), ContainsSubstring("sharpe"));
 }
 
 TEST_CASE("Equity that is not above zero once has no statistics, and the reason says when") {

@@ -17,7 +17,6 @@
 
 using namespace tally;
 using Verdict = BrokerCheck::Verdict;
-using Catch::Matchers::Contains;
 
 namespace {
 
@@ -50,9 +49,9 @@ TEST_CASE("The documented settings are read, every key of them, and no other") {
   const BinanceSettings settings = settings_of(example());
   CHECK(settings.currency == "USDT");
   CHECK(settings.rules.recv_window_ms == BinanceRules{}.recv_window_ms);
-  CHECK_THROWS_WITH(settings_of(replaced(example(), "selfTrade:", "selftrade:")), Contains("selfTrade"));
-  CHECK_THROWS_WITH(settings_of(replaced(example(), "recvWindowMs: 5000", "recvWindowMs: 60001")), Contains("recvWindowMs"));
-  CHECK_THROWS_WITH(settings_of(replaced(example(), "keyFile: binance.key", "keyFile: \"\"")), Contains("keyFile"));
+  CHECK_THROWS_WITH(settings_of(replaced(example(), "selfTrade:", "selftrade:")), ContainsSubstring("selfTrade"));
+  CHECK_THROWS_WITH(settings_of(replaced(example(), "recvWindowMs: 5000", "recvWindowMs: 60001")), ContainsSubstring("recvWindowMs"));
+  CHECK_THROWS_WITH(settings_of(replaced(example(), "keyFile: binance.key", "keyFile: \"\"")), ContainsSubstring("keyFile"));
 }
 
 TEST_CASE("A key's file is read only where nobody else can read it, and what it holds is never said") {
@@ -63,12 +62,12 @@ TEST_CASE("A key's file is read only where nobody else can read it, and what it 
   CHECK(key.signed_it("some text", read.sign("some text")));
   CHECK_FALSE(key.signed_it("another text", read.sign("some text")));
   std::filesystem::permissions(key.file(), std::filesystem::perms::group_read, std::filesystem::perm_options::add);
-  CHECK_THAT(refusal_of(key.file()), Contains("chmod 600"));
-  CHECK_THAT(refusal_of(directory.path() / "none"), Contains("No such file"));
+  CHECK_THAT(refusal_of(key.file()), ContainsSubstring("chmod 600"));
+  CHECK_THAT(refusal_of(directory.path() / "none"), ContainsSubstring("No such file"));
   const std::string other = (directory.path() / "other").string();
   std::ofstream(other) << "secretsecret\nno key at all\n";
   std::filesystem::permissions(other, std::filesystem::perms::owner_read);
-  CHECK_THAT(refusal_of(other), Contains("Ed25519") && !Contains("secret"));
+  CHECK_THAT(refusal_of(other), ContainsSubstring("Ed25519") && !ContainsSubstring("secret"));
 }
 
 TEST_CASE("A check says what is missing and what to do, and leaves nothing behind") {
@@ -97,7 +96,7 @@ TEST_CASE("A check says what is missing and what to do, and leaves nothing behin
   CHECK(found.at("key").verdict == Verdict::good);
   CHECK(found.at("account").verdict == Verdict::good);
   CHECK(found.at("rights").verdict == Verdict::warning);  // it may withdraw
-  CHECK_THAT(found.at("fees").text, Contains("BNB"));
+  CHECK_THAT(found.at("fees").text, ContainsSubstring("BNB"));
   CHECK(found.at("BTC-USDT").verdict == Verdict::good);
   CHECK(found.at("BTC-USDT test order").verdict == Verdict::good);
   CHECK(found.at("account events").verdict == Verdict::good);
@@ -117,7 +116,7 @@ TEST_CASE("A product whose lot or tick the venue does not take is missing, with 
   known.tick = Price::parse("0.01");
   const auto lot = binance_spot::check_product(product, known, "USDT", "USDT");
   CHECK(lot.verdict == Verdict::missing);
-  CHECK_THAT(lot.text, Contains("0.00001"));
+  CHECK_THAT(lot.text, ContainsSubstring("0.00001"));
   product.lot = Quantity::parse("0.001");
   CHECK(binance_spot::check_product(product, known, "USDT", "USDT").verdict == Verdict::good);
   known.trades = false;
@@ -138,7 +137,7 @@ TEST_CASE("An adapter is made of its section, and its key lies beside the config
         "selfTradePreventionMode=EXPIRE_TAKER price=49000 timeInForce=GTC");
   CHECK(made()->place(order) == "NOT_CONNECTED");
   order.time_in_force = TimeInForce::day;
-  CHECK_THAT(*made()->place(order), Contains("for a day"));
+  CHECK_THAT(*made()->place(order), ContainsSubstring("for a day"));
   std::filesystem::permissions(key.file(), std::filesystem::perms::others_read, std::filesystem::perm_options::add);
   CHECK_THROWS_AS(made(), ProfileError);
 }

@@ -56,7 +56,7 @@ TEST_CASE("Refusals of an order, in their order") {
   session.now = session.now + row.ages_ms * ns_per_ms;
   const auto denied = only<OrderRejected>(session.take(NetOrderRequested{batch(1), row.side, lots(row.quantity), 1}));
   REQUIRE(denied.at(0).rule == RuleId("NOT_APPROVED"));
-  REQUIRE_THAT(denied.at(0).reason, Catch::Matchers::Contains(row.why));
+  REQUIRE_THAT(denied.at(0).reason, ContainsSubstring(row.why));
 }
 
 TEST_CASE("The same request again changes nothing, whether it was commanded or denied") {

@@ -13,6 +13,7 @@
 #include <string>
 
 #include "tests/catch.hpp"
+#include "tests/skip.hpp"
 
 using namespace tally;
 
@@ -124,7 +125,7 @@ class Logind {
 TEST_CASE("Sleep waits until leadership was handed on, and is held up again once the machine is awake") {
   const PrivateBus bus;
   if (bus.address().empty()) {
-    WARN("SKIPPED: dbus-daemon is not installed");
+    skip_test("dbus-daemon is not installed");
     return;
   }
   ::setenv("DBUS_SYSTEM_BUS_ADDRESS", bus.address().c_str(), 1);
@@ -155,7 +156,7 @@ TEST_CASE("Sleep waits until leadership was handed on, and is held up again once
 TEST_CASE("A machine that shuts down is held up as one that goes to sleep, and who may not hold it up is told all the same") {
   const PrivateBus bus;
   if (bus.address().empty()) {
-    WARN("SKIPPED: dbus-daemon is not installed");
+    skip_test("dbus-daemon is not installed");
     return;
   }
   ::setenv("DBUS_SYSTEM_BUS_ADDRESS", bus.address().c_str(), 1);

@@ -51,9 +51,9 @@ TEST_CASE("A certificate whose time is over does not start a node, and a node th
   Cluster cluster;
   const std::int64_t now = std::time(nullptr);
   issue_certificate(cluster.files / "ca", 3, cluster.files / "old", {now - 7'200, now - 60});
-  CHECK_THROWS_WITH(CafTransport(secure(3, cluster.files / "old")), Catch::Contains("expired"));
+  CHECK_THROWS_WITH(CafTransport(secure(3, cluster.files / "old")), ContainsSubstring("expired"));
   issue_certificate(cluster.files / "ca", 4, cluster.files / "early", {now + 3'600, now + 7'200});
-  CHECK_THROWS_WITH(CafTransport(secure(4, cluster.files / "early")), Catch::Contains("not yet valid"));
+  CHECK_THROWS_WITH(CafTransport(secure(4, cluster.files / "early")), ContainsSubstring("not yet valid"));
 
   // Valid at its start, and over when it connects.
   issue_certificate(cluster.files / "ca", 5, cluster.files / "short", {now - 60, std::time(nullptr) + 2});
@@ -65,10 +65,10 @@ TEST_CASE("A certificate whose time is over does not start a node, and a node th
 TEST_CASE("A certificate of one node does not make another node") {
   Cluster cluster;
   CHECK_THROWS_WITH(CafTransport(secure(3, cluster.files / "two")),
-                    Catch::Contains("is of node 0000000000000002, it says it is 0000000000000003"));
+                    ContainsSubstring("is of node 0000000000000002, it says it is 0000000000000003"));
   CHECK_THROWS_WITH(CafTransport(secure(2, cluster.files / "two", "elsewhere")),
-                    Catch::Contains("of cluster 'test', not 'elsewhere'"));
-  CHECK_THROWS_WITH(CafTransport(secure(2, cluster.files / "nowhere")), Catch::Contains("cannot be read"));
+                    ContainsSubstring("of cluster 'test', not 'elsewhere'"));
+  CHECK_THROWS_WITH(CafTransport(secure(2, cluster.files / "nowhere")), ContainsSubstring("cannot be read"));
 
   // Who answers at an address is not whom we expected there.
   TestNode one(secure(1, cluster.files / "one")), two(secure(2, cluster.files / "two"));
@@ -81,7 +81,7 @@ TEST_CASE("Without certificates a node listens and dials on loopback only") {
   TransportSettings open = plain(1);
   open.listen = {"0.0.0.0", 0};
   CafTransport refused(open);
-  CHECK_THROWS_WITH(refused.start(), Catch::Contains("without certificates"));
+  CHECK_THROWS_WITH(refused.start(), ContainsSubstring("without certificates"));
   TestNode node(plain(1));
   node.transport.introduce({"0.0.0.0", 9});
   REQUIRE(eventually([&] { return node.trouble({"0.0.0.0", 9}).find("is not encrypted") != std::string::npos; }));
@@ -130,7 +130,7 @@ TEST_CASE("A port that is taken is said in one line") {
   TransportSettings same = plain(2);
   same.listen = one.address();
   CafTransport refused(same);
-  CHECK_THROWS_WITH(refused.start(), Catch::Contains("Address already in use"));
+  CHECK_THROWS_WITH(refused.start(), ContainsSubstring("Address already in use"));
 }
 
 TEST_CASE("Connections that say nothing keep nobody else out for long") {

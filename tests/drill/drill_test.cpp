@@ -7,6 +7,7 @@
 #include "tests/catch.hpp"
 #include "tests/ended.hpp"
 #include "tests/places.hpp"
+#include "tests/skip.hpp"
 #include "tests/temporary_directory.hpp"
 
 using namespace tally;
@@ -30,6 +31,7 @@ DrillReport held_with(const std::string& tallyd, const std::string& drill) {
   REQUIRE(ended.out.size() > 2);
   const DrillReport report = report_of(ended.out);
   CHECK(ended.code == (report.skipped.empty() ? exit_differs : exit_done));
+  if (!report.skipped.empty()) skip_test(report.skipped);
   return report;
 }
 

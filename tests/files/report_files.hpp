@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "tests/places.hpp"
+#include "tests/skip.hpp"
 #include "tests/temporary_directory.hpp"
 
 namespace tally {
@@ -44,7 +45,7 @@ inline std::vector<std::string> lines_in(const std::filesystem::path& file) {
 // A folder of recorded references; false, and said, where it is not there.
 inline bool there(const std::filesystem::path& folder) {
   if (std::filesystem::exists(folder)) return true;
-  std::cout << "SKIPPED: needs ../shared/data/" << folder.filename().string() << '\n';
+  skip_test("needs ../shared/data/" + folder.filename().string());
   return false;
 }
 

@@ -4,13 +4,14 @@
 #include "tests/fix/child.hpp"
 #include "tests/fix/desk_and_broker.hpp"
 #include "tests/places.hpp"
+#include "tests/skip.hpp"
 
 using namespace tally;
 
 TEST_CASE("Another implementation: logon, orders, partial fills, a cancel, refusals and states") {
   const std::string serve = std::string(TALLY_SOURCE_DIR) + "/tests/fix/jspurefix/serve.sh";
   if (Child({serve, TALLY_BINARY_DIR}).wait() != 0) {
-    std::cout << "SKIPPED: there is no jspurefix\n";
+    skip_test("jspurefix could not be installed");
     return;
   }
   const int port = free_port();

@@ -6,6 +6,7 @@
 #include "tests/fix/child.hpp"
 #include "tests/fix/desk_and_broker.hpp"
 #include "tests/places.hpp"
+#include "tests/skip.hpp"
 
 using namespace tally;
 
@@ -48,7 +49,7 @@ std::string client_file(const std::filesystem::path& authority, int from, int to
 
 TEST_CASE("The way to the broker is encrypted, and leads to nobody else") {
   if (run("command -v stunnel4 && command -v openssl") != 0) {
-    std::cout << "SKIPPED: stunnel4 or openssl is not installed\n";
+    skip_test("stunnel4 or openssl is not installed");
     return;
   }
   bool reached = true;

@@ -8,6 +8,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/places.hpp"
+#include "tests/skip.hpp"
 
 namespace fs = std::filesystem;
 namespace json = boost::json;
@@ -94,7 +95,7 @@ TEST_CASE("The job never clears a directory that it did not make") {
 
 TEST_CASE("The job runs over recorded bars of BTC-USD, EUR-USD and SPY") {
   if (!fs::exists(recorded)) {
-    std::cout << "SKIPPED: needs ../shared/data\n";
+    tally::skip_test("needs ../shared/data");
     return;
   }
   Folder folder;

@@ -9,6 +9,7 @@
 #include "market/lots/lots.hpp"
 #include "tests/catch.hpp"
 #include "tests/places.hpp"
+#include "tests/skip.hpp"
 
 using namespace tally;
 
@@ -128,7 +129,7 @@ TEST_CASE("Over random histories the lots agree with a book of single units") {
 TEST_CASE("The lots match books kept by beancount, trade by trade and match by match") {
   const std::filesystem::path folder = std::filesystem::path(TALLY_SOURCE_DIR) / "../shared/data/golden_fifo";
   if (!std::filesystem::exists(folder)) {
-    WARN("skipped, 6 lists: ../shared/data/golden_fifo is not there");
+    skip_test("needs ../shared/data/golden_fifo");
     return;
   }
   for (const std::string list : {"crypto_long", "deep_lots", "edge", "equity_flip", "futures_flip", "fx_flip"}) {

@@ -17,6 +17,7 @@
 #include "tests/ended.hpp"
 #include "tests/eventually.hpp"
 #include "tests/places.hpp"
+#include "tests/skip.hpp"
 
 using namespace tally;
 using scenario::Play;
@@ -63,7 +64,7 @@ BarObserved bar(ProductId product, int close, Time at) {
 
 bool promtool_is_there() {
   const bool there = std::system("command -v promtool >/dev/null 2>&1") == 0;
-  if (!there) WARN("SKIPPED: promtool is not installed");
+  if (!there) skip_test("promtool is not installed");
   return there;
 }
 

@@ -47,7 +47,7 @@ TEST_CASE("A label is read as it is written, and anything else is refused with t
   CHECK(Label::parse("barrier(90s,2)").text() == "barrier(90s,2)");
   for (const char* wrong :
        {"", "barrier", "barrier(60m)", "barrier(60x,1)", "barrier(60m,0)", "barrier(60m,1.25", "barrier(60m,nan)", "trades"})
-    CHECK_THROWS_WITH(Label::parse(wrong), Catch::Matchers::Contains("barrier(60m,1.25)"));
+    CHECK_THROWS_WITH(Label::parse(wrong), ContainsSubstring("barrier(60m,1.25)"));
 }
 
 TEST_CASE("A barrier is answered by what is touched first") {

@@ -12,6 +12,7 @@
 #include "persistence/private_directory.hpp"
 #include "tests/catch.hpp"
 #include "tests/places.hpp"
+#include "tests/skip.hpp"
 #include "tests/temporary_directory.hpp"
 
 using namespace tally;
@@ -52,7 +53,7 @@ TEST_CASE("A data directory is its owner's alone, whoever made it, and one that 
 
 TEST_CASE("What root does in somebody's directory changes nobody's rights") {
   if (::geteuid() != 0) {
-    WARN("SKIPPED: this is not root");
+    skip_test("needs root");
     return;
   }
   TemporaryDirectory directory;

@@ -12,6 +12,7 @@
 #include "node/views/trace_export.hpp"
 #include "tests/catch.hpp"
 #include "tests/node/account_story.hpp"
+#include "tests/skip.hpp"
 #include "tests/temporary_directory.hpp"
 
 using namespace tally;
@@ -103,7 +104,7 @@ TEST_CASE("ledger and hledger read the export, balance it, and agree with the en
   REQUIRE(text.find(" = ") != std::string::npos);
   for (const std::string program : {"ledger", "hledger"}) {
     if (!runs("command -v " + program)) {
-      WARN(program << " is not installed: its half of this test was skipped");
+      skip_test(program + " is not installed");
       continue;
     }
     INFO(program);

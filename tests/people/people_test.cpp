@@ -228,12 +228,12 @@ TEST_CASE("Two who change people at once lose nobody") {
 
 TEST_CASE("There is always an operator") {
   House house;
-  CHECK_THROWS_WITH(house.people->remove("ada", "ada"), Catch::Contains("last operator"));
-  CHECK_THROWS_WITH(house.people->change_role("ada", Role::auditor, "", "ada"), Catch::Contains("last operator"));
+  CHECK_THROWS_WITH(house.people->remove("ada", "ada"), ContainsSubstring("last operator"));
+  CHECK_THROWS_WITH(house.people->change_role("ada", Role::auditor, "", "ada"), ContainsSubstring("last operator"));
   CHECK_NOTHROW(house.people->change_role("ada", Role::operator_, "", "ada"));
   house.people->add("eve", Role::operator_, "", good, "ada");
   CHECK_NOTHROW(house.people->remove("ada", "eve"));
-  CHECK_THROWS_WITH(house.people->remove("eve", "eve"), Catch::Contains("last operator"));
+  CHECK_THROWS_WITH(house.people->remove("eve", "eve"), ContainsSubstring("last operator"));
 }
 
 TEST_CASE("A token reaches no further than who has it, until it is over or revoked") {
@@ -320,7 +320,7 @@ TEST_CASE("What cannot be somebody is refused in words") {
   House house;
   for (const Row& row : rows) {
     CAPTURE(row.name, row.says);
-    CHECK_THROWS_WITH(house.people->add(row.name, row.role, row.of, row.password, "ada"), Catch::Contains(row.says));
+    CHECK_THROWS_WITH(house.people->add(row.name, row.role, row.of, row.password, "ada"), ContainsSubstring(row.says));
   }
   CHECK_THROWS_AS(house.people->make_token("bea", {"", 30}, "ada"), BadRequest);
   CHECK_THROWS_AS(house.people->make_token("bea", {"two\nlines", 30}, "ada"), BadRequest);
@@ -331,7 +331,7 @@ TEST_CASE("What cannot be somebody is refused in words") {
 TEST_CASE("There is an end to people and tokens") {
   House house;
   for (std::size_t i = 0; i < People::tokens_max; ++i) house.people->make_token("bea", {"export", 30}, "ada");
-  CHECK_THROWS_WITH(house.people->make_token("bea", {"export", 30}, "ada"), Catch::Contains("32 tokens"));
+  CHECK_THROWS_WITH(house.people->make_token("bea", {"export", 30}, "ada"), ContainsSubstring("32 tokens"));
   house.now = house.now + 30 * ns_per_day;  // those that are over make room
   CHECK_NOTHROW(house.people->make_token("bea", {"export", 30}, "ada"));
 }
@@ -349,7 +349,7 @@ TEST_CASE("A damaged file lets nobody in, says what to do, and is left as it is"
     CHECK_THROWS_AS(house.people->by_session(cookie), Damaged);
     CHECK_THROWS_AS(house.people->log_in("ada", good, here), Damaged);
     CHECK_THROWS_AS(house.people->add("eve", Role::auditor, "", good, "ada"), Damaged);
-    CHECK_THROWS_WITH(house.people->first_token(), Catch::Contains("people.json") && Catch::Contains("copy of it back"));
+    CHECK_THROWS_WITH(house.people->first_token(), ContainsSubstring("people.json") && ContainsSubstring("copy of it back"));
     CHECK(read_file(house.file()) == damaged);
   }
   write_private_file_atomically(house.file(), sound);

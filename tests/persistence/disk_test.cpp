@@ -12,6 +12,7 @@
 #include "tests/catch.hpp"
 #include "tests/persistence/child.hpp"
 #include "tests/persistence/samples.hpp"
+#include "tests/skip.hpp"
 
 using namespace tally;
 using samples::Child;
@@ -72,7 +73,7 @@ TEST_CASE("child: appends and commits until the disk fails", "[.child]") {
 
 TEST_CASE("A sync that fails ends the process with code 70 and a message, and is not tried again") {
   if (!samples::program_exists("strace")) {
-    std::cerr << "SKIPPED: failing syncs (no strace)\n";
+    skip_test("failing syncs (no strace)");
     return;
   }
   for (const int when : {20, 37, 80}) {
@@ -83,7 +84,7 @@ TEST_CASE("A sync that fails ends the process with code 70 and a message, and is
     const int code = child.exit_code();
     const std::string errors = child.errors();
     if (errors.find("PTRACE") != std::string::npos || errors.find("ptrace") != std::string::npos) {
-      std::cerr << "SKIPPED: failing syncs (strace may not trace here)\n";
+      skip_test("failing syncs (strace may not trace here)");
       return;
     }
     INFO(errors);
@@ -96,7 +97,7 @@ TEST_CASE("A sync that fails ends the process with code 70 and a message, and is
 TEST_CASE("A full disk ends the process with code 70; when there is room again, every acknowledged entry is there") {
   const Mounted disk("12m");
   if (!disk) {
-    std::cerr << "SKIPPED: a full disk (no right to mount a tmpfs)\n";
+    skip_test("a full disk (no right to mount a tmpfs)");
     return;
   }
   const fs::path ballast = disk.path() / "ballast";
@@ -114,7 +115,7 @@ TEST_CASE("A full disk ends the process with code 70; when there is room again, 
 TEST_CASE("On a small disk the reserve refuses new commands while there is still room to finish") {
   const Mounted disk("24m");
   if (!disk) {
-    std::cerr << "SKIPPED: the reserve of a small disk (no right to mount a tmpfs)\n";
+    skip_test("the reserve of a small disk (no right to mount a tmpfs)");
     return;
   }
   RocksDbOptions options = without_reserve();

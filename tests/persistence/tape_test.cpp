@@ -346,7 +346,7 @@ TEST_CASE("What was synced and is damaged is never cut off as if it had been tor
   CHECK(file_bytes(newest) == torn);
   TapeReader reader(tape);
   for (int i = 1; i <= 8; ++i) REQUIRE(reader.next());
-  CHECK_THROWS_WITH(reader.next(), Catch::Contains("is damaged at offset 9"));
+  CHECK_THROWS_WITH(reader.next(), ContainsSubstring("is damaged at offset 9"));
   reader.skip_damage();
   REQUIRE(reader.next());
   CHECK(reader.record().offset == 10 + TapeWriter::offsets_left_out);

@@ -53,7 +53,7 @@ std::string changed(std::string text, const std::string& from, const std::string
 }  // namespace
 
 TEST_CASE("The documented feeds of a profile are read as they stand") {
-  const std::string text = example_of("market-data.md", "feeds:");
+  const std::string text = example_of("reference/market-data.md", "feeds:");
   const Profile profile = with(text);
   REQUIRE(profile.feeds.size() == 1);
   const FeedSetting& feed = profile.feeds[0];
@@ -78,7 +78,7 @@ TEST_CASE("The documented feeds of a profile are read as they stand") {
 }
 
 TEST_CASE("The documented paper settings are those without the section, and each is held within its bounds") {
-  const std::string text = example_of("scoreboard.md", "paper:");
+  const std::string text = example_of("reference/scoreboard.md", "paper:");
   const PaperSettings standard, read = with(text).paper;
   CHECK(read.capital == standard.capital);
   CHECK(read.risk_fraction == standard.risk_fraction);
@@ -97,7 +97,7 @@ TEST_CASE("The documented paper settings are those without the section, and each
 }
 
 TEST_CASE("The documented indicators are read, and a wrong one is refused with its place") {
-  const std::string text = example_of("tables.md", "indicators:");
+  const std::string text = example_of("reference/tables.md", "indicators:");
   const Profile profile = with(text);
   REQUIRE(profile.indicators.size() == 1);
   CHECK(profile.indicators[0].specs == std::vector<std::string>{"ema(30)", "macd(12,26,9)"});

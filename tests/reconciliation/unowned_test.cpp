@@ -273,18 +273,17 @@ TEST_CASE("Shares are the whole drift, each of its sign and of somebody who trad
     command.shares = std::move(shares);
     return ours.give(command);
   };
-  using Catch::Matchers::Contains;
-  CHECK_THAT(refused(give({share("sub-1", -3), share("sub-2", -1)})), Contains("leave -1"));
-  CHECK_THAT(refused(give({share("sub-1", -3), share("sub-2", -3)})), Contains("more than the drift"));
-  CHECK_THAT(refused(give({share("sub-1", 1), share("sub-2", -6)})), Contains("its sign"));
-  CHECK_THAT(refused(give({share("sub-1", -3), share("sub-1", -2)})), Contains("twice"));
-  CHECK_THAT(refused(give({share("sub-1", -3), share("other", -2)})), Contains("other: That subscription trades another"));
-  CHECK_THAT(refused(give({{SubscriptionId("sub-1"), {}, Money::whole(-5)}})), Contains("not an amount"));
+  CHECK_THAT(refused(give({share("sub-1", -3), share("sub-2", -1)})), ContainsSubstring("leave -1"));
+  CHECK_THAT(refused(give({share("sub-1", -3), share("sub-2", -3)})), ContainsSubstring("more than the drift"));
+  CHECK_THAT(refused(give({share("sub-1", 1), share("sub-2", -6)})), ContainsSubstring("its sign"));
+  CHECK_THAT(refused(give({share("sub-1", -3), share("sub-1", -2)})), ContainsSubstring("twice"));
+  CHECK_THAT(refused(give({share("sub-1", -3), share("other", -2)})), ContainsSubstring("other: That subscription trades another"));
+  CHECK_THAT(refused(give({{SubscriptionId("sub-1"), {}, Money::whole(-5)}})), ContainsSubstring("not an amount"));
   command.subscription = SubscriptionId("sub-1");
-  CHECK_THAT(refused(give({share("sub-2", -5)})), Contains("not both"));
+  CHECK_THAT(refused(give({share("sub-2", -5)})), ContainsSubstring("not both"));
   command.subscription.reset();
   command.pro_rata = true;
-  CHECK_THAT(refused(give({})), Contains("Nobody holds"));
+  CHECK_THAT(refused(give({})), ContainsSubstring("Nobody holds"));
   REQUIRE(ours.state().drifts.size() == 1);
 
   const Money before = ours.state().cash;

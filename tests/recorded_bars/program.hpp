@@ -9,6 +9,7 @@
 #include "tests/catch.hpp"
 #include "tests/ended.hpp"
 #include "tests/places.hpp"
+#include "tests/skip.hpp"
 #include "tests/temporary_directory.hpp"
 
 namespace tally {
@@ -17,7 +18,7 @@ inline const std::filesystem::path recorded = std::filesystem::path(TALLY_SOURCE
 
 inline bool recordings_are_missing(const char* folder) {
   if (std::filesystem::exists(recorded / folder)) return false;
-  std::cout << "SKIPPED: needs ../shared/data/" << folder << '\n';
+  skip_test(std::string("needs ../shared/data/") + folder);
   return true;
 }
 

@@ -16,6 +16,7 @@
 #include "persistence/verify.hpp"
 #include "tests/catch.hpp"
 #include "tests/persistence/samples.hpp"
+#include "tests/skip.hpp"
 
 using namespace tally;
 using samples::entry_at;
@@ -189,7 +190,7 @@ TEST_CASE("The end of a log is read at each opening: what it lacks is never over
 
 TEST_CASE("Who may only read a journal reads it, and root who reads one changes nobody's rights") {
   if (::geteuid() != 0) {
-    WARN("SKIPPED: this is not root");
+    skip_test("needs root");
     return;
   }
   constexpr uid_t owner = 54'321, stranger = 12'345;

@@ -11,6 +11,7 @@
 #include "persistence/memory_journal.hpp"
 #include "tests/catch.hpp"
 #include "tests/persistence/samples.hpp"
+#include "tests/skip.hpp"
 #include "tests/starts/counted_reads.hpp"
 
 using namespace tally;
@@ -180,7 +181,7 @@ TEST_CASE("What is begun and not finished is gone") {
 
 TEST_CASE("Rows that root leaves belong to the journal's owner") {
   if (::geteuid() != 0) {
-    WARN("SKIPPED: this is not root");
+    skip_test("needs root");
     return;
   }
   constexpr uid_t owner = 54'321;

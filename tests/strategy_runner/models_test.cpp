@@ -297,8 +297,8 @@ TEST_CASE("What cannot be adopted is refused with its reason, and nothing is rec
   const ModelHash column = SmallModel{.columns = {"sentiment"}}.kept_in(world.models());
   world.start();
   const Offset before = world.log->end(account);
-  CHECK_THROWS_WITH(world.adopt(nothing, "a"), Catch::Contains("NO_EDGE"));
-  CHECK_THROWS_WITH(world.adopt(column, "b"), Catch::Contains("NEEDS_COLUMN"));
+  CHECK_THROWS_WITH(world.adopt(nothing, "a"), ContainsSubstring("NO_EDGE"));
+  CHECK_THROWS_WITH(world.adopt(column, "b"), ContainsSubstring("NEEDS_COLUMN"));
   CHECK_THROWS_AS(world.decide(StrategyRunner::ModelChange::adopt, "c", "fedcba98"), NotFound);
   CHECK_THROWS_AS(world.decide(StrategyRunner::ModelChange::adopt, "d", ""), BadRequest);  // it begins both
   CHECK_THROWS_AS(world.decide(StrategyRunner::ModelChange::switch_over, "e"), NotFound);
@@ -327,7 +327,7 @@ TEST_CASE("A model that does worse than none steps back by itself, on record, an
   CHECK(switched[0].mode == ModelMode::shadow);
   CHECK(switched[0].reason.find("worse than no model") != std::string::npos);
   CHECK(world.facts<AdviceGiven>().back().shadow);
-  CHECK_THROWS_WITH(world.decide(StrategyRunner::ModelChange::switch_over, "live"), Catch::Contains("DOUBTFUL"));
+  CHECK_THROWS_WITH(world.decide(StrategyRunner::ModelChange::switch_over, "live"), ContainsSubstring("DOUBTFUL"));
 }
 
 TEST_CASE("A runner that goes on from its kept place says what it would have said without a pause") {

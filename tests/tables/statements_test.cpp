@@ -63,7 +63,7 @@ TEST_CASE("Binance's trades: amounts with their coins, newest first, a fee in th
         Fills{"2024-01-02T14:30:00Z BTCUSDT buy 0.5 43000 fee 21.5000 USDT x1",
               "2024-01-02T14:31:00Z BTCUSDT sell 0.5 43000.5 fee 21.5 USDT x1"});
   const std::string other = head + "2024-01-02 14:30:00,BTCUSDT,BUY,43000,0.5BTC,21500USDT,0.01BNB\n";
-  CHECK_THROWS_WITH(fills_in(other), Catch::Matchers::Contains("--columns fee=none"));
+  CHECK_THROWS_WITH(fills_in(other), ContainsSubstring("--columns fee=none"));
   CHECK(fills_in(other, {"fee=none", "", "", "", nullptr}) == Fills{"2024-01-02T14:30:00Z BTCUSDT buy 0.5 43000 fee 0 USDT x1"});
 }
 
@@ -98,13 +98,13 @@ TEST_CASE("Fills of our own form are streamed, so one that comes too late is ref
   const std::string february = "2,2024-02-01T10:00:00Z,A,sell,1,6,0,USD,1\n",
                     january = "1,2024-01-02T10:00:00Z,A,buy,1,5,0,USD,1\n";
   CHECK(fills_in(head + january + february).size() == 2);
-  CHECK_THROWS_WITH(fills_in(head + february + january), Catch::Matchers::Contains("sort the file by time"));
+  CHECK_THROWS_WITH(fills_in(head + february + january), ContainsSubstring("sort the file by time"));
 }
 
 TEST_CASE("A trade that was taken back is a doubt") {
   CHECK_THROWS_WITH(
       fills_in("Symbol,DateTime,Buy/Sell,Quantity,TradePrice,IBCommission\nAAPL,20240102;143000,BUY (Ca.),-5,185,1\n"),
-      Catch::Matchers::Contains("leave cancelled trades out"));
+      ContainsSubstring("leave cancelled trades out"));
 }
 
 TEST_CASE("Where all fees are below zero they are costs, whatever stands before decimals") {
@@ -127,7 +127,7 @@ TEST_CASE("A column of nothing but sides says them, whatever it is called; witho
 
 TEST_CASE("Beside dates with points, 33.500 may have thousands or decimals") {
   const std::string head = "Datum;Symbol;Art;Menge;Preis;ID\n", row = "02.01.2024 10:00:00;NK;Kauf;1;33.500;1\n";
-  CHECK_THROWS_WITH(fills_in(head + row), Catch::Matchers::Contains("decimal=comma"));
+  CHECK_THROWS_WITH(fills_in(head + row), ContainsSubstring("decimal=comma"));
   CHECK(fills_in(head + row, {"decimal=comma", "", "", "", nullptr}).front().find(" 33500 ") != std::string::npos);
   CHECK(fills_in(head + row + "02.01.2024 12:00:00;NK;Kauf;1;33.25;2\n").front().find(" 33.500 ") != std::string::npos);
   CHECK(fills_in(head + "2024-01-02 10:00:00;NK;Kauf;1;33.500;1\n").front().find(" 33.500 ") != std::string::npos);

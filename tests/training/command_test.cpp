@@ -2,6 +2,7 @@
 #include <boost/json.hpp>
 
 #include "tests/recorded_bars/program.hpp"
+#include "tests/skip.hpp"
 #include "training/xgboost.hpp"
 
 using namespace tally;
@@ -18,7 +19,7 @@ bool xgboost_is_missing() {
     training::XgBoost here;
     return false;
   } catch (const training::TrainerError& error) {
-    std::cout << "SKIPPED: " << error.what() << '\n';
+    skip_test(error.what());
     return true;
   }
 }

@@ -6,6 +6,7 @@
 #include "strategy/engine/compile.hpp"
 #include "tests/catch.hpp"
 #include "tests/models/planted.hpp"
+#include "tests/skip.hpp"
 #include "training/training.hpp"
 #include "training/xgboost_model.hpp"
 
@@ -23,7 +24,7 @@ const XgBoost* library() {
     try {
       return std::make_unique<XgBoost>();
     } catch (const training::TrainerError& error) {
-      std::cout << "SKIPPED: " << error.what() << '\n';
+      skip_test(error.what());
       return std::unique_ptr<XgBoost>();
     }
   }();
