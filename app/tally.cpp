@@ -26,11 +26,24 @@
 
 namespace {
 
-constexpr const char* footer = R"(
-Exit codes: 0 done, 1 failed, 2 usage or profile, 3 denied, 4 refused at the inlet, 5 not found, 6 a check found a
-difference, 7 the data directory is held by a process that does not answer, 8 a backtest was stopped and is marked incomplete,
-70 the disk failed, 71 a part of the node failed too often, 72 no memory was left.
-Where a node runs on the data directory (tallyd, tally run), commands go through it; else they open it for a moment.)";
+constexpr const char* exit_status =
+    "0\tSuccess.\n"
+    "1\tThe command failed. The reason is printed on stderr.\n"
+    "2\tThe command line or the profile is invalid.\n"
+    "3\tThe command was denied, for example by a risk check.\n"
+    "4\tThe node refused the command (queue full, low disk space or shutdown). Nothing was recorded.\n"
+    "5\tThe requested item was not found.\n"
+    "6\tA verification found a difference or damaged data.\n"
+    "7\tThe data directory is locked by a process that does not respond.\n"
+    "8\tA backtest was interrupted. Its output is marked incomplete.\n"
+    "70\tA disk write failed.\n"
+    "71\tA component of the node crashed too often.\n"
+    "72\tThe process ran out of memory.";
+
+constexpr const char* notes =
+    "If a node (tallyd or tally demo) is running on the data directory, tally sends commands to it. Otherwise tally opens the "
+    "directory itself for the duration of the command.\n"
+    "Run `tally COMMAND --help` for the options and examples of a command.";
 
 // Who asks, where nobody says: $USER as a name of ours. A domain's logins, and many people's, have characters that no name has.
 std::string user() {
@@ -50,7 +63,7 @@ int failed(int code, const std::string& why) {
 int answered(int code) {
   if (std::cout.flush()) return code;
   return failed(code == tally::exit_done ? tally::exit_failed : code,
-                "the command ended, but not all of its answer could be written to standard output");
+                "the command finished, but its output could not be written completely to standard output");
 }
 
 }  // namespace
@@ -58,9 +71,16 @@ int answered(int code) {
 int main(int argc, char** argv) {
   using namespace tally;
   log_warnings_alone("tally");
-  ArgumentParser parser("One account, many investors: signals in, exact books out.", "tally");
-  parser.footer(footer);
+  ArgumentParser parser("Manage many investors in one brokerage account. tally is the command line of Tallystick, a platform "
+                        "for copy trading, backtesting and per-investor accounting.",
+                        "tally");
+  parser.add_section("Notes", notes);
+  parser.add_section("Exit status", exit_status);
   Command app = parser.root().require_subcommand();
+  app.example("tally demo")
+      .example("tally backtest --bars BTC-USD=generate:2000 --strategy crossing")
+      .example("tally investor deposit ann 10000")
+      .example("tally statement");
   CommandLine line;
   line.by = user();
   add_job_commands(app, line);
@@ -103,17 +123,16 @@ int main(int argc, char** argv) {
   add_user_commands(app, line);
   add_console_command(app, line);
   add_drill_commands(app, line);
-  app.list_under("Begin here", {"run", "backtest", "scenario", "statement"});
-  app.list_under("Investors and what they follow", {"investor", "subscription", "signal", "allocate", "scoreboard"});
-  app.list_under("Stop and supervise",
-                 {"stop", "flatten", "risk", "reconcile", "drift", "order", "trace", "tree", "entity", "time"});
+  app.list_under("Getting started", {"demo", "backtest", "scenario", "statement"});
+  app.list_under("Web console", {"console", "user"});
+  app.list_under("Investors and signals", {"investor", "subscription", "signal", "allocate", "scoreboard"});
+  app.list_under("Risk and operations", {"halt", "flatten", "risk", "reconcile", "drift", "order", "trace", "tree", "entity",
+                                         "time", "broker", "backup", "restore"});
   app.list_under("Strategies and market data",
                  {"strategy", "features", "model", "play", "feed", "tape", "bars", "book", "resample", "indicators", "resolve"});
-  app.list_under("What happened, for people and programs", {"table", "topic", "journal", "replay", "schema"});
-  app.list_under("Files, without an account", {"split", "lots", "stats"});
-  app.list_under("A real broker", {"broker"});
-  app.list_under("Several machines", {"cluster", "certs", "venue", "drill", "backup", "restore"});
-  app.list_under("The console", {"console", "user"});
+  app.list_under("Journal and reporting", {"table", "topic", "journal", "replay", "schema"});
+  app.list_under("File tools (no account needed)", {"split", "lots", "stats"});
+  app.list_under("High availability", {"cluster", "certs", "venue", "drill"});
   try {
     parser.parse(argc, argv);
     return answered(line.exit_code);

@@ -1,8 +1,13 @@
 #include "app/commands/command.hpp"
 
 #include <CLI/CLI.hpp>
+#include <algorithm>
+#include <cctype>
+#include <cmath>
 #include <filesystem>
 #include <fstream>
+#include <iostream>
+#include <map>
 #include <optional>
 
 #include "app/commands/command_text.hpp"
@@ -12,14 +17,23 @@
 #include "messages/formats.hpp"
 
 namespace tally {
+
+// The parts of the help that CLI11 has no place for.
+struct HelpDetails {
+  std::map<const CLI::App*, std::vector<std::string>> examples;
+  std::map<const CLI::App*, std::size_t> list_order;
+  std::map<std::string, std::string> positional_names;  // registered name to displayed name, if they differ
+  std::vector<SectionText> sections;
+};
+
 namespace {
 
 namespace fs = std::filesystem;
 
-// A script's variable that was never set would mean everybody, or a key that is made anew each time.
-std::string refuse_empty(const std::string& value) { return value.empty() ? "is empty" : ""; }
+// An unset variable in a script must not select all investors, or generate a new idempotency key on every retry.
+std::string refuse_empty(const std::string& value) { return value.empty() ? "must not be empty" : ""; }
 
-// The last one first, as CLI11 wants them. Of --name= it would take the next word for the value.
+// The arguments in reverse order, as CLI11 expects. "--name=" is split, or CLI11 would take the next word as its value.
 std::vector<std::string> words_backwards(int argc, char** argv) {
   std::vector<std::string> words;
   for (int i = argc - 1; i > 0; --i) {
@@ -31,59 +45,88 @@ std::vector<std::string> words_backwards(int argc, char** argv) {
   return words;
 }
 
-// With those above it: "tally signal send".
+// CLI11 2.4 refuses positional names such as LIMIT=VALUE, so their punctuation is replaced.
+std::string registered_name(std::string names) {
+  if (!names.starts_with('-')) std::ranges::replace_if(names, [](unsigned char c) { return std::isalnum(c) == 0; }, '_');
+  return names;
+}
+
+std::string with_displayed_names(std::string text, const HelpDetails& details) {
+  for (const auto& [registered, displayed] : details.positional_names)
+    text = CLI::detail::find_and_replace(text, registered, displayed);
+  return text;
+}
+
+// "tally signal send".
 std::string full_name(const CLI::App& app) {
   const std::string above = app.get_parent() ? full_name(*app.get_parent()) : "";
   return above.empty() || app.get_name().empty() ? above + app.get_name() : above + ' ' + app.get_name();
 }
 
-// What a one_of() lists stands between braces in the type's name: "TEXT:{long,flat,short}".
-std::vector<std::string> words_in(const std::string& type) {
-  const std::size_t from = type.find('{'), to = type.find('}');
-  return from == std::string::npos || to == std::string::npos ? std::vector<std::string>()
-                                                              : CLI::detail::split(type.substr(from + 1, to - from - 1), ',');
+// Validators describe themselves in the type name: "TEXT:{long,flat,short}" for one_of(), "INT:[1 to 9]" for within().
+std::string enclosed_in(const std::string& type, char open, char close) {
+  const std::size_t from = type.find(open), to = type.find(close);
+  return from == std::string::npos || to == std::string::npos ? "" : type.substr(from + 1, to - from - 1);
 }
 
-OptionText text_of(const CLI::Option& option) {
+OptionText text_of(const CLI::Option& option, const HelpDetails& details) {
   OptionText text;
   text.positional = !option.nonpositional();
-  if (text.positional) text.names = {option.get_name(true)};
+  if (text.positional) text.names = {with_displayed_names(option.get_name(true), details)};
   for (const std::string& name : option.get_snames()) text.names.push_back('-' + name);
   for (const std::string& name : option.get_lnames()) text.names.push_back("--" + name);
   text.what = option.get_description();
   text.required = option.get_required();
+  if (option.get_items_expected_max() == 0) return text;
   const std::string type = option.get_type_name();
-  if (option.get_items_expected_max() != 0) text.value = type.empty() ? "VALUE" : type.substr(0, type.find(':'));
-  text.words = words_in(type);
+  text.value = type.empty() ? "VALUE" : type.substr(0, type.find(':'));
+  if (const std::string words = enclosed_in(type, '{', '}'); !words.empty()) text.words = CLI::detail::split(words, ',');
+  text.range = enclosed_in(type, '[', ']');
+  text.default_value = option.get_default_str();
+  text.repeated = option.get_expected_max() > 1;
   return text;
 }
 
-void add_to(CommandText& text, const CLI::App& app);
+// Subcommands in the order of list_under(). The others follow in the order of their registration.
+std::vector<const CLI::App*> listed_subcommands(const CLI::App& app, const HelpDetails& details) {
+  std::vector<const CLI::App*> subcommands = app.get_subcommands([](const CLI::App*) { return true; });
+  std::ranges::stable_sort(subcommands, {}, [&](const CLI::App* below) {
+    const auto found = details.list_order.find(below);
+    return found == details.list_order.end() ? details.list_order.size() : found->second;
+  });
+  return subcommands;
+}
 
-CommandText text_of(const CLI::App& app) {
+CommandText text_of(const CLI::App& app, const HelpDetails& details) {
   CommandText text;
   text.name = full_name(app);
+  text.aliases = app.get_aliases();
   text.what = app.get_description();
-  text.heading = app.get_group();
-  text.footer = app.get_footer();
-  add_to(text, app);
-  return text;
-}
-
-// Options under a heading of their own are an App without a name.
-void add_to(CommandText& text, const CLI::App& app) {
-  for (const CLI::Option* option : app.get_options()) text.options.push_back(text_of(*option));
-  for (const CLI::App* below : app.get_subcommands([](const CLI::App*) { return true; })) {
-    if (below->get_name().empty()) add_to(text, *below);
-    else text.commands.push_back(text_of(*below));
+  text.heading = details.list_order.contains(&app) ? app.get_group() : "Subcommands";
+  if (const auto found = details.examples.find(&app); found != details.examples.end()) text.examples = found->second;
+  if (!app.get_parent()) text.sections = details.sections;
+  for (const CLI::Option* option : app.get_options())
+    if (option != app.get_help_ptr()) text.options.push_back(text_of(*option, details));
+  if (!app.get_name().empty()) text.options.push_back(text_of(*app.get_help_ptr(), details));
+  for (const CLI::App* below : listed_subcommands(app, details)) {
+    CommandText described = text_of(*below, details);
+    if (!below->get_name().empty()) {
+      text.commands.push_back(std::move(described));
+      continue;
+    }
+    for (OptionText& option : described.options) {  // CLI11 keeps an option group as a subcommand without a name
+      option.heading = below->get_group();
+      text.options.push_back(std::move(option));
+    }
   }
+  return text;
 }
 
 void write_description(const CommandText& program, const fs::path& folder) {
   const auto write = [&](const fs::path& file, const std::string& text) {
     fs::create_directories((folder / file).parent_path());
     if (!(std::ofstream(folder / file) << text).flush())
-      throw CommandFailed(exit_failed, (folder / file).string() + " cannot be written");
+      throw CommandFailed(exit_failed, "cannot write " + (folder / file).string() + ". Check permissions and free disk space.");
   };
   for (const auto& [name, page] : man_pages(program, TALLY_VERSION)) write(fs::path("man/man1") / name, page);
   write("bash/" + program.name, bash_completion(program));
@@ -91,57 +134,81 @@ void write_description(const CommandText& program, const fs::path& folder) {
   write("fish/" + program.name + ".fish", fish_completion(program));
 }
 
-// The last command that was named and understood.
+// The innermost command that was recognized.
 const CLI::App& reached(const CLI::App& app) {
   for (const CLI::App* below : app.get_subcommands())
     if (!below->get_name().empty()) return reached(*below);
   return app;
 }
 
-// Whom the first word was said to that nobody knows; null where all are known.
-const CLI::App* puzzled(const CLI::App& app) {
+// The command that received the first unrecognized argument, or null if there is none.
+const CLI::App* with_unknown_argument(const CLI::App& app) {
   if (!app.remaining().empty()) return &app;
   for (const CLI::App* below : app.get_subcommands())
-    if (const CLI::App* found = puzzled(*below)) return found;
+    if (const CLI::App* found = with_unknown_argument(*below)) return found;
   return nullptr;
 }
 
-std::string unknown_word(const CLI::App& root, const CLI::App& at) {
+std::string unknown_argument_error(const CLI::App& root, const CLI::App& at, const HelpDetails& details) {
   std::string word = at.remaining().front();
   if (word.starts_with("--")) word = word.substr(0, word.find('='));
-  const CommandText here = text_of(at);
+  const CommandText here = text_of(at, details);
   const CLI::App& last = reached(root);
-  const std::string see = "; see " + here.name + " --help";
   if (&last != &at && word.starts_with('-') && last.get_option_no_throw(word))
-    return '\'' + word + "' goes behind the command: " + full_name(last) + ' ' + word;
-  const std::string near = instead_of(word, here, text_of(root));
-  const std::string what = word.starts_with('-')      ? "is no option of " + here.name
-                           : here.commands.empty()    ? "is not expected here"
-                                                      : "is no command of " + here.name;
-  return '\'' + word + "' " + what + (near.empty() ? "" : "; did you mean '" + near + "'?") + (near.empty() ? see : "");
+    return '\'' + word + "' must come after the command: " + full_name(last) + ' ' + word;
+  const std::string near = instead_of(word, here, text_of(root, details));
+  const std::string what = word.starts_with('-')   ? "unknown option"
+                           : here.commands.empty() ? "unexpected argument"
+                                                   : "unknown command";
+  return what + " '" + word + "' for " + here.name +
+         (near.empty() ? "; see " + here.name + " --help" : "; did you mean '" + near + "'?");
 }
 
-// What is wrong, where, and what to type instead, in one line.
-std::string told(const CLI::App& root, const CLI::ParseError& error) {
-  if (const CLI::App* at = puzzled(root)) return unknown_word(root, *at);
-  const CommandText here = text_of(reached(root));
+// Restates an error of CLI11 about this option. Empty if the error concerns something else.
+std::string option_error(const OptionText& option, const std::string& error) {
+  for (const std::string& name : option.names) {
+    const std::string purpose = " (" + first_sentence(option.what) + ')';
+    if (error == name + " is required") return error + purpose;
+    if (const std::string prefix = "Could not convert: " + name + " = "; error.starts_with(prefix)) {
+      const char* const kind = option.value == "UINT" ? "a non-negative integer" : option.value == "INT" ? "an integer" : "a number";
+      return name + " must be " + kind + ", not '" + error.substr(prefix.size()) + '\'';
+    }
+    if (!error.starts_with(name + ": ")) continue;
+    const std::string rest = error.substr(name.size() + 2);
+    if (rest.starts_with("must ")) return name + ' ' + rest;
+    if (rest.ends_with(" missing")) return name + " needs a value" + purpose;
+    if (rest.starts_with("At Most")) return name + " can be given only once";
+  }
+  return "";
+}
+
+// One line that states what is wrong and what to type instead.
+std::string usage_error(const CLI::App& root, const CLI::ParseError& error, const HelpDetails& details) {
+  if (const CLI::App* at = with_unknown_argument(root)) return unknown_argument_error(root, *at, details);
+  const CommandText here = text_of(reached(root), details);
   const std::string see = "; see " + here.name + " --help";
   const std::size_t program = here.name.find(' ');
   const std::string where = program == std::string::npos ? "" : here.name.substr(program + 1) + ": ";
-  const std::string what = error.what();
+  const std::string what = with_displayed_names(error.what(), details);
   if (!here.commands.empty() && what.starts_with("A subcommand")) {
-    if (here.commands.size() > 12) return what + see + ", which lists them";
+    if (here.commands.size() > 12) return where + "a subcommand is required" + see + " for the list";
     std::string names;
     for (const CommandText& command : here.commands) names += (names.empty() ? "" : ", ") + last_word(command.name);
     return where + "a subcommand is required, one of " + names;
   }
   for (const OptionText& option : here.options)
-    for (const std::string& name : option.names) {
-      if (what == name + " is required") return where + what + " (" + option.what + ")" + see;
-      if (what.starts_with(name + ": ") && what.ends_with(" missing"))
-        return where + name + " needs a value (" + option.what + ")" + see;
-    }
+    if (const std::string restated = option_error(option, what); !restated.empty()) return where + restated + see;
   return where + what + see;
+}
+
+// A check that fails with "must be REQUIREMENT, not 'VALUE'". `description` becomes part of the option's type name.
+CLI::Validator must_be(const std::string& requirement, const std::string& description,
+                       const std::function<bool(const std::string&)>& valid) {
+  return CLI::Validator(
+      [requirement, valid](std::string& value) {
+        return valid(value) ? std::string() : "must be " + requirement + ", not '" + value + '\'';
+      },
+      description);
 }
 
 }  // namespace
@@ -151,18 +218,28 @@ Option& Option::required() {
   return *this;
 }
 
-Option& Option::one_of(std::vector<std::string> words) {
-  option_->check(CLI::IsMember(std::move(words)));
+Option& Option::one_of(std::vector<std::string> words, std::vector<std::string> aliases) {
+  const std::string requirement = "one of " + join_words(words, ", "), description = '{' + join_words(words, ",") + '}';
+  option_->check(must_be(requirement, description, [listed = std::move(words), unlisted = std::move(aliases)](const auto& value) {
+    return std::ranges::count(listed, value) + std::ranges::count(unlisted, value) != 0;
+  }));
   return *this;
 }
 
 Option& Option::within(std::int64_t least, std::int64_t most) {
-  option_->check(CLI::Range(least, most));
+  const std::string range = std::to_string(least) + " to " + std::to_string(most);
+  option_->check(must_be("an integer from " + range, '[' + range + ']', [least, most](const std::string& value) {
+    std::int64_t number = 0;
+    return CLI::detail::lexical_cast(value, number) && number >= least && number <= most;
+  }));
   return *this;
 }
 
 Option& Option::not_negative() {
-  option_->check(CLI::NonNegativeNumber);
+  option_->check(must_be("a non-negative number", "[0 or more]", [](const std::string& value) {
+    double number = 0;
+    return CLI::detail::lexical_cast(value, number) && std::isfinite(number) && number >= 0;
+  }));
   return *this;
 }
 
@@ -172,7 +249,7 @@ Option& Option::shows_default() {
 }
 
 Command Command::add_subcommand(const std::string& name, const std::string& what) {
-  return Command(*app_->add_subcommand(name, what));
+  return {*app_->add_subcommand(name, what), *details_};
 }
 
 Command& Command::require_subcommand() {
@@ -180,16 +257,29 @@ Command& Command::require_subcommand() {
   return *this;
 }
 
-void Command::list_under(const std::string& heading, const std::vector<std::string>& names) {
-  for (const std::string& name : names) app_->get_subcommand(name)->group(heading);
+Command& Command::example(const std::string& command_line) {
+  details_->examples[app_].push_back(command_line);
+  return *this;
 }
 
-Command Command::add_option_group(const std::string& heading) { return Command(*app_->add_option_group(heading)); }
+Command& Command::alias(const std::string& name) {
+  app_->alias(name);
+  return *this;
+}
+
+void Command::list_under(const std::string& heading, const std::vector<std::string>& names) {
+  for (const std::string& name : names)
+    details_->list_order.emplace(app_->get_subcommand(name)->group(heading), details_->list_order.size());
+}
+
+Command Command::add_option_group(const std::string& heading) { return {*app_->add_option_group(heading), *details_}; }
 
 template <class T>
 Option Command::add_option(const std::string& names, T& value, const std::string& what) {
-  CLI::Option* const option = app_->add_option(names, value, what);
-  if (names != "--reason") option->check(refuse_empty);  // words for people: nobody is kept from stopping for want of them
+  const std::string registered = registered_name(names);
+  if (registered != names) details_->positional_names[registered] = names;
+  CLI::Option* const option = app_->add_option(registered, value, what);
+  if (names != "--reason") option->check(refuse_empty);  // an empty reason must never prevent a halt
   return Option(*option);
 }
 
@@ -217,32 +307,39 @@ Option Command::add_flag(const std::string& names, bool& value, const std::strin
 void Command::callback(std::function<void()> does) { app_->callback(std::move(does)); }
 
 ArgumentParser::ArgumentParser(const std::string& what, const std::string& program)
-    : app_(std::make_unique<CLI::App>(what, program)) {
-  app_->set_version_flag("--version", program + " " + TALLY_VERSION + ", journals up to format " + std::to_string(newest_format));
+    : app_(std::make_unique<CLI::App>(what, program)), details_(std::make_unique<HelpDetails>()) {
+  app_->set_help_flag("-h,--help", "Print this help and exit");
+  app_->set_version_flag("--version", program + " " + TALLY_VERSION + ", journals up to format " + std::to_string(newest_format))
+      ->description("Print the version and the newest supported journal format, and exit");
   app_->add_option_function<std::string>(
       "--describe-to",
       [this](const std::string& folder) {
-        write_description(text_of(*app_), folder);
+        write_description(text_of(*app_, *details_), folder);
         throw CLI::Success();
       },
-      "Write man pages, and completion for bash, zsh and fish, into this folder");
+      "Write man pages and completion scripts for bash, zsh and fish to this directory");
 }
 
 ArgumentParser::~ArgumentParser() = default;
 
-Command ArgumentParser::root() { return Command(*app_); }
+Command ArgumentParser::root() { return {*app_, *details_}; }
 
-void ArgumentParser::footer(const std::string& text) { app_->footer(text); }
+void ArgumentParser::add_section(const std::string& heading, const std::string& text) {
+  details_->sections.push_back({heading, text});
+}
 
 bool ArgumentParser::parse(int argc, char** argv) {
   try {
     app_->parse(words_backwards(argc, argv));
     return true;
-  } catch (const CLI::Success& asked_for_help) {
-    app_->exit(asked_for_help);
+  } catch (const CLI::CallForHelp&) {
+    std::cout << help_text(text_of(reached(*app_), *details_));
+    return false;
+  } catch (const CLI::Success& finished) {
+    app_->exit(finished);
     return false;
   } catch (const CLI::ParseError& error) {
-    throw CommandFailed(exit_usage, told(*app_, error));
+    throw CommandFailed(exit_usage, usage_error(*app_, error, *details_));
   }
 }
 

@@ -1,5 +1,5 @@
-// One command of a command line: what it is called, what it takes, what it does. CLI11 does the work; only command.cpp sees
-// it, since its inline code costs every file that includes it some five seconds to compile.
+// A command of the command line: its name, options, examples and callback. CLI11 does the parsing. Only command.cpp includes it,
+// because its inline code adds about five seconds to the compile time of every file that does.
 #pragma once
 
 #include <cstdint>
@@ -15,13 +15,16 @@ class Option;
 
 namespace tally {
 
-// Handles: they are valid as long as the ArgumentParser they came from.
+struct HelpDetails;
+
+// Option and Command are handles. They are valid as long as the ArgumentParser they came from.
 class Option {
  public:
   explicit Option(CLI::Option& option) : option_(&option) {}
 
   Option& required();
-  Option& one_of(std::vector<std::string> words);
+  // `aliases` are accepted too, but help, completion and errors list only `words`.
+  Option& one_of(std::vector<std::string> words, std::vector<std::string> aliases = {});
   Option& within(std::int64_t least, std::int64_t most);
   Option& not_negative();
   Option& shows_default();
@@ -32,28 +35,33 @@ class Option {
 
 class Command {
  public:
-  explicit Command(CLI::App& app) : app_(&app) {}
+  Command(CLI::App& app, HelpDetails& details) : app_(&app), details_(&details) {}
 
+  // The first sentence of `what` is the summary in command lists, completion and the man page's NAME section.
   Command add_subcommand(const std::string& name, const std::string& what);
-  // One of its subcommands must be named.
   Command& require_subcommand();
-  // Where its help lists these of its subcommands.
+  // Adds a line to the examples in the help and the man page. Give it without a prompt: "tally investor deposit ann 10000".
+  Command& example(const std::string& command_line);
+  // Adds another accepted name for this subcommand.
+  Command& alias(const std::string& name);
+  // Lists these subcommands under a heading. The help keeps the order of the calls and of `names`.
   void list_under(const std::string& heading, const std::vector<std::string>& names);
-  // A heading of its own for some of the options.
+  // Options added to the result are listed under their own heading.
   Command add_option_group(const std::string& heading);
 
-  // `names`: "--name", "--name,--other" or, where it goes by its place, "NAME". `value` outlives the parser's parse. T is a
-  // string, a number, a filesystem path, a vector of strings, or an optional of one of them: see command.cpp. An empty value is
-  // refused, but for a reason.
+  // `names` is "--name", "--name,--alias" or, for a positional argument, "NAME". `value` must outlive the call of parse(). T is a
+  // string, a number, a filesystem path, a vector of strings, or an optional of one of them: see command.cpp. Empty values are
+  // refused, except for --reason.
   template <class T>
   Option add_option(const std::string& names, T& value, const std::string& what);
   Option add_flag(const std::string& names, bool& value, const std::string& what);
 
-  // What the command does, once everything is parsed.
+  // Sets the function that runs after the whole command line is parsed.
   void callback(std::function<void()> does);
 
  private:
   CLI::App* app_;
+  HelpDetails* details_;
 };
 
 class ArgumentParser {
@@ -62,15 +70,16 @@ class ArgumentParser {
   ~ArgumentParser();
 
   Command root();
-  void footer(const std::string& text);
+  // Adds a section to the end of the program's help and man page. Lines of the form "TERM\tdefinition" make a table.
+  void add_section(const std::string& heading, const std::string& text);
 
-  // Runs the callback of the command that was named; false where help or the version was asked for, and printed, or --describe-to
-  // wrote man pages and completion. Throws CommandFailed (exit_usage) with what is not understood and what to type instead, and
-  // whatever the callback throws.
+  // Runs the callback of the selected command. Returns false after --help, --version or --describe-to. Throws CommandFailed
+  // (exit_usage) for an invalid command line, and passes on whatever the callback throws.
   bool parse(int argc, char** argv);
 
  private:
   std::unique_ptr<CLI::App> app_;
+  std::unique_ptr<HelpDetails> details_;
 };
 
 }  // namespace tally

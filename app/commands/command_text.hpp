@@ -1,4 +1,5 @@
-// A command line as text: what its man pages, the shells' completion and hints for a misspelt word are made from.
+// A description of a program's commands and options, independent of the parser. Help, man pages, shell completion and spelling
+// suggestions are all generated from it.
 #pragma once
 
 #include <string>
@@ -7,35 +8,60 @@
 namespace tally {
 
 struct OptionText {
-  std::vector<std::string> names;  // "--key"; of one that goes by its place a single word, "INVESTOR"
+  std::vector<std::string> names;  // "--key" and its aliases; a single name such as "INVESTOR" for a positional argument
   std::string what;
-  std::string value;               // what it takes: "TEXT"; empty for a flag
-  std::vector<std::string> words;  // the only ones it takes, where there are such
+  std::string heading;             // empty unless the option is in a group
+  std::string value;               // the type of its value, such as "TEXT"; empty for a flag
+  std::vector<std::string> words;  // the allowed values, if they are a fixed set
+  std::string range;               // "1 to 9", if the value is bounded
+  std::string default_value;
   bool positional = false;
   bool required = false;
+  bool repeated = false;
+};
+
+struct SectionText {
+  std::string heading;
+  std::string text;  // one paragraph or one "TERM\tdefinition" per line
 };
 
 struct CommandText {
-  std::string name;     // with those above it: "tally signal send"
-  std::string what;     // one sentence
+  std::string name;                  // the full name: "tally signal send"
+  std::vector<std::string> aliases;  // alternatives to the last word of `name`
+  std::string what;
   std::string heading;  // under which its parent lists it
-  std::string footer;
+  std::vector<std::string> examples;
+  std::vector<SectionText> sections;
   std::vector<OptionText> options;
   std::vector<CommandText> commands;
 };
 
-// Its own word: "send".
+// "send" for "tally signal send".
 inline std::string last_word(const std::string& name) { return name.substr(name.rfind(' ') + 1); }
 
-// Calls visit(command) for this one and all below it, from the top.
+// Calls visit(command) for this command and all its subcommands, parents first.
 template <class Visit>
 void for_each_command(const CommandText& command, const Visit& visit) {
   visit(command);
   for (const CommandText& below : command.commands) for_each_command(below, visit);
 }
 
-// What to type instead of `word`, which the command `at` does not know: "tally investor deposit" for "deposit", "--param" for
-// "--pram"; empty where nothing is near.
+// The command's own word, followed by its aliases.
+std::vector<std::string> accepted_words(const CommandText& command);
+std::string join_words(const std::vector<std::string>& words, const std::string& separator);
+std::vector<std::string> split_lines(const std::string& text);
+// The first sentence, without its full stop.
+std::string first_sentence(const std::string& text);
+// The text with a full stop at its end.
+std::string as_sentence(const std::string& text);
+// The option's description, followed by its allowed values, default and whether it is required.
+std::string option_description(const OptionText& option);
+
+// The output of --help.
+std::string help_text(const CommandText& command);
+
+// A suggestion for `word`, which the command `at` does not know: "tally investor deposit" for "deposit", "--param" for "--pram".
+// Empty if nothing is similar.
 std::string instead_of(const std::string& word, const CommandText& at, const CommandText& root);
 
 }  // namespace tally

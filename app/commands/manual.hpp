@@ -1,4 +1,4 @@
-// Man pages of a command line, in the form that man(1) reads.
+// Man pages of a command line, in roff.
 #pragma once
 
 #include <map>
@@ -7,8 +7,8 @@
 
 namespace tally {
 
-// File name to text: tally.1 with an overview, and a page for each of its commands, tally-signal.1, with all below it. `version`
-// stands in their footer.
+// Maps file names to page text. tally.1 is the overview. Each top-level command has a page that includes its subcommands, such as
+// tally-signal.1, and each of its aliases has a page that redirects there. `version` appears in the footers.
 std::map<std::string, std::string> man_pages(const CommandText& program, const std::string& version);
 
 }  // namespace tally

@@ -156,7 +156,8 @@ std::shared_ptr<StopOptions> add_options(Command command, CommandLine& line, con
 
 void add_stop_commands(Command app, CommandLine& line) {
   Command halt = add_account_command(
-      app, "stop", "Stop now: openings halt, and opening orders that work are cancelled until none does; positions stay", line);
+      app, "halt", "Halt new entries and cancel open entry orders. Positions are kept; use `tally flatten` to close them.", line);
+  halt.alias("stop");
   const auto stopped = add_options(halt, line, "stop");
   halt.callback([stopped, &line] { stop(line, *stopped); });
 
