@@ -25,8 +25,9 @@ auto blaming_rows(const std::string& name, Read read) {
     return read();
   } catch (const InputError& error) {
     const std::string file = std::filesystem::path(name).filename();
-    if (error.problem == InputProblem::no_header) throw TextFileError(name + ": is empty");
-    if (error.cause == "cannot be opened") throw TextFileError("cannot open " + name);
+    if (error.problem == InputProblem::no_header) throw TextFileError(name + ": the file is empty");
+    if (error.cause == "cannot open the file. Check that it exists and is readable")
+      throw TextFileError("cannot open " + name + ". Check that the file exists and is readable");
     if (error.problem == InputProblem::unreadable) throw TextFileError(error.cause);
     throw TextFileError(error.line == 0 ? name + ": " + error.cause
                                         : file + " line " + std::to_string(error.line) + ": " + error.cause);
@@ -66,15 +67,17 @@ BarRows::BarRows(const std::filesystem::path& file, std::optional<QuoteSide> sid
     return at;
   };
   const auto trades = prices(""), bid = prices("bid_"), ask = prices("ask_");
-  if (!trades && !(bid && ask)) refuse("has no header of bars: open,high,low,close or bid_open..ask_close");
-  if (trades && side) refuse("holds trades, which have no side");
+  if (!trades && !(bid && ask))
+    refuse(
+        "cannot find the price columns. Expected open,high,low,close or bid_open..ask_close. Use --columns to map other names");
+  if (trades && side) refuse("the file contains trade bars, which have no bid or ask side. Remove the side setting");
   trades_ = trades.has_value();
   if (trades) sides_ = {*trades};
   else if (side == QuoteSide::bid) sides_ = {*bid};
   else if (side == QuoteSide::ask) sides_ = {*ask};
   else sides_ = {*bid, *ask};
   if (trades) volume_ = rows_->column("volume");
-  if (!rows_->time_column()) refuse("has no column ts_utc or date");
+  if (!rows_->time_column()) refuse("cannot find a time column such as ts_utc or date. Use --columns time=NAME to select one");
   find_keys();
   if (contract_header_.empty()) rows_->expect_order(false, late == Late::given);
   rows_->look_ahead([&](const RowCells& cells) {
@@ -172,15 +175,17 @@ bool BarRows::read_prices(BarRow& row) {
 
 // Exact to the last decimal that was written, of which an account knows fewer.
 void BarRows::judge(const BarRow& row) const {
-  if (boundary::is_future(row.at, machine_)) rows_->fail(InputProblem::no_time, "'" + row.stamp + "' has not come yet");
+  if (boundary::is_future(row.at, machine_))
+    rows_->fail(InputProblem::no_time, "'" + row.stamp + "' is in the future. Check the timestamp and its time zone");
   if (const Quantity volume = volume_of(row.volume); volume < Quantity{} || volume > boundary::quantity_max)
-    rows_->fail(InputProblem::out_of_range, "the volume " + row.volume.text() + " cannot have been traded");
+    rows_->fail(InputProblem::out_of_range, "volume " + row.volume.text() + " is negative or too large");
   const auto& [open, high, low, close] = row.prices;
   const bool high_is = !(high < low || high < open || high < close);
   if (high_is && !(open < low || close < low)) return;
-  rows_->fail(InputProblem::out_of_range,
-              (high_is ? "the low is not the lowest price: " : "the high is not the highest price: ") + open.text() + " opens, " +
-                  high.text() + " high, " + low.text() + " low, " + close.text() + " closes");
+  rows_->fail(InputProblem::out_of_range, (high_is ? "invalid bar: the low is not the lowest price (open "
+                                                   : "invalid bar: the high is not the highest price (open ") +
+                                              open.text() + ", high " + high.text() + ", low " + low.text() + ", close " +
+                                              close.text() + ")");
 }
 
 WrittenDecimal BarRows::offered() const {
@@ -192,7 +197,7 @@ WrittenDecimal BarRows::offered() const {
 Price price_of(const WrittenDecimal& written, bool middle) {
   const Int128 units = written.value.units();
   const Int128 rest = ((units % units_per_unit) + units_per_unit) % units_per_unit;
-  if (rest != 0 && !middle) throw DecimalError(written.text() + " has more than nine decimals");
+  if (rest != 0 && !middle) throw DecimalError(written.text() + " has more than nine decimal places");
   const Int128 whole = (units - rest) / units_per_unit;
   if (static_cast<std::int64_t>(whole) != whole) decimal_text::overflow("a price");
   return Price::from_units(static_cast<std::int64_t>(whole));

@@ -29,15 +29,15 @@ bool TextLines::next(std::string_view& line) {
   if (size != std::string_view::npos) {
     line = rest_.substr(0, size);
     rest_.remove_prefix(size + 1);
-    if (line.size() > line_max) refuse("more than " + std::to_string(line_max) + " characters");
-    if (zeros_ && line.find('\0') != std::string_view::npos) refuse("this is no text");
+    if (line.size() > line_max) refuse("the line is longer than " + std::to_string(line_max) + " characters");
+    if (zeros_ && line.find('\0') != std::string_view::npos) refuse("the line contains binary data. Expected a text file");
   } else {
     line_.clear();
     for (bool ended = false; !ended && (!rest_.empty() || more());) {
       size = std::min(rest_.find(line_end_), rest_.size());
-      if (line_.size() + size > line_max) refuse("more than " + std::to_string(line_max) + " characters");
+      if (line_.size() + size > line_max) refuse("the line is longer than " + std::to_string(line_max) + " characters");
       line_ += rest_.substr(0, size);
-      if (zeros_ && line_.find('\0') != std::string::npos) refuse("this is no text");
+      if (zeros_ && line_.find('\0') != std::string::npos) refuse("the line contains binary data. Expected a text file");
       ended = size < rest_.size();
       rest_.remove_prefix(size + (ended ? 1 : 0));
     }

@@ -18,7 +18,10 @@ std::string formatted(Time time, const char* format) {
 
 std::int64_t below_second(Time time) { return ((time.ns % ns_per_s) + ns_per_s) % ns_per_s; }
 
-[[noreturn]] void refuse(std::string_view iso) { throw TimeError("'" + std::string(iso.substr(0, 48)) + "' is no UTC time"); }
+[[noreturn]] void refuse(std::string_view iso) {
+  throw TimeError("'" + std::string(iso.substr(0, 48)) +
+                  "' is not a valid UTC time. Expected a time such as 2024-03-31T14:30:00Z");
+}
 
 }  // namespace
 

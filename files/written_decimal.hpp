@@ -12,7 +12,7 @@ using WrittenDecimal = Written<Money>;
 inline WrittenDecimal middle(const WrittenDecimal& a, const WrittenDecimal& b) {
   WrittenDecimal between = a + b;
   if (between.value.units() % 2 != 0)
-    throw DecimalError("the middle of " + a.text() + " and " + b.text() + " has too many decimals");
+    throw DecimalError("the midpoint of " + a.text() + " and " + b.text() + " has too many decimal places");
   between.value = Money::from_units(between.value.units() / 2);
   between.decimals = Written<Money>::parse(between.text()).decimals;  // those it needs
   return between;

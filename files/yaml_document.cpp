@@ -10,11 +10,12 @@ namespace tally {
 std::string yaml_text_of(const std::filesystem::path& file) {
   std::error_code unknown;  // said when it is read
   if (const auto size = std::filesystem::file_size(file, unknown); !unknown && size > yaml_bytes_max)
-    throw ProfileError(file.string() + ": has " + std::to_string(size >> 20) + " MiB, and a configuration at most " +
-                       std::to_string(yaml_bytes_max >> 20));
+    throw ProfileError(file.string() + ": the file is too large for a configuration (" + std::to_string(size >> 20) +
+                       " MiB, limit " + std::to_string(yaml_bytes_max >> 20) + " MiB)");
   std::ifstream in(file);
   std::stringstream text;
-  if (!in || !(text << in.rdbuf())) throw ProfileError(file.string() + ": cannot be read");
+  if (!in || !(text << in.rdbuf()))
+    throw ProfileError(file.string() + ": cannot read the file. Check that it exists, is readable and is not empty");
   return text.str();
 }
 
@@ -23,7 +24,7 @@ YAML::Node yaml_root(const std::string& text, const std::string& name) {
     return YAML::Load(text);
   } catch (const YAML::ParserException& error) {
     throw ProfileError(name + ':' + std::to_string(error.mark.line + 1) + ':' + std::to_string(error.mark.column + 1) +
-                       ": is no YAML: " + error.msg);
+                       ": invalid YAML: " + error.msg);
   }
 }
 

@@ -35,9 +35,9 @@ YamlSection::YamlSection(std::string file, std::string path, YAML::Node node)
   if (!node_.IsMap()) refuse_at(node_.Mark(), name + " must be a mapping of keys to values");
   std::set<std::string> seen;
   for (const auto& pair : node_) {
-    if (!pair.first.IsScalar()) refuse_at(pair.first.Mark(), name + " has a key that is no name");
+    if (!pair.first.IsScalar()) refuse_at(pair.first.Mark(), name + " has a key that is not a plain string");
     if (!seen.insert(pair.first.Scalar()).second)
-      refuse_at(pair.first.Mark(), path_of(pair.first.Scalar()) + " stands there twice");
+      refuse_at(pair.first.Mark(), path_of(pair.first.Scalar()) + " is specified twice");
   }
 }
 
@@ -71,7 +71,7 @@ void YamlSection::finish() const {
     const std::string& key = pair.first.Scalar();
     if (std::find(known_.begin(), known_.end(), key) != known_.end()) continue;
     const std::string like = closest(key, known_);
-    refuse_at(pair.first.Mark(), path_of(key) + " is not a known key" + (like.empty() ? "" : "; did you mean " + like + "?"));
+    refuse_at(pair.first.Mark(), path_of(key) + " is not a known key" + (like.empty() ? "" : ". Did you mean " + like + "?"));
   }
 }
 
@@ -89,7 +89,7 @@ YAML::Node YamlSection::take(std::string_view key) {
     const std::string& said = pair.first.Scalar();
     if (closest(said, {std::string(key)}).empty() || letters_between(said, key) > 2) continue;
     if (std::find(known_.begin(), known_.end(), said) == known_.end())
-      refuse_at(pair.first.Mark(), path_of(said) + " is not a known key; did you mean " + std::string(key) + "?");
+      refuse_at(pair.first.Mark(), path_of(said) + " is not a known key. Did you mean " + std::string(key) + "?");
   }
   refuse_at(node_.Mark(), path_of(key) + " is missing");
 }

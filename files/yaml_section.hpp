@@ -92,11 +92,12 @@ void YamlSection::read(const YAML::Node& node, std::string_view key, T& out) con
     read(node, key, out.emplace());
   } else if constexpr (std::same_as<T, bool>) {
     const std::string said = text(node, key, "true or false");
-    if (!yaml_text::read_bool(said, out)) refuse_at(node.Mark(), path_of(key) + ": '" + said + "' is neither true nor false");
+    if (!yaml_text::read_bool(said, out))
+      refuse_at(node.Mark(), path_of(key) + ": '" + said + "' is not valid. Expected true or false");
   } else if constexpr (Number<T>) {
-    const std::string said = text(node, key, "a whole number");
+    const std::string said = text(node, key, "an integer");
     if (!yaml_text::read_number(said, out))
-      refuse_at(node.Mark(), path_of(key) + ": '" + said + "' is not a whole number in range");
+      refuse_at(node.Mark(), path_of(key) + ": '" + said + "' is not an integer in the allowed range");
   } else if constexpr (Enumeration<T>) {
     const std::string said = text(node, key, "a name");
     if (boost::describe::enum_from_string(said.c_str(), out)) return;

@@ -23,7 +23,8 @@ std::vector<ProductDefined> default_products() {
 ProductDefined product_of(std::string_view name) {
   for (const ProductDefined& product : default_products())
     if (product.product.text() == name) return product;
-  throw std::invalid_argument("unknown product '" + std::string(name) + "': the job trades BTC-USD, EUR-USD and SPY");
+  throw std::invalid_argument("unknown product '" + std::string(name) +
+                              "'. Synthetic bars are available for BTC-USD, EUR-USD and SPY");
 }
 
 void lay_on_grid(std::vector<Series>& series, Time start) {

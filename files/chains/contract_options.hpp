@@ -1,5 +1,5 @@
-// In which words a person says which option or future is meant, and the rule that they make: those of `tally resolve` and of a
-// role that a configuration binds to an underlying.
+// User-supplied settings that select an option or futures contract, and their conversion to resolver rules. Shared by
+// `tally resolve` and by configurations that bind a strategy role to an underlying.
 #pragma once
 
 #include <cstdint>
@@ -13,34 +13,34 @@ struct OptionRule;
 
 namespace tally {
 
-// An empty text, or -1, says nothing.
+// An empty string or -1 means that the setting is not specified.
 struct ContractOptions {
-  // of options
+  // options only
   std::string right, rank, strike, delta, distance_max, expiry = "nearest";
   std::string spread_max, quoted_min, greeks_min;
   std::int64_t quote_age_s_max = -1, underlying_age_s_max = -1;
   std::size_t expiries = 1;
   bool one_sided = false;
-  // of futures
+  // futures only
   std::string roll, held;
   std::int64_t behind = 0;
-  // of both
+  // options and futures
   std::string ties, open_interest_min, volume_min;
   std::size_t contracts = 1;
 };
 using ContractWords = ContractOptions;  // released name
 
-// `word` is the one that is wrong, as the command line has it: "max-spread".
+// Invalid setting. `word` is its command-line name, such as "max-spread".
 struct ContractWordError : std::runtime_error {
   ContractWordError(std::string of, const std::string& why) : std::runtime_error(why), word(std::move(of)) {}
   std::string word;
 };
 
-// One of rank, strike and delta must be there. `universe`: the chain has greeks and no quotes. Throw ContractWordError.
+// Both throw ContractWordError. An option needs one of rank, strike and delta. `universe`: the chain has greeks but no quotes.
 instruments::OptionRule option_rule_of(const ContractOptions& words, bool universe);
 instruments::FutureRule future_rule_of(const ContractOptions& words);
 
-// What was said, for a person: "right=put rank=otm:1 expiry=monthly,roll:5".
+// The settings as display text: "right=put rank=otm:1 expiry=monthly,roll:5".
 std::string option_text(const ContractOptions& words);
 std::string future_text(const ContractOptions& words);
 

@@ -15,7 +15,7 @@ instruments::Holidays read_holidays(const std::filesystem::path& file, const std
     known = true;
     if (rows.cell(kind) == "holiday") holidays.insert(rows.day_of(date));
   }
-  if (!known) throw InputError(InputProblem::no_value, file.string(), 0, "knows no market '" + market + "'");
+  if (!known) throw InputError(InputProblem::no_value, file.string(), 0, "no holidays are listed for market '" + market + "'");
   return holidays;
 }
 

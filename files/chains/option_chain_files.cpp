@@ -66,7 +66,7 @@ void read_quotes(const std::filesystem::path& file, const TableOptions& words, c
     OptionRow& row = contract.in(contracts, rows);
     const Time complete = opened + bar_ns;
     if (row.quoted_at && complete < *row.quoted_at) continue;
-    if (row.quoted_at == complete) rows.fail(InputProblem::contradiction, "the contract has two bars of this minute");
+    if (row.quoted_at == complete) rows.fail(InputProblem::contradiction, "duplicate bar for this contract and minute");
     row.quoted_at = complete;
     row.bid = rows.number_if<Price>(bid);
     row.ask = rows.number_if<Price>(ask);

@@ -72,7 +72,7 @@ std::optional<Booked> book(TradeBooks& books, const FillFile& file, const Trade&
   } catch (const TradeRefused& refused) {
     file.fail(InputProblem::contradiction, refused.what());
   } catch (const DecimalError& error) {
-    file.fail(InputProblem::out_of_range, std::string("the books' amounts get too large: ") + error.what());
+    file.fail(InputProblem::out_of_range, std::string("amounts are too large to book: ") + error.what());
   }
 }
 

@@ -13,7 +13,7 @@ std::int64_t whole_number(const TableFile& rows, std::size_t column) {
   const Quantity value = rows.number<Quantity>(column).value;
   constexpr Int128 one = Quantity::whole(1).units();
   if (value < Quantity::whole(1) || value > Quantity::whole(std::numeric_limits<std::int64_t>::max()) || value.units() % one != 0)
-    rows.fail(InputProblem::out_of_range, rows.header()[column] + " must be a whole number above zero");
+    rows.fail(InputProblem::out_of_range, rows.header()[column] + " must be a positive integer");
   return static_cast<std::int64_t>(value.units() / one);
 }
 
@@ -40,12 +40,12 @@ FillFile::FillFile(const std::filesystem::path& file, bool negative_prices, cons
   if (!fill_) fill_ = trade_;
   if (rows_.documented()) {
     for (const char* const name : {"side", "fee", "currency"}) rows_.required_column(name);
-    if (!trade_) fail(InputProblem::missing_column, "column 'trade_id' is missing, and so is 'fill_id'");
+    if (!trade_) fail(InputProblem::missing_column, "the file needs a 'trade_id' or 'fill_id' column");
     if (!multiplier_) rows_.also_say("multiplier 1 assumed");
   } else {
     rows_.sort_by_time();
     statement_.emplace(rows_);
-    if (!trade_) rows_.also_say("no ids of trades in it, so that equal rows count each");
+    if (!trade_) rows_.also_say("no trade IDs found, so identical rows count as separate trades");
   }
   for (const auto& owner : {account_, strategy_}) {
     if (!owner) continue;
@@ -71,12 +71,15 @@ bool FillFile::next(Trade& trade) {
   if (!statement_) {
     read_documented(trade);
     Time& newest = newest_.try_emplace(trade.key, trade.at).first->second;
-    if (trade.at < newest) fail(InputProblem::out_of_order, "is before an earlier row of " + trade.key.symbol + ": sort the file by time");
+    if (trade.at < newest)
+      fail(InputProblem::out_of_order,
+           "this row is older than a previous row for " + trade.key.symbol + ". Sort the file by time");
     newest = trade.at;
   }
-  if (trade.quantity.value <= Quantity{}) fail(InputProblem::out_of_range, "qty must be above zero: side says the direction");
+  if (trade.quantity.value <= Quantity{})
+    fail(InputProblem::out_of_range, "qty must be positive. Use the side column for the direction");
   if (trade.price.value < Price{} && !negative_prices_)
-    fail(InputProblem::out_of_range, "price is below zero (--negative-prices allows it)");
+    fail(InputProblem::out_of_range, "price is negative. Pass --negative-prices to allow this");
   judge(trade);
   return true;
 }
@@ -84,7 +87,8 @@ bool FillFile::next(Trade& trade) {
 // Its price was judged: zero is none of a market's, but an option that expires is booked at it.
 void FillFile::judge(const Trade& trade) const {
   if (boundary::is_future(trade.at, machine_))
-    fail(InputProblem::no_time, "'" + std::string(rows_.cell(*rows_.time_column())) + "' has not come yet");
+    fail(InputProblem::no_time,
+         "'" + std::string(rows_.cell(*rows_.time_column())) + "' is in the future. Check the timestamp and its time zone");
   ProductDefined product;
   product.multiplier = trade.multiplier;
   product.negative_prices = true;
@@ -114,7 +118,7 @@ void FillFile::read_ids(Trade& trade) const {
 void FillFile::read_documented(Trade& trade) const {
   const std::string_view word = rows_.cell(*side_);
   const auto side = side_named(word);
-  if (!side) fail(InputProblem::no_value, "side: '" + std::string(word.substr(0, 48)) + "' is neither buy nor sell");
+  if (!side) fail(InputProblem::no_value, "side: '" + std::string(word.substr(0, 48)) + "' is not valid. Expected buy or sell");
   trade.side = *side;
   trade.quantity = rows_.number<Quantity>(quantity_);
   trade.price = rows_.number<Price>(price_);

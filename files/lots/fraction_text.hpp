@@ -1,4 +1,4 @@
-// Fractions of exact numbers as the double nearest to them, in its shortest text (app/shortest_text.hpp). For reports only:
+// Fractions of exact numbers as the double nearest to them, in its shortest text (files/shortest_text.hpp). For reports only:
 // nothing is computed with them.
 #pragma once
 

@@ -62,14 +62,14 @@ Statement::Statement(TableFile& rows)
   });
   if (finest != std::string_view::npos) wanted_detail_ = std::array{"execution", "trade", "fill", "order"}[finest];
   if (!fee_) {
-    rows.also_say("no fees in it");
+    rows.also_say("no fees found");
     return;
   }
   // Interactive Brokers' commissions are amounts of the account, where a cost is below zero and a rebate above.
   const std::string name = name_key(rows.written()[*fee_]);
   costs_below_zero_ =
       name == "ibcommission" || name.starts_with("commfee") || name.starts_with("commin") || (below > 0 && above == 0);
-  if (costs_below_zero_) rows.also_say("fees below zero taken as costs");
+  if (costs_below_zero_) rows.also_say("negative fees treated as costs");
 }
 
 // Where no quantity has a sign, a column of nothing but "buy" and "sell" says it, whatever it is called.
@@ -95,7 +95,7 @@ void Statement::find_side() {
   if (sold || !traded) return;
   const auto column = std::ranges::find_if(columns, [](const Words& of) { return of.all && (of.plain || (of.buys && of.sells)); });
   if (column == columns.end()) {
-    rows_.also_say("no sides and no quantity below zero in it, so that all are purchases");
+    rows_.also_say("no side column or negative quantity found, so all rows are treated as buys");
     return;
   }
   side_ = static_cast<std::size_t>(column - columns.begin());
@@ -104,7 +104,7 @@ void Statement::find_side() {
 
 bool Statement::is_detail_wanted() {
   if (wanted_detail_.empty() || name_key(rows_.cell(*detail_)) == wanted_detail_) return true;
-  rows_.leave_out("of " + std::string(rows_.cell(*detail_)));
+  rows_.leave_out("of type " + std::string(rows_.cell(*detail_)));
   return false;
 }
 
@@ -114,9 +114,9 @@ std::optional<Side> Statement::side(bool sold) {
   if (name_key(rows_.written()[*side_]) == "isbuyer") return name_key(word) == "true" ? Side::buy : Side::sell;
   if (name_key(word).ends_with("ca"))
     rows_.fail(InputProblem::doubt,
-               "'" + std::string(word) + "' takes back an earlier trade: leave cancelled trades out of the statement");
+               "'" + std::string(word) + "' cancels an earlier trade. Remove cancelled trades from the statement");
   const auto side = side_named(word);
-  if (!side) rows_.leave_out(word.empty() ? "without a side" : "of " + std::string(word));
+  if (!side) rows_.leave_out(word.empty() ? "without a side" : "of type " + std::string(word));
   return side;
 }
 
@@ -155,8 +155,8 @@ Written<Money> Statement::fee_in(const std::string& currency, const Trade& trade
   Written<Money> fee = Written<Money>::parse(amount.text);
   if (!of.empty() && of != currency && fee.value != Money{}) {
     if (of != base_ && !std::string_view(trade.key.symbol).starts_with(of))
-      rows_.fail(InputProblem::doubt, "the fee is in " + of + ", and nothing here says what that is in " + currency +
-                                          ": --columns fee=none leaves fees out");
+      rows_.fail(InputProblem::doubt, "the fee is in " + of + " and cannot be converted to " + currency +
+                                          ". Pass --columns fee=none to ignore fees");
     fee = notional(trade.price, Written<Quantity>::parse(amount.text), 1);
   }
   return costs_below_zero_ ? -fee : fee;
@@ -176,7 +176,7 @@ std::int64_t Statement::multiplier_of(const Trade& trade) const {
     const Quantity value = rows_.number<Quantity>(*multiplier_).value;
     constexpr Int128 one = Quantity::whole(1).units();
     if (value < Quantity::whole(1) || value.units() % one != 0 || value > Quantity::whole(1'000'000'000))
-      rows_.fail(InputProblem::out_of_range, "multiplier must be a whole number above zero");
+      rows_.fail(InputProblem::out_of_range, "multiplier must be a positive integer");
     return static_cast<std::int64_t>(value.units() / one);
   }
   if (!proceeds_ || rows_.blank(*proceeds_)) return 1;

@@ -30,7 +30,8 @@ std::optional<DepthFile::Kind> DepthFile::next() {
   while (row_) {
     const std::uint64_t seq = number(seq_column_, "seq");
     if (last_seq_ && seq <= *last_seq_)
-      file_.fail(InputProblem::out_of_order, "seq " + std::to_string(seq) + " after " + std::to_string(*last_seq_));
+      file_.fail(InputProblem::out_of_order,
+                 "rows are out of order: seq " + std::to_string(seq) + " follows " + std::to_string(*last_seq_));
     last_seq_ = seq;
     const std::string event(file_.cell(event_));
     const auto kind = event == "depth"         ? std::optional(Kind::update)
@@ -38,7 +39,8 @@ std::optional<DepthFile::Kind> DepthFile::next() {
                       : event == "trade"       ? std::optional(Kind::trade)
                       : event == "book_ticker" ? std::optional(Kind::quote)
                                                : std::nullopt;
-    if (!kind) file_.fail(InputProblem::no_value, "event '" + event + "' is none of depth, snapshot, book_ticker and trade");
+    if (!kind)
+      file_.fail(InputProblem::no_value, "event '" + event + "' is not valid. Expected depth, snapshot, book_ticker or trade");
     const bool wanted = all_streams_ || *kind == Kind::update || *kind == Kind::snapshot;
     if (wanted) {
       seq_ = seq;
@@ -48,8 +50,9 @@ std::optional<DepthFile::Kind> DepthFile::next() {
     }
     std::size_t rows = 0;
     do {
-      if (file_.cell(event_) != event) file_.fail(InputProblem::contradiction, "another event with the same seq");
-      if (wanted && *kind == Kind::trade && rows > 0) file_.fail(InputProblem::contradiction, "a trade of more than one row");
+      if (file_.cell(event_) != event) file_.fail(InputProblem::contradiction, "two different events have the same seq");
+      if (wanted && *kind == Kind::trade && rows > 0)
+        file_.fail(InputProblem::contradiction, "a trade must have exactly one row");
       if (wanted) read_row(*kind);
       ++rows;
       row_ = file_.next();
@@ -64,20 +67,20 @@ std::uint64_t DepthFile::number(std::size_t column, const char* name) const {
   std::uint64_t value = 0;
   const auto [end, code] = std::from_chars(cell.data(), cell.data() + cell.size(), value);
   if (cell.empty() || code != std::errc() || end != cell.data() + cell.size() || value > INT64_MAX)
-    file_.fail(InputProblem::no_number, std::string(name) + " '" + std::string(cell) + "' is no whole number");
+    file_.fail(InputProblem::no_number, std::string(name) + " '" + std::string(cell) + "' is not a non-negative integer");
   return value;
 }
 
 Time DepthFile::event_time() const {
   const std::uint64_t event_ms = file_.cell(exchange_ms_).empty() ? 0 : number(exchange_ms_, "exch_event_ms");
-  if (event_ms > INT64_MAX / ns_per_ms) file_.fail(InputProblem::no_time, "exch_event_ms is beyond the year 2262");
+  if (event_ms > INT64_MAX / ns_per_ms) file_.fail(InputProblem::no_time, "exch_event_ms is out of range (after the year 2262)");
   return {static_cast<std::int64_t>(event_ms) * ns_per_ms};
 }
 
 // What all rows of the message say alike is read from its first.
 void DepthFile::begin_message(Kind kind) {
   const Time received{static_cast<std::int64_t>(number(local_, "local_ts_ns"))};
-  if (boundary::is_future(received, machine_)) file_.fail(InputProblem::no_time, "local_ts_ns has not come yet");
+  if (boundary::is_future(received, machine_)) file_.fail(InputProblem::no_time, "local_ts_ns is in the future");
   switch (kind) {
     case Kind::snapshot:
       snapshot_.received_at = received;
@@ -121,7 +124,7 @@ void DepthFile::read_row(Kind kind) {
 bool DepthFile::is_bid() const {
   const std::string_view side = file_.cell(side_);
   if (side != "b" && side != "a")
-    file_.fail(InputProblem::no_value, "side '" + std::string(side) + "' is neither b nor a");
+    file_.fail(InputProblem::no_value, "side '" + std::string(side) + "' is not valid. Expected b (bid) or a (ask)");
   return side == "b";
 }
 
@@ -146,13 +149,13 @@ void DepthFile::read_trade() {
   trade_.size = said.quantity;
   if (id_ && !file_.cell(*id_).empty()) trade_.id = number(*id_, "id");
   const std::string_view maker = buyer_is_maker_ ? file_.cell(*buyer_is_maker_) : std::string_view();
-  if (maker != "" && maker != "0" && maker != "1") file_.fail(InputProblem::no_value, "buyer_is_maker is neither 0 nor 1");
+  if (maker != "" && maker != "0" && maker != "1") file_.fail(InputProblem::no_value, "buyer_is_maker must be 0 or 1");
   if (maker != "") trade_.taker = maker == "1" ? Taker::seller : Taker::buyer;
 }
 
 void DepthFile::read_side() {
   std::optional<market::Level>& side = is_bid() ? quote_.bid : quote_.ask;
-  if (side) file_.fail(InputProblem::contradiction, "a quote with one side twice");
+  if (side) file_.fail(InputProblem::contradiction, "the quote lists the same side twice");
   side = level();
 }
 

@@ -30,7 +30,7 @@ struct OptionSource {
         open_interest(rows.column("open_interest")) {
     if (!(bid && ask) && !(close && volume) && !open_interest)
       throw InputError(InputProblem::missing_column, file.string(), 1,
-                       "has no header of options: bid_close,ask_close or close,volume or open_interest");
+                       "cannot find the option columns. Expected bid_close,ask_close or close,volume or open_interest");
     tick.venue = venue;
     tick.underlying = underlying;
     tick.quoted = bid && ask;
@@ -98,7 +98,8 @@ struct UniverseSource {
     chain.underlying = underlying;
     chain.today = rows.day_of(columns[0]);
     if (last && chain.today <= *last)
-      rows.fail(InputProblem::out_of_order, "file_date " + date_text(chain.today) + " after " + date_text(*last));
+      rows.fail(InputProblem::out_of_order,
+                "rows are out of order: file_date " + date_text(chain.today) + " follows " + date_text(*last));
     last = chain.today;
     chain.at = chain.received_at = chain.underlying_at = {zone.start_of(chain.today)};
     if (const auto price = prices.find(chain.today); price != prices.end()) chain.underlying_price = price->second;
@@ -146,7 +147,8 @@ Recording option_recording(const fs::path& file, VenueId venue, ProductId underl
   auto ticks = std::make_shared<std::vector<OptionTick>>();
   while (auto tick = source.next()) {
     if (ticks->size() == option_rows_max)
-      source.rows.fail(InputProblem::out_of_range, "more than " + std::to_string(option_rows_max) + " rows in one file");
+      source.rows.fail(InputProblem::out_of_range,
+                       "the file has more than " + std::to_string(option_rows_max) + " rows. Split it into smaller files");
     ticks->push_back(std::move(*tick));
   }
   std::stable_sort(ticks->begin(), ticks->end(), [](const OptionTick& a, const OptionTick& b) { return a.at < b.at; });

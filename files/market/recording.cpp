@@ -21,7 +21,8 @@ struct BarSource {
     bar.of = side == QuoteSide::bid ? BarOf::bid : side == QuoteSide::ask ? BarOf::ask : BarOf::trades;
     const bars::Bucket first = length.bucket_of(0);
     if (const std::int64_t apart = rows.usual_length_ns().value_or(0); apart > 0 && apart != first.end - first.start)
-      throw TextFileError(file.string() + ": its bars are " + std::to_string(apart / ns_per_s) + " s apart, and the timeframe is " + timeframe);
+      throw TextFileError(file.string() + ": the bars are " + std::to_string(apart / ns_per_s) +
+                          " s apart, which does not match the timeframe " + timeframe);
   }
 
   std::optional<Message> next() {

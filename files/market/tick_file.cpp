@@ -28,8 +28,9 @@ TickFile::TickFile(const std::filesystem::path& file, bool negative_prices, cons
   changes_only_ = bid_ && ask_ && file_.column("flags");
   const bool trades = price_ && size_ && !changes_only_, two_sides = bid_ && ask_;
   if (trades == two_sides)
-    throw InputError(InputProblem::missing_column, file.string(), 1,
-                     "has no header of ticks: ts_utc,price,size (or amount) for trades, ts_utc,bid,ask for quotes");
+    throw InputError(
+        InputProblem::missing_column, file.string(), 1,
+        "cannot find the tick columns. Expected ts_utc,price,size (or amount) for trades, or ts_utc,bid,ask for quotes");
   file_.require_time("ts_utc");
   file_.expect_one_symbol();
   if (trades) bid_.reset();  // one of the two alone is some other column
@@ -40,7 +41,8 @@ bool TickFile::next(TradeTick& trade) {
   trade.at = trade.received_at = time();
   trade.price = decimal<Price>(*price_, price_decimals_);
   if (trade.price < Price{} && !negative_prices_)
-    file_.fail(InputProblem::out_of_range, "a trade below zero (--negative-prices allows it, a profile by negativePrices: true)");
+    file_.fail(InputProblem::out_of_range,
+               "the trade price is negative. To allow this, pass --negative-prices or set negativePrices: true in the profile");
   trade.size = decimal<Quantity>(*size_, size_decimals_);
   read_labels(trade);
   return true;
@@ -57,7 +59,8 @@ bool TickFile::next(QuoteTick& quote) {
 
 Time TickFile::time() const {
   if (boundary::is_future(file_.time(), machine_))
-    file_.fail(InputProblem::no_time, "'" + std::string(file_.cell(*file_.time_column())) + "' has not come yet");
+    file_.fail(InputProblem::no_time,
+               "'" + std::string(file_.cell(*file_.time_column())) + "' is in the future. Check the timestamp and its time zone");
   return file_.time();
 }
 
@@ -67,7 +70,7 @@ std::uint32_t TickFile::conditions() const {
   const auto [end, code] = std::from_chars(cell.data(), cell.data() + cell.size(), flags, 16);
   if (!cell.empty() && (code != std::errc() || end != cell.data() + cell.size()))
     file_.fail(InputProblem::no_number,
-               "conditions '" + std::string(cell.substr(0, 48)) + "' are no hexadecimal number of 32 bits");
+               "conditions '" + std::string(cell.substr(0, 48)) + "' is not a 32-bit hexadecimal number");
   return flags;
 }
 
@@ -81,7 +84,7 @@ void TickFile::read_labels(Tick& tick) const {
   if (conditions_) tick.conditions = conditions();
   if (!suspicious_) return;
   const std::string_view cell = file_.cell(*suspicious_);
-  if (cell != "0" && cell != "1") file_.fail(InputProblem::no_value, "suspicious is neither 0 nor 1");
+  if (cell != "0" && cell != "1") file_.fail(InputProblem::no_value, "suspicious must be 0 or 1");
   tick.suspicious = cell == "1";
 }
 

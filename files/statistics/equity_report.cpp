@@ -19,7 +19,7 @@ struct Observation {
 Observation observation_of(const TableFile& rows, std::size_t equity, const Zone& zone) {
   const Observation seen{rows.dated() ? Time{zone.start_of(rows.time().ns / ns_per_day)} : rows.time(),
                          rows.number<Money>(equity)};
-  if (seen.equity.value <= Money{}) rows.fail(InputProblem::out_of_range, "equity must be above zero");
+  if (seen.equity.value <= Money{}) rows.fail(InputProblem::out_of_range, "equity must be positive");
   return seen;
 }
 
@@ -77,7 +77,7 @@ EquityReport read_equity(const std::filesystem::path& file, const EquityTerms& t
   rows.require_time("ts_utc");
   const std::size_t equity = rows.required_column("equity");
   rows.expect_order(true);
-  if (!rows.next()) rows.fail(InputProblem::no_value, "there is no observation");
+  if (!rows.next()) rows.fail(InputProblem::no_value, "the file has no data rows");
   Observation seen = observation_of(rows, equity, terms.zone);
   EquityRecord record(terms, terms.initial_equity.value_or(seen.equity.value));
   for (;;) {

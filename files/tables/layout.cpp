@@ -54,7 +54,7 @@ class LayoutSearch {
     rows_.hold(first_bytes);
     if (rows_.held() == 0) {
       rows_.next();  // throws where it is damage that left nothing
-      fail(InputProblem::no_header, 0, "is empty: the first line must name the columns");
+      fail(InputProblem::no_header, 0, "the file is empty. Its first line must name the columns");
     }
     if (!said_.in_order.empty())
       name_in_order();
@@ -171,13 +171,14 @@ class LayoutSearch {
     for (const KnownColumn& column : kind_.columns) {
       const auto same = [&](const std::string& written) { return name_key(written) == name_key(column.name); };
       if (!said_.of(column.name) && std::count_if(found_.written.begin(), found_.written.end(), same) > 1)
-        fail(InputProblem::repeated_column, found_.header_line, "column '" + std::string(column.name) + "' is there twice");
+        fail(InputProblem::repeated_column, found_.header_line,
+             "column '" + std::string(column.name) + "' appears twice in the header");
       const auto at = found_.column(column.name);
       if (!at || found_.written[*at] == column.name) continue;
       const std::string key = name_key(found_.written[*at]);
       if (key != name_key(column.name)) {
         found_.documented = false;
-        found_.taken.push_back(std::string(column.name) + " from " + found_.written[*at]);
+        found_.taken.push_back(std::string(column.name) + " read from column " + found_.written[*at]);
       }
     }
   }
@@ -192,7 +193,7 @@ class LayoutSearch {
     std::string order;
     for (const std::string& name : found_.names)
       if (!name.empty()) order += (order.empty() ? "" : ", ") + name;
-    found_.taken.push_back("no header, columns taken as " + order);
+    found_.taken.push_back("no header found, columns read as " + order);
     return true;
   }
 
@@ -201,12 +202,13 @@ class LayoutSearch {
     found_.separator = most_frequent_separator(rows_.held(0));
     cells_ = RowCells(found_.separator);
     found_.header_line = rows_.held_line(0);
-    if (!cells_.split(rows_.held(0))) fail(InputProblem::broken_quotes, found_.header_line, "a quote is not closed");
+    if (!cells_.split(rows_.held(0)))
+      fail(InputProblem::broken_quotes, found_.header_line, "a quoted field has no closing quote");
     found_.rows_before = 1;
     found_.names.clear();
     for (const std::string_view cell : cells_) {
       if (std::find(found_.names.begin(), found_.names.end(), cell) != found_.names.end())
-        fail(InputProblem::repeated_column, found_.header_line, "column '" + std::string(cell) + "' is there twice");
+        fail(InputProblem::repeated_column, found_.header_line, "column '" + std::string(cell) + "' appears twice in the header");
       found_.names.emplace_back(cell);
     }
     found_.written = found_.names;
@@ -293,7 +295,7 @@ class LayoutSearch {
     const bool ours = key == "tsutc" || key == "bucketstartutc" || (key == "date" && !of_day);
     if (ours || written.empty()) return;
     found_.documented = false;
-    found_.taken.push_back("time from " + written + (of_day ? " and " + found_.written[*of_day] : ""));
+    found_.taken.push_back("time read from column " + written + (of_day ? " and " + found_.written[*of_day] : ""));
   }
 
   void find_date_order() {
@@ -319,8 +321,7 @@ class LayoutSearch {
       }
     } while (doubt && rows_.hold(most_bytes));
     if (doubt)
-      fail(InputProblem::doubt, doubt_line,
-           "'" + *doubt + "': is the day or the month first in this date? --time day-first or --time month-first says which");
+      fail(InputProblem::doubt, doubt_line, "'" + *doubt + "' is an ambiguous date. Pass --time day-first or --time month-first");
   }
 
   // ---- numbers
@@ -352,16 +353,17 @@ class LayoutSearch {
     // One odd cell among hundreds is that cell's own mistake.
     if (std::min(commas, points) * 20 > std::max(commas, points))
       fail(InputProblem::doubt, 0,
-           "some numbers have a point before their decimals, others a comma: --columns decimal=comma or "
-           "decimal=point says which");
+           "the file mixes decimal points and decimal commas. Pass --columns decimal=comma or --columns decimal=point");
     const bool comma = commas > points || (points == 0 && !open.empty() && found_.separator == ';');
     if (!comma && points == 0 && open.empty()) open = pointed;
     if (!comma && points == 0 && !open.empty() && found_.separator != ',')
       fail(InputProblem::doubt, 0,
-           "'" + open + "' may have thousands or decimals: --columns decimal=comma or decimal=point says which");
+           "'" + open +
+               "' is ambiguous: the separator may mark thousands or decimals. Pass --columns decimal=comma or --columns "
+               "decimal=point");
     if (!comma) return;
     found_.decimal = ',';
-    found_.taken.emplace_back("decimal commas");
+    found_.taken.emplace_back("commas read as decimal separators");
   }
   // 31.01.2024: whoever writes so, mostly parts thousands by points, too.
   bool is_date_with_points() const {

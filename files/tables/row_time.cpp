@@ -7,7 +7,8 @@ namespace tally {
 
 void RowTime::refuse(std::string_view cell) const {
   const bool epoch_meant = habit_.epochs && !cell.ends_with('Z');
-  throw TimeError("'" + std::string(cell.substr(0, 48)) + "' is no UTC time" + (epoch_meant ? " and no seconds since 1970" : ""));
+  throw TimeError("'" + std::string(cell.substr(0, 48)) + "' is not a valid UTC time" +
+                  (epoch_meant ? " or Unix timestamp" : ""));
 }
 
 // "2024-01-02T14:30:00Z" in our own files, perhaps with a fraction; most rows are of the day of the row before.
@@ -69,7 +70,7 @@ std::int64_t RowTime::utc_of(const WrittenTime& time, std::int64_t local_ns, std
   } catch (const ZoneError&) {
     if (!zone)
       throw TimeError("'" + std::string(cell.substr(0, 48)) + "': '" + std::string(time.zone.substr(0, 24)) +
-                      "' may be several zones: --file-zone says which, e.g. America/Chicago");
+                      "' is an ambiguous time zone. Specify one with --file-zone, e.g. America/Chicago");
   }
   if (!zone) {
     assumed_ = !habit_.utc_known;

@@ -15,7 +15,8 @@ RowTexts opened(const std::filesystem::path& file) {
     return RowTexts(file);
   } catch (const TextFileError& error) {
     const std::string why = error.what();
-    throw InputError(InputProblem::unreadable, file.string(), 0, why.starts_with("cannot open") ? "cannot be opened" : why);
+    throw InputError(InputProblem::unreadable, file.string(), 0,
+                     why.starts_with("cannot open") ? "cannot open the file. Check that it exists and is readable" : why);
   }
 }
 
@@ -59,7 +60,7 @@ TableFile::TableFile(const std::filesystem::path& file, const TableKind& kind, c
   symbol_ = column("symbol");
   if (!words.symbol.empty() && !symbol_)
     throw InputError(InputProblem::missing_column, name_, layout_.header_line,
-                     "--symbol: no column says of which symbol a row is");
+                     "cannot apply --symbol: the file has no symbol column");
   if (layout_.time) find_order();
 }
 
@@ -83,7 +84,7 @@ void TableFile::expect_one_symbol() { one_symbol_ = symbol_ && words_.symbol.emp
 
 void TableFile::take_column(std::size_t column, const char* name) {
   layout_.names[column] = name;
-  also_say(std::string(name) + " from " + layout_.written[column]);
+  also_say(std::string(name) + " read from column " + layout_.written[column]);
 }
 
 void TableFile::fail(InputProblem problem, const std::string& text) const { throw InputError(problem, name_, line(), text); }
@@ -126,12 +127,12 @@ void TableFile::turn_round() {
   rows_.hold(RowTexts::held_bytes_max);
   if (rows_.hold(SIZE_MAX))
     throw InputError(InputProblem::out_of_order, name_, 0,
-                     "begins with its newest row and is too large to be turned round: sort it by time");
+                     "the file is sorted newest first and is too large to reverse. Sort it oldest first");
   std::vector<std::uint32_t> order(rows_.held() - first_held_);
   std::iota(order.rbegin(), order.rend(), static_cast<std::uint32_t>(first_held_));
   rows_.arrange(order);
   first_held_ = 0;
-  taken_.emplace_back("newest row first, turned round");
+  taken_.emplace_back("rows reversed (the file is sorted newest first)");
   measure_step(held_times());
 }
 
@@ -172,8 +173,9 @@ bool TableFile::in_order() {
   }
   if (late_) return true;
   fail(InputProblem::out_of_order,
-       at_ == last_ ? "rows are not in the order of time: " + exact_iso_time(at_) + " is there twice, with other values"
-                    : "rows are not in the order of time: " + exact_iso_time(at_) + " after " + exact_iso_time(last_));
+       at_ == last_
+           ? "duplicate timestamp: " + exact_iso_time(at_) + " appears twice with different values. Remove one of the rows"
+           : "rows are not sorted by time: " + exact_iso_time(at_) + " follows " + exact_iso_time(last_));
 }
 
 // ---- rows
@@ -196,7 +198,7 @@ bool TableFile::read_row() {
   } catch (const TextFileError& error) {
     throw InputError(InputProblem::unreadable, name_, rows_.lines().number() + 1, error.what());
   }
-  if (!cells_.split(rows_.text())) fail(InputProblem::broken_quotes, "a quote is not closed, or text follows it");
+  if (!cells_.split(rows_.text())) fail(InputProblem::broken_quotes, "a quoted field has no closing quote, or has text after it");
   return true;
 }
 
@@ -207,7 +209,7 @@ bool TableFile::has_width() {
   const auto behind = cells_.begin() + static_cast<std::ptrdiff_t>(std::min(width, cells_.size()));
   if (cells_.size() > width && std::all_of(behind, cells_.end(), [](std::string_view cell) { return cell.empty(); })) return true;
   if (is_no_row()) return false;
-  fail(InputProblem::wrong_width, std::to_string(cells_.size()) + " columns where the header has " + std::to_string(width));
+  fail(InputProblem::wrong_width, std::to_string(cells_.size()) + " columns found, but the header has " + std::to_string(width));
 }
 
 bool TableFile::has_time() {
@@ -249,8 +251,8 @@ bool TableFile::is_wanted_symbol() {
   if (!words_.symbol.empty()) return symbol == words_.symbol;
   if (!one_symbol_ || symbol == first_symbol_) return true;
   if (!first_symbol_.empty())
-    fail(InputProblem::doubt,
-         "holds rows of the symbol " + first_symbol_ + " and of " + std::string(symbol) + ": --symbol says which to read");
+    fail(InputProblem::doubt, "the file contains more than one symbol (" + first_symbol_ + " and " + std::string(symbol) +
+                                  "). Select one with --symbol");
   first_symbol_ = symbol;
   return true;
 }
@@ -261,7 +263,7 @@ bool TableFile::is_wanted_symbol() {
 std::string TableFile::number_text_of(std::size_t column) const {
   const auto number = number_text(cells_[column], layout_.decimal);
   if (number && number->unit == "%")
-    fail(InputProblem::no_number, "'" + std::string(cells_[column].substr(0, 48)) + "' is in percent, where an amount is wanted");
+    fail(InputProblem::no_number, "'" + std::string(cells_[column].substr(0, 48)) + "' is a percentage. Expected an amount");
   return number && number->unit.empty() ? number->text : std::string(cells_[column]);
 }
 
@@ -290,10 +292,11 @@ std::int64_t TableFile::day_of(std::size_t column) const {
                                                  : words_.time == "day-first" ? DateOrder::day_first
                                                                               : DateOrder::unknown);
   const std::string cell(cells_[column].substr(0, 48));
-  if (!time || !time->day) fail(InputProblem::no_time, layout_.names[column] + ": '" + cell + "' is no date such as 2024-03-31");
+  if (!time || !time->day)
+    fail(InputProblem::no_time,
+         layout_.names[column] + ": '" + cell + "' is not a valid date. Expected a date such as 2024-03-31");
   if (time->doubtful)
-    fail(InputProblem::doubt,
-         "'" + cell + "': is the day or the month first in this date? --time day-first or --time month-first says which");
+    fail(InputProblem::doubt, "'" + cell + "' is an ambiguous date. Pass --time day-first or --time month-first");
   return *time->day;
 }
 
@@ -302,12 +305,12 @@ std::int64_t TableFile::day_of(std::size_t column) const {
 void TableFile::say_taken() {
   if (said_) return;
   said_ = true;
-  if (times_.assumed()) taken_.emplace_back("UTC assumed (--file-zone says another zone)");
-  if (repeats_ > 0) taken_.push_back(counted(repeats_, "row that is there twice", "rows that are there twice") + " counted once");
-  if (headers_ > 0) taken_.push_back("the header again " + counted(headers_, "time", "times"));
-  if (totals_ > 0) taken_.push_back(counted(totals_, "row", "rows") + " of totals left out");
-  if (remarks_ > 0) taken_.push_back(counted(remarks_, "remark", "remarks") + " left out");
-  for (const auto& [which, count] : left_out_) taken_.push_back(counted(count, "row ", "rows ") + which + " left out");
+  if (times_.assumed()) taken_.emplace_back("times read as UTC (use --file-zone for another time zone)");
+  if (repeats_ > 0) taken_.push_back(counted(repeats_, "duplicate row", "duplicate rows") + " skipped");
+  if (headers_ > 0) taken_.push_back(counted(headers_, "repeated header", "repeated headers") + " skipped");
+  if (totals_ > 0) taken_.push_back(counted(totals_, "row", "rows") + " with totals skipped");
+  if (remarks_ > 0) taken_.push_back(counted(remarks_, "comment line", "comment lines") + " skipped");
+  for (const auto& [which, count] : left_out_) taken_.push_back(counted(count, "row ", "rows ") + which + " skipped");
   if (taken_.empty() || !words_.say) return;
   std::string sentence = name_ + ": ";
   for (const std::string& part : taken_) sentence += (&part == &taken_.front() ? "" : "; ") + part;

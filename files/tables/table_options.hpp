@@ -1,5 +1,5 @@
-// What a person says of a file where it leaves a doubt: the options --columns, --time, --file-zone and --symbol of every command
-// that reads a table.
+// Options that resolve ambiguities in a tabular input file: --columns, --time, --file-zone and --symbol. Every command that reads
+// a table accepts them.
 #pragma once
 
 #include <functional>
@@ -8,13 +8,13 @@
 namespace tally {
 
 struct TableOptions {
-  std::string
-      columns;       // "close=Last,time=Date+Time"; of a file without a header its columns in order: "time,open,high,low,close"
-  std::string time;  // "day-first" or "month-first": of 02/01/2024
-  std::string file_zone;  // whose clock the times are of that tell no zone; empty: UTC
-  std::string symbol;     // of several in one file
+  // A mapping such as "close=Last,time=Date+Time". For a file without a header, the columns in order: "time,open,high,low,close".
+  std::string columns;
+  std::string time;       // "day-first" or "month-first", for dates such as 02/01/2024
+  std::string file_zone;  // time zone of timestamps that specify none; empty means UTC
+  std::string symbol;     // symbol to read from a file that contains several
 
-  // Told once a file is read in which something was taken for something; one sentence.
+  // Called once per file with a one-line note, if reading it required assumptions or skipped rows.
   std::function<void(const std::string&)> say;
 };
 using TableWords = TableOptions;  // released name

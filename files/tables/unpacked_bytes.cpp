@@ -39,7 +39,7 @@ class UnpackedBytes::Unpacker {
     if (in_.bad()) refuse("cannot be read");
     left_ = std::string_view(raw_).substr(0, static_cast<std::size_t>(in_.gcount()));
   }
-  [[noreturn]] void damaged(const std::string& why) const { refuse("is damaged: " + why); }
+  [[noreturn]] void damaged(const std::string& why) const { refuse("is corrupt: " + why); }
 
   // `size` bytes from `at` on, fewer where the file ends.
   std::string bytes_at(std::uint64_t at, std::size_t size) {
@@ -54,7 +54,7 @@ class UnpackedBytes::Unpacker {
     in_.clear();
     in_.seekg(0, std::ios::end);
     const auto size = in_.tellg();
-    if (size < 0) refuse("is a zip that comes through a pipe: unpack it first");
+    if (size < 0) refuse("is a zip archive and cannot be read from a pipe. Extract it first");
     return static_cast<std::uint64_t>(size);
   }
   void go_to(std::uint64_t at) {
@@ -97,7 +97,7 @@ class Inflater {
     ended = code == Z_STREAM_END;
     return std::string_view(unpacked_).substr(0, unpacked_.size() - stream_.avail_out);
   }
-  std::string why() const { return stream_.msg ? stream_.msg : "no packed data"; }
+  std::string why() const { return stream_.msg ? stream_.msg : "invalid compressed data"; }
 
  private:
   z_stream stream_{};
@@ -114,7 +114,7 @@ class Gzip final : public Unpacker {
     while (piece.empty()) {
       if (left_.empty()) read();
       if (left_.empty()) {
-        if (within_) damaged("it is cut off");
+        if (within_) damaged("the file is truncated");
         return {};
       }
       if (!within_ && !begin_member()) return {};
@@ -135,7 +135,7 @@ class Gzip final : public Unpacker {
       return within_ = true;
     }
     for (; !left_.empty(); read())
-      if (left_.find_first_not_of('\0') != std::string_view::npos) damaged("something else follows its packed text");
+      if (left_.find_first_not_of('\0') != std::string_view::npos) damaged("unexpected data follows the compressed stream");
     return false;
   }
 
@@ -155,7 +155,7 @@ class Zstd final : public Unpacker {
     while (written == 0) {
       if (left_.empty()) read();
       if (left_.empty()) {
-        if (within_) damaged("it is cut off");
+        if (within_) damaged("the file is truncated");
         return {};
       }
       ZSTD_inBuffer in{left_.data(), left_.size(), 0};
@@ -189,7 +189,7 @@ class Zip final : public Unpacker {
   explicit Zip(Unpacker&& opened) : Unpacker(std::move(opened)) {
     find_entry();
     const std::string head = bytes_at(entry_.at, 30);
-    if (!head.starts_with("PK\x03\x04")) damaged("its file is not where its directory says");
+    if (!head.starts_with("PK\x03\x04")) damaged("the zip directory points to an invalid entry");
     go_to(entry_.at + 30 + number_at(head, 26, 2) + number_at(head, 28, 2));
   }
 
@@ -197,10 +197,10 @@ class Zip final : public Unpacker {
     std::string_view piece;
     while (piece.empty() && !ended_) {
       if (left_.empty()) read();
-      if (left_.empty()) damaged("it is cut off");
+      if (left_.empty()) damaged("the file is truncated");
       piece = entry_.stored ? stored() : inflated();
       checksum_ = crc32(checksum_, reinterpret_cast<const Bytef*>(piece.data()), static_cast<uInt>(piece.size()));
-      if (ended_ && checksum_ != entry_.checksum) damaged("its text is not what was packed");
+      if (ended_ && checksum_ != entry_.checksum) damaged("checksum mismatch");
     }
     return piece;
   }
@@ -230,24 +230,24 @@ class Zip final : public Unpacker {
     const std::size_t tail_size = std::min<std::uint64_t>(size, 65'557);  // a comment may follow the directory
     const std::string tail = bytes_at(size - tail_size, tail_size);
     const std::size_t end = tail.rfind("PK\x05\x06");
-    if (end == std::string::npos) damaged("it has no directory: it is cut off");
+    if (end == std::string::npos) damaged("the zip directory is missing, so the file is probably truncated");
     const std::string directory =
         bytes_at(number_at(tail, end + 16, 4), std::min<std::uint32_t>(number_at(tail, end + 12, 4), 1 << 20));
     std::size_t files = 0;
     for (std::size_t at = 0; directory.compare(at, 4, "PK\x01\x02") == 0;) {
       const std::uint32_t name_size = number_at(directory, at + 28, 2);
       const std::string_view name = std::string_view(directory).substr(std::min(at + 46, directory.size()), name_size);
-      if (name == "[Content_Types].xml") refuse("is a workbook: save its sheet as CSV");
+      if (name == "[Content_Types].xml") refuse("is a spreadsheet workbook. Export the sheet as CSV");
       if (!name.ends_with('/') && !name.starts_with("__MACOSX/") && ++files == 1) take(directory, at);
       at += 46 + name_size + number_at(directory, at + 30, 2) + number_at(directory, at + 32, 2);
       if (at >= directory.size()) break;
     }
-    if (files != 1) refuse("is a zip of " + std::to_string(files) + " files: unpack it, and name one");
+    if (files != 1) refuse("is a zip archive with " + std::to_string(files) + " files. Extract it and specify one file");
   }
   void take(std::string_view directory, std::size_t at) {
     const std::uint32_t method = number_at(directory, at + 10, 2);
-    if ((number_at(directory, at + 8, 2) & 1) != 0) refuse("is a zip with a password: unpack it first");
-    if (method != 0 && method != 8) refuse("is a zip packed in a way of its own: unpack it first");
+    if ((number_at(directory, at + 8, 2) & 1) != 0) refuse("is a password-protected zip archive. Extract it first");
+    if (method != 0 && method != 8) refuse("is a zip archive with an unsupported compression method. Extract it first");
     entry_ = {number_at(directory, at + 42, 4), number_at(directory, at + 20, 4), number_at(directory, at + 16, 4), method == 0};
     ended_ = entry_.size == 0;
   }
@@ -269,9 +269,9 @@ UnpackedBytes::UnpackedBytes(const std::filesystem::path& file) : unpacker_(std:
   else if (unpacker_->begins_with("PK\x03\x04"))
     unpacker_ = std::make_unique<Zip>(std::move(*unpacker_));
   else if (unpacker_->begins_with("\xD0\xCF\x11\xE0"))
-    unpacker_->refuse("is a workbook: save its sheet as CSV");
+    unpacker_->refuse("is a spreadsheet workbook. Export the sheet as CSV");
   else if (unpacker_->begins_with("PAR1"))
-    unpacker_->refuse("is a Parquet file: save it as CSV");
+    unpacker_->refuse("is a Parquet file, which is not supported. Convert it to CSV");
 }
 UnpackedBytes::~UnpackedBytes() = default;
 UnpackedBytes::UnpackedBytes(UnpackedBytes&&) noexcept = default;
