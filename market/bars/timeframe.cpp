@@ -28,7 +28,7 @@ std::int64_t length_of(std::string_view text) {
                           : *unit == 'h'                          ? 3'600 * ns_per_s
                                                                   : 0;
   if (ns == 0 || count < 1 || count > ns_per_day / ns)
-    throw TimeframeError("'" + std::string(text) + "' is no length of time such as 30s, 5m or 4h, up to 24h");
+    throw TimeframeError("'" + std::string(text) + "' is not a valid duration. Use a value such as 30s, 5m or 4h, up to 24h");
   return count * ns;
 }
 
@@ -38,8 +38,10 @@ Timeframe Timeframe::parse(std::string_view text, const std::optional<Zone>& zon
     return {"1d_" + city_of(of_days.name()), ns_per_day, of_days};
   }
   const std::int64_t length = length_of(text);
-  if (ns_per_day % length != 0) throw TimeframeError("'" + std::string(text) + "' does not divide a day");
-  if (zone) throw TimeframeError("a zone goes with 1d only; '" + std::string(text) + "' is counted in UTC");
+  if (ns_per_day % length != 0)
+    throw TimeframeError("'" + std::string(text) + "' does not divide a day evenly. Use a timeframe such as 5m, 15m or 4h");
+  if (zone)
+    throw TimeframeError("a time zone applies only to the 1d timeframe. '" + std::string(text) + "' is always aligned to UTC");
   return {std::string(text), length, std::nullopt};
 }
 

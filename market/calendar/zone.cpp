@@ -67,7 +67,8 @@ std::int64_t days_back(const date::time_zone& rules, std::int64_t day_number) {
 
 Zone::Zone(std::string_view name) : rules_(find(name)) {
   if (!rules_) rules_ = find(name_today(name));
-  if (!rules_) throw ZoneError("'" + std::string(name) + "' is no time zone of tzdata, such as Europe/Oslo or UTC");
+  if (!rules_)
+    throw ZoneError("'" + std::string(name) + "' is not a known time zone. Use an IANA name such as Europe/Oslo or UTC");
 }
 
 const std::string& Zone::name() const { return rules(rules_).name(); }
@@ -107,7 +108,9 @@ std::string date_text(std::int64_t day_number) {
 }
 
 std::int64_t day_of(std::string_view iso) {
-  const auto fail = [&]() -> int { throw ZoneError("'" + std::string(iso) + "' is no date such as 2024-03-31"); };
+  const auto fail = [&]() -> int {
+    throw ZoneError("'" + std::string(iso) + "' is not a valid date. Expected a date such as 2024-03-31");
+  };
   const auto number = [&](std::size_t at, std::size_t size) {
     unsigned value = 0;
     const char* const last = iso.data() + at + size;

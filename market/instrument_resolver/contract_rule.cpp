@@ -7,7 +7,7 @@ namespace tally::instruments {
 Day ContractRule::expiry_of(std::string_view contract) const {
   constexpr std::size_t date = 10;
   if (contract.size() < underlying_.size() + 1 + date || !contract.starts_with(underlying_))
-    throw std::invalid_argument(std::string(contract) + " is no contract of " + underlying_);
+    throw std::invalid_argument(std::string(contract) + " is not a contract on " + underlying_);
   return day_of(contract.substr(underlying_.size() + 1, date));
 }
 

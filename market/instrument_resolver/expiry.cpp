@@ -27,7 +27,7 @@ std::int64_t days_of(std::string_view term, std::string_view digits) {
   std::int64_t days = 0;
   const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), days);
   if (error != std::errc() || end != digits.data() + digits.size() || days < 0 || days > days_max)
-    throw std::invalid_argument("'" + std::string(term) + "' wants a number of days from 0 to " + std::to_string(days_max));
+    throw std::invalid_argument("'" + std::string(term) + "' needs a number of days from 0 to " + std::to_string(days_max));
   return days;
 }
 
@@ -78,7 +78,8 @@ ExpiryRule expiry_rule_of(std::string_view text) {
     const auto comma = text.find(',');
     const std::string_view term = text.substr(0, comma);
     const auto cycle = [&](Cycle meant) {
-      if (cycle_given) throw std::invalid_argument("'" + std::string(term) + "' comes second: say one of these");
+      if (cycle_given)
+        throw std::invalid_argument("'" + std::string(term) + "' conflicts with an earlier term. Specify only one expiry cycle");
       cycle_given = true;
       rule.cycle = meant;
     };
@@ -95,7 +96,7 @@ ExpiryRule expiry_rule_of(std::string_view text) {
       }
     } else {
       throw std::invalid_argument("'" + std::string(term) +
-                                  "' is none of nearest, monthly, weekly, min-days:N, roll:N and on:DATE");
+                                  "' is not a valid expiry rule. Use nearest, monthly, weekly, min-days:N, roll:N or on:DATE");
     }
     more = comma != std::string_view::npos;
     if (more) text.remove_prefix(comma + 1);

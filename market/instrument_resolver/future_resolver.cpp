@@ -22,13 +22,13 @@ std::vector<Rejected> failed_filters(const FutureRow& row, const FutureRule& rul
   return failed;
 }
 
-string shown(const std::optional<Quantity>& figure) { return figure ? figure->text() : "not known"; }
+string shown(const std::optional<Quantity>& figure) { return figure ? figure->text() : "unknown"; }
 
 string reason_of(Rejected failed, const FutureRow& row, const FutureRule& rule) {
-  if (failed == Rejected::price_missing) return "no price is known";
+  if (failed == Rejected::price_missing) return "no price is available";
   if (failed == Rejected::open_interest_too_low)
-    return "open interest is " + shown(row.open_interest) + ", below " + rule.open_interest_min->text();
-  return "volume is " + shown(row.volume) + ", below " + rule.volume_min->text();
+    return "open interest is " + shown(row.open_interest) + ", below the minimum of " + rule.open_interest_min->text();
+  return "volume is " + shown(row.volume) + ", below the minimum of " + rule.volume_min->text();
 }
 
 bool is_invalid(const FutureRule& rule) {
@@ -80,13 +80,13 @@ FutureResolution resolve(const FutureChain& chain, const FutureRule& rule, const
     out.reason = std::move(reason);
     return out;
   };
-  if (is_invalid(rule)) return reject(Rejected::rule_invalid, "a number of the rule is negative");
+  if (is_invalid(rule)) return reject(Rejected::rule_invalid, "the rule contains a negative number");
   for (std::size_t i = 1; i < all.size(); ++i)
     if (all[i].row.expiry == all[i - 1].row.expiry)
-      return reject(Rejected::chain_contradictory, name_of(chain, all[i].row) + " is there twice");
+      return reject(Rejected::chain_contradictory, name_of(chain, all[i].row) + " appears twice in the chain");
   if (all.size() < rule.contracts_min)
-    return reject(Rejected::chain_incomplete,
-                  "the chain has " + to_string(all.size()) + " contracts, of " + to_string(rule.contracts_min) + " expected");
+    return reject(Rejected::chain_incomplete, "the chain has " + to_string(all.size()) + " contracts, but the rule requires " +
+                                                  to_string(rule.contracts_min));
 
   std::size_t from = 0;
   const Day held = rule.held ? last_day(*rule.held, holidays) : chain.today;
@@ -95,24 +95,25 @@ FutureResolution resolve(const FutureChain& chain, const FutureRule& rule, const
   const std::size_t found =
       rule.roll_by == RollBy::days ? by_days(all, from, chain.today, rule) : by_figure(all, from, rule, tied);
   if (found == all.size() && rule.roll_by != RollBy::days)
-    return reject(Rejected::figure_missing, "no contract that is left has " +
+    return reject(Rejected::figure_missing, "no remaining contract has any " +
                                                 string(rule.roll_by == RollBy::volume ? "volume" : "open interest"));
   if (found == all.size())
     return reject(Rejected::expiry_not_found,
-                  "no contract that is left lasts longer than " + to_string(rule.roll_days) + " days");
+                  "no remaining contract expires more than " + to_string(rule.roll_days) + " days from now");
   if (tied && rule.ties == Ties::reject)
-    return reject(Rejected::ambiguous, "another contract has as much as " + name_of(chain, all[found].row));
+    return reject(Rejected::ambiguous, "another contract is tied with " + name_of(chain, all[found].row));
   if (rule.behind >= static_cast<std::int64_t>(all.size() - found))
     return reject(Rejected::rank_not_listed,
-                  "no contract is " + to_string(rule.behind) + " behind " + name_of(chain, all[found].row));
+                  "the chain has no contract " + to_string(rule.behind) + " expiries after " + name_of(chain, all[found].row));
 
   const ConsideredFuture& item = all[found + static_cast<std::size_t>(rule.behind)];
   const string name = name_of(chain, item.row);
   if (!item.failed.empty())
-    return reject(item.failed.front(), "of " + name + ", " + reason_of(item.failed.front(), item.row, rule));
+    return reject(item.failed.front(), "for " + name + ", " + reason_of(item.failed.front(), item.row, rule));
   out.chosen = item;
-  out.reason = name + " by " + roll_text(rule) + (rule.behind > 0 ? ", " + to_string(rule.behind) + " behind" : "") + ", " +
-               to_string(item.row.expiry - chain.today) + " days ahead";
+  out.reason = name + " selected by " + roll_text(rule) +
+               (rule.behind > 0 ? ", " + to_string(rule.behind) + " expiries further out" : "") + ", " +
+               to_string(item.row.expiry - chain.today) + " days to expiry";
   return out;
 }
 
@@ -124,7 +125,7 @@ void read_roll(std::string_view text, FutureRule& rule) {
     const std::string_view digits = text.starts_with("days:") ? text.substr(5) : "";
     const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), rule.roll_days);
     if (error != std::errc() || end != digits.data() + digits.size() || rule.roll_days < 0)
-      throw std::invalid_argument("'" + string(text) + "' is none of days:N, volume and open-interest");
+      throw std::invalid_argument("'" + string(text) + "' is not a valid roll rule. Use days:N, volume or open-interest");
     rule.roll_by = RollBy::days;
   }
 }

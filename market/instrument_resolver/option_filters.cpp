@@ -25,7 +25,7 @@ bool is_below(const std::optional<Quantity>& figure, const std::optional<Quantit
 std::string text_of(const std::optional<Price>& price) { return price ? price->text() : "none"; }
 
 std::string below(const char* what, const std::optional<Quantity>& figure, const std::optional<Quantity>& limit) {
-  return std::string(what) + " is " + (figure ? figure->text() : "not known") + ", below " + limit->text();
+  return std::string(what) + " is " + (figure ? figure->text() : "unknown") + ", below the minimum of " + limit->text();
 }
 
 }  // namespace
@@ -48,14 +48,14 @@ std::vector<Rejected> failed_filters(const OptionRow& row, const Liquidity& rule
 
 std::string reason_of(Rejected failed, const OptionRow& row, const Liquidity& rule, Time at) {
   switch (failed) {
-    case quote_missing: return "no quote of today is known";
+    case quote_missing: return "there is no quote for today";
     case quote_stale:
-      return "the last quote is " + std::to_string((at - *row.quoted_at) / ns_per_ms) + " ms old, of " +
-             std::to_string(*rule.quote_age_ms_max) + " allowed";
-    case not_two_sided: return "bid " + text_of(row.bid) + ", ask " + text_of(row.ask) + " is no two-sided quote";
+      return "the last quote is " + std::to_string((at - *row.quoted_at) / ns_per_ms) + " ms old (limit " +
+             std::to_string(*rule.quote_age_ms_max) + " ms)";
+    case not_two_sided: return "the quote is not a valid two-sided quote: bid " + text_of(row.bid) + ", ask " + text_of(row.ask);
     case spread_too_wide:
-      return "ask " + text_of(row.ask) + " less bid " + text_of(row.bid) + " is more than " + rule.spread_max->text() +
-             " of their middle";
+      return "the spread between ask " + text_of(row.ask) + " and bid " + text_of(row.bid) + " exceeds " +
+             rule.spread_max->text() + " of the mid price";
     case open_interest_too_low: return below("open interest", row.open_interest, rule.open_interest_min);
     case volume_too_low: return below("volume", row.volume, rule.volume_min);
     default: return std::string(id_of(failed));

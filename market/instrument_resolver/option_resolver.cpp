@@ -35,36 +35,37 @@ bool is_negative(const std::optional<D>& limit) {
 string invalid(const OptionRule& rule) {
   const Liquidity& liquidity = rule.liquidity;
   if (const auto* by = std::get_if<ByStrike>(&rule.choice)) {
-    if (by->strike <= Price{}) return "the strike is not above zero";
-    if (is_negative(by->distance_max)) return "the distance allowed from the strike is negative";
+    if (by->strike <= Price{}) return "the strike must be positive";
+    if (is_negative(by->distance_max)) return "the maximum distance from the strike must not be negative";
   }
   if (const auto* by = std::get_if<ByDelta>(&rule.choice)) {
-    if (by->delta <= Ratio{} || by->delta > Ratio::whole(1)) return "delta " + by->delta.text() + " is not above 0 and at most 1";
-    if (is_negative(by->distance_max)) return "the distance allowed from the delta is negative";
+    if (by->delta <= Ratio{} || by->delta > Ratio::whole(1))
+      return "delta " + by->delta.text() + " must be above 0 and at most 1";
+    if (is_negative(by->distance_max)) return "the maximum distance from the delta must not be negative";
   }
-  if (rule.expiry.days_min < 0 || rule.expiry.roll_days.value_or(0) < 0) return "a number of days is negative";
-  if (is_negative(liquidity.spread_max)) return "the spread allowed is negative";
-  if (is_negative(liquidity.open_interest_min)) return "the open interest asked for is negative";
-  if (is_negative(liquidity.volume_min)) return "the volume asked for is negative";
-  if (liquidity.quote_age_ms_max.value_or(0) < 0 || rule.underlying_age_ms_max < 0) return "an age allowed is negative";
+  if (rule.expiry.days_min < 0 || rule.expiry.roll_days.value_or(0) < 0) return "the number of days must not be negative";
+  if (is_negative(liquidity.spread_max)) return "the maximum spread must not be negative";
+  if (is_negative(liquidity.open_interest_min)) return "the minimum open interest must not be negative";
+  if (is_negative(liquidity.volume_min)) return "the minimum volume must not be negative";
+  if (liquidity.quote_age_ms_max.value_or(0) < 0 || rule.underlying_age_ms_max < 0) return "the maximum age must not be negative";
   for (const Ratio share : {rule.completeness.quoted_min, rule.completeness.greeks_min})
-    if (share < Ratio{} || share > Ratio::whole(1)) return "the share " + share.text() + " is not from 0 to 1";
+    if (share < Ratio{} || share > Ratio::whole(1)) return "the fraction " + share.text() + " must be between 0 and 1";
   return "";
 }
 
 string look_ahead(const OptionChain& chain, const Rows& rows) {
-  if (chain.underlying_price && chain.underlying_at > chain.at) return "the underlying's price is later than the snapshot";
+  if (chain.underlying_price && chain.underlying_at > chain.at) return "the underlying price is newer than the snapshot";
   for (const OptionRow& row : rows)
-    if (row.quoted_at && *row.quoted_at > chain.at) return "the quote of " + name_of(chain, row) + " is later than the snapshot";
+    if (row.quoted_at && *row.quoted_at > chain.at) return "the quote for " + name_of(chain, row) + " is newer than the snapshot";
   return "";
 }
 
 string contradiction(const OptionChain& chain, const Rows& rows) {
   for (std::size_t i = 0; i < rows.size(); ++i) {
-    if (rows[i].strike <= Price{}) return name_of(chain, rows[i]) + " has a strike that is not above zero";
+    if (rows[i].strike <= Price{}) return name_of(chain, rows[i]) + " has a strike that is not positive";
     if (rows[i].greeks.delta && (*rows[i].greeks.delta > Ratio::whole(1) || *rows[i].greeks.delta < Ratio::whole(-1)))
-      return name_of(chain, rows[i]) + " has the delta " + rows[i].greeks.delta->text();
-    if (i > 0 && contract_of(rows[i]) == contract_of(rows[i - 1])) return name_of(chain, rows[i]) + " is there twice";
+      return name_of(chain, rows[i]) + " has an out-of-range delta of " + rows[i].greeks.delta->text();
+    if (i > 0 && contract_of(rows[i]) == contract_of(rows[i - 1])) return name_of(chain, rows[i]) + " appears twice in the chain";
   }
   return "";
 }
@@ -75,12 +76,13 @@ bool is_share(std::size_t part, std::size_t whole, Ratio share_min) {
 
 string incomplete(const OptionEvidence& seen, const Completeness& rule) {
   if (seen.contracts < rule.contracts_min)
-    return "the chain has " + to_string(seen.contracts) + " contracts, of " + to_string(rule.contracts_min) + " expected";
+    return "the chain has " + to_string(seen.contracts) + " contracts, but the rule requires " + to_string(rule.contracts_min);
   if (seen.expiries.size() < rule.expiries_min)
-    return "the chain has " + to_string(seen.expiries.size()) + " expiries, of " + to_string(rule.expiries_min) + " expected";
+    return "the chain has " + to_string(seen.expiries.size()) + " expiries, but the rule requires " +
+           to_string(rule.expiries_min);
   if (!is_share(seen.quoted, seen.contracts, rule.quoted_min))
-    return "of " + to_string(seen.contracts) + " contracts " + to_string(seen.quoted) +
-           " were quoted today, less than the share " + rule.quoted_min.text();
+    return "the chain has " + to_string(seen.contracts) + " contracts and only " + to_string(seen.quoted) +
+           " were quoted today, below the required fraction of " + rule.quoted_min.text();
   return "";
 }
 
@@ -156,11 +158,11 @@ class Resolving {
     if (string why = invalid(rule_); !why.empty()) return reject(Rejected::rule_invalid, why);
     if (string why = look_ahead(chain_, rows_); !why.empty()) return reject(Rejected::looks_ahead, why);
     if (chain_.underlying_price.value_or(Price{}) <= Price{})
-      return reject(Rejected::underlying_missing, "no price of " + std::string(chain_.underlying.text()) + " is known");
+      return reject(Rejected::underlying_missing, "no price is available for " + std::string(chain_.underlying.text()));
     if (is_older(chain_.underlying_at, chain_.at, rule_.underlying_age_ms_max))
       return reject(Rejected::underlying_stale, "the price of " + std::string(chain_.underlying.text()) + " is " +
-                                                    to_string((chain_.at - chain_.underlying_at) / ns_per_ms) + " ms old, of " +
-                                                    to_string(rule_.underlying_age_ms_max) + " allowed");
+                                                    to_string((chain_.at - chain_.underlying_at) / ns_per_ms) +
+                                                    " ms old (limit " + to_string(rule_.underlying_age_ms_max) + " ms)");
     if (string why = contradiction(chain_, rows_); !why.empty()) return reject(Rejected::chain_contradictory, why);
     if (string why = incomplete(seen(), rule_.completeness); !why.empty()) return reject(Rejected::chain_incomplete, why);
     return true;
@@ -173,7 +175,7 @@ class Resolving {
         consider(expiry);
         return true;
       }
-    return reject(Rejected::expiry_not_found, "none of the " + to_string(seen().expiries.size()) + " expiries is meant by " +
+    return reject(Rejected::expiry_not_found, "none of the " + to_string(seen().expiries.size()) + " expiries matches " +
                                                   text_of(rule_.expiry));
   }
 
@@ -191,15 +193,15 @@ class Resolving {
 
   void choose(const ByRank& by) {
     if (money_.tied && rule_.ties == Ties::reject) {
-      reject(Rejected::ambiguous, "two strikes of " + date_text(*seen().expiry) + " are equally near to " +
-                                      chain_.underlying_price->text() + ", so no rank is certain");
+      reject(Rejected::ambiguous, "the rank is ambiguous: two strikes expiring " + date_text(*seen().expiry) +
+                                      " are equally close to " + chain_.underlying_price->text());
       return;
     }
     const Considered* const first = at_rank(by.rank);
     if (!first) {
       reject(Rejected::rank_not_listed, date_text(*seen().expiry) + " lists no " + side_of(rule_.right) + " at " +
-                                            text_of(ByRank{by.rank, false}) + ", at the money being " +
-                                            seen().at_the_money->text());
+                                            text_of(ByRank{by.rank, false}) + " (the at-the-money strike is " +
+                                            seen().at_the_money->text() + ")");
       return;
     }
     if (!by.or_farther) return judge(*first);
@@ -212,7 +214,7 @@ class Resolving {
       if (here) ++tried;
     }
     reject(Rejected::none_passes, "none of the " + to_string(tried) + " contracts at " + text_of(ByRank{by.rank, false}) +
-                                      " or farther passes; of the first, " + name_of(chain_, first->row) + ", " +
+                                      " or further out passes the filters. For the first, " + name_of(chain_, first->row) + ", " +
                                       reason_of(first->failed.front(), first->row, rule_.liquidity, chain_.at));
   }
 
@@ -237,8 +239,8 @@ class Resolving {
     const Ratio share_min = rule_.completeness.greeks_min;
     if (known.empty() || !is_share(known.size(), seen().considered.size(), share_min)) {
       reject(Rejected::greeks_missing, to_string(known.size()) + " of the " + to_string(seen().considered.size()) + " " +
-                                           side_of(rule_.right) + "s of " + date_text(*seen().expiry) + " have a delta" +
-                                           (known.empty() ? "" : ", less than the share " + share_min.text()));
+                                           side_of(rule_.right) + "s expiring " + date_text(*seen().expiry) + " have a delta" +
+                                           (known.empty() ? "" : ", below the required fraction of " + share_min.text()));
       return;
     }
     bool tied = false;
@@ -260,23 +262,24 @@ class Resolving {
   }
   void ambiguous(const string& asked) {
     reject(Rejected::ambiguous,
-           "two " + side_of(rule_.right) + "s of " + date_text(*seen().expiry) + " are equally near to " + asked);
+           "two " + side_of(rule_.right) + "s expiring " + date_text(*seen().expiry) + " are equally close to " + asked);
   }
   void too_far(const Considered& best, const string& distance, const string& allowed, const string& asked) {
-    reject(Rejected::too_far, name_of(chain_, best.row) + ", the nearest to " + asked + ", is " + distance + " away, of " +
-                                  allowed + " allowed");
+    reject(Rejected::too_far,
+           name_of(chain_, best.row) + " is the closest to " + asked + " but is " + distance + " away (limit " + allowed + ")");
   }
 
   // What was chosen must pass.
   void judge(const Considered& item) {
     if (!item.failed.empty()) {
       const Rejected first = item.failed.front();
-      reject(first, "of " + name_of(chain_, item.row) + ", " + reason_of(first, item.row, rule_.liquidity, chain_.at));
+      reject(first, "for " + name_of(chain_, item.row) + ", " + reason_of(first, item.row, rule_.liquidity, chain_.at));
       return;
     }
     out_.chosen = item;
     out_.reason = name_of(chain_, item.row) + " is at " + text_of(ByRank{item.rank, false}) + ", " +
-                  to_string(item.row.expiry - chain_.today) + " days ahead, at the money being " + seen().at_the_money->text();
+                  to_string(item.row.expiry - chain_.today) + " days to expiry, at-the-money strike " +
+                  seen().at_the_money->text();
   }
 
   const OptionChain& chain_;
@@ -295,7 +298,8 @@ OptionResolution resolve(const OptionChain& chain, const OptionRule& rule, const
 
 ByRank rank_of(std::string_view text) {
   const auto refuse = [&] {
-    throw std::invalid_argument("'" + string(text) + "' is none of atm, otm:N and itm:N, with or without a '+' at its end");
+    throw std::invalid_argument("'" + string(text) +
+                                "' is not a valid rank. Use atm, otm:N or itm:N, optionally followed by '+'");
   };
   ByRank by;
   std::string_view rest = text;

@@ -8,30 +8,32 @@ namespace {
 using enum Rejected;
 
 constexpr auto table = std::to_array<RejectionRule>({
-    {rule_invalid, "RULE_INVALID", "A term of the rule makes no sense, such as a delta above 1. The reason names it."},
-    {looks_ahead, "LOOKS_AHEAD", "A quote or the underlying's price is later than the snapshot."},
-    {underlying_missing, "UNDERLYING_MISSING", "The underlying has no price above zero."},
-    {underlying_stale, "UNDERLYING_STALE", "The underlying's price is older than the rule's `underlying_age_ms_max`."},
+    {rule_invalid, "RULE_INVALID", "The rule has an invalid setting, such as a delta above 1. The reason names the setting."},
+    {looks_ahead, "LOOKS_AHEAD", "A quote or the underlying price is newer than the snapshot (look-ahead)."},
+    {underlying_missing, "UNDERLYING_MISSING", "The underlying has no positive price."},
+    {underlying_stale, "UNDERLYING_STALE", "The underlying price is older than the rule's `underlying_age_ms_max`."},
     {chain_contradictory, "CHAIN_CONTRADICTORY",
-     "A contract is there twice, a strike is not above zero, or a delta is beyond 1."},
+     "A contract is listed twice, a strike is not positive, or a delta is outside -1 to 1."},
     {chain_incomplete, "CHAIN_INCOMPLETE",
-     "Fewer contracts, expiries or quoted contracts than the rule's completeness asks for; what has expired does not count."},
-    {expiry_not_found, "EXPIRY_NOT_FOUND", "No expiry of the chain is one that the rule means."},
-    {figure_missing, "FIGURE_MISSING", "The chain rolls by volume or open interest, and no contract that is left has any."},
+     "The chain has fewer contracts, expiries or quoted contracts than the rule requires. Expired contracts are not counted."},
+    {expiry_not_found, "EXPIRY_NOT_FOUND", "No expiry in the chain matches the rule."},
+    {figure_missing, "FIGURE_MISSING", "The rule rolls by volume or open interest, and no remaining contract has any."},
     {greeks_missing, "GREEKS_MISSING",
-     "The rule chooses by delta, and fewer contracts of the expiry and right have one than its completeness asks for."},
-    {ambiguous, "AMBIGUOUS", "Two contracts are equally near, and the rule says that ties are to be rejected."},
-    {rank_not_listed, "RANK_NOT_LISTED", "The chosen expiry lists no contract of this right at the rank or strike."},
-    {too_far, "TOO_FAR", "The nearest contract is farther from what was asked than the rule allows."},
-    {quote_missing, "QUOTE_MISSING", "The contract was not quoted today before the snapshot."},
+     "The rule selects by delta, and too few contracts of that expiry and type (call or put) have a delta."},
+    {ambiguous, "AMBIGUOUS", "Two contracts match equally well, and the rule rejects ties."},
+    {rank_not_listed, "RANK_NOT_LISTED",
+     "The selected expiry has no contract of that type (call or put) at the requested rank or strike."},
+    {too_far, "TOO_FAR", "The closest contract is further from the requested strike or delta than the rule allows."},
+    {quote_missing, "QUOTE_MISSING", "The contract has no quote from today before the snapshot."},
     {quote_stale, "QUOTE_STALE", "The contract's last quote is older than the rule's `quote_age_ms_max`."},
-    {not_two_sided, "NOT_TWO_SIDED", "The last quote lacks a side, has no bid above zero, or its ask is below its bid."},
-    {spread_too_wide, "SPREAD_TOO_WIDE", "Ask less bid, as a share of their middle, is above the rule's `spread_max`."},
-    {price_missing, "PRICE_MISSING", "The future has no price above zero."},
+    {not_two_sided, "NOT_TWO_SIDED", "The last quote is missing a side, has no positive bid, or is crossed (ask below bid)."},
+    {spread_too_wide, "SPREAD_TOO_WIDE", "The bid-ask spread, as a fraction of the mid price, exceeds the rule's `spread_max`."},
+    {price_missing, "PRICE_MISSING", "The future has no positive price."},
     {open_interest_too_low, "OPEN_INTEREST_TOO_LOW",
-     "Open interest is below the rule's `open_interest_min`; missing counts as none."},
-    {volume_too_low, "VOLUME_TOO_LOW", "Volume is below the rule's `volume_min`; missing counts as none."},
-    {none_passes, "NONE_PASSES", "The rule takes the first contract at the rank or farther that passes, and none does."},
+     "Open interest is below the rule's `open_interest_min`. A missing value counts as zero."},
+    {volume_too_low, "VOLUME_TOO_LOW", "Volume is below the rule's `volume_min`. A missing value counts as zero."},
+    {none_passes, "NONE_PASSES",
+     "The rule accepts the first contract at or beyond the rank that passes the filters, and none passes."},
 });
 
 constexpr bool in_order() {
@@ -50,10 +52,10 @@ std::string_view id_of(Rejected rejected) { return table[static_cast<std::size_t
 std::string rules_page() {
   std::string page =
       "# Instrument resolver rules\n\n"
-      "Every reason for which the [resolver](instrument-resolver.md) names no instrument. The table is the one in\n"
-      "`market/instrument_resolver/rules.cpp`; a test compares this page with it. They are asked in this order; the first that\n"
-      "is broken is the answer.\n\n"
-      "| # | rule | no instrument, because |\n|---|---|---|\n";
+      "This page lists every reason why the [resolver](instrument-resolver.md) can fail to select an instrument. The rules are\n"
+      "evaluated in this order, and the first one that fails is reported. The page is generated from\n"
+      "`market/instrument_resolver/rules.cpp`.\n\n"
+      "| # | Rule | Reason |\n|---|---|---|\n";
   for (std::size_t i = 0; i < table.size(); ++i)
     page += "| " + std::to_string(i + 1) + " | `" + std::string(table[i].id) + "` | " + std::string(table[i].meaning) + " |\n";
   return page;

@@ -8,12 +8,12 @@ namespace {
 void check_terms(const Rollup& total, const Trade& trade) {
   if (total.trades == 0) return;
   if (trade.currency != total.currency)
-    throw TradeRefused(TradeRefusal::currency_changed,
-                       trade.key.symbol + " was traded in " + total.currency + ", not in " + trade.currency);
+    throw TradeRefused(TradeRefusal::currency_changed, trade.key.symbol + " was previously traded in " + total.currency +
+                                                           ", but this trade is in " + trade.currency);
   if (trade.multiplier != total.multiplier)
-    throw TradeRefused(TradeRefusal::multiplier_changed,
-                       trade.key.symbol + " was traded with the multiplier " + std::to_string(total.multiplier) + ", not " +
-                           std::to_string(trade.multiplier));
+    throw TradeRefused(TradeRefusal::multiplier_changed, trade.key.symbol + " was previously traded with multiplier " +
+                                                             std::to_string(total.multiplier) + ", but this trade has " +
+                                                             std::to_string(trade.multiplier));
 }
 
 void count(Rollup& total, Money realized) {
@@ -97,7 +97,7 @@ std::optional<Booked> TradeBooks::book(const Trade& trade) {
   switch (named.seen.see(trade.order, trade.fill, {quantity, trade.price.value, trade.fee.value, trade.at})) {
     case FillMemory::Seen::again: return std::nullopt;
     case FillMemory::Seen::changed:
-      throw TradeRefused(TradeRefusal::fill_changed, "fill '" + trade.fill + "' was booked with other content");
+      throw TradeRefused(TradeRefusal::fill_changed, "fill '" + trade.fill + "' was already booked with different values");
     case FillMemory::Seen::first: break;
   }
   return std::move(named.book.book(trade, ++trades_));
