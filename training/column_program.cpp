@@ -21,7 +21,7 @@ class ShownBars {
   explicit ShownBars(std::span<const AnchorBar> bars)
       : name_((std::filesystem::temp_directory_path() / "tally-bars-XXXXXX").string()) {
     const int file = ::mkstemp(name_.data());
-    if (file < 0) throw ColumnError("no temporary file can be made in " + std::filesystem::temp_directory_path().string());
+    if (file < 0) throw ColumnError("cannot create a temporary file in " + std::filesystem::temp_directory_path().string());
     ::close(file);
     std::ofstream out(name_);
     out << "closed_at,open,high,low,close,volume\n";
@@ -44,11 +44,12 @@ class ShownBars {
 
 std::string output_of(const std::string& command, const std::string& input) {
   FILE* const pipe = ::popen(("{ " + command + "\n} < '" + input + "'").c_str(), "re");
-  if (!pipe) throw ColumnError("'" + command + "' cannot be started");
+  if (!pipe) throw ColumnError("'" + command + "' could not be started");
   std::string text;
   char piece[65'536];
   for (std::size_t read = 0; (read = std::fread(piece, 1, sizeof piece, pipe)) > 0;) text.append(piece, read);
-  if (const int status = ::pclose(pipe); status != 0) throw ColumnError("'" + command + "' failed");
+  if (const int status = ::pclose(pipe); status != 0)
+    throw ColumnError("'" + command + "' failed. Run the command on its own to see why");
   return text;
 }
 
@@ -57,7 +58,7 @@ double value_of(std::string_view text, const std::string& where) {
   double value = 0;
   const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), value);
   if (code != std::errc() || end != text.data() + text.size())
-    throw ColumnError(where + "'" + std::string(text) + "' is no number");
+    throw ColumnError(where + "'" + std::string(text) + "' is not a number");
   return value;
 }
 
@@ -76,18 +77,18 @@ std::vector<Known> run_column_program(const std::string& command, std::span<cons
     const std::string where = "'" + command + "', line " + std::to_string(++number) + ": ";
     if (number == 1) {
       if (line != "known_at,value")
-        throw ColumnError(where + "the header must be known_at,value: when a value was known, and the value");
+        throw ColumnError(where + "the header must be known_at,value (the time at which the value became known, and the value)");
       continue;
     }
     const std::size_t comma = line.find(',');
-    if (comma == std::string_view::npos) throw ColumnError(where + "a time and a value are expected");
+    if (comma == std::string_view::npos) throw ColumnError(where + "expected a time and a value, separated by a comma");
     try {
       known.push_back({time_of_iso(line.substr(0, comma)).ns, value_of(line.substr(comma + 1), where)});
     } catch (const TimeError& error) {
       throw ColumnError(where + error.what());
     }
     if (known.size() > 1 && known[known.size() - 2].known_at > known.back().known_at)
-      throw ColumnError(where + "it is earlier than the line before");
+      throw ColumnError(where + "known_at is earlier than on the previous line. Sort the output by time");
   }
   return known;
 }

@@ -25,7 +25,7 @@ std::string per_cent(Ratio ratio) {
 }
 
 Table folds_of(const ModelFacts& facts) {
-  Table table({{"TESTED FROM"}, {"UNTIL"}, {"TRAINED ON", true}, {"TESTED ON", true}, {"YES", true}, {"SCORE", true}});
+  Table table({{"TEST FROM"}, {"UNTIL"}, {"TRAIN SAMPLES", true}, {"TEST SAMPLES", true}, {"POSITIVE", true}, {"AUC", true}});
   for (const advice::Fold& fold : facts.folds)
     table.row({minute_of(fold.from), minute_of(fold.until), std::to_string(fold.trained_rows), std::to_string(fold.rows),
                per_cent(fold.base_rate), score(fold.auc)});
@@ -33,7 +33,7 @@ Table folds_of(const ModelFacts& facts) {
 }
 
 Table reliability_of(const ModelFacts& facts) {
-  Table table({{"CONFIDENCE"}, {"QUESTIONS", true}, {"SAID", true}, {"CAME", true}});
+  Table table({{"CONFIDENCE"}, {"SAMPLES", true}, {"PREDICTED", true}, {"OBSERVED", true}});
   for (std::size_t i = 0; i < facts.reliability.size(); ++i) {
     const advice::Reliability& tenth = facts.reliability[i];
     if (tenth.rows == 0) continue;
@@ -44,7 +44,7 @@ Table reliability_of(const ModelFacts& facts) {
 }
 
 Table worth_of(const ModelFacts& facts) {
-  Table table({{"FEATURE"}, {"SCORE LOST WITHOUT IT", true}});
+  Table table({{"FEATURE"}, {"AUC LOST WHEN SHUFFLED", true}});
   for (const advice::FeatureImportance& feature : facts.worth) table.row({feature.feature, score(feature.auc_lost)});
   return table;
 }
@@ -52,17 +52,18 @@ Table worth_of(const ModelFacts& facts) {
 }  // namespace
 
 void print_report(std::ostream& out, const ModelFacts& facts, bool bold) {
-  out << facts.why << "\n\n"
-      << facts.label << (facts.strategy.empty() ? "" : " of " + facts.strategy) << ", " << facts.rows << " questions, "
-      << per_cent(facts.base_rate) << " yes; bars from " << minute_of(facts.from) << " to " << minute_of(facts.until) << "; "
-      << facts.trainer << ", seed " << facts.seed << "; attempt " << facts.attempts << " on these bars\n";
+  out << advice::verdict_text(facts) << "\n\n"
+      << facts.label << (facts.strategy.empty() ? "" : " for strategy " + facts.strategy) << ", " << facts.rows << " samples, "
+      << per_cent(facts.base_rate) << " positive\nBars from " << minute_of(facts.from) << " to " << minute_of(facts.until) << ", "
+      << facts.trainer << ", seed " << facts.seed << ", attempt " << facts.attempts << " on these bars\n";
   if (facts.folds.empty()) return;
   out << '\n';
   folds_of(facts).print(out, bold);
-  out << "All tests: " << score(facts.auc) << "; luck is as good in " << per_cent(facts.chance) << " of cases.\n";
+  out << "Out-of-sample AUC: " << score(facts.auc) << ". Random predictions score at least as well in " << per_cent(facts.chance)
+      << " of cases.\n";
   if (facts.auc_shuffled)
-    out << "Tested on questions picked at random, which overlap those it was trained on, it would score "
-        << score(*facts.auc_shuffled) << ": no such figure is to be believed.\n";
+    out << "With randomly shuffled folds the AUC would be " << score(*facts.auc_shuffled)
+        << ". Those folds overlap the training data, so do not rely on that figure.\n";
   out << '\n';
   reliability_of(facts).print(out, bold);
   out << '\n';

@@ -236,6 +236,7 @@ class Training {
     return out;
   }
 
+  // Stored in the model file, so the wording affects the model's hash. Reports show advice::verdict_text instead.
   std::string sentence(Verdict verdict, const Judged& judged) const {
     const std::string score = "the score is " + shown(judged.auc) + ", where 0.5 is luck";
     const std::string of_attempts =

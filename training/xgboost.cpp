@@ -56,10 +56,12 @@ XgBoost::XgBoost() : call_(std::make_unique<Functions>()) {
   ::setenv("OMP_WAIT_POLICY", "passive", 0);  // else its idle threads spin beside everything else
   for (const char* name : names)
     if (!library_) library_ = ::dlopen(name, RTLD_NOW | RTLD_LOCAL);
-  if (!library_) throw TrainerError("training needs XGBoost, which is not installed here: apt-get install libxgboost-dev");
+  if (!library_)
+    throw TrainerError("training needs XGBoost, which is not installed. Install it with `apt-get install libxgboost-dev`");
   const auto find = [this](const char* name, auto& function) {
     void* found = ::dlsym(library_, name);
-    if (!found) throw TrainerError(std::string("this XGBoost is too old: it has no ") + name);
+    if (!found)
+      throw TrainerError(std::string("the installed XGBoost is too old. Upgrade it to a version that provides ") + name);
     function = reinterpret_cast<std::remove_reference_t<decltype(function)>>(found);
   };
   find("XGBGetLastError", call_->last_error);

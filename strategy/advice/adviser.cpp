@@ -29,11 +29,13 @@ std::optional<Ratio> Adviser::take(std::int64_t closed_at, const indicators::Bar
 
 std::optional<std::string> Adviser::doubt() const {
   if (score_ && score_->worse_than_base_rate())
-    return "worse than no model: over the last " + std::to_string(LiveScore::answers_max) + " answers its log loss is " +
-           figure(score_->loss()) + ", that of always saying the base rate " + figure(score_->loss_of_base_rate());
+    return "the model performs worse than the base rate: over the last " + std::to_string(LiveScore::answers_max) +
+           " predictions its log loss is " + figure(score_->loss()) + ", compared with a base-rate log loss of " +
+           figure(score_->loss_of_base_rate());
   if (const auto feature = drift_.drifted())
-    return "the market is another than in training: over the last five days '" + model_->features()->names()[*feature] +
-           "' has drifted (PSI " + figure(drift_.psi()[*feature]) + ", more than " + figure(Drift::psi_max) + ")";
+    return "the market differs from the training data: over the last five days feature '" +
+           model_->features()->names()[*feature] + "' has drifted (PSI " + figure(drift_.psi()[*feature]) + ", limit " +
+           figure(Drift::psi_max) + ")";
   return std::nullopt;
 }
 
@@ -48,11 +50,12 @@ std::string Adviser::checkpoint() const {
 void Adviser::resume(std::string_view bytes) {
   const std::string own = std::string(model_->hash().text()) + ' ';
   const std::size_t line = bytes.find('\n');
-  if (!bytes.starts_with(own) || line == std::string_view::npos) throw indicators::StateError("a state of another model");
+  if (!bytes.starts_with(own) || line == std::string_view::npos)
+    throw indicators::StateError("the saved state belongs to a different model");
   std::size_t size = 0;
   std::from_chars(bytes.data() + own.size(), bytes.data() + line, size);
   const std::string_view rest = bytes.substr(line + 1);
-  if (size > rest.size()) throw indicators::StateError("the state of a model ends too early");
+  if (size > rest.size()) throw indicators::StateError("the saved model state is truncated");
   indicators::StateReader state(rest.substr(0, size));
   if (score_) state(*score_);
   state(drift_);

@@ -38,7 +38,7 @@ class Drift {
     visit(days, values);
     if constexpr (Visitor::reads) {
       if (days > days_max || (values != 0 && values != self.tenths_.size()))
-        throw indicators::StateError("no state of these features' drift");
+        throw indicators::StateError("the saved drift state does not match these features");
       self.days_.assign(days, Day{0, 0, std::vector<Counts>(self.tenths_.size())});
       self.psi_.resize(values);
     }

@@ -41,9 +41,9 @@ class Check {
  public:
   void name(const std::string& place, const std::string& text) {
     if (!is_name(text))
-      wrong({place, 0, "'" + text + "' is no name: letters, digits and '_', a letter first", {}});
+      wrong({place, 0, "'" + text + "' is not a valid name. Use letters, digits and '_', starting with a letter", {}});
     else if (!names_.insert(text).second)
-      wrong({place, 0, "'" + text + "' is a feature already", {}});
+      wrong({place, 0, "'" + text + "' is already defined as a feature", {}});
   }
   // Each once: what is wrong beside the expressions is wrong of every one.
   void wrong(Mistake mistake) {
@@ -63,7 +63,7 @@ strategy::ProgramPtr compiled(const FeatureDefinition& definition, const Feature
   try {
     strategy::ProgramPtr program = strategy::compile(strategy_of(definition, feature.expression));
     if (program->advices.empty()) return program;
-    check.wrong({"values." + feature.name, 0, "a feature cannot read what models advise", {}});
+    check.wrong({"values." + feature.name, 0, "a feature cannot use the output of a model", {}});
   } catch (const Mistakes& mistakes) {
     for (Mistake mistake : mistakes.found) {
       if (mistake.place.starts_with("rules.")) mistake.place = "values." + feature.name;
@@ -113,7 +113,7 @@ std::vector<std::string> FeatureSet::indicators() const {
 FeatureSetPtr FeatureSet::compile(FeatureDefinition definition) {
   const auto set = std::make_shared<FeatureSet>();
   Check check;
-  if (!is_name(definition.features)) check.wrong({"features", 0, "a set of features needs a name", {}});
+  if (!is_name(definition.features)) check.wrong({"features", 0, "the feature set needs a name", {}});
   for (const Feature& feature : definition.values) {
     check.name("values." + feature.name, feature.name);
     set->names_.push_back(feature.name);
@@ -123,8 +123,9 @@ FeatureSetPtr FeatureSet::compile(FeatureDefinition definition) {
     check.name("columns[" + std::to_string(i) + ']', definition.columns[i]);
     set->names_.push_back(definition.columns[i]);
   }
-  if (definition.values.empty()) check.wrong({"values", 0, "a set of features needs at least one value", {}});
-  if (set->names_.size() > features_max) check.wrong({"values", 0, "no more than " + std::to_string(features_max), {}});
+  if (definition.values.empty()) check.wrong({"values", 0, "the feature set needs at least one value", {}});
+  if (set->names_.size() > features_max)
+    check.wrong({"values", 0, "too many features. The maximum is " + std::to_string(features_max), {}});
   check.finish();
 
   set->definition_ = std::move(definition);

@@ -14,8 +14,8 @@ constexpr std::uint64_t asked_max = 1'000'000;
 
 [[noreturn]] void no_label(std::string_view text) {
   throw std::invalid_argument("'" + std::string(text) +
-                              "' is no label: barrier(60m,1.25), a time of at most a day and a width from " +
-                              "0.01 to 100 average true ranges, or trade");
+                              "' is not a valid label. Use trade or barrier(HORIZON,WIDTH), e.g. barrier(60m,1.25). " +
+                              "The horizon is at most one day and the width is 0.01 to 100 average true ranges");
 }
 
 std::string length_text(std::int64_t ns) {
@@ -71,7 +71,7 @@ bool BarrierWatch::ask() {
 }
 
 std::size_t BarrierWatch::bounded(std::uint64_t count) {
-  if (count > asked_max) throw indicators::StateError("more open questions than there can be");
+  if (count > asked_max) throw indicators::StateError("the saved state has too many pending samples");
   return static_cast<std::size_t>(count);
 }
 

@@ -34,7 +34,7 @@ class LiveScore {
     std::uint64_t count = self.answers_.size();
     visit(count);
     if constexpr (Visitor::reads) {
-      if (count > answers_max) throw indicators::StateError("more answers than are looked at");
+      if (count > answers_max) throw indicators::StateError("the saved state has more outcomes than the scoring window allows");
       self.answers_.resize(count);
     }
     for (auto& answer : self.answers_) visit(answer);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/json.hpp>
 #include <cmath>
+#include <cstdio>
 
 #include "strategy/engine/mistake.hpp"
 #include "messages/assert.hpp"
@@ -15,7 +16,7 @@ namespace json = boost::json;
 
 constexpr std::int64_t version = 1;
 
-[[noreturn]] void refuse(const std::string& why) { throw ModelError("no model: " + why); }
+[[noreturn]] void refuse(const std::string& why) { throw ModelError("invalid model file: " + why); }
 
 // ---- writing: floats stand as the doubles of the same value, which are read back exactly
 
@@ -40,18 +41,18 @@ const json::value& part(const json::object& of, std::string_view name) {
 }
 
 const json::array& array_of(const json::value& value, std::string_view what) {
-  if (!value.is_array()) refuse("'" + std::string(what) + "' is no array");
+  if (!value.is_array()) refuse("'" + std::string(what) + "' is not an array");
   return value.get_array();
 }
 
 float float_of(const json::value& value) {
   const double number = value.is_double() ? value.get_double() : value.is_int64() ? static_cast<double>(value.get_int64()) : NAN;
-  if (!std::isfinite(number)) refuse("a number is expected, and another value is there");
+  if (!std::isfinite(number)) refuse("expected a finite number");
   return static_cast<float>(number);
 }
 
 std::int32_t whole_of(const json::value& value) {
-  if (!value.is_int64() || !std::in_range<std::int32_t>(value.get_int64())) refuse("a whole number is expected");
+  if (!value.is_int64() || !std::in_range<std::int32_t>(value.get_int64())) refuse("expected an integer");
   return static_cast<std::int32_t>(value.get_int64());
 }
 
@@ -59,14 +60,14 @@ template <std::size_t Size>
 std::array<float, Size> floats_of(const json::value& value, std::string_view what) {
   const json::array& from = array_of(value, what);
   if (from.size() != Size)
-    refuse("'" + std::string(what) + "' has " + std::to_string(from.size()) + " numbers, not " + std::to_string(Size));
+    refuse("'" + std::string(what) + "' has " + std::to_string(from.size()) + " numbers, expected " + std::to_string(Size));
   std::array<float, Size> out;
   std::transform(from.begin(), from.end(), out.begin(), float_of);
   return out;
 }
 
 Tree tree_of(const json::value& value) {
-  if (!value.is_object()) refuse("a tree is no object");
+  if (!value.is_object()) refuse("a tree is not a JSON object");
   const json::object& from = value.get_object();
   Tree tree;
   for (const json::value& feature : array_of(part(from, "feature"), "feature")) tree.feature.push_back(whole_of(feature));
@@ -78,7 +79,7 @@ Tree tree_of(const json::value& value) {
 json::value parsed(std::string_view bytes) {
   boost::system::error_code wrong;
   json::value value = json::parse(bytes, wrong);
-  if (wrong) refuse("the file is no JSON (" + wrong.message() + ')');
+  if (wrong) refuse("the file is not valid JSON (" + wrong.message() + ')');
   return value;
 }
 
@@ -105,10 +106,10 @@ std::string Model::write(const ModelFacts& facts, const FeatureDefinition& defin
 
 std::shared_ptr<const Model> Model::read(std::string_view bytes, const ModelHash& hash) {
   const json::value file = parsed(bytes);
-  if (!file.is_object() || !file.get_object().contains("tallystick_model")) refuse("the file holds something else");
+  if (!file.is_object() || !file.get_object().contains("tallystick_model")) refuse("the file is not a Tallystick model");
   const json::object& root = file.get_object();
   if (part(root, "tallystick_model") != json::value(version))
-    refuse("another version of the format; this program reads " + std::to_string(version));
+    refuse("unsupported format version. This program reads version " + std::to_string(version));
   const auto model = std::make_shared<Model>();
   model->hash_ = hash;
   FeatureDefinition definition;
@@ -122,14 +123,15 @@ std::shared_ptr<const Model> Model::read(std::string_view bytes, const ModelHash
   } catch (const std::invalid_argument& error) {
     refuse(error.what());
   } catch (const strategy::Mistakes& mistakes) {
-    refuse(std::string("its features are wrong: ") + mistakes.what());
+    refuse(std::string("invalid features: ") + mistakes.what());
   }
   if (part(root, "features_hash") != json::value(model->features_->hash().text()))
-    throw ModelError("its features give other rows in this program than where it was trained: train it again");
+    throw ModelError(
+        "this version computes the model's features differently from the version that trained it. Retrain the model");
   model->steps_ = floats_of<100>(part(root, "steps"), "steps");
-  if (!std::is_sorted(model->steps_.begin(), model->steps_.end())) refuse("'steps' do not rise");
+  if (!std::is_sorted(model->steps_.begin(), model->steps_.end())) refuse("'steps' is not in ascending order");
   for (const json::value& of : array_of(part(root, "tenths"), "tenths")) model->tenths_.push_back(floats_of<9>(of, "tenths"));
-  if (model->tenths_.size() != model->features_->names().size()) refuse("'tenths' are of other features");
+  if (model->tenths_.size() != model->features_->names().size()) refuse("'tenths' does not match the number of features");
   std::vector<Tree> trees;
   for (const json::value& tree : array_of(part(root, "trees"), "trees")) trees.push_back(tree_of(tree));
   model->forest_ = Forest(float_of(part(root, "begin")), trees, model->features_->names().size());
@@ -144,6 +146,33 @@ float Model::margin(std::span<const double> row) const {
 Ratio Model::confidence(std::span<const double> row) const {
   const auto reached = std::upper_bound(steps_.begin(), steps_.end(), margin(row)) - steps_.begin();
   return Ratio::from_units(reached * Ratio::whole(1).units() / 100);
+}
+
+std::string verdict_text(const ModelFacts& facts) {
+  if (facts.why.starts_with("Not judged")) return "Not evaluated: no out-of-sample bars were provided.";
+  if (facts.verdict == Verdict::too_few_bars && facts.folds.empty())
+    return "Too few bars: there are not enough samples to train and test a model. Provide more bars.";
+
+  char auc[32];
+  std::snprintf(auc, sizeof auc, "%.3f", static_cast<double>(facts.auc.units()) / 1e9);
+  std::string score = std::string(" The AUC is ") + auc + " (0.5 is random).";
+  if (facts.attempts > 1) score += " The test allows for " + std::to_string(facts.attempts) + " attempts on these bars.";
+  if (facts.verdict == Verdict::edge) return "Edge found: the model did significantly better than chance out of sample." + score;
+  if (facts.verdict == Verdict::nothing_here)
+    return "No edge: the model did not do significantly better than chance out of sample." + score;
+
+  // These two figures are stored only as part of `why`.
+  const auto figure_after = [&](std::string_view words) {
+    const std::size_t at = facts.why.find(words);
+    if (at == std::string::npos) return std::string();
+    const std::string rest = facts.why.substr(at + words.size());
+    return rest.substr(0, rest.find_first_not_of("0123456789."));
+  };
+  const std::string detectable = figure_after("no edge below "), factor = figure_after("; about ");
+  if (detectable.empty() || factor.empty())
+    return "Too few bars: there are not enough samples to test the model. Provide more bars.";
+  return "Too few bars: the test cannot detect an edge with an AUC below " + detectable + "." + score + " Provide about " +
+         factor + " times as many bars.";
 }
 
 }  // namespace tally::advice

@@ -92,7 +92,7 @@ double value_of(const Kind& kind, const Parameter& parameter, std::string_view t
 
 SpecError::SpecError(std::size_t at, std::string what_is_wrong, std::string better)
     : std::runtime_error("column " + std::to_string(at) + ": " + what_is_wrong +
-                         (better.empty() ? "" : "; did you mean '" + better + "'?")),
+                         (better.empty() ? "" : ". Did you mean '" + better + "'?")),
       column(at),
       problem(std::move(what_is_wrong)),
       suggestion(std::move(better)) {}
@@ -101,11 +101,11 @@ Spec Spec::parse(std::string_view text) {
   Parts parts(text);
   const std::size_t name_column = parts.column();
   const std::string_view name = parts.word();
-  if (name.empty()) throw SpecError(name_column, "the name of an indicator is missing", "ema(30)");
+  if (name.empty()) throw SpecError(name_column, "the indicator name is missing", "ema(30)");
   const Kind* kind = nullptr;
   for (const Kind& known : kinds())
     if (known.name == name) kind = &known;
-  if (!kind) throw SpecError(name_column, "'" + std::string(name) + "' is no indicator", suggestion_for(name));
+  if (!kind) throw SpecError(name_column, "'" + std::string(name) + "' is not a known indicator", suggestion_for(name));
 
   Parameters parameters;
   std::vector<std::size_t> columns;
@@ -114,19 +114,20 @@ Spec Spec::parse(std::string_view text) {
     do {
       const std::size_t column = parts.column();
       if (parameters.size() == kind->parameters.size())
-        throw SpecError(column, kind->shape() + " takes no more than " + std::to_string(parameters.size()) + " numbers", example);
+        throw SpecError(column, kind->shape() + " takes at most " + std::to_string(parameters.size()) + " parameters", example);
       columns.push_back(column);
       parameters.push_back(value_of(*kind, kind->parameters[parameters.size()], parts.word(), column));
     } while (parts.take(','));
-    if (!parts.take(')')) throw SpecError(parts.column(), "',' or ')' expected", example);
+    if (!parts.take(')')) throw SpecError(parts.column(), "expected ',' or ')'", example);
     if (parameters.size() < kind->parameters.size())
-      throw SpecError(parts.column(), kind->shape() + " takes " + std::to_string(kind->parameters.size()) + " numbers, or none",
-                      example);
+      throw SpecError(
+          parts.column(),
+          kind->shape() + " takes " + std::to_string(kind->parameters.size()) + " parameters, or none for the defaults", example);
   }
-  if (!parts.at_end()) throw SpecError(parts.column(), "nothing may follow the indicator", example);
+  if (!parts.at_end()) throw SpecError(parts.column(), "unexpected text after the indicator", example);
   if (parameters.empty()) parameters = standard_of(*kind);
   if (kind->name == "macd" && parameters[0] >= parameters[1])
-    throw SpecError(columns.at(1), "slow of macd must be greater than fast", example);
+    throw SpecError(columns.at(1), "the slow period of macd must be greater than the fast period", example);
   return {*kind, std::move(parameters)};
 }
 

@@ -69,12 +69,13 @@ class StateReader {
   }
   // Throws StateError where bytes are left over.
   void finish() const {
-    if (!rest_.empty()) throw StateError(std::to_string(rest_.size()) + " bytes too many in the state of an indicator");
+    if (!rest_.empty())
+      throw StateError(std::to_string(rest_.size()) + " unexpected bytes at the end of the saved indicator state");
   }
 
  private:
   unsigned char byte() {
-    if (rest_.empty()) throw StateError("the state of an indicator ends too early");
+    if (rest_.empty()) throw StateError("the saved indicator state is truncated");
     const auto first = static_cast<unsigned char>(rest_.front());
     rest_.remove_prefix(1);
     return first;
@@ -90,7 +91,7 @@ class StateReader {
       field = std::bit_cast<double>(number());
     } else if constexpr (std::is_same_v<T, bool>) {
       const unsigned char value = byte();
-      if (value > 1) throw StateError("neither yes nor no in the state of an indicator");
+      if (value > 1) throw StateError("invalid boolean in the saved indicator state");
       field = value == 1;
     } else if constexpr (std::is_same_v<T, __int128>) {
       const std::uint64_t low = number();

@@ -49,7 +49,7 @@ class Window {
   static void fields(Self& self, Visitor& visit) {
     visit(self.next_);
     if constexpr (Visitor::reads)
-      if (self.next_ >= self.cells_.size()) throw StateError("a window of an indicator points beyond its end");
+      if (self.next_ >= self.cells_.size()) throw StateError("invalid window position in the saved indicator state");
     for (auto& cell : self.cells_) visit(cell);
   }
 

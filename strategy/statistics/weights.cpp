@@ -18,11 +18,11 @@ struct Range {
 
 void check(std::span<const Candidate> candidates, const WeightLimits& limits) {
   const double count = static_cast<double>(candidates.size());
-  if (candidates.empty()) throw WeightError("there is nothing to weigh");
+  if (candidates.empty()) throw WeightError("there are no candidates to weight");
   if (!(limits.floor >= 0 && limits.floor <= limits.cap && limits.change >= 0))
-    throw WeightError("a floor must not be below zero or above the cap, nor a change below zero");
-  if (count * limits.floor > 1 + rounding) throw WeightError("the floors alone are more than the whole");
-  if (count * limits.cap < 1 - rounding) throw WeightError("the caps do not reach the whole");
+    throw WeightError("the weight floor must be between zero and the cap, and the maximum change must not be negative");
+  if (count * limits.floor > 1 + rounding) throw WeightError("the weight floors add up to more than 100%");
+  if (count * limits.cap < 1 - rounding) throw WeightError("the weight caps add up to less than 100%");
   for (const Candidate& candidate : candidates)
     if (!std::isfinite(candidate.score) || !std::isfinite(candidate.previous.value_or(0)))
       throw WeightError("a score or a weight is not finite");
