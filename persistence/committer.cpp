@@ -33,7 +33,8 @@ void Committer::pack() {
 
 void Committer::check_room(std::size_t bytes) const {
   if (waiting_bytes_.load() + bytes > limits_.waiting_bytes_max)
-    throw JournalError("more than " + std::to_string(limits_.waiting_bytes_max >> 20) + " MiB wait to be committed");
+    throw JournalError("the journal's write queue is full: more than " + std::to_string(limits_.waiting_bytes_max >> 20) +
+                       " MiB are waiting to be committed");
 }
 
 void Committer::push(ShardLog& shard, GroupWrite write, Commit when) {

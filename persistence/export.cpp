@@ -137,7 +137,7 @@ Line parse_line(std::string_view text) {
   const json::object& object = line.as_object();
   Entry entry =
       object.contains("stored") ? read_entry(bytes_of_hex(line.at("stored").as_string())) : entry_from_json(line.at("entry"));
-  if (crc32c(stored_bytes(entry)) != sum) throw JournalError("the entry is not the one that was exported");
+  if (crc32c(stored_bytes(entry)) != sum) throw JournalError("checksum mismatch: the entry was changed after the export");
   return {Symbol(line.at("entry").at("shard").as_string()), std::make_shared<const Entry>(std::move(entry))};
 }
 
@@ -148,8 +148,9 @@ class ShardImport {
 
   void take(Line line) {
     if (piece_.empty() && read_ == 0) begin(line.shard);
-    if (line.shard != shard_) throw JournalError("a line of another shard");
-    if (line.entry->offset != read_ + 1) throw JournalError("offset " + std::to_string(line.entry->offset) + " does not follow");
+    if (line.shard != shard_) throw JournalError("the line belongs to another shard");
+    if (line.entry->offset != read_ + 1)
+      throw JournalError("offset " + std::to_string(line.entry->offset) + " is out of sequence");
     ++read_;
     report_.events += line.entry->events.size();
     piece_.push_back(std::move(line.entry));
@@ -166,7 +167,9 @@ class ShardImport {
 
  private:
   void begin(Symbol shard) {
-    if (into_.end(shard) > 0) throw JournalError("the journal has entries of " + std::string(shard.text()) + " already");
+    if (into_.end(shard) > 0)
+      throw JournalError("the journal already has entries for shard " + std::string(shard.text()) +
+                         ". Import into an empty data directory");
     shard_ = shard;
   }
 
@@ -224,18 +227,18 @@ void compare_with_list(const fs::path& from, const Journal& into) {
     const boost::json::value said = parse_json_text(read_file(from / list_name));
     for (const auto& [shard, entries] : said.as_object()) list[Symbol(shard)] = entries.to_number<Offset>();
   } catch (const std::exception& error) {
-    throw JournalError((from / list_name).string() + " is damaged: " + error.what());
+    throw JournalError((from / list_name).string() + " is corrupt: " + error.what());
   }
   for (const auto& [shard, entries] : list)
     if (into.end(shard) != entries)
-      throw JournalError("the export is not whole: it has " + std::to_string(into.end(shard)) + " of the " +
-                         std::to_string(entries) + " entries of " + std::string(shard.text()));
+      throw JournalError("the export is incomplete: it has " + std::to_string(into.end(shard)) + " of the " +
+                         std::to_string(entries) + " entries of shard " + std::string(shard.text()));
 }
 
 }  // namespace
 
 ExportReport export_journal(const Journal& journal, const fs::path& out, Compression compression) {
-  if (fs::exists(out)) throw JournalError(out.string() + " exists already");
+  if (fs::exists(out)) throw JournalError(out.string() + " already exists. Choose another output path");
   StagedDirectory staged(out);
   ExportReport report;
   for (const Symbol shard : journal.shards()) {
@@ -263,7 +266,7 @@ ExportReport import_journal(const fs::path& from, Journal& into) {
     }
   }
   if (report.files == 0)
-    throw JournalError(from.string() + " holds no export: there is no */entries.jsonl or */entries.jsonl.zst");
+    throw JournalError(from.string() + " is not a journal export: it contains no */entries.jsonl or */entries.jsonl.zst");
   compare_with_list(from, into);
   return report;
 }

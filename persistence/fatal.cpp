@@ -8,7 +8,7 @@
 namespace tally {
 
 void storage_failed(std::string_view what) {
-  const std::string line = "tally: the journal cannot be written, the process ends: " + std::string(what) + "\n";
+  const std::string line = "tally: cannot write to the journal, exiting: " + std::string(what) + "\n";
   [[maybe_unused]] const auto written = ::write(STDERR_FILENO, line.data(), line.size());
   try {
     spdlog::critical("journal failed: {}", what);

@@ -6,10 +6,10 @@ namespace tally {
 
 void check_sequence(Symbol shard, Offset end, Offset expected, std::span<const EntryPtr> entries) {
   const auto refuse = [&](Offset given, Offset wanted) {
-    throw JournalError("append to " + std::string(shard.text()) + " at offset " + std::to_string(given) + ", its next is " +
-                       std::to_string(wanted));
+    throw JournalError("cannot append to shard " + std::string(shard.text()) + " at offset " + std::to_string(given) +
+                       ": the next offset is " + std::to_string(wanted));
   };
-  if (shard.empty()) throw JournalError("append to a shard without a name");
+  if (shard.empty()) throw JournalError("cannot append: the shard name is empty");
   if (expected != end + 1) refuse(expected, end + 1);
   Offset next = expected;
   for (const EntryPtr& entry : entries) {

@@ -19,7 +19,7 @@ std::map<Symbol, Offset> RocksDbJournal::checkpoint() const {
   rocksdb::Status status = rocksdb::Checkpoint::Create(&parts_->log.db(), &made);
   const std::unique_ptr<rocksdb::Checkpoint> checkpoint(made);
   if (status.ok()) status = checkpoint->CreateCheckpoint((where / "data").string());
-  if (!status.ok()) throw JournalError("no checkpoint of the log: " + status.ToString());
+  if (!status.ok()) throw JournalError("cannot create a checkpoint of the journal: " + status.ToString());
   write_file_atomically(where / "JOURNAL", read_file(parts_->directory / "JOURNAL"));   // as it says by now
   return committed_before;
 }

@@ -34,7 +34,7 @@ LogDatabase::Mode mode_for(const fs::path& directory) {
   const fs::path marker = directory / "JOURNAL";
   if (!fs::exists(marker)) {
     if (holds_data(directory))
-      throw JournalCorrupt(directory.string() + " holds data, but no file JOURNAL that says what it is");
+      throw JournalCorrupt(directory.string() + " contains data but no JOURNAL file. Check the path, or restore a backup");
     return LogDatabase::Mode::create;
   }
   check_marker(directory);
@@ -63,9 +63,10 @@ LogDatabase open_log(const fs::path& directory, std::size_t write_buffer_bytes) 
 
 void check_marker(const fs::path& directory) {
   const fs::path marker = directory / "JOURNAL";
-  if (!fs::exists(marker)) throw JournalCorrupt(directory.string() + " is not a journal: it has no file JOURNAL");
+  if (!fs::exists(marker)) throw JournalCorrupt(directory.string() + " is not a journal: it has no JOURNAL file. Check the path");
   if (read_file(marker) != marker_text && !is_packed(directory))
-    throw JournalCorrupt(marker.string() + " is not a journal of a format that this build knows");
+    throw JournalCorrupt(marker.string() +
+                         ": unsupported journal format. Use the version of Tallystick that wrote it, or a newer one");
 }
 
 void mark_as_journal(const fs::path& directory) {

@@ -1,15 +1,15 @@
-// Why a journal did not open, where that is not a bad offset of a log (JournalDamaged).
+// Errors from opening a journal. Damage at a specific offset of a shard is reported as JournalDamaged instead.
 #pragma once
 
 #include "persistence/journal.hpp"
 
 namespace tally {
 
-struct JournalLocked : JournalError {  // another process writes it
+struct JournalLocked : JournalError {  // another process is writing to the journal
   using JournalError::JournalError;
 };
-using JournalHeld = JournalLocked;  // released name
-struct JournalCorrupt : JournalError {  // what is stored is not what was written, in a place that belongs to no log
+using JournalHeld = JournalLocked;      // released name
+struct JournalCorrupt : JournalError {  // corrupt data outside any shard's log
   using JournalError::JournalError;
 };
 

@@ -77,7 +77,7 @@ RocksDbJournal::Parts::Shard& RocksDbJournal::Parts::shard_of(Symbol name, bool 
 RocksDbJournal::Parts::Shard& RocksDbJournal::Parts::begin(Symbol name, std::optional<Founding> founding) {
   std::unique_lock lock(mutex);
   if (const auto it = shards.find(name); it != shards.end()) return *it->second;
-  if (next_number >= Watermark::shards_max) throw JournalError("more than 4096 shards in one journal");
+  if (next_number >= Watermark::shards_max) throw JournalError("a journal cannot have more than 4096 shards");
   StoredReplica stored;
   stored.fresh = true;
   // A log that was here and is gone: the database was replaced by one from before it. Nobody founds another one by itself in its
@@ -85,7 +85,9 @@ RocksDbJournal::Parts::Shard& RocksDbJournal::Parts::begin(Symbol name, std::opt
   if (watermark.read(next_number) > 0 || promises.read(next_number) > 0) {
     const bool by_itself = founding && founding->members.size() == 1;
     if (by_itself && !options.accept_loss)
-      throw JournalDamaged(name, 1, "it is missing, and was acknowledged: no log is founded in its place");
+      throw JournalDamaged(
+          name, 1,
+          "the log is missing although its entries were acknowledged, so a new one will not be created. Restore a backup");
     stored.lost = !alone();
   }
   if (founding) {
@@ -104,7 +106,7 @@ void RocksDbJournal::Parts::recover(ShardNumber number, Symbol name) {
   const Offset end = opened.end;
   if (!opened.loss.empty()) {
     if (alone() && !options.accept_loss) throw JournalDamaged(name, end + 1, opened.loss);
-    spdlog::warn("{}: opened with a loss: {}", name.text(), opened.loss);
+    spdlog::warn("{}: opened with data loss: {}", name.text(), opened.loss);
     // Alone, an operator said so. In a cluster the second record stays until entries are written again, and these come with or
     // behind the doubt: lowered now, a crash before the doubt is on disk would leave a node that forgot and does not know it.
     if (alone()) watermark.lower(number, end);
@@ -174,7 +176,7 @@ void RocksDbJournal::Parts::received(replication::NodeId from, replication::Lane
   }
   const std::vector<replication::GroupFrame> frames = replication::frames_in(bytes);
   if (frames.empty() || frames.front().from != from || frames.front().to != self)
-    return spdlog::warn("a frame from {:016x} is not one of ours", from);
+    return spdlog::warn("ignored an invalid or misaddressed replication frame from node {:016x}", from);
   const replication::Beats::Pass pass(beats);
   for (const replication::GroupFrame& frame : frames) take(frame);
 }
@@ -184,7 +186,7 @@ void RocksDbJournal::Parts::take(const replication::GroupFrame& frame) {
   try {
     shard_of(frame.shard, false).replica->receive(frame);
   } catch (const JournalError& error) {
-    spdlog::warn("{}: a frame from {:016x} was not taken: {}", frame.shard.text(), frame.from, error.what());
+    spdlog::warn("{}: cannot process a replication frame from node {:016x}: {}", frame.shard.text(), frame.from, error.what());
   }
 }
 
@@ -237,7 +239,7 @@ void RocksDbJournal::Parts::keep_snapshots(const ShardLog& shard, std::span<cons
       known = newest;
     }
   } catch (const JournalError& error) {
-    return spdlog::error("{}: no snapshot is kept: {}", shard.name.text(), error.what());
+    return spdlog::error("{}: cannot save snapshots: {}", shard.name.text(), error.what());
   }
   snapshot_rows::put(rows, shard.name, kept);
 }

@@ -48,7 +48,7 @@ struct RocksDbJournal::Parts {
 
   Shard& existing(Symbol name) const {
     if (Shard* shard = find(name)) return *shard;
-    throw JournalError("there is no shard " + std::string(name.text()) + " here");
+    throw JournalError("shard " + std::string(name.text()) + " does not exist on this node");
   }
 
   template <class Visit>

@@ -99,8 +99,8 @@ void read_lines(const std::filesystem::path& path, const std::function<void(std:
       more = in.pos < in.size || (out.pos == out.size && open_frame != 0);
     }
   }
-  if (open_frame != 0) throw std::runtime_error(path.string() + ": ends within a zstd frame");
-  if (!rest.empty()) throw std::runtime_error(path.string() + ": its last line is cut off");
+  if (open_frame != 0) throw std::runtime_error(path.string() + ": the file is truncated (incomplete zstd frame)");
+  if (!rest.empty()) throw std::runtime_error(path.string() + ": the file is truncated (incomplete last line)");
 }
 
 }  // namespace tally

@@ -27,7 +27,8 @@ class FailureListener : public rocksdb::EventListener {
   void OnBackgroundError(rocksdb::BackgroundErrorReason reason, rocksdb::Status* status) override {
     if (status->IsShutdownInProgress()) return;  // closing interrupts a flush; the WAL has its rows
     if (reason != rocksdb::BackgroundErrorReason::kCompaction || !status->IsCorruption()) storage_failed(status->ToString());
-    if (!rotten_->exchange(true)) spdlog::error("journal: an old file is damaged ({}); see tally journal verify", status->ToString());
+    if (!rotten_->exchange(true))
+      spdlog::error("journal: an older data file is corrupt ({}). Run `tally journal verify`", status->ToString());
     *status = rocksdb::Status::OK();
   }
 

@@ -51,15 +51,15 @@ void append_entry_value(Symbol shard, std::uint64_t term, Offset offset, std::sp
 std::uint64_t term_of(std::string_view value) { return wire::read_be<std::uint64_t>(value.data() + 5); }
 
 std::span<const std::byte> entry_bytes(Symbol shard, Offset offset, std::string_view value) {
-  if (value.size() < entry_head_size) throw JournalDamaged(shard, offset, "its row is too short");
+  if (value.size() < entry_head_size) throw JournalDamaged(shard, offset, "the row is too short");
   if (static_cast<std::uint8_t>(value[0]) != format)
-    throw JournalDamaged(shard, offset, "its row has the unknown format " + std::to_string(static_cast<std::uint8_t>(value[0])));
+    throw JournalDamaged(shard, offset, "the row has unknown format " + std::to_string(static_cast<std::uint8_t>(value[0])));
   const auto bytes = wire::bytes_of(value);
   const bool fits = checksum(shard, bytes.subspan(checksum_end)) == wire::read_be<std::uint32_t>(value.data() + 1);
   if (!fits && !replication::defective(replication::Defect::trusts_any_checksum))
-    throw JournalDamaged(shard, offset, "its checksum does not fit");
+    throw JournalDamaged(shard, offset, "checksum mismatch");
   if (wire::read_be<std::uint64_t>(value.data() + 13) != offset)
-    throw JournalDamaged(shard, offset, "its row holds another offset");
+    throw JournalDamaged(shard, offset, "the row contains a different offset");
   return bytes.subspan(entry_head_size);
 }
 
@@ -76,7 +76,7 @@ void read_entry_value(Symbol shard, Offset offset, std::string_view value, Entry
   } catch (const StoredError& error) {
     throw JournalDamaged(shard, offset, error.what());
   }
-  if (entry.offset != offset) throw JournalDamaged(shard, offset, "its row's head contradicts its entry");
+  if (entry.offset != offset) throw JournalDamaged(shard, offset, "the row header does not match the entry");
 }
 
 std::string link_value(Symbol shard, const Link& link) {

@@ -16,10 +16,10 @@ Offset walk_values(const LogRows& log, log_format::ShardNumber number, Symbol sh
   const auto take_row = [&](std::string_view key, std::string_view row) {
     const auto parsed = log_format::parse_key('e', key);
     RowValues values(parsed ? parsed->offset : 0, row);
-    if (!values.fits()) throw JournalDamaged(shard, next, "its row is damaged");
+    if (!values.fits()) throw JournalDamaged(shard, next, "the row is corrupt");
     if (next == from)
       while (values.next() < from) values.take();
-    if (values.next() != next) throw JournalDamaged(shard, next, "it is missing");
+    if (values.next() != next) throw JournalDamaged(shard, next, "the entry is missing");
     bool more = true;
     for (; more && !values.at_end() && next < beyond; ++next) more = visit(next, values.take());
     return more && next < beyond;
@@ -39,7 +39,7 @@ std::vector<EntryPtr> read_entries(const LogRows& log, log_format::ShardNumber n
     entries.push_back(log_format::read_entry_value(shard, offset, value));
     return (bytes += value.size()) < bytes_max;
   });
-  if (entries.empty()) throw JournalDamaged(shard, from, "it is missing");
+  if (entries.empty()) throw JournalDamaged(shard, from, "the entry is missing");
   return entries;
 }
 
@@ -54,7 +54,7 @@ Offset visit_entries(const LogRows& log, log_format::ShardNumber number, Symbol 
                                     visit(entry.shown());
                                     return (bytes += value.size()) < bytes_max;
                                   });
-  if (next == from) throw JournalDamaged(shard, from, "it is missing");
+  if (next == from) throw JournalDamaged(shard, from, "the entry is missing");
   return next;
 }
 
@@ -62,12 +62,13 @@ std::map<log_format::ShardNumber, Symbol> read_directory(const LogRows& log) {
   std::map<log_format::ShardNumber, Symbol> names;
   try {
     log.scan(Family::side, "d", "e", 0, [&](std::string_view key, std::string_view value) {
-      if (value.size() != sizeof(log_format::ShardNumber)) throw JournalCorrupt("a row of the journal's directory is damaged");
+      if (value.size() != sizeof(log_format::ShardNumber))
+        throw JournalCorrupt("a row of the journal's shard directory is corrupt");
       names[wire::read_be<log_format::ShardNumber>(value.data())] = Symbol(key.substr(1));
       return true;
     });
   } catch (const RowsUnreadable& unreadable) {
-    throw JournalCorrupt(std::string("the journal's directory cannot be read: ") + unreadable.what());
+    throw JournalCorrupt(std::string("cannot read the journal's shard directory: ") + unreadable.what());
   }
   return names;
 }
@@ -80,13 +81,13 @@ void check_directory(const LogRows& log, const std::map<log_format::ShardNumber,
       log.scan(Family::entries, log_format::view(from), "f", 0, [&](std::string_view key, std::string_view) {
         const auto parsed = log_format::parse_key('e', key);
         if (!parsed || !directory.contains(parsed->shard))
-          throw JournalCorrupt("the journal holds entries of a shard it does not name");
+          throw JournalCorrupt("the journal contains entries of a shard that is not in its shard directory");
         from = log_format::entry_key(parsed->shard + 1, 0);
         more = true;
         return false;
       });
     } catch (const RowsUnreadable& unreadable) {
-      throw JournalCorrupt(std::string("the journal's entries cannot be read: ") + unreadable.what());
+      throw JournalCorrupt(std::string("cannot read the journal's entries: ") + unreadable.what());
     }
   }
 }
@@ -98,12 +99,12 @@ log_format::Link last_link(const LogRows& log, log_format::ShardNumber number, S
   try {
     row = log.last(Family::side, log_format::view(first), log_format::view(beyond));
   } catch (const RowsUnreadable& unreadable) {
-    throw JournalCorrupt(std::string("the journal's chain cannot be read: ") + unreadable.what());
+    throw JournalCorrupt(std::string("cannot read the journal's hash chain: ") + unreadable.what());
   }
   if (!row) return {};
   const auto key = log_format::parse_key('c', row->key);
   const auto link = key ? log_format::parse_link(shard, key->offset, row->value) : std::nullopt;
-  if (!link) throw JournalDamaged(shard, key ? key->offset : 1, "its link of the hash chain is damaged");
+  if (!link) throw JournalDamaged(shard, key ? key->offset : 1, "the hash chain link is corrupt");
   return *link;
 }
 

@@ -104,7 +104,7 @@ Offset MemoryJournal::end(Symbol name) const {
 void MemoryJournal::on_commit(Symbol name, std::function<void(Offset)> call) { shard_of(name).committed = std::move(call); }
 
 void MemoryJournal::wait_committed(Symbol name, Offset offset) {
-  if (offset > end(name)) throw JournalError("waiting for an offset that was never appended");
+  if (offset > end(name)) throw JournalError("cannot wait for an offset that was never appended");
 }
 
 std::vector<EntryPtr> MemoryJournal::read(Symbol name, Offset from, std::size_t count) const {
@@ -154,7 +154,8 @@ std::vector<Journal::SnapshotRow> MemoryJournal::snapshots(Symbol shard) const {
 
 std::span<const std::byte> MemoryJournal::stored(Symbol name, Offset offset) const {
   const Shard* shard = find(name);
-  if (keep_ != Keep::bytes || !shard) throw JournalError("no stored bytes are kept of " + std::string(name.text()));
+  if (keep_ != Keep::bytes || !shard)
+    throw JournalError("this in-memory journal stores no encoded entries for shard " + std::string(name.text()));
   std::lock_guard lock(shard->mutex);
   if (offset == 0 || offset > shard->end()) throw JournalError("no entry at offset " + std::to_string(offset));
   return shard->stored[offset - 1];

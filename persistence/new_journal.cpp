@@ -24,12 +24,14 @@ bool holds_strange_files(const fs::path& directory) {
 void make_journal(const fs::path& directory, const std::function<void(Journal&)>& fill) {
   const bool there = fs::exists(directory / "JOURNAL");
   if (!there && holds_strange_files(directory))
-    throw DirectoryTaken(directory.string() + " has files, but no file JOURNAL that says what they are: move them away first");
+    throw DirectoryTaken(directory.string() +
+                         " is not empty and has no JOURNAL file. Move its files away, or choose another directory");
   StagedDirectory staged(directory, {.replaces = true, .shared = false});
   if (there) {
     const RocksDbJournal before(directory);
     for (const replication::ReplicaStatus& replica : before.replicas())
-      throw JournalError("the journal has entries of " + std::string(replica.shard.text()) + " already");
+      throw JournalError("the journal already has entries for shard " + std::string(replica.shard.text()) +
+                         ". Use an empty data directory");
   }
   if (fs::exists(directory / "NODE")) fs::copy_file(directory / "NODE", staged.path() / "NODE");
   {

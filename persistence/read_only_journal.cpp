@@ -66,7 +66,7 @@ const ReadOnlyJournal::Shard* ReadOnlyJournal::find(Symbol shard) const {
 }
 
 void ReadOnlyJournal::append(Symbol, Offset, std::span<const EntryPtr>, Commit) {
-  throw JournalError("this journal was opened only to be read");
+  throw JournalError("cannot append: the journal is open read-only");
 }
 
 Offset ReadOnlyJournal::end(Symbol shard) const {
@@ -80,7 +80,7 @@ Offset ReadOnlyJournal::committed(Symbol shard) const {
 }
 
 void ReadOnlyJournal::wait_committed(Symbol shard, Offset offset) {
-  if (offset > committed(shard)) throw JournalError("waiting for an entry of a journal that nobody writes");
+  if (offset > committed(shard)) throw JournalError("cannot wait for a new entry: the journal is open read-only");
 }
 
 std::vector<EntryPtr> ReadOnlyJournal::read(Symbol shard, Offset from, std::size_t count) const {

@@ -1,8 +1,8 @@
-// A journal that no process writes, opened to be read: nothing of its log changes, whoever reads it and whatever he may write
-// there. Any number of readers at once; a node that wants to start waits until they are gone.
+// Read-only view of a journal that no process is writing. Reading never modifies the log, regardless of the reader's file
+// permissions. Any number of readers may be open at once, and a starting node waits until they have closed.
 //
-// It is checked as RocksDbJournal checks it when it opens. What a reader computed of it (snapshots, folds) is left in its cache
-// for the next one, where this user may write.
+// Opening performs the same checks as RocksDbJournal. Derived data (snapshots, folds) is saved in the journal's cache for the
+// next reader if this user has write access.
 #pragma once
 
 #include <filesystem>
@@ -17,7 +17,8 @@ namespace tally {
 
 class ReadOnlyJournal final : public Journal {
  public:
-  // Throws JournalLocked where a process writes it, JournalError where it is no journal, JournalCorrupt, JournalDamaged.
+  // Throws JournalLocked if a writer holds the journal, JournalError if the directory is not a journal, and JournalCorrupt or
+  // JournalDamaged if its data is invalid.
   explicit ReadOnlyJournal(const std::filesystem::path& directory);
 
   using Journal::append;
@@ -32,7 +33,7 @@ class ReadOnlyJournal final : public Journal {
   std::vector<Symbol> shards() const override;
 
   void put_snapshots(Symbol shard, std::span<const SnapshotRow> rows) override { leave_snapshots(shard, rows); }
-  // The same by whoever only reads: of committed entries.
+  // Const version of put_snapshots, for readers. The snapshots must cover committed entries only.
   void leave_snapshots(Symbol shard, std::span<const SnapshotRow> rows) const;
   std::optional<SnapshotRow> snapshot(Symbol shard, const EntityRef& entity) const override;
   std::vector<SnapshotRow> snapshots(Symbol shard) const override;
@@ -51,12 +52,12 @@ class ReadOnlyJournal final : public Journal {
   const std::filesystem::path directory_;
   const ReadersLock lock_;
   const LogDatabase log_;
-  mutable VisitedCache cache_;  // leaves its rows before the lock is let go
+  mutable VisitedCache cache_;  // saves its rows before the lock is released
   std::map<Symbol, Shard> shards_;
 };
 using JournalAtRest = ReadOnlyJournal;  // released name
 
-// Bytes of the log that are in no table so far: whoever opens it only to read reads all of them, each time.
+// Size of the write-ahead log that has not been flushed to table files. Every read-only open has to read all of it.
 std::uint64_t untabled_bytes(const std::filesystem::path& journal_directory);
 
 }  // namespace tally

@@ -21,7 +21,7 @@ ReadersLock::ReadersLock(const std::filesystem::path& journal_directory)
   // Closing the file would let go of a lock that this very process has on it.
   const bool by_us = ::fcntl(held, F_OFD_GETLK, &other) == 0 && other.l_type != F_UNLCK && other.l_pid == ::getpid();
   if (!by_us) ::close(held);
-  throw JournalLocked("a process writes the journal in " + journal_directory.string());
+  throw JournalLocked("another process is writing to the journal in " + journal_directory.string());
 }
 
 ReadersLock::~ReadersLock() {

@@ -57,14 +57,14 @@ RocksDbCache::RocksDbCache(const std::filesystem::path& where, const std::filesy
   };
   rocksdb::Status status = open();
   if (!status.ok()) {
-    spdlog::warn("the cache in {} is begun anew: {}", directory.string(), status.ToString());
+    spdlog::warn("cannot open the cache in {}, recreating it: {}", directory.string(), status.ToString());
     db_.reset();
     std::error_code ignored;
     std::filesystem::remove_all(directory, ignored);
     status = open();
   }
   if (status.ok()) return;
-  spdlog::error("no cache in {}: {}", directory.string(), status.ToString());
+  spdlog::error("cannot create the cache in {}, continuing without it: {}", directory.string(), status.ToString());
   db_.reset();
 }
 
@@ -79,7 +79,7 @@ RocksDbCache::RocksDbCache(const std::filesystem::path& directory) : only_read_(
 
 void RocksDbCache::judge(const rocksdb::Status& status) const {
   if (status.ok() || status.IsNotFound() || damaged_.exchange(true) || only_read_) return;  // another reader may be writing it
-  spdlog::warn("the cache is not used until the next start: {}", status.ToString());
+  spdlog::warn("the cache is disabled until the next restart: {}", status.ToString());
 }
 
 void RocksDbCache::write(std::span<const CacheRow> puts, std::span<const std::string> removals) {

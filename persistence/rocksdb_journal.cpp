@@ -66,9 +66,9 @@ void RocksDbJournal::append(Symbol name, Offset expected, std::span<const EntryP
   if (parts_->reserve.reached())
     for (const EntryPtr& entry : entries)
       if (entry->is_input() && !gets_in_below_reserve(*entry))
-        throw DiskReserveReached("the disk has " + std::to_string(parts_->reserve.free_bytes() >> 20) +
-                                 " MiB left, the reserve is " + std::to_string(parts_->reserve.reserve_bytes() >> 20) +
-                                 " MiB: no new commands");
+        throw DiskReserveReached("the disk has only " + std::to_string(parts_->reserve.free_bytes() >> 20) +
+                                 " MiB free and the reserve is " + std::to_string(parts_->reserve.reserve_bytes() >> 20) +
+                                 " MiB. New commands are refused until you free disk space");
   const replication::StoredEntries stored = replication::stored_entries(entries);
   parts_->committer.check_room(stored.bytes);
   replica.append(expected, entries, stored.payloads, when);
@@ -83,7 +83,7 @@ std::uint64_t RocksDbJournal::take_over(Symbol name) { return parts_->shard_of(n
 
 Offset RocksDbJournal::read_barrier(Symbol name, std::chrono::milliseconds patience) {
   auto* shard = parts_->find(name);
-  if (!shard) throw LeadershipLost(std::string(name.text()) + ": this node has nothing of it");
+  if (!shard) throw LeadershipLost(std::string(name.text()) + ": this node has no replica of the shard");
   return shard->replica->read_barrier(patience);
 }
 
@@ -102,7 +102,7 @@ void RocksDbJournal::on_commit(Symbol name, std::function<void(Offset)> call) {
 }
 
 void RocksDbJournal::wait_committed(Symbol name, Offset offset) {
-  if (offset > end(name)) throw JournalError("waiting for an offset that was never appended");
+  if (offset > end(name)) throw JournalError("cannot wait for an offset that was never appended");
   if (auto* shard = parts_->find(name)) shard->replica->wait_committed(offset);
 }
 

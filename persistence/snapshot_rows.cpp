@@ -64,7 +64,7 @@ std::optional<Row> parse(Symbol shard, const CacheRow& stored) {
   const auto state = wire::bytes_of(body.rest());
   row.state.assign(state.begin(), state.end());
   if (!key.ok() || !body.ok() || hash != state_hash(state)) {
-    spdlog::warn("snapshot row of {} in {} is damaged and ignored", name, shard.text());
+    spdlog::warn("ignoring the corrupt snapshot of {} in shard {}", name, shard.text());
     return std::nullopt;
   }
   row.entity.key = Symbol(name);
@@ -143,7 +143,8 @@ std::vector<Row> newest_of_each(const Cache& cache, Symbol shard) {
     if (row) found.push_back(std::move(*row));
   }
   if (damaged == 0) return found;
-  spdlog::warn("{}: {} snapshots are damaged: none is used, and its state is made anew from the journal", shard.text(), damaged);
+  spdlog::warn("{}: {} snapshots are corrupt. Ignoring all snapshots and rebuilding the state from the journal", shard.text(),
+               damaged);
   return {};
 }
 

@@ -26,9 +26,9 @@ StagedDirectory::StagedDirectory(const fs::path& directory, Terms terms)
   if (is_free(directory_)) {
     std::error_code mounted;
     fs::remove(directory_, mounted);
-    if (mounted) throw DirectoryTaken(name + " cannot be replaced (" + mounted.message() + "): name a directory in it");
+    if (mounted) throw DirectoryTaken(name + " cannot be replaced (" + mounted.message() + "). Specify a subdirectory of it");
   } else if (!terms.replaces) {
-    throw DirectoryTaken(name + " is not empty: name another directory");
+    throw DirectoryTaken(name + " is not empty. Choose another directory");
   }
   part_ = directory_.parent_path() / ("." + directory_.filename().string() + ".part");
   make_part(terms.shared);
@@ -37,7 +37,7 @@ StagedDirectory::StagedDirectory(const fs::path& directory, Terms terms)
 void StagedDirectory::make_part(bool shared) {
   const auto take = [this] {
     held_ = OpenFile(part_, O_RDONLY | O_DIRECTORY);
-    if (!held_.try_lock()) throw DirectoryTaken("another process is making " + directory_.string() + " at this moment");
+    if (!held_.try_lock()) throw DirectoryTaken("another process is creating " + directory_.string() + ". Wait for it to finish");
   };
   if (fs::exists(part_)) {   // of a process that was killed
     take();

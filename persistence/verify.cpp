@@ -54,7 +54,8 @@ class ChainCheck {
   }
 
   void finish(Offset end) {
-    if (next_ < links_.size()) throw JournalDamaged(shard_, end + 1, "it is missing, and the hash chain reaches beyond it");
+    if (next_ < links_.size())
+      throw JournalDamaged(shard_, end + 1, "the entry is missing, and the hash chain extends beyond it");
     if (damage_) throw *damage_;
   }
 
@@ -67,8 +68,8 @@ class ChainCheck {
     const Offset from = links_.empty() ? 1 : links_.back().last + 1;
     const auto parsed = log_format::parse_key('c', key);
     const auto link = parsed ? log_format::parse_link(shard_, parsed->offset, value) : std::nullopt;
-    if (!link) return damage(from, "its link of the hash chain is damaged");
-    if (link->first != from || link->last < from) return damage(from, "a link of the hash chain is missing");
+    if (!link) return damage(from, "the hash chain link is corrupt");
+    if (link->first != from || link->last < from) return damage(from, "a hash chain link is missing");
     links_.push_back(*link);
   }
   void damage(Offset offset, const std::string& why) {
@@ -144,8 +145,8 @@ void check_all(const fs::path& directory, LogDatabase::Mode mode, VerifyReport& 
   check_directory(log, names);
   for (auto used = marks.next_used(0); used; used = marks.next_used(*used + 1))
     if (!names.contains(*used))
-      throw JournalError("shard number " + std::to_string(*used) + " is missing, and entries up to " +
-                         std::to_string(marks.of(*used).acknowledged) + " of it were acknowledged");
+      throw JournalError("shard number " + std::to_string(*used) + " is missing, although its entries up to " +
+                         std::to_string(marks.of(*used).acknowledged) + " were acknowledged");
 }
 
 VerifyReport look(const fs::path& directory, JournalOwner owner) {

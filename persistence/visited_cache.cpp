@@ -18,7 +18,7 @@ VisitedCache::~VisitedCache() {
   try {
     leave();
   } catch (const std::exception& error) {
-    spdlog::debug("nothing is left for the next reader: {}", error.what());
+    spdlog::debug("cannot save the cache for later readers: {}", error.what());
   }
 }
 

@@ -8,19 +8,19 @@ const char* reason_of(Refusal refusal) {
   switch (refusal) {
     case Refusal::none: return "done";
     case Refusal::stopped: return "this replica has stopped";
-    case Refusal::not_leader: return "this node does not lead";
-    case Refusal::transferring: return "leadership is being handed over";
-    case Refusal::own_term_not_committed: return "the leader has not committed an entry of its term yet";
-    case Refusal::change_pending: return "another change of members is not committed yet";
-    case Refusal::already_member: return "it is a member already";
-    case Refusal::no_member: return "there is no such member";
-    case Refusal::already_voter: return "it votes already";
-    case Refusal::not_electable: return "it cannot lead";
-    case Refusal::suspect: return "it has lost something and has not caught up";
-    case Refusal::not_caught_up: return "it has not caught up";
-    case Refusal::last_voters: return "too few voters would be left";
-    case Refusal::too_large: return "larger than one append message may be";
-    case Refusal::full: return "as much waits as may wait";
+    case Refusal::not_leader: return "this node is not the leader";
+    case Refusal::transferring: return "a leadership transfer is in progress";
+    case Refusal::own_term_not_committed: return "the leader has not yet committed an entry in its term";
+    case Refusal::change_pending: return "another membership change is not committed yet";
+    case Refusal::already_member: return "the node is already a member";
+    case Refusal::no_member: return "the node is not a member";
+    case Refusal::already_voter: return "the node is already a voter";
+    case Refusal::not_electable: return "the node is not eligible to be the leader";
+    case Refusal::suspect: return "the node lost data and has not caught up yet";
+    case Refusal::not_caught_up: return "the node has not caught up yet";
+    case Refusal::last_voters: return "too few voters would remain";
+    case Refusal::too_large: return "the entry exceeds the maximum size of an append message";
+    case Refusal::full: return "too many requests are pending";
   }
   return "?";
 }
@@ -57,8 +57,8 @@ void Core::tick(Nanoseconds now) {
   now_ = std::max(now_, now);
   if (role_ == Role::stopped) return;
   if (leads()) {
-    if (now_ >= excused_until_ && !quorum_answers()) return resign("no majority answers");
-    if (disk_stalled()) return resign("its disk does not answer");
+    if (now_ >= excused_until_ && !quorum_answers()) return resign("a majority of voters is unreachable");
+    if (disk_stalled()) return resign("the disk is not responding");
     drive_transfer();
     if (leads() && now_ >= heartbeat_at_) begin_round();
     return;
@@ -229,7 +229,7 @@ bool Core::append_entry(EntryKind kind, Payload payload) {
 void Core::learn_members(const LogEntry& entry) {
   if (entry.kind != EntryKind::configuration) return;
   if (auto members = decode_members(entry.payload)) membership_.append(entry.index, std::move(*members));
-  else stop("entry " + std::to_string(entry.index) + " is no configuration");
+  else stop("entry " + std::to_string(entry.index) + " is not a valid membership configuration");
 }
 
 void Core::commit_to(Index index) {

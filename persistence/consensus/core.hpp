@@ -65,7 +65,7 @@ class Core {
   Refusal transfer(NodeId target, bool effects_stopped);
   Refusal change(const Change& change);
   Refusal read(std::uint64_t id);
-  void resign(const char* why = "it was asked to");  // a leader steps down: the clock lied, a signal said so
+  void resign(const char* why = "it was asked to step down");  // a leader steps down: the clock lied, a signal said so
   // This node had better not lead (its disk is filling up): it stands only where nobody else came to lead for long. Who leads
   // already goes on until somebody hands leadership over.
   void stand_aside(bool aside) { aside_ = aside; }
@@ -109,7 +109,7 @@ class Core {
   };
 
   // core.cpp: what all inputs share
-  void become_follower(Term term, NodeId leader, const char* why = "another term has begun");
+  void become_follower(Term term, NodeId leader, const char* why = "a new term has started");
   void set_role(Role role, const char* why = "");
   void stop(std::string why);
   void send(NodeId to, Body body, Ticket after);

@@ -36,7 +36,7 @@ void Core::on(const Message& message, const Append& append) {
     const std::size_t covered = base.index - append.previous;
     if (append.entries.size() < covered) return accept(message.from, base.index);
     if (append.entries[covered - 1].chain != base.chain)
-      return stop("the leader's chain differs at " + std::to_string(base.index));
+      return stop("the leader's hash chain differs at index " + std::to_string(base.index));
     const auto rest = append.entries.begin() + static_cast<std::ptrdiff_t>(covered);
     return take(message.from, {base.index, base.term, base.chain, {rest, append.entries.end()}, append.commit});
   }
@@ -49,7 +49,7 @@ void Core::take(NodeId leader, const Append& append) {
     return refuse(leader, append.previous, hint);
   }
   if (log_.chain_at(append.previous) != append.previous_chain && !mutated(Mutation::trusts_any_chain))
-    return stop("the leader's chain differs at " + std::to_string(append.previous));
+    return stop("the leader's hash chain differs at index " + std::to_string(append.previous));
 
   Index matched = append.previous;
   if (!take_entries(append, matched)) return;
@@ -62,22 +62,22 @@ void Core::take(NodeId leader, const Append& append) {
 // False where this replica had to stop. `matched` is the last entry that is now the leader's.
 bool Core::take_entries(const Append& append, Index& matched) {
   for (const LogEntry& entry : append.entries) {
-    if (entry.index != matched + 1) return stop("an append with a hole at " + std::to_string(entry.index)), false;
+    if (entry.index != matched + 1) return stop("an append message has a gap at index " + std::to_string(entry.index)), false;
     if (entry.index <= log_.last()) {
       if (log_.term_at(entry.index) == entry.term) {
         if (log_.chain_at(entry.index) != entry.chain && !mutated(Mutation::trusts_any_chain))
-          return stop("the leader's chain differs at " + std::to_string(entry.index)), false;
+          return stop("the leader's hash chain differs at index " + std::to_string(entry.index)), false;
         matched = entry.index;
         continue;
       }
       if (entry.index <= commit_)
-        return stop("the leader contradicts what is committed at " + std::to_string(entry.index)), false;
+        return stop("the leader's log conflicts with the committed entry at index " + std::to_string(entry.index)), false;
       truncate_from(entry.index);
     }
     const std::size_t bytes_max = settings_.log_bytes_max + settings_.append_bytes_max;
     if (entry.kind != EntryKind::noop && !room_for(bytes_of(entry), bytes_max)) return true;
     if (!log_.continues(entry) && !mutated(Mutation::trusts_any_chain))
-      return stop("an entry does not continue the chain at " + std::to_string(entry.index)), false;
+      return stop("an entry breaks the hash chain at index " + std::to_string(entry.index)), false;
     log_.take(entry);
     learn_members(entry);
     if (role_ == Role::stopped) return false;
@@ -121,7 +121,8 @@ void Core::on(const Message& message, const Install& install) {
   const Base& base = install.base;
   if (base.index <= commit_) return accept(message.from, commit_);  // stale: this is what we have
   if (log_.holds(base.index) && log_.term_at(base.index) == base.term) {
-    if (log_.chain_at(base.index) != base.chain) return stop("the leader's chain differs at " + std::to_string(base.index));
+    if (log_.chain_at(base.index) != base.chain)
+      return stop("the leader's hash chain differs at index " + std::to_string(base.index));
     commit_to(base.index);
     return accept(message.from, base.index);
   }
@@ -140,7 +141,7 @@ void Core::installed(const Base& base) {
   if (base.index <= commit_) return;
   const bool joins = log_.holds(base.index) && log_.term_at(base.index) == base.term;
   if (joins && log_.chain_at(base.index) != base.chain)
-    return stop("the leader's chain differs at " + std::to_string(base.index));
+    return stop("the leader's hash chain differs at index " + std::to_string(base.index));
   if (joins) return commit_to(base.index);
   log_.reset(base);
   membership_.reset(base);

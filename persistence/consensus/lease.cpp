@@ -9,7 +9,7 @@ namespace tally::consensus {
 
 void Lease::check(const LeaseSettings& settings, Nanoseconds election_min) {
   if (settings.duration + settings.send_max > election_min)
-    throw std::invalid_argument("a lease and its last effect must end before the shortest election timeout");
+    throw std::invalid_argument("the lease duration plus the maximum send time must not exceed the minimum election timeout");
 }
 
 void Lease::lead(Clocks now, bool predecessor_stopped) {

@@ -48,7 +48,7 @@ Stored recovered(Stored stored, std::vector<Member> members) {
 
 Log::Log(Base base, std::vector<LogEntry> entries) : base_(std::move(base)) {
   for (const LogEntry& entry : entries) {
-    must(continues(entry), "consensus log: an entry does not continue the chain before it");
+    must(continues(entry), "consensus log: an entry breaks the hash chain");
     take(entry);
   }
 }
@@ -56,7 +56,7 @@ Log::Log(Base base, std::vector<LogEntry> entries) : base_(std::move(base)) {
 Term Log::term_at(Index index) const { return index == base_.index ? base_.term : at(index).term; }
 
 const Digest& Log::chain_at(Index index) const {
-  must(index + unchained_ <= last(), "consensus log: the chain does not reach that far");
+  must(index + unchained_ <= last(), "consensus log: the index is beyond the end of the hash chain");
   return index == base_.index ? base_.chain : at(index).chain;
 }
 
@@ -112,7 +112,7 @@ void Log::take(const LogEntry& entry) {
 }
 
 void Log::truncate_from(Index index) {
-  must(index > base_.index, "consensus log: what the base covers is committed");
+  must(index > base_.index, "consensus log: cannot truncate committed entries");
   while (last() >= index) {
     bytes_ -= bytes_of(entries_.back());
     entries_.pop_back();

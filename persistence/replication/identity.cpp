@@ -49,14 +49,14 @@ std::optional<consensus::NodeId> stored_identity(const std::filesystem::path& jo
   const std::filesystem::path file = journal_directory / "NODE";
   if (!std::filesystem::exists(file)) return std::nullopt;
   const auto id = identity_of(read_file(file));
-  if (!id) throw JournalCorrupt(file.string() + " is damaged: which node this disk is cannot be read from it");
+  if (!id) throw JournalCorrupt(file.string() + " is corrupt: cannot read the node ID. Restore the file or a backup");
   return id;
 }
 
 void require_identity(const std::filesystem::path& journal_directory) {
   if (!stored_identity(journal_directory) && holds_data(journal_directory))
     throw JournalCorrupt((journal_directory / "NODE").string() +
-                         " is missing: it says which node this disk is. Put it back, or restore a backup");
+                         " is missing. This file holds the node ID. Put it back, or restore a backup");
 }
 
 consensus::NodeId node_identity(const std::filesystem::path& journal_directory) {

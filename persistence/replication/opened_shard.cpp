@@ -13,8 +13,8 @@ constexpr std::size_t block_bytes = std::size_t{1} << 20;
 
 std::string loss_of(Offset end, std::uint64_t saves, const SecondRecords& records) {
   if (end < records.acknowledged)
-    return "the log ends before it, and entries up to " + std::to_string(records.acknowledged) + " were acknowledged";
-  if (saves < records.promised) return "what was promised after it is forgotten";
+    return "the log ends before this offset, but entries up to " + std::to_string(records.acknowledged) + " were acknowledged";
+  if (saves < records.promised) return "the most recently saved Raft term and vote are lost";
   return {};
 }
 
@@ -23,7 +23,7 @@ StoredReplica read_replica(const LogRows& log, ShardNumber number, Symbol name, 
   const Index last_index = std::max(group.marks.index_of(end), group.marks.all().empty() ? 0 : group.marks.all().back().index);
   const bool empty = group.base.index == 0;  // it was never told the log
   if (!empty && last_index < group.base.index)
-    throw JournalDamaged(name, end + 1, "it is missing, and the base of its log is beyond it");
+    throw JournalDamaged(name, end + 1, "the entry is missing, and the log's base index is beyond it");
   StoredReplica stored;
   stored.stored = read_stored(log, number, name, group, last_index);
   stored.committed = group.committed;
@@ -43,7 +43,7 @@ void check_links(const LogRows& log, ShardNumber number, Symbol name, Offset fro
     log.scan(Family::side, log_format::view(begin), log_format::view(end), 0, [&](std::string_view key, std::string_view value) {
       const auto parsed = log_format::parse_key('c', key);
       if (!parsed || !log_format::parse_link(name, parsed->offset, value))
-        throw JournalDamaged(name, next, "its link of the hash chain is damaged");
+        throw JournalDamaged(name, next, "the hash chain link is corrupt");
       next = parsed->offset + 1;
       return true;
     });
@@ -72,7 +72,7 @@ OpenedShard open_shard(const LogRows& log, ShardNumber number, Symbol name, cons
     block->sizes.push_back(static_cast<std::uint32_t>(bytes.size()));
   });
   if (opened.end < opened.link.last)
-    throw JournalDamaged(name, opened.end + 1, "it is missing, and the hash chain reaches beyond it");
+    throw JournalDamaged(name, opened.end + 1, "the entry is missing, and the hash chain extends beyond it");
   opened.stored = read_replica(log, number, name, opened.end);
   opened.stored.unchained = std::move(unchained);
   opened.loss = loss_of(opened.end, opened.stored.saves, records);

@@ -43,7 +43,8 @@ Standing standing_of(const LogDatabase& log, ShardNumber number, Symbol shard) {
                  {}};
   const GroupRows& rows = found.rows;
   if (rows.base.index == 0)
-    throw JournalError(std::string(shard.text()) + " was never received here: there is nothing to go on from");
+    throw JournalError(std::string(shard.text()) +
+                       " was never replicated to this node, so it cannot be recovered from here. Recover from another node");
   // The hash chain has committed entries only, and may have one before its commit was noted elsewhere.
   found.committed = std::min(found.end, std::max(rows.marks.offset_at(rows.committed), last_link(log, number, shard).last));
   const Index marked = rows.marks.all().empty() ? 0 : rows.marks.all().back().index;
@@ -66,7 +67,7 @@ void go_on_alone(Disk& disk, const Standing& standing, consensus::Generation gen
   rocksdb::WriteOptions synced;
   synced.sync = true;
   const rocksdb::Status status = disk.log.db().Write(synced, &batch);
-  if (!status.ok()) throw JournalError("the new generation could not be written: " + status.ToString());
+  if (!status.ok()) throw JournalError("cannot write the new cluster generation: " + status.ToString());
   disk.promises.raise(number, promise.saves);
 }
 
@@ -91,7 +92,7 @@ void cut_behind(Offset offset, Standing& standing, const LogDatabase& log, rocks
 
 std::vector<RecoveredShard> recover_alone(const std::filesystem::path& journal_directory) {
   if (!std::filesystem::exists(journal_directory / "JOURNAL"))
-    throw JournalError(journal_directory.string() + " holds no journal");
+    throw JournalError(journal_directory.string() + " does not contain a journal. Check the path");
   Disk disk(journal_directory);
   std::vector<RecoveredShard> all;
   for (const auto& [number, shard] : read_directory(disk.log)) {
@@ -107,7 +108,7 @@ std::vector<RecoveredShard> recover_alone(const std::filesystem::path& journal_d
 std::vector<RecoveredShard> found_copy(const std::filesystem::path& journal_directory,
                                        const std::map<Symbol, Offset>& committed) {
   if (std::filesystem::exists(journal_directory / "NODE"))
-    throw JournalError(journal_directory.string() + " is no copy: a node has it");
+    throw JournalError(journal_directory.string() + " is not a backup copy: it has a NODE file and belongs to a node");
   Disk disk(journal_directory);
   std::vector<RecoveredShard> all;
   for (const auto& [number, shard] : read_directory(disk.log)) {

@@ -28,7 +28,7 @@ struct Telling {
 };
 
 LeadershipLost not_leading(Symbol shard, const std::string& why) {
-  return LeadershipLost(std::string(shard.text()) + " is not written here: " + why);
+  return LeadershipLost(std::string(shard.text()) + " cannot be written on this node: " + why);
 }
 
 }  // namespace
@@ -66,18 +66,18 @@ void Replica::append(Offset expected, std::span<const EntryPtr> entries, std::sp
 }
 
 void Replica::check_writing() const {
-  if (!leads()) throw not_leading(shard_.name, "this node does not lead");
+  if (!leads()) throw not_leading(shard_.name, "this node is not the leader");
   if (!settings_.alone && writing_term_ != core_.term())
-    throw not_leading(shard_.name, "the leadership it was taken over in is over");
+    throw not_leading(shard_.name, "the leadership term in which this node took over has ended");
 }
 
 std::uint64_t Replica::take_over() {
   const Telling telling{changed_};
   Lock lock(mutex_);
   if (settings_.alone && !settled()) lead_alone(lock);
-  if (!settled()) throw not_leading(shard_.name, "this node does not lead");
+  if (!settled()) throw not_leading(shard_.name, "this node is not the leader");
   changed_.wait(lock, [&] { return shard_.committed() == shard_.end() || !settled(); });
-  if (!settled()) throw not_leading(shard_.name, "leadership was lost while it was taken over");
+  if (!settled()) throw not_leading(shard_.name, "leadership was lost during the takeover");
   return writing_term_ = core_.term();
 }
 
@@ -86,7 +86,7 @@ void Replica::lead_alone(Lock& lock) {
   const consensus::Settings& core = settings_.core;
   const consensus::Member* me = consensus::find(core_.members(), core_.self());
   if (!me || me->duty != consensus::Duty::voter || consensus::voters_in(core_.members()) != 1)
-    throw not_leading(shard_.name, "its log has other members, too: start the node (tallyd)");
+    throw not_leading(shard_.name, "the shard is replicated to other cluster members. Start the node with tallyd");
   if (!leads()) {
     core_.tick(hands_.clocks().monotonic + core.election_min + 2 * core.election_spread);
     pump(Commit::now);
@@ -104,7 +104,7 @@ void Replica::wait_committed(Offset offset) {
   const auto lost = [&] { return !writes() || core_.term() != term; };
   changed_.wait(lock, [&] { return shard_.committed() >= offset || (!settings_.alone && lost()) || stopped_; });
   if (shard_.committed() >= offset && (settings_.alone || !lost())) return;
-  throw not_leading(shard_.name, "whether entry " + std::to_string(offset) + " stands is not known here");
+  throw not_leading(shard_.name, "this node does not know whether entry " + std::to_string(offset) + " was committed");
 }
 
 Offset Replica::read_barrier(std::chrono::milliseconds patience) {
@@ -120,9 +120,12 @@ Offset Replica::read_barrier(std::chrono::milliseconds patience) {
   if (refusal == Refusal::none) changed_.wait_for(lock, patience, [&] { return reads_.at(id).has_value() || stopped_; });
   const std::optional<consensus::ReadDone> done = reads_.at(id);
   reads_.erase(id);
-  if (refusal == Refusal::full) throw JournalError(std::string(shard_.name.text()) + ": too many ask at once what is committed");
+  if (refusal == Refusal::full)
+    throw JournalError(std::string(shard_.name.text()) +
+                       ": too many concurrent reads are waiting for the commit index. Try again");
   if (refusal != Refusal::none) throw not_leading(shard_.name, consensus::reason_of(refusal));
-  if (!done) throw JournalError(std::string(shard_.name.text()) + ": no majority said in time that this node leads");
+  if (!done)
+    throw JournalError(std::string(shard_.name.text()) + ": timed out waiting for a majority to confirm this node's leadership");
   if (!done->ok) throw not_leading(shard_.name, "leadership was lost before a majority confirmed it");
   return marks_.offset_at(done->index);
 }
@@ -152,10 +155,11 @@ bool Replica::of_this_generation(const GroupFrame& frame) {
     return false;
   }
   spdlog::critical(
-      "{}: node {:016x} is of generation {}, this disk of {}: it was left behind by a forced recovery, and takes part no more",
+      "{}: node {:016x} is in cluster generation {}, but this node is in generation {}. A forced recovery excluded this node, so "
+      "it has stopped replicating",
       shard_.name.text(), frame.from, count_of(frame.generation), count_of(ours));
   stopped_ = true;
-  core_.resign("it was left behind by a forced recovery");
+  core_.resign("it was excluded by a forced recovery");
   pump(Commit::now);
   return false;
 }
@@ -214,7 +218,7 @@ void Replica::add_commit(GroupWrite& write) {
 void Replica::look_at_clocks() {
   if (settings_.alone || stopped_) return;
   const consensus::Clocks now = hands_.clocks();
-  if (lease_.slept(now)) core_.resign("the machine slept");
+  if (lease_.slept(now)) core_.resign("the machine was suspended");
   core_.tick(now.monotonic);
 }
 
@@ -224,7 +228,7 @@ bool Replica::may_act() {
   if (settings_.alone) return settled();
   const consensus::Clocks now = hands_.clocks();
   if (lease_.slept(now)) {
-    core_.resign("the machine slept");
+    core_.resign("the machine was suspended");
     pump(Commit::now);
     return false;
   }
@@ -237,7 +241,8 @@ Refusal Replica::transfer(NodeId target, bool effects_stopped) {
   look_at_clocks();
   const bool given_up = effects_stopped && lease_.give_up(hands_.clocks());
   const Refusal refusal = core_.transfer(target, given_up);
-  if (refusal != Refusal::none && given_up) core_.resign("it was given up");  // what was given up stays so for this leadership
+  if (refusal != Refusal::none && given_up)
+    core_.resign("it gave up leadership");  // what was given up stays so for this leadership
   pump(Commit::now);
   return refusal;
 }
@@ -292,7 +297,7 @@ void Replica::pump(Commit when) {
   consensus::Output out = core_.take_output();
   if (out.diverged) {
     stopped_ = true;
-    spdlog::critical("{}: this replica contradicts its leader and has stopped; its files stay as they are: {}",
+    spdlog::critical("{}: this replica diverged from the leader and has stopped. Its files are left unchanged. Cause: {}",
                      shard_.name.text(), *out.diverged);
   }
   for (consensus::Outgoing& outgoing : out.messages) held_.push_back(std::move(outgoing));
@@ -411,7 +416,7 @@ void Replica::take_role(const consensus::RoleChange& change) {
   }
   if (!settings_.alone && change.role == Role::candidate && change.term != stood_in_) {
     stood_in_ = change.term;
-    spdlog::info("{}: term {}, no leader is heard: this node asks for votes", shard_.name.text(), change.term);
+    spdlog::info("{}: term {}, no contact with a leader, starting an election", shard_.name.text(), change.term);
   }
   if (*change.why) lost_because_ = change.why;
   lease_.lose();

@@ -17,7 +17,7 @@ std::optional<consensus::Base> base_row(const LogRows& log, Symbol shard, const 
   const auto value = side_row(log, shard, key);
   if (!value) return std::nullopt;
   auto base = read_base(shard, *value);
-  if (!base) throw JournalDamaged(shard, 1, std::string(what) + " is damaged");
+  if (!base) throw JournalDamaged(shard, 1, std::string(what) + " is corrupt");
   return base;
 }
 
@@ -27,16 +27,18 @@ GroupRows read_group_rows(const LogRows& log, ShardNumber number, Symbol shard) 
   GroupRows rows;
   const auto promise = side_row(log, shard, promise_key(number));
   const auto read = promise ? read_promise(shard, *promise) : std::nullopt;
-  if (!read) throw JournalDamaged(shard, 1, promise ? "what it promised is damaged" : "what it promised is missing");
+  if (!read)
+    throw JournalDamaged(shard, 1,
+                         promise ? "the saved Raft term and vote are corrupt" : "the saved Raft term and vote are missing");
   rows.promise = *read;
-  if (auto base = base_row(log, shard, base_key(number), "its base")) rows.base = std::move(*base);
+  if (auto base = base_row(log, shard, base_key(number), "the log's base record")) rows.base = std::move(*base);
   if (const auto value = side_row(log, shard, commit_key(number))) {
     const auto committed = read_commit(shard, *value);
-    if (!committed) throw JournalDamaged(shard, 1, "how far it is committed is damaged");
+    if (!committed) throw JournalDamaged(shard, 1, "the saved commit index is corrupt");
     rows.committed = *committed;
   }
   rows.committed = std::max(rows.committed, rows.base.index);
-  rows.founding = base_row(log, shard, founding_key(number), "its founding");
+  rows.founding = base_row(log, shard, founding_key(number), "the log's bootstrap record");
   const log_format::Key begin = mark_key(number, 0);
   const log_format::Key beyond = mark_key(number + 1, 0);
   read_rows_of(shard, 1, [&] {
@@ -44,7 +46,7 @@ GroupRows read_group_rows(const LogRows& log, ShardNumber number, Symbol shard) 
              [&](std::string_view key, std::string_view value) {
                const auto parsed = log_format::parse_key('m', key);
                const auto mark = parsed ? read_mark(shard, parsed->offset, value) : std::nullopt;
-               if (!mark) throw JournalDamaged(shard, 1, "a mark of its consensus log is damaged");
+               if (!mark) throw JournalDamaged(shard, 1, "a consensus log marker is corrupt");
                rows.marks.add(mark->index, mark->before);
                return true;
              });

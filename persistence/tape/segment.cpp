@@ -200,7 +200,7 @@ SegmentReader::Step SegmentReader::next() {
         forget();
         return Step::end;
       }
-      if (!head()) return damaged("its head does not fit");
+      if (!head()) return damaged("the segment header is invalid");
     }
     std::string_view why;
     Parsed parsed = Parsed::incomplete;
@@ -218,7 +218,7 @@ SegmentReader::Step SegmentReader::next() {
   }
   if (record_.number == 0) {
     const auto seal = parse_seal(record_);
-    if (!seal) return damaged("its seal does not fit");
+    if (!seal) return damaged("the segment seal is invalid");
     seal_ = *seal;
     return Step::seal;
   }

@@ -34,13 +34,13 @@ Parsed parse_any(std::span<const std::byte> bytes, Record& record, std::string_v
   const char* head = chars(bytes);
   const std::size_t payload = wire::read_be<std::uint32_t>(head);
   if (payload > payload_max) {
-    why = "a record's size is beyond the largest";
+    why = "a record exceeds the maximum size";
     return Parsed::damaged;
   }
   const std::size_t whole = record_head_size + payload;
   if (bytes.size() < whole) return Parsed::incomplete;
   if (checksum(bytes.first(whole)) != wire::read_be<std::uint32_t>(head + 4)) {
-    why = "a record's checksum does not fit";
+    why = "record checksum mismatch";
     return Parsed::damaged;
   }
   record.offset = wire::read_be<std::uint64_t>(head + 8);
@@ -99,7 +99,7 @@ std::optional<Seal> parse_seal(const Record& record) {
 Parsed parse_record(std::span<const std::byte> bytes, Offset expected, Record& record, std::string_view& why) {
   const Parsed parsed = parse_any(bytes, record, why);
   if (parsed != Parsed::record || record.offset == expected) return parsed;
-  why = "a record has another offset than its place";
+  why = "a record has an unexpected offset";
   return Parsed::damaged;
 }
 

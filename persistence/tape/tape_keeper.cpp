@@ -38,11 +38,12 @@ Bytes packed(const Bytes& plain, const Seal& seal) {
 
 void compress(const fs::path& tape, const SegmentFile& segment) {
   const auto seal = seal_of(segment);
-  if (!seal) throw TapeError(segment.path.string() + " has no seal");
+  if (!seal) throw TapeError(segment.path.string() + " is not sealed");
   const Bytes plain = segment_bytes(segment);
   const fs::path target = segment_path(tape, segment.first, true);
   write_file_atomically(target, wire::text_of(packed(plain, *seal)));
-  if (segment_bytes({segment.first, target, true}) != plain) throw TapeError(target.string() + " is not what was compressed");
+  if (segment_bytes({segment.first, target, true}) != plain)
+    throw TapeError(target.string() + " does not match the original segment after compression");
   fs::remove(segment.path);
   sync_directory(tape);
 }

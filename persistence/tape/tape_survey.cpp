@@ -34,7 +34,7 @@ void walk(SegmentSurvey& survey, bool newest, Offset synced) {
   survey.closed = survey.sealed && reader.seal().closed;
   if (survey.sealed) {
     if (reader.seal().last != survey.last || reader.seal().records != survey.records)
-      survey.damage = reader.damage("its seal says other records than it holds");
+      survey.damage = reader.damage("the seal does not match the records in the segment");
     return;
   }
   if (newest && !survey.file.compressed && reader.expected() > synced) return;  // the live end

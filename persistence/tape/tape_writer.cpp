@@ -45,7 +45,7 @@ int hold(const fs::path& tape, bool& fresh) {
   const fs::path identity = tape_files::identity(tape);
   fresh = !fs::exists(identity);
   if (fresh) {
-    if (!fs::is_empty(tape)) throw TapeError(tape.string() + " is not empty and no tape");
+    if (!fs::is_empty(tape)) throw TapeError(tape.string() + " is not a tape and is not empty. Choose another directory");
     write_file_atomically(identity, tape_files::identity_text);
   }
   require_tape(tape);
@@ -56,7 +56,7 @@ int hold(const fs::path& tape, bool& fresh) {
   const bool locked = ::flock(file, LOCK_EX | LOCK_NB) == 0 && ::fstat(file, &held) == 0;
   if (locked && ::stat(identity.c_str(), &named) == 0 && held.st_ino == named.st_ino) return file;
   ::close(file);
-  throw TapeHeld(tape.string() + " is written by another process");
+  throw TapeHeld(tape.string() + " is being written by another process. Stop that process, or choose another tape");
 }
 
 // Appends to one segment. Throws TapeError where the disk fails.
@@ -132,7 +132,8 @@ void end_segment(const SegmentFile& segment, Offset synced, TapeOpening& opening
   }
   opening.in_order = false;
   if (reader.expected() <= synced || segment.compressed) {
-    opening.damage = reader.damage(step == SegmentReader::Step::end ? "it ends before what was synced" : reader.why());
+    opening.damage =
+        reader.damage(step == SegmentReader::Step::end ? "the segment ends before the last synced record" : reader.why());
     return;
   }
   opening.cut_bytes = fs::file_size(segment.path) - reader.position();
@@ -151,9 +152,10 @@ void end_segment(const SegmentFile& segment, Offset synced, TapeOpening& opening
 void require_tape(const fs::path& directory) {
   std::error_code ignored;
   if (!fs::exists(tape_files::identity(directory), ignored))
-    throw TapeError(directory.string() + " is no tape: it has no file TAPE");
+    throw TapeError(directory.string() + " is not a tape: it has no TAPE file. Check the path");
   const std::string text = read_file(tape_files::identity(directory));
-  if (text != tape_files::identity_text) throw TapeError(directory.string() + " is a tape of another format than 1");
+  if (text != tape_files::identity_text)
+    throw TapeError(directory.string() + " has an unsupported tape format. This version reads format 1");
 }
 
 struct TapeWriter::State {
@@ -245,7 +247,7 @@ struct TapeWriter::State {
     marker.count = refused_since;
     marker.detail = refused_why == 1   ? "the tape's queue was full"
                     : refused_why == 2 ? "the disk's reserve was reached"
-                                       : "the tape could not take them";
+                                       : "the tape could not store the records";
     Bytes payload;
     store_message(marker, payload);
     put({next, at, FeedReported::about.number, FeedReported::about.version, payload});
