@@ -24,7 +24,9 @@ inline boost::asio::ssl::context make_tls(const std::string& ca_file) {
     tls.set_default_verify_paths(error);
   else
     tls.load_verify_file(ca_file, error);
-  if (error) throw std::runtime_error("certificates of " + (ca_file.empty() ? "the system" : ca_file) + ": " + error.message());
+  if (error)
+    throw std::runtime_error("cannot load CA certificates from " + (ca_file.empty() ? "the system store" : ca_file) + ": " +
+                             error.message());
   return tls;
 }
 
@@ -47,7 +49,8 @@ struct SecuredLine {
 inline boost::asio::awaitable<void> open_line(SecuredLine& line, const std::string& host, std::uint16_t port) {
   using boost::asio::use_awaitable;
   auto& stream = line.stream;
-  if (!SSL_set_tlsext_host_name(stream.native_handle(), host.c_str())) throw std::runtime_error("host name '" + host + "'");
+  if (!SSL_set_tlsext_host_name(stream.native_handle(), host.c_str()))
+    throw std::runtime_error("cannot set the TLS host name '" + host + "'");
   stream.set_verify_callback(boost::asio::ssl::host_name_verification(host));
   const auto addresses = co_await line.resolver.async_resolve(host, std::to_string(port), use_awaitable);
   co_await boost::asio::async_connect(stream.next_layer(), addresses, use_awaitable);

@@ -191,7 +191,7 @@ class Runner {
     }
     if (answer.status == 200) co_return;
     if (why.empty()) why = "HTTP " + std::to_string(answer.status);
-    spdlog::warn("{}: no answer to {}: {}", feed_.venue().text(), target, why);
+    spdlog::warn("{}: request {} failed: {}", feed_.venue().text(), target, why);
   }
 
   asio::awaitable<void> fetch(const std::string& target, http::response_parser<http::string_body>& answer) {

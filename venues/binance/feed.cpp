@@ -20,29 +20,31 @@ market::DepthLimits depth_limits(const FeedRules& rules) {
 }
 
 std::string refusal(const std::vector<ProductStreams>& products, const FeedRules& rules) {
-  if (products.empty()) return "no product is asked for";
+  if (products.empty()) return "no products are configured";
   std::set<std::string> symbols;
   std::set<ProductId> names;
   for (const ProductStreams& product : products) {
     if (product.symbol.empty() || product.symbol.size() > 64) return "a symbol is empty or longer than 64 bytes";
     for (const char c : product.symbol)  // the venue has some in other scripts
       if ((c < 'A' || c > 'Z') && (c < '0' || c > '9') && static_cast<unsigned char>(c) < 0x80)
-        return "symbol '" + product.symbol + "' has letters or signs that no symbol has: BTCUSDT";
+        return "symbol '" + product.symbol + "' contains invalid characters. Use upper-case letters and digits, e.g. BTCUSDT";
     if (!product.bars.empty() && !is_interval(product.bars))
-      return "'" + product.bars + "' is no interval of the venue's bars (1s, 1m, 3m, 5m, 15m, 30m, 1h ... 1M)";
-    if (!symbols.insert(product.symbol).second) return "symbol " + product.symbol + " is there twice";
-    if (!names.insert(product.product).second) return "product " + std::string(product.product.text()) + " is there twice";
-    if (stream_count({&product, 1}) == 0) return "no stream of " + product.symbol + " is asked for";
+      return "'" + product.bars + "' is not a bar interval that the venue supports (1s, 1m, 3m, 5m, 15m, 30m, 1h ... 1M)";
+    if (!symbols.insert(product.symbol).second) return "symbol " + product.symbol + " is listed twice";
+    if (!names.insert(product.product).second) return "product " + std::string(product.product.text()) + " is listed twice";
+    if (stream_count({&product, 1}) == 0) return "no streams are configured for " + product.symbol;
   }
-  if (stream_count(products) > streams_max) return "more than " + std::to_string(streams_max) + " streams on one connection";
-  if (rules.backoff_ms < 1 || rules.backoff_ms_max < rules.backoff_ms) return "backoffMs is below 1, or above backoffMsMax";
-  if (rules.snapshots_per_minute < 1 || rules.snapshot_levels < 1) return "snapshotsPerMinute and snapshotLevels are at least 1";
+  if (stream_count(products) > streams_max) return "one connection supports at most " + std::to_string(streams_max) + " streams";
+  if (rules.backoff_ms < 1 || rules.backoff_ms_max < rules.backoff_ms) return "backoffMs must be between 1 and backoffMsMax";
+  if (rules.snapshots_per_minute < 1 || rules.snapshot_levels < 1)
+    return "snapshotsPerMinute and snapshotLevels must be at least 1";
   for (const std::int64_t ms : {rules.stable_after_ms, rules.connect_within_ms, rules.ping_after_ms, rules.pong_within_ms,
                                 rules.connection_age_ms_max, rules.depth_stale_ms, rules.tick_stale_ms, rules.snapshot_within_ms,
                                 rules.snapshot_every_ms, rules.backoff_ms_max})
-    if (ms < 1 || ms > 1'000'000'000) return "a length of time is below 1 ms or above 11 days";
-  if (rules.frame_bytes_max < 1'024 || rules.snapshot_bytes_max < 1'024) return "frames and snapshots have at least 1024 bytes";
-  if (rules.malformed_max < 1) return "malformedMax is at least 1";
+    if (ms < 1 || ms > 1'000'000'000) return "every duration must be between 1 ms and 11 days";
+  if (rules.frame_bytes_max < 1'024 || rules.snapshot_bytes_max < 1'024)
+    return "the size limits for frames and snapshots must be at least 1024 bytes";
+  if (rules.malformed_max < 1) return "malformedMax must be at least 1";
   return {};
 }
 
@@ -153,13 +155,13 @@ void Feed::text(std::string_view frame, Time now, Output& out) {
     if (*nothing == Nothing::answer) ++counters_.answers;
     if (*nothing == Nothing::unknown) ++counters_.unknown;
     if (*nothing == Nothing::unreadable) ++counters_.unreadable;
-    if (*nothing == Nothing::shutdown) close("the venue says that it will end the connection", out);
+    if (*nothing == Nothing::shutdown) close("the venue announced that it will close the connection", out);
     if (*nothing != Nothing::malformed) {
       malformed_in_a_row_ = 0;
       return;
     }
     ++counters_.malformed;
-    if (++malformed_in_a_row_ >= rules_.malformed_max) close("too many messages in a row that are none of the protocol's", out);
+    if (++malformed_in_a_row_ >= rules_.malformed_max) close("too many consecutive malformed messages", out);
     return;
   }
   malformed_in_a_row_ = 0;
@@ -378,11 +380,12 @@ void Feed::seen(std::size_t product, StreamKind kind, Time now, Output& out) {
 
 void Feed::keep_alive(Time now, Output& out) {
   const auto ms = [&](Time since) { return (now - since) / ns_per_ms; };
-  if (link_ == LinkState::connecting && ms(connecting_since_) > rules_.connect_within_ms) close("no connection in time", out);
+  if (link_ == LinkState::connecting && ms(connecting_since_) > rules_.connect_within_ms)
+    close("timed out while connecting", out);
   if (link_ != LinkState::connected) return;
-  if (ms(connected_at_) > rules_.connection_age_ms_max) return close("before the venue ends the connection by its age", out);
+  if (ms(connected_at_) > rules_.connection_age_ms_max) return close("reconnecting before the venue's connection age limit", out);
   if (pinged_at_) {
-    if (ms(*pinged_at_) > rules_.pong_within_ms) close("no answer to a ping", out);
+    if (ms(*pinged_at_) > rules_.pong_within_ms) close("ping timed out", out);
   } else if (ms(heard_at_) > rules_.ping_after_ms) {
     pinged_at_ = now;
     ++counters_.pings;
@@ -398,7 +401,7 @@ void Feed::watch_silence(Time now, Output& out) {
       if (&stream == &states_[product].streams[depth] && is_quiet(states_[product], now)) continue;
       stream.stale = true;
       ++counters_.stale_alarms;
-      const std::string detail = "silent for " + std::to_string((now - stream.last) / ns_per_ms) + " ms";
+      const std::string detail = "no data for " + std::to_string((now - stream.last) / ns_per_ms) + " ms";
       report(FeedEvent::stale, product, stream.name, 0, detail, now, out);
     }
 }

@@ -27,7 +27,7 @@ BinanceSpot::BinanceSpot(BinanceSettings settings, ApiKey key, std::vector<Produ
   std::set<ProductId> names;
   for (const BinanceProduct& one : settings_.products)
     if (!symbols.insert(one.symbol).second || !names.insert(one.product).second)
-      throw std::invalid_argument("product " + std::string(one.product.text()) + " or symbol " + one.symbol + " is there twice");
+      throw std::invalid_argument("product " + std::string(one.product.text()) + " or symbol " + one.symbol + " is listed twice");
 }
 
 BinanceSpot::~BinanceSpot() = default;
@@ -46,8 +46,8 @@ void BinanceSpot::stop() { running_.reset(); }
 
 std::string BinanceSpot::preview(const OrderCommanded& order) const {
   const BinanceProduct* const product = product_of(order.batch.product);
-  if (!product) return "nothing: there is no symbol for " + std::string(order.batch.product.text());
-  if (const std::string why = cannot_place(order); !why.empty()) return "nothing: " + why;
+  if (!product) return "not sent: no symbol is configured for " + std::string(order.batch.product.text());
+  if (const std::string why = cannot_place(order); !why.empty()) return "not sent: " + why;
   const Request request =
       binance_spot::place(order, std::string(order.order.text()), order.quantity, product->symbol, settings_.self_trade);
   std::string text = "order.place";
@@ -57,7 +57,7 @@ std::string BinanceSpot::preview(const OrderCommanded& order) const {
 
 std::optional<std::string> BinanceSpot::place(const OrderCommanded& order) {
   if (!product_of(order.batch.product))
-    return "the broker's settings name no symbol for " + std::string(order.batch.product.text());
+    return "the broker settings have no symbol for " + std::string(order.batch.product.text());
   if (std::string why = cannot_place(order); !why.empty()) return why;
   if (!running_) return "NOT_CONNECTED";
   running_->connection.post([&session = running_->session, order](Time now) { session.place(order, now); });

@@ -46,7 +46,7 @@ class Listener : public BrokerDesk {
   std::string wait(std::int64_t within_ms) {
     std::unique_lock held(mutex_);
     if (changed_.wait_for(held, std::chrono::milliseconds(within_ms), [&] { return came_; })) return {};
-    return trouble_.empty() ? "no connection in time" : trouble_;
+    return trouble_.empty() ? "timed out while connecting" : trouble_;
   }
 
  private:
@@ -84,15 +84,16 @@ class Checker {
     const Reply reply = ask({Call::time});
     const Time after = wall_clock();
     if (!reply.good()) {
-      add("clock", Verdict::missing, settings_.hosts.rest_host + " does not answer: " + reply.text);
+      add("clock", Verdict::missing, settings_.hosts.rest_host + " is not responding: " + reply.text);
       return false;
     }
     ahead_ms_ =
         reply.result.as_object().at("serverTime").to_number<std::int64_t>() - (before.ns + (after - before) / 2) / ns_per_ms;
     const bool near = std::abs(ahead_ms_) < 500;
     add("clock", near ? Verdict::good : Verdict::warning,
-        "the venue's is " + std::to_string(ahead_ms_) + " ms ahead" +
-            (near ? "" : "; requests are stamped by the venue's, but set this machine's (chronyc tracking)"));
+        "the venue's clock is " + std::to_string(ahead_ms_) + " ms ahead" +
+            (near ? ""
+                  : ". Requests use the venue's time, but you should synchronize this machine's clock (see `chronyc tracking`)"));
     return true;
   }
 
@@ -100,15 +101,16 @@ class Checker {
     const Reply reply = ask({Call::account});
     if (!reply.good()) {
       add("key", Verdict::missing,
-          "the venue refuses it: " + reply.text + ". Is it an Ed25519 key that may read and trade, from this machine's address?");
+          "the venue rejected the API key: " + reply.text +
+              ". Check that it is an Ed25519 key with read and trade permissions for this machine's IP address");
       return false;
     }
-    add("key", Verdict::good, "the venue takes it");
+    add("key", Verdict::good, "accepted by the venue");
     const json::object& said = reply.result.as_object();
     const bool may_trade = said.at("canTrade").as_bool();
     const std::string type(said.at("accountType").as_string());
     add("account", type == "SPOT" && may_trade ? Verdict::good : Verdict::missing,
-        type + (may_trade ? ", and may trade" : ", and may not trade: ask the venue why"));
+        type + (may_trade ? ", trading enabled" : ", trading disabled. Contact the venue"));
     return true;
   }
 
@@ -116,37 +118,37 @@ class Checker {
     const Reply reply = ask({Call::rights});
     if (!reply.good())  // test networks have no such question
       return add("rights", Verdict::warning,
-                 "the venue does not say what the key may do (" + reply.text + "): see that it may not withdraw");
+                 "cannot read the API key's permissions (" + reply.text + "). Check that withdrawals are disabled");
     const json::object& said = reply.result.as_object();
     const auto may = [&](const char* what) { return said.contains(what) && said.at(what).as_bool(); };
     if (!may("enableSpotAndMarginTrading"))
-      add("rights", Verdict::missing, "the key may not trade: enable spot trading for it");
+      add("rights", Verdict::missing, "the API key has no trading permission. Enable spot trading for it");
     else if (may("enableWithdrawals"))
-      add("rights", Verdict::warning, "the key may withdraw, which nothing here needs: take that right away");
+      add("rights", Verdict::warning, "the API key allows withdrawals, which Tallystick does not need. Disable that permission");
     else if (!may("ipRestrict"))
-      add("rights", Verdict::warning, "the key works from any address: limit it to this machine's");
+      add("rights", Verdict::warning, "the API key works from any IP address. Restrict it to this machine's address");
     else
-      add("rights", Verdict::good, "it may trade, may not withdraw, and works from given addresses alone");
+      add("rights", Verdict::good, "trading enabled, withdrawals disabled, restricted by IP address");
   }
 
   void fees() {
     if (settings_.products.empty()) return;
     const Reply reply = ask(commission(settings_.products.front().symbol));
-    if (!reply.good()) return add("fees", Verdict::warning, "the venue does not say how it takes them: " + reply.text);
+    if (!reply.good()) return add("fees", Verdict::warning, "cannot read the fee settings: " + reply.text);
     const json::value* const discount = reply.result.as_object().if_contains("discount");
     const bool in_bnb = discount && discount->is_object() && discount->as_object().contains("enabledForAccount") &&
                         discount->as_object().at("enabledForAccount").as_bool();
     if (in_bnb)
       return add("fees", Verdict::warning,
-                 "taken in BNB while there is some: each is told as a fee in BNB, which no book of this account holds. "
-                 "Switch it off at the venue where books have to add up by themselves");
-    add("fees", Verdict::good, "taken in what is bought, and in " + settings_.currency + " when selling");
+                 "fees are paid in BNB while the account holds any. They are reported in BNB, which this account's books do not "
+                 "track. Turn off BNB fee payment at the venue so that the books reconcile");
+    add("fees", Verdict::good, "charged in the purchased asset for buys, and in " + settings_.currency + " for sells");
   }
 
   void product(const BinanceProduct& one, const std::vector<ProductDefined>& products) {
     const std::string name(one.product.text());
     const auto defined = std::ranges::find(products, one.product, &ProductDefined::product);
-    if (defined == products.end()) return add(name, Verdict::missing, "the account's profile has no such product");
+    if (defined == products.end()) return add(name, Verdict::missing, "this product is not defined in the account's profile");
     const Reply reply = ask(instrument(one.symbol));
     if (!reply.good()) return add(name, Verdict::missing, one.symbol + ": " + reply.text);
     const Instrument known = read_instrument(reply.result, one.symbol);
@@ -156,7 +158,8 @@ class Checker {
     const Reply tried =
         ask({Call::test, {{"symbol", one.symbol}, {"side", "BUY"}, {"type", "MARKET"}, {"quoteOrderQty", worth.text()}}});
     add(name + " test order", tried.good() ? Verdict::good : Verdict::missing,
-        tried.good() ? "the venue would take an order, and placed none" : "the venue would refuse an order: " + tried.text);
+        tried.good() ? "the venue accepted a test order (no order was placed)"
+                     : "the venue rejected a test order: " + tried.text);
   }
 
   void events() {
@@ -170,7 +173,7 @@ class Checker {
       why = listener.wait(settings_.rules.connect_within_ms);
     }
     add("account events", why.empty() ? Verdict::good : Verdict::missing,
-        why.empty() ? "they come" : settings_.hosts.api_host + ": " + why);
+        why.empty() ? "subscribed" : settings_.hosts.api_host + ": " + why);
   }
 
   const BinanceSettings& settings_;
@@ -187,16 +190,18 @@ BrokerCheck check_product(const ProductDefined& product, const InstrumentReporte
                           const std::string& currency) {
   BrokerCheck check{std::string(product.product.text()), Verdict::missing, {}};
   if (quote != currency)
-    check.text = "it is quoted in " + quote + ", and the account is in " + currency;
+    check.text = "the product is quoted in " + quote + ", but the account currency is " + currency;
   else if (!fits(product.lot, at_venue.lot))
-    check.text = "the profile's lot " + product.lot.text() + " is no multiple of the venue's: set " + at_venue.lot.text();
+    check.text =
+        "the profile's lot size " + product.lot.text() + " is not a multiple of the venue's. Set it to " + at_venue.lot.text();
   else if (!fits(product.tick, at_venue.tick))
-    check.text = "the profile's tick " + product.tick.text() + " is no multiple of the venue's: set " + at_venue.tick.text();
+    check.text =
+        "the profile's tick size " + product.tick.text() + " is not a multiple of the venue's. Set it to " + at_venue.tick.text();
   else if (product.multiplier != 1)
-    check.text = "the profile's multiplier is " + std::to_string(product.multiplier) + ": set 1";
+    check.text = "the profile's multiplier is " + std::to_string(product.multiplier) + ". Set it to 1";
   if (!check.text.empty()) return check;
   check.verdict = at_venue.trades ? Verdict::good : Verdict::warning;
-  check.text = at_venue.status + ", lot " + at_venue.lot.text() + ", tick " + at_venue.tick.text() + ", at least " +
+  check.text = at_venue.status + ", lot " + at_venue.lot.text() + ", tick " + at_venue.tick.text() + ", minimum notional " +
                at_venue.notional_min.text() + " " + currency;
   return check;
 }

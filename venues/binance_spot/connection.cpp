@@ -220,7 +220,7 @@ struct Connection::Runner {
     if (!stream->why.empty()) why = stream->why;
     streams_.erase(link);
     if (stopping_) co_return;
-    spdlog::warn("binance: connection {} to {}:{} ended: {}", link, hosts_.api_host, hosts_.api_port, why);
+    spdlog::warn("binance: connection {} to {}:{} closed: {}", link, hosts_.api_host, hosts_.api_port, why);
     guarded([&] { speaker_.lost(link, why, now_()); });
     perform();
   }

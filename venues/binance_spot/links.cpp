@@ -22,12 +22,12 @@ void Links::see_to(unsigned number, Link& link, Time now, std::vector<LinkOrder>
   const auto close = [&](const char* why) {
     if (!std::exchange(link.closing, true)) out.push_back({LinkOrder::Kind::close, number, why});
   };
-  if (link.stage < Stage::ready && later(link.since, rules_.connect_within_ms)) return close("no account events in time");
-  if (link.stage == Stage::leaving && later(link.since, rules_.answer_within_ms))
-    return close("another connection has taken over");
+  if (link.stage < Stage::ready && later(link.since, rules_.connect_within_ms))
+    return close("timed out subscribing to account events");
+  if (link.stage == Stage::leaving && later(link.since, rules_.answer_within_ms)) return close("replaced by a new connection");
   if (link.stage == Stage::ready && later(link.since, rules_.connection_age_ms_max)) link.worn_out = true;
   if (link.stage < Stage::greeting) return;
-  if (link.pinged && later(link.heard_at, rules_.ping_after_ms + rules_.pong_within_ms)) return close("no answer to a ping");
+  if (link.pinged && later(link.heard_at, rules_.ping_after_ms + rules_.pong_within_ms)) return close("ping timed out");
   if (link.pinged || !later(link.heard_at, rules_.ping_after_ms)) return;
   link.pinged = true;
   out.push_back({LinkOrder::Kind::ping, number, {}});

@@ -135,9 +135,9 @@ void Orders::change(const OrderChangeCommanded& change, Time now, Told& out) {
 void Orders::begin_change(Order& order, const OrderChangeCommanded& change, Time now, Told& out) {
   order.change = change;
   order.rest_placed = false;
-  if (order.closed_at) return answer_change(order, false, "the order has ended", now, out);
+  if (order.closed_at) return answer_change(order, false, "the order is no longer open", now, out);
   if (order.command.type == change.type && order.command.limit == change.limit)
-    return answer_change(order, true, "it has these terms", now, out);
+    return answer_change(order, true, "the order already has these terms", now, out);
   settle(order, now, out);
 }
 
@@ -220,7 +220,7 @@ void Orders::not_found(const std::string& name, Time now, Told& out) {
   if (part.state != Part::State::sent || now < believed) return;
   part.state = Part::State::ended;
   part.end = Standing::rejected;
-  part.reason = "the venue does not know it, and would not take it any more";
+  part.reason = "the venue has no record of the order, and the request has expired";
   settle(*order, now, out);
 }
 
@@ -240,14 +240,17 @@ void Orders::take(Order& order, Part& part, const OrderSeen& found, const std::s
   const bool given_up =
       part.state == Part::State::ended && part.end == Standing::rejected && found.standing != Standing::rejected;
   if (given_up && found.standing == Standing::works) {
-    out.troubles.push_back({order.command.order, "the venue took an order that had counted as refused; it is cancelled"});
+    out.troubles.push_back(
+        {order.command.order, "the venue accepted an order that was already treated as rejected. The order is being cancelled"});
     out.steps.push_back({Step::Kind::cancel, order.command.order, order.symbol, part.name});
   }
   if (part.state != Part::State::ended) {
     part.state = found.standing == Standing::works ? Part::State::works : Part::State::ended;
     if (part.state == Part::State::ended) {
       part.end = found.standing;
-      part.reason = found.status == "EXPIRED_IN_MATCH" ? "it would have traded with another order of the account" : reason;
+      part.reason = found.status == "EXPIRED_IN_MATCH"
+                        ? "self-trade prevention: the order would have matched another order of this account"
+                        : reason;
     }
   }
   settle(order, now, out);
@@ -301,7 +304,9 @@ void Orders::go_on_with_change(Order& order, Time now, Told& out) {
   if (last.state != Part::State::ended) return;
   const Quantity left = order.command.quantity - order.traded();
   if (left <= Quantity{} || last.end != Standing::canceled || order.cancel_wanted) {
-    answer_change(order, false, left <= Quantity{} ? "it traded whole before" : "it ended before", now, out);
+    answer_change(order, false,
+                  left <= Quantity{} ? "the order was filled before the amendment" : "the order was closed before the amendment",
+                  now, out);
     return close(order, now, out);
   }
   order.rest_placed = true;
@@ -344,8 +349,9 @@ void Orders::due(Time now, Told& out) {
       in_doubt |= part.state == Part::State::sent || part.traded < part.told;
       if (part.state == Part::State::sent && !order.alarmed && now - part.sent_at > alarm_after_ns) {
         order.alarmed = true;
-        out.troubles.push_back(
-            {id, "nobody knows whether the venue has this order: it has not said so, nor answered when it was asked"});
+        out.troubles.push_back({id,
+                                "the order's status is unknown: the venue has not acknowledged it or responded to status "
+                                "queries. Check the order at the venue"});
       }
     }
     const std::int64_t wait = std::min(seldom_look_ns, first_look_ns << std::min(order.looks, 8u));

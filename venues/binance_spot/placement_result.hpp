@@ -1,8 +1,8 @@
-// What an answer to a new order means for it. Pure.
+// Outcome of a failed order placement, classified from the venue's response. Pure.
 //
-//   refused        the venue judged it and has none
-//   never_arrived  it did not come as far as the engine, and never will
-//   in_doubt       nobody knows: the venue is asked, and the order is never sent again
+//   refused        the venue rejected the order
+//   never_arrived  the order did not reach the matching engine and never will
+//   in_doubt       the outcome is unknown: the adapter queries the venue and never resends the order
 #pragma once
 
 #include <string_view>
@@ -17,7 +17,7 @@ using Fate = PlacementResult;  // released name
 constexpr std::int64_t out_of_window = -1021, against_filters = -1013, no_such_order = -2013, archived_order = -2026,
                        unknown_symbol = -1121;
 
-// Of an answer that is not good. Whatever is not known to be a refusal is none.
+// Classifies an error response. Anything that is not a known rejection is in doubt.
 inline PlacementResult fate_of(const Reply& reply) {
   if (reply.status == 0 || reply.status >= 500) return PlacementResult::in_doubt;
   switch (reply.code) {
@@ -29,7 +29,7 @@ inline PlacementResult fate_of(const Reply& reply) {
     case -2014:  // key
     case -2015:
       return PlacementResult::refused;
-    case -2010:  // of an id that is open the order may be ours
+    case -2010:  // a duplicate ID may mean that our order is already open
       return reply.text.find("Duplicate order") == std::string::npos ? PlacementResult::refused : PlacementResult::in_doubt;
     default:
       return reply.code <= -1100 && reply.code > -1200 ? PlacementResult::refused : PlacementResult::in_doubt;

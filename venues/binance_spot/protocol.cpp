@@ -16,7 +16,7 @@ D decimal_at(const json::object& object, const char* name) {
 }
 Time time_at(const json::object& object, const char* name) {
   const std::int64_t ms = whole_at(object, name);
-  if (ms < 0 || ms > INT64_MAX / ns_per_ms) throw std::runtime_error("a time beyond all measure");
+  if (ms < 0 || ms > INT64_MAX / ns_per_ms) throw std::runtime_error("timestamp out of range");
   return {ms * ns_per_ms};
 }
 Time first_time_of(const json::object& object, std::initializer_list<const char*> names) {
@@ -34,7 +34,7 @@ Standing standing_of(std::string_view status) {
 }
 
 Side side_of(std::string_view side) {
-  if (side != "BUY" && side != "SELL") throw std::runtime_error("a side that is neither BUY nor SELL");
+  if (side != "BUY" && side != "SELL") throw std::runtime_error("invalid side: expected BUY or SELL");
   return side == "BUY" ? Side::buy : Side::sell;
 }
 

@@ -1,5 +1,5 @@
-// What Binance spot says: answers, account events, and what they hold, as plain values. Pure. What cannot be read throws
-// std::exception; nothing is repaired.
+// Parsers for Binance spot responses and account events, and the plain values they produce. All functions are pure. Malformed
+// input throws std::exception and is never repaired.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -13,18 +13,18 @@
 
 namespace tally::binance_spot {
 
-// Of an address, in this minute.
+// Request weight used by this IP address in the current minute.
 struct WeightUsed {
-  std::int64_t used = 0, limit = 0;  // limit 0: not said
+  std::int64_t used = 0, limit = 0;  // limit is 0 if not reported
 };
 
-// To one request. REST and the WebSocket API use the same codes.
+// Response to one request. REST and the WebSocket API use the same codes.
 struct Reply {
   std::uint64_t id = 0;
-  unsigned status = 0;    // as HTTP has it; 0: no answer came
-  std::int64_t code = 0;  // the venue's, below zero, where it refuses
+  unsigned status = 0;    // HTTP status, or 0 if there was no response
+  std::int64_t code = 0;  // the venue's error code (negative) if the request was rejected
   std::string text;
-  std::int64_t retry_at_ms = 0;  // not before; 0: not said
+  std::int64_t retry_at_ms = 0;  // earliest time to retry, or 0 if not reported
   std::optional<WeightUsed> weight;
   boost::json::value result;
 
@@ -35,19 +35,19 @@ enum class Standing : std::uint8_t { works, filled, canceled, expired, rejected 
 
 struct OrderSeen {
   std::string symbol;
-  std::string name;         // as it was placed under, on a cancel's event, too
-  std::int64_t number = 0;  // the venue's
+  std::string name;         // original client order ID, also in cancel events
+  std::int64_t number = 0;  // the venue's order ID
   Standing standing = Standing::works;
-  std::string status;  // the venue's word
+  std::string status;  // the venue's status string
   Side side = Side::buy;
-  Quantity quantity, executed;  // executed: what the venue adds up
+  Quantity quantity, executed;  // executed: cumulative filled quantity
   Price limit;
   Time at;
 };
 
 struct TradeSeen {
   std::string symbol;
-  std::int64_t id = 0;  // one more for each trade of the symbol, of anybody's
+  std::int64_t id = 0;  // sequential per symbol, across all accounts
   std::int64_t order = 0;
   Side side = Side::buy;
   Quantity quantity;
@@ -60,9 +60,9 @@ struct TradeSeen {
 struct OrderEvent {
   OrderSeen order;
   std::optional<TradeSeen> trade;
-  std::string reason;  // why it ended, where the venue says it
+  std::string reason;  // why the order closed, if the venue reports it
 };
-// Money or coins came or went without a trade.
+// Balance change without a trade, such as a deposit or withdrawal.
 struct TransferSeen {
   std::string asset;
   Money amount;

@@ -68,7 +68,7 @@ std::optional<VenueFactReported> stranger_trade(const TradeSeen& trade, const st
   fact.account = account;
   fact.amount = trade.side == Side::buy ? -worth : worth;
   if (trade.fee_asset == currency) fact.amount -= trade.fee;
-  fact.cause = "a trade in " + trade.symbol + ", which is no product of this account";
+  fact.cause = "a trade in " + trade.symbol + ", which is not a product of this account";
   fact.at = trade.at;
   return fact;
 }

@@ -93,12 +93,11 @@ const char* prevention_of(SelfTrade self_trade) {
 std::int64_t weight_of(Call call) { return row_of_call(call).weight; }
 
 std::string cannot_place(const OrderCommanded& order) {
-  if (order.time_in_force == TimeInForce::day)
-    return "Binance has no orders for a day: use until_cancelled, immediate or whole_or_none";
+  if (order.time_in_force == TimeInForce::day) return "Binance does not support day orders. Use time in force GTC, IOC or FOK";
   if (!has_limit(order.type) && order.time_in_force == TimeInForce::whole_or_none)
-    return "Binance has no market orders that trade whole or not at all: use a limit order";
-  if (has_limit(order.type) && order.limit <= Price{}) return "a limit order without a limit";
-  if (has_stop(order.type) && order.stop <= Price{}) return "a stop order without a stop price";
+    return "Binance does not support FOK market orders. Use a limit order";
+  if (has_limit(order.type) && order.limit <= Price{}) return "the limit order has no limit price";
+  if (has_stop(order.type) && order.stop <= Price{}) return "the stop order has no stop price";
   return {};
 }
 

@@ -52,9 +52,9 @@ void Session::place(const OrderCommanded& order, Time now) {
   const auto market = market_of(order.batch.product);
   std::string why;
   if (!market)
-    why = "the broker's settings name no symbol for " + std::string(order.batch.product.text());
+    why = "the broker settings have no symbol for " + std::string(order.batch.product.text());
   else if (pace_.paused(now))
-    why = "the venue has told us to wait";
+    why = "requests are paused by the venue's rate limit";
   else if (links_.serving() == 0 || !connected_)
     why = "NOT_CONNECTED";
   if (!why.empty()) {  // it has not left, and never will
@@ -86,7 +86,7 @@ void Session::change(const OrderChangeCommanded& change, const DeskOrder& order,
   const auto market = market_of(order.command.batch.product);
   if (market && !order.closed) orders_.restore(order, markets_[*market].symbol, now);
   if (!orders_.knows(change.order))
-    return say({OrderChangeReported{change.order, change.number, false, "the order has ended", now, account_}});
+    return say({OrderChangeReported{change.order, change.number, false, "the order is no longer open", now, account_}});
   Told told;
   orders_.change(change, now, told);
   carry_out(std::move(told), now);
@@ -182,7 +182,7 @@ void Session::time_out(Time now) {
     if (now >= question.until) late.push_back(id);
   for (const std::uint64_t id : late) {
     Reply none;
-    none.text = "no answer in time";
+    none.text = "the request timed out";
     if (auto found = asked_.extract(id)) take(found.mapped(), std::move(none), now);
   }
 }
@@ -242,7 +242,8 @@ void Session::text(unsigned link, std::string_view said, Time now) {
   try {
     word = read_frame(said);
   } catch (const std::exception& error) {
-    desk_.note("VENUE_UNREADABLE", Severity::warning, "binance", std::string("a message cannot be read: ") + error.what());
+    desk_.note("VENUE_UNREADABLE", Severity::warning, "binance",
+               std::string("cannot parse a message from the venue: ") + error.what());
     orders_.look_at_all(now);  // it may have been about any
     return;
   }
@@ -250,7 +251,7 @@ void Session::text(unsigned link, std::string_view said, Time now) {
     if (auto found = asked_.extract(reply->id)) {
       take(found.mapped(), std::move(*reply), now);
     } else if (reply->id == 0 && reply->status == 401) {
-      actions_.emplace_back(LinkOrder{LinkOrder::Kind::close, link, "the venue has ended the session: " + reply->text});
+      actions_.emplace_back(LinkOrder{LinkOrder::Kind::close, link, "the venue closed the session: " + reply->text});
     } else {
       pace_.heard(*reply, now);  // an answer that came too late: the question was asked again
     }
@@ -273,7 +274,8 @@ void Session::fetched(std::uint64_t id, const HttpAnswer& answer, Time now) {
 void Session::take(const Question& question, Reply reply, Time now) {
   if (pace_.heard(reply, now))
     desk_.note("VENUE_PAUSE", Severity::warning, "binance",
-               "the venue has told us to wait " + std::to_string((pace_.paused_until() - now) / ns_per_s) + " s: " + reply.text);
+               "rate limited by the venue, pausing requests for " + std::to_string((pace_.paused_until() - now) / ns_per_s) +
+                   " s: " + reply.text);
   if (reply.code == out_of_window) clock_at_ = {};  // the clocks have parted: measured again at once
   try {
     if (reply.good())
@@ -282,7 +284,7 @@ void Session::take(const Question& question, Reply reply, Time now) {
       take_bad(question, reply, now);
   } catch (const std::exception& error) {
     reply.status = 0;
-    reply.text = std::string("an answer that cannot be read: ") + error.what();
+    reply.text = std::string("cannot parse the response: ") + error.what();
     take_bad(question, reply, now);
   }
   if (question.of_survey && survey_ && survey_->open > 0) --survey_->open;
@@ -383,7 +385,7 @@ void Session::greet(const Question& question, const Reply& reply, Time now) {
     actions_.emplace_back(LinkOrder{LinkOrder::Kind::close, link, reply.text});
     const bool key_is_wrong = reply.status >= 400 && reply.status < 500 && reply.code <= -1022;
     if (key_is_wrong && std::exchange(trouble_, reply.text) != reply.text)
-      desk_.note("KEY_REFUSED", Severity::critical, "binance", "the venue refuses the key: " + reply.text);
+      desk_.note("KEY_REFUSED", Severity::critical, "binance", "the venue rejected the API key: " + reply.text);
     return;
   }
   const std::uint64_t id = ++ids_;
@@ -417,13 +419,13 @@ void Session::take_instrument(const Question& question, const Reply& reply, Time
     report = report_of(known, market.product, account_, now);
     if (known.quote != settings_.currency) {
       report.trades = false;
-      report.status = "quoted in " + known.quote + ", and the account is in " + settings_.currency;
+      report.status = "quoted in " + known.quote + ", but the account currency is " + settings_.currency;
     }
   } else {
     report.product = market.product;
     report.account = account_;
     report.trades = false;
-    report.status = "the venue has no symbol " + market.symbol;
+    report.status = "the venue does not list symbol " + market.symbol;
     report.at = now;
   }
   instruments_[question.market] = report;
@@ -465,7 +467,7 @@ void Session::stranger(const OrderEvent& event, std::size_t market, Time now) {
   report.side = event.order.side;
   report.cumulative_quantity = event.order.executed;
   report.leaves_quantity = event.order.quantity - event.order.executed;
-  report.text = "an order that this account did not give";
+  report.text = "the order was not placed by this node";
   report.at = event.order.at;
   report.account = account_;
   say({report});

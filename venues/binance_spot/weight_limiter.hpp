@@ -1,4 +1,5 @@
-// When the venue may be asked: within our share of an address's weight a minute, and never while it has told us to wait. Pure.
+// Rate limiter for Binance request weight. It keeps requests within our share of the IP address's weight per minute and blocks
+// them while the venue has imposed a pause. Time is an input.
 #pragma once
 
 #include <algorithm>
@@ -14,7 +15,7 @@ class WeightLimiter {
   bool paused(Time now) const { return now < paused_until_; }
   Time paused_until() const { return paused_until_; }
 
-  // Whether a request of this weight may go now; counted where it may.
+  // Returns true and counts the weight if the request may be sent now.
   bool take(std::int64_t weight, Time now) {
     turn(now);
     if (paused(now) || (used_ > 0 && used_ + weight > share_)) return false;
@@ -22,7 +23,7 @@ class WeightLimiter {
     return true;
   }
 
-  // What each answer says. True: the venue has just told us to wait.
+  // Updates the limiter from a response. Returns true if the response imposes a pause (HTTP 429 or 418).
   bool heard(const Reply& reply, Time now) {
     turn(now);
     if (reply.weight) {
@@ -30,7 +31,7 @@ class WeightLimiter {
       if (reply.weight->limit > 0) share_ = std::min(share_, reply.weight->limit);
     }
     if (reply.status != 429 && reply.status != 418) return false;
-    constexpr std::int64_t without_a_word_ns = 60 * ns_per_s, longest_ns = 4 * ns_per_day;  // its longest ban has three days
+    constexpr std::int64_t without_a_word_ns = 60 * ns_per_s, longest_ns = 4 * ns_per_day;  // the longest ban is three days
     const Time said = reply.retry_at_ms > 0 && reply.retry_at_ms < INT64_MAX / ns_per_ms ? Time{reply.retry_at_ms * ns_per_ms}
                                                                                          : now + without_a_word_ns;
     paused_until_ = std::max(paused_until_, std::clamp(said, now + ns_per_s, now + longest_ns));

@@ -6,7 +6,7 @@
 namespace tally {
 namespace {
 
-constexpr const char* not_connected = "the broker's session is not there: nothing was sent";
+constexpr const char* not_connected = "the FIX session is not logged on, so nothing was sent";
 constexpr auto look_again = std::chrono::milliseconds(20);
 
 std::optional<std::string> refusal_unless(bool left) { return left ? std::nullopt : std::optional<std::string>(not_connected); }
@@ -30,7 +30,7 @@ FixAdapter::~FixAdapter() { stop(); }
 std::filesystem::path FixAdapter::directory_of(bool drop_copy) const { return directory_ / (drop_copy ? "drop-copy" : "orders"); }
 
 const FixLineSettings& FixAdapter::line_settings(bool drop_copy) const {
-  if (drop_copy && !settings_.drop_copy) throw NameError("there is no drop copy in the settings");
+  if (drop_copy && !settings_.drop_copy) throw NameError("no drop copy session is configured");
   return drop_copy ? *settings_.drop_copy : settings_.orders;
 }
 
@@ -72,7 +72,7 @@ void FixAdapter::stop() {
 std::string FixAdapter::preview(const OrderCommanded& order) const { return readable(words_.place(order, order.commanded_at)); }
 
 std::optional<std::string> FixAdapter::place(const OrderCommanded& order) {
-  if (!words_.trades(order.batch.product)) return "the broker's settings do not have this product";
+  if (!words_.trades(order.batch.product)) return "this product is not in the broker settings";
   const std::optional<DeskOrder> known = desk_->find(std::string(order.order.text()));
   if (known && (!known->venue_order.empty() || known->filled > Quantity{})) return std::nullopt;  // it has it
   const bool sends = ready();
@@ -166,7 +166,7 @@ void FixAdapter::hear_refusal(const FixMessage& message) {
     return wake_.notify_all();
   }
   desk_->note("MESSAGE_REFUSED", Severity::critical, message.text(379),
-              "the broker does not take a message (35=" + type + "): " + message.text(58));
+              "the broker rejected a message (35=" + type + "): " + message.text(58));
   hearing_->doubt();
 }
 
@@ -306,11 +306,11 @@ void FixAdapter::judge(const FixInquiry::Asked& asked, Found& found) {
     }
     ExecutionReported never = say_report(report, ExecutionType::rejected, *order);
     never.venue_order = {};
-    never.text = "the broker does not have it: it never arrived, or was refused";
+    never.text = "the broker has no record of the order: it never arrived or was rejected";
     return desk_->say({Message(std::move(never))});
   }
   if (const std::uint32_t number = hearing_->open_change(id, logon_); number != 0 && report.status != 'E')
-    hearing_->changed(id, number, report.id == change_name(id, number), "found by asking", report.at);
+    hearing_->changed(id, number, report.id == change_name(id, number), "determined by an order status request", report.at);
   if (report.cumulative.value_or(Quantity{}) > order->filled) return found.missing.push_back(*order);
   if (report.ended() && !(report.status == '3' && order->command.time_in_force != TimeInForce::day))
     return hearing_->ended(report, *order);
@@ -325,10 +325,10 @@ void FixAdapter::conclude(const Found& found) {
         desk_->note(rule, Severity::critical, std::string(order.command.order.text()), text);
   };
   tell(found.missing, "EXECUTIONS_MISSING",
-       "the broker has traded more of this order than it has told, and does not tell the rest again: ask it for the trades, and "
-       "enter them");
+       "the broker's filled quantity for this order exceeds the fills it reported, and it does not resend them. Get the missing "
+       "fills from the broker and enter them manually");
   tell(found.doubtful, "ORDER_FORGOTTEN",
-       "the broker accepted this order and does not know it any more: ask it how the order ended, and whether it traded");
+       "the broker accepted this order but no longer has a record of it. Ask the broker for its final status and any fills");
   if (found.missing.empty() && found.doubtful.empty()) told_missing_.clear();
   {
     const std::lock_guard lock(mutex_);
@@ -394,7 +394,7 @@ void FixAdapter::tell_complaints(FixLine& line, const std::string& session) {
   const bool numbers = complaint.find("too low") != std::string::npos || complaint.find("SeqNum") != std::string::npos;
   if (numbers)
     desk_->note("SEQUENCE_NUMBERS", Severity::critical, session,
-                complaint + ". Agree on the next numbers with the broker and set them: nothing is sent until then");
+                complaint + ". Agree on the next sequence numbers with the broker and set them. Nothing is sent until then");
   else
     desk_->note("SESSION_ENDED", Severity::warning, session, complaint);
 }
@@ -407,23 +407,23 @@ FixNumbers FixAdapter::numbers(bool drop_copy) {
 }
 
 std::optional<std::string> FixAdapter::repair(const SequenceRepair& repair, BrokerDesk& desk) {
-  if (repair.by.empty() || repair.why.empty()) return "a repair needs a name and a reason";
-  if (repair.in.value_or(1) < 1 || repair.out.value_or(1) < 1) return "numbers begin at 1";
-  if (repair.drop_copy && !settings_.drop_copy) return "there is no drop copy in the settings";
+  if (repair.by.empty() || repair.why.empty()) return "setting sequence numbers requires a user name and a reason";
+  if (repair.in.value_or(1) < 1 || repair.out.value_or(1) < 1) return "sequence numbers must be at least 1";
+  if (repair.drop_copy && !settings_.drop_copy) return "no drop copy session is configured";
   std::unique_ptr<FixLine> own;
   FixLine* line = repair.drop_copy ? copy_.get() : orders_.get();
   if (!line) {
     own = std::make_unique<FixLine>(line_settings(repair.drop_copy), directory_of(repair.drop_copy), [](const FixMessage&) {});
     line = own.get();
   }
-  if (line->session().logged_on()) return "the session is logged on: its numbers are right";
+  if (line->session().logged_on()) return "the session is logged on, so its sequence numbers need no repair";
   const FixNumbers before = line->session().numbers();
   const FixNumbers after{repair.in.value_or(before.in), repair.out.value_or(before.out)};
   const auto text = [](FixNumbers numbers) {
     return std::to_string(numbers.in) + " in, " + std::to_string(numbers.out) + " out";
   };
   desk.note("SEQUENCE_REPAIRED", Severity::warning, repair.drop_copy ? "drop copy" : "orders",
-            repair.by + " set the next numbers to " + text(after) + " (they were " + text(before) + "): " + repair.why);
+            repair.by + " set the next sequence numbers to " + text(after) + " (previously " + text(before) + "): " + repair.why);
   line->session().set_numbers(after);
   return std::nullopt;
 }

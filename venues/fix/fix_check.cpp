@@ -43,7 +43,7 @@ struct Look {
     } else if (message.type != "0") {
       waiting = true;
       heard.notify_all();
-      throw std::runtime_error("left for the start");
+      throw std::runtime_error("left unprocessed until the node starts");
     }
     heard.notify_all();
   }
@@ -63,9 +63,9 @@ bool comes_up(FixLine& line) {
 BrokerCheck clock_check(std::int64_t ahead_ns) {
   const std::int64_t ms = ahead_ns / ns_per_ms;
   const std::string text =
-      "ours is " + std::to_string(std::llabs(ms)) + " ms " + (ms >= 0 ? "ahead of" : "behind") + " the broker's";
+      "this machine's clock is " + std::to_string(std::llabs(ms)) + " ms " + (ms >= 0 ? "ahead of" : "behind") + " the broker's";
   if (std::llabs(ms) < 2'000) return {"clock", Verdict::good, text};
-  return {"clock", std::llabs(ms) < 60'000 ? Verdict::warning : Verdict::missing, text + ": let both follow a time server"};
+  return {"clock", std::llabs(ms) < 60'000 ? Verdict::warning : Verdict::missing, text + ". Synchronize both clocks with NTP"};
 }
 
 }  // namespace
@@ -80,19 +80,19 @@ std::vector<BrokerCheck> FixAdapter::check() {
       FixLine line(line_settings(drop_copy), directory_of(drop_copy), [&](const FixMessage& message) { look.take(message); });
       line.session().start();
       if (!comes_up(line)) {
-        checks.push_back({name, Verdict::missing, "no logon: " + line.why()});
+        checks.push_back({name, Verdict::missing, "logon failed: " + line.why()});
         continue;
       }
       const FixNumbers numbers = line.session().numbers();
       checks.push_back(
           {name, Verdict::good,
-           "logged on; next numbers: " + std::to_string(numbers.in) + " in, " + std::to_string(numbers.out) + " out"});
+           "logged on, next sequence numbers: " + std::to_string(numbers.in) + " in, " + std::to_string(numbers.out) + " out"});
       const auto asked = Clock::now();
       line.session().send({"1", {{112, probe}}});
       look.wait(std::chrono::milliseconds(settings_.answer_ms), [&] { return look.answered.has_value(); });
       if (look.answered) {
         const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(*look.answered - asked).count();
-        checks.push_back({name + " heartbeat", Verdict::good, "answered after " + std::to_string(ms) + " ms"});
+        checks.push_back({name + " heartbeat", Verdict::good, "response received in " + std::to_string(ms) + " ms"});
         if (!drop_copy) checks.push_back(clock_check(look.clock_ahead_ns));
       }
       if (!drop_copy && !look.waiting && !symbols_.empty()) {
@@ -104,13 +104,15 @@ std::vector<BrokerCheck> FixAdapter::check() {
         look.wait(std::chrono::milliseconds(settings_.answer_ms), [&] { return look.one; });
         const std::lock_guard lock(look.mutex);
         if (look.one || look.all)
-          checks.push_back({"order status", Verdict::good, "the broker answers what its orders are"});
+          checks.push_back({"order status", Verdict::good, "the broker responds to order status requests"});
         else if (!look.waiting)
           checks.push_back({"order status", Verdict::warning,
-                            "not answered: after a lost connection a person has to compare orders with the broker's"});
-        if (!look.refused.empty()) checks.push_back({"refused", Verdict::warning, "messages of these types:" + look.refused});
+                            "no response. After a disconnect you will have to reconcile open orders with the broker manually"});
+        if (!look.refused.empty())
+          checks.push_back({"refused", Verdict::warning, "the broker rejected these message types:" + look.refused});
       }
-      if (look.waiting) checks.push_back({name, Verdict::good, "it has reports to tell, which are taken at the start"});
+      if (look.waiting)
+        checks.push_back({name, Verdict::good, "the broker has pending reports, which are processed when the node starts"});
     } catch (const std::exception& error) {
       checks.push_back({name, Verdict::missing, error.what()});
     }

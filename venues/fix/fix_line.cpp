@@ -15,9 +15,9 @@ std::string read_password(const std::string& path) {
   const fs::perms others = fs::perms::group_all | fs::perms::others_all;
   std::ifstream file(path);
   std::string password;
-  if (!std::getline(file, password) || password.empty()) throw std::runtime_error("there is no password in " + path);
+  if (!std::getline(file, password) || password.empty()) throw std::runtime_error("cannot read a password from " + path);
   if ((fs::status(path).permissions() & others) != fs::perms::none)
-    throw std::runtime_error(path + " can be read by others than its owner: chmod 600 " + path);
+    throw std::runtime_error(path + " is accessible to other users. Run chmod 600 " + path);
   return password;
 }
 
@@ -67,14 +67,14 @@ void FixLine::complain(const std::string& text) {
 }
 
 void FixLine::received(const FixMessage& message) {
-  if (message.type == "5" && !message.text(58).empty()) complain("the broker ended the session: " + message.text(58));
+  if (message.type == "5" && !message.text(58).empty()) complain("the broker logged out: " + message.text(58));
   if (message.type != "5" && message.type != "A") heard_(message);
 }
 
 // What of the library's events says why a session is not there.
 void FixLine::event(const std::string& text) {
-  if (text.starts_with("MsgSeqNum too low")) return complain("the broker's numbers: " + text);
-  for (const char* word : {"Timed out", "Connection failed", "Socket Error", "Received logout", "refused for its form"}) {
+  if (text.starts_with("MsgSeqNum too low")) return complain("sequence number error from the broker: " + text);
+  for (const char* word : {"Timed out", "Connection failed", "Socket Error", "Received logout", "rejected as malformed"}) {
     if (text.find(word) == std::string::npos) continue;
     const std::lock_guard lock(mutex_);
     why_ = text;

@@ -94,7 +94,7 @@ FixOrders::FixOrders(const FixSettings& settings, const std::vector<FixSymbol>& 
       if (more.product == symbol.product) instruments_.back().fields = read_fields(more.fields);
   }
   for (const FixProductFields& more : settings.products)
-    if (!trades(more.product)) throw NameError("fix.products: there is no product '" + std::string(more.product.text()) + "'");
+    if (!trades(more.product)) throw NameError("fix.products: unknown product '" + std::string(more.product.text()) + "'");
 }
 
 bool FixOrders::trades(const ProductId& product) const {

@@ -94,7 +94,7 @@ FixReport read_fix_report(const FixMessage& message, const FixSettings& settings
   report.symbol = message.text(55);
   report.text = message.text(58);
   report.reason = std::atoi(message.text(103).c_str());
-  if (report.text.empty() && report.type == '8') report.text = "the broker gives the reason " + message.text(103);
+  if (report.text.empty() && report.type == '8') report.text = "broker reason code " + message.text(103);
   report.side = letter(message, 54) == '1' || letter(message, 54) == '3' ? Side::buy : Side::sell;
   report.cumulative = read_if<Quantity>(message, 14);
   report.leaves = read_if<Quantity>(message, 151);
@@ -177,7 +177,7 @@ VenueFactReported say_stranger(const FixReport& report, const ProductId& product
   fact.price = report.last_price;
   for (const FixFee& fee : report.fees)
     if (fee.currency.empty()) fact.amount += taken_back ? fee.amount : -fee.amount;
-  fact.cause = "order " + report.venue_order + " of somebody else" + (taken_back ? ", taken back" : "");
+  fact.cause = "order " + report.venue_order + " placed outside this node" + (taken_back ? ", busted" : "");
   fact.at = report.at;
   return fact;
 }

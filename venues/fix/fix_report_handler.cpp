@@ -76,7 +76,7 @@ void FixReportHandler::rejected(const FixReport& report, const DeskOrder& order)
 void FixReportHandler::restated(const FixReport& report, const DeskOrder& order) {
   if (report.ended()) return ended(report, order);
   desk_.note("ORDER_RESTATED", Severity::warning, std::string(order.command.order.text()),
-             "the broker has changed the order by itself: " + report.text);
+             "the broker restated the order: " + report.text);
   doubt();
 }
 
@@ -85,7 +85,7 @@ void FixReportHandler::cancel_refused(const FixMessage& message) {
   refusal.id = message.text(11);
   refusal.original = message.text(41);
   refusal.venue_order = message.text(37);
-  refusal.text = message.text(58).empty() ? "the broker gives the reason " + message.text(102) : message.text(58);
+  refusal.text = message.text(58).empty() ? "broker reason code " + message.text(102) : message.text(58);
   refusal.at = desk_.now();
   const std::optional<DeskOrder> order = find(refusal);
   if (!order) return;
@@ -204,10 +204,11 @@ void FixReportHandler::stranger(const FixReport& report) {
     if (!strangers_.insert(report.venue_order).second && !unclear) return;
   }
   if (unclear)
-    return desk_.note("TRADE_OF_OTHERS", Severity::warning, report.venue_order,
-                      "a trade or its correction in " + report.symbol + " is not booked: " + report.execution);
+    return desk_.note(
+        "TRADE_OF_OTHERS", Severity::warning, report.venue_order,
+        "an external trade or trade correction in " + report.symbol + " was not booked. Execution ID: " + report.execution);
   desk_.note("ORDER_OF_OTHERS", Severity::info, report.venue_order,
-             "an order that is not this account's node's (" + report.id + ", " + report.symbol + "): it is left alone");
+             "ignoring an order that this node did not place (" + report.id + ", " + report.symbol + ")");
 }
 
 }  // namespace tally

@@ -1,7 +1,7 @@
-// What the broker says of orders, said to the desk: durable when a call returns. Any thread may call.
+// Handler that forwards a FIX broker's order reports to the BrokerDesk. A report is durable when the call returns. Thread-safe.
 //
-// An order that is not the account's (a person's, another program's) is left alone and noted once; what it trades is a fact of
-// the account's, which its node keeps as drift until somebody owns it.
+// External orders (placed by a person or another program) are logged once and otherwise ignored. Their fills still affect the
+// account, so the node holds them as drift (a reconciliation break) until an operator assigns them.
 #pragma once
 
 #include <atomic>
@@ -16,30 +16,30 @@ namespace tally {
 
 class FixReportHandler {
  public:
-  static constexpr std::size_t remembered_max = 10'000;  // orders of others, and corrections
+  static constexpr std::size_t remembered_max = 10'000;  // limit on tracked external orders and corrections
 
   FixReportHandler(const FixSettings& settings, const FixOrders& words, BrokerDesk& desk)
       : settings_(settings), words_(words), desk_(desk) {}
 
-  // `copied`: by the drop copy, whose word of an order's life is taken only where the first session's is missing.
+  // `copied` marks a report from the drop copy. Its order status is used only if the order session did not report one.
   void report(const FixReport& report, bool copied);
-  void cancel_refused(const FixMessage& message);  // 9
+  void cancel_refused(const FixMessage& message);  // OrderCancelReject (35=9)
   std::optional<DeskOrder> find(const FixReport& report) const;
 
-  // Something was said that only a question can clear.
+  // Set when a report leaves an ambiguity that only a status request can resolve.
   bool take_doubt() { return doubt_.exchange(false); }
   void doubt() { doubt_ = true; }
 
-  // ---- changes: the name that the broker has accepted last, and what became of the newest ----
+  // ---- amendments: the last ClOrdID that the broker accepted, and the outcome of the latest request ----
   std::string current_name(const DeskOrder& order) const;
   void now_goes_by(const ClientOrderId& order, const std::string& name);
   void expect_change(const ClientOrderId& order, std::uint32_t number, std::uint64_t logon);
-  bool repeat_answer(const ClientOrderId& order, std::uint32_t number);  // false: there was none
+  bool repeat_answer(const ClientOrderId& order, std::uint32_t number);  // false if there is no stored response
   void changed(const ClientOrderId& order, std::uint32_t number, bool yes, const std::string& text, Time at);
-  // The change that was sent before this logon and never answered; 0: none.
+  // Number of the amendment that was sent before this logon and got no response, or 0.
   std::uint32_t open_change(const ClientOrderId& order, std::uint64_t logon) const;
 
-  // The order's end as a question has brought it out.
+  // Reports a final order status that was learned from a status request.
   void ended(const FixReport& report, const DeskOrder& order);
   void stranger(const FixReport& report);
 
@@ -61,10 +61,10 @@ class FixReportHandler {
   const FixOrders& words_;
   BrokerDesk& desk_;
   std::atomic<bool> doubt_{false};
-  mutable std::mutex mutex_;  // of what follows; never held while anybody else is called
+  mutable std::mutex mutex_;  // guards the members below; never held during outgoing calls
   std::map<ClientOrderId, std::string> current_;
   std::map<ClientOrderId, Change> changes_;
-  std::map<std::string, ExecutionId> corrected_;  // a correction's id: the trade's
+  std::map<std::string, ExecutionId> corrected_;  // correction ID -> ID of the original trade
   std::set<std::string> strangers_;
 };
 using FixHearing = FixReportHandler;  // released name

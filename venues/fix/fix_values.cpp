@@ -10,10 +10,11 @@ namespace {
 
 int read_digits(std::string_view text, std::size_t from, std::size_t count) {
   int number = -1;
-  if (text.size() < from + count) throw NameError("'" + std::string(text) + "' is no time");
+  if (text.size() < from + count) throw NameError("'" + std::string(text) + "' is not a valid FIX timestamp");
   const char* begin = text.data() + from;
   const auto [end, error] = std::from_chars(begin, begin + count, number);
-  if (error != std::errc() || end != begin + count || number < 0) throw NameError("'" + std::string(text) + "' is no time");
+  if (error != std::errc() || end != begin + count || number < 0)
+    throw NameError("'" + std::string(text) + "' is not a valid FIX timestamp");
   return number;
 }
 
@@ -29,7 +30,7 @@ Time read_fix_time(std::string_view text) {
   using namespace std::chrono;
   const year_month_day day{year(read_digits(text, 0, 4)), month(static_cast<unsigned>(read_digits(text, 4, 2))),
                            std::chrono::day(static_cast<unsigned>(read_digits(text, 6, 2)))};
-  if (!day.ok()) throw NameError("'" + std::string(text) + "' is no time");
+  if (!day.ok()) throw NameError("'" + std::string(text) + "' is not a valid FIX timestamp");
   const std::int64_t seconds = sys_days(day).time_since_epoch().count() * std::int64_t{86'400} + read_digits(text, 9, 2) * 3'600 +
                                read_digits(text, 12, 2) * 60 + read_digits(text, 15, 2);
   std::int64_t fraction = 0;
@@ -69,7 +70,7 @@ FixField read_fix_field(std::string_view text) {
   const char* end = text.data() + std::min(equals, text.size());
   const auto read = std::from_chars(text.data(), end, tag);
   if (equals == std::string_view::npos || read.ec != std::errc() || read.ptr != end || tag <= 0 || equals + 1 == text.size())
-    throw NameError("'" + std::string(text) + "' is not TAG=VALUE");
+    throw NameError("'" + std::string(text) + "' is not in the form TAG=VALUE");
   return {tag, std::string(text.substr(equals + 1))};
 }
 

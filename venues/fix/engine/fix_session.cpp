@@ -132,7 +132,7 @@ struct FixSession::Engine : FIX::Application {
       const FIX::Dictionary all = dictionary_of(terms, write_dictionary(terms.directory));
       settings.set(all);  // how often it connects is read here alone
       settings.set(id, all);
-      if (FIX::Session::doesSessionExist(id)) throw std::runtime_error("there is such a session in this process already");
+      if (FIX::Session::doesSessionExist(id)) throw std::runtime_error("this FIX session already exists in this process");
       initiator.reset(new FIX::SocketInitiator(*this, stores, settings, listener));
     } catch (const FIX::Exception& error) {
       throw std::runtime_error(error.what());
@@ -190,7 +190,7 @@ struct FixSession::Engine : FIX::Application {
     if (!refusal.isSetField(45)) return;
     FixMessage message = read_fix_text(listener.newest());
     if (message.text(34) != refusal.getField(45))
-      return events.event("message " + refusal.getField(45) + " was refused for its form and is lost here");
+      return events.event("message " + refusal.getField(45) + " was rejected as malformed and cannot be recovered locally");
     const std::lock_guard<std::mutex> lock(refused_mutex);
     if (refused.size() < 10000) refused.push_back(std::move(message));
   }
