@@ -1,16 +1,16 @@
 #!/usr/bin/env python3
-"""The figures of `tally stats` once more, with Python's standard library alone.
+"""Recomputes the statistics of `tally stats` independently, using only the Python standard library.
 
     tally stats --equity equity.csv --days calendar --periods-per-year 365 --json > stats.json
     python3 examples/equity_metrics.py equity.csv --stats stats.json
 
-reads the same series of equity (ts_utc,equity; plain or gzip), under the terms that stats.json names, computes every
-figure by itself and prints both. Its exit code is 1 where one differs by more than 1e-9. Without --stats it prints its own
-figures, under the terms given as options.
+This reads the same equity curve (ts_utc,equity; plain or gzip) with the settings in stats.json and prints both sets of
+statistics. The exit code is 1 if any value differs by more than 1e-9. Without --stats, the script takes its settings from the
+options and prints only its own values.
 
     python3 examples/equity_metrics.py matches.csv --initial-equity 150000
 
-reads the matches of a backtest instead: equity is what it began with and what every closed trade brought, net of fees.
+This reads the matches of a backtest instead. Equity is the initial equity plus the realized P&L, net of fees.
 """
 
 import argparse
@@ -36,16 +36,16 @@ def read_rows(path, initial):
     if "closed_ts_utc" in columns:
         return equity_of_matches(path, rows, initial)
     if "close_trade_id" in columns:
-        sys.exit(f"{path}: these matches say no times: take those of a backtest")
+        sys.exit(f"{path}: the matches have no timestamps. Use the matches.csv of a backtest")
     sys.exit(f"{path}: needs the columns ts_utc and equity, or those of a backtest's matches.csv")
 
 
 def equity_of_matches(path, matches, initial):
     """What was closed at one time is one observation."""
     if initial is None:
-        sys.exit(f"{path}: matches need --initial-equity")
+        sys.exit(f"{path}: --initial-equity is required for a file of matches")
     if len({match["currency"] for match in matches}) > 1:
-        sys.exit(f"{path}: its matches are in several currencies")
+        sys.exit(f"{path}: the matches are in more than one currency")
     worth, equity = {}, Fraction(initial)
     for match in sorted(matches, key=lambda match: (instant_of(match["closed_ts_utc"]), match["closed_ts_utc"])):
         equity += Fraction(match["realized_pnl_net_of_pro_rata_fees"])
@@ -159,7 +159,7 @@ def equal(ours, theirs):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("equity", help="a CSV file with the columns ts_utc and equity, or a backtest's matches.csv")
-    parser.add_argument("--stats", help="what `tally stats --json` wrote of the same file")
+    parser.add_argument("--stats", help="output of `tally stats --json` for the same file")
     parser.add_argument("--zone", default="Europe/Oslo")
     parser.add_argument("--days", dest="mode", choices=["observed", "calendar"], default="calendar")
     parser.add_argument("--periods-per-year", type=float, default=365)
@@ -174,7 +174,7 @@ def main():
             theirs = terms = json.load(file)
     rows = read_rows(asked.equity, terms["initial_equity"])
     if not rows:
-        sys.exit(f"{asked.equity}: there is no observation")
+        sys.exit(f"{asked.equity}: the file has no data rows")
     if terms["initial_equity"] is None:
         terms["initial_equity"] = rows[0][2]
     differing = 0
@@ -186,7 +186,7 @@ def main():
             line = f"{line:68} {theirs.get(name)}{'' if same else '   DIFFERS'}"
         print(line)
     if theirs is not None:
-        print("every figure is equal" if differing == 0 else f"{differing} figures differ")
+        print("all statistics match" if differing == 0 else f"{differing} statistics differ")
     return 1 if differing else 0
 
 

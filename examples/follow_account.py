@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Follows an account through the console's API and sends a signal; Python alone, no packages.
+"""Monitors an account through the HTTP API, or sends a signal. Uses only the Python standard library.
 
     tally user add robot --role operator --data DATA
     export TALLY_TOKEN=$(tally user token robot --what "an example" --data DATA)
-    python3 examples/follow_account.py demo                          # the account, each time that it changes
+    python3 examples/follow_account.py demo                          # print the account whenever it changes
     python3 examples/follow_account.py demo --signal crossing BTC-USD long 0.02
 """
 
@@ -56,8 +56,8 @@ def main() -> int:
     parser.add_argument("account")
     parser.add_argument("--url", default="http://127.0.0.1:9480")
     parser.add_argument("--signal", nargs=4, metavar=("SOURCE", "PRODUCT", "SIDE", "STOP"))
-    parser.add_argument("--every", type=float, default=0.5, help="seconds between two looks")
-    parser.add_argument("--count", type=int, default=0, help="changes to print; 0: for ever")
+    parser.add_argument("--every", type=float, default=0.5, help="polling interval in seconds")
+    parser.add_argument("--count", type=int, default=0, help="number of changes to print (0: no limit)")
     asked = parser.parse_args()
     tally = Tally(asked.url, os.environ.get("TALLY_TOKEN", ""))
     try:

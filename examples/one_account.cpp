@@ -102,6 +102,6 @@ int main() {
     sum += subscription.position;
   }
   const Quantity booked = host.state<NettingBook>("BTC-USD").position;
-  std::cout << "book: " << booked.text() << ", entries in the journal: " << journal.end(account) << '\n';
+  std::cout << "book: " << booked.text() << ", journal entries: " << journal.end(account) << '\n';
   return booked == Quantity::parse("0.833") && sum == booked ? 0 : 1;
 }

@@ -96,7 +96,7 @@ int main() {
     BrokerProcess::Options options;
     options.live = true;
     options.by = "example";
-    options.reason = "nobody's money";
+    options.reason = "simulated broker, no real money";
     const BrokerProcess desk({directory}, read_broker_config_text(configuration, "own_broker"), std::move(adapter), options);
 
     const auto journal = std::make_shared<MemoryJournal>();
@@ -115,7 +115,7 @@ int main() {
     if (armed) buy(node);
     const auto held = [&] { return account_books(*journal, node.account(), {}).positions[bar.product]; };
     const bool equal = within_seconds(20, [&] { return held() > Quantity{} && held() == exchange.position("BTC"); });
-    std::cout << "the account holds " << held().text() << " BTC, the broker says " << exchange.position("BTC").text() << '\n';
+    std::cout << "the account holds " << held().text() << " BTC, the broker reports " << exchange.position("BTC").text() << '\n';
     code = equal ? 0 : 1;
   }
   std::filesystem::remove_all(directory);

@@ -51,8 +51,8 @@ class LineAdapter final : public BrokerAdapter {
 
   // No is said only before anything was written. A line that may have gone out has left.
   std::optional<std::string> place(const OrderCommanded& order) override {
-    if (order.type != OrderType::market) return "this broker takes market orders alone";
-    return write(preview(order)) ? std::nullopt : std::optional<std::string>("the connection was lost before it was written");
+    if (order.type != OrderType::market) return "this broker accepts only market orders";
+    return write(preview(order)) ? std::nullopt : std::optional<std::string>("the connection was lost before the order was sent");
   }
 
   void cancel(const OrderCancelCommanded& cancel, const DeskOrder&) override {
@@ -63,7 +63,7 @@ class LineAdapter final : public BrokerAdapter {
     OrderChangeReported report;
     report.order = change.order;
     report.number = change.number;
-    report.text = "this broker changes no orders";
+    report.text = "this broker does not support order amendments";
     desk_->say({report});
   }
 
@@ -77,7 +77,7 @@ class LineAdapter final : public BrokerAdapter {
   std::vector<BrokerCheck> check() override {
     const bool there = LineSocket::connect_tcp(address_, 2).has_value();
     return {{"the broker", there ? BrokerCheck::Verdict::good : BrokerCheck::Verdict::missing,
-             there ? "answers at " + address_ : "nobody listens at " + address_}};
+             there ? "reachable at " + address_ : "cannot connect to " + address_}};
   }
 
  private:
@@ -112,7 +112,7 @@ class LineAdapter final : public BrokerAdapter {
       socket_ = nullptr;
       unanswered.swap(questions_);
     }
-    desk_->connected(false, "the broker ended the connection");
+    desk_->connected(false, "the broker closed the connection");
     for (Question& question : unanswered) desk_->say({question.state});  // not complete
   }
 
@@ -174,7 +174,7 @@ class LineAdapter final : public BrokerAdapter {
     told.order = ClientOrderId(id);
     told.execution = ExecutionId(execution);
     told.revision = ExecutionId(revision);
-    told.text = "the broker took it back";
+    told.text = "the broker busted the trade";
     return told;
   }
 
