@@ -15,7 +15,7 @@ namespace {
 namespace json = boost::json;
 
 json::object ask(const CommandLine& line, const json::object& request) {
-  ControlClient node = running_node(data_directory(line.where), "models advise the strategies of tallyd");
+  ControlClient node = running_node(data_directory(line.where), "models are managed by a running tallyd");
   node.about(line.where.account);
   return node.ask(request);
 }
@@ -29,7 +29,7 @@ void show(const CommandLine& line, const json::object& said) {
   Table table({{"MODEL"}, {"FILE"}, {"LABEL"}, {"MODE"}, {"PRODUCT"}, {"CONFIDENCE", true}, {"SINCE"}, {"ADOPTED BY"}});
   for (const json::value& value : said.at("models").as_array()) {
     const json::object& row = value.as_object();
-    const std::string file = text_at(row, "hash").substr(0, 12) + (row.at("here").as_bool() ? "" : " (not here)");
+    const std::string file = text_at(row, "hash").substr(0, 12) + (row.at("here").as_bool() ? "" : " (file missing)");
     const std::string label = text_at(row, "label"), mode = text_at(row, "mode");
     if (row.at("products").as_array().empty())
       table.row({text_at(row, "model"), file, label, mode, "-", "-", "-", text_at(row, "by")});
@@ -47,7 +47,7 @@ void show(const CommandLine& line, const json::object& said) {
     for (const std::string& sentence : sentences_of(model.as_object())) std::cout << "  " << sentence << '\n';
   }
   if (const std::string trouble(said.at("trouble").as_string()); !trouble.empty())
-    std::cerr << "note: no bar is judged now: " << trouble << '\n';
+    std::cerr << "note: bars are not being evaluated: " << trouble << '\n';
 }
 
 struct Wish {
@@ -65,8 +65,8 @@ void decide(const CommandLine& line, const Wish& wish, json::object request) {
 void adopt(const CommandLine& line, const Wish& wish) {
   const std::size_t equals = wish.model.find('=');
   if (equals == 0 || equals == std::string::npos || equals + 1 == wish.model.size())
-    throw CommandFailed(exit_usage, "'" + wish.model + "' is not NAME=HASH, such as calm=a1b2c3");
-  if (wish.shadow && wish.live) throw CommandFailed(exit_usage, "--shadow or --live, not both");
+    throw CommandFailed(exit_usage, "'" + wish.model + "' is not in the form NAME=HASH, e.g. calm=a1b2c3");
+  if (wish.shadow && wish.live) throw CommandFailed(exit_usage, "--shadow and --live cannot be combined. Pass only one");
   decide(line, wish,
          {{"op", "model_adopt"},
           {"model", wish.model.substr(0, equals)},
@@ -77,9 +77,11 @@ void adopt(const CommandLine& line, const Wish& wish) {
 Command add_decision(Command group, CommandLine& line, const std::string& name, const std::string& what, Wish& wish) {
   Command command = add_account_command(group, name, what, line);
   command
-      .add_option(name == "adopt" ? "MODEL" : "NAME", wish.model,
-                  name == "adopt" ? "NAME=HASH: the name that dampers use and the beginning of the model's hash, e.g. calm=a1b2c3"
-                                  : "The name that dampers use")
+      .add_option(
+          name == "adopt" ? "MODEL" : "NAME", wish.model,
+          name == "adopt"
+              ? "NAME=HASH: the name used in a strategy's damper setting and a prefix of the model's hash, e.g. calm=a1b2c3"
+              : "Model name, as used in a strategy's damper setting")
       .required();
   return command;
 }
@@ -89,32 +91,41 @@ Command add_decision(Command group, CommandLine& line, const std::string& name, 
 void add_advice_commands(Command group, CommandLine& line) {
   const auto wish = std::make_shared<Wish>();
   const auto finish = [&](Command command, auto does) {
-    command.add_option("--reason", wish->reason, "Why, for the record");
+    command.add_option("--reason", wish->reason, "Reason to record in the journal");
     add_key(command, line, wish->key);
     command.callback([wish, &line, does] { does(line, *wish); });
   };
 
-  Command adopted = add_decision(group, line, "adopt",
-                                 "Let a model advise the strategies of a node; exit code 3 where it found nothing", *wish);
-  adopted.add_flag("--shadow", wish->shadow, "Only look at what it says (the default)");
-  adopted.add_flag("--live", wish->live, "It may withhold openings, from the next bar on");
+  Command adopted = add_decision(
+      group, line, "adopt",
+      "Deploy a model to filter the entries of a node's strategies. Exits with 3 if the model showed no edge", *wish);
+  adopted.add_flag("--shadow", wish->shadow, "Record the model's predictions without blocking entries (default)");
+  adopted.add_flag("--live", wish->live, "Let the model block entries, starting with the next bar");
+  adopted.example("tally model adopt calm=a1b2c3 --shadow");
   finish(adopted, adopt);
 
-  add_account_command(group, "list", "Which models advise, what they say, what they withheld and what that saved or cost", line)
+  add_account_command(group, "list",
+                      "List deployed models, their predictions, the entries they blocked and the effect on returns", line)
+      .example("tally model list")
       .callback([&line] {
         show(line, ask(line, {{"op", "models"}}));
       });
 
-  Command switched = add_decision(group, line, "switch", "The kill switch: off withholds nothing from the next bar on", *wish);
-  switched.add_option("TO", wish->to, "off, shadow or live").required().one_of({"off", "shadow", "live"});
+  Command switched =
+      add_decision(group, line, "switch",
+                   "Set a model's mode. Mode off is the kill switch: no entries are blocked from the next bar on", *wish);
+  switched.add_option("TO", wish->to, "New mode: off, shadow or live").required().one_of({"off", "shadow", "live"});
+  switched.example("tally model switch calm live");
+  switched.example("tally model switch calm off --reason 'feature drift'");
   finish(switched, [](const CommandLine& to, const Wish& what) {
     decide(to, what, {{"op", "model_switch"}, {"model", what.model}, {"to", what.to}});
   });
 
-  finish(add_decision(group, line, "rollback", "Back to the model that the name meant before", *wish),
-         [](const CommandLine& to, const Wish& what) {
-           decide(to, what, {{"op", "model_rollback"}, {"model", what.model}});
-         });
+  Command rolled_back = add_decision(group, line, "rollback", "Restore the model previously deployed under this name", *wish);
+  rolled_back.example("tally model rollback calm");
+  finish(rolled_back, [](const CommandLine& to, const Wish& what) {
+    decide(to, what, {{"op", "model_rollback"}, {"model", what.model}});
+  });
 }
 
 }  // namespace tally

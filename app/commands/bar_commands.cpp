@@ -28,11 +28,11 @@ struct BarsAsked {
 };
 
 void add_bars_options(Command command, CommandLine& line, BarsAsked& asked) {
-  command.add_option("--bars", asked.bars, "A CSV file of bars, plain or gzip: trades, quotes, or daily");
-  command.add_option("--side", asked.side, "Of quotes: bid, ask or mid (the default)")
+  command.add_option("--bars", asked.bars, "CSV file of trade, quote or daily bars (plain or gzip)");
+  command.add_option("--side", asked.side, "Price to use for quote bars: bid, ask or mid (default: mid)")
       .one_of({"bid", "ask", "mid"});
-  command.add_option("--out", asked.out, "The CSV file to write (default: standard output)");
-  command.add_flag("--json", line.json, "JSON: the summary with --out, the rows without");
+  command.add_option("--out", asked.out, "Output CSV file (default: standard output)");
+  command.add_flag("--json", line.json, "Print JSON: the summary if --out is given, otherwise the rows");
   add_table_options(command, asked.words);
 }
 
@@ -59,14 +59,14 @@ std::vector<Spec> parse_specs(const std::vector<std::string>& texts) {
     }
     for (const std::string& column : specs.back().columns())
       if (const auto [at, fresh] = written.emplace(column, text); !fresh)
-        throw CommandFailed(exit_usage,
-                            "--spec '" + text + "': its column " + column + " is that of '" + at->second + "' already");
+        throw CommandFailed(exit_usage, "--spec '" + text + "': column " + column + " is already produced by '" + at->second +
+                                            "'. Remove one of the two");
   }
   return specs;
 }
 
 void list_kinds(const CommandLine& line) {
-  Table table({{"SPEC"}, {"STANDARD"}, {"VERSION"}, {"COLUMNS"}, {"WHAT"}});
+  Table table({{"SPEC"}, {"DEFAULT"}, {"VERSION"}, {"COLUMNS"}, {"DESCRIPTION"}});
   json::array out;
   for (const indicators::Kind& kind : indicators::kinds()) {
     const Spec standard = Spec::parse(kind.name);
@@ -117,14 +117,14 @@ void summarize(const CommandLine& line, const std::vector<Spec>& specs, const st
                                {"first_row", first ? json::value(*first) : json::value()}, {"values", given[i].values}});
   }
   print(line, json::object{{"rows", rows}, {"rows_without_price", left_out}, {"indicators", std::move(out)}}, table);
-  if (!line.json) std::cout << rows << " rows, " << left_out << " of them without a price\n";
+  if (!line.json) std::cout << rows << " rows, " << left_out << " without a price\n";
 }
 
 void indicators_of(const CommandLine& line, const IndicatorsAsked& asked) {
   if (asked.list) return list_kinds(line);
-  if (asked.bars.empty()) throw CommandFailed(exit_usage, "--bars FILE is missing; --list names the indicators");
+  if (asked.bars.empty()) throw CommandFailed(exit_usage, "--bars FILE is required. Use --list to see the available indicators");
   if (asked.specs.empty())
-    throw CommandFailed(exit_usage, "--spec is missing, e.g. --spec 'ema(30)'; --list names the indicators");
+    throw CommandFailed(exit_usage, "--spec is required, e.g. --spec 'ema(30)'. Use --list to see the available indicators");
   const std::vector<Spec> specs = parse_specs(asked.specs);
   BarRows bars(asked.bars, side_of(asked.side), asked.words);
   std::vector<std::string> columns{bars.key_header()};
@@ -176,12 +176,13 @@ std::vector<RowCell> cells_of(const bars::Timeframe& timeframe, const std::strin
 }
 
 void resample(const CommandLine& line, const ResampleAsked& asked) {
-  if (asked.bars.empty()) throw CommandFailed(exit_usage, "--bars FILE is missing");
+  if (asked.bars.empty()) throw CommandFailed(exit_usage, "--bars FILE is required");
   const bars::Timeframe timeframe = timeframe_of(asked.to, asked.zone);
   // What a stamp must be moved by to be the opening time.
   const std::int64_t length = length_option(asked.length, "--length"), shift = asked.stamp == "end" ? -length : 0;
   BarRows bars(asked.bars, side_of(asked.side), asked.words, BarRows::Late::given);
-  if (bars.daily()) throw CommandFailed(exit_usage, asked.bars + ": holds daily bars; nothing coarser is made");
+  if (bars.daily())
+    throw CommandFailed(exit_usage, asked.bars + ": cannot resample daily bars. The highest supported timeframe is 1d");
   std::vector<std::string> columns{"timeframe", "bucket_start_utc"};
   if (!bars.contract_header().empty()) columns.push_back(bars.contract_header());
   columns.insert(columns.end(), {"open", "high", "low", "close", "volume", "source_bars"});
@@ -210,7 +211,7 @@ void resample(const CommandLine& line, const ResampleAsked& asked) {
     late += coarsener.late();
   }
   out.finish();
-  if (late > 0) std::cerr << "tally: " << late << " bars were left out: each opens no later than one before it\n";
+  if (late > 0) std::cerr << "tally: " << late << " bars were skipped because they are duplicates or out of order\n";
   if (asked.out.empty()) return;
   Table table({{"TIMEFRAME"}, {"BARS", true}, {"SOURCE BARS", true}, {"WITHOUT PRICE", true}, {"LATE", true}});
   table.row({timeframe.name(), std::to_string(made), std::to_string(source_bars), std::to_string(left_out),
@@ -222,21 +223,24 @@ void resample(const CommandLine& line, const ResampleAsked& asked) {
 }  // namespace
 
 void add_bar_commands(Command app, CommandLine& line) {
-  Command of = app.add_subcommand("indicators", "Indicators over a file of bars, one column per output (docs/reference/indicators.md)");
+  Command of = app.add_subcommand("indicators", "Compute indicators from a file of bars (docs/reference/indicators.md)");
   const auto columns = std::make_shared<IndicatorsAsked>();
   add_bars_options(of, line, *columns);
-  of.add_option("--spec", columns->specs, "e.g. 'ema(30)', 'macd(12,26,9)'; may be given several times");
-  of.add_flag("--list", columns->list, "Name all indicators, their parameters and columns");
+  of.add_option("--spec", columns->specs, "Indicator to compute, e.g. 'ema(30)' or 'macd(12,26,9)'. Can be repeated");
+  of.add_flag("--list", columns->list, "List all indicators with their parameters and output columns");
+  of.example("tally indicators --bars bars.csv --spec 'ema(30)' --spec 'macd(12,26,9)' --out indicators.csv");
+  of.example("tally indicators --list");
   of.callback([columns, &line] { indicators_of(line, *columns); });
 
-  Command to = app.add_subcommand("resample", "Coarser bars of finer ones, exact to the last decimal");
+  Command to = app.add_subcommand("resample", "Resample bars to a higher timeframe, using exact decimal arithmetic");
   const auto coarser = std::make_shared<ResampleAsked>();
   add_bars_options(to, line, *coarser);
-  to.add_option("--to", coarser->to, "5m, 15m, 1h, 4h ... counted in UTC, or 1d").required();
-  to.add_option("--zone", coarser->zone, "Whose days 1d means, e.g. Europe/Oslo (default: UTC)");
-  to.add_option("--stamp", coarser->stamp, "Whether a bar is stamped with its open (the default) or its end")
+  to.add_option("--to", coarser->to, "Target timeframe: 5m, 15m, 1h, 4h and so on (aligned to UTC), or 1d").required();
+  to.add_option("--zone", coarser->zone, "Time zone for 1d bars, e.g. Europe/Oslo (default: UTC)");
+  to.add_option("--stamp", coarser->stamp, "Whether timestamps mark the open or the end of a bar (default: open)")
       .one_of({"open", "end"});
-  to.add_option("--length", coarser->length, "With --stamp end: how long a bar of the file lasts (default: 1m)");
+  to.add_option("--length", coarser->length, "Duration of an input bar, used with --stamp end (default: 1m)");
+  to.example("tally resample --bars bars.csv --to 1d --zone Europe/Oslo --out daily.csv");
   to.callback([coarser, &line] { resample(line, *coarser); });
 }
 

@@ -12,7 +12,7 @@ std::uint64_t count_of(const std::string& text) {
   std::uint64_t count = 0;
   const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), count);
   if (code != std::errc() || end != text.data() + text.size() || count > 10'000'000)
-    throw CommandFailed(exit_usage, "--bars: '" + text + "' is no whole number up to 10000000");
+    throw CommandFailed(exit_usage, "--bars: '" + text + "' is not an integer from 0 to 10000000");
   return count;
 }
 
@@ -22,13 +22,14 @@ void add_bar_source(AnchorFeed& feed, std::uint32_t role, const std::string& sou
   constexpr std::string_view generate = "generate:";
   const bool trending = source.starts_with("trending:");
   if (!trending && !source.starts_with(generate)) return feed.add_file(role, source, std::move(stamp));
-  if (anchor != "1m") throw CommandFailed(exit_usage, "--bars: generated bars are of 1m, the anchor is " + anchor);
+  if (anchor != "1m")
+    throw CommandFailed(exit_usage, "--bars: synthetic bars require the anchor timeframe 1m, but the anchor is " + anchor);
   std::vector<std::string> parts;
   std::stringstream text(source.substr(generate.size()));
   for (std::string part; std::getline(text, part, ':');) parts.push_back(part);
   if (parts.empty()) parts.emplace_back();
   if (parts.size() > 3)
-    throw CommandFailed(exit_usage, "--bars: '" + source + "' is not of the form generate:PRODUCT:COUNT:SEED");
+    throw CommandFailed(exit_usage, "--bars: '" + source + "' is not in the form generate:PRODUCT:COUNT:SEED");
   try {
     feed.add_generated(role, parts[0], parts.size() > 1 ? count_of(parts[1]) : 2'400, parts.size() > 2 ? count_of(parts[2]) : 1,
                        trending);

@@ -141,16 +141,17 @@ void print_book(const CommandLine& line, const BookAsked& asked, const DepthFile
     levels.row(std::move(cells));
   }
   levels.print(std::cout, on_terminal());
-  std::cout << '\n' << name_of(feed.state()) << " at update " << feed.last_update_id() << ", "
-            << (last ? exact_iso_time(*last) : "no message")
-            << "; " << name_of(book.state()) << ", mid " << (mid ? mid->text() : "none") << "; "
-            << book.bids().size() << " bid and " << book.asks().size() << " ask levels\n\n";
-  if (!whole) std::cout << "These levels reach the horizon of those that were kept: between them others may be missing.\n\n";
+  std::cout << '\n'
+            << name_of(feed.state()) << " at update " << feed.last_update_id() << ", "
+            << (last ? exact_iso_time(*last) : "no messages") << ", " << name_of(book.state()) << ", mid "
+            << (mid ? mid->text() : "none") << ", " << book.bids().size() << " bid and " << book.asks().size()
+            << " ask levels\n\n";
+  if (!whole) std::cout << "The levels shown reach the limit of the known depth, so some levels between them may be missing.\n\n";
   Table counters({{"COUNTER"}, {"VALUE", true}});
   add_rows(counters, feed.counters());
   add_rows(counters, feed.arrivals().counters());
   counters.print(std::cout, on_terminal());
-  if (!asked.out.empty()) std::cout << '\n' << rows << " rows to " << asked.out << '\n';
+  if (!asked.out.empty()) std::cout << '\n' << rows << " rows written to " << asked.out << '\n';
 }
 
 void replay(CommandLine& line, const BookAsked& asked) {
@@ -178,28 +179,30 @@ void replay(CommandLine& line, const BookAsked& asked) {
   if (seconds) seconds->finish(feed);
   print_book(line, asked, file, feed, seq, seconds ? seconds->rows() : 0);
   if (const std::uint64_t left_out = feed.counters().zero_price; left_out > 0)
-    std::cerr << "tally: " << left_out << " levels were left out: their price is not above zero"
-              << (asked.negative_prices ? "" : " (--negative-prices takes them)") << '\n';
+    std::cerr << "tally: " << left_out << " levels were skipped because their price is zero or negative"
+              << (asked.negative_prices ? "" : ". Pass --negative-prices to include them") << '\n';
   if (feed.state() == market::FeedState::synchronized) return;
-  std::cerr << "tally: the book is not that of the market: " << name_of(feed.state()) << '\n';
+  std::cerr << "tally: the order book is not synchronized with the venue. Feed state: " << name_of(feed.state()) << '\n';
   line.exit_code = exit_differs;
 }
 
 }  // namespace
 
 void add_book_command(Command app, CommandLine& line) {
-  Command command =
-      app.add_subcommand("book", "The order book of a recording, and what its feed was like (docs/reference/market-data.md)");
+  Command command = app.add_subcommand(
+      "book", "Rebuild an order book from recorded depth data and report feed quality (docs/reference/market-data.md)");
   const auto asked = std::make_shared<BookAsked>();
-  command.add_option("--depth", asked->depth, "A CSV file of snapshots and updates, plain or gzip").required();
-  command.add_option("--top", asked->top, "How many levels of each side (default: 5)").within(1, 1'000);
-  command.add_option("--at", asked->at, "The book as it was then, e.g. 2024-08-08T23:54:30Z (default: in the end)");
-  command.add_option("--levels-max", asked->levels_max, "The most levels a side that are kept (default: 10000)")
+  command.add_option("--depth", asked->depth, "CSV file of depth snapshots and updates (plain or gzip)").required();
+  command.add_option("--top", asked->top, "Number of levels to show per side (default: 5)").within(1, 1'000);
+  command.add_option("--at", asked->at, "Show the book at this time, e.g. 2024-08-08T23:54:30Z (default: end of the file)");
+  command.add_option("--levels-max", asked->levels_max, "Maximum number of levels to track per side (default: 10000)")
       .within(1, 1'000'000);
-  command.add_option("--stale", asked->stale, "A longer silence is a stale interval (default: 5s)");
-  command.add_flag("--negative-prices", asked->negative_prices, "Take prices of zero and below, too: oil and power have them");
+  command.add_option("--stale", asked->stale, "Count the feed as stale after this long without a message (default: 5s)");
+  command.add_flag("--negative-prices", asked->negative_prices,
+                   "Accept zero and negative prices, as seen in oil and power markets");
   command.add_option("--out", asked->out, "Write the book after the last update of each second to this CSV file");
   command.add_flag("--json", line.json, "Print JSON instead of tables");
+  command.example("tally book --depth depth.csv.gz --top 10 --at 2024-08-08T23:55:00Z");
   command.callback([asked, &line] {
     try {
       replay(line, *asked);

@@ -38,37 +38,40 @@ std::vector<AnchorBar> read(const FeatureBarsOptions& asked, const advice::Featu
   const auto& definition = features.definition();
   const auto [role, source] = pair_of(asked.bars, "--bars");
   if (role != definition.role)
-    throw CommandFailed(exit_usage, "--bars: the features' role is " + definition.role + ", not " + role);
+    throw CommandFailed(exit_usage, "--bars: the feature file uses the role " + definition.role + ", not " + role);
   AnchorFeed feed(features.anchor_ns());
   add_bar_source(feed, 0, source, definition.anchor, {asked.stamp == "end", side_of(asked.side), asked.words});
   std::vector<AnchorBar> bars, piece;
   for (feed.next(piece, 65'536); !piece.empty(); feed.next(piece, 65'536)) bars.insert(bars.end(), piece.begin(), piece.end());
-  if (bars.empty()) throw CommandFailed(exit_failed, source + " has no bar with a price");
+  if (bars.empty()) throw CommandFailed(exit_failed, source + " contains no bars with prices");
   if (asked.until.empty()) return bars;
   const Time until = until_of(asked.until);
   std::erase_if(bars, [&](const AnchorBar& bar) { return bar.closed_at > until.ns; });
-  if (bars.empty()) throw CommandFailed(exit_usage, "--until: " + source + " begins later");
+  if (bars.empty())
+    throw CommandFailed(exit_usage, "--until: all bars in " + source + " close after this time. Specify a later time");
   return bars;
 }
 
 void refuse(const std::optional<SeesAhead>& found) {
   if (!found) return;
-  throw CommandFailed(exit_differs, "SEES_AHEAD: '" + found->feature + "' says something else about " +
-                                        iso_time(Time{found->at}) + " where the bars end at " + iso_time(Time{found->cut_at}) +
-                                        ": it reads what was not known then");
+  throw CommandFailed(exit_differs, "SEES_AHEAD: look-ahead bias in '" + found->feature + "'. Its value at " +
+                                        iso_time(Time{found->at}) + " changes when the bars are cut off at " +
+                                        iso_time(Time{found->cut_at}) + ", so it depends on future data");
 }
 
 }  // namespace
 
 void add_feature_bar_options(Command command, FeatureBarsOptions& asked) {
   command.add_option("--bars", asked.bars,
-                     "ROLE=FILE, bars of the anchor (as for tally indicators), or ROLE=generate:PRODUCT:COUNT:SEED");
+                     "Bars in the anchor timeframe: ROLE=FILE, or ROLE=generate:PRODUCT:COUNT:SEED for synthetic bars");
   command.add_option("--until", asked.until,
-                     "Bars that close at or before this UTC time: later ones are for a backtest, e.g. 2024-01-31T00:00:00Z");
-  command.add_option("--column", asked.columns,
-                     "NAME=COMMAND that makes an imported column: bars on its standard input, known_at,value on its output");
-  command.add_option("--side", asked.side, "Of quotes: bid, ask or mid (the default)").one_of({"bid", "ask", "mid"});
-  command.add_option("--stamp", asked.stamp, "Whether a bar is stamped with its open (the default) or its end")
+                     "Use only bars that close by this UTC time, e.g. 2024-01-31T00:00:00Z. Keep later bars for a backtest");
+  command.add_option(
+      "--column", asked.columns,
+      "NAME=COMMAND that computes an imported column. It reads bars from stdin and writes known_at,value to stdout");
+  command.add_option("--side", asked.side, "Price to use for quote bars: bid, ask or mid (default: mid)")
+      .one_of({"bid", "ask", "mid"});
+  command.add_option("--stamp", asked.stamp, "Whether timestamps mark the open or the end of a bar (default: open)")
       .one_of({"open", "end"});
   add_table_options(command, asked.words);
 }
@@ -81,13 +84,15 @@ FeatureBars read_feature_bars(const FeatureBarsOptions& asked, const advice::Fea
   for (const std::string& text : asked.columns) {
     const auto [name, command] = pair_of(text, "--column");
     const auto found = std::find(names.begin(), names.end(), name);
-    if (found == names.end()) throw CommandFailed(exit_usage, "--column: the features have no column '" + name + "'");
+    if (found == names.end())
+      throw CommandFailed(exit_usage, "--column: the feature file does not declare the column '" + name + "'");
     commands[static_cast<std::size_t>(found - names.begin())] = command;
   }
   for (std::size_t i = 0; i < names.size(); ++i) {
     const std::string& command = commands[i];
     if (command.empty())
-      throw CommandFailed(exit_usage, "--column " + names[i] + "=COMMAND is missing: who makes it must be asked again");
+      throw CommandFailed(exit_usage, "--column " + names[i] +
+                                          "=COMMAND is required. The command is rerun to check the column for look-ahead bias");
     const auto make = [&](std::span<const AnchorBar> bars) { return training::run_column_program(command, bars); };
     out.columns.push_back(make(out.bars));
     refuse(training::column_sees_ahead(names[i], out.columns.back(), make, out.bars));

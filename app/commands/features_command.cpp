@@ -32,7 +32,7 @@ void check(const CommandLine& line, const std::string& file, const FeatureBarsOp
       known = first ? std::to_string(*first) : "more than " + std::to_string(given.bars.size());
   std::string indicators;
   for (const std::string& id : features->indicators()) indicators += (indicators.empty() ? "" : " ") + id;
-  Table table({{"FEATURES"}, {"ANCHOR"}, {"COUNT", true}, {"HASH"}, {"BARS UNTIL ALL ARE KNOWN", true}, {"INDICATORS"}});
+  Table table({{"FEATURES"}, {"ANCHOR"}, {"COUNT", true}, {"HASH"}, {"WARM-UP BARS", true}, {"INDICATORS"}});
   table.row({definition.features, definition.anchor, std::to_string(features->names().size()), hash, known, indicators});
   json::object out{{"file", file},
                    {"features", definition.features},
@@ -47,17 +47,20 @@ void check(const CommandLine& line, const std::string& file, const FeatureBarsOp
 }  // namespace
 
 void add_features_command(Command app, CommandLine& line) {
-  Command group = add_group(app, "features", "What models read of the bars (docs/reference/models.md)");
-  Command command =
-      group.add_subcommand("check", "Every mistake of a feature file, its hash, and whether it sees ahead (exit code 6)");
+  Command group = add_group(app, "features", "Validate the feature files that define model inputs (docs/reference/models.md)");
+  group.example("tally features check features.yaml");
+  Command command = group.add_subcommand(
+      "check", "Validate a feature file, print its hash and test it for look-ahead bias (exit code 6 if found)");
   struct Asked {
     std::string file;
     FeatureBarsOptions bars;
   };
   const auto asked = std::make_shared<Asked>();
-  command.add_option("FILE", asked->file, "A feature file, YAML or JSON").required();
+  command.add_option("FILE", asked->file, "Feature file (YAML or JSON)").required();
   add_feature_bar_options(command, asked->bars);
   command.add_flag("--json", line.json, "Print JSON instead of a table");
+  command.example("tally features check features.yaml");
+  command.example("tally features check features.yaml --bars main=bars.csv");
   command.callback([asked, &line] { check(line, asked->file, asked->bars); });
 }
 

@@ -61,9 +61,9 @@ void print_line(const Feed& feed, const TapeWriter& tape, Time now) {
     books += feed.products()[i].depth;
     synchronized += feed.book(i).state() == market::FeedState::synchronized;
   }
-  std::cout << iso_time(now) << "  " << name_of(feed.link()) << ", " << synchronized << " of " << books << " books whole, "
+  std::cout << iso_time(now) << "  " << name_of(feed.link()) << ", " << synchronized << " of " << books << " books synchronized, "
             << seen.messages << " messages, " << seen.gaps << " gaps, " << (seen.connects > 0 ? seen.connects - 1 : 0)
-            << " reconnects, " << feed.stale_streams() << " streams stale; tape at " << tape.end() << '\n'
+            << " reconnects, " << feed.stale_streams() << " stale streams, tape offset " << tape.end() << '\n'
             << std::flush;
 }
 
@@ -133,7 +133,8 @@ void run(const CommandLine& line, const FeedAsked& asked) {
   if (line.json) print_json(json_of(feed, tape, clock.now()));
   else print_tables(feed, tape);
   if (feed.counters().connects == 0)
-    throw CommandFailed(exit_failed, "no connection to " + config.endpoints.stream_host + " was made");
+    throw CommandFailed(exit_failed, "could not connect to " + config.endpoints.stream_host +
+                                         ". Check the network and the endpoints in the feed configuration");
 }
 
 std::string seconds_text(const json::object& row, const char* key) {
@@ -146,20 +147,20 @@ std::string seconds_text(const json::object& row, const char* key) {
 
 // What a node follows.
 void status(const CommandLine& line) {
-  ControlClient node = running_node(data_directory(line.where), "feeds are followed by tallyd");
+  ControlClient node = running_node(data_directory(line.where), "feeds are read by a running tallyd");
   node.about(line.where.account);
   const json::object said = node.ask({{"op", "feeds"}});
   Table table({{"FEED"},
                {"STATE"},
                {"OFFSET", true},
                {"PRODUCT"},
-               {"SEEN AS"},
+               {"MAPPED TO"},
                {"BARS"},
-               {"SHOWN", true},
+               {"DELIVERED", true},
                {"NEWEST"},
                {"DELAY s", true},
-               {"LONGEST s", true},
-               {"IN 5 s", true}});
+               {"MAX DELAY s", true},
+               {"WITHIN 5 s", true}});
   std::string trouble;
   for (const json::value& value : said.at("feeds").as_array()) {
     const json::object& feed = value.as_object();
@@ -173,7 +174,7 @@ void status(const CommandLine& line) {
       };
       const json::value* newest = row.if_contains("newest");
       table.row({text(feed, "feed"), text(feed, "state"), std::to_string(feed.at("offset").to_number<std::uint64_t>()),
-                 text(row, "product"), text(row, "seen_as"), text(row, "bars") + " of " + text(row, "from"), count("shown"),
+                 text(row, "product"), text(row, "seen_as"), text(row, "bars") + " from " + text(row, "from"), count("shown"),
                  newest ? iso_time(Time{newest->to_number<std::int64_t>()}) : "-", seconds_text(row, "delay_ns"),
                  seconds_text(row, "longest_delay_ns"), count("within_5s")});
     }
@@ -185,16 +186,22 @@ void status(const CommandLine& line) {
 }  // namespace
 
 void add_feed_commands(Command app, CommandLine& line) {
-  Command group = add_group(app, "feed", "Live market data (docs/reference/market-data.md)");
-  Command command = group.add_subcommand("run", "Record a venue's public market data on a tape, until Ctrl-C");
+  Command group = add_group(app, "feed", "Record and monitor live market data (docs/reference/market-data.md)");
+  group.example("tally feed run --config binance.yaml --tape tape/");
+  group.example("tally feed status");
+  Command command = group.add_subcommand("run", "Record a venue's public market data to a tape until you press Ctrl-C");
   const auto asked = std::make_shared<FeedAsked>();
-  command.add_option("--config", asked->config, "The feed's YAML file, e.g. cfg/feeds/binance.yaml").required();
-  command.add_option("--tape", asked->tape, "The tape's directory (default: the configuration's)");
-  command.add_option("--for", asked->last_for, "Stop after so long, e.g. 10m (default: on Ctrl-C)");
-  command.add_option("--every", asked->every, "Print what it is like so often; 0s: only in the end (default: 10s)");
-  command.add_flag("--json", line.json, "One JSON object a time instead of lines and tables");
+  command.add_option("--config", asked->config, "Feed configuration file (YAML), e.g. cfg/feeds/binance.yaml").required();
+  command.add_option("--tape", asked->tape, "Tape directory (default: as set in the configuration)");
+  command.add_option("--for", asked->last_for, "Stop after this duration, e.g. 10m (default: run until Ctrl-C)");
+  command.add_option("--every", asked->every,
+                     "Interval between status lines. Use 0s to print only the final summary (default: 10s)");
+  command.add_flag("--json", line.json, "Print one JSON object per status update instead of text");
+  command.example("tally feed run --config binance.yaml --tape tape/ --for 10m");
   command.callback([asked, &line] { with_tape([&] { run(line, *asked); }); });
-  add_account_command(group, "status", "The tapes that a node follows: how far it is, and how late final bars are judged", line)
+  add_account_command(group, "status",
+                      "Show a node's market data feeds, their tape offsets and the delay until bars are evaluated", line)
+      .example("tally feed status")
       .callback([&line] { status(line); });
 }
 

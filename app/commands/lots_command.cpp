@@ -4,6 +4,7 @@
 #include "app/commands/command_line.hpp"
 #include "app/commands/table_options.hpp"
 #include "files/lots/book_files.hpp"
+#include "messages/money_text.hpp"
 
 namespace tally {
 namespace {
@@ -34,6 +35,13 @@ json::object rollup_json(const BookKey& key, const Rollup& total) {
           {"unrealized_at_last_price", total.unrealized().text()}};
 }
 
+// A file of fills does not specify its currency's smallest unit. Amounts in a currency that is not listed here stay exact.
+std::string lot_amount_text(const Written<Money>& amount, std::string_view currency) {
+  for (const std::string_view in_cents : {"USD", "EUR", "GBP", "CHF", "CAD", "AUD", "NOK", "SEK", "DKK", "USDT", "USDC"})
+    if (currency == in_cents) return money_text(amount.value);
+  return with_thousands_separators(amount.text());
+}
+
 void lots(const CommandLine& line, const LotsAsked& asked) {
   BookFilesReport report;
   try {
@@ -46,8 +54,9 @@ void lots(const CommandLine& line, const LotsAsked& asked) {
   json::array rollup;
   for (const auto& [key, total] : report.rollups) {
     table.row({key.account, key.strategy, key.symbol, std::to_string(total.trades), std::to_string(total.matches),
-               total.position.text(), total.realized.text(), total.fees.text(), total.net().text(), total.unrealized().text(),
-               total.currency});
+               total.position.text(), lot_amount_text(total.realized, total.currency),
+               lot_amount_text(total.fees, total.currency), lot_amount_text(total.net(), total.currency),
+               lot_amount_text(total.unrealized(), total.currency), total.currency});
     rollup.push_back(rollup_json(key, total));
   }
   json::array unread(report.unread_columns.begin(), report.unread_columns.end());
@@ -61,21 +70,25 @@ void lots(const CommandLine& line, const LotsAsked& asked) {
                      {"rollup", std::move(rollup)}},
         table);
   if (line.json) return;
-  std::cout << report.trades << " trades, " << report.repeats << " repeats left out, " << report.matches << " matches, "
-            << report.open_lots << " open lots, in " << asked.out << '\n';
-  for (const std::string& column : report.unread_columns) std::cout << "column '" << column << "' was not read\n";
+  std::cout << report.trades << " trades, " << report.repeats << " duplicates skipped, " << report.matches << " matches, "
+            << report.open_lots << " open lots. Files written to " << asked.out << '\n';
+  for (const std::string& column : report.unread_columns) std::cout << "column '" << column << "' was ignored\n";
 }
 
 }  // namespace
 
 void add_lots_command(Command app, CommandLine& line) {
-  Command command = app.add_subcommand("lots", "FIFO lots of fills: matches, open lots and totals as CSV files");
+  Command command =
+      app.add_subcommand("lots", "Match fills into FIFO lots and write the matches, open lots and totals as CSV files");
   const auto asked = std::make_shared<LotsAsked>();
-  command.add_option("--fills", asked->fills, "A CSV file, plain or gzip; docs/reference/lots.md names its columns").required();
-  command.add_option("--out", asked->out, "Where matches, after_each_trade, open_lots and rollup.csv go").required();
-  command.add_flag("--negative-prices", asked->negative_prices, "Take prices below zero, too");
+  command.add_option("--fills", asked->fills, "CSV file of fills (plain or gzip). See docs/reference/lots.md for the columns")
+      .required();
+  command.add_option("--out", asked->out, "Output directory for matches.csv, after_each_trade.csv, open_lots.csv and rollup.csv")
+      .required();
+  command.add_flag("--negative-prices", asked->negative_prices, "Accept negative prices");
   command.add_flag("--json", line.json, "Print JSON instead of a table");
   add_table_options(command, asked->words);
+  command.example("tally lots --fills fills.csv --out lots/");
   command.callback([asked, &line] { lots(line, *asked); });
 }
 

@@ -41,7 +41,7 @@ Label label_of(const std::string& text) {
 
 strategy::ProgramPtr strategy_of(const Asked& asked, const advice::FeatureSet& features) {
   if (asked.strategy.empty())
-    throw CommandFailed(exit_usage, "--label trade asks about a strategy's openings: --strategy FILE is missing");
+    throw CommandFailed(exit_usage, "--label trade requires --strategy FILE, the strategy whose entries are labelled");
   strategy::ProgramPtr program;
   try {
     program = load_strategy_file(asked.strategy);
@@ -50,7 +50,8 @@ strategy::ProgramPtr strategy_of(const Asked& asked, const advice::FeatureSet& f
   }
   if (program->definition.roles.size() != 1 || program->anchor_ns != features.anchor_ns())
     throw CommandFailed(exit_usage,
-                        "--strategy: it must have one role, and the anchor of the features, " + features.definition().anchor);
+                        "--strategy: the strategy must have exactly one role and the same anchor timeframe as the features: " +
+                            features.definition().anchor);
   return program;
 }
 
@@ -125,7 +126,8 @@ void train(CommandLine& line, const Asked& asked) {
 std::int64_t trained_until_of(const Asked& asked) {
   if (asked.bars.bars.empty()) return 0;
   if (asked.trained_until.empty())
-    throw CommandFailed(exit_usage, "--trained-until is missing: a model is judged on bars that it has not seen");
+    throw CommandFailed(
+        exit_usage, "--trained-until is required with --bars, so that the model is evaluated only on bars it was not trained on");
   try {
     return time_of_iso(asked.trained_until).ns;
   } catch (const TimeError& error) {
@@ -136,7 +138,8 @@ std::int64_t trained_until_of(const Asked& asked) {
 void import(CommandLine& line, const Asked& asked) {
   const std::int64_t trained_until = trained_until_of(asked);
   const auto model = read_if_there(asked.xgboost);
-  if (!model) throw CommandFailed(exit_usage, "--xgboost: " + asked.xgboost + " cannot be read");
+  if (!model)
+    throw CommandFailed(exit_usage, "--xgboost: cannot read " + asked.xgboost + ". Check that the file exists and is readable");
   const Prepared ready = prepared(asked);
   try {
     keep(line, asked, training::import(*model, ready.features, ready.questions, ready.bars_hash, trained_until, ready.terms));
@@ -147,55 +150,69 @@ void import(CommandLine& line, const Asked& asked) {
 
 void show(const CommandLine& line, const std::string& models, const std::string& beginning) {
   const std::vector<ModelHash> found = models_like(models, beginning);
-  if (found.empty()) throw CommandFailed(exit_not_found, "no model in " + models + " begins with '" + beginning + "'");
+  if (found.empty())
+    throw CommandFailed(exit_not_found, "no model in " + models + " has a hash that starts with '" + beginning + "'");
   if (found.size() > 1)
-    throw CommandFailed(exit_usage, std::to_string(found.size()) + " models in " + models + " begin with '" + beginning + "'");
+    throw CommandFailed(exit_usage, std::to_string(found.size()) + " models in " + models + " have a hash that starts with '" +
+                                        beginning + "'. Specify a longer prefix");
   const advice::ModelPtr model = load_model(models, found.front());
-  if (!model) throw CommandFailed(exit_not_found, "the model is gone");
+  if (!model) throw CommandFailed(exit_not_found, "the model file was removed while it was being read");
   tell(line, model->hash(), model->facts());
 }
 
 void add_common_options(Command command, CommandLine& line, Asked& asked) {
-  command.add_option("--features", asked.features, "A feature file: what the model reads").required();
+  command.add_option("--features", asked.features, "Feature file that defines the model's inputs").required();
   add_feature_bar_options(command, asked.bars);
-  command.add_option("--label", asked.label, "What it is asked: barrier(TIME,RANGES), or trade").shows_default();
-  command.add_option("--every", asked.every, "Ask about every so many bars (default: twelve times in a barrier's time)");
-  command.add_option("--strategy", asked.strategy, "Of trade: the strategy file whose openings are asked about");
-  command.add_option("--cost", asked.cost, "Of trade: what both trades cost, a share of the price").shows_default();
-  command.add_option("--embargo", asked.embargo, "Between training and test (default: the barrier's time)");
-  command.add_option("--models", asked.models, "Where models are kept").shows_default();
+  command
+      .add_option("--label", asked.label,
+                  "Prediction target: barrier(HORIZON,WIDTH) with the width in average true ranges, or trade")
+      .shows_default();
+  command.add_option("--every", asked.every, "Take one sample every N bars (default: 12 samples per barrier horizon)");
+  command.add_option("--strategy", asked.strategy, "With --label trade: the strategy file whose entries are labelled");
+  command.add_option("--cost", asked.cost, "With --label trade: round-trip cost as a fraction of the price").shows_default();
+  command.add_option("--embargo", asked.embargo, "Gap between training and test data (default: the barrier horizon)");
+  command.add_option("--models", asked.models, "Directory of model files").shows_default();
   command.add_flag("--json", line.json, "Print JSON instead of the report");
 }
 
 }  // namespace
 
 Command add_model_commands(Command app, CommandLine& line) {
-  Command group = add_group(app, "model", "Models that advise: train, judge and keep them (docs/reference/models.md)");
+  Command group =
+      add_group(app, "model", "Train, evaluate and deploy models that filter strategy entries (docs/reference/models.md)");
+  group.example("tally model train --features features.yaml --bars main=bars.csv");
+  group.example("tally model adopt calm=a1b2c3 --shadow");
   const auto to_train = std::make_shared<Asked>(), to_import = std::make_shared<Asked>();
 
-  Command trained = group.add_subcommand("train", "Train and judge a model; exit code 6 where there is nothing, as usual");
+  Command trained = group.add_subcommand(
+      "train", "Train a model and evaluate it out of sample. Exits with 6 if it shows no edge, which is the usual result");
   add_common_options(trained, line, *to_train);
-  trained.add_option("--seed", to_train->seed, "Of all that is drawn").shows_default();
+  trained.add_option("--seed", to_train->seed, "Random seed for training and evaluation").shows_default();
+  trained.example("tally model train --features features.yaml --bars main=bars.csv --label 'barrier(60m,1.25)'");
   trained.callback([to_train, &line] {
-    if (to_train->bars.bars.empty()) throw CommandFailed(exit_usage, "--bars is missing");
+    if (to_train->bars.bars.empty()) throw CommandFailed(exit_usage, "--bars is required, e.g. --bars main=bars.csv");
     train(line, *to_train);
   });
 
-  Command imported = group.add_subcommand("import", "Take in and judge a model that was trained elsewhere");
-  imported.add_option("--xgboost", to_import->xgboost, "A model that XGBoost has saved as JSON").required();
+  Command imported = group.add_subcommand("import", "Import and evaluate an XGBoost model that was trained elsewhere");
+  imported.add_option("--xgboost", to_import->xgboost, "XGBoost model file in JSON format").required();
   add_common_options(imported, line, *to_import);
   imported.add_option("--trained-until", to_import->trained_until,
-                      "The last bar that it was trained on, e.g. 2024-01-31T00:00:00Z");
+                      "Time of the last bar in the training data, e.g. 2024-01-31T00:00:00Z");
+  imported.example(
+      "tally model import --xgboost model.json --features features.yaml --bars main=bars.csv --trained-until "
+      "2024-01-31T00:00:00Z");
   imported.callback([to_import, &line] { import(line, *to_import); });
 
   struct Shown {
     std::string model, models = models_directory;
   };
   const auto to_show = std::make_shared<Shown>();
-  Command shown = group.add_subcommand("show", "The report of a model");
-  shown.add_option("MODEL", to_show->model, "Its hash, or as much of it as tells it apart").required();
-  shown.add_option("--models", to_show->models, "Where models are kept").shows_default();
+  Command shown = group.add_subcommand("show", "Print a model's evaluation report");
+  shown.add_option("MODEL", to_show->model, "Model hash, or a unique prefix of it").required();
+  shown.add_option("--models", to_show->models, "Directory of model files").shows_default();
   shown.add_flag("--json", line.json, "Print JSON instead of the report");
+  shown.example("tally model show a1b2c3");
   shown.callback([to_show, &line] { show(line, to_show->models, to_show->model); });
   return group;
 }

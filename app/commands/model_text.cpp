@@ -12,29 +12,30 @@ namespace json = boost::json;
 std::string text_at(const json::object& row, std::string_view key) { return std::string(row.at(key).as_string()); }
 std::uint64_t count_at(const json::object& row, std::string_view key) { return row.at(key).to_number<std::uint64_t>(); }
 
-std::string openings(std::uint64_t count) { return std::to_string(count) + (count == 1 ? " opening" : " openings"); }
+std::string openings(std::uint64_t count) { return std::to_string(count) + (count == 1 ? " entry" : " entries"); }
 
-// "12 openings, which would have lost 1.84 % of the price before costs; 1 of them is not over". Nothing where there was none.
+// "12 entries, which would have lost 1.84 % of the price in total, before costs (1 still open)". Empty if there were none.
 std::string missed(const json::object& row, const std::string& what) {
   const std::uint64_t count = count_at(row, what), open = count_at(row, what + "_open");
   const double moved = row.at(what + "_moved").to_number<double>();
   if (count == 0) return {};
   std::string text = openings(count) + ", which would have " + (moved < 0 ? "lost " : "earned ") + share_text(moved) +
-                     " of the price in sum, before costs";
-  if (open != 0) text += "; " + std::to_string(open) + (open == 1 ? " is" : " are") + " not over";
+                     " of the price in total, before costs";
+  if (open != 0) text += " (" + std::to_string(open) + " still open)";
   return text;
 }
 
 std::string sentence_of(const json::object& strategy) {
   const std::string name = text_at(strategy, "strategy"), least = text_at(strategy, "least");
   const std::string withheld = missed(strategy, "withheld"), would = missed(strategy, "would_withhold");
-  if (withheld.empty() && would.empty()) return name + ": no opening below " + least + " so far";
+  if (withheld.empty() && would.empty()) return name + ": no entries with confidence below " + least + " so far";
   std::string text = name + ": ";
   if (!withheld.empty())
     text +=
-        "withheld " + withheld + (strategy.at("withheld_moved").to_number<double>() < 0 ? ": it saved that" : ": it cost that");
+        "blocked " + withheld +
+        (strategy.at("withheld_moved").to_number<double>() < 0 ? ". Blocking avoided this loss" : ". Blocking missed this gain");
   if (!would.empty())
-    text += (withheld.empty() ? "" : ". ") + std::string("While it was only looked at it would have withheld ") + would;
+    text += (withheld.empty() ? "" : ". ") + std::string("In shadow mode the model would have blocked ") + would;
   return text;
 }
 
@@ -50,15 +51,16 @@ std::vector<std::string> sentences_of(const json::object& model) {
   std::vector<std::string> all;
   const std::string name = text_at(model, "model");
   if (const std::string trouble = text_at(model, "trouble"); !trouble.empty())
-    all.push_back("No advice from this node: " + trouble + ". Strategies trade as without a model.");
+    all.push_back("The model is not making predictions on this node: " + trouble + ". Strategies trade without it.");
   if (const json::value* switched = model.if_contains("switched"); switched && switched->at("by").as_string().empty())
-    all.push_back("It stepped back by itself: " + std::string(switched->at("why").as_string()));
+    all.push_back("Switched to shadow mode automatically: " + std::string(switched->at("why").as_string()));
   for (const json::value& product : model.at("products").as_array())
     if (const json::value* doubt = product.as_object().if_contains("doubt"))
       all.push_back(std::string(product.at("product").as_string()) + ": " + std::string(doubt->as_string()));
   const json::array& strategies = model.at("strategies").as_array();
   if (strategies.empty())
-    all.push_back("No strategy that runs here is damped by it: its file says damper: {model: " + name + ", least: 0.45}");
+    all.push_back("No running strategy uses this model. To use it, add this to a strategy file: damper: {model: " + name +
+                  ", least: 0.45}");
   for (const json::value& strategy : strategies) all.push_back(sentence_of(strategy.as_object()));
   return all;
 }

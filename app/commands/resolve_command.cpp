@@ -113,7 +113,9 @@ void record_answer(const ResolveAsked& asked, Time at, const std::optional<Messa
     print_opening(tape.opening());
     const auto append = [&](const Message& message) {
       const auto offset = tape.append(message, at);
-      if (!offset) throw CommandFailed(exit_refused, "the tape did not take it: the disk's reserve is reached");
+      if (!offset)
+        throw CommandFailed(exit_refused,
+                            "cannot write to the tape: free disk space is below the reserve. Free some space and try again");
       return *offset;
     };
     std::optional<TapePlace> place;
@@ -166,9 +168,10 @@ json::object shown(const OptionChain& chain, const OptionResolution& resolution)
 void print_table(const OptionChain& chain, const OptionResolution& resolution) {
   const OptionEvidence& seen = resolution.evidence;
   std::cout << chain.underlying.text() << " at " << exact_iso_time(chain.at) << ": " << cell(chain.underlying_price);
-  if (chain.underlying_price) std::cout << " of " << exact_iso_time(chain.underlying_at);
-  std::cout << "; " << seen.contracts << " contracts, " << seen.expiries.size() << " expiries, " << seen.quoted << " quoted\n";
-  if (seen.expiry) std::cout << "expiry " << date_text(*seen.expiry) << ", at the money " << cell(seen.at_the_money) << '\n';
+  if (chain.underlying_price) std::cout << " as of " << exact_iso_time(chain.underlying_at);
+  std::cout << ", " << seen.contracts << " contracts, " << seen.expiries.size() << " expiries, " << seen.quoted << " quoted\n";
+  if (seen.expiry)
+    std::cout << "expiry " << date_text(*seen.expiry) << ", at-the-money strike " << cell(seen.at_the_money) << '\n';
   if (!seen.considered.empty()) {
     Table table({{""}, {"RANK", true}, {"STRIKE", true}, {"BID", true}, {"ASK", true}, {"OPEN INTEREST", true},
                  {"VOLUME", true}, {"DELTA", true}, {"FAILED"}});
@@ -184,20 +187,21 @@ void print_table(const OptionChain& chain, const OptionResolution& resolution) {
 
 void check_files(const ResolveAsked& asked, bool universe) {
   const ContractOptions& words = asked.words;
-  if (words.right.empty()) refuse("--right is missing: call or put");
-  if (asked.files.underlying.empty()) refuse("--underlying-bars is missing: the underlying's price is part of every choice");
+  if (words.right.empty()) refuse("--right is required: call or put");
+  if (asked.files.underlying.empty()) refuse("--underlying-bars is required: selecting an option needs the underlying price");
   const bool quotes_matter = !words.spread_max.empty() || words.quote_age_s_max >= 0 || !words.quoted_min.empty();
   if (universe && quotes_matter)
-    refuse("a universe file has no quotes, so --max-spread, --max-quote-age and --min-quoted mean nothing");
+    refuse("--max-spread, --max-quote-age and --min-quoted cannot be used with a universe file, which has no quotes");
   if (universe && !(asked.files.open_interest.empty() && asked.files.trades.empty()))
-    refuse("a universe file has its own open interest and volume");
-  if (!universe && !words.delta.empty()) refuse("minute quotes have no greeks: --delta wants a universe file as --chain");
+    refuse("--open-interest and --trades cannot be used with a universe file, which already has open interest and volume");
+  if (!universe && !words.delta.empty())
+    refuse("--delta requires a universe file as --chain, because minute quotes have no greeks");
   if (!universe && !words.open_interest_min.empty() && asked.files.open_interest.empty())
-    refuse("--min-open-interest wants --open-interest FILE");
-  if (!universe && !words.volume_min.empty() && asked.files.trades.empty()) refuse("--min-volume wants --trades FILE");
+    refuse("--min-open-interest requires --open-interest FILE");
+  if (!universe && !words.volume_min.empty() && asked.files.trades.empty()) refuse("--min-volume requires --trades FILE");
   const int given = !words.rank.empty() + !words.strike.empty() + !words.delta.empty();
-  if (given != 1) refuse("one of --rank, --strike and --delta says which option is meant");
-  if (!words.distance_max.empty() && !words.rank.empty()) refuse("--max-distance goes with --strike or --delta");
+  if (given != 1) refuse("specify exactly one of --rank, --strike and --delta");
+  if (!words.distance_max.empty() && !words.rank.empty()) refuse("--max-distance requires --strike or --delta");
 }
 
 void resolve_option(const CommandLine& line, const ResolveAsked& asked) {
@@ -259,7 +263,7 @@ void resolve_future(const CommandLine& line, const ResolveAsked& asked) {
 
 void resolve_instrument(const CommandLine& line, const ResolveAsked& asked) {
   parsed<ProductId>(asked.underlying, "--underlying");
-  if (asked.files.chain.empty() == asked.futures.empty()) refuse("one of --chain and --futures says what to choose from");
+  if (asked.files.chain.empty() == asked.futures.empty()) refuse("specify exactly one of --chain (options) and --futures");
   try {
     if (asked.futures.empty()) resolve_option(line, asked);
     else resolve_future(line, asked);
@@ -269,57 +273,69 @@ void resolve_instrument(const CommandLine& line, const ResolveAsked& asked) {
 }
 
 void add_option_terms(Command command, ResolveAsked& asked) {
-  Command of = command.add_option_group("Options");
-  of.add_option("--chain", asked.files.chain, "Minute quotes of the options, or a universe file (CSV, plain or gzip)");
-  of.add_option("--underlying-bars", asked.files.underlying, "Minute bars of the underlying; of a universe: file_date,...,close");
-  of.add_option("--open-interest", asked.files.open_interest, "Open interest, published in the morning");
-  of.add_option("--trades", asked.files.trades, "Minute trades of the options, for --min-volume");
-  of.add_option("--right", asked.words.right, "call or put").one_of({"call", "put"});
-  of.add_option("--rank", asked.words.rank, "atm, otm:N, itm:N; 'otm:1+': that or the first farther one that passes");
-  of.add_option("--strike", asked.words.strike, "The listed strike nearest to this one");
-  of.add_option("--delta", asked.words.delta, "The contract whose delta is nearest to this one, e.g. 0.30, of puts, too");
-  of.add_option("--max-distance", asked.words.distance_max, "From --strike or --delta");
-  of.add_option("--expiry", asked.words.expiry, "nearest, monthly, weekly, min-days:N, roll:N, on:DATE, joined by commas");
-  of.add_option("--max-spread", asked.words.spread_max, "Largest (ask - bid) / middle, e.g. 0.10");
-  of.add_option("--max-quote-age", asked.words.quote_age_s_max, "In seconds").not_negative();
-  of.add_option("--max-underlying-age", asked.words.underlying_age_s_max, "In seconds (default: 300; of a universe, its day)")
+  Command of = command.add_option_group("Option contracts");
+  of.add_option("--chain", asked.files.chain,
+                "CSV file of minute option quotes, or a universe file of daily chains (plain or gzip)");
+  of.add_option("--underlying-bars", asked.files.underlying,
+                "Minute bars of the underlying. With a universe file: daily prices with file_date and close columns");
+  of.add_option("--open-interest", asked.files.open_interest, "CSV file of open interest, as published each morning");
+  of.add_option("--trades", asked.files.trades, "CSV file of minute option trades, required by --min-volume");
+  of.add_option("--right", asked.words.right, "Option type: call or put").one_of({"call", "put"});
+  of.add_option("--rank", asked.words.rank,
+                "Select by moneyness: atm, otm:N or itm:N. Append + to move further out until a contract passes the filters");
+  of.add_option("--strike", asked.words.strike, "Select the listed strike closest to this price");
+  of.add_option("--delta", asked.words.delta, "Select the contract with the closest absolute delta, e.g. 0.30 (also for puts)");
+  of.add_option("--max-distance", asked.words.distance_max, "Maximum distance from --strike or --delta");
+  of.add_option("--expiry", asked.words.expiry,
+                "Comma-separated expiry rules: nearest, monthly, weekly, min-days:N, roll:N, on:DATE");
+  of.add_option("--max-spread", asked.words.spread_max, "Maximum spread as (ask - bid) / mid, e.g. 0.10");
+  of.add_option("--max-quote-age", asked.words.quote_age_s_max, "Maximum age of a quote, in seconds").not_negative();
+  of.add_option("--max-underlying-age", asked.words.underlying_age_s_max,
+                "Maximum age of the underlying price, in seconds (default: 300, or one day for a universe file)")
       .not_negative();
-  of.add_flag("--one-sided", asked.words.one_sided, "Also contracts without a bid or an ask");
-  of.add_option("--expect-expiries", asked.words.expiries, "An incomplete chain has fewer");
-  of.add_option("--min-quoted", asked.words.quoted_min, "Share of the contracts that must be quoted today (default: 0.9)");
-  of.add_option("--min-greeks", asked.words.greeks_min, "With --delta: share of the contracts that must have one (default: 0.9)");
+  of.add_flag("--one-sided", asked.words.one_sided, "Accept contracts that have no bid or no ask");
+  of.add_option("--expect-expiries", asked.words.expiries, "Minimum number of expiries in a complete chain");
+  of.add_option("--min-quoted", asked.words.quoted_min, "Minimum fraction of contracts quoted today (default: 0.9)");
+  of.add_option("--min-greeks", asked.words.greeks_min,
+                "With --delta: minimum fraction of contracts that have a delta (default: 0.9)");
 }
 
 void add_future_terms(Command command, ResolveAsked& asked) {
-  Command of = command.add_option_group("Futures");
-  of.add_option("--futures", asked.futures, "A universe file of futures");
-  of.add_option("--roll", asked.words.roll, "days:N before the last day, volume, or open-interest (default: days:0)");
-  of.add_option("--held", asked.words.held, "The expiry that is held, YYYYMM or a date: never before it");
-  of.add_option("--behind", asked.words.behind, "So many contracts behind that one (default: 0)").not_negative();
+  Command of = command.add_option_group("Futures contracts");
+  of.add_option("--futures", asked.futures, "Universe file of futures contracts");
+  of.add_option("--roll", asked.words.roll,
+                "Roll rule: days:N (N days before expiry), volume or open-interest (default: days:0)");
+  of.add_option("--held", asked.words.held, "Expiry currently held, as YYYYMM or a date. An earlier contract is never selected");
+  of.add_option("--behind", asked.words.behind, "Select the Nth contract after the front contract (default: 0)").not_negative();
 }
 
 }  // namespace
 
 void add_resolve_command(Command app, CommandLine& line) {
-  Command command =
-      app.add_subcommand("resolve", "An option or future by rule, with the evidence (docs/reference/instrument-resolver.md)");
+  Command command = app.add_subcommand(
+      "resolve", "Select an option or futures contract by rule and show why (docs/reference/instrument-resolver.md)");
   const auto asked = std::make_shared<ResolveAsked>();
   asked->words.roll = "days:0";
-  command.add_option("--underlying", asked->underlying, "Its name, e.g. TWX").required();
-  command.add_option("--at", asked->at, "The moment, e.g. 2014-06-05T18:00:00Z, or a date").required();
-  command.add_option("--zone", asked->zone, "The exchange's time zone (default: America/New_York)");
-  command.add_option("--min-open-interest", asked->words.open_interest_min, "In contracts");
-  command.add_option("--min-volume", asked->words.volume_min, "In contracts");
-  command.add_option("--expect-contracts", asked->words.contracts, "An incomplete chain has fewer");
-  command.add_option("--ties", asked->words.ties, "Of two equally near: lower (the default; of delta: reject), higher or reject")
+  command.add_option("--underlying", asked->underlying, "Symbol of the underlying, e.g. TWX").required();
+  command.add_option("--at", asked->at, "Time or date of the selection, e.g. 2014-06-05T18:00:00Z").required();
+  command.add_option("--zone", asked->zone, "Time zone of the exchange (default: America/New_York)");
+  command.add_option("--min-open-interest", asked->words.open_interest_min, "Minimum open interest, in contracts");
+  command.add_option("--min-volume", asked->words.volume_min, "Minimum volume, in contracts");
+  command.add_option("--expect-contracts", asked->words.contracts, "Minimum number of contracts in a complete chain");
+  command
+      .add_option("--ties", asked->words.ties,
+                  "Tie-break between two equally close contracts (default: lower, or reject with --delta)")
       .one_of({"lower", "higher", "reject"});
-  command.add_option("--holidays", asked->holidays, "A CSV file with the columns market, date and kind");
-  command.add_option("--market", asked->market, "Whose holidays (default: Equity-usa-[*])");
+  command.add_option("--holidays", asked->holidays, "CSV file of holidays with the columns market, date and kind");
+  command.add_option("--market", asked->market, "Market to look up in the holiday file (default: Equity-usa-[*])");
   command.add_flag("--json", line.json, "Print JSON instead of a table");
-  command.add_option("--tape", asked->tape, "Record the chain and the answer on this tape");
+  command.add_option("--tape", asked->tape, "Record the chain and the result to this tape");
   add_option_terms(command, *asked);
   add_future_terms(command, *asked);
   add_table_options(command, asked->files.words);
+  command.example("tally resolve --underlying ES --futures universe.csv --at 2013-12-17 --roll volume");
+  command.example(
+      "tally resolve --underlying TWX --chain universe.csv --underlying-bars twx.csv --at 2014-06-05 --right call --delta 0.30");
   command.callback([asked, &line] { resolve_instrument(line, *asked); });
 }
 

@@ -41,12 +41,12 @@ EquityTerms terms_of(const StatsAsked& asked) {
   terms.periods_per_year = asked.periods_per_year;
   terms.risk_free = asked.risk_free;
   if (!(terms.periods_per_year > 0) || !std::isfinite(terms.periods_per_year))
-    throw CommandFailed(exit_usage, "--periods-per-year must be above zero");
+    throw CommandFailed(exit_usage, "--periods-per-year must be positive");
   if (!(terms.risk_free > -1) || !std::isfinite(terms.risk_free))
-    throw CommandFailed(exit_usage, "--risk-free must be a rate a year above -1, such as 0.02");
+    throw CommandFailed(exit_usage, "--risk-free must be an annual rate above -1, e.g. 0.02");
   terms.initial_equity = parsed_if<Money>(asked.initial_equity, "--initial-equity");
   if (terms.initial_equity && *terms.initial_equity <= Money{})
-    throw CommandFailed(exit_usage, "--initial-equity must be above zero");
+    throw CommandFailed(exit_usage, "--initial-equity must be positive");
   return terms;
 }
 
@@ -81,7 +81,7 @@ void stats(const CommandLine& line, const StatsAsked& asked) {
     std::cout << json_of(figures) << '\n';
     return;
   }
-  Table table({{"FIGURE"}, {"VALUE", true}});
+  Table table({{"STATISTIC"}, {"VALUE", true}});
   for (const Figure& figure : figures) table.row({figure.name, shown(figure, report, terms.zone)});
   table.print(std::cout, on_terminal());
 }
@@ -89,18 +89,24 @@ void stats(const CommandLine& line, const StatsAsked& asked) {
 }  // namespace
 
 void add_stats_command(Command app, CommandLine& line) {
-  Command command = app.add_subcommand("stats", "Statistics of a series of equity by daily closes (docs/reference/statistics.md)");
+  Command command = app.add_subcommand(
+      "stats", "Compute performance statistics from the daily closes of an equity curve (docs/reference/statistics.md)");
   const auto asked = std::make_shared<StatsAsked>();
-  command.add_option("--equity", asked->equity, "A CSV file, plain or gzip, with the columns ts_utc and equity").required();
-  command.add_option("--zone", asked->zone, "The IANA time zone whose days count (default: Europe/Oslo)");
-  command.add_option("--days", asked->days, "observed: days with an observation; calendar: every date, carried forward")
-      .required().one_of({"observed", "calendar"});
-  command.add_option("--periods-per-year", asked->periods_per_year, "Days a year to annualise with: 252, 365").required();
-  command.add_option("--risk-free", asked->risk_free, "Risk-free rate a year, e.g. 0.02 (default: 0)");
-  command.add_option("--initial-equity", asked->initial_equity, "Equity before the first row (default: the first row's)");
-  command.add_option("--buckets", asked->buckets, "Write the daily closes to this CSV file, too");
+  command.add_option("--equity", asked->equity, "CSV file with the columns ts_utc and equity (plain or gzip)").required();
+  command.add_option("--zone", asked->zone, "IANA time zone that defines day boundaries (default: Europe/Oslo)");
+  command
+      .add_option("--days", asked->days,
+                  "Days to include: observed (only days with data) or calendar (all days, carrying equity forward)")
+      .required()
+      .one_of({"observed", "calendar"});
+  command.add_option("--periods-per-year", asked->periods_per_year, "Days per year for annualizing, e.g. 252 or 365").required();
+  command.add_option("--risk-free", asked->risk_free, "Annual risk-free rate, e.g. 0.02 (default: 0)");
+  command.add_option("--initial-equity", asked->initial_equity,
+                     "Equity before the first row (default: the equity in the first row)");
+  command.add_option("--buckets", asked->buckets, "Also write the daily closes to this CSV file");
   command.add_flag("--json", line.json, "Print JSON instead of a table");
   add_table_options(command, asked->words);
+  command.example("tally stats --equity equity.csv --days calendar --periods-per-year 365");
   command.callback([asked, &line] { stats(line, *asked); });
 }
 

@@ -65,9 +65,9 @@ void survey(const CommandLine& line, const TapeWords& words, bool every_record) 
   print(line, out, table);
   if (!line.json) {
     std::cout << '\n' << found.records() << " records in " << found.segments.size() << " segments, " << found.bytes()
-              << " bytes; synced to " << found.synced << (found.written ? "; being written" : "") << '\n';
+              << " bytes, synced to offset " << found.synced << (found.written ? ", recording in progress" : "") << '\n';
     if (missing > 0)
-      std::cout << missing << " offsets between segments are not there: left out after an end that was not in order\n";
+      std::cout << missing << " offsets between segments were skipped after an unclean shutdown\n";
   }
   if (const TapeDamage* damage = found.first_damage()) throw CommandFailed(exit_differs, damage->text());
 }
@@ -88,7 +88,7 @@ Place place_of(const std::string& text, const char* option) {
   try {
     return {{}, time_of_iso(text)};
   } catch (const TimeError& wrong) {
-    throw CommandFailed(exit_usage, std::string(option) + ": '" + text + "' is no offset, and as a time: " + wrong.what());
+    throw CommandFailed(exit_usage, std::string(option) + ": '" + text + "' is neither an offset nor a time: " + wrong.what());
   }
 }
 
@@ -182,7 +182,7 @@ struct NamedFile {
 NamedFile named_file(const std::string& text, const char* option) {
   const auto equals = text.find('=');
   if (equals == 0 || equals == std::string::npos || equals + 1 == text.size())
-    throw CommandFailed(exit_usage, std::string(option) + ": '" + text + "' is not NAME=FILE");
+    throw CommandFailed(exit_usage, std::string(option) + ": '" + text + "' is not in the form NAME=FILE");
   return {text.substr(0, equals), text.substr(equals + 1)};
 }
 
@@ -209,7 +209,7 @@ std::vector<Recording> recordings_of(const RecordAsked& asked) {
     all.push_back(universe_recording(file, prices[product], venue, product, asked.zone, asked.table));
   });
   if (all.empty())
-    throw CommandFailed(exit_usage, "nothing to record: --ticks, --depth, --bars, --options or --universe NAME=FILE");
+    throw CommandFailed(exit_usage, "nothing to record. Pass NAME=FILE to --ticks, --depth, --bars, --options or --universe");
   return all;
 }
 
@@ -230,7 +230,8 @@ void record(const CommandLine& line, const RecordAsked& asked) {
       writer.wait_for_room();
       if (!writer.append(*message, received_at(*message))) {
         check_disk(writer);
-        refused = "the disk's reserve of " + std::to_string(asked.words.reserve_mb) + " MB is reached: not all was recorded";
+        refused = "the recording is incomplete: free disk space fell below the reserve of " +
+                  std::to_string(asked.words.reserve_mb) + " MB. Free some space or lower --reserve-mb";
         break;
       }
       ++types[row_of(*message).name];
@@ -253,7 +254,7 @@ void record(const CommandLine& line, const RecordAsked& asked) {
                            {"stopped", stop.asked()}, {"tape", json_of_counters(counters)}}, table);
   if (!line.json)
     std::cout << '\n' << counters.records << " records, " << counters.bytes << " bytes, offsets " << before + 1 << " to "
-              << writer.end() << (stop.asked() ? "; stopped before the end" : "") << '\n';
+              << writer.end() << (stop.asked() ? ", interrupted before the end" : "") << '\n';
   if (!refused.empty()) throw CommandFailed(exit_refused, refused);
 }
 
@@ -262,7 +263,9 @@ void record(const CommandLine& line, const RecordAsked& asked) {
 void keep(const CommandLine& line, const TapeWords& words) {
   const TapeRetention retention = retention_of(words);
   require_tape(words.tape);
-  if (survey_tape(words.tape, false).written) throw TapeHeld(words.tape + " is being written: its writer keeps it");
+  if (survey_tape(words.tape, false).written)
+    throw TapeHeld(words.tape +
+                   " is being written by another process, which applies its own retention settings. Stop that process first");
   const KeepReport report = keep_tape(words.tape, retention, wall_clock(), [] { return true; });
   Table table({{"COMPRESSED", true}, {"REMOVED", true}});
   table.row({std::to_string(report.compressed), std::to_string(report.removed)});
@@ -278,36 +281,40 @@ void on_tape(Command command, Act act) {
 Command add_tape_command(Command group, const char* name, const char* what) { return group.add_subcommand(name, what); }
 
 void add_read(Command group) {
-  Command command = add_tape_command(group, "read", "Print records as JSON lines: offset, at (ns), topic and body");
+  Command command =
+      add_tape_command(group, "read", "Print records as JSON lines with the keys offset, at (nanoseconds), topic and body");
   const auto asked = std::make_shared<ReadAsked>();
   add_tape_option(command, asked->words);
-  command.add_option("--from", asked->from, "Begin at this offset or time, e.g. 1000 or 2024-08-08T23:55:00Z (default: 1)");
-  command.add_option("--to", asked->to, "End with this offset or time (default: what is there)");
-  command.add_option("--count", asked->count, "At most so many (default: 0, all)");
-  command.add_option("--topic", asked->topic, "Only this one, e.g. md.tick");
-  command.add_option("--product", asked->product, "Only of this product or underlying");
-  command.add_flag("--follow", asked->follow, "Wait for more at the live end");
-  command.add_flag("--skip-damaged", asked->skip_damaged, "Go on behind damage, which is printed in its place");
+  command.add_option("--from", asked->from, "Start at this offset or time, e.g. 1000 or 2024-08-08T23:55:00Z (default: 1)");
+  command.add_option("--to", asked->to, "Stop after this offset or time (default: end of the tape)");
+  command.add_option("--count", asked->count, "Maximum number of records to print (default: 0, no limit)");
+  command.add_option("--topic", asked->topic, "Print only this topic, e.g. md.tick");
+  command.add_option("--product", asked->product, "Print only this product or underlying");
+  command.add_flag("--follow", asked->follow, "Keep waiting for new records at the end of the tape");
+  command.add_flag("--skip-damaged", asked->skip_damaged, "Report damaged data and continue reading after it");
+  command.example("tally tape read --tape tape/ --from 2024-08-08T23:55:00Z --topic md.tick --count 10");
   on_tape(command, [asked] { ReadTape(*asked).print(); });
 }
 
 void add_record(Command group, CommandLine& line) {
-  Command command =
-      add_tape_command(group, "record", "Record files (docs/reference/market-data.md), merged by the time they were received");
+  Command command = add_tape_command(group, "record",
+                                     "Write market data files to a tape, merged by receive time (docs/reference/market-data.md)");
   const auto asked = std::make_shared<RecordAsked>();
   add_tape_option(command, asked->words);
-  command.add_option("--venue", asked->venue, "Who said it (default: recorded)");
-  command.add_option("--ticks", asked->ticks, "PRODUCT=FILE of trades or quotes");
-  command.add_option("--depth", asked->depth, "PRODUCT=FILE of depth updates and snapshots, trades and book tickers");
-  command.add_option("--bars", asked->bars, "PRODUCT=FILE of bars of trades or quotes");
-  command.add_option("--timeframe", asked->timeframe, "What these bars are, e.g. 1m, 1h, 1d (default: 1m)");
-  command.add_option("--options", asked->options, "UNDERLYING=FILE of minute quotes, minute trades or open interest");
-  command.add_option("--universe", asked->universes, "UNDERLYING=FILE of option chains by date");
-  command.add_option("--underlying-prices", asked->prices, "UNDERLYING=FILE with file_date and close, for --universe");
-  command.add_option("--zone", asked->zone, "Whose days a universe's dates are (default: America/New_York)");
+  command.add_option("--venue", asked->venue, "Venue name to store with the records (default: recorded)");
+  command.add_option("--ticks", asked->ticks, "PRODUCT=FILE with trades or quotes");
+  command.add_option("--depth", asked->depth, "PRODUCT=FILE with depth updates, snapshots, trades and book tickers");
+  command.add_option("--bars", asked->bars, "PRODUCT=FILE with trade or quote bars");
+  command.add_option("--timeframe", asked->timeframe, "Timeframe of the --bars files, e.g. 1m, 1h or 1d (default: 1m)");
+  command.add_option("--options", asked->options, "UNDERLYING=FILE with minute option quotes, minute trades or open interest");
+  command.add_option("--universe", asked->universes, "UNDERLYING=FILE with daily option chains");
+  command.add_option("--underlying-prices", asked->prices,
+                     "UNDERLYING=FILE with the columns file_date and close, for --universe");
+  command.add_option("--zone", asked->zone, "Time zone of the dates in a universe file (default: America/New_York)");
   add_writing_options(command, asked->words);
   add_table_options(command, asked->table);
   command.add_flag("--json", line.json, "Print JSON instead of a table");
+  command.example("tally tape record --tape tape/ --bars BTC-USDT=bars.csv --timeframe 1m");
   on_tape(command, [asked, &line] {
     try {
       record(line, *asked);
@@ -320,23 +327,27 @@ void add_record(Command group, CommandLine& line) {
 }  // namespace
 
 void add_tape_commands(Command app, CommandLine& line) {
-  Command group = add_group(app, "tape", "Market data as it was seen: record it, read it, follow it, check it");
+  Command group = add_group(app, "tape", "Record, read and verify tapes (append-only logs of market data)");
+  group.example("tally tape stat --tape tape/");
   for (const bool every_record : {false, true}) {
-    Command command = add_tape_command(group, every_record ? "verify" : "stat",
-                                         every_record ? "Read and check every record; exit 0 sound, 6 damaged (names the place)"
-                                                      : "What is in it, segment by segment");
+    Command command = add_tape_command(
+        group, every_record ? "verify" : "stat",
+        every_record ? "Verify every record. Exits with 0 if the tape is valid, or prints the damaged position and exits with 6"
+                     : "List a tape's segments with their offsets, sizes and time ranges");
     const auto words = std::make_shared<TapeWords>();
     add_tape_option(command, *words);
     command.add_flag("--json", line.json, "Print JSON instead of a table");
+    command.example(every_record ? "tally tape verify --tape tape/" : "tally tape stat --tape tape/");
     on_tape(command, [words, every_record, &line] { survey(line, *words, every_record); });
   }
   add_read(group);
   add_record(group, line);
-  Command command = add_tape_command(group, "keep", "Compress and remove old segments of a tape that nobody writes");
+  Command command = add_tape_command(group, "keep", "Compress and delete old segments of a tape that is not being written");
   const auto words = std::make_shared<TapeWords>();
   add_tape_option(command, *words);
   add_retention_options(command, *words);
   command.add_flag("--json", line.json, "Print JSON instead of a table");
+  command.example("tally tape keep --tape tape/ --compress-after 1h --keep 30d");
   on_tape(command, [words, &line] { keep(line, *words); });
 }
 

@@ -9,20 +9,24 @@
 namespace tally {
 
 void add_tape_option(Command command, TapeWords& words) {
-  command.add_option("--tape", words.tape, "The tape's directory").required();
+  command.add_option("--tape", words.tape, "Tape directory").required();
 }
 
 void add_retention_options(Command command, TapeWords& words) {
-  command.add_option("--compress-after", words.compress_after, "Compress sealed segments when older, e.g. 1h (default: never)");
-  command.add_option("--keep", words.keep, "Remove sealed segments that are older, e.g. 30d (default: never)");
-  command.add_option("--keep-mb", words.keep_mb, "Remove the oldest segments while all are larger (default: 0, no limit)");
+  command.add_option("--compress-after", words.compress_after,
+                     "Compress sealed segments older than this, e.g. 1h (default: never)");
+  command.add_option("--keep", words.keep, "Delete sealed segments older than this, e.g. 30d (default: never)");
+  command.add_option("--keep-mb", words.keep_mb,
+                     "Delete the oldest segments while the tape exceeds this size in MB (default: 0, no limit)");
 }
 
 void add_writing_options(Command command, TapeWords& words) {
-  command.add_option("--sync", words.sync, "The most that a power cut may take (default: 10ms)");
-  command.add_option("--segment-mb", words.segment_mb, "A segment that is larger is sealed (default: 64)")
+  command.add_option("--sync", words.sync,
+                     "Interval between disk syncs. A power failure can lose this much data (default: 10ms)");
+  command.add_option("--segment-mb", words.segment_mb, "Start a new segment at this size in MB (default: 64)")
       .within(1, 4'096);
-  command.add_option("--reserve-mb", words.reserve_mb, "Stop recording, and count, below so much free disk (default: 512)");
+  command.add_option("--reserve-mb", words.reserve_mb,
+                     "Stop recording when free disk space falls below this many MB (default: 512)");
   add_retention_options(command, words);
 }
 
@@ -34,7 +38,8 @@ std::int64_t age_of(const std::string& text, const char* option) {
   const std::string_view unit(end, static_cast<std::size_t>(text.data() + text.size() - end));
   for (const auto& [name, length] : units)
     if (error == std::errc() && unit == name && count >= 0 && !__builtin_mul_overflow(count, length, &ns)) return ns;
-  throw CommandFailed(exit_usage, std::string(option) + ": '" + text + "' is no length of time, such as 10ms, 90s, 12h or 30d");
+  throw CommandFailed(
+      exit_usage, std::string(option) + ": '" + text + "' is not a valid duration. Use a value such as 10ms, 90s, 12h or 30d");
 }
 
 TapeRetention retention_of(const TapeWords& words) {
@@ -68,16 +73,16 @@ void with_tape(const std::function<void()>& act) {
 
 void check_disk(const TapeWriter& writer) {
   const std::string why = writer.failure();
-  if (!why.empty()) throw CommandFailed(static_cast<ExitCode>(exit_storage_failed), "the tape cannot be written: " + why);
+  if (!why.empty()) throw CommandFailed(static_cast<ExitCode>(exit_storage_failed), "cannot write to the tape: " + why);
 }
 
 void print_opening(const TapeOpening& opening) {
-  if (opening.damage) std::cerr << "tally: " << opening.damage->text() << "; it is left as it is\n";
+  if (opening.damage) std::cerr << "tally: " << opening.damage->text() << ". The segment is left unchanged\n";
   if (opening.cut_bytes > 0)
-    std::cerr << "tally: " << opening.cut_bytes << " bytes of a record that was being written were cut off\n";
+    std::cerr << "tally: " << opening.cut_bytes << " bytes of an incomplete record were truncated\n";
   const bool nothing_yet = opening.next == 1 + TapeWriter::offsets_left_out;
   if (!opening.in_order && !nothing_yet)
-    std::cerr << "tally: the tape was not closed; it goes on at offset " << opening.next << '\n';
+    std::cerr << "tally: the tape was not closed cleanly. Recording continues at offset " << opening.next << '\n';
 }
 
 }  // namespace tally

@@ -47,7 +47,8 @@ std::uint32_t flags_option(const std::string& text, const char* option) {
   std::uint32_t flags = 0;
   const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), flags, 16);
   if (!text.empty() && (code != std::errc() || end != text.data() + text.size()))
-    throw CommandFailed(exit_usage, std::string(option) + ": '" + text + "' are no condition flags, such as 20000020");
+    throw CommandFailed(exit_usage,
+                        std::string(option) + ": '" + text + "' is not a hexadecimal mask of condition flags, e.g. 20000020");
   return flags;
 }
 
@@ -61,9 +62,10 @@ class BarsOfTicks {
         bars_(timeframe_, asked.lateness == "0s" ? 0 : length_option(asked.lateness, "--lateness"),
               asked.open == "standing" ? bars::Opening::standing : bars::Opening::first_tick),
         feed_(length_option(asked.stale, "--stale"), asked.negative_prices) {
-    if (asked.ticks.empty() == asked.tape.empty()) throw CommandFailed(exit_usage, "one of --ticks and --tape says which ticks");
+    if (asked.ticks.empty() == asked.tape.empty()) throw CommandFailed(exit_usage, "specify exactly one of --ticks and --tape");
     require_other_file("--out", asked.out, asked.ticks);
-    if (asked.tape.empty() != asked.product.empty()) throw CommandFailed(exit_usage, "--tape and --product go together");
+    if (asked.tape.empty() != asked.product.empty())
+      throw CommandFailed(exit_usage, "--tape and --product must be used together");
     if (!asked.tape.empty()) {
       product_ = parsed<ProductId>(asked.product, "--product");
       tape_.emplace(asked.tape);
@@ -71,10 +73,13 @@ class BarsOfTicks {
     } else {
       file_.emplace(asked.ticks, asked.negative_prices, asked.words);
       quotes_ = file_->quotes();
-      if (!quotes_ && side_) throw CommandFailed(exit_usage, "--side: " + asked.ticks + " holds trades, which have no side");
+      if (!quotes_ && side_)
+        throw CommandFailed(exit_usage,
+                            "--side: " + asked.ticks + " contains trades, which have no bid or ask side. Remove --side");
     }
     if (quotes_ && volume_only_ != 0)
-      throw CommandFailed(exit_usage, "--volume-only: " + (file_ ? asked.ticks + " holds" : "--side means") + " quotes");
+      throw CommandFailed(exit_usage, "--volume-only applies only to trades, but " +
+                                          (file_ ? asked.ticks + " contains" : "--side selects") + " quotes");
     const std::vector<std::string> columns{"timeframe", "bucket_start_utc", "open",  "high",
                                            "low",       "close",            "volume", "source_ticks"};
     out_.emplace(asked.out, asked.out.empty() && line.json ? RowsOut::Form::json : RowsOut::Form::csv, columns);
@@ -183,37 +188,48 @@ class BarsOfTicks {
 void bars_of(const CommandLine& line, const TicksAsked& asked) {
   BarsOfTicks ticks(line, asked);
   ticks.read();
-  if (ticks.late() > 0) std::cerr << "tally: " << ticks.late() << " late ticks were left out: their bars were final\n";
+  if (ticks.late() > 0)
+    std::cerr << "tally: " << ticks.late()
+              << " late ticks were skipped because their bars were already closed. Increase --lateness to include them\n";
   if (ticks.ticks().future > 0)
-    std::cerr << "tally: " << ticks.ticks().future << " ticks were left out: their time had not come when they were received\n";
+    std::cerr << "tally: " << ticks.ticks().future
+              << " ticks were skipped because their timestamp is later than their receive time\n";
   if (ticks.ticks().zero_price > 0)
-    std::cerr << "tally: " << ticks.ticks().zero_price << " ticks were left out: they have no price above zero"
-              << (asked.negative_prices ? "" : " (--negative-prices takes others, too)") << '\n';
+    std::cerr << "tally: " << ticks.ticks().zero_price << " ticks were skipped because they have no positive price"
+              << (asked.negative_prices ? "" : ". Pass --negative-prices to accept zero and negative prices") << '\n';
   if (!asked.out.empty()) ticks.print_summary(line);
 }
 
 }  // namespace
 
 void add_tick_command(Command app, CommandLine& line) {
-  Command command = app.add_subcommand("bars", "Bars of recorded ticks, and what their feed was like (docs/reference/market-data.md)");
+  Command command =
+      app.add_subcommand("bars", "Build bars from recorded ticks and report feed quality (docs/reference/market-data.md)");
   const auto asked = std::make_shared<TicksAsked>();
-  command.add_option("--ticks", asked->ticks, "A CSV file of trades or quotes, plain or gzip");
-  command.add_option("--tape", asked->tape, "Or a tape: trades of --product, or with --side its quotes");
-  command.add_option("--product", asked->product, "Of the tape, e.g. BTC-USDT");
-  command.add_option("--to", asked->to, "1s, 1m, 5m, 1h ... counted in UTC, or 1d").required();
-  command.add_option("--zone", asked->zone, "Whose days 1d means, e.g. Europe/Oslo (default: UTC)");
-  command.add_option("--side", asked->side, "Of quotes: bid, ask or mid (the default)")
+  command.add_option("--ticks", asked->ticks, "CSV file of trades or quotes (plain or gzip)");
+  command.add_option("--tape", asked->tape,
+                     "Read ticks from this tape instead: the trades of --product, or its quotes if --side is given");
+  command.add_option("--product", asked->product, "Product to read from the tape, e.g. BTC-USDT");
+  command.add_option("--to", asked->to, "Bar timeframe: 1s, 1m, 5m, 1h and so on (aligned to UTC), or 1d").required();
+  command.add_option("--zone", asked->zone, "Time zone for 1d bars, e.g. Europe/Oslo (default: UTC)");
+  command.add_option("--side", asked->side, "Price to use for quotes: bid, ask or mid (default: mid)")
       .one_of({"bid", "ask", "mid"});
-  command.add_option("--open", asked->open, "What a bar opens with: its first tick (the default) or the price standing before it")
+  command
+      .add_option("--open", asked->open,
+                  "Open price of a bar: first (its first tick, the default) or standing (the last price before it)")
       .one_of({"first", "standing"});
-  command.add_option("--lateness", asked->lateness, "How late a tick may come, e.g. 0s (default: 5s)");
-  command.add_option("--volume-only", asked->volume_only, "Trades with any of these hexadecimal condition flags set no price");
-  command.add_option("--leave-out", asked->leave_out, "Ticks with any of these hexadecimal condition flags do not count at all");
-  command.add_option("--stale", asked->stale, "A longer silence is a stale interval (default: 1m)");
-  command.add_flag("--negative-prices", asked->negative_prices, "Take prices of zero and below, too: oil and power have them");
-  command.add_option("--out", asked->out, "The CSV file to write (default: standard output)");
-  command.add_flag("--json", line.json, "JSON: the summary with --out, the rows without");
+  command.add_option("--lateness", asked->lateness, "How long a bar waits for late ticks, e.g. 0s (default: 5s)");
+  command.add_option("--volume-only", asked->volume_only,
+                     "Hexadecimal condition flags. Trades with any of them count toward volume but not price");
+  command.add_option("--leave-out", asked->leave_out, "Hexadecimal condition flags. Ticks with any of them are ignored");
+  command.add_option("--stale", asked->stale, "Count the feed as stale after this long without a tick (default: 1m)");
+  command.add_flag("--negative-prices", asked->negative_prices,
+                   "Accept zero and negative prices, as seen in oil and power markets");
+  command.add_option("--out", asked->out, "Output CSV file (default: standard output)");
+  command.add_flag("--json", line.json, "Print JSON: the summary if --out is given, otherwise the rows");
   add_table_options(command, asked->words);
+  command.example("tally bars --ticks trades.csv --to 1m --out bars.csv");
+  command.example("tally bars --tape tape/ --product BTC-USDT --to 5m");
   command.callback([asked, &line] {
     try {
       with_tape([&] { bars_of(line, *asked); });
