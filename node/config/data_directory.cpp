@@ -12,11 +12,17 @@ namespace tally {
 namespace fs = std::filesystem;
 namespace {
 
+// A location that this user cannot inspect, such as a closed working directory, offers no default profile.
+bool is_default_candidate(const fs::path& file) {
+  std::error_code inaccessible;
+  return fs::exists(file, inaccessible);
+}
+
 // In a checkout cfg/ lies above the program, where it was installed in share/tallystick/ beside bin/.
 std::optional<fs::path> default_above(fs::path directory) {
   for (; !directory.empty(); directory = directory.parent_path()) {
     for (const char* place : {"cfg/default.yaml", "share/tallystick/cfg/default.yaml"})
-      if (const fs::path candidate = directory / place; fs::exists(candidate)) return candidate;
+      if (const fs::path candidate = directory / place; is_default_candidate(candidate)) return candidate;
     if (directory == directory.root_path()) break;
   }
   return std::nullopt;
@@ -65,10 +71,10 @@ fs::path profile_file(const std::optional<fs::path>& named, const std::optional<
       return DataDirectory{*data}.account_profile(chosen_account(accounts, account));
   if (data)
     if (const fs::path kept = DataDirectory{*data}.profile(); fs::exists(kept)) return kept;
-  if (fs::exists("cfg/default.yaml")) return "cfg/default.yaml";
+  if (is_default_candidate("cfg/default.yaml")) return "cfg/default.yaml";
   std::error_code unknown;
   if (const auto found = default_above(fs::read_symlink("/proc/self/exe", unknown).parent_path())) return *found;
-  throw ProfileError("no profile: name one with --profile FILE, such as a copy of cfg/default.yaml");
+  throw ProfileError("no profile found: the default profile is not installed with this program. Specify one with --profile FILE");
 }
 
 // One that was made by hand is closed to others, too, unless it holds something else.
