@@ -35,8 +35,8 @@ constexpr std::size_t products_listed_bytes = 200;
 void refuse_other_account(const Journal& journal, Symbol account) {
   for (const Symbol shard : journal.shards())
     if (is_account_shard(shard) && shard != account)
-      throw ProfileError("the journal is of account '" + std::string(shard.text()) + "', the profile of '" +
-                         std::string(account.text()) + "': name another --data directory or the right --profile");
+      throw ProfileError("the journal belongs to account '" + std::string(shard.text()) + "', but the profile is for '" +
+                         std::string(account.text()) + "'. Specify another --data directory or the matching --profile");
 }
 
 // What the venue says of one of our fills is what an operator would say (tally order bust, order correct), under the venue's key.
@@ -66,8 +66,8 @@ std::string left_by(const CorrectFill& correction, ShardReading account, Symbol 
   const auto of_it = made.find({correction.order, correction.execution});
   if (of_it != made.end() && std::ranges::find(of_it->second, correction.key, &Correction::key) != of_it->second.end()) return "";
   return "the venue traded " + abs(trade->quantity).text() + " in " + std::string(correction.execution.text()) +
-         ", and its fill is " + trade->booked.text() + ", whole lots: only the fill is corrected. See tally drift list, and " +
-         "docs/runbooks/drift.md for the difference";
+         ", but the fill was booked as " + trade->booked.text() + " (whole lots). Only the booked fill is corrected. " +
+         "For the difference, see tally drift list and docs/operations.md#position-drift";
 }
 
 Node::Done with_note(Node::Done done, std::string note) {
@@ -114,8 +114,8 @@ void AccountNode::start_shards(const ActingRight& right, const StartingPoint& ac
   if (budgets && (can_say(*budgets) || !changes_nothing_at_first(*budgets))) wanted.push_back(std::move(*budgets));
   for (const Message& message : wanted)
     if (!can_say(message))
-      throw ProfileError("the profile says what not every node of the cluster knows yet (" + std::string(row_of(message).name) +
-                         "): upgrade them all first");
+      throw ProfileError("the profile uses a setting that some cluster nodes do not support yet (" +
+                         std::string(row_of(message).name) + "). Upgrade all nodes first");
   refuse_change_of_what_is_held(*journal_, account(), account_point, wanted);
 
   for (const auto& [product, mark] : account_point.marks) market_.set(mark);
@@ -182,7 +182,8 @@ std::unique_ptr<RemoteVenueLink> AccountNode::remote_link(const ActingRight& rig
   options.admit = [this](Message& said) { return admit(said); };
   options.not_understood = [this](const std::string& why) {
     AlertTriggered alert{RuleId("VENUE_NOT_UNDERSTOOD"), Severity::critical, profile_.venue_reach.address,
-                         "the venue is there, and this node does not understand it; nothing is sent until it does: " + why, time_->now()};
+                         "the venue is reachable, but this node cannot parse its messages. "
+                         "No orders are sent until this is fixed: " + why, time_->now()};
     node_->submit(account(), {std::move(alert)}, name_);
   };
   options.show = [this](std::span<const BarObserved> told) {
@@ -205,7 +206,7 @@ void AccountNode::start_strategies(bool files_at_start) {
   ports.record = [this](std::vector<Message> messages, const std::string& producer) {
     const auto answer = std::make_shared<std::promise<Outcome>>();
     if (!std::ranges::all_of(messages, [this](const Message& message) { return can_say(message); })) {
-      answer->set_value({false, "NOT_YET: not every node of the cluster knows such a message: upgrade them all first", 0, {}});
+      answer->set_value({false, "NOT_YET: some cluster nodes do not support this message. Upgrade all nodes first", 0, {}});
       return answer->get_future();
     }
     node_->submit(account(), std::move(messages), producer, [answer](const Outcome& outcome) { answer->set_value(outcome); });
@@ -230,9 +231,9 @@ Outcome AccountNode::record(std::string_view rule, Severity severity, std::strin
 // What can be known before it is recorded; empty: it may come in.
 std::string AccountNode::refusal_of(const Message& command) const {
   if (!is_command(command)) return "NOT_A_COMMAND";
-  if (!can_say(command)) return "NOT_YET: not every node of the cluster knows this command: upgrade them all first";
+  if (!can_say(command)) return "NOT_YET: some cluster nodes do not support this command. Upgrade all nodes first";
   if (const std::string field = too_long_text_in(command); !field.empty())
-    return "TEXT_TOO_LONG: " + field + " has more than " + std::to_string(command_text_max) + " bytes";
+    return "TEXT_TOO_LONG: " + field + " is longer than " + std::to_string(command_text_max) + " bytes";
   const auto* add = std::get_if<AddSubscription>(&command);
   if (!add) return "";
   std::string known;
@@ -240,7 +241,7 @@ std::string AccountNode::refusal_of(const Message& command) const {
     if (product.product == add->product) return "";
     if (known.size() < products_listed_bytes) known += (known.empty() ? "" : ", ") + std::string(product.product.text());
   }
-  return "PRODUCT_UNKNOWN: this account has no product '" + std::string(add->product.text()) + "'; it has " + known;
+  return "PRODUCT_UNKNOWN: this account has no product '" + std::string(add->product.text()) + "'. Its products are " + known;
 }
 
 void AccountNode::command(Message message, const std::string& producer, Node::Done done) {
@@ -252,11 +253,11 @@ void AccountNode::command(Message message, const std::string& producer, Node::Do
   if (auto* correction = std::get_if<CorrectFill>(&message)) {
     const auto fill = recorded_fill(*journal_, account(), correction->order, correction->execution);
     if (!fill)
-      return done(Outcome{false, "FILL_UNKNOWN: the account has no such fill: see tally table exec_report_history", 0, {}});
+      return done(Outcome{false, "FILL_UNKNOWN: the account has no such fill. See tally table exec_report_history", 0, {}});
     correction->fill = *fill;
     done = with_note(std::move(done), left_by(*correction, ShardReading(*journal_, account()), account()));
   }
-  if (const auto why = boundary::refusal(message, ground())) return done(Outcome{false, why->text(), 0, {}});
+  if (const auto why = boundary::refusal(message, ground())) return done(refused_with(why->rule.text(), why->text()));
   for (std::string& doubt : doubts_about(message, sources_, investors_)) done = with_note(std::move(done), std::move(doubt));
   if (auto* flatten = std::get_if<FlattenPositions>(&message))
     flatten->subscriptions = subscriptions_in(ShardReading(*journal_, account()).state<RiskAuthority>(account()), flatten->scope);
@@ -316,9 +317,9 @@ bool AccountNode::admit(Message& said) {
   if (!correction) {
     if (!refusals_.is_first(revision->revision)) return false;
     AlertTriggered alert{RuleId("FILL_UNKNOWN"), Severity::critical, std::string(revision->execution.text()),
-                         "the venue revised a trade that is no fill of this account: " + revision->text, time_->now()};
+                         "the venue revised a trade that matches no fill of this account: " + revision->text, time_->now()};
     node_->submit(account(), {std::move(alert)}, name_);
-    node_->submit(account(), {RequestReconciliation{fresh_key(), "a trade that is no fill was revised"}}, name_);
+    node_->submit(account(), {RequestReconciliation{fresh_key(), "the venue revised an unknown trade"}}, name_);
     return false;
   }
   if (std::string left = left_by(*correction, ShardReading(*journal_, account()), account()); !left.empty())
@@ -365,12 +366,12 @@ void AccountNode::tell_marks(std::vector<MarkCaptured> marks) {
 }
 
 void AccountNode::show(std::span<const BarObserved> bars, const std::string& source, Node::Done done) {
-  if (venue_is_remote()) throw std::logic_error("the venue is a process of its own: show it the bars (tally venue bars)");
+  if (venue_is_remote()) throw std::logic_error("the venue runs as a separate process. Send it the bars with tally venue bars");
   std::vector<BarObserved> possible;
   for (const BarObserved& bar : bars) {
     const auto why = boundary::refusal(bar, ground());
     if (why) refuse(*why);
-    if (why && done) done({false, why->text(), 0, {}});
+    if (why && done) done(refused_with(why->rule.text(), why->text()));
     if (!why) possible.push_back(bar);
   }
   see(possible, source);

@@ -71,15 +71,16 @@ BrokerNode::~BrokerNode() {
 void BrokerNode::recover() {
   for (const Symbol shard : journal_->shards())
     if (shard != shard_)
-      throw ProfileError("the journal is of '" + std::string(shard.text()) + "', the configuration says '" +
-                         std::string(shard_.text()) + "': a broker has a data directory of its own");
+      throw ProfileError("the journal belongs to '" + std::string(shard.text()) + "', but the configuration is for '" +
+                         std::string(shard_.text()) + "'. Give each broker its own data directory");
   std::lock_guard lock(mutex_);
   for_each_entry(*journal_, shard_, 1, journal_->end(shard_), [&](const Entry& entry) { record_.take(entry); });
   term_ = journal_->take_over(shard_);
   recorded_at_ = record_.newest();
   if (!record_.account().empty() && record_.account() != options_.account)
-    throw ProfileError("the record is of account '" + std::string(record_.account().text()) + "', the configuration says '" +
-                       std::string(options_.account.text()) + "': give that one a data directory of its own");
+    throw ProfileError("the broker's journal belongs to account '" + std::string(record_.account().text()) +
+                       "', but the configuration is for '" + std::string(options_.account.text()) +
+                       "'. Give each account its own broker data directory");
   const Time record_ended = record_.newest();
   if (record_.account().empty()) {
     AccountConfigured whose;
@@ -90,7 +91,7 @@ void BrokerNode::recover() {
   for (const OrderCommanded& order : options_.arrived) {
     if (order.commanded_at + arrived_before_ns < record_ended || order.account != options_.account) continue;
     if (record_.find(std::string(order.order.text())) || record_.was_refused(order.order)) continue;
-    spdlog::warn("order {} came right before the end: nobody knows whether it left, and it is not placed again",
+    spdlog::warn("order {} arrived just before the last shutdown and may or may not have been sent. It will not be sent again",
                  order.order.text());
     record({order}, "door");
   }
@@ -135,9 +136,9 @@ Offset BrokerNode::record_note(RuleId rule, Severity severity, std::string subje
 
 void BrokerNode::go_live(const std::string& by, const std::string& reason) {
   std::lock_guard lock(mutex_);
-  if (by.empty() != reason.empty()) throw BadRequest("who says that orders may leave also says why, and the other way round");
+  if (by.empty() != reason.empty()) throw BadRequest("--by and --reason must be specified together");
   if (by.empty() && !record_.go_live())
-    throw Denied("nobody has said so far that orders may leave from here: --by NAME --reason TEXT, once");
+    throw Denied("live trading has not been authorized for this data directory. Authorize it once with --by NAME --reason TEXT");
   if (!by.empty()) record_note(desk_note::go_live, Severity::warning, by, reason);
   live_ = true;
 }
@@ -145,7 +146,7 @@ void BrokerNode::go_live(const std::string& by, const std::string& reason) {
 // ---- what the account asks for ----
 std::string BrokerNode::refusal(AccountId account) const {
   if (account == options_.account) return {};
-  return "this broker serves account '" + std::string(options_.account.text()) + "' alone";
+  return "this broker serves only account '" + std::string(options_.account.text()) + "'";
 }
 
 void BrokerNode::take(Message message, const std::string& producer, Done done) {
@@ -223,7 +224,7 @@ Outcome BrokerNode::rehearse(const OrderCommanded& order) {
   if (options_.would_send) options_.would_send(order, words);
   std::lock_guard lock(mutex_);
   return {false,
-          "DRY_RUN: nothing leaves before the broker is started with --live",
+          "DRY_RUN: orders are not sent unless the broker is started with --live",
           record_note(desk_note::dry_run, Severity::info, std::string(order.order.text()), words),
           {}};
 }
@@ -238,7 +239,7 @@ Outcome BrokerNode::answer(const OrderCommanded& order, const std::string& produ
   }
   if (const std::string why = away(); !why.empty()) return refuse(order.order, why);
   if (options_.has_room && !options_.has_room() && !record_.only_closes(order))
-    return refuse(order.order, "DISK_RESERVE: the disk of the broker's desk is nearly full; only what closes a position leaves");
+    return refuse(order.order, "DISK_RESERVE: the broker process's disk is nearly full, so only exit orders are sent");
   const Offset offset = record({order}, producer);
   lock.unlock();
   guarded(*this, std::string(order.order.text()), [&] {
@@ -251,7 +252,7 @@ Outcome BrokerNode::answer(const OrderCancelCommanded& cancel, const std::string
   std::unique_lock lock(mutex_);
   const DeskOrder* known = record_.find(std::string(cancel.order.text()));
   if (!known) {
-    const std::string why = "this broker's desk has no such order";
+    const std::string why = "the broker process has no record of this order";
     return {true, {}, record({report_of(cancel.order, ExecutionType::cancel_rejected, why)}, broker_), {}};
   }
   if (known->closed) return {true, {}, record(record_.story_of(cancel.order), broker_ + "/again", Filter::none), {}};
@@ -269,9 +270,9 @@ Outcome BrokerNode::answer(const OrderChangeCommanded& change, const std::string
   };
   if (auto before = record_.answer_to(change)) return answered(*std::move(before));
   const DeskOrder* known = record_.find(std::string(change.order.text()));
-  if (!known) return answered(unchanged(change, "this broker's desk has no such order"));
+  if (!known) return answered(unchanged(change, "the broker process has no record of this order"));
   if (known->closed) return answered(unchanged(change, "the order has ended"));
-  if (!live_) return answered(unchanged(change, "DRY_RUN: nothing leaves before the broker is started with --live"));
+  if (!live_) return answered(unchanged(change, "DRY_RUN: orders are not sent unless the broker is started with --live"));
   if (const std::string why = away(); !why.empty()) return {false, why, 0, {}};
   const Offset offset = record({change}, producer);
   const DeskOrder order = *record_.find(std::string(change.order.text()));
@@ -287,7 +288,7 @@ Outcome BrokerNode::answer(const VenueStateRequested& question, const std::strin
     record(record_.told_beside_executions(question.executions_from, now()), broker_ + "/again", Filter::none);
   const Offset offset = record({question}, producer);
   lock.unlock();
-  guarded(*this, "question " + std::to_string(question.request), [&] { adapter_.ask(question); });
+  guarded(*this, "request " + std::to_string(question.request), [&] { adapter_.ask(question); });
   return {true, {}, offset, {}};
 }
 
@@ -336,7 +337,8 @@ std::string BrokerNode::standing() const { return boost::json::serialize(json_co
 
 void BrokerNode::show(std::span<const BarObserved> bars, const std::string& source, Done done) {
   for (const BarObserved& bar : bars)
-    if (const auto why = boundary::refusal(bar, {options_.products, wall_clock()})) return done({false, why->text(), 0, {}});
+    if (const auto why = boundary::refusal(bar, {options_.products, wall_clock()}))
+      return done(refused_with(why->rule.text(), why->text()));
   Offset offset = 0;
   {
     std::lock_guard lock(mutex_);
@@ -352,7 +354,9 @@ void BrokerNode::say(std::vector<Message> reports) {
   Offset offset = 0;
   {
     std::lock_guard lock(mutex_);
-    if (strange > 0) record_note(RuleId("ADAPTER_FAILED"), Severity::critical, broker_, "it handed in what no broker says");
+    if (strange > 0)
+      record_note(RuleId("ADAPTER_FAILED"), Severity::critical, broker_,
+                  "the adapter emitted a message that is not a broker report");
     offset = record(std::move(reports), broker_);
   }
   journal_->wait_committed(shard_, offset);  // also of what was known: it may be on its way to the disk
@@ -409,7 +413,7 @@ void BrokerNode::note(std::string_view rule, Severity severity, std::string subj
 void BrokerNode::show(std::vector<BarObserved> bars) {
   std::erase_if(bars, [&](const BarObserved& bar) {
     const auto why = boundary::refusal(bar, {options_.products, wall_clock()});
-    if (why) spdlog::warn("a bar of {} is left out: {}", bar.product.text(), why->text());
+    if (why) spdlog::warn("skipped a bar of {}: {}", bar.product.text(), why->text());
     return why.has_value();
   });
   std::lock_guard lock(mutex_);

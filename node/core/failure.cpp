@@ -1,5 +1,6 @@
 #include "node/core/failure.hpp"
 
+#include <algorithm>
 #include <boost/json.hpp>
 
 #include "actors/host/live/outcome.hpp"
@@ -16,6 +17,7 @@ struct Number {
 };
 
 constexpr std::string_view kind_unknown = "unknown", kind_again = "again";
+constexpr std::string_view boundary_code_prefix = "IMPOSSIBLE_";  // of all rules in market/boundary/possible.hpp
 
 template <class T>
 bool is_a(const std::exception& error) {
@@ -42,22 +44,34 @@ std::string_view kind_in(const json::object& answer, std::string_view error) {
 
 std::string without_first_word(const std::string& error) {  // which OutcomeUnknown says itself
   constexpr std::string_view word = "UNKNOWN: ";
-  return error.starts_with(word) ? error.substr(word.size()) : "nobody knows whether it was recorded";
+  return error.starts_with(word) ? error.substr(word.size()) : "the command may or may not have been recorded";
 }
 
 }  // namespace
 
+bool is_permanent_refusal(std::string_view code) { return code.starts_with(boundary_code_prefix); }
+
+std::string refusal_code_in(const json::object& response, std::string_view text) {
+  if (const json::value* code = response.if_contains(refusal_code_key); code && code->is_string())
+    return std::string(code->get_string());
+  // An older peer names the boundary's rule only in the text.
+  text.remove_prefix(std::min(text.find(boundary_code_prefix), text.size()));
+  return std::string(text.substr(0, text.find(':')));
+}
+
 void throw_if_not_recorded(const Outcome& outcome) {
   if (outcome.unknown)
     throw OutcomeUnknown(
-        "the account started anew, or is led elsewhere by now, before it answered; what has a key can be repeated");
+        "the account restarted or changed leader before it responded. A command with an idempotency key is safe to retry");
   if (outcome.again) throw TryAgain(outcome.refusal);
-  if (!outcome.accepted) throw Refused(outcome.refusal);
+  if (!outcome.accepted) throw Refused(outcome.refusal, outcome.code);
 }
 
 json::object failure_json(const std::exception& error) {
   const std::string_view kind = is_a<OutcomeUnknown>(error) ? kind_unknown : is_a<TryAgain>(error) ? kind_again : "";
-  return {{"error", error.what()}, {"code", number_of(error)}, {"kind", kind}, {"ok", false}};
+  json::object response{{"error", error.what()}, {"code", number_of(error)}, {"kind", kind}, {"ok", false}};
+  if (const auto* refused = dynamic_cast<const Refused*>(&error)) response[refusal_code_key] = refused->code;
+  return response;
 }
 
 void throw_if_failed(const json::object& answer) {
@@ -72,7 +86,7 @@ void throw_if_failed(const json::object& answer) {
     case Number::denied:
       throw Denied(error);
     case Number::refused:
-      throw Refused(error);
+      throw Refused(error, refusal_code_in(answer, error));
     case Number::not_found:
       throw NotFound(error);
     case Number::damaged:

@@ -6,6 +6,7 @@
 
 #include "messages/stored.hpp"
 #include "node/account/account_node.hpp"
+#include "node/core/failure.hpp"
 #include "persistence/tape/tape_reader.hpp"
 #include "persistence/tape/tape_survey.hpp"
 
@@ -52,7 +53,7 @@ void FeedFollower::set_state(FeedState state, std::string trouble) {
   std::lock_guard lock(mutex_);
   if (!trouble.empty() && trouble != status_.trouble) spdlog::warn("feed {}: {}", setting_.feed, trouble);
   if (state == FeedState::live && status_.state != state)
-    spdlog::info("feed {}: at the live end, offset {}", setting_.feed, status_.offset);
+    spdlog::info("feed {}: caught up at offset {}", setting_.feed, status_.offset);
   status_.state = state;
   status_.trouble = std::move(trouble);
 }
@@ -98,7 +99,7 @@ void FeedFollower::follow() {
       there = reader.next();
     } catch (const TapeDamaged& damaged) {
       ++bars_.counters().damaged;
-      spdlog::error("feed {}: {}; what it held is not known here", setting_.feed, damaged.what());
+      spdlog::error("feed {}: {}. Skipping the damaged records", setting_.feed, damaged.what());
       reader.skip_damage();
       continue;
     }
@@ -162,7 +163,7 @@ void FeedFollower::deliver(const FeedBars::Out& out, Time received_at) {
     if (!outcome) return;
     if (!outcome->accepted) {
       ++bars_.counters().without_price;
-      spdlog::warn("feed {}: a bar of {} is left out: {}", setting_.feed, bar.product.text(), outcome->refusal);
+      spdlog::warn("feed {}: skipped a bar of {}: {}", setting_.feed, bar.product.text(), outcome->refusal);
       continue;
     }
     shown_at_ = at_;
@@ -183,8 +184,9 @@ void FeedFollower::deliver(const FeedBars::Out& out, Time received_at) {
 std::optional<Outcome> FeedFollower::show(const BarObserved& bar) {
   for (;;) {
     const Outcome outcome = outlet_.show(bar, at_);
-    if (outcome.accepted || boundary::stays_refused(outcome.refusal)) return outcome;
-    if (bars_.counters().refused++ == 0) spdlog::warn("feed {}: the node refuses bars: {}", setting_.feed, outcome.refusal);
+    if (outcome.accepted || is_permanent_refusal(outcome.code)) return outcome;
+    if (bars_.counters().refused++ == 0)
+      spdlog::warn("feed {}: the node refused a bar, retrying: {}", setting_.feed, outcome.refusal);
     if (pause(offer_again_ms)) return std::nullopt;
   }
 }

@@ -54,7 +54,7 @@ FeedOutlet::Known FeedOutlet::known(const std::vector<ProductId>& products) {
 FeedOutlet::Known FeedOutlet::known_elsewhere(const std::vector<ProductId>& products) {
   BarTape& tape = node_.tape();
   const auto end = tape.end();
-  if (!end) throw TapeUnavailable("the venue has not said so far what it recorded");
+  if (!end) throw TapeUnavailable("the venue has not yet reported the end of its journal");
   const std::string own = "tape:" + node_.name() + '/' + feed_;
   Known known;
   const auto take = [&](const Entry& entry) {
@@ -97,13 +97,13 @@ Outcome FeedOutlet::show(const BarObserved& bar, Offset record) {
     if (outcome.accepted) node_.settle();
     return outcome;
   }
-  if (!node_.may_act()) throw std::runtime_error("this node may not act: its lease is over");
+  if (!node_.may_act()) throw std::runtime_error("this node's leader lease has expired");
   BarShower venue(node_.profile().venue_reach.address, answer_seconds);  // a new one: it closes what is silent between two bars
   try {
     venue.show({&bar, 1}, source);
   } catch (const Refused& refused) {
-    if (!boundary::stays_refused(refused.what())) throw;
-    return {false, refused.what(), 0, {}};
+    if (!is_permanent_refusal(refused.code)) throw;
+    return refused_with(refused.code, refused.what());
   }
   // Not settled: an account that is no longer led here never is.
   const Offset end = venue.end();

@@ -40,10 +40,11 @@ json::object feeds_json(const FeedFollowers& feeds) {
 
 std::vector<MetricFamilyOf> feed_metrics(const FeedFollowers& feeds) {
   using Kind = MetricFamilyOf::Kind;
-  MetricFamilyOf final_bars{"tally_final_bars_total", "Final bars that a feed brought", Kind::counter, {}};
-  MetricFamilyOf in_time{"tally_final_bars_within_5s_total", "Of these, those within 5 s of their close", Kind::counter, {}};
-  MetricFamilyOf delay{"tally_final_bar_delay_seconds", "From the newest final bar's close until it was judged", Kind::gauge, {}};
-  MetricFamilyOf live{"tally_feed_live", "1 where a feed's tape is read to its end", Kind::gauge, {}};
+  MetricFamilyOf final_bars{"tally_final_bars_total", "Final bars received from the feed", Kind::counter, {}};
+  MetricFamilyOf in_time{"tally_final_bars_within_5s_total", "Final bars received within 5 s of their close", Kind::counter, {}};
+  MetricFamilyOf delay{"tally_final_bar_delay_seconds", "Time from the latest final bar's close to its evaluation", Kind::gauge,
+                       {}};
+  MetricFamilyOf live{"tally_feed_live", "1 if the feed has caught up with the end of its tape", Kind::gauge, {}};
   for (const auto& feed : feeds) {
     const FeedStatus status = feed->status();
     live.samples.push_back({{{"feed", status.setting.feed}}, status.state == FeedState::live ? 1.0 : 0.0});

@@ -9,7 +9,7 @@ namespace protocol = venue_protocol;
 BarShower::BarShower(const std::string& address, int answer_seconds) {
   try {
     auto socket = LineSocket::connect_tcp(address, protocol::connect_seconds);
-    if (!socket) throw NotFound("no venue listens on " + address);
+    if (!socket) throw NotFound("no venue is listening on " + address);
     socket_ = std::move(*socket);
     socket_.give_up_after(answer_seconds);
   } catch (const SocketError& error) {
@@ -21,14 +21,14 @@ protocol::FromVenue BarShower::ask(const protocol::ToVenue& line) {
   try {
     socket_.write_line(protocol::text_of(line));
     const auto answer = socket_.read_line(LineSocket::line_max);
-    if (!answer) throw Unreachable("the venue went away");
+    if (!answer) throw Unreachable("lost the connection to the venue");
     protocol::FromVenue said = protocol::read_from_venue(*answer);
-    if (const auto* failed = std::get_if<protocol::Failed>(&said)) throw Failure("the venue: " + failed->error);
+    if (const auto* failed = std::get_if<protocol::Failed>(&said)) throw Failure("the venue reported an error: " + failed->error);
     return said;
   } catch (const SocketError& error) {
     throw Unreachable(error.what());
   } catch (const protocol::BadLine& error) {
-    throw Failure(std::string("the venue: ") + error.what());
+    throw Failure(std::string("invalid response from the venue: ") + error.what());
   }
 }
 
@@ -37,18 +37,18 @@ void BarShower::show(std::span<const BarObserved> bars, const std::string& sourc
     try {
       return ask(protocol::Show{++number_, source, {bars.begin(), bars.end()}});
     } catch (const Unreachable& gone) {
-      throw OutcomeUnknown(std::string(gone.what()) + "; the same bars again change nothing");
+      throw OutcomeUnknown(std::string(gone.what()) + ". It is safe to send the same bars again");
     }
   }();
   const auto* taken = std::get_if<protocol::Taken>(&said);
-  if (!taken || taken->number != number_) throw Failure("the venue answered something else");
-  if (!taken->accepted) throw Refused("the venue refused the bars: " + taken->refusal);
+  if (!taken || taken->number != number_) throw Failure("unexpected response from the venue");
+  if (!taken->accepted) throw Refused("the venue refused the bars: " + taken->refusal, taken->code);
 }
 
 Offset BarShower::end() {
   const protocol::FromVenue said = ask(protocol::Ping{});
   const auto* pong = std::get_if<protocol::Pong>(&said);
-  if (!pong) throw Failure("the venue answered something else");
+  if (!pong) throw Failure("unexpected response from the venue");
   return pong->number;
 }
 

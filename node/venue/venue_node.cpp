@@ -15,8 +15,8 @@ VenueNode::VenueNode(const Profile& profile, std::shared_ptr<Journal> journal)
     : products_(profile.products), shard_(venue_shard_of(profile.venue.venue)), journal_(std::move(journal)) {
   for (const Symbol shard : journal_->shards())
     if (shard != shard_)
-      throw ProfileError("the journal holds '" + std::string(shard.text()) + "', the profile says '" +
-                         std::string(shard_.text()) + "': a venue has a data directory of its own");
+      throw ProfileError("the journal belongs to '" + std::string(shard.text()) + "', but the profile is for '" +
+                         std::string(shard_.text()) + "'. Give each venue its own data directory");
   const bool live = profile.clock == ClockChoice::live;
   time_ = std::make_shared<TimeAuthority>(live ? TimeAuthority::Mode::live : TimeAuthority::Mode::backtest);
   const StartingPoint point = starting_point(*journal_, shard_);
@@ -60,7 +60,7 @@ boundary::Context VenueNode::ground() const {
 
 void VenueNode::show(std::span<const BarObserved> bars, const std::string& source, Done done) {
   for (const BarObserved& bar : bars)
-    if (const auto why = boundary::refusal(bar, ground())) return done({false, why->text(), 0, {}});
+    if (const auto why = boundary::refusal(bar, ground())) return done(refused_with(why->rule.text(), why->text()));
   if (time_->mode() != TimeAuthority::Mode::live)
     for (const BarObserved& bar : bars) time_->set(bar.closed_at);
   remember(bars);

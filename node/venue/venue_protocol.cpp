@@ -7,6 +7,7 @@
 #include "messages/json.hpp"
 #include "messages/json_text.hpp"
 #include "messages/stored.hpp"
+#include "node/core/failure.hpp"
 
 namespace tally::venue_protocol {
 namespace {
@@ -46,16 +47,16 @@ json::array bars_out(const std::vector<BarObserved>& bars) {
 
 std::vector<BarObserved> bars_in(const json::object& line) {
   const json::value& listed = field(line, "bars");
-  if (!listed.is_array() || listed.get_array().empty()) throw BadLine("bars must be an array with something in it");
+  if (!listed.is_array() || listed.get_array().empty()) throw BadLine("bars must be a non-empty array");
   std::vector<BarObserved> bars;
   for (const json::value& one : listed.get_array()) {
     const Message message = message_from_json(one);
     const auto* bar = std::get_if<BarObserved>(&message);
-    if (!bar) throw BadLine("bars holds what is no BarObserved");
+    if (!bar) throw BadLine("bars must contain only BarObserved messages");
     const bool apart = std::any_of(bars.begin(), bars.end(), [&](const BarObserved& other) {
       return other.product == bar->product || other.closed_at != bar->closed_at;
     });
-    if (apart) throw BadLine("bars of one line close at one time, and there is one a product");
+    if (apart) throw BadLine("bars in one request must have the same close time and different products");
     bars.push_back(*bar);
   }
   return bars;
@@ -79,14 +80,15 @@ std::vector<std::shared_ptr<const Entry>> entries_in(const json::object& line) {
   std::vector<std::shared_ptr<const Entry>> entries;
   for (const json::value& one : listed.get_array()) {
     const auto bytes = one.is_string() ? from_hex(std::string_view(one.get_string())) : std::nullopt;
-    if (!bytes) throw BadLine("entries holds what is no hexadecimal text");
+    if (!bytes) throw BadLine("entries must contain only hexadecimal text");
     entries.push_back(std::make_shared<const Entry>(read_entry(*bytes)));
   }
   return entries;
 }
 
 Login login_in(const json::object& line) {
-  if (number_in(line, "protocol") != version) throw BadLine("this venue speaks protocol " + std::to_string(version));
+  if (number_in(line, "protocol") != version)
+    throw BadLine("this venue supports only protocol version " + std::to_string(version));
   Login login;
   login.account = AccountId(text_in(line, "account"));
   if (login.account.empty()) throw BadLine("account must not be empty");
@@ -101,7 +103,7 @@ Send send_in(const json::object& line) {
   Send send{number_in(line, "number"), message_from_json(field(line, "message"))};
   if (!std::holds_alternative<OrderCommanded>(send.message) && !std::holds_alternative<OrderCancelCommanded>(send.message) &&
       !std::holds_alternative<OrderChangeCommanded>(send.message) && !std::holds_alternative<VenueStateRequested>(send.message))
-    throw BadLine("a venue takes orders, their changes and cancels, and questions about its records");
+    throw BadLine("a venue accepts only orders, order changes, cancels and state requests");
   return send;
 }
 
@@ -128,7 +130,9 @@ struct ObjectOf {
             {"simulated", welcome.simulated}};
   }
   json::object operator()(const Taken& taken) const {
-    return {{"op", "taken"}, {"number", taken.number}, {"accepted", taken.accepted}, {"refusal", taken.refusal}};
+    json::object line{{"op", "taken"}, {"number", taken.number}, {"accepted", taken.accepted}, {"refusal", taken.refusal}};
+    if (!taken.accepted) line[refusal_code_key] = taken.code;
+    return line;
   }
   json::object operator()(const Report& report) const {
     return {{"op", "report"}, {"number", report.number}, {"message", to_json(report.message)}};
@@ -166,7 +170,10 @@ FromVenue from_venue_of(const json::object& line) {
   if (op == "welcome")
     return Welcome{number_in(line, "session"), text_in(line, "venue"), number_in(line, "end"),
                    line.contains("simulated") && flag_in(line, "simulated")};
-  if (op == "taken") return Taken{number_in(line, "number"), flag_in(line, "accepted"), text_in(line, "refusal")};
+  if (op == "taken") {
+    const std::string refusal = text_in(line, "refusal");
+    return Taken{number_in(line, "number"), flag_in(line, "accepted"), refusal, refusal_code_in(line, refusal)};
+  }
   if (op == "report") return Report{number_in(line, "number"), message_from_json(field(line, "message"))};
   if (op == "bars") return Bars{number_in(line, "number"), bars_in(line)};
   if (op == "taped")
@@ -183,7 +190,7 @@ template <class Parse, class Read>
 auto read_line(Parse parse, Read read) {
   try {
     const json::value value = parse();
-    if (!value.is_object()) throw BadLine("a line is one JSON object");
+    if (!value.is_object()) throw BadLine("each line must be one JSON object");
     return read(value.get_object());
   } catch (const BadLine&) {
     throw;

@@ -64,6 +64,7 @@ struct Taken {
   std::uint64_t number = 0;
   bool accepted = false;
   std::string refusal;               // INLET_FULL, DISK_RESERVE ...
+  std::string code{};                // of the refusal, as Outcome::code
 };
 struct Report {
   Offset number = 0;                 // rises; several reports may have one number; 0 of those that held at the login

@@ -106,7 +106,7 @@ LineServer::Options venue_options() {
   LineServer::Options options;
   options.connections_max = VenueServer::connections_max;
   options.idle_seconds = protocol::silence_seconds;
-  options.full = protocol::text_of(protocol::FromVenue(protocol::Failed{"too many connections at once"}));
+  options.full = protocol::text_of(protocol::FromVenue(protocol::Failed{"too many concurrent connections"}));
   return options;
 }
 
@@ -155,7 +155,7 @@ void VenueServer::serve_visitor(LineSocket& socket, protocol::ToVenue asked) {
     else if (std::holds_alternative<protocol::AskAudit>(asked)) socket.write_line(said(protocol::Audited{audit_()}));
     else if (std::holds_alternative<protocol::AskStanding>(asked)) socket.write_line(said(protocol::Audited{node_.standing()}));
     else if (std::holds_alternative<protocol::Ping>(asked)) socket.write_line(said(protocol::Pong{node_.end()}));
-    else throw protocol::BadLine("log in first, on a connection of its own");
+    else throw protocol::BadLine("this request requires a login on a separate connection");
     const auto line = socket.read_line(protocol::request_bytes_max);
     if (!line) return;
     asked = protocol::read_to_venue(*line);
@@ -167,7 +167,7 @@ protocol::Taken VenueServer::shown(const protocol::Show& show) {
   node_.show(show.bars, show.source, [&](const Outcome& outcome) { promise.set_value(outcome); });
   const Outcome outcome = promise.get_future().get();
   wake_all();
-  return {show.number, outcome.accepted, outcome.refusal};
+  return {show.number, outcome.accepted, outcome.refusal, outcome.code};
 }
 
 protocol::Taped VenueServer::tape_from(Offset from) const {
@@ -246,14 +246,15 @@ void VenueServer::take_line(const SessionPtr& session, protocol::ToVenue line) {
     const Offset end = node_.end();
     return session->answer(protocol::Pong{end}, end);
   }
-  throw protocol::BadLine("a session sends; bars and audits have a connection of their own");
+  throw protocol::BadLine("a session accepts only send and ping. Use a separate connection for bars and audits");
 }
 
 // Written to the history and handed in under the session's lock: a login of another falls before or after both.
 void VenueServer::take(const SessionPtr& session, protocol::Send send) {
-  if (account_of(send.message) != session->login.account) throw protocol::BadLine("the session is of another account");
+  if (account_of(send.message) != session->login.account) throw protocol::BadLine("the session belongs to another account");
   std::lock_guard lock(session->mutex);
-  if (!session->fenced && session->in_flight >= protocol::in_flight_max) throw protocol::BadLine("too much in flight");
+  if (!session->fenced && session->in_flight >= protocol::in_flight_max)
+    throw protocol::BadLine("too many requests are in flight");
   VenueHistoryLine arrival = of_session(arrival_of(send.message), session->number, session->login);
   arrival.fenced = session->fenced;
   history_.add(std::move(arrival));
@@ -265,7 +266,7 @@ void VenueServer::take(const SessionPtr& session, protocol::Send send) {
       std::lock_guard taken(session->mutex);
       --session->in_flight;
     }
-    session->answer(protocol::Taken{number, outcome.accepted, outcome.refusal}, last_of(outcome));
+    session->answer(protocol::Taken{number, outcome.accepted, outcome.refusal, outcome.code}, last_of(outcome));
     wake_all();
   });
 }
@@ -337,7 +338,7 @@ void VenueServer::follow_journal(Session& session) {
   std::vector<std::string> lines;
   for (Offset end = node_.end(); session.cursor < end; end = node_.end()) {
     if (session.caught_up && end - session.cursor > limits_.lag_max)
-      throw SocketError("it fell " + std::to_string(limits_.lag_max) + " entries behind");
+      throw SocketError("the client fell " + std::to_string(limits_.lag_max) + " entries behind");
     for (const EntryPtr& entry : node_.journal().read(node_.shard(), session.cursor + 1, 256)) {
       if (entry->offset > end) break;
       lines.clear();
@@ -352,7 +353,7 @@ void VenueServer::follow_journal(Session& session) {
 }
 
 void VenueServer::bad_line(const SessionPtr& session, const std::string& why) {
-  spdlog::warn("a connection of {} is ended: {}", session ? session->login.account.text() : "nobody", why);
+  spdlog::warn("closed the connection of {}: {}", session ? session->login.account.text() : "an unidentified client", why);
   VenueHistoryLine line;
   line.what = VenueSight::bad_line;
   line.text = why.substr(0, 200);

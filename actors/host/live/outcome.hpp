@@ -3,6 +3,7 @@
 
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "messages/entry.hpp"
@@ -25,8 +26,16 @@ struct Outcome {
   std::vector<std::string> notes{};  // what whoever asked may have overlooked
   bool again = false;                // refused for the moment only: the host starts anew, or goes on elsewhere
   bool unknown = false;              // it may stand in the journal, or come to stand there, or not: the host ended before it knew
+  std::string code{};                // rule code of a refusal by the input boundary, such as IMPOSSIBLE_PRICE; otherwise empty
 };
 
+// A refusal that programs recognize by `code`. `why` is for people and may be reworded.
+inline Outcome refused_with(std::string_view code, std::string why) {
+  Outcome outcome;
+  outcome.refusal = std::move(why);
+  outcome.code = code;
+  return outcome;
+}
 inline Outcome not_now(std::string why) {
   Outcome outcome;
   outcome.refusal = std::move(why);
