@@ -135,7 +135,7 @@ CommandResult submit_once(NodeAccess& node, const Message& message, const std::s
   try {
     first = first_answer(*node.journal(), node.account(), message, result.answer.cascade.front()->offset);
   } catch (const Unreachable& gone) {  // it was recorded all the same
-    throw OutcomeUnknown(std::string(gone.what()) + "; ask again with the same key: " + std::string(key_of(message).text()));
+    throw OutcomeUnknown(std::string(gone.what()) + ". Retry with the same key: " + std::string(key_of(message).text()));
   }
   result.repeated = !first.empty();
   if (result.repeated) result.answer.cascade = std::move(first);
@@ -169,7 +169,7 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
     for (const Event& event : answer.cascade.front()->events)
       if (const auto* asked = std::get_if<WithdrawFunds>(&event.body); asked && asked->key == withdrawal.key)
         return std::string();
-    return "withdrawal of " + std::string(withdrawal.investor.text()) + ": ";
+    return "withdrawal for " + std::string(withdrawal.investor.text()) + ": ";
   };
   for (const EntryPtr& entry : answer.cascade) {
     denials.fold(*entry);
@@ -180,26 +180,27 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
       if (!settled) continue;
       collecting.reset();
       const Money missing = settled->asked - settled->paid;
-      remarks.push_back(whose(*settled) + "paid " + settled->paid.text() +
+      remarks.push_back(whose(*settled) + "paid " + money_for_people(settled->paid) +
                         (missing == Money{} ? ""
-                                            : " of " + settled->asked.text() + " asked; " + missing.text() +
-                                                  " are missing: no more could be freed"));
+                                            : " of " + money_for_people(settled->asked) + " requested. The remaining " +
+                                                  money_for_people(missing) + " could not be released"));
     }
   }
   if (collecting)
-    remarks.push_back(
-        whose(*collecting) + "nothing is paid yet: " + collecting->amount.text() +
-        " are being collected from the investor's subscriptions; asked again with its key it says what became of it");
+    remarks.push_back(whose(*collecting) + "payment is pending while " + money_for_people(collecting->amount) +
+                      " is released from the investor's subscriptions. Repeat the command with the same key to see the result");
   for (const DenialsOfRule& denied : denials.by_rule())
     if (!commands.contains(denied.rule)) remarks.push_back("denied " + text_of(denied));
   std::set<EntityRef> stopped;  // each once, however much waits for it
   for (const Waiting& waiting : waits_in(answer))
     if (stopped.insert(waiting.entity).second)
-      remarks.push_back(text_of(waiting.entity) + " has stopped: its part waits until tally entity resume " +
+      remarks.push_back(text_of(waiting.entity) +
+                        " is stopped. Its part of the command is queued until you run tally entity resume " +
                         text_of(waiting.entity));
   for (const IntentId& intent : unjudged(answer))
-    remarks.push_back(text_of(intent) + " waits for others to be netted with, and is judged then: tally trace " +
-                      text_of(intent) + " says what became of it");
+    remarks.push_back(text_of(intent) +
+                      " is waiting to be netted and has not been risk-checked yet. To see the result, run tally trace " +
+                      text_of(intent));
   remarks.insert(remarks.end(), answer.notes.begin(), answer.notes.end());
   return remarks;
 }
@@ -209,8 +210,8 @@ void require_booked(const CommandAnswer& answer, const Message& message) {
     throw Denied("denied " + std::string(denied->rule.text()) + ": " + denied->reason);
   for (const Waiting& waiting : waits_in(answer))
     if (waiting.entry == answer.cascade.front()->offset)
-      throw Failure("WAITS: it is recorded and not booked: " + text_of(waiting.entity) +
-                    " has stopped, and takes it after tally entity resume " + text_of(waiting.entity));
+      throw Failure("WAITS: the command is recorded but not booked, because " + text_of(waiting.entity) +
+                    " is stopped. It will be processed after you run tally entity resume " + text_of(waiting.entity));
 }
 
 }  // namespace tally

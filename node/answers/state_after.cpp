@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/risk_authority/scopes.hpp"
+#include "messages/money_text.hpp"
 #include "messages/shape.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/risk_text.hpp"
@@ -19,19 +20,19 @@ constexpr std::size_t lines_max = 8;
 std::string name(const auto& id) { return std::string(id.text()); }
 
 std::string terms_of(const SubscriptionUpdated& now) {
-  std::string text = name(now.subscription) + " follows " + name(now.source) + " on " + name(now.product) + ", with " +
-                     now.terms.risk_fraction.text() + " of its capital at risk a trade and leverage up to " +
+  std::string text = name(now.subscription) + " follows " + name(now.source) + " on " + name(now.product) +
+                     " with risk fraction " + now.terms.risk_fraction.text() + ", maximum leverage " +
                      now.terms.leverage_max.text();
-  if (now.terms.loss_max) text += ", at most " + money_for_people(*now.terms.loss_max) + " lost a trade";
-  if (now.terms.notional_max) text += ", positions up to " + money_for_people(*now.terms.notional_max);
-  return text + (now.terms.active ? "" : "; it opens nothing");
+  if (now.terms.loss_max) text += ", risk budget capped at " + money_for_people(*now.terms.loss_max) + " per trade";
+  if (now.terms.notional_max) text += ", maximum notional " + money_for_people(*now.terms.notional_max);
+  return text + (now.terms.active ? "" : " (inactive: no new entries)");
 }
 
 std::string signal_of(const SignalReceived& heard) {
   const char* way = heard.direction.value > 0 ? "long" : heard.direction.value < 0 ? "short" : "flat";
   const std::size_t count = heard.subscriptions.size();
-  return name(heard.source) + " says " + way + " on " + name(heard.product) + "; " +
-         (count == 0 ? "nobody follows it there"
+  return name(heard.source) + " signals " + way + " on " + name(heard.product) + ": " +
+         (count == 0 ? "no subscription follows it"
                      : std::to_string(count) + (count == 1 ? " subscription follows it" : " subscriptions follow it"));
 }
 
@@ -55,37 +56,37 @@ struct Sentence {
   std::string operator()(const SignalReceived& heard) const { return signal_of(heard); }
   std::string operator()(const LimitsChanged& now) const { return limits_of(now, std::holds_alternative<ChangeBudgets>(asked)); }
   std::string operator()(const IntentCreated& wish) const {
-    return name(wish.intent.subscription) + " wants to hold " + wish.target.text() + ' ' + name(wish.product);
+    return name(wish.intent.subscription) + " has a target position of " + wish.target.text() + ' ' + name(wish.product);
   }
   std::string operator()(const OrderCommanded& order) const {
-    return "ordered: " + std::string(shape::enumerator_name(order.side)) + ' ' + order.quantity.text() + ' ' +
+    return "Order created: " + std::string(shape::enumerator_name(order.side)) + ' ' + order.quantity.text() + ' ' +
            name(order.batch.product) + ", order " + name(order.order);
   }
   std::string operator()(const TradingHalted& halted) const {
-    return "Openings of " + text_of(halted.scope) + " are halted: " + halted.reason;
+    return "Entries are halted for " + text_of(halted.scope) + ": " + halted.reason;
   }
-  std::string operator()(const TradingRearmed& armed) const { return "Openings of " + text_of(armed.scope) + " pass again"; }
+  std::string operator()(const TradingRearmed& armed) const { return "Entries are resumed for " + text_of(armed.scope); }
   std::string operator()(const DriftResolved& drift) const {
     const std::string taker = drift.subscription ? name(*drift.subscription) : drift.investor ? name(*drift.investor) : "";
     if (!taker.empty() && drift.key.empty())  // a share
-      return taker + " carries " +
+      return taker + " is assigned " +
              (drift.kind == DriftKind::cash ? money_for_people(drift.amount) : drift.quantity.text() + ' ' + name(drift.product));
-    return "Drift " + std::to_string(drift.drift) + " is resolved" + (taker.empty() ? "" : ": " + taker + " carries it");
+    return "Drift " + std::to_string(drift.drift) + " is resolved" + (taker.empty() ? "" : " and assigned to " + taker);
   }
   std::string operator()(const FillCorrected& fill) const {
     return "Fill " + name(fill.execution) + " of " + name(fill.product) +
-           (fill.price ? " was at " + fill.price->text() + ", not " + fill.was.text() : " never was") +
-           "; the account's cash changed by " + money_for_people(fill.cash);
+           (fill.price ? " is corrected to " + fill.price->text() + " from " + fill.was.text() : " is busted") +
+           ". Account cash changed by " + money_for_people(fill.cash);
   }
-  std::string operator()(const EntityResumed& resumed) const { return text_of(resumed.entity) + " goes on"; }
+  std::string operator()(const EntityResumed& resumed) const { return text_of(resumed.entity) + " is resumed"; }
   std::string operator()(const InputQuarantined& aside) const {
-    return "Entry " + std::to_string(aside.input) + " is set aside: " + text_of(aside.entity) + " will never see it";
+    return "Journal entry " + std::to_string(aside.input) + " is quarantined: " + text_of(aside.entity) + " will not process it";
   }
   std::string operator()(const auto&) const { return ""; }
 };
 
 Lines money_of(InvestorId investor, const CommandAnswer& answer, NodeAccess& node) {
-  Lines later{"booked; tally statement " + name(investor) + " shows what they have"};
+  Lines later{"Booked. To see the balance, run tally statement " + name(investor)};
   try {
     const auto journal = node.journal();
     const Offset end = journal->committed(node.account());
@@ -93,7 +94,7 @@ Lines money_of(InvestorId investor, const CommandAnswer& answer, NodeAccess& nod
     if (end > entries_read_max || !has_it) return later;
     const AccountStatement all = account_statement(*journal, node.account(), node.venue());
     const auto found = std::ranges::find(all.investors, investor, &InvestorStatement::investor);
-    return found == all.investors.end() ? Lines{} : Lines{money_sentence(*found, all.currency)};
+    return found == all.investors.end() ? Lines{} : Lines{money_sentence(*found, all.currency, all.minimum_unit)};
   } catch (const Unreachable&) {  // the node went away behind its answer, which stands
     return later;
   }
@@ -102,25 +103,24 @@ Lines money_of(InvestorId investor, const CommandAnswer& answer, NodeAccess& nod
 }  // namespace
 
 std::string money_for_people(Money amount) {
-  std::string text = amount.text();
-  const std::size_t from = text.starts_with('-') ? 1 : 0;
-  const std::size_t point = std::min(text.find('.'), text.size());
-  if (text.size() == point + 2) text += '0';  // 0.5 is 0.50
-  for (std::size_t at = point; at > from + 3;) text.insert(at -= 3, ",");
-  return text;
+  const bool whole_cents = amount.units() % one_cent.units() == 0;
+  return money_text(amount, whole_cents ? one_cent : Money{});
 }
 
-// Everybody's money, wherever it lies.
 std::string money_sentence(const InvestorStatement& investor, const std::string& currency) {
-  std::string text = name(investor.investor) + " has " + money_for_people(investor.virtual_capital) + ' ' + currency;
+  return money_sentence(investor, currency, one_cent);
+}
+
+std::string money_sentence(const InvestorStatement& investor, const std::string& currency, Money unit) {
+  std::string text = name(investor.investor) + " has " + money_text(investor.virtual_capital, unit) + ' ' + currency;
   if (investor.subscriptions.empty()) return text;
   for (std::size_t i = 0; i < investor.subscriptions.size() && i < lines_max; ++i) {
     const SubscriptionStatement& one = investor.subscriptions[i];
-    text += (i == 0 ? ": " : ", ") + money_for_people(one.virtual_capital) + " in " + name(one.subscription);
+    text += (i == 0 ? ": " : ", ") + money_text(one.virtual_capital, unit) + " in " + name(one.subscription);
   }
   if (investor.subscriptions.size() > lines_max)
     text += " and the rest in " + std::to_string(investor.subscriptions.size() - lines_max) + " more";
-  return text + ", " + money_for_people(investor.unallotted) + " free";
+  return text + ", " + money_text(investor.unallotted, unit) + " in free cash";
 }
 
 std::optional<InvestorId> whose_money(const Message& message) {
@@ -142,7 +142,7 @@ std::vector<std::string> said_by(const Message& message, const CommandAnswer& an
   if (lines.size() > lines_max) {
     const std::size_t more = lines.size() - lines_max;
     lines.resize(lines_max);
-    lines.push_back("and " + std::to_string(more) + " more; --json has all of it");
+    lines.push_back("and " + std::to_string(more) + " more (use --json to see all)");
   }
   return lines;
 }

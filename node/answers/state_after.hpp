@@ -1,4 +1,4 @@
-// What is so after a command, in sentences: "bea has 20,000 USD". For people; programs read --json.
+// Human-readable summaries of a command's effect, such as "bea has 20,000.00 USD". Programs read --json instead.
 #pragma once
 
 #include "node/access/node_access.hpp"
@@ -6,17 +6,18 @@
 
 namespace tally {
 
-// "20,000", "20,000.50", "-0.001": with thousands set apart, and cents where there are such.
+// money_text for an amount whose currency unit is not known: "20,000.00", "-0.001". Fractions of a cent are not rounded.
 std::string money_for_people(Money amount);
 
-// What the events of an answer say, without what it costs to know the rest.
+// One sentence per notable event of the response. Does not read the journal.
 std::vector<std::string> said_by(const Message& message, const CommandAnswer& answer);
-// Whose money a command moves; none: nobody's.
+// The investor whose money the command moves, if any.
 std::optional<InvestorId> whose_money(const Message& message);
-// "bea has 20,000 USD"
+// "bea has 20,000.00 USD", rounded to `unit` (the account's minimum unit), or to cents without it.
+std::string money_sentence(const InvestorStatement& investor, const std::string& currency, Money unit);
 std::string money_sentence(const InvestorStatement& investor, const std::string& currency);
 
-// Of a command that was booked. In a long journal it says what changed, since all of it would have to be read to know the rest.
+// Summary of a booked command. Balances are omitted if the journal is long, because they require reading all of it.
 std::vector<std::string> state_after(const Message& message, const CommandAnswer& answer, NodeAccess& node);
 
 }  // namespace tally

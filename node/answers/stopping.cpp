@@ -23,7 +23,8 @@ Stopped told_of(const HaltTrading& halt, const CommandAnswer& answer) {
 
 void find_orders(Stopped& stopped, ShardReading& reading, Symbol account, const CommandAnswer& answer) {
   if (reading.core().stopped.contains({RiskAuthority::kind, account}))
-    stopped.note = "The risk authority is stopped: it approves nothing, and takes this halt when it is resumed (tally tree).";
+    stopped.note =
+        "The risk authority is stopped, so it approves no orders. It will apply this halt when it is resumed (see tally tree).";
   stopped.orders = orders_to_cancel(reading, account, answer.cascade);
 }
 
@@ -39,7 +40,7 @@ Stopped stop_trading(NodeAccess& node, const HaltTrading& halt, const std::strin
     find_orders(stopped, reading, node.account(), answer);
     stopped.all = StopWatch(journal, node.account(), from).wait(stopped.orders, patience);
   } catch (const Unreachable& gone) {
-    throw OutcomeUnknown("openings are halted; which orders still work is not known: " + std::string(gone.what()));
+    throw OutcomeUnknown("entries are halted, but the state of open orders is unknown: " + std::string(gone.what()));
   }
   return stopped;
 }
@@ -52,7 +53,7 @@ ClosedPositions positions_held(NodeAccess& node, const TradingScope& scope) {
 
 ClosedPositions positions_held(ShardReading& reading, Symbol account, const TradingScope& scope) {
   const auto subscriptions = subscriptions_in(reading.state<RiskAuthority>(account), scope);
-  if (subscriptions.empty() && scope.kind != ScopeKind::account) throw NotFound("no subscription is of " + text_of(scope));
+  if (subscriptions.empty() && scope.kind != ScopeKind::account) throw NotFound("no subscription matches " + text_of(scope));
   ClosedPositions held;
   for (const SubscriptionId id : subscriptions) {
     const Subscription::State& state = reading.state<Subscription>(id.symbol());
@@ -80,7 +81,8 @@ Flattened flatten_positions(NodeAccess& node, const FlattenPositions& command, C
   try {
     flattened.all = StopWatch(journal, node.account(), answer.cascade.front()->offset).wait(flattened.positions, patience);
   } catch (const Unreachable& gone) {
-    throw OutcomeUnknown("it was told to close; what is left is not known: " + std::string(gone.what()));
+    throw OutcomeUnknown("the flatten command was recorded, but the remaining positions are unknown: " +
+                         std::string(gone.what()));
   }
   return flattened;
 }

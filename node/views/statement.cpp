@@ -126,6 +126,7 @@ AccountStatement statement_of(ShardReading& reading, const AccountBooks& books) 
   AccountStatement statement;
   statement.account = books.account.account;
   statement.currency = books.account.currency;
+  statement.minimum_unit = books.account.minimum_unit;
   statement.offset = books.offset;
   statement.at = books.at;
   for (const auto& [id, investor] : investors) statement.investors.push_back(investor);

@@ -76,6 +76,7 @@ struct AccountStatement {
   std::vector<InvestorStatement> investors;
   Conservation conservation;
   std::vector<DriftView> drifts;   // open ones: the account's own line, on no investor
+  Money minimum_unit = one_cent;   // of the currency, for display; not part of the JSON form
 };
 BOOST_DESCRIBE_STRUCT(AccountStatement, (), (account, currency, offset, at, investors, conservation, drifts))
 
