@@ -47,8 +47,8 @@ class RunningNode final : public NodeAccess {
     try {
       if (const json::value* through = said.if_contains("through")) read_rest(answer.cascade, through->to_number<Offset>());
     } catch (const Unreachable& gone) {
-      throw OutcomeUnknown("it is recorded, and what came of it was not heard to its end (" + std::string(gone.what()) +
-                           "); ask again with the same key: " + std::string(key_of(message).text()));
+      throw OutcomeUnknown("the command was recorded, but its result could not be read (" + std::string(gone.what()) +
+                           "). Retry with the same key: " + std::string(key_of(message).text()));
     }
     if (const json::value* waits = said.if_contains("waits"))  // older nodes say nothing of it, and of notes
       for (const json::value& row : waits->as_array())
@@ -81,7 +81,7 @@ class RunningNode final : public NodeAccess {
     const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(10);
     for (;; std::this_thread::sleep_for(std::chrono::milliseconds(20))) {
       auto client = ControlClient::connect(socket_);
-      if (!client) throw Unreachable("the node went away");
+      if (!client) throw Unreachable("lost the connection to the node");
       auto log = std::make_shared<RemoteJournal>(socket_, std::move(*client));
       if (log->end(account_) >= offset || std::chrono::steady_clock::now() > until) return log;
     }
@@ -90,7 +90,7 @@ class RunningNode final : public NodeAccess {
   // Of a long cascade the answer has the beginning.
   void read_rest(std::vector<EntryPtr>& cascade, Offset through) {
     const auto log = journal_up_to(through);
-    if (log->end(account_) < through) throw Unreachable("this node has not all of it from the leader so far");
+    if (log->end(account_) < through) throw Unreachable("this node has not yet received the whole result from the leader");
     const Offset first = cascade.front()->offset;
     for (Offset next = cascade.back()->offset + 1; next <= through;) {
       const auto entries = log->read(account_, next, 256);
@@ -126,7 +126,7 @@ class EmbeddedNode final : public NodeAccess {
   std::vector<TreeRow> tree(Symbol shard) override { return node_->node().tree(shard); }
 
   void fail(const EntityRef&, std::uint32_t, const std::string&) override {
-    throw Failure("no node runs on this data directory: a drill needs tallyd or tally run");
+    throw Failure("no node is running on this data directory. A drill needs tallyd or tally demo");
   }
 
   std::shared_ptr<const Journal> journal() override {
@@ -161,7 +161,8 @@ void let_nodes_go_first(const DataDirectory& data) {
 
 void refuse_cluster_directory(const DataDirectory& data) {
   if (std::filesystem::exists(cluster_file(data)))
-    throw NotFound(data.path.string() + " is a node of a cluster and does not run: tallyd --data " + data.path.string());
+    throw NotFound(data.path.string() + " belongs to a cluster node that is not running. Start it with tallyd --data " +
+                   data.path.string());
 }
 
 }  // namespace
@@ -182,14 +183,14 @@ std::unique_ptr<AccountNode> start_node(const Where& where, const std::string& n
     const DataDirectory data{where.data ? *where.data : std::filesystem::path(profile.storage.data_directory)};
     refuse_cluster_directory(data);
     if (!data.has_journal())  // a name mistyped begins a second account as easily as a first one
-      spdlog::warn("no account was in {} so far: '{}' is founded there, by {}", data.path.string(),
+      spdlog::warn("{} holds no account yet. Creating account '{}' from profile {}", data.path.string(),
                    profile.account.account.text(), file.string());
     make_directory(data);
     auto journal = open_own_journal(data, profile.storage.disk_reserve_mb << 20);
     chosen_account({profile.account.account.symbol()}, where.account);
     auto node = std::make_unique<AccountNode>(std::move(profile), std::move(journal), name);
     keep_profile(data, file);
-    spdlog::info("limits, products and venue are those of {}", file.string());   // the kept one, where none was named
+    spdlog::info("using the limits, products and venue in {}", file.string());   // the kept one, where none was named
     return node;
   } catch (const ProfileError& error) {
     throw BadRequest(error.what());
@@ -211,7 +212,8 @@ std::unique_ptr<NodeAccess> open(const Where& where, bool may_found) {
       return std::make_unique<RunningNode>(std::move(*client), data.socket(), where.account);
     let_nodes_go_first(data);
     if (!may_found && !data.has_journal())
-      throw NotFound("no account is in " + data.path.string() + ", so nothing was done: name the right directory with --data");
+      throw NotFound("no account found in " + data.path.string() + ", so nothing was done. "
+                     "Specify the account's directory with --data");
     return std::make_unique<EmbeddedNode>(start_node(where, "cli"));
   });
 }
@@ -224,7 +226,7 @@ std::unique_ptr<NodeAccess> open_account(const Where& where) { return open(where
 std::unique_ptr<NodeAccess> access_running_node(const DataDirectory& data, const std::string& account) {
   if (auto client = ControlClient::connect(data.socket()))
     return std::make_unique<RunningNode>(std::move(*client), data.socket(), account);
-  throw Unreachable("no node runs on " + data.path.string());
+  throw Unreachable("no node is running on " + data.path.string());
 }
 
 ControlClient running_node(const DataDirectory& data, const std::string& why_needed) {
@@ -232,22 +234,22 @@ ControlClient running_node(const DataDirectory& data, const std::string& why_nee
   return patiently([&] {
     if (auto client = ControlClient::connect(data.socket())) return std::move(*client);
     if (is_journal_held(data.journal()) || std::chrono::steady_clock::now() < given_up)
-      throw Unreachable(data.path.string() + " is held by a process that does not answer on its socket");
-    throw NotFound("no node runs on " + data.path.string() + ": " + why_needed);
+      throw Unreachable(data.path.string() + " is locked by a process that does not respond on its control socket");
+    throw NotFound("no node is running on " + data.path.string() + ": " + why_needed);
   });
 }
 
 void await_end_of_node(const DataDirectory& data) {
   patiently([&] {
     if (ControlClient::connect(data.socket()) || is_journal_held(data.journal()))
-      throw Unreachable("a node runs on " + data.path.string() + " already");
+      throw Unreachable("a node is already running on " + data.path.string() + ". Stop it first");
   });
 }
 
 OpenedJournal open_journal(const Where& where) {
   OpenedJournal opened = open_whole_journal(where);
   const auto accounts = accounts_in(*opened.journal);
-  if (accounts.empty()) throw NotFound("the journal is empty: nothing was recorded yet");
+  if (accounts.empty()) throw NotFound("the journal is empty: nothing has been recorded yet");
   opened.account = chosen_account(accounts, where.account);
   for (const Symbol shard : opened.journal->shards())
     if (is_venue_shard(shard)) opened.venue = shard;
@@ -268,7 +270,8 @@ OpenedJournal open_whole_journal(const Where& where) {
       return OpenedJournal{std::make_shared<RemoteJournal>(data.socket(), std::move(*client)), {}, {}, true};
     let_nodes_go_first(data);
     if (!data.has_journal())
-      throw NotFound("no journal in " + data.path.string() + ": start with tally run, or name one with --data");
+      throw NotFound("no journal found in " + data.path.string() + ". Specify a data directory with --data, or create one with "
+                     "tally demo");
     return OpenedJournal{open_resting_journal(data), {}, {}, false};
   });
 }

@@ -70,7 +70,7 @@ std::vector<Symbol> accounts_in(const Journal& journal);
 
 // A node of this process on a data directory; throws as open_node does.
 std::unique_ptr<AccountNode> start_node(const Where& where, const std::string& name);
-// The same for whoever has the turn (node_turn.hpp): a command that opened the directory right before is waited for.
+// The same for whoever has the turn (directory_lock.hpp): a command that opened the directory right before is waited for.
 std::unique_ptr<AccountNode> start_node_in_turn(const Where& where, const std::string& name);
 
 }  // namespace tally

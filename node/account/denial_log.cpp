@@ -25,7 +25,7 @@ void DenialLog::take(const Entry& entry, Clock::time_point now) {
       continue;
     }
     const std::string more =
-        said->second.silent > 0 ? "; " + std::to_string(said->second.silent) + " before it were not logged" : "";
+        said->second.silent > 0 ? " (" + std::to_string(said->second.silent) + " earlier denials were not logged)" : "";
     spdlog::info("denied in entry {}: {}{}", entry.offset, text_of(denied), more);
     said->second = {now, 0};
   }

@@ -27,15 +27,20 @@ struct Change {
 std::optional<Change> change_of(const ProductDefined& before, const ProductDefined* after) {
   const std::string name(before.product.text());
   const auto is_held = [](Quantity position) { return position != Quantity{}; };
-  if (!after) return Change{"leaves out " + name, is_held, "nobody could close that. Put it back, close that, then leave it out"};
+  if (!after)
+    return Change{"omits " + name, is_held,
+                  "Nothing could close that position. Restore the product, close the position, then remove the product"};
   if (after->multiplier != before.multiplier)
-    return Change{"has a multiplier of " + std::to_string(after->multiplier) + " for " + name + ", and it was " +
-                      std::to_string(before.multiplier),
-                  is_held, "that was paid by the old one. Start with the old multiplier, close that, then change it"};
+    return Change{
+        "sets a multiplier of " + std::to_string(after->multiplier) + " for " + name + " (previously " +
+            std::to_string(before.multiplier) + ")",
+        is_held,
+        "That position was priced with the old multiplier. Start with the old value, close the position, then change it"};
   if (rest_of(before.lot, after->lot) == Quantity{}) return std::nullopt;  // finer
-  return Change{"has a lot of " + after->lot.text() + " for " + name + ", and it was " + before.lot.text(),
-                [was = before.lot, is = after->lot](Quantity position) { return rest_of(position, is) > rest_of(position, was); },
-                "that is no whole number of lots. Start with the old lot, close that, then change it"};
+  return Change{
+      "sets a lot size of " + after->lot.text() + " for " + name + " (previously " + before.lot.text() + ")",
+      [was = before.lot, is = after->lot](Quantity position) { return rest_of(position, is) > rest_of(position, was); },
+      "That quantity is not a multiple of the new lot size. Start with the old value, close the position, then change it"};
 }
 
 // Who or what is in the way of a change; empty: nothing.
@@ -45,7 +50,7 @@ std::string in_the_way(ShardReading& account, ProductId product, const Change& c
     if (found.empty() && state.product == product && change.is_in_the_way(state.position))
       found = std::string(key.text()) + " holds " + state.position.text();
   });
-  if (found.empty() && !account.state<NettingBook>(product.symbol()).open.empty()) found = "an order of it works";
+  if (found.empty() && !account.state<NettingBook>(product.symbol()).open.empty()) found = "the product has an open order";
   return found;
 }
 
@@ -62,16 +67,17 @@ void refuse_change_of_what_is_held(const Journal& journal, Symbol account, const
     const auto* configured = std::get_if<AccountConfigured>(&message);
     if (!configured || !point.account || configured->currency == point.account->currency) continue;
     if (!read().state<Reconciliation>(account).investors.empty())
-      throw ProfileError("the profile's currency is " + configured->currency + ", and was " + point.account->currency +
-                         ": every amount on record is in that. An account in another currency is another account: name another "
-                         "--data directory");
+      throw ProfileError(
+          "the profile changes the account currency to " + configured->currency + " from " + point.account->currency +
+          ", but all recorded amounts are in the old currency. For another currency, create a new account in another "
+          "--data directory");
   }
   for (const auto& [product, before] : point.products) {
     const auto defined = after.find(product);
     const auto change = change_of(before, defined == after.end() ? nullptr : defined->second);
     if (!change) continue;
     if (const std::string what = in_the_way(read(), product, *change); !what.empty())
-      throw ProfileError("the profile " + change->what + ": " + what + ", and " + change->first);
+      throw ProfileError("the profile " + change->what + ", but " + what + ". " + change->first);
   }
 }
 

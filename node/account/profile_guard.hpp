@@ -1,5 +1,5 @@
-// What a profile may not change: while something is held what it is measured by, and that it can be closed; once money came in,
-// which money it is.
+// Guard against profile changes that would invalidate the books. A product's definition is protected while it has a position or
+// an open order. The account currency is fixed after the first deposit.
 #pragma once
 
 #include <vector>
@@ -8,10 +8,10 @@
 
 namespace tally {
 
-// Throws ProfileError where `wanted`, all that a profile says of the account, has
-//   another currency, and money came in before
-//   a product no longer, or with another multiplier, of which there is a position or an order that works
-//   another lot, and a position, or an order that works, would leave a rest that no order could close
+// Throws ProfileError if `wanted`, the profile's complete account configuration,
+//   - changes the currency after a deposit,
+//   - removes a product, or changes its multiplier, while it has a position or an open order, or
+//   - changes a lot size so that a position or an open order would leave a remainder that no order can close.
 void refuse_change_of_what_is_held(const Journal& journal, Symbol account, const StartingPoint& point,
                                    const std::vector<Message>& wanted);
 

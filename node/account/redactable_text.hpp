@@ -1,4 +1,4 @@
-// A sentence of a record, in pieces, so that it can be told without who, how much and at which price.
+// Text of a trace record, stored as typed pieces so that names, quantities and prices can be redacted on export.
 #pragma once
 
 #include <concepts>
@@ -17,7 +17,7 @@ class RedactableText {
     const char* kind;  // "product"
     std::string text;
   };
-  struct Amount {  // of a product
+  struct Amount {  // a quantity of a product
     Quantity quantity;
     bool with_sign = false;
   };
@@ -36,8 +36,8 @@ class RedactableText {
   RedactableText& operator<<(const char* words) { return *this << Piece(std::string(words)); }
   RedactableText& operator<<(Quantity quantity) { return *this << Piece(Amount{quantity}); }
   template <class Decimal>
-  requires std::same_as<Decimal, Price> || std::same_as<Decimal, Money> || std::same_as<Decimal, Ratio> RedactableText& operator<<(
-      Decimal figure) {
+  requires std::same_as<Decimal, Price> || std::same_as<Decimal, Money> || std::same_as<Decimal, Ratio> RedactableText&
+  operator<<(Decimal figure) {
     return *this << Piece(Figure{figure.text()});
   }
   RedactableText& operator<<(ProductId product) { return *this << Piece(Name{"product", std::string(product.text())}); }

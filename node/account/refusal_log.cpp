@@ -16,7 +16,7 @@ std::optional<AlertTriggered> RefusalLog::take(const boundary::Refusal& refusal,
   said.pause_ns = goes_on ? std::min(2 * said.pause_ns, pause_last_ns) : pause_first_ns;
   said.last = machine;
   AlertTriggered alert{refusal.rule, Severity::critical, refusal.subject, "refused: " + refusal.reason, now};
-  if (said.count > 1) alert.text += " (" + std::to_string(said.count) + " of the kind since the start)";
+  if (said.count > 1) alert.text += " (" + std::to_string(said.count) + " refusals of this kind since the node started)";
   spdlog::error("{} {}: {}", alert.rule.text(), alert.subject, alert.text);
   return alert;
 }

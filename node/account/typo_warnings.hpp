@@ -1,4 +1,4 @@
-// Names in a command that can be a slip: what whoever asked may have overlooked. The command is carried out all the same.
+// Warnings about names in a command that look like typos. The command is executed regardless.
 #pragma once
 
 #include "node/storage/heard_sources.hpp"
@@ -6,7 +6,7 @@
 
 namespace tally {
 
-// One line for each.
+// One line per warning.
 std::vector<std::string> doubts_about(const Message& command, const HeardSources& sources, const KnownInvestors& investors);
 
 }  // namespace tally

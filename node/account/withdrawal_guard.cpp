@@ -22,10 +22,10 @@ std::string worth_in_doubt(const Journal& journal, Symbol account, const Withdra
   if (doubted == investor.holdings.end()) return "";
   const std::string whose(withdrawal.investor.text()), product(doubted->second.product.text());
   if (!prices_known)
-    return "PRICE_UNKNOWN: the venue cannot be reached, and what " + whose + " may take out depends on what " + product +
-           " is worth now; ask again when it is back";
-  return "DRIFT_OPEN: the provider does not hold as much " + product + " as the books say, and " + whose +
-         " may have less of it than it seems; give the drift to who has to carry it (tally drift list), and ask again";
+    return "PRICE_UNKNOWN: the venue is unreachable, and the amount that " + whose +
+           " can withdraw depends on the current price of " + product + ". Retry when the venue is connected";
+  return "DRIFT_OPEN: the broker's position in " + product + " differs from the books, so the equity of " + whose +
+         " may be overstated. Resolve the drift (see tally drift list), then retry";
 }
 
 }  // namespace tally

@@ -1,4 +1,4 @@
-// Why nobody can say now what an investor may take out: that is at most what everything of theirs is worth.
+// Guard that refuses a withdrawal while the investor's equity, which limits it, cannot be determined.
 #pragma once
 
 #include <string>
@@ -8,8 +8,8 @@
 
 namespace tally {
 
-// Empty where the withdrawal can be judged, or was judged before under its key. `prices_known`: the venue can be reached. Else,
-// as at a start, the last price can be long past; whoever holds nothing needs none.
+// Returns the refusal, or an empty string if the withdrawal can be evaluated or its key was already processed. `prices_known`
+// means that the venue is reachable. Otherwise the last price may be stale, which matters only if the investor has a position.
 std::string worth_in_doubt(const Journal& journal, Symbol account, const WithdrawFunds& withdrawal, bool prices_known);
 
 }  // namespace tally

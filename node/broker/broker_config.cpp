@@ -32,7 +32,7 @@ std::vector<BrokerProduct> read_products(YamlSection& top) {
   for (YamlSection& section : top.list("products")) {
     products.push_back(read_product(section));
     if (!names.insert(products.back().defined.product).second) section.refuse("product", "is defined twice");
-    if (!symbols.insert(products.back().symbol).second) section.refuse("symbol", "is another product's already");
+    if (!symbols.insert(products.back().symbol).second) section.refuse("symbol", "is already used by another product");
   }
   if (products.empty()) top.refuse("products", "must name at least one product");
   return products;
@@ -43,8 +43,8 @@ void check_listen(const YamlSection& top, const std::string& listen) {
   try {
     if (!is_loopback(listen))
       top.refuse("listen",
-                 "must be of this machine: what is said there moves money and is not encrypted. For a node elsewhere let "
-                 "a tunnel end here, e.g. stunnel");
+                 "must be a loopback address, because the connection carries orders and is not encrypted. For a remote node, "
+                 "use a TLS tunnel such as stunnel");
   } catch (const SocketError& error) {
     top.refuse("listen", error.what());
   }

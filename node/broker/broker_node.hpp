@@ -115,7 +115,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   std::uint64_t term_ = 0;
   Time recorded_at_;
   bool connected_ = false;
-  std::string why_ = "it has not been connected yet";
+  std::string why_ = "no connection has been made yet";
   Time since_;
 
   std::mutex bell_mutex_;

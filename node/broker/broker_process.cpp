@@ -23,7 +23,8 @@ namespace protocol = venue_protocol;
 LineSocket listen_here(const std::string& address) {
   try {
     if (!is_loopback(address))
-      throw BadRequest(address + " is not of this machine: what is said there moves money and is not encrypted");
+      throw BadRequest(address +
+                       " is not a loopback address. The connection carries orders and is not encrypted, so listen on 127.0.0.1");
     return LineSocket::listen_tcp(address);
   } catch (const SocketError& error) {
     throw Failure(error.what());
@@ -38,17 +39,17 @@ std::optional<BrokerStatus> standing_of_running(const DataDirectory& data) {
     socket->give_up_after(protocol::silence_seconds);
     socket->write_line(protocol::text_of(protocol::ToVenue(protocol::AskStanding{})));
     const auto line = socket->read_line(LineSocket::line_max);
-    if (!line) throw Unreachable("the broker's process went away");
+    if (!line) throw Unreachable("lost the connection to the broker process");
     const protocol::FromVenue said = protocol::read_from_venue(*line);
     const auto* answer = std::get_if<protocol::Audited>(&said);
-    if (!answer || answer->json == "{}") throw NotFound("what runs in " + data.path.string() + " is no broker");
+    if (!answer || answer->json == "{}") throw NotFound("the process running in " + data.path.string() + " is not a broker");
     BrokerStatus standing;
     json_codec::read(boost::json::parse(answer->json), JsonPath(), standing);
     return standing;
   } catch (const SocketError& error) {
     throw Unreachable(error.what());
   } catch (const protocol::BadLine& error) {
-    throw Failure(std::string("the broker's process: ") + error.what());
+    throw Failure(std::string("invalid response from the broker process: ") + error.what());
   }
 }
 
@@ -59,7 +60,7 @@ BrokerStatus standing_left(const Journal& journal, Symbol shard) {
   BrokerStatus standing;
   standing.venue = shard.text().substr(venue_prefix.size());
   standing.account = record.account();
-  standing.why = "the broker's process does not run";
+  standing.why = "the broker process is not running";
   standing.last_report = record.last_report();
   standing.orders = standing_orders(record.open_orders());
   standing.positions = record.positions();
@@ -138,11 +139,11 @@ void at_desk(const DataDirectory& data, const BrokerConfig& config, BrokerAdapte
 
 BrokerStatus standing_of(const DataDirectory& data) {
   if (auto standing = standing_of_running(data)) return *std::move(standing);
-  if (!data.has_journal()) throw NotFound("no broker's record in " + data.path.string());
+  if (!data.has_journal()) throw NotFound("no broker journal found in " + data.path.string());
   const auto journal = open_own_journal(data, 0);
   for (const Symbol shard : journal->shards())
     if (is_venue_shard(shard)) return standing_left(*journal, shard);
-  throw NotFound("the journal in " + data.path.string() + " is of no broker");
+  throw NotFound("the journal in " + data.path.string() + " does not belong to a broker");
 }
 
 }  // namespace tally

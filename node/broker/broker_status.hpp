@@ -1,4 +1,4 @@
-// How a broker's desk is, for an operator: as `tally broker status` shows it.
+// Status of a broker process, as shown by `tally broker status`.
 #pragma once
 
 #include <string>
@@ -25,14 +25,14 @@ struct BrokerStatus {
   std::string venue;
   AccountId account;
   bool running = false;
-  bool live = false;  // orders leave; false: a dry run
+  bool live = false;  // false in a dry run, which sends no orders
   bool connected = false;
-  Time since;                            // it is connected, or is not; ns 0 where it does not run
-  std::string why;                       // it is not connected
-  Time last_report;                      // ns 0: the broker has said nothing
-  std::vector<StandingOrder> orders;     // open
-  std::vector<VenuePosition> positions;  // as the sum of what was recorded
-  std::vector<AlertTriggered> notes;     // the newest of the record, oldest first
+  Time since;                            // when `connected` last changed; zero if the process is not running
+  std::string why;                       // reason for being disconnected
+  Time last_report;                      // zero if the broker has sent no report
+  std::vector<StandingOrder> orders;     // open orders
+  std::vector<VenuePosition> positions;  // sum of the recorded fills
+  std::vector<AlertTriggered> notes;     // the most recent alerts, oldest first
 };
 BOOST_DESCRIBE_STRUCT(BrokerStatus, (),
                       (venue, account, running, live, connected, since, why, last_report, orders, positions, notes))

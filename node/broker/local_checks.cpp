@@ -16,33 +16,33 @@ BrokerCheck check_clock() {
   timex clock{};
   const int state = ::ntp_adjtime(&clock);
   if (state != TIME_ERROR && state >= 0 && !(clock.status & STA_UNSYNC))
-    return {"this machine's clock", Verdict::good, "kept by a time service"};
-  return {"this machine's clock", Verdict::warning,
-          "no time service says that it keeps the clock: brokers refuse orders of a wrong time. Install chrony"};
+    return {"system clock", Verdict::good, "synchronized by a time service"};
+  return {"system clock", Verdict::warning,
+          "not synchronized by a time service. Brokers reject orders with a wrong timestamp. Install chrony"};
 }
 
 BrokerCheck check_way(const BrokerConfig& config, const Profile& profile) {
-  const std::string what = "the profile's venue";
+  const std::string what = "profile venue";
   if (profile.account.account != config.account)
     return {what, Verdict::missing,
-            "the profile is of account '" + std::string(profile.account.account.text()) + "', this configuration of '" +
+            "the profile is for account '" + std::string(profile.account.account.text()) + "', but this configuration is for '" +
                 std::string(config.account.text()) + "'"};
   if (profile.venue.venue != config.venue)
     return {what, Verdict::missing, "set venue.venue: " + std::string(config.venue.text())};
   if (profile.venue_reach.address != config.listen) return {what, Verdict::missing, "set venue.address: " + config.listen};
   if (profile.clock != ClockChoice::live) return {what, Verdict::missing, "set clock: live"};
-  return {what, Verdict::good, "leads to " + config.listen};
+  return {what, Verdict::good, "points to " + config.listen};
 }
 
 BrokerCheck check_product(const BrokerProduct& product, const Profile& profile) {
   const std::string what(product.defined.product.text());
   const auto known = std::ranges::find(profile.products, product.defined.product, &ProductDefined::product);
-  if (known == profile.products.end()) return {what, Verdict::warning, "the account's profile has no such product"};
+  if (known == profile.products.end()) return {what, Verdict::warning, "not defined in the account's profile"};
   if (known->lot != product.defined.lot || known->tick != product.defined.tick || known->multiplier != product.defined.multiplier)
     return {what, Verdict::missing,
-            "lot, tick and multiplier must be the profile's: " + known->lot.text() + ", " + known->tick.text() + ", " +
+            "lot, tick and multiplier must match the profile: " + known->lot.text() + ", " + known->tick.text() + ", " +
                 std::to_string(known->multiplier)};
-  return {what, Verdict::good, "as in the profile"};
+  return {what, Verdict::good, "matches the profile"};
 }
 
 BrokerCheck check_limits(const Profile& profile) {
@@ -50,7 +50,7 @@ BrokerCheck check_limits(const Profile& profile) {
   for (const auto& [name, value] : limits_as_text(profile.limits, PickerKey::account))
     if (value == "none") unset += (unset.empty() ? "" : ", ") + name;
   if (unset.empty()) return {"limits", Verdict::good, "all are set"};
-  return {"limits", Verdict::missing, "not set, so that openings are denied: " + unset};
+  return {"limits", Verdict::missing, "entries are denied until you set these limits: " + unset};
 }
 
 }  // namespace
@@ -58,7 +58,7 @@ BrokerCheck check_limits(const Profile& profile) {
 std::vector<BrokerCheck> local_checks(const BrokerConfig& config, const std::optional<DataDirectory>& account) {
   std::vector<BrokerCheck> checks{check_clock()};
   if (!account) {
-    checks.push_back({"the account", Verdict::warning, "not looked at: name its node's directory with --data"});
+    checks.push_back({"account", Verdict::warning, "not checked. Specify the node's data directory with --data"});
     return checks;
   }
   const Profile profile = read_profile(profile_file({}, account->path, std::string(config.account.text())));

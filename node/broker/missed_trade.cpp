@@ -5,16 +5,16 @@
 namespace tally {
 
 std::optional<std::string> enter_missed_trade(const MissedTrade& trade, BrokerDesk& desk) {
-  if (trade.by.empty() || trade.reason.empty()) return "a trade is entered with a name and a reason";
-  if (trade.execution.empty()) return "a trade needs the broker's id of it";
-  if (trade.quantity <= Quantity{}) return "the quantity must be above zero";
+  if (trade.by.empty() || trade.reason.empty()) return "a manually entered trade needs an operator name and a reason";
+  if (trade.execution.empty()) return "the broker's execution id is required";
+  if (trade.quantity <= Quantity{}) return "the quantity must be greater than zero";
   const std::optional<DeskOrder> order = desk.find(trade.order);
-  if (!order) return "there is no order '" + trade.order + "'";
-  if (trade.quantity > order->leaves()) return "only " + order->leaves().text() + " of the order is open";
+  if (!order) return "order '" + trade.order + "' was not found";
+  if (trade.quantity > order->leaves()) return "the quantity exceeds the order's remaining quantity of " + order->leaves().text();
   const auto same = [&](const ExecutionReported& one) {
     return one.order == order->command.order && one.execution == trade.execution;
   };
-  if (std::ranges::any_of(desk.executions({}), same)) return "that trade is on record already";
+  if (std::ranges::any_of(desk.executions({}), same)) return "this trade is already recorded";
 
   ExecutionReported report;
   report.order = order->command.order;

@@ -38,18 +38,20 @@ void read_secret(const std::string& file, Secret& secret) {
   struct stat about {};
   if (opened.number < 0 || ::fstat(opened.number, &about) != 0)
     throw std::runtime_error("key file " + file + ": " + std::strerror(errno));
-  if (!S_ISREG(about.st_mode)) throw std::runtime_error("key file " + file + " is no file");
+  if (!S_ISREG(about.st_mode)) throw std::runtime_error("key file " + file + " is not a regular file");
   if (about.st_uid != ::geteuid())
-    throw std::runtime_error("key file " + file + " belongs to somebody else: chown it to who runs the broker");
+    throw std::runtime_error("key file " + file +
+                             " is owned by another user. Use chown to give it to the user who runs the broker");
   if ((about.st_mode & (S_IRWXG | S_IRWXO)) != 0)
-    throw std::runtime_error("key file " + file + " is open to others: chmod 600 " + file + ", and think of a new key");
+    throw std::runtime_error("key file " + file + " is accessible to other users. Run chmod 600 " + file +
+                             " and consider replacing the key");
   while (secret.size < secret.text.size()) {
     const ssize_t got = ::read(opened.number, secret.text.data() + secret.size, secret.text.size() - secret.size);
     if (got < 0) throw std::runtime_error("key file " + file + ": " + std::strerror(errno));
     if (got == 0) return;
     secret.size += static_cast<std::size_t>(got);
   }
-  throw std::runtime_error("key file " + file + " is too long to be one");
+  throw std::runtime_error("key file " + file + " is too large to be a key file");
 }
 
 std::string first_line(std::string_view text) {
@@ -71,7 +73,7 @@ std::string signature(EVP_PKEY* key, std::string_view text) {
   std::size_t size = made.size();
   if (EVP_DigestSignInit(context.get(), nullptr, nullptr, nullptr, key) != 1 ||
       EVP_DigestSign(context.get(), made.data(), &size, reinterpret_cast<const unsigned char*>(text.data()), text.size()) != 1)
-    throw std::runtime_error("OpenSSL made no signature");
+    throw std::runtime_error("OpenSSL failed to sign the request");
   std::array<unsigned char, 90> base64{};
   const int length = EVP_EncodeBlock(base64.data(), made.data(), static_cast<int>(size));
   return {reinterpret_cast<const char*>(base64.data()), static_cast<std::size_t>(length)};
@@ -87,11 +89,12 @@ binance_spot::ApiKey read_binance_key(const std::filesystem::path& file) {
   key.name = first_line(text);
   const bool named = key.name.size() >= 8 && std::ranges::all_of(key.name, [](unsigned char c) { return std::isalnum(c); });
   if (!named)
-    throw std::runtime_error("key file " + file.string() + ": the API key must stand in its first line, as the venue shows it");
+    throw std::runtime_error("key file " + file.string() + ": the first line must be the API key, exactly as Binance shows it");
   const auto made = private_key_of(text);
   if (!made || EVP_PKEY_id(made.get()) != EVP_PKEY_ED25519)
-    throw std::runtime_error("key file " + file.string() +
-                             ": no Ed25519 private key without a password follows (openssl genpkey -algorithm ed25519)");
+    throw std::runtime_error(
+        "key file " + file.string() +
+        ": the API key must be followed by an unencrypted Ed25519 private key (openssl genpkey -algorithm ed25519)");
   key.sign = [made](std::string_view payload) { return signature(made.get(), payload); };
   return key;
 }

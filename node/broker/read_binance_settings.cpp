@@ -6,7 +6,7 @@ namespace {
 void check_rules(const YamlSection& section, const BinanceRules& rules) {
   const auto range = [&](const char* key, std::int64_t value, std::int64_t least, std::int64_t most) {
     if (value < least || value > most)
-      section.refuse("rules", std::string(key) + " must be " + std::to_string(least) + " to " + std::to_string(most));
+      section.refuse("rules", std::string(key) + " must be between " + std::to_string(least) + " and " + std::to_string(most));
   };
   range("recvWindowMs", rules.recv_window_ms, 1, 60'000);  // says the venue
   range("weightPerMinute", rules.weight_per_minute, 100, 1'000'000);
@@ -31,7 +31,7 @@ BinanceSettings read_binance_settings(YamlSection section) {
   BinanceSettings settings;
   section.fill(settings, {"products"});
   section.finish();
-  if (settings.currency.empty()) section.refuse("currency", "must name the account's currency as the venue does, e.g. USDT");
+  if (settings.currency.empty()) section.refuse("currency", "must be the account currency as the venue spells it, e.g. USDT");
   if (settings.key_file.empty()) section.refuse("keyFile", "must not be empty");
   if (settings.hosts.api_host.empty() || settings.hosts.rest_host.empty())
     section.refuse("hosts", "apiHost and restHost must not be empty");

@@ -45,12 +45,13 @@ FixLineSettings read_fix_line(YamlSection section, const std::filesystem::path& 
   if (line.reconnect_s < 1 || line.reconnect_s > 3'600) section.refuse("reconnectS", "must be between 1 and 3600");
   if (!is_time_of_day(line.start_time)) section.refuse("startTime", "must be a time of day in UTC, e.g. \"21:05:00\"");
   if (!is_time_of_day(line.end_time)) section.refuse("endTime", "must be a time of day in UTC, e.g. \"21:00:00\"");
-  if (line.start_day.empty() != line.end_day.empty()) section.refuse("endDay", "goes with startDay: both, or neither");
-  if (!line.start_day.empty() && !is_day(line.start_day)) section.refuse("startDay", "must be a day, e.g. sunday");
-  if (!line.end_day.empty() && !is_day(line.end_day)) section.refuse("endDay", "must be a day, e.g. friday");
+  if (line.start_day.empty() != line.end_day.empty()) section.refuse("endDay", "must be set together with startDay");
+  if (!line.start_day.empty() && !is_day(line.start_day)) section.refuse("startDay", "must be a day of the week, e.g. sunday");
+  if (!line.end_day.empty() && !is_day(line.end_day)) section.refuse("endDay", "must be a day of the week, e.g. friday");
   if (line.start_time == line.end_time && line.start_day == line.end_day)
-    section.refuse("endTime",
-                   "must not be startTime: numbers would begin anew each day, and what the broker has still to tell be lost");
+    section.refuse(
+        "endTime",
+        "must differ from startTime. Otherwise sequence numbers reset every day and undelivered broker messages are lost");
   check_fields(section, "fields", line.fields);
   if (!line.password_file.empty()) line.password_file = (folder / line.password_file).string();
   return line;
@@ -66,14 +67,14 @@ FixSettings read_fix_settings(YamlSection section, const std::filesystem::path& 
   if (section.has("marketData")) settings.market_data = read_fix_line(section.section("marketData"), folder);
   section.finish();
   if (settings.bar_s < 1 || settings.bar_s > 86'400 || 86'400 % settings.bar_s != 0)
-    section.refuse("barS", "must divide a day, e.g. 60");
+    section.refuse("barS", "must divide 86400 (one day) evenly, e.g. 60");
   if (settings.currency.empty()) section.refuse("currency", "must not be empty");
   if (settings.answer_ms < 100 || settings.answer_ms > 600'000) section.refuse("answerMs", "must be between 100 and 600000");
   check_fields(section, "orderFields", settings.order_fields);
   for (const FixProductFields& product : settings.products) check_fields(section, "products", product.fields);
   if (settings.drop_copy && settings.drop_copy->sender == settings.orders.sender &&
       settings.drop_copy->target == settings.orders.target)
-    section.refuse("dropCopy", "must be a session of its own: another sender or target than that of orders");
+    section.refuse("dropCopy", "must be a separate session: use a different sender or target than in orders");
   return settings;
 }
 

@@ -37,27 +37,28 @@ Authority read_authority(const fs::path& directory) {
     authority.certificate = certificate_in(authority.pem);
     authority.key = key_in(read_file(directory / authority_key_file));
   } catch (const std::system_error& error) {
-    throw CertificateError(std::string("no authority: ") + error.what() + "; see `tally certs init`");
+    throw CertificateError(std::string("cannot read the certificate authority: ") + error.what() +
+                           ". Create one with `tally certs init`");
   }
   if (!authority.certificate || !authority.key || X509_check_private_key(authority.certificate.get(), authority.key.get()) != 1) {
     ERR_clear_error();
     throw CertificateError(directory.string() + ": " + cluster::authority_file + " and " + authority_key_file +
-                           " are not one authority");
+                           " do not match");
   }
   authority.facts = cluster::facts_of(authority.pem);
   if (!authority.facts.authority)
-    throw CertificateError((directory / cluster::authority_file).string() + ": is not an authority's certificate");
+    throw CertificateError((directory / cluster::authority_file).string() + ": not a CA certificate");
   return authority;
 }
 
 // Certificate and key in one text, as node.pem holds them.
 std::string node_pem(const Authority& authority, cluster::NodeId node, const Validity& validity) {
   if (validity.not_after_s > authority.facts.not_after_s)
-    throw CertificateError("the certificate would outlive its authority: choose fewer days");
+    throw CertificateError("the certificate would expire after its certificate authority. Choose fewer days");
   const Key key = new_key();
   const Certificate certificate = drafted(key.get(), authority.facts.cluster, cluster::node_text(node), validity);
   X509* issuer = authority.certificate.get();
-  need(X509_set_issuer_name(certificate.get(), X509_get_subject_name(issuer)) == 1, "naming the issuer");
+  need(X509_set_issuer_name(certificate.get(), X509_get_subject_name(issuer)) == 1, "setting the issuer name");
   add_extension(certificate.get(), issuer, NID_basic_constraints, "critical,CA:FALSE");
   add_extension(certificate.get(), issuer, NID_key_usage, "critical,digitalSignature");
   add_extension(certificate.get(), issuer, NID_ext_key_usage, "serverAuth,clientAuth");
@@ -81,14 +82,16 @@ Validity valid_for(int days) {
 }
 
 void create_authority(const fs::path& directory, const std::string& cluster, Validity validity) {
-  if (cluster.empty() || cluster.size() > 64) throw CertificateError("a cluster's name has 1 to 64 characters");   // O, in X.520
+  if (cluster.empty() || cluster.size() > 64)
+    throw CertificateError("the cluster name must have 1 to 64 characters");   // O, in X.520
   for (const char* file : {cluster::authority_file, authority_key_file})
     if (fs::exists(directory / file))
-      throw CertificateError((directory / file).string() + ": there is an authority already; it is not replaced");
+      throw CertificateError((directory / file).string() + ": a certificate authority already exists and will not be "
+                             "overwritten");
   const Key key = new_key();
   const Certificate certificate = drafted(key.get(), cluster, "authority", validity);
   X509* self = certificate.get();
-  need(X509_set_issuer_name(self, X509_get_subject_name(self)) == 1, "naming the issuer");
+  need(X509_set_issuer_name(self, X509_get_subject_name(self)) == 1, "setting the issuer name");
   add_extension(self, self, NID_basic_constraints, "critical,CA:TRUE,pathlen:0");
   add_extension(self, self, NID_key_usage, "critical,keyCertSign,cRLSign");
   add_extension(self, self, NID_subject_key_identifier, "hash");
@@ -101,22 +104,22 @@ void create_authority(const fs::path& directory, const std::string& cluster, Val
 }
 
 void issue_certificate(const fs::path& from, cluster::NodeId node, const fs::path& out, Validity validity) {
-  if (node == 0) throw CertificateError("0 is nobody's id");
+  if (node == 0) throw CertificateError("0 is not a valid node id");
   if (fs::exists(out / cluster::node_file))
     throw CertificateError((out / cluster::node_file).string() +
-                           ": there is a node's certificate already; `tally certs rotate` replaces it");
+                           ": a node certificate already exists. Replace it with `tally certs rotate`");
   const Authority authority = read_authority(from);
   write_node(authority, out, node_pem(authority, node, validity));
 }
 
 fs::path rotate_certificate(const fs::path& from, const fs::path& out, Validity validity) {
   const fs::path file = out / cluster::node_file;
-  if (!fs::exists(file)) throw CertificateError(file.string() + ": there is none; `tally certs issue` makes one");
+  if (!fs::exists(file)) throw CertificateError(file.string() + ": no such certificate. Create one with `tally certs issue`");
   const Authority authority = read_authority(from);
   const std::string old = read_file(file);
   const CertificateFacts facts = cluster::facts_of(old);
   if (!facts.node || facts.cluster != authority.facts.cluster)
-    throw CertificateError(file.string() + ": is not a node's certificate of cluster '" + authority.facts.cluster + "'");
+    throw CertificateError(file.string() + ": not a node certificate of cluster '" + authority.facts.cluster + "'");
   const std::string pem = node_pem(authority, *facts.node, validity);
   const fs::path kept = out / ("node." + facts.serial + ".pem");
   write_private_file_atomically(kept, old);
@@ -125,7 +128,7 @@ fs::path rotate_certificate(const fs::path& from, const fs::path& out, Validity 
 }
 
 std::vector<CertificateRow> certificates_in(const fs::path& directory) {
-  if (!fs::is_directory(directory)) throw CertificateError(directory.string() + ": is no directory");
+  if (!fs::is_directory(directory)) throw CertificateError(directory.string() + ": not a directory");
   std::vector<CertificateRow> rows;
   for (const auto& entry : fs::directory_iterator(directory)) {
     if (entry.path().extension() != ".pem" || !entry.is_regular_file()) continue;

@@ -24,16 +24,17 @@ std::string text_of(BIO* bio) {
 // Positive, 16 bytes, never the same twice.
 void set_random_serial(X509* certificate) {
   unsigned char bytes[16];
-  need(RAND_bytes(bytes, sizeof bytes) == 1, "taking random bytes");
+  need(RAND_bytes(bytes, sizeof bytes) == 1, "generating random bytes");
   bytes[0] = (bytes[0] & 0x7F) | 0x40;
   const std::unique_ptr<BIGNUM, Freed<BN_free>> number(BN_bin2bn(bytes, sizeof bytes, nullptr));
-  need(number && BN_to_ASN1_INTEGER(number.get(), X509_get_serialNumber(certificate)) != nullptr, "numbering a certificate");
+  need(number && BN_to_ASN1_INTEGER(number.get(), X509_get_serialNumber(certificate)) != nullptr,
+       "setting the certificate serial number");
 }
 
 void add_entry(X509_NAME* name, const char* field, const std::string& text) {
   need(X509_NAME_add_entry_by_txt(name, field, MBSTRING_UTF8, reinterpret_cast<const unsigned char*>(text.data()),
                                   static_cast<int>(text.size()), -1, 0) == 1,
-       "naming a certificate");
+       "setting the certificate name");
 }
 
 Bio reading(const std::string& pem) { return Bio(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()))); }
@@ -62,7 +63,7 @@ std::string pem_of(EVP_PKEY* key) {
 
 Key new_key() {
   Key key(EVP_EC_gen("P-256"));
-  need(key != nullptr, "making a key");
+  need(key != nullptr, "generating a key");
   return key;
 }
 
@@ -70,7 +71,7 @@ void add_extension(X509* certificate, X509* issuer, int nid, const char* value) 
   X509V3_CTX context;
   X509V3_set_ctx(&context, issuer, certificate, nullptr, nullptr, 0);
   const std::unique_ptr<X509_EXTENSION, Freed<X509_EXTENSION_free>> extension(X509V3_EXT_conf_nid(nullptr, &context, nid, value));
-  need(extension && X509_add_ext(certificate, extension.get(), -1) == 1, "extending a certificate");
+  need(extension && X509_add_ext(certificate, extension.get(), -1) == 1, "adding a certificate extension");
 }
 
 Certificate drafted(EVP_PKEY* key, const std::string& organization, const std::string& common_name, const Validity& validity) {
@@ -78,7 +79,7 @@ Certificate drafted(EVP_PKEY* key, const std::string& organization, const std::s
   need(certificate && X509_set_version(certificate.get(), X509_VERSION_3) == 1 && X509_set_pubkey(certificate.get(), key) == 1 &&
            ASN1_TIME_set(X509_getm_notBefore(certificate.get()), validity.not_before_s) != nullptr &&
            ASN1_TIME_set(X509_getm_notAfter(certificate.get()), validity.not_after_s) != nullptr,
-       "drafting a certificate");
+       "creating a certificate");
   set_random_serial(certificate.get());
   add_entry(X509_get_subject_name(certificate.get()), "O", organization);
   add_entry(X509_get_subject_name(certificate.get()), "CN", common_name);

@@ -38,8 +38,8 @@ void HostedAccount::failed_to_host(std::uint64_t term, const std::string& why) {
   if (!alike) return hand_over();
   not_before_ = steady_clock::now() + pause_while_parked;
   spdlog::critical(
-      "{}: parked in term {}: node {} failed alike, so it lies in the account and not in a node: {}. It is not handed over any "
-      "more; this node tries again once a minute",
+      "{}: parked in term {}: node {} failed with the same error, so the fault is in the account: {}. Leadership is no longer "
+      "transferred. This node retries once a minute",
       account_.text(), term, id_text(*alike), signature);
 }
 

@@ -23,8 +23,9 @@ void HostedAccount::hand_over_unfit() {
   if (why.empty()) return;
   successor_sought_at_ = now;
   const NodeId successor = here_.successor(account_);
-  if (successor == consensus::nobody) return spdlog::warn("{}: {}, and no other node may lead: it goes on", account_.text(), why);
-  spdlog::warn("{}: {}: leadership goes to {:016x}", account_.text(), why, successor);
+  if (successor == consensus::nobody)
+    return spdlog::warn("{}: {}, but no other node can be the leader. This node remains the leader", account_.text(), why);
+  spdlog::warn("{}: {}. Transferring leadership to {:016x}", account_.text(), why, successor);
   give_up(term);
   stop_hosting();
   if (here_.journal->transfer(account_, successor, true) != Refusal::none) take_back(term);

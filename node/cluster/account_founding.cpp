@@ -39,7 +39,7 @@ void AccountFounding::take(const DirectoryRow& row) {
       std::any_of(row.members.begin(), row.members.end(), [&](const auto& member) { return member.id == journal_.self(); });
   if (founds) journal_.found(row.account, row.generation, row.members);
   accounts_.add(row.account, host_(row.account));
-  spdlog::info("{}: an account of this cluster", row.account.text());
+  spdlog::info("{}: account registered on this node", row.account.text());
 }
 
 void AccountFounding::found_given(std::uint16_t format, const std::optional<std::vector<std::string>>& given) {
@@ -59,14 +59,15 @@ void AccountFounding::found_given(std::uint16_t format, const std::optional<std:
 AccountFounding::Added AccountFounding::add(const std::string& profile, const LeaderCalls& leaders) const {
   const Profile read = read_profile_text(profile, "the profile");
   if (read.venue_reach.address.empty())
-    throw BadRequest("the venue of a cluster's account is outside of it: the profile must name venue.address");
+    throw BadRequest("an account in a cluster needs an external venue. Set venue.address in the profile");
   const Symbol account = read.account.account.symbol();
   const bool added =
       leaders.run(AccountDirectory::shard(), "account_add", {{"op", "account_add"}, {"profile", profile}}).at("added").as_bool();
   const auto until = std::chrono::steady_clock::now() + patience_for_a_row;
   while (!accounts_.find(account)) {
     if (std::chrono::steady_clock::now() > until)
-      throw Failure("the account '" + std::string(account.text()) + "' was added, and this node has not heard of it so far");
+      throw Failure("account '" + std::string(account.text()) +
+                    "' was added, but has not reached this node yet. Check with tally cluster account list");
     std::this_thread::sleep_for(20ms);
   }
   return {account, added};

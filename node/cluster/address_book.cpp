@@ -49,7 +49,7 @@ ClusterMember AddressBook::own() const {
 
 const ClusterMember& AddressBook::find(const std::string& name_or_id) const {
   const ClusterMember* member = settings_.find(name_or_id);
-  if (!member) throw NotFound("no node '" + name_or_id + "' is known");
+  if (!member) throw NotFound("unknown node '" + name_or_id + "'. List the nodes with tally cluster status");
   return *member;
 }
 
@@ -108,7 +108,7 @@ void AddressBook::pass_on(NodeCalls& calls) {
     try {
       calls.ask(other, {{"op", "book"}, {"text", text}}, patience_for_a_book);
     } catch (const Failure& failed) {
-      spdlog::debug("the address book did not reach {}: {}", id_text(other), failed.what());
+      spdlog::debug("cannot send the address book to {}: {}", id_text(other), failed.what());
     }
   }
 }

@@ -10,13 +10,13 @@ using consensus::Role;
 
 std::vector<MetricFamilyOf> of_links(const ClusterFigures& figures) {
   std::vector<MetricFamilyOf> all{
-      {"tally_link_up", "1 while the other node can be reached", Kind::gauge, {}},
-      {"tally_link_round_trip_seconds", "From a heartbeat to its echo, the newest one", Kind::gauge, {}},
-      {"tally_link_heartbeats_missed_total", "Heartbeats that were due and not heard", Kind::counter, {}},
-      {"tally_link_waiting_bytes", "What waits for the other node, or is not acknowledged", Kind::gauge, {}},
-      {"tally_link_changes_total", "How often the other node came, or went", Kind::counter, {}},
-      {"tally_link_dropped_frames_total", "Frames that were given up", Kind::counter, {}},
-      {"tally_link_round_trip_quantile_seconds", "Of the heartbeats of the last whole minute", Kind::gauge, {}}};
+      {"tally_link_up", "1 if the peer is reachable", Kind::gauge, {}},
+      {"tally_link_round_trip_seconds", "Round-trip time of the latest heartbeat", Kind::gauge, {}},
+      {"tally_link_heartbeats_missed_total", "Heartbeats that were due but not received", Kind::counter, {}},
+      {"tally_link_waiting_bytes", "Bytes queued for the peer or not yet acknowledged", Kind::gauge, {}},
+      {"tally_link_changes_total", "Times the peer became reachable or unreachable", Kind::counter, {}},
+      {"tally_link_dropped_frames_total", "Frames dropped", Kind::counter, {}},
+      {"tally_link_round_trip_quantile_seconds", "Heartbeat round-trip time over the last full minute", Kind::gauge, {}}};
   for (const LinkSeen& link : figures.links) {
     const auto put = [&](std::size_t at, double value) { all[at].samples.push_back({{{"peer", link.peer}}, value}); };
     put(0, link.up ? 1 : 0);
@@ -36,13 +36,13 @@ std::vector<MetricFamilyOf> of_links(const ClusterFigures& figures) {
 
 std::vector<MetricFamilyOf> of_shards(const ClusterFigures& figures) {
   std::vector<MetricFamilyOf> all{
-      {"tally_shard_role", "1 for the part that this node plays", Kind::gauge, {}},
-      {"tally_shard_has_leader", "1 where this node knows of a leader", Kind::gauge, {}},
-      {"tally_shard_hosted", "1 where the account runs on this node", Kind::gauge, {}},
-      {"tally_shard_term", "Of office, as this node knows", Kind::gauge, {}},
-      {"tally_shard_committed_entries", "Up to which this node knows the log to be committed", Kind::gauge, {}},
-      {"tally_commit_lag_entries", "Entries that are sequenced here and not committed yet", Kind::gauge, {}},
-      {"tally_shard_follower_lag_entries", "Committed entries that a member lacks, as its leader knows", Kind::gauge, {}}};
+      {"tally_shard_role", "1 for this node's current Raft role", Kind::gauge, {}},
+      {"tally_shard_has_leader", "1 if this node knows the shard's leader", Kind::gauge, {}},
+      {"tally_shard_hosted", "1 if the account runs on this node", Kind::gauge, {}},
+      {"tally_shard_term", "Current Raft term on this node", Kind::gauge, {}},
+      {"tally_shard_committed_entries", "Commit index known to this node", Kind::gauge, {}},
+      {"tally_commit_lag_entries", "Entries sequenced on this node but not yet committed", Kind::gauge, {}},
+      {"tally_shard_follower_lag_entries", "Committed entries that a member lacks, as seen by the leader", Kind::gauge, {}}};
   for (const replication::ReplicaStatus& shard : figures.shards) {
     const std::string name(shard.shard.text());
     const auto put = [&](std::size_t at, double value) { all[at].samples.push_back({{{"shard", name}}, value}); };
@@ -81,11 +81,11 @@ std::vector<MetricFamilyOf> cluster_metrics(const ClusterFigures& figures) {
   std::vector<MetricFamilyOf> all = of_links(figures);
   for (MetricFamilyOf& family : of_shards(figures)) all.push_back(std::move(family));
   all.push_back({"tally_clock_ahead_seconds",
-                 "Of the median of the nodes' clocks",
+                 "Offset of this node's clock from the median of all nodes' clocks",
                  Kind::gauge,
                  {{{}, static_cast<double>(figures.clock_ahead_ms) / 1e3}}});
   all.push_back({"tally_accepts_commands",
-                 "0 while the disk is below its reserve",
+                 "0 if free disk space is below the reserve",
                  Kind::gauge,
                  {{{}, figures.accepts_commands ? 1.0 : 0.0}}});
   return all;

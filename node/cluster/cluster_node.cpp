@@ -121,7 +121,7 @@ ClusterNode::ClusterNode(ClusterSettings settings, DataDirectory data, std::func
     attempt([this] { founding_.follow(); });
     format_.refuse_newer();
     if (!book_.certified())
-      spdlog::warn("this cluster has no certificates: any user of this machine can join it and give orders; see tally cluster "
+      spdlog::warn("this cluster has no certificates, so any user of this machine can join it and send orders. Run tally cluster "
                    "certify");
     topics_ = std::make_unique<TopicServer>(topics_socket(data_), *journal_, cursors_);
     connect();
@@ -139,13 +139,13 @@ RocksDbOptions ClusterNode::journal_options() {
   options.replication.admits = [this](Symbol shard) { return !is_account_shard(shard) || accounts_.find(shard); };
   options.replication.leadership = [this](Symbol shard, const replication::Leadership& leadership) {
     if (leadership.leads) spdlog::info("{}: term {}, this node leads", shard.text(), leadership.term);
-    else spdlog::info("{}: term {}, this node does not lead: {}", shard.text(), leadership.term, leadership.why);
+    else spdlog::info("{}: term {}, this node is not the leader: {}", shard.text(), leadership.term, leadership.why);
     leaderships_.set(shard, leadership.leads ? leadership.term : 0);
   };
   // The disk is one: the account that wants most free has it.
   std::optional<std::uint64_t> reserve_mb;
   const auto left_out = [](const std::filesystem::path& file) {
-    spdlog::warn("{} is the profile of no account of that name: it is left alone", file.string());
+    spdlog::warn("ignoring {}: the file name does not match the account in the profile", file.string());
   };
   for (const Symbol account : accounts_kept(data_, left_out))
     attempt([&] {
@@ -225,8 +225,8 @@ void ClusterNode::watch() {
   const bool apart = clocks_.apart();
   journal_->stand_aside(apart);
   if (changed) {
-    if (apart) spdlog::warn("this node's {}: it leads only what no other can", clocks_.text());
-    else spdlog::info("this node's clock is with the others' again");
+    if (apart) spdlog::warn("this node's {}. It will be the leader only if no other node can", clocks_.text());
+    else spdlog::info("this node's clock agrees with the other nodes again");
     reports_.add(*changed);
   }
   if (apart) hand_on_own_logs(*journal_, leaderships_, fitness_);

@@ -39,13 +39,14 @@ void CommonFormat::raise() {
     if (!member.gone && member.id != book_.self()) common = std::min(common, known_by(member.id));
   if (common <= written) return;
   directory_.raise(common);
-  spdlog::info("every node knows format {}: it may be written from now on", common);
+  spdlog::info("all nodes support format {}, which is now enabled", common);
 }
 
 void CommonFormat::refuse_newer() const {
   if (directory_.format() > knows_)
-    throw Refused("this cluster writes format " + std::to_string(directory_.format()) + ", and this program knows " +
-                  std::to_string(knows_) + " at most: install the one that the others have");
+    throw Refused("this cluster writes format " + std::to_string(directory_.format()) +
+                  ", but this program supports only formats up to " + std::to_string(knows_) +
+                  ". Install the version that the other nodes run");
 }
 
 }  // namespace tally

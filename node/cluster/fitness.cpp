@@ -11,12 +11,12 @@
 namespace tally {
 
 std::string Fitness::unfit() const {
-  if (!journal_.accepts_commands()) return "the disk has " + std::to_string(journal_.free_bytes() >> 20) + " MiB left";
+  if (!journal_.accepts_commands()) return "the disk has only " + std::to_string(journal_.free_bytes() >> 20) + " MiB free";
   return clocks_.apart() ? "this node's " + clocks_.text() : "";
 }
 
 std::string Fitness::declines() const {
-  if (!journal_.has_room_to_lead()) return "DISK_RESERVE: the disk of that node is nearly full";
+  if (!journal_.has_room_to_lead()) return "DISK_RESERVE: that node's disk is nearly full";
   return clocks_.apart() ? "CLOCK_APART: that node's " + clocks_.text() : "";
 }
 
@@ -26,7 +26,7 @@ std::string Fitness::declines(consensus::NodeId peer) const {
   } catch (const BadRequest&) {
     return "";  // of a version that does not know the question: as before there was one
   } catch (const Failure&) {
-    return "NO_ANSWER: that node does not answer";
+    return "NO_ANSWER: that node does not respond";
   }
 }
 

@@ -56,7 +56,7 @@ void HandOvers::spread() {
     wanted = spread_.look(accounts, nodes, well, elapsed());
   }
   if (!wanted) return;
-  spdlog::info("{}: this node leads more than its share: leadership goes to {}", wanted->account.text(), id_text(wanted->to));
+  spdlog::info("{}: rebalancing, transferring leadership to {}", wanted->account.text(), id_text(wanted->to));
   accounts_.find(wanted->account)->transfer(wanted->to);
 }
 
@@ -66,7 +66,7 @@ void HandOvers::put(Symbol account, NodeId target) {
     try {
       calls_.ask(target, {{"op", "placed"}, {"account", account.text()}});
     } catch (const Failure& failed) {
-      spdlog::debug("{} was not told that {} is put there: {}", id_text(target), account.text(), failed.what());
+      spdlog::debug("cannot notify {} that {} was assigned to it: {}", id_text(target), account.text(), failed.what());
     }
   }
   accounts_.find(account)->transfer(target);

@@ -41,7 +41,7 @@ struct StartPlace {
 }  // namespace
 
 TryAgain no_leader(Symbol shard) {
-  return TryAgain("NO_LEADER: no node leads '" + std::string(shard.text()) + "' at present; try again");
+  return TryAgain("NO_LEADER: '" + std::string(shard.text()) + "' has no leader at the moment. Try again");
 }
 
 HostedAccount::HostedAccount(Symbol account, Surroundings surroundings) : account_(account), here_(std::move(surroundings)) {
@@ -89,13 +89,14 @@ void HostedAccount::follow_leadership() {
   }
   if (hosted != 0 && (hosted != term || given_up)) stop_hosting();
   if (hosted != 0 && hosted == term) forget_failures();
-  if (nobody_took_it) here_.journal->resign(account_, "nobody took it over");  // without effects this leadership is of no use
+  if (nobody_took_it)
+    here_.journal->resign(account_, "no node took over the leadership");  // without effects this leadership is of no use
   if (term != 0 && term != tried_) {   // what failed in another leadership may not fail in this one
     tried_ = term;
     failures_ = 0;
     not_before_ = {};
   }
-  if (stepping_aside_ && term != 0 && !given_up) here_.journal->resign(account_, "this node steps aside");
+  if (stepping_aside_ && term != 0 && !given_up) here_.journal->resign(account_, "this node is stepping down");
   if (term == 0 || hosted == term || given_up || stepping_aside_ || now < not_before_) return;
   while (!starts.try_acquire_for(look_again))
     if (ending_ || stepping_aside_ || leading() != term) return;
@@ -109,7 +110,7 @@ void HostedAccount::follow_leadership() {
     start_hosting(term);
     failures_ = 0;
   } catch (const std::exception& error) {
-    spdlog::error("{}: not hosted in term {}: {}", account_.text(), term, error.what());
+    spdlog::error("{}: cannot start the account in term {}: {}", account_.text(), term, error.what());
     ++failures_;
     not_before_ = steady_clock::now() + std::min<std::chrono::milliseconds>(pause_max, round * (1 << std::min(failures_, 10)));
     if (failures_ >= failures_max && leading() == term) failed_to_host(term, error.what());
@@ -130,9 +131,9 @@ void HostedAccount::start_hosting(std::uint64_t term) {
   const auto file = here_.data.account_profile(account_);
   Profile profile = read_profile(file);
   if (profile.account.account.symbol() != account_)
-    throw BadRequest(file.string() + " is the profile of '" + std::string(profile.account.account.text()) + "'");
+    throw BadRequest(file.string() + " is the profile of another account, '" + std::string(profile.account.account.text()) + "'");
   if (profile.venue_reach.address.empty())
-    throw BadRequest("the venue of a cluster's account is outside of it: name venue.address in " + file.string());
+    throw BadRequest("an account in a cluster needs an external venue. Set venue.address in " + file.string());
   hosting->spreads = profile.cluster.spread;
   hosting->node = std::make_unique<AccountNode>(std::move(profile), here_.journal, here_.node, std::move(right));
   hosting->feeds = follow_feeds(*hosting->node);
@@ -229,7 +230,7 @@ json::object HostedAccount::run_for_node(const std::string& name, const json::ob
     ~Place() { --count; }
   } const place{asked_by_nodes_};
   if (place.before >= asked_by_nodes_max)
-    throw TryAgain("BUSY: '" + std::string(account_.text()) + "' has too many questions of other nodes to answer");
+    throw TryAgain("BUSY: '" + std::string(account_.text()) + "' has too many pending requests from other nodes. Try again");
   return run(name, request);
 }
 
@@ -258,20 +259,21 @@ void HostedAccount::transfer(NodeId target) {
   if (target == here_.journal->self()) return;
   // What can be known before nobody leads it for a moment.
   const auto refuse = [&](const std::string& why) {
-    throw Refused(why + ": '" + std::string(account_.text()) + "' stays where it is");
+    throw Refused(why + ". The leader of '" + std::string(account_.text()) + "' is unchanged");
   };
   const auto replica = here_.journal->replica(account_);
   const auto is_target = [&](const replication::MemberStatus& member) { return member.id == target; };
   const auto member = std::find_if(replica->members.begin(), replica->members.end(), is_target);
-  if (member == replica->members.end() || member->duty != consensus::Duty::voter) refuse("that node cannot lead it");
-  if (member->suspect || !here_.reaches(target)) refuse("that node does not answer");
+  if (member == replica->members.end() || member->duty != consensus::Duty::voter)
+    refuse("that node is not an eligible voter for this account");
+  if (member->suspect || !here_.reaches(target)) refuse("that node does not respond");
   if (const std::string why = here_.declines(target); !why.empty()) refuse(why);
   give_up(term);
   const bool effects_stopped = wait_given_up(term, steady_clock::now() + patience_for_the_end);
   const Refusal refusal = here_.journal->transfer(account_, target, effects_stopped);
   if (refusal == Refusal::none) return;
   take_back(term);
-  throw Refused("leadership of '" + std::string(account_.text()) + "' was not handed over: " + consensus::reason_of(refusal));
+  throw Refused("cannot transfer leadership of '" + std::string(account_.text()) + "': " + consensus::reason_of(refusal));
 }
 
 // It was not handed over. Where the lease was given up already the leadership is over, too.

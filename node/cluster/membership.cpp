@@ -38,9 +38,9 @@ void keep_members(RocksDbJournal& journal, const AddressBook& book, const NodeCa
       const Refusal refusal = journal.change(replica.shard, change);
       if (refusal == Refusal::none)
         spdlog::info("{}: node {} ({}) {}", replica.shard.text(), wanted.name, id_text(wanted.id),
-                     change.kind == Change::Kind::add_learner ? "learns"
-                     : change.kind == Change::Kind::promote   ? "votes"
-                                                              : "is no member any more");
+                     change.kind == Change::Kind::add_learner ? "is now a learner"
+                     : change.kind == Change::Kind::promote   ? "is now a voting member"
+                                                              : "is no longer a member");
       break;  // one at a time; the next round goes on
     }
   }
@@ -53,8 +53,8 @@ void let_leave(const std::string& node, AddressBook& book, const RocksDbJournal&
       members.reserve(replica.members.size());
       for (const replication::MemberStatus& one : replica.members) members.push_back({one.id, one.duty});
       if (consensus::refusal_of(members, {Change::Kind::remove, member.id, false, false}) == Refusal::last_voters)
-        throw Refused("too few would be left to vote on '" + std::string(replica.shard.text()) + "' without '" + member.name +
-                      "': let another node join first");
+        throw Refused("too few voters would remain for '" + std::string(replica.shard.text()) + "' without '" + member.name +
+                      "'. Add another node first");
     }
     member.gone = true;
   });
@@ -65,8 +65,8 @@ void give_duty(const std::string& node, consensus::Duty duty, AddressBook& book,
     for (const replication::ReplicaStatus& replica : journal.replicas())
       for (const replication::MemberStatus& voting : replica.members)
         if (voting.id == member.id && voting.duty != consensus::Duty::learner && voting.duty != duty)
-          throw Refused("'" + member.name + "' is a " + text_of(voting.duty) +
-                        " already, and stays one: let it leave, and join with an empty directory as the other");
+          throw Refused("'" + member.name + "' is already a " + text_of(voting.duty) +
+                        " and cannot change its duty. Remove it from the cluster, then rejoin it with an empty data directory");
     member.duty = duty;
   });
 }

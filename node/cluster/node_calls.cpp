@@ -24,7 +24,7 @@ json::object NodeCalls::ask(NodeId to, const json::object& request, std::chrono:
   const auto question = std::make_shared<Question>();
   question->to = to;
   std::unique_lock lock(mutex_);
-  if (stopping_ || questions_.size() >= asked_max) throw Refused("too many questions wait for other nodes");
+  if (stopping_ || questions_.size() >= asked_max) throw Refused("too many requests to other nodes are pending");
   const std::uint64_t number = ++asked_;
   questions_[number] = question;
   lock.unlock();
@@ -38,7 +38,7 @@ json::object NodeCalls::ask(NodeId to, const json::object& request, std::chrono:
   lock.lock();
   const bool answered = question->changed.wait_for(lock, patience, [&] { return question->done; });
   questions_.erase(number);
-  if (!answered) question->answer = unknown("the other node did not answer in time");
+  if (!answered) question->answer = unknown("the request to the other node timed out");
   throw_if_failed(question->answer);
   return question->answer;
 }
@@ -48,7 +48,7 @@ void NodeCalls::tell_all(const json::object& words) {
     try {
       ask(other, words);
     } catch (const Failure& failed) {
-      spdlog::debug("{} was not told: {}", id_text(other), failed.what());
+      spdlog::debug("cannot notify {}: {}", id_text(other), failed.what());
     }
   }
 }
@@ -99,7 +99,7 @@ void NodeCalls::went_away(NodeId peer) {
   reachable_.erase(peer);
   for (auto& [number, question] : questions_) {
     if (question->to != peer || question->done) continue;
-    question->answer = unknown("the node that was asked went away");
+    question->answer = unknown("lost the connection to the other node before it responded");
     question->done = true;
     question->changed.notify_all();
   }
@@ -110,7 +110,7 @@ void NodeCalls::stop() {
     std::lock_guard lock(mutex_);
     stopping_ = true;
     for (auto& [number, question] : questions_) {
-      if (!question->done) question->answer = unknown("this node stops");
+      if (!question->done) question->answer = unknown("this node is shutting down");
       question->done = true;
       question->changed.notify_all();
     }
@@ -147,7 +147,8 @@ void NodeCalls::work() {
 void NodeCalls::send(NodeId to, const json::object& call) {
   const std::string text = json::serialize(call);
   if (text.size() > bytes_max)
-    throw Failure("a message of " + std::to_string(text.size() >> 20) + " MiB is not sent between nodes: ask the one that leads");
+    throw Failure("a message of " + std::to_string(text.size() >> 20) + " MiB is too large to send between nodes. "
+                  "Run the command on the leader");
   const auto* bytes = reinterpret_cast<const std::byte*>(text.data());
   transport_.send(to, replication::Lane::calls, {bytes, bytes + text.size()});
 }

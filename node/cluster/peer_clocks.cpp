@@ -30,7 +30,7 @@ void PeerClocks::ask(consensus::NodeId peer) {
     const std::int64_t half = (steady_ns() - began) / 2;
     watch_.heard(id_text(peer), said - (sent.ns + half), half, began);
   } catch (const Failure& failed) {
-    spdlog::debug("{} did not say what time it is: {}", id_text(peer), failed.what());
+    spdlog::debug("cannot read the clock of {}: {}", id_text(peer), failed.what());
   }
 }
 
@@ -50,7 +50,7 @@ std::optional<ClockReported> PeerClocks::look() {
 
 std::string PeerClocks::text() const {
   const std::int64_t ahead = ahead_ms_;
-  return "clock is " + std::to_string(std::abs(ahead)) + " ms " + (ahead < 0 ? "behind" : "ahead of") + " the others'";
+  return "clock is " + std::to_string(std::abs(ahead)) + " ms " + (ahead < 0 ? "behind" : "ahead of") + " the other nodes";
 }
 
 }  // namespace tally

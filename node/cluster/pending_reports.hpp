@@ -1,4 +1,5 @@
-// What this node saw, until whoever leads the cluster's own log has taken it. Bounded: the oldest go.
+// Queue of this node's link and clock reports that the leader of the system log has not accepted yet. It is bounded: when it is
+// full, the oldest report is dropped.
 #pragma once
 
 #include <chrono>
@@ -16,12 +17,13 @@ class PendingReports {
  public:
   static constexpr std::size_t reports_max = 256;
 
-  // All outlive it.
+  // The arguments must outlive this object.
   PendingReports(SystemLog& log, const LeaderCalls& leaders, NodeCalls& calls) : log_(log), leaders_(leaders), calls_(calls) {}
 
-  // One thread's.
+  // Not thread-safe: call add() and tell() from one thread.
   void add(Message report);
-  // What an older program would not know waits until all write `format`. Throws Failure, JournalError: it is told later.
+  // Sends the queued reports. Those that an older node cannot decode wait until `format`, the cluster's common format, allows
+  // them. Throws Failure or JournalError, in which case a later call sends them.
   void tell(std::uint16_t format);
 
  private:

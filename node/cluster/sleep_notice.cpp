@@ -33,10 +33,11 @@ class SleepNotice::Bus {
  public:
   explicit Bus(const Calls& calls) : calls_(calls) {
     sd_bus* bus = nullptr;
-    check(sd_bus_open_system(&bus), "no system bus");
+    check(sd_bus_open_system(&bus), "cannot connect to the system bus");
     bus_.reset(bus);
     for (const char* notice : {"PrepareForSleep", "PrepareForShutdown"})
-      check(sd_bus_match_signal(bus, nullptr, service, path, interface, notice, on_notice, this), "cannot listen to logind");
+      check(sd_bus_match_signal(bus, nullptr, service, path, interface, notice, on_notice, this),
+            "cannot subscribe to logind signals");
     hold_up();
   }
   ~Bus() { let_go(); }
@@ -48,7 +49,7 @@ class SleepNotice::Bus {
     int more = 0;
     while ((more = sd_bus_process(bus_.get(), nullptr)) > 0) {
     }
-    check(more, "the system bus");
+    check(more, "cannot read from the system bus");
     pollfd files[] = {{sd_bus_get_fd(bus_.get()), static_cast<short>(sd_bus_get_events(bus_.get())), 0}, {stop, POLLIN, 0}};
     ::poll(files, 2, -1);
     return files[1].revents == 0;
@@ -62,7 +63,7 @@ class SleepNotice::Bus {
     try {
       static_cast<Bus*>(self)->notice(begins != 0, sd_bus_message_is_signal(message, nullptr, "PrepareForSleep") > 0);
     } catch (const std::exception& error) {
-      spdlog::error("before or after sleep: {}", error.what());
+      spdlog::error("cannot handle a sleep or wake notification: {}", error.what());
     }
     return 0;
   }
@@ -76,7 +77,7 @@ class SleepNotice::Bus {
       } then{*this};
       calls_.before();
     } else {
-      spdlog::info("the machine {}", of_sleep ? "is awake" : "does not shut down");
+      spdlog::info("the machine {}", of_sleep ? "woke up" : "is no longer shutting down");
       calls_.after();
       hold_up();
     }
@@ -86,13 +87,14 @@ class SleepNotice::Bus {
   void hold_up() {
     sd_bus_message* reply = nullptr;
     const int asked = sd_bus_call_method(bus_.get(), service, path, interface, "Inhibit", nullptr, &reply, "ssss",
-                                         "sleep:shutdown", "tallystick", "accounts are handed to another machine first", "delay");
+                                         "sleep:shutdown", "tallystick", "Transferring account leadership to another node",
+                                         "delay");
     const ReplyPtr owned(reply);
     if (asked == -EACCES || asked == -EPERM)
-      return spdlog::info("logind gives no delay before sleep: accounts are handed on as far as there is time");
-    check(asked, "logind gives no delay before sleep");
+      return spdlog::info("logind refused to delay sleep. Leadership transfers may not finish before the machine sleeps");
+    check(asked, "cannot obtain a sleep delay from logind");
     int file = -1;
-    check(sd_bus_message_read(reply, "h", &file), "logind's answer");
+    check(sd_bus_message_read(reply, "h", &file), "cannot read logind's response");
     let_go();
     lock_ = ::fcntl(file, F_DUPFD_CLOEXEC, 0);  // the reply's own is closed with it
   }
@@ -108,7 +110,7 @@ class SleepNotice::Bus {
 };
 
 SleepNotice::SleepNotice(Calls calls) : calls_(std::move(calls)) {
-  if (::pipe2(stop_, O_CLOEXEC) != 0) throw std::runtime_error("no pipe");
+  if (::pipe2(stop_, O_CLOEXEC) != 0) throw std::runtime_error("cannot create a pipe");
   thread_ = std::thread([this] { run(); });
 }
 
@@ -124,12 +126,13 @@ void SleepNotice::run() {
     try {
       Bus bus(calls_);
       said.clear();
-      spdlog::info("logind tells of sleep");
+      spdlog::info("subscribed to logind sleep notifications");
       while (bus.wait(stop_[0])) {
       }
       return;
     } catch (const std::exception& error) {
-      if (said != error.what()) spdlog::info("sleep is noticed on waking only: {}", error.what());
+      if (said != error.what())
+        spdlog::info("sleep notifications are unavailable, so sleep is detected only on waking: {}", error.what());
       said = error.what();
     }
     pollfd stop{stop_[0], POLLIN, 0};

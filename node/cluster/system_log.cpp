@@ -25,9 +25,9 @@ bool is_report(const Message& message) {
 Symbol SystemLog::shard() { return Symbol(system_name); }
 
 void SystemLog::add(const std::vector<Message>& reports, const std::string& producer) {
-  if (reports.size() > reports_max) throw BadRequest("too many reports at once");
+  if (reports.size() > reports_max) throw BadRequest("too many reports in one request");
   if (!std::all_of(reports.begin(), reports.end(), is_report))
-    throw BadRequest("a node reports its links and its clock here, and nothing else");
+    throw BadRequest("the system log accepts only link and clock reports");
   std::lock_guard lock(adding_);
   Entry entry;
   for (const Message& report : reports) {

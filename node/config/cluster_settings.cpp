@@ -16,7 +16,7 @@ consensus::Duty duty_of(const std::string& text) {
   if (text == "voter") return consensus::Duty::voter;
   if (text == "witness") return consensus::Duty::witness;
   if (text == "learner") return consensus::Duty::learner;
-  throw Failure("'" + text + "' is no duty of a node");
+  throw Failure("'" + text + "' is not a node duty: expected voter, witness or learner");
 }
 
 std::string member_text(const json::object& row, const char* key) { return std::string(row.at(key).as_string()); }
@@ -39,7 +39,7 @@ std::vector<ClusterMember> book_from(const json::array& rows) {
   for (const json::value& value : rows) {
     const json::object& row = value.as_object();
     const auto id = id_of(member_text(row, "id"));
-    if (!id) throw Failure("'" + member_text(row, "id") + "' is no node's id");
+    if (!id) throw Failure("'" + member_text(row, "id") + "' is not a valid node id");
     const json::value* spreads = row.if_contains("spreads");   // missing in directories of old
     book.push_back({*id, member_text(row, "name"), member_text(row, "address"), duty_of(member_text(row, "duty")),
                     row.at("gone").as_bool(), row.at("version").to_number<std::uint64_t>(), !spreads || spreads->as_bool()});
@@ -158,7 +158,7 @@ std::vector<ClusterMember> book_of(const std::string& text) {
   } catch (const Failure&) {
     throw;
   } catch (const std::exception& error) {
-    throw BadRequest(std::string("this is no address book: ") + error.what());
+    throw BadRequest(std::string("invalid address book: ") + error.what());
   }
 }
 

@@ -37,14 +37,14 @@ void read_words(YamlSection& section, ContractOptions& words) {
 
 void check_words(const YamlSection& section, const ContractOptions& words) {
   if (words.right.empty() == words.roll.empty())
-    section.refuse("underlying", "needs either roll, of futures, or right, of options");
+    section.refuse("underlying", "needs exactly one of roll (for futures) and right (for options)");
   if (!words.ties.empty() && words.ties != "lower" && words.ties != "higher" && words.ties != "reject")
     section.refuse("ties", "'" + words.ties + "' is not one of lower, higher, reject");
   if (words.behind < 0) section.refuse("behind", "must be at least 0");
   if (words.right.empty()) return;
   if (words.right != "call" && words.right != "put") section.refuse("right", "'" + words.right + "' is not one of call, put");
   if (!words.rank.empty() + !words.strike.empty() + !words.delta.empty() != 1)
-    section.refuse("right", "needs one of rank, strike and delta");
+    section.refuse("right", "needs exactly one of rank, strike and delta");
 }
 
 ProductDefined read_common(YamlSection& section, ProductDefined product) {
@@ -63,7 +63,7 @@ std::int64_t time_of_day(const YamlSection& section, std::string_view key, const
   const auto digit = [&](std::size_t at) { return text[at] >= '0' && text[at] <= '9' ? text[at] - '0' : 99; };
   const std::int64_t hours = text.size() == 5 && text[2] == ':' ? digit(0) * 10 + digit(1) : 99;
   const std::int64_t minutes = hours < 24 ? digit(3) * 10 + digit(4) : 99;
-  if (minutes >= 60) section.refuse(key, "'" + text + "' is no time of day such as 10:30");
+  if (minutes >= 60) section.refuse(key, "'" + text + "' is not a time of day such as 10:30");
   return (hours * 60 + minutes) * 60 * ns_per_s;
 }
 
@@ -89,7 +89,7 @@ ContractBinding read_contract_binding(YamlSection& section, const std::string& r
     const std::string reads = section.value<std::string>("reads");
     if (reads != "underlying" && reads != "contract")
       section.refuse("reads", "'" + reads + "' is not one of underlying, contract");
-    if (reads == "contract" && binding.is_option()) section.refuse("reads", "rules over options read the underlying");
+    if (reads == "contract" && binding.is_option()) section.refuse("reads", "must be underlying for options");
     binding.reads_underlying = reads == "underlying";
   }
   const auto file = [&](std::string_view key) { return find(section.value<std::string>(key)); };

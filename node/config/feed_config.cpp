@@ -17,7 +17,7 @@ T filled(YamlSection section) {
 template <class Number>
 void check_range(const YamlSection& section, const char* key, Number value, Number least, Number most) {
   if (value < least || value > most)
-    section.refuse(key, "must be " + std::to_string(least) + " to " + std::to_string(most));
+    section.refuse(key, "must be between " + std::to_string(least) + " and " + std::to_string(most));
 }
 
 RecordingSettings read_tape(YamlSection section) {
@@ -45,7 +45,7 @@ FeedConfig config_of(YamlSection top) {
   try {
     const binance::Feed tried(config.venue, config.products, config.rules, 0);
   } catch (const std::invalid_argument& error) {
-    top.refuse("products", std::string("or rules make no feed: ") + error.what());
+    top.refuse("products", std::string("or rules are invalid: ") + error.what());
   }
   return config;
 }

@@ -37,7 +37,7 @@ void want_at_least(YamlSection& section, std::string_view key, std::int64_t valu
 // Of what is added to a time, or compared with a difference of two, as nanoseconds.
 void want_ms(YamlSection& section, std::string_view key, std::int64_t ms) {
   want_at_least(section, key, ms, 0);
-  if (ms > ms_max) section.refuse(key, "must be at most " + std::to_string(ms_max) + ", a hundred years");
+  if (ms > ms_max) section.refuse(key, "must be at most " + std::to_string(ms_max) + " (100 years)");
 }
 
 void read_account(YamlSection section, Profile& profile) {
@@ -45,13 +45,13 @@ void read_account(YamlSection section, Profile& profile) {
   if (section.has("reconcileOverlapMs")) profile.account.reconcile_overlap_ms = section.value<std::int64_t>("reconcileOverlapMs");
   section.finish();
   if (profile.account.account.empty()) section.refuse("account", "must not be empty");
-  if (profile.account.account.text().find('/') != std::string_view::npos) section.refuse("account", "must not hold a '/'");
+  if (profile.account.account.text().find('/') != std::string_view::npos) section.refuse("account", "must not contain '/'");
   if (is_strategies_shard(profile.account.account.symbol()))
-    section.refuse("account", "must not be 'strategies': so is the strategies' shard called");
+    section.refuse("account", "must not be 'strategies', which is reserved for the strategies shard");
   if (is_accounts_list(profile.account.account.symbol()))
-    section.refuse("account", "must not be 'accounts': so is a cluster's list of accounts called");
+    section.refuse("account", "must not be 'accounts', which is reserved for the cluster's account directory");
   if (is_system_log(profile.account.account.symbol()))
-    section.refuse("account", "must not be 'system': so is a cluster's log of itself called");
+    section.refuse("account", "must not be 'system', which is reserved for the cluster's system log");
   if (profile.account.currency.empty()) section.refuse("currency", "must not be empty");
   if (profile.account.minimum_unit <= Money{}) section.refuse("minimumUnit", "must be greater than zero");
   want_ms(section, "reconcileEveryMs", profile.account.reconcile_every_ms);
@@ -76,7 +76,7 @@ void read_venue_reach(YamlSection& section, VenueReach& reach) {
     if (!reach.unencrypted && !is_name(reach.address) && !is_loopback(reach.address))
       section.refuse(
           "address",
-          "is not of this machine, and the way to the simulated venue is not encrypted: set unencrypted: true to have it so");
+          "is not a loopback address, and the connection to the venue is not encrypted. To allow this, set unencrypted: true");
   } catch (const SocketError& error) {
     section.refuse("address", error.what());
   }
@@ -100,7 +100,7 @@ void read_venue(YamlSection section, Profile& profile) {
 
 void read_products(YamlSection& top, const NettingSettings& netting, Profile& profile) {
   std::vector<YamlSection> listed = top.list("products");
-  if (listed.size() > products_max) top.refuse("products", "must be at most " + std::to_string(products_max));
+  if (listed.size() > products_max) top.refuse("products", "must have at most " + std::to_string(products_max) + " entries");
   std::set<ProductId> names;
   for (YamlSection& section : listed) {
     ProductDefined product;
@@ -168,7 +168,8 @@ BudgetSettings read_budgets(YamlSection section) {
       sources.refuse(name, error.what());
     }
   }
-  if (budgets.sources.size() > budgets_max) section.refuse("sources", "must be at most " + std::to_string(budgets_max));
+  if (budgets.sources.size() > budgets_max)
+    section.refuse("sources", "must have at most " + std::to_string(budgets_max) + " entries");
   sources.finish();
   section.finish();
   return budgets;
@@ -177,7 +178,8 @@ BudgetSettings read_budgets(YamlSection section) {
 void read_dedupe(YamlSection section) {
   if (section.value<std::int64_t>("ttlDays") != dedupe_days)
     section.refuse("ttlDays",
-                   "this build keeps keys hot for " + std::to_string(dedupe_days) + " days; the log keeps them for ever");
+                   "must be " + std::to_string(dedupe_days) + " in this build. "
+                   "Older keys are still deduplicated from the journal");
   section.finish();
 }
 
@@ -272,7 +274,7 @@ StrategySetting read_strategy_setting(YamlSection section, const std::vector<Pro
       product = bind.value<ProductId>(role);
     }
     if (std::none_of(products.begin(), products.end(), [&](const ProductDefined& known) { return known.product == product; }))
-      bind.refuse(role, "there is no product '" + std::string(product.text()) + "'");
+      bind.refuse(role, "unknown product '" + std::string(product.text()) + "'");
     setting.bind.push_back({role, product});
   }
   if (section.has("parameters")) {
@@ -303,7 +305,7 @@ Profile profile_of(YamlSection top) {
       profile.strategies.push_back(read_strategy_setting(std::move(strategy), profile.products));
   if (top.has("feeds")) profile.feeds = read_feed_settings(top, profile.products);
   if (profile.clock == ClockChoice::bars && profile.feeds.size() > 1)
-    top.refuse("feeds", "on clock: bars one tape says what time it is: merge them into one, or set clock: live");
+    top.refuse("feeds", "must have only one entry with clock: bars. Merge the feeds into one, or set clock: live");
   if (top.has("paper")) profile.paper = read_paper_settings(top.section("paper"));
   if (top.has("engine")) profile.engine_outputs = read_engine_outputs(top.section("engine"));
   if (top.has("wm")) {
@@ -326,8 +328,8 @@ Profile read_profile_text(const std::string& text, const std::string& name) {
 Profile read_profile(const std::filesystem::path& file) {
   const std::string text = yaml_text_of(file);
   if (!is_as_written(file, text))
-    throw ProfileError(file.string() + ": is damaged: it says something else than when it was written last. " +
-                       "Put the right one in its place, or touch it if it is right");
+    throw ProfileError(file.string() + ": the file is corrupt: its content changed but its modification time did not. " +
+                       "Restore the correct file, or run touch on it if the content is correct");
   return read_profile_text(text, file.string());
 }
 

@@ -17,7 +17,7 @@ std::vector<IndicatorSetting> read_indicator_settings(YamlSection& top, const st
     section.finish();
     const auto is_it = [&](const ProductDefined& known) { return known.product == setting.product; };
     if (std::none_of(products.begin(), products.end(), is_it))
-      section.refuse("product", "there is no product '" + std::string(setting.product.text()) + "'");
+      section.refuse("product", "unknown product '" + std::string(setting.product.text()) + "'");
     try {
       bars::Timeframe::parse(setting.bars);
     } catch (const bars::TimeframeError& error) {
@@ -28,7 +28,7 @@ std::vector<IndicatorSetting> read_indicator_settings(YamlSection& top, const st
       try {
         for (const std::string& column : indicators::Spec::parse(text).columns())
           if (!taken.emplace(setting.product, setting.bars, column).second)
-            section.refuse("specs", "'" + text + "': column " + column + " is there twice");
+            section.refuse("specs", "'" + text + "': column " + column + " is defined twice");
       } catch (const indicators::SpecError& error) {
         section.refuse("specs", "'" + text + "': " + error.what());
       }

@@ -14,7 +14,7 @@ constexpr std::int64_t units_per_ns = 1'000'000;  // 1e-9 of a microsecond in a 
 
 // A key that says something about a model which was not chosen.
 void refuse_without(YamlSection& section, std::string_view key, const std::string& goes_with) {
-  if (section.has(key)) section.refuse(key, "goes with " + goes_with);
+  if (section.has(key)) section.refuse(key, "requires " + goes_with);
 }
 
 void read_impact(YamlSection& section, VenueModelsConfigured& models) {
@@ -36,7 +36,7 @@ void read_impact(YamlSection& section, VenueModelsConfigured& models) {
 void read_latency(YamlSection& section, VenueModelsConfigured& models) {
   if (section.has("latency")) models.latency = section.value<LatencyModel>("latency");
   if (models.latency == LatencyModel::recorded)
-    section.refuse("latency", "recorded ones are named by a backtest: latencies: FILE");
+    section.refuse("latency", "recorded is available only in a backtest, with latencies: FILE");
   if (models.latency == LatencyModel::constant) return refuse_without(section, "latencySpreadMs", "latency: uniform or normal");
   models.latency_spread_ms = section.value<std::int64_t>("latencySpreadMs");
   if (models.latency_spread_ms < 0 || models.latency_spread_ms > latency_ms_max)
@@ -64,7 +64,7 @@ void read_halts(YamlSection& section, VenueModelsConfigured& models) {
     if (halt.from >= halt.until) one.refuse("until", "must be later than from");
     models.halts.push_back(halt);
   }
-  if (models.halts.size() > halts_max) section.refuse("halts", "are more than " + std::to_string(halts_max));
+  if (models.halts.size() > halts_max) section.refuse("halts", "must have at most " + std::to_string(halts_max) + " entries");
 }
 
 void read_queue(YamlSection& section, VenueModelsConfigured& models) {
@@ -95,7 +95,7 @@ void check_halts(YamlSection& section, std::string_view key, const VenueModelsCo
   for (const VenueHalt& halt : models.halts)
     if (!halt.product.empty() && std::none_of(products.begin(), products.end(),
                                               [&](const ProductDefined& known) { return known.product == halt.product; }))
-      section.refuse(key, "there is no product '" + std::string(halt.product.text()) + "' to halt");
+      section.refuse(key, "cannot halt unknown product '" + std::string(halt.product.text()) + "'");
 }
 
 std::vector<std::int64_t> read_latencies(const std::filesystem::path& file) {
@@ -105,14 +105,14 @@ std::vector<std::int64_t> read_latencies(const std::filesystem::path& file) {
   while (rows.next()) {
     const Ratio microseconds = rows.number<Ratio>(column).value;  // exact to 1e-9 of one
     if (microseconds < Ratio{} || microseconds > Ratio::whole(latency_ms_max * (ns_per_ms / ns_per_us)))
-      rows.fail(InputProblem::out_of_range, "latency_us must be from 0 to an hour");
+      rows.fail(InputProblem::out_of_range, "latency_us must be between 0 and one hour");
     if (microseconds.units() % units_per_ns != 0)
       rows.fail(InputProblem::out_of_range, "latency_us must be whole nanoseconds: at most three decimals");
     if (latencies.size() == latencies_max)
       rows.fail(InputProblem::out_of_range, "more than " + std::to_string(latencies_max) + " latencies");
     latencies.push_back(microseconds.units() / units_per_ns);
   }
-  if (latencies.empty()) rows.fail(InputProblem::no_value, "there is no latency in it");
+  if (latencies.empty()) rows.fail(InputProblem::no_value, "the file contains no latencies");
   return latencies;
 }
 

@@ -17,9 +17,9 @@ struct Change {
   std::string_view next;
 };
 constexpr int ping_seconds = 10;  // where nothing else is said
-constexpr std::string_view same_key = "ask again with the same key";
-constexpr std::string_view see_cluster = "tally cluster status shows what is so, and asking again does no harm";
-constexpr std::string_view see_cursors = "tally topic cursors shows where it stands, and asking again does no harm";
+constexpr std::string_view same_key = "Retry with the same key";
+constexpr std::string_view see_cluster = "Check the result with tally cluster status. It is safe to retry";
+constexpr std::string_view see_cursors = "Check the result with tally topic cursors. It is safe to retry";
 constexpr std::array changes{
     Change{"submit", same_key},
     Change{"strategy_switch", same_key},
@@ -30,10 +30,10 @@ constexpr std::array changes{
     Change{"cluster_leave", see_cluster},
     Change{"cluster_promote", see_cluster},
     Change{"cluster_spread", see_cluster},
-    Change{"account_add", "tally cluster account list shows whether it is there, and asking again does no harm"},
+    Change{"account_add", "Check the result with tally cluster account list. It is safe to retry"},
     Change{"topic_move", see_cursors},
     Change{"topic_drop", see_cursors},
-    Change{"show", "the same bars again change nothing"},
+    Change{"show", "It is safe to send the same bars again"},
 };
 
 std::string text_in(const json::object& object, std::string_view name) {
@@ -56,7 +56,7 @@ OutcomeUnknown with_next(const OutcomeUnknown& unknown, const Change& change, co
     next += ": " + key;
   }
   constexpr std::string_view first_word = "UNKNOWN: ";  // which the type says itself
-  return OutcomeUnknown(unknown.what() + first_word.size() + ("; " + next));
+  return OutcomeUnknown(unknown.what() + first_word.size() + (". " + next));
 }
 
 // Throws Unreachable where nobody can have read the request to its end, or it changes nothing; else OutcomeUnknown.
@@ -66,7 +66,7 @@ std::string answer_to(const json::object& request, LineSocket& socket) {
     socket.write_line(json::serialize(request));
     written = true;
     if (auto line = socket.read_line(ControlClient::answer_max)) return *std::move(line);
-    throw SocketError("the node went away before it answered");
+    throw SocketError("lost the connection to the node before it responded");
   } catch (const SocketError& error) {
     socket.shut_down();  // an answer that comes late is not the next question's
     if (written && change_in(request)) throw OutcomeUnknown(error.what());
@@ -101,7 +101,7 @@ json::object ControlClient::ask(const json::object& request) {
     const Change* const change = change_in(request);
     throw change ? with_next(unknown, *change, request) : unknown;
   } catch (const boost::system::system_error&) {
-    throw Failure("the node answered what is no JSON");
+    throw Failure("the node's response is not valid JSON");
   }
 }
 

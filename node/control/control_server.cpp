@@ -27,9 +27,10 @@ LineServer::Options control_options() {
   options.connections_max = ControlServer::connections_max;
   options.idle_seconds = ControlServer::idle_seconds;
   options.refusal = [](int fd) {
-    return same_user(fd) ? std::string() : failure_line(Failure("this node belongs to another user"));
+    return same_user(fd) ? std::string()
+                         : failure_line(Failure("this node is run by another user. Run the command as that user"));
   };
-  options.full = failure_line(TryAgain("BUSY: too many connections at once"));
+  options.full = failure_line(TryAgain("BUSY: too many concurrent connections. Try again"));
   return options;
 }
 

@@ -37,7 +37,7 @@ void LineServer::accept_all() {
       admit(std::move(socket));
     } catch (const SocketError&) {  // it went away before it was told
     } catch (const std::exception& error) {
-      spdlog::error("a connection was not taken: {}", error.what());
+      spdlog::error("cannot accept a connection: {}", error.what());
     }
   }
 }
@@ -63,7 +63,7 @@ void LineServer::serve(Connection& connection) {
     serve_(connection.socket);
   } catch (const SocketError&) {  // it went away
   } catch (const std::exception& error) {   // what went wrong for one is no reason to end all
-    spdlog::error("a connection is ended: {}", error.what());
+    spdlog::error("closed a connection after an error: {}", error.what());
   }
   connection.socket.shut_down();
   connection.done = true;

@@ -26,7 +26,7 @@ struct Address {
       : directory(::open(path.has_parent_path() ? path.parent_path().c_str() : ".", O_PATH | O_DIRECTORY | O_CLOEXEC)) {
     const std::string name = "/proc/self/fd/" + std::to_string(directory) + "/" + path.filename().string();
     body.sun_family = AF_UNIX;
-    if (name.size() >= sizeof body.sun_path) throw SocketError("the socket's name is too long: " + path.filename().string());
+    if (name.size() >= sizeof body.sun_path) throw SocketError("the socket name is too long: " + path.filename().string());
     std::memcpy(body.sun_path, name.c_str(), name.size() + 1);
   }
   ~Address() {
@@ -44,12 +44,12 @@ struct Address {
 cluster::Address host_and_port(const std::string& address) {
   const auto colon = address.rfind(':');
   if (colon == std::string::npos || colon == 0 || colon + 1 == address.size())
-    throw SocketError("'" + address + "' is not HOST:PORT");
+    throw SocketError("'" + address + "' is not a valid address: expected HOST:PORT");
   std::string host = address.substr(0, colon);
   const std::string port = address.substr(colon + 1);
   if (host.size() > 2 && host.front() == '[' && host.back() == ']') host = host.substr(1, host.size() - 2);
   if (port.find_first_not_of("0123456789") != std::string::npos || port.size() > 5 || std::stoul(port) > 65'535)
-    throw SocketError("'" + address + "' has no port between 0 and 65535");
+    throw SocketError("'" + address + "' must have a port between 0 and 65535");
   return {std::move(host), static_cast<std::uint16_t>(std::stoul(port))};
 }
 
@@ -64,7 +64,7 @@ int for_lines(cluster::Socket socket) {
 
 int new_socket() {
   const int fd = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  if (fd < 0) fail("cannot make a socket");
+  if (fd < 0) fail("cannot create a socket");
   return fd;
 }
 
@@ -127,7 +127,7 @@ std::string LineSocket::local_address() const {
   if (::getsockname(fd_, reinterpret_cast<sockaddr*>(&bound), &size) != 0 ||
       ::getnameinfo(reinterpret_cast<sockaddr*>(&bound), size, host, sizeof host, port, sizeof port,
                     NI_NUMERICHOST | NI_NUMERICSERV) != 0)
-    throw SocketError("the socket has no address");
+    throw SocketError("cannot determine the socket's address");
   return (bound.ss_family == AF_INET6 ? "[" + std::string(host) + "]" : std::string(host)) + ":" + port;
 }
 
@@ -139,7 +139,7 @@ std::optional<std::string> LineSocket::read_line(std::size_t length_max) {
       rest_.erase(0, end + 1);
       return line;
     }
-    if (rest_.size() > length_max) throw SocketError("a line longer than " + std::to_string(length_max) + " bytes");
+    if (rest_.size() > length_max) throw SocketError("received a line longer than " + std::to_string(length_max) + " bytes");
     searched = rest_.size();
     char piece[65'536];
     const ssize_t count = ::recv(fd_, piece, sizeof piece, 0);
@@ -154,7 +154,7 @@ void LineSocket::write_line(std::string line) {
   for (std::size_t sent = 0; sent < line.size();) {
     const ssize_t count = ::send(fd_, line.data() + sent, line.size() - sent, MSG_NOSIGNAL);
     if (count < 0 && errno == EINTR) continue;
-    if (count <= 0) fail("the other side went away");
+    if (count <= 0) fail("cannot write to the connection");
     sent += static_cast<std::size_t>(count);
   }
 }

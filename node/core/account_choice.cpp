@@ -16,12 +16,12 @@ std::string list_of(const std::vector<Symbol>& accounts) {
 }  // namespace
 
 Symbol chosen_account(const std::vector<Symbol>& accounts, const std::optional<std::string>& named) {
-  if (accounts.empty()) throw NotFound("there is no account here yet");
+  if (accounts.empty()) throw NotFound("no account has been created yet");
   if (!named && accounts.size() > 1)
-    throw BadRequest("several accounts are here, say which with --account: " + list_of(accounts));
+    throw BadRequest("there are several accounts. Choose one with --account: " + list_of(accounts));
   if (!named) return accounts.front();
   const auto found = std::find_if(accounts.begin(), accounts.end(), [&](Symbol account) { return account.text() == *named; });
-  if (found == accounts.end()) throw NotFound("there is no account '" + *named + "' here; there is " + list_of(accounts));
+  if (found == accounts.end()) throw NotFound("unknown account '" + *named + "'. Available accounts: " + list_of(accounts));
   return *found;
 }
 

@@ -1,6 +1,6 @@
-// A text that the program keeps for itself and that people may change by hand: a profile. A disk that lost a bit must not change
-// a limit, so the text's sum, and when it was written, stand beside it in ".NAME.sum". Another text of the same time was written
-// by nobody.
+// Checksum protection for a text file that the program stores and users may edit, such as a profile. A flipped bit must not
+// change a risk limit, so the file's hash and modification time are stored beside it in ".NAME.sum". Different content with the
+// same modification time is corruption, not an edit.
 #pragma once
 
 #include <filesystem>
@@ -8,10 +8,10 @@
 
 namespace tally {
 
-// Durable when this returns; nothing is written where the text is the same. Throws std::system_error.
+// Writes the file and its checksum durably. Unchanged content is not rewritten. Throws std::system_error.
 void keep_file(const std::filesystem::path& file, const std::string& text);
 
-// Whether a file that was kept so is what was written last, by whomever. True where it was not kept so.
+// False if `text`, the file's content, is corrupt. True if the file is intact, was edited, or has no checksum.
 bool is_as_written(const std::filesystem::path& file, const std::string& text);
 
 }  // namespace tally

@@ -35,7 +35,7 @@ void from_text(const std::string& text, T& out) {
   } else {
     out = json_codec::parse_text<T>(text);
     if constexpr (shape::AnyDecimal<T>)
-      if (out < T{}) throw std::invalid_argument("'" + text + "' is below zero");
+      if (out < T{}) throw std::invalid_argument("'" + text + "' must not be negative");
   }
 }
 
@@ -43,7 +43,7 @@ constexpr const char* picker_key_name = "tradepickerKey";
 
 std::pair<std::string, std::string> name_and_value(const std::string& assignment) {
   const auto equals = assignment.find('=');
-  if (equals == std::string::npos) throw std::invalid_argument("'" + assignment + "' is not name=value");
+  if (equals == std::string::npos) throw std::invalid_argument("'" + assignment + "' is not of the form name=value");
   return {assignment.substr(0, equals), assignment.substr(equals + 1)};
 }
 
@@ -68,7 +68,7 @@ std::vector<std::pair<std::string, std::string>> limits_as_text(const RiskLimits
 
 const char* doubt_about_drawdown(const RiskLimits& limits) {
   if (!limits.drawdown_max || *limits.drawdown_max <= Ratio::whole(1)) return nullptr;
-  return "is a share of the highest equity, at most 1: 0.5 is half of it";
+  return "is a fraction of peak equity and must be at most 1 (0.5 means 50%)";
 }
 
 void set_limit(ChangeLimits& change, const std::string& assignment) {
@@ -84,7 +84,7 @@ void set_limit(ChangeLimits& change, const std::string& assignment) {
   shape::for_each_member<RiskLimits>([&](auto member) { offer(limit_name(member.name), change.limits.*(member.pointer)); });
   PickerKey key{};
   offer(picker_key_name, key);
-  if (!known) throw std::invalid_argument("there is no limit '" + name + "'; known are " + names);
+  if (!known) throw std::invalid_argument("unknown limit '" + name + "'. Valid limits: " + names);
   if (name == picker_key_name) change.picker_key = key;
   if (const char* doubt = doubt_about_drawdown(change.limits); doubt && name == "drawdownMax")
     throw std::invalid_argument(name + ": " + doubt);
@@ -94,10 +94,11 @@ BudgetChange budget_change(const std::string& assignment) {
   const auto [name, value] = name_and_value(assignment);
   BudgetChange change;
   read_value("the source", name, change.source);
-  if (change.source.empty()) throw std::invalid_argument("'" + assignment + "' names no source");
+  if (change.source.empty()) throw std::invalid_argument("'" + assignment + "' does not specify a source");
   read_value(name, value, change.weight);
   if (change.weight && *change.weight > Ratio::whole(1))
-    throw std::invalid_argument(name + ": " + value + " is more than the whole of grossNotionalMax: 0.4 are 40 %");
+    throw std::invalid_argument(name + ": " + value + " is greater than 1. "
+                                "A weight is a fraction of grossNotionalMax (0.4 means 40%)");
   return change;
 }
 

@@ -11,13 +11,13 @@ using advice::FeatureDefinition;
 using strategy::Mistake;
 
 FeatureDefinition definition_of(const YAML::Node& root, const std::string& file) {
-  if (!root.IsMap()) throw ProfileError(file + ":1:1: a feature file is a mapping of keys to values");
+  if (!root.IsMap()) throw ProfileError(file + ":1:1: a feature file must be a mapping of keys to values");
   FeatureDefinition definition;
   YamlSection all(file, "", root);
   definition.features = all.value<std::string>("features");
   if (all.has("description")) all.value<std::string>("description");
   const auto universe = all.value<std::vector<std::string>>("universe");
-  if (universe.size() != 1) all.refuse("universe", "must be one role: the product that is judged, such as [main]");
+  if (universe.size() != 1) all.refuse("universe", "must list exactly one role, such as [main]");
   definition.role = universe.front();
   YamlSection timeframes = all.section("timeframes");
   definition.anchor = timeframes.value<std::string>("anchor");

@@ -23,7 +23,8 @@ advice::ModelPtr load_model(const std::filesystem::path& directory, const ModelH
   const std::filesystem::path file = file_of(directory, hash);
   const auto bytes = read_if_there(file);
   if (!bytes) return nullptr;
-  if (hash_of(*bytes) != hash) throw advice::ModelError(file.string() + " holds something else than its name says");
+  if (hash_of(*bytes) != hash)
+    throw advice::ModelError(file.string() + " is corrupt: its content does not match the hash in its name");
   try {
     return advice::Model::read(*bytes, hash);
   } catch (const advice::ModelError& error) {

@@ -48,7 +48,7 @@ json::object shards_of(const Journal& journal) {
 
 json::object checkpoint(const Journal& journal) {
   const auto* on_disk = dynamic_cast<const RocksDbJournal*>(&journal);
-  if (!on_disk) throw Failure("this journal is not on a disk");
+  if (!on_disk) throw Failure("cannot create a checkpoint: this journal is not stored on disk");
   json::object committed;
   for (const auto& [shard, offset] : on_disk->checkpoint()) committed[shard.text()] = offset;
   return {{"committed", std::move(committed)}};
@@ -70,10 +70,10 @@ json::object snapshots_of(const Journal& journal, const json::object& request) {
   return {{"rows", std::move(out)}};
 }
 
-// Folds that readers keep here for each other (kept_fold.hpp); no other row of the cache is theirs.
+// Folds that readers keep here for each other (cached_fold.hpp); no other row of the cache is theirs.
 std::string fold_key_in(const json::object& request) {
   std::string key = text_at(request, "key");
-  if (!key.starts_with(kept_fold::key_begin)) throw BadRequest("'" + key + "' is no reader's to keep");
+  if (!key.starts_with(kept_fold::key_begin)) throw BadRequest("'" + key + "' is not a cache key that readers may use");
   return key;
 }
 json::object kept_row(const Journal& journal, const json::object& request) {
@@ -83,7 +83,7 @@ json::object kept_row(const Journal& journal, const json::object& request) {
 }
 json::object keep_row(const Journal& journal, const json::object& request) {
   const auto value = from_hex(text_at(request, "value"));
-  if (!value) throw BadRequest("a value is hexadecimal text");
+  if (!value) throw BadRequest("value must be hexadecimal text");
   const CacheRow row{fold_key_in(request), std::string(wire::text_of(*value))};
   journal.cache().write({&row, 1}, {});
   return {};
@@ -112,7 +112,7 @@ class KeptHistory {
       try {
         history_.keep_up();
       } catch (const std::exception& error) {
-        spdlog::warn("no index of entities: {}", error.what());   // who asks will wait for it
+        spdlog::warn("cannot update the entity index: {}", error.what());   // who asks will wait for it
       }
     }
   }

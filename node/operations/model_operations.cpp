@@ -14,7 +14,7 @@ namespace {
 namespace json = boost::json;
 
 StrategyRunner& strategies_of(AccountNode& node) {
-  if (!node.strategies()) throw NotFound("the node's profile names no strategies that a model could advise");
+  if (!node.strategies()) throw NotFound("the node's profile lists no strategies, so there is nothing for a model to advise");
   return *node.strategies();
 }
 
@@ -27,19 +27,19 @@ ModelMode mode_at(const json::object& request) {
   if (text == "live") return ModelMode::live;
   if (text == "shadow") return ModelMode::shadow;
   if (text == "off") return ModelMode::off;
-  throw BadRequest("to must be off, shadow or live");
+  throw BadRequest("'to' must be off, shadow or live");
 }
 
 ModelRequest wish_of(const json::object& request) {
   ModelRequest wish;
   wish.model = text_at(request, "model");
-  if (wish.model.empty()) throw BadRequest("a model needs a name");
+  if (wish.model.empty()) throw BadRequest("the model name must not be empty");
   static_cast<void>(Symbol(wish.model));  // of the characters that names have
   wish.key = IdempotencyKey(text_at(request, "key"));
   wish.by = OperatorId(text_at(request, "by"));
-  if (wish.by.empty()) throw BadRequest("by must say who decides");
+  if (wish.by.empty()) throw BadRequest("'by' must name the operator who makes this change");
   if (request.contains("reason")) wish.reason = text_at(request, "reason");
-  if (wish.reason.size() > 1'000) throw BadRequest("TEXT_TOO_LONG: reason has more than 1000 bytes");
+  if (wish.reason.size() > 1'000) throw BadRequest("TEXT_TOO_LONG: reason is longer than 1000 bytes");
   return wish;
 }
 
@@ -52,7 +52,7 @@ void add_model_operations(ControlServer::Operations& operations, AccountNode& no
     ModelRequest wish = wish_of(request);
     wish.hash = text_at(request, "hash");
     wish.mode = mode_at(request);
-    if (wish.mode == ModelMode::off) throw BadRequest("a model is adopted to be looked at, or live");
+    if (wish.mode == ModelMode::off) throw BadRequest("a model must be adopted in shadow or live mode");
     strategies_of(node).change_model(Change::adopt, wish);
     return models(node);
   };

@@ -83,7 +83,7 @@ json::object tree(AccountNode& node, const json::object& request) {
 }
 
 StrategyRunner& strategies_of(AccountNode& node) {
-  if (!node.strategies()) throw NotFound("the node's profile names no strategies");
+  if (!node.strategies()) throw NotFound("the node's profile lists no strategies");
   return *node.strategies();
 }
 
@@ -119,9 +119,9 @@ json::object strategy_source(AccountNode& node, const json::object& request) {
   const std::string name = text_at(request, "strategy");
   const std::vector<StrategyStatus> all = strategies_of(node).status();
   const auto status = std::ranges::find(all, name, [](const StrategyStatus& one) { return one.strategy.text(); });
-  if (status == all.end()) throw NotFound("no strategy '" + name + "' runs here");
+  if (status == all.end()) throw NotFound("strategy '" + name + "' is not running on this node. See tally strategy list");
   const std::optional<std::string> text = read_if_there(status->file);
-  if (!text) throw NotFound(status->file + " cannot be read any more; what was read of it goes on");
+  if (!text) throw NotFound(status->file + " can no longer be read. The version already loaded keeps running");
   json::object lines;
   for (const auto& [role, rules] : rule_lines(*text)) {
     json::object of_role;
@@ -141,13 +141,13 @@ json::object switch_strategy(AccountNode& node, const json::object& request) {
   if (strategies_of(node).switch_strategy(strategy, running, IdempotencyKey(text_at(request, "key")),
                                           OperatorId(text_at(request, "by"))))
     return {};
-  throw NotFound("no strategy '" + std::string(strategy.text()) + "' runs here");
+  throw NotFound("strategy '" + std::string(strategy.text()) + "' is not running on this node. See tally strategy list");
 }
 
 // The interlock: nothing is broken on purpose, and no drill is held, where it is not certain that the venue is a simulated one.
 void refuse_real_venue(const AccountNode& node) {
   if (!node.venue_is_simulated())
-    throw Denied("NOT_SIMULATED: the venue has not said that it is a simulated one: no drill, and no fault on purpose");
+    throw Denied("NOT_SIMULATED: drills and injected faults need a venue that identifies itself as simulated");
 }
 
 json::object fail(AccountNode& node, const json::object& request) {
@@ -164,7 +164,7 @@ json::object drill(AccountNode& node, const json::object& request) {
       {{"begun", "DRILL_BEGUN"}, {"fault", "DRILL_FAULT"}, {"healed", "DRILL_HEALED"}, {"verdict", "DRILL_VERDICT"}}};
   const std::string what = text_at(request, "what");
   const auto rule = std::find_if(rules.begin(), rules.end(), [&](const auto& row) { return row.first == what; });
-  if (rule == rules.end()) throw BadRequest("what must be begun, fault, healed or verdict");
+  if (rule == rules.end()) throw BadRequest("'what' must be begun, fault, healed or verdict");
   const Outcome outcome = node.record(rule->second, Severity::info, text_at(request, "drill"), text_at(request, "text"));
   throw_if_not_recorded(outcome);
   return {{"offset", outcome.offset}};
@@ -184,12 +184,12 @@ json::object note(AccountNode& node, const json::object& request) {
 json::object show(AccountNode& node, const json::object& request) {
   const json::value* listed = request.if_contains("bars");
   if (!listed || !listed->is_array()) throw BadRequest("bars must be an array");
-  if (node.venue_is_remote()) throw BadRequest("the venue is a process of its own: show it the bars (tally venue bars)");
+  if (node.venue_is_remote()) throw BadRequest("the venue runs as a separate process. Send it the bars with tally venue bars");
   std::vector<BarObserved> bars;
   for (const json::value& value : listed->get_array()) {
     const Message message = message_from_json(value);
     const auto* bar = std::get_if<BarObserved>(&message);
-    if (!bar) throw BadRequest("bars holds what is no BarObserved");
+    if (!bar) throw BadRequest("bars must contain only BarObserved messages");
     bars.push_back(*bar);
   }
   std::mutex mutex;

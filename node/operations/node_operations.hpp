@@ -12,7 +12,7 @@
 //
 // Each may name the `account` it is about: another one than this node's is refused.
 //
-// tallyd adds `feeds`: the feeds that it follows (app/feeds/feed_view.hpp).
+// tallyd adds `feeds`: the feeds that it follows (node/feeds/feed_view.hpp).
 #pragma once
 
 #include "node/account/account_node.hpp"

@@ -1,6 +1,6 @@
-// Folds of a shard's committed entries that go on from where the last one stood, so that an answer of constant size does not read
-// all that ever happened. What is kept lies in the journal's cache, and is believed only where it is whole, of the same fold and
-// layout, and of this very log; else all is folded, with the same result.
+// Incremental folds over a shard's committed entries, so that a query with a fixed-size result need not read the whole journal.
+// The state is stored in the journal's cache. It is used only if it is intact and matches the fold, the state's layout and this
+// journal. Otherwise the fold starts from the first entry, with the same result.
 #pragma once
 
 #include <typeinfo>
@@ -11,20 +11,20 @@
 namespace tally {
 namespace kept_fold {
 
-// What a row of the cache says beside the state.
+// A cached state and its position in the journal.
 struct Row {
-  Offset offset = 0;  // of the last entry that is in it
+  Offset offset = 0;  // of the last entry folded into the state
   Bytes state;
 };
 
-// `what`: which fold, and its version, such as "books/1"; another one where it would answer otherwise.
+// `what` is the fold's name and version, such as "books/1". Raise the version whenever the fold's result changes.
 std::optional<Row> find(const Journal& journal, Symbol shard, const std::string& what);
 void keep(const Journal& journal, Symbol shard, const std::string& what, const Row& row);
 
 constexpr std::string_view key_begin = "fold/";  // of its rows in the cache
-constexpr Offset worth_keeping = 1'024;          // entries that it spares the next one
+constexpr Offset worth_keeping = 1'024;          // minimum number of new entries before the state is cached again
 
-// How a state is laid out, so that bytes of an older program are never taken for today's.
+// Appends a description of T's layout, so that a state cached by another version is never misread.
 template <class T>
 void add_layout(std::string& out) {
   if constexpr (shape::AnyPair<T>) {
@@ -53,8 +53,8 @@ void add_layout(std::string& out) {
 
 }  // namespace kept_fold
 
-// Brings a fold to the last committed entry: `begin(State)` takes what was kept, `fold(entry)` each entry since, and `now()` says
-// what is to be kept. `State` is described.
+// Advances a fold to the last committed entry. `begin(State)` receives the cached state, `fold(entry)` receives each later entry,
+// and `now()` returns the state to cache. `State` must be described with Boost.Describe.
 template <class State, class Begin, class Fold, class Now>
 void fold_on(const Journal& journal, Symbol shard, std::string what, Begin begin, Fold fold, Now now) {
   kept_fold::add_layout<State>(what += '/');
@@ -71,7 +71,7 @@ void fold_on(const Journal& journal, Symbol shard, std::string what, Begin begin
   if (end - before >= kept_fold::worth_keeping) kept_fold::keep(journal, shard, what, {end, store_state<State>(now())});
 }
 
-// The same of a state that folds itself: `fold(state, entry)`.
+// Like fold_on, for a state that `fold(state, entry)` updates in place.
 template <class State, class Fold>
 State folded(const Journal& journal, Symbol shard, const std::string& what, Fold fold) {
   State state{};

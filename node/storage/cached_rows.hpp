@@ -1,9 +1,9 @@
-// The rows that a fold of a shard's log told, of an answer that grows with it: they lie in a file of the journal's cache, in
-// pieces, and behind them is said where the fold stood. The next reader takes them from there, and folds what came since.
+// Cache of the rows that a fold over a shard produced, for results that grow with the journal. The rows are stored in chunks in a
+// file of the journal's cache, followed by the fold's position and state. The next reader folds only the newer entries.
 //
-// Believed only where it is whole, of the same fold and layout, and of this very log; else all is folded, with the same result.
-// Rows that are there are never changed: one at a time writes more behind them, and whoever reads meanwhile finds those he was
-// told of.
+// The file is used only if it is intact and matches the fold, the layout and this journal. Otherwise the fold starts from the
+// first entry, with the same result. Rows are append-only and there is one writer at a time, so concurrent readers see a valid
+// prefix.
 #pragma once
 
 #include <filesystem>
@@ -16,19 +16,19 @@ namespace tally {
 
 class CachedRows {
  public:
-  // `what`: which fold, and its version, such as "orders/1". A file that is not there is one without rows.
+  // `what` is the fold's name and version, such as "orders/1". A missing file counts as empty.
   CachedRows(const std::filesystem::path& journal_directory, Symbol shard, const std::string& what);
   CachedRows(const CachedRows&) = delete;
   CachedRows& operator=(const CachedRows&) = delete;
   ~CachedRows();
 
-  // Where the rows end that may be believed: the last entry that is in them, and the fold's state there.
+  // The end of the valid rows: the last entry that they cover, and the fold's state at that entry.
   std::optional<kept_fold::Row> end(const Journal& journal);
-  // Each piece up to there; false at the first that is damaged. Throws what `visit` throws.
+  // Visits each chunk up to end(). Returns false at the first corrupt chunk. Propagates exceptions from `visit`.
   bool read(const std::function<void(std::span<const std::byte>)>& visit) const;
 
-  // To write more: behind the rows that end() found, or instead of all. False where another one writes, or this user may not.
-  // What is begun and not finished is gone.
+  // Start a write that appends after end(), or that replaces all rows. They return false if another writer is active or the user
+  // lacks permission. A write that is not finished is discarded.
   bool begin_behind();
   bool begin_anew();
   void add(std::span<const std::byte> piece);
@@ -50,8 +50,8 @@ class CachedRows {
 };
 using KeptRows = CachedRows;  // released name
 
-// Tells all rows of a history, in order: `fold` has know(State), known() and fold(entry, std::vector<Row>&), which adds what an
-// entry brings; `visit(Row&&)` gets each. Answers the last entry that is in them.
+// Passes every row of a history to `visit(Row&&)`, in order, and returns the last entry covered. `fold` provides know(State),
+// known() and fold(entry, std::vector<Row>&), which appends the entry's rows.
 template <class State, class Row, class Fold, class Visit>
 Offset tell_history(const Journal& journal, const std::filesystem::path& journal_directory, Symbol shard, std::string what,
                     Fold& fold, Visit visit) {

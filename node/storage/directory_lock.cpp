@@ -29,13 +29,14 @@ struct flock whole_file(short type) {
 
 }  // namespace
 
-DirectoryLock::DirectoryLock(const DataDirectory& data) : file_(::open(file_of(data).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600)) {
+DirectoryLock::DirectoryLock(const DataDirectory& data)
+    : file_(::open(file_of(data).c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600)) {
   if (file_ < 0) throw std::system_error(errno, std::generic_category(), file_of(data).string());
   struct flock lock = whole_file(F_WRLCK);
   for (const auto until = std::chrono::steady_clock::now() + patience; ::fcntl(file_, F_OFD_SETLK, &lock) != 0;) {
     if (std::chrono::steady_clock::now() > until) {
       ::close(file_);
-      throw Unreachable("a node is starting on " + data.path.string() + " already");
+      throw Unreachable("another node is already starting on " + data.path.string());
     }
     std::this_thread::sleep_for(50ms);
   }

@@ -1,15 +1,15 @@
-// Whose turn it is on a data directory. A command that finds no node there is the node for a moment; a node that starts goes
-// before such commands, or they would keep it out for as long as one comes after the other.
+// Start-up lock on a data directory. A command that finds no running node opens the directory itself for a moment. A starting
+// node takes priority over such commands, because a steady stream of them would otherwise lock it out.
 #pragma once
 
 #include "node/config/data_directory.hpp"
 
 namespace tally {
 
-// A node that starts has one until it answers on its socket. Its end, also by kill -9, gives the turn back.
+// Held by a starting node until it responds on its socket. It is released when the process ends, even by kill -9.
 class DirectoryLock {
  public:
-  // The directory must be there. Throws Failure (busy) where another node has been starting for long.
+  // The directory must exist. Throws Unreachable if another starting node holds the lock for too long.
   explicit DirectoryLock(const DataDirectory& data);
   ~DirectoryLock();
   DirectoryLock(const DirectoryLock&) = delete;

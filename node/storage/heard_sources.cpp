@@ -39,8 +39,8 @@ std::string HeardSources::doubt(SignalSourceId source) const {
     }
     known += (listed++ == 0 ? "" : ", ") + std::string(other.text());
   }
-  return "no signal of '" + std::string(source.text()) + "' was ever heard here" +
-         (known.empty() ? "; nor of any other source" : "; there were signals of " + known);
+  return "no signal has been received from source '" + std::string(source.text()) + "' yet" +
+         (known.empty() ? ", or from any other source" : ". Known sources: " + known);
 }
 
 }  // namespace tally

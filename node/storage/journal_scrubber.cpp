@@ -54,11 +54,9 @@ JournalScrubber::~JournalScrubber() = default;
 
 std::vector<MetricFamilyOf> JournalScrubber::metrics() const {
   using Kind = MetricFamilyOf::Kind;
-  std::vector<MetricFamilyOf> all{{"tally_log_checked_entries",
-                                   "Stored entries that were read again and found whole, of the pass under way",
-                                   Kind::gauge,
-                                   {}},
-                                  {"tally_log_damaged", "1 where stored entries are not what was written", Kind::gauge, {}}};
+  std::vector<MetricFamilyOf> all{
+      {"tally_log_checked_entries", "Journal entries verified in the current scrub pass", Kind::gauge, {}},
+      {"tally_log_damaged", "1 if the scrubber found corrupt journal entries", Kind::gauge, {}}};
   std::lock_guard lock(mutex_);
   for (const auto& [shard, seen] : seen_) {
     const std::vector<std::pair<std::string, std::string>> labels{{"shard", std::string(shard.text())}};
@@ -74,7 +72,7 @@ void JournalScrubber::run(const std::stop_token& stop) {
     try {
       pass(stop);
     } catch (const std::exception& error) {
-      spdlog::warn("the log is not checked: {}", error.what());
+      spdlog::warn("the journal scrub failed: {}", error.what());
     }
   }
 }
@@ -119,7 +117,7 @@ void JournalScrubber::found(const JournalDamaged& damage) {
     std::lock_guard lock(mutex_);
     if (std::exchange(seen_[damage.shard].damaged_at, damage.offset) == damage.offset) return;
   }
-  spdlog::error("{}; see tally journal verify, and docs/operations.md", damage.what());
+  spdlog::error("{}. Run tally journal verify and see docs/operations.md#recovery", damage.what());
   if (told_) told_(damage);
 }
 

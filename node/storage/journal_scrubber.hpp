@@ -1,9 +1,9 @@
-// A running node reads its logs again, from the first entry to the last, with a small part of one core and of the disk: what an
-// opening once found whole may rot afterwards, and nobody reads old entries. What `tally journal verify` asks of each entry it
-// asks, too; the hash chain is verify's alone.
+// Background scrubber that rereads a running node's journal from first entry to last, using a small share of one core and of the
+// disk. Old entries are rarely read, so corruption could otherwise go unnoticed. It runs the per-entry checks of
+// `tally journal verify`, but does not check the hash chain.
 //
-// Damage is told once, by a line of the log and by whoever wants to hear of it, and stays in the metrics until a later pass finds
-// none. How far it got survives a restart.
+// Corruption is reported once, in the log and through the callback, and stays in the metrics until a later pass finds none.
+// Progress survives a restart.
 #pragma once
 
 #include <condition_variable>
@@ -23,14 +23,15 @@ class JournalScrubber {
  public:
   struct Pace {
     Offset piece = 1'024;                                       // entries between two pauses
-    int rest = 20;                                              // a pause is so many times as long as the reading before it
-    std::chrono::milliseconds before_first{60'000};             // it is no part of a start
+    int rest = 20;                                              // length of a pause, as a multiple of the preceding read time
+    std::chrono::milliseconds before_first{60'000};             // keeps the first pass out of start-up
     std::chrono::milliseconds between{std::chrono::hours(24)};  // from one pass to the next
   };
-  using DamageCallback = std::function<void(const JournalDamaged&)>;  // from its own thread
-  using Told = DamageCallback;  // released name
+  using DamageCallback = std::function<void(const JournalDamaged&)>;  // called on the scrubber's thread
+  using Told = DamageCallback;                                        // released name
 
-  JournalScrubber(std::shared_ptr<const Journal> journal, DamageCallback told) : JournalScrubber(std::move(journal), std::move(told), Pace{}) {}
+  JournalScrubber(std::shared_ptr<const Journal> journal, DamageCallback told)
+      : JournalScrubber(std::move(journal), std::move(told), Pace{}) {}
   JournalScrubber(std::shared_ptr<const Journal> journal, DamageCallback told, Pace pace);
   ~JournalScrubber();
 

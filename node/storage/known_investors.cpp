@@ -28,7 +28,7 @@ std::string KnownInvestors::doubt(InvestorId investor) const {
   names.reserve(investors_.size());
   for (const InvestorId known : investors_) names.push_back(known.text());
   const std::string near = nearest_name(investor.text(), names);
-  return near.empty() ? "" : "'" + std::string(investor.text()) + "' is new here; '" + near + "' was there before";
+  return near.empty() ? "" : "'" + std::string(investor.text()) + "' is a new investor. Did you mean '" + near + "'?";
 }
 
 }  // namespace tally

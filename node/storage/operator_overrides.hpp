@@ -1,5 +1,5 @@
-// Limits and budgets that a person set (`tally risk set`, `risk budget`) stay as they are where a changed profile says of them
-// what it said before.
+// Operator overrides of limits and budgets (`tally risk set`, `tally risk budget`). An override survives a profile change unless
+// the profile changes that same setting.
 #pragma once
 
 #include <optional>
@@ -9,12 +9,12 @@
 
 namespace tally {
 
-// What is to be said after `now`, the profile's word, in the same entry, where its last word was `before`; nothing where nobody
-// set anything else.
+// The change that restores the overrides, to be recorded after `now` in the same entry. `before` and `now` are the profile's
+// previous and current settings. Returns nothing if no override applies.
 std::optional<ChangeLimits> limits_to_keep(const RiskState& state, const ChangeLimits& before, const ChangeLimits& now);
 std::optional<ChangeBudgets> budgets_to_keep(const RiskState& state, const ChangeBudgets& before, const ChangeBudgets& now);
 
-// "leverageMax 5 -> 7, drawdownMax 0.5 -> none": what becomes of the limits in force.
+// Describes how `now` changes the limits in force: "leverageMax 5 -> 7, drawdownMax 0.5 -> none".
 std::string changed_limits(const RiskState& state, const ChangeLimits& now);
 
 }  // namespace tally

@@ -17,7 +17,7 @@ constexpr std::uint64_t untabled_bytes_max = std::uint64_t{8} << 20;
 template <class Open>
 auto told(const DataDirectory& data, Open open) {
   const auto damaged = [](const JournalError& damage) {
-    return Damaged(std::string(damage.what()) + "; see tally journal verify");
+    return Damaged(std::string(damage.what()) + ". Run tally journal verify");
   };
   try {
     return open();
@@ -26,7 +26,7 @@ auto told(const DataDirectory& data, Open open) {
   } catch (const JournalCorrupt& damage) {
     throw damaged(damage);
   } catch (const JournalLocked&) {
-    throw Unreachable(data.path.string() + " is held by another process that does not answer on its socket");
+    throw Unreachable(data.path.string() + " is locked by another process that does not respond on its control socket");
   }
 }
 

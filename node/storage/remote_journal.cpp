@@ -24,7 +24,7 @@ RemoteJournal::RemoteJournal(std::filesystem::path socket, ControlClient client)
 json::object RemoteJournal::ask(const json::object& request, std::optional<std::string> account) const {
   std::lock_guard lock(mutex_);
   if (!client_) client_ = ControlClient::connect(socket_, patience_seconds_);
-  if (!client_) throw Unreachable("no node runs on " + socket_.parent_path().string());
+  if (!client_) throw Unreachable("no node is running on " + socket_.parent_path().string());
   client_->about(std::move(account));
   try {
     return client_->ask(request);
@@ -44,7 +44,7 @@ void RemoteJournal::look() {
 }
 
 void RemoteJournal::append(Symbol, Offset, std::span<const EntryPtr>, Commit) {
-  throw JournalError("the journal of a running node is only read from here");
+  throw JournalError("the journal of a running node is read-only for other processes");
 }
 
 Offset RemoteJournal::end(Symbol shard) const {
@@ -61,7 +61,7 @@ std::vector<EntryPtr> RemoteJournal::read(Symbol shard, Offset from, std::size_t
       ask({{"op", "entries"}, {"shard", shard.text()}, {"from", from}, {"count", std::min<Offset>(count, last - from + 1)}});
   for (const json::value& row : answer.at("entries").as_array()) {
     const auto bytes = from_hex(std::string_view(row.as_string()));
-    if (!bytes) throw JournalError("the node answered an entry that is no hexadecimal text");
+    if (!bytes) throw JournalError("the node returned a journal entry that is not valid hexadecimal text");
     entries.push_back(std::make_shared<const Entry>(read_entry(*bytes)));
   }
   return entries;

@@ -43,7 +43,7 @@ class RemoteJournal final : public Journal {
   Cache& cache() const override { return cache_; }
 
  private:
-  // Folds (kept_fold.hpp) lie with the node, so that readers find each other's; all else is this process's.
+  // Folds (cached_fold.hpp) lie with the node, so that readers find each other's; all else is this process's.
   class SharedFolds final : public Cache {
    public:
     explicit SharedFolds(const RemoteJournal& journal) : journal_(journal) {}

@@ -51,7 +51,7 @@ std::optional<Message> what_stays(const Journal& journal, Symbol account, const 
     const RiskState before = state();
     auto keep = limits_to_keep(before, *point.limits, *limits);
     if (const std::string changed = changed_limits(before, keep ? *keep : *limits); !changed.empty())
-      spdlog::warn("{}: the profile is not the one of the last start: limits {}", account.text(), changed);
+      spdlog::warn("{}: the profile has changed since the last start. Changed limits: {}", account.text(), changed);
     if (keep) return std::move(*keep);
   }
   if (const auto* budgets = std::get_if<ChangeBudgets>(&wanted); budgets && point.budgets)
@@ -81,11 +81,11 @@ void configure_shard(Node& node, const Journal& journal, Symbol shard, const Sta
     const Outcome outcome = answer->get_future().get();
     if (!outcome.accepted) throw Refused("the configuration was refused: " + outcome.refusal);
     if (const auto denied = denial_in(outcome.cascade, key); denied && !key.empty())
-      throw ProfileError("the account denies the profile's " + std::string(what) + " (" + std::string(denied->rule.text()) +
+      throw ProfileError("the account denied the profile's " + std::string(what) + " (" + std::string(denied->rule.text()) +
                          "): " + denied->reason);
     for (const Waiting& waiting : outcome.waits)
-      spdlog::warn("the profile's {} waits: {} has stopped, and goes by what was before until it is resumed", what,
-                   text_of(waiting.entity));
+      spdlog::warn("the profile's {} cannot be applied yet: {} is stopped and keeps its previous settings until it is resumed",
+                   what, text_of(waiting.entity));
   }
 }
 

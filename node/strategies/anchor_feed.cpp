@@ -27,22 +27,23 @@ void AnchorFeed::add_file(std::uint32_t role, const std::string& file, BarStamp 
   const auto rows = std::make_shared<BarRows>(file, stamp.side, stamp.words);
   if (rows->usual_length_ns().value_or(0) > anchor_ns_)
     throw TextFileError(
-        file + ": its bars are longer than the strategy's anchor: " + std::to_string(*rows->usual_length_ns() / ns_per_s) + " s");
+        file + ": the bars are longer than the strategy's anchor timeframe: " +
+        std::to_string(*rows->usual_length_ns() / ns_per_s) + " s");
   const std::int64_t shift = stamp.at_end ? 0 : anchor_ns_;
   add(role, [left_out = left_out_, rows, shift, length = anchor_ns_, row = BarRow(),
              contract = std::optional<std::string>()](AnchorBar& bar) mutable {
     do {
       if (!rows->next(row)) return false;
       if (contract.value_or(row.contract) != row.contract)
-        throw TextFileError(rows->where() + ": " + row.contract + " after " + *contract +
-                            "; a role is one series, of one contract");
+        throw TextFileError(rows->where() + ": " + row.contract + " follows " + *contract +
+                            ", but the bars of a role must all belong to one contract");
       contract = row.contract;
       if (!row.priced) ++*left_out;
     } while (!row.priced);
     const std::int64_t before = bar.closed_at;
     bar.closed_at = row.at.ns + shift;
     if (before < bar.closed_at && bar.closed_at - before < length)
-      throw TextFileError(rows->where() + ": bars are closer together than the strategy's anchor is long");
+      throw TextFileError(rows->where() + ": the interval between bars is shorter than the strategy's anchor timeframe");
     bar.bar = {double_of(row.prices[0].text()), double_of(row.prices[1].text()), double_of(row.prices[2].text()),
                double_of(row.prices[3].text()), double_of(row.volume.text())};
     return true;

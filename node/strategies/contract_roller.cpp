@@ -23,7 +23,7 @@ strategy::Subscriber subscriber_of(SubscriptionId subscription, const Subscripti
 }
 
 void ContractRoller::add(SignalSourceId strategy, const ContractBinding& binding,
-                       std::shared_ptr<const instruments::ContractRule> rule) {
+                         std::shared_ptr<const instruments::ContractRule> rule) {
   roles_.push_back({strategy, binding, std::move(rule), {}, {}, written_at(binding.files.chain)});
   roles_.back().state.underlying = binding.underlying;
 }
@@ -92,7 +92,7 @@ bool ContractRoller::step(Role& role, Time now) {
     if (ports_.is_late && ports_.is_late(role.strategy, asked->at, now))
       record(
           role,
-          {InstrumentRejected{state.underlying, role.rule->text(), asked->at, RuleId("LATE"), "the opening comes too late", {}}},
+          {InstrumentRejected{state.underlying, role.rule->text(), asked->at, RuleId("LATE"), "the entry signal is too old", {}}},
           now);
     else
       choose(role, asked->at, now);

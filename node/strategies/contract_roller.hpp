@@ -1,7 +1,7 @@
-// Roles of strategies that trade contracts of an underlying, in an account that runs somewhere: what strategies say comes in, and
-// what is to be recorded goes out, one step at a time (strategy/engine/contract_role.hpp).
+// Contract selection and rolling for strategy roles that trade contracts of an underlying in a running account. It turns strategy
+// intents into facts to record, one step at a time (strategy/engine/contract_role.hpp).
 //
-// While something is held a role is looked at once a day: whether another contract is meant by then.
+// While a role has a position, it is checked once a day for a roll to another contract.
 #pragma once
 
 #include <filesystem>
@@ -22,12 +22,12 @@ strategy::Subscriber subscriber_of(SubscriptionId subscription, const Subscripti
 class ContractRoller {
  public:
   struct Ports {
-    // Records these together, in this order, as that strategy's. What it throws leaves the role as it was.
+    // Records the messages atomically and in order for the strategy. If it throws, the role is unchanged.
     std::function<void(SignalSourceId, std::vector<Message>, Time now)> record;
-    // All subscriptions to that strategy, as they are after everything that was recorded.
+    // All subscriptions to the strategy, as of the last recorded entry.
     std::function<std::vector<strategy::Subscriber>(SignalSourceId)> subscribers;
     std::function<bool(ProductId, Time now)> is_priced;
-    // Whether an opening that was wanted at that time is not to be made any more. None: there is always time.
+    // Whether an entry requested at `wanted` has expired. If unset, entries never expire.
     std::function<bool(SignalSourceId, Time wanted, Time now)> is_late{};
   };
 
@@ -35,28 +35,28 @@ class ContractRoller {
 
   void add(SignalSourceId strategy, const ContractBinding& binding, std::shared_ptr<const instruments::ContractRule> rule);
 
-  // ---- what is recorded
+  // ---- recorded facts
 
-  // Whether an intent is for this desk: of a role that trades contracts, about the underlying.
+  // Whether the intent concerns the underlying of a role that trades contracts.
   bool takes(const StrategyIntent& said) const;
-  // A fact that was recorded as that strategy's, in order; others change nothing.
+  // Applies a fact recorded for the strategy. Call in journal order. Unrelated facts are ignored.
   void fold(SignalSourceId strategy, const Message& fact);
   void forget();
 
-  // ---- at work
+  // ---- live operation
 
-  // Does what can be done now.
+  // Takes every step that is possible now.
   void go_on(Time now);
   // Whether a role waits for its subscribers to be flat, or for a price.
   bool waits() const;
-  // When the next role is to be looked at; nothing while nothing is held.
+  // Time of the next roll check, or nothing if no role has a position.
   std::optional<Time> next_look() const;
   void look(Time now);
 
-  // As which product the strategy reads a bar: that of a future that is meant as the underlying; nothing where it does not read
-  // it.
+  // The product under which the strategy sees a bar: the underlying, for a bar of the selected future. Returns nothing if the
+  // strategy does not read the bar.
   std::optional<ProductId> read_as(SignalSourceId strategy, const BarObserved& bar) const;
-  // Reads chains of futures again that were written since. Throws where one cannot be read; the rule is then as before.
+  // Reloads futures chains whose files changed. Throws if one cannot be read, and then keeps its previous rule.
   void reload();
 
  private:

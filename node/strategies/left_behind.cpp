@@ -13,9 +13,9 @@ std::vector<std::string> left_behind(const Journal& journal, Symbol account, std
   ShardReading(journal, account).for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
     if (state.position == Quantity{} || !were.contains(state.source)) return;
     const std::string strategy(state.source.text());
-    lines.push_back("strategy '" + strategy + "' is no longer in the profile, and " + std::string(key.text()) + " holds " +
+    lines.push_back("strategy '" + strategy + "' is no longer in the profile, but " + std::string(key.text()) + " still holds " +
                     state.position.text() + ' ' + std::string(state.product.text()) +
-                    ": it will never close that. Put it back, or close it: tally flatten --source " + strategy);
+                    ". No signal will close this position. Restore the strategy, or run tally flatten --source " + strategy);
   });
   return lines;
 }

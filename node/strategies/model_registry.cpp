@@ -80,7 +80,8 @@ void ModelRegistry::look_for_file(Named& named) const {
   const ModelHash& hash = named.line.back().hash;
   try {
     named.file = load_model(directory_, hash);
-    named.trouble = named.file ? "" : "there is no " + (directory_ / (std::string(hash.text()) + ".model")).string() + " here";
+    named.trouble =
+        named.file ? "" : "model file " + (directory_ / (std::string(hash.text()) + ".model")).string() + " was not found";
   } catch (const std::exception& error) {
     named.trouble = error.what();
   }
@@ -91,9 +92,9 @@ void ModelRegistry::look_for_files() {
     const bool was_here = named.file != nullptr;
     const std::string trouble = named.trouble;
     look_for_file(named);
-    if (!was_here && named.file && !trouble.empty()) spdlog::info("model {}: its file is here now", name);
+    if (!was_here && named.file && !trouble.empty()) spdlog::info("model {}: the model file is now available", name);
     if (!named.trouble.empty() && named.trouble != trouble)
-      spdlog::warn("model {}: no advice from this node: {}", name, named.trouble);
+      spdlog::warn("model {}: cannot give advice on this node: {}", name, named.trouble);
   }
 }
 
@@ -188,7 +189,7 @@ void ModelRegistry::step_back(Named& named, const BarObserved& bar) {
   switched.mode = ModelMode::shadow;
   switched.reason = *doubt + " (" + std::string(bar.product.text()) + ")";
   switched.after = bar.closed_at;
-  spdlog::warn("model {} is only looked at from here on: {}", switched.model, switched.reason);
+  spdlog::warn("model {} was switched to shadow mode: {}", switched.model, switched.reason);
   take_fact(switched);
   told_.emplace_back(std::move(switched));
 }
@@ -198,7 +199,7 @@ void ModelRegistry::step_back(Named& named, const BarObserved& bar) {
 const ModelRegistry::Named& ModelRegistry::named(const std::string& model) const {
   const auto found = named_.find(model);
   if (found != named_.end() && !found->second.line.empty()) return found->second;
-  throw NotFound("no model was adopted as '" + model + "'");
+  throw NotFound("no model has been adopted under the name '" + model + "'");
 }
 
 // It would step back at the next bar.
@@ -206,26 +207,29 @@ void ModelRegistry::refuse_doubtful(const Named& named, const ModelHash& hash) c
   if (named.line.back().hash != hash) return;
   for (const auto& [product, adviser] : named.advisers)
     if (const auto doubt = adviser.doubt())
-      throw Denied("DOUBTFUL: it would step back by itself at once: " + *doubt + " (" + std::string(product.text()) + ")");
+      throw Denied("DOUBTFUL: the model would immediately fall back to shadow mode: " + *doubt + " (" +
+                   std::string(product.text()) + ")");
 }
 
 ModelAdopted ModelRegistry::adoption(const ModelRequest& wish) const {
   const std::vector<ModelHash> meant = models_like(directory_, wish.hash);
-  if (meant.empty()) throw NotFound("no model in " + directory_.string() + "/ of this node begins with '" + wish.hash + "'");
+  if (meant.empty())
+    throw NotFound("no model in " + directory_.string() + "/ on this node has a hash that starts with '" + wish.hash + "'");
   if (meant.size() > 1)
-    throw BadRequest("'" + wish.hash + "' begins " + std::to_string(meant.size()) + " models: say more of the one that is meant");
+    throw BadRequest("hash prefix '" + wish.hash + "' matches " + std::to_string(meant.size()) +
+                     " models. Specify a longer prefix");
   advice::ModelPtr model;
   try {
     model = load_model(directory_, meant.front());
   } catch (const advice::ModelError& error) {
     throw Damaged(error.what());
   }
-  if (!model) throw NotFound("the model went away");
+  if (!model) throw NotFound("the model file was removed while it was being loaded");
   const advice::ModelFacts& facts = model->facts();
   if (facts.verdict != advice::Verdict::edge)
-    throw Denied("NO_EDGE: " + (facts.why.empty() ? "on bars that it had not seen it did no better than luck" : facts.why));
+    throw Denied("NO_EDGE: " + (facts.why.empty() ? "the model did no better than chance on out-of-sample bars" : facts.why));
   if (const auto& columns = model->features()->definition().columns; !columns.empty())
-    throw Denied("NEEDS_COLUMN: it reads '" + columns.front() + "', which a node is not told");
+    throw Denied("NEEDS_COLUMN: the model reads column '" + columns.front() + "', which is not available on a running node");
   if (const auto known = named_.find(wish.model);
       wish.mode == ModelMode::live && known != named_.end() && !known->second.line.empty())
     refuse_doubtful(known->second, model->hash());
@@ -236,19 +240,19 @@ ModelAdopted ModelRegistry::adoption(const ModelRequest& wish) const {
 ModelSwitched ModelRegistry::switching(const ModelRequest& wish) const {
   const Named& named = this->named(wish.model);
   if (wish.mode == ModelMode::live) refuse_doubtful(named, named.line.back().hash);
-  const std::string reason = wish.reason.empty() ? "switched by hand" : wish.reason;
+  const std::string reason = wish.reason.empty() ? "switched manually" : wish.reason;
   return {wish.key, wish.by, wish.model, wish.mode, reason, newest_};
 }
 
 ModelAdopted ModelRegistry::rollback(const ModelRequest& wish) const {
   const Named& named = this->named(wish.model);
-  if (named.line.size() < 2) throw Denied("NO_MODEL_BEFORE: '" + wish.model + "' has been no other model to go back to");
+  if (named.line.size() < 2) throw Denied("NO_MODEL_BEFORE: '" + wish.model + "' has no previous model to roll back to");
   ModelAdopted before = named.line[named.line.size() - 2];
   before.key = wish.key;
   before.by = wish.by;
   before.mode = named.mode;
   before.after = newest_;
-  before.reason = "back from " + std::string(strategy::short_name(named.line.back().hash).text()) +
+  before.reason = "rolled back from " + std::string(strategy::short_name(named.line.back().hash).text()) +
                   (wish.reason.empty() ? "" : ": " + wish.reason);
   return before;
 }

@@ -1,14 +1,13 @@
-// The models that advise the strategies of an account: which one a name means, what it says of each bar, and what of it is to be
-// recorded.
+// Registry of the models that advise an account's strategies. It maps names to model files, evaluates the models on each bar, and
+// produces the advice to record.
 //
 //   ModelAdopted, ModelSwitched --> ModelRegistry --AdviceGiven, where the value changes--> the account's log
 //   bars ------------------------------^    '--AdviceBook--> the dampers of strategies (strategy/engine/damping.hpp)
 //
-// Laws
-//  - What is recorded of a bar holds, whoever reads it: a model is asked only about bars that are later than all that is
-//    recorded. Without its file what was said last holds until every bar that was there is judged; from then on there is no
-//    advice.
-//  - A model that does worse than none, or whose market has changed, is recorded as only looked at, by nobody's name.
+// Invariants
+//  - Recorded advice is authoritative. A model is evaluated only on bars later than everything recorded. If its file is missing,
+//    its last advice applies until the backlog of bars is evaluated, and after that there is no advice.
+//  - A model that does worse than no model, or whose inputs have drifted, is switched to shadow mode with no operator named.
 #pragma once
 
 #include <algorithm>
@@ -26,10 +25,10 @@
 
 namespace tally {
 
-// What a person wants of a model.
+// An operator's request to adopt, switch or roll back a model.
 struct ModelRequest {
   std::string model;
-  std::string hash;  // its beginning, of the file that is meant
+  std::string hash;  // prefix of the model file's hash
   ModelMode mode = ModelMode::shadow;
   IdempotencyKey key;
   OperatorId by;
@@ -37,30 +36,30 @@ struct ModelRequest {
 };
 using ModelWish = ModelRequest;  // released name
 
-// How a model is at work on a product.
+// A model's state for one product.
 struct ModelAtWork {
   ProductId product;
-  std::optional<AdviceGiven> said;           // last
-  const advice::Adviser* adviser = nullptr;  // null: it is not asked here
+  std::optional<AdviceGiven> said;           // latest advice
+  const advice::Adviser* adviser = nullptr;  // null if the model is not evaluated on this node
 };
 
 struct ModelStatus {
-  ModelAdopted adopted;             // with today's mode
-  std::optional<ModelHash> before;  // what a rollback names
-  OperatorId switched_by;           // nobody: by itself, or never
-  std::string why_switched;         // empty: it was not since it was adopted
-  advice::ModelPtr file;            // null: it is not here
-  std::string trouble;              // why not
+  ModelAdopted adopted;             // with the current mode
+  std::optional<ModelHash> before;  // target of a rollback
+  OperatorId switched_by;           // empty if switched automatically or never
+  std::string why_switched;         // empty if not switched since adoption
+  advice::ModelPtr file;            // null if the file is not available on this node
+  std::string trouble;              // why it is not available
   std::vector<ModelAtWork> products;
 };
 using ModelStanding = ModelStatus;  // released name
 
 class ModelRegistry {
  public:
-  // The bars of a product that were taken already, in order.
+  // Visits the bars of a product that were already processed, in order.
   using Past = std::function<void(const std::function<void(const BarObserved&)>& visit)>;
-  struct State {                 // for a kept place
-    std::vector<Message> facts;  // which say what all that were recorded said
+  struct State {                 // for a checkpoint
+    std::vector<Message> facts;  // equivalent to all recorded facts
     std::vector<std::string> keys;
     struct AtWork {
       std::string model;
@@ -74,23 +73,23 @@ class ModelRegistry {
 
   const std::shared_ptr<strategy::AdviceBook>& book() const { return book_; }
 
-  // ---- from what was recorded to where it was
+  // ---- recovery from the journal
   void forget();
   void take_fact(const Message& fact);  // ModelAdopted, ModelSwitched, AdviceGiven, in their order
-  void known_until(Time closed_at);     // something else was recorded of that bar
+  void known_until(Time closed_at);     // another fact was recorded for that bar
   void restore(const State& kept);
   State state() const;
-  void look_for_files();  // those that were not there may have come
+  void look_for_files();  // retries model files that were missing
 
-  // ---- at work
-  void see(Time closed_at) { newest_ = std::max(newest_, closed_at); }  // each bar, whoever reads it
-  // A bar that the dampers of a strategy by `model` are to know of. `all_known`: every bar that was there is judged.
+  // ---- live operation
+  void see(Time closed_at) { newest_ = std::max(newest_, closed_at); }  // call for every bar
+  // Processes a bar for the dampers that use `model`. `all_known` means that the backlog of bars has been evaluated.
   void take(const std::string& model, const BarObserved& bar, const Past& past, bool all_known);
-  // To be recorded, in order; whoever did so takes them away.
+  // Facts to record, in order. Call forget_told() after recording them.
   const std::vector<Message>& told() const { return told_; }
   void forget_told() { told_.clear(); }
 
-  // ---- people: the fact to record, and then to take. They throw Denied, NotFound, BadRequest.
+  // ---- operator requests. Each returns a fact to record and then pass to take_fact(), or throws Denied, NotFound or BadRequest.
   ModelAdopted adoption(const ModelRequest& wish) const;
   ModelSwitched switching(const ModelRequest& wish) const;
   ModelAdopted rollback(const ModelRequest& wish) const;

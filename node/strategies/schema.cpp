@@ -46,46 +46,49 @@ json::object expression_of(std::string_view description) {
 std::string strategy_schema() {
   const json::object timeframe_text{{"type", "string"}, {"pattern", timeframe}};
   json::object rules = object_of(
-      {{"long", expression_of("condition: wants to be long")},
-       {"short", expression_of("condition: wants to be short")},
-       {"exit", expression_of("condition: leaves the position, unless long or short wants another")},
-       {"flat", expression_of("condition: leaves the position, whatever the others say")},
-       {"stop_loss_ratio", expression_of("number, above 0 and at most 1: distance of the stop as a share of the price")},
-       {"size_hint", expression_of("number, above 0: advice to whoever sizes")},
-       {"confidence", expression_of("number, 0 to 1")}});
+      {{"long", expression_of("Condition for a long position.")},
+       {"short", expression_of("Condition for a short position.")},
+       {"exit", expression_of("Condition for closing the position, unless long or short calls for another position.")},
+       {"flat", expression_of("Condition for closing the position. It overrides all other conditions.")},
+       {"stop_loss_ratio", expression_of("Stop distance as a fraction of the price, above 0 and at most 1. "
+                                         "It only sizes the position and places no stop order.")},
+       {"size_hint", expression_of("Sizing hint passed on with the signal, above 0.")},
+       {"confidence", expression_of("Confidence of the signal, from 0 to 1.")}});
   rules.emplace("anyOf",
                 json::array{json::object{{"required", json::array{"long"}}}, json::object{{"required", json::array{"short"}}}});
   json::object schema = object_of(
       {{"strategy",
-        {{"type", "string"}, {"pattern", "^[A-Za-z0-9._:/@-]{1,63}$"}, {"description", "name; the source of its signals"}}},
-       {"description", text_of("for people")},
+        {{"type", "string"},
+         {"pattern", "^[A-Za-z0-9._:/@-]{1,63}$"},
+         {"description", "Strategy name, also used as the source of its signals."}}},
+       {"description", text_of("Free-text description.")},
        {"universe",
         {{"type", "array"},
          {"items", {{"type", "string"}, {"pattern", word}}},
          {"minItems", 1},
          {"maxItems", strategy::roles_max},
          {"uniqueItems", true},
-         {"description", "roles; configuration says which product each of them is"}}},
+         {"description", "Roles that the strategy uses. The configuration binds each role to a product."}}},
        {"timeframes", object_of({{"anchor", timeframe_text},
                                  {"coarser", {{"type", "array"}, {"items", timeframe_text}, {"uniqueItems", true}}},
-                                 {"zone", text_of("IANA zone whose days 1d means; UTC without it")}},
+                                 {"zone", text_of("IANA time zone that defines the day for 1d bars. Default: UTC.")}},
                                 {"anchor"})},
-       {"parameters", named(object_of({{"default", number_of("its value unless another is chosen")},
-                                       {"min", number_of("least")},
-                                       {"max", number_of("greatest")}},
+       {"parameters", named(object_of({{"default", number_of("Value used unless it is overridden.")},
+                                       {"min", number_of("Minimum value.")},
+                                       {"max", number_of("Maximum value.")}},
                                       {"default", "min", "max"}),
-                            "numbers that expressions name with a dollar sign")},
-       {"indicators", named(text_of("call of an indicator, such as ema(close, $fast)@5m"), "named indicators")},
-       {"rules", named(std::move(rules), "by role")},
+                            "Numeric parameters. Expressions refer to them as $name.")},
+       {"indicators", named(text_of("Indicator call, such as ema(close, $fast)@5m."), "Named indicators.")},
+       {"rules", named(std::move(rules), "Rules for each role.")},
        {"rate_limit", object_of({{"openings", {{"type", "integer"}, {"minimum", 1}, {"maximum", 100'000}}},
                                  {"per", {{"type", "string"}, {"pattern", "^[1-9][0-9]*[smh]$"}}}},
                                 {"openings", "per"})},
        {"damper", object_of({{"model", {{"type", "string"}, {"pattern", "^[A-Za-z0-9._:/@-]{1,63}$"}}},
-                             {"least", number_of("an opening with less confidence is withheld; above 0, below 1")}},
+                             {"least", number_of("Minimum model confidence for an entry, above 0 and below 1.")}},
                             {"model", "least"})}},
       {"strategy", "universe", "timeframes", "rules"});
   schema.emplace("$schema", "https://json-schema.org/draft/2020-12/schema");
-  schema.emplace("title", "A strategy of Tallystick");
+  schema.emplace("title", "Tallystick strategy");
   return json::serialize(schema);
 }
 

@@ -22,7 +22,7 @@ std::string hex_of(const std::string& bytes) { return to_hex(std::as_bytes(std::
 
 std::vector<std::byte> bytes_at(const json::value& row, const char* key) {
   auto bytes = from_hex(std::string_view(row.at(key).as_string()));
-  if (!bytes) throw std::invalid_argument("no hexadecimal text");
+  if (!bytes) throw std::invalid_argument("invalid hexadecimal text");
   return *std::move(bytes);
 }
 
@@ -103,7 +103,7 @@ std::optional<StrategyCheckpoint> kept_checkpoint(const Journal& journal, Symbol
     if (checkpoint.facts > journal.end(account)) return std::nullopt;
     return checkpoint;
   } catch (const std::exception& error) {
-    spdlog::warn("strategies: the kept place in {} cannot be read: {}", tape.text(), error.what());
+    spdlog::warn("strategies: cannot read the checkpoint for {}: {}", tape.text(), error.what());
     return std::nullopt;
   }
 }

@@ -105,9 +105,9 @@ class Reader {
     if (!node.IsMap()) return wrong(node.Mark(), name + " must be a mapping of names to values");
     std::set<std::string> seen;
     for (const auto& pair : node) {
-      if (!pair.first.IsScalar()) wrong(pair.first.Mark(), name + " has a key that is no name");
+      if (!pair.first.IsScalar()) wrong(pair.first.Mark(), name + " has a key that is not a plain name");
       else if (const std::string key = pair.first.Scalar(); !seen.insert(key).second)
-        wrong(pair.first.Mark(), "'" + key + "' stands there twice");
+        wrong(pair.first.Mark(), "'" + key + "' is defined twice");
       else {
         places_.note(path.empty() ? key : path + '.' + key, pair.first);  // a scalar notes itself instead
         take(key, pair.second);
@@ -141,7 +141,7 @@ class Reader {
   std::string scalar(const YAML::Node& node, const std::string& path) {
     places_.note(path, node);
     if (node.IsScalar() && !node.Scalar().empty()) return node.Scalar();
-    wrong(node.Mark(), path + " must be a text or a number");
+    wrong(node.Mark(), path + " must be a string or a number");
     return {};
   }
   std::vector<std::string> list(const YAML::Node& node, const std::string& path) {
@@ -157,7 +157,7 @@ class Reader {
     try {
       definition_.strategy = SignalSourceId(text);
     } catch (const NameError& error) {
-      wrong(node.Mark(), "'" + text + "' is no name: " + error.what());
+      wrong(node.Mark(), "'" + text + "' is not a valid name: " + error.what());
     }
   }
 
@@ -179,7 +179,7 @@ class Reader {
     try {
       return ParameterValue::parse(text);
     } catch (const DecimalError& error) {
-      wrong(node.Mark(), path + ": '" + text + "' is no decimal number of at most nine decimals");
+      wrong(node.Mark(), path + ": '" + text + "' must be a number with at most nine decimal places");
       return {};
     }
   }
@@ -233,14 +233,14 @@ class Reader {
         damper_->least = Ratio::from_units(number(value, "damper.least").units());
         if (found_.size() > before) return;
         if (damper_->least <= Ratio{} || damper_->least >= Ratio::whole(1))
-          wrong(value.Mark(), "damper.least is a confidence above 0 and below 1, such as 0.45");
+          wrong(value.Mark(), "damper.least must be above 0 and below 1, such as 0.45");
         return;
       }
       damper_->model = scalar(value, "damper.model");
       try {
         static_cast<void>(Symbol(damper_->model));
       } catch (const NameError& error) {
-        wrong(value.Mark(), "'" + damper_->model + "' is no name: " + error.what());
+        wrong(value.Mark(), "'" + damper_->model + "' is not a valid name: " + error.what());
       }
     });
   }
@@ -260,7 +260,7 @@ class Reader {
       const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), definition_.rate_limit.openings);
       if (code != std::errc() || end != text.data() + text.size() || definition_.rate_limit.openings == 0 ||
           definition_.rate_limit.openings > 100'000)
-        wrong(value.Mark(), "'" + text + "' is no whole number from 1 to 100000");
+        wrong(value.Mark(), "'" + text + "' must be a whole number from 1 to 100000");
     });
   }
 
@@ -273,12 +273,12 @@ class Reader {
 YAML::Node parsed_yaml(const std::string& text, const std::string& file) {
   try {
     const YAML::Node root = YAML::Load(text);
-    if (!root.IsMap()) throw StrategyFileError(file, {{1, 1, "a strategy is a mapping of keys to values", {}}});
+    if (!root.IsMap()) throw StrategyFileError(file, {{1, 1, "a strategy must be a mapping of keys to values", {}}});
     return root;
   } catch (const YAML::ParserException& error) {
     throw StrategyFileError(file, {{static_cast<std::size_t>(error.mark.line) + 1,
                                     static_cast<std::size_t>(error.mark.column) + 1,
-                                    "no YAML: " + error.msg,
+                                    "invalid YAML: " + error.msg,
                                     {}}});
   }
 }

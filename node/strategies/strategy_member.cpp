@@ -29,7 +29,7 @@ StrategyMember::StrategyMember(const StrategySetting& setting, std::shared_ptr<c
   strategy_.heed(advice_);
   for (const std::string& role : watch_.program()->definition.roles)
     if (std::none_of(bind_.begin(), bind_.end(), [&](const StrategyBinding& bound) { return bound.role == role; }))
-      throw std::invalid_argument(file_ + ": role '" + role + "' is bound to nothing");
+      throw std::invalid_argument(file_ + ": role '" + role + "' is not bound to a product. Add it under bind");
 }
 
 // ---- from what was recorded to where it was
@@ -126,8 +126,8 @@ void StrategyMember::caught_up(bool as_filed, const Learn& learn, const Record& 
   recorded_.clear();
   if (!file_differs()) return;
   if (as_filed) next_ = watch_.program();
-  else mistakes_ = {file_ + ": says something else here than version " + std::to_string(running_->version) +
-                    ", which goes on; tally strategy reload adopts it"};
+  else mistakes_ = {file_ + ": differs from the running version " + std::to_string(running_->version) +
+                    ". Run tally strategy reload to load the file"};
   between_bars(learn, record);
 }
 
@@ -153,7 +153,7 @@ void StrategyMember::between_bars(const Learn& learn, const Record& record) {
     record(version);
     adopt(version, [&](const StrategyVersionAdopted&) { return bars; });
     mistakes_.clear();
-    spdlog::info("strategy {} is version {} now", name_.text(), version.version);
+    spdlog::info("strategy {} is now at version {}", name_.text(), version.version);
   }
   next_ = nullptr;
 }
@@ -205,10 +205,11 @@ void StrategyMember::poll(bool as_filed) {
   if (auto change = watch_.poll()) {
     mistakes_ = std::move(change->mistakes);
     if (change->program && change->program->definition.strategy != name_)
-      mistakes_ = {file_ + ": is strategy '" + std::string(change->program->definition.strategy.text()) + "' now, not '" +
-                   std::string(name_.text()) + "'"};
+      mistakes_ = {file_ + ": the strategy name changed to '" + std::string(change->program->definition.strategy.text()) +
+                   "' from '" + std::string(name_.text()) + "'"};
     if (mistakes_.empty()) next_ = change->program;
-    for (const std::string& mistake : mistakes_) spdlog::warn("strategy {} goes on as it was: {}", name_.text(), mistake);
+    for (const std::string& mistake : mistakes_)
+      spdlog::warn("strategy {} keeps running its previous version: {}", name_.text(), mistake);
   } else if (as_filed && running_ && file_differs() && watch_.program()->definition.strategy == name_) {
     next_ = watch_.program();
   }

@@ -52,8 +52,8 @@ StrategyRunner::StrategyRunner(const std::vector<StrategySetting>& settings, Por
   for (const StrategySetting& setting : settings) {
     auto member = std::make_unique<StrategyMember>(setting, models_.book());
     if (const StrategyMember* other = member_of(member->name()))
-      throw std::invalid_argument(setting.file + ": strategy '" + std::string(member->name().text()) + "' runs from " +
-                                  other->file() + " already");
+      throw std::invalid_argument(setting.file + ": strategy '" + std::string(member->name().text()) +
+                                  "' is already loaded from " + other->file());
     members_.push_back(std::move(member));
   }
   open_desk(settings);
@@ -91,7 +91,7 @@ StrategyMember* StrategyRunner::member_of(SignalSourceId strategy) {
 bool StrategyRunner::begin() {
   const auto end = ports_.bars->end();
   if (!end) {
-    say_trouble("the venue has not said so far what it recorded");
+    say_trouble("the venue has not yet reported the end of its journal");
     return false;
   }
   if (!settled_log_) settled_log_ = ports_.journal->end(ports_.account);
@@ -132,7 +132,7 @@ bool StrategyRunner::restore(const StrategyCheckpoint& kept) {
     }
     models_.restore(kept.models);
   } catch (const std::exception& error) {
-    spdlog::warn("strategies: the kept place in {} is of no use: {}", ports_.bars->shard().text(), error.what());
+    spdlog::warn("strategies: cannot restore the checkpoint for {}: {}", ports_.bars->shard().text(), error.what());
     return false;
   }
   take_facts(kept.facts);
@@ -142,8 +142,8 @@ bool StrategyRunner::restore(const StrategyCheckpoint& kept) {
     if (piece.entries.empty() ||
         !(piece.entries.front()->offset == kept.last->offset && piece.entries.front()->at == kept.last->at &&
           piece.entries.front()->recorded_at == kept.last->recorded_at))
-      throw TapeUnavailable("the venue's records are others than those that the strategies judged: at " +
-                            std::to_string(kept.last->offset) + " stands another one");
+      throw TapeUnavailable("the venue's journal differs from the one that the strategies evaluated: entry " +
+                            std::to_string(kept.last->offset) + " has changed");
   }
   check_tape();
   last_ = kept.last;
@@ -170,8 +170,8 @@ void StrategyRunner::check_tape() {
     const BarTape::Piece piece = last->tape->offset <= end ? ports_.bars->read(last->tape->offset) : BarTape::Piece{};
     if (piece.entries.empty() || piece.entries.front()->offset != last->tape->offset ||
         !holds_bar_of(*piece.entries.front(), *last))
-      throw TapeUnavailable("the venue has not the bar at " + std::to_string(last->tape->offset) + " that strategy '" +
-                            std::string(member->name().text()) + "' judged: its records are others");
+      throw TapeUnavailable("the venue's journal has changed: entry " + std::to_string(last->tape->offset) +
+                            " is not the bar that strategy '" + std::string(member->name().text()) + "' evaluated");
   }
 }
 
@@ -225,8 +225,8 @@ void StrategyRunner::start_over(const std::string& why) {
 
 void StrategyRunner::say_trouble(const std::string& why) {
   if (why == trouble_) return;
-  if (!why.empty()) spdlog::warn("strategies: no bar is judged now: {}", why);
-  else spdlog::info("strategies: bars are judged");
+  if (!why.empty()) spdlog::warn("strategies: bar evaluation is paused: {}", why);
+  else spdlog::info("strategies: evaluating bars");
   trouble_ = why;
 }
 
@@ -244,7 +244,7 @@ void StrategyRunner::run() {
       std::lock_guard lock(mutex_);
       if (begun_ && steady_ms() - polled_at_ms_ >= look_every_ms) poll_files(false);
     } catch (const std::exception& error) {   // a directory that went away: the strategies run on as they are
-      spdlog::warn("strategies: files were not looked at: {}", error.what());
+      spdlog::warn("strategies: cannot check the strategy files for changes: {}", error.what());
     }
     settle();
     std::lock_guard lock(mutex_);
@@ -383,17 +383,17 @@ bool StrategyRunner::record_one(const Said& said) {
   messages.insert(messages.end(), models_.told().begin(), models_.told().end());
   const Outcome outcome = recorded(std::move(messages), producer_of(intent.strategy));
   if (outcome.unknown) {
-    start_over("whether an intent was recorded is not known (" + outcome.refusal + ")");
+    start_over("an intent may or may not have been recorded (" + outcome.refusal + ")");
     return false;
   }
-  say_trouble(outcome.accepted ? "" : "the account refuses an intent: " + outcome.refusal);
+  say_trouble(outcome.accepted ? "" : "the account refused an intent: " + outcome.refusal);
   if (!outcome.accepted) return false;
   facts_ = outcome.offset;
   models_.forget_told();
   if (of_contract) desk_->fold(intent.strategy, intent);
   if (late) {
     ++said.member->late_openings;
-    spdlog::warn("strategy {}: an opening of {} is {} s late and is not sent", intent.strategy.text(), intent.product.text(),
+    spdlog::warn("strategy {}: skipped an entry in {} because it is {} s late", intent.strategy.text(), intent.product.text(),
                  age / ns_per_s);
   }
   return true;
@@ -404,10 +404,10 @@ bool StrategyRunner::record_advice() {
   if (models_.told().empty()) return true;
   const Outcome outcome = recorded(models_.told(), models_producer);
   if (outcome.unknown) {
-    start_over("whether advice was recorded is not known (" + outcome.refusal + ")");
+    start_over("model advice may or may not have been recorded (" + outcome.refusal + ")");
     return false;
   }
-  say_trouble(outcome.accepted ? "" : "the account refuses advice: " + outcome.refusal);
+  say_trouble(outcome.accepted ? "" : "the account refused model advice: " + outcome.refusal);
   if (!outcome.accepted) return false;
   facts_ = outcome.offset;
   models_.forget_told();
@@ -522,7 +522,7 @@ bool StrategyRunner::switch_strategy(SignalSourceId strategy, bool running, cons
   try {
     record(strategy, fact);
   } catch (const OutcomeUnknown&) {
-    start_over("whether a switch was recorded is not known");
+    start_over("a strategy switch may or may not have been recorded");
     throw;
   }
   if (begun_ && caught_up_) member->switched(fact);
@@ -532,13 +532,13 @@ bool StrategyRunner::switch_strategy(SignalSourceId strategy, bool running, cons
 
 void StrategyRunner::change_model(ModelChange change, const ModelRequest& wish) {
   std::lock_guard lock(mutex_);
-  if (!begun_ || !caught_up_) throw TryAgain("what is recorded of models is still being read: try again in a moment");
+  if (!begun_ || !caught_up_) throw TryAgain("the model history is still loading. Try again in a moment");
   if (models_.was_done(wish.key)) return;
   const Message fact = change == ModelChange::adopt         ? Message(models_.adoption(wish))
                        : change == ModelChange::switch_over ? Message(models_.switching(wish))
                                                             : Message(models_.rollback(wish));
   const Outcome outcome = recorded({fact}, models_producer);
-  if (outcome.unknown) start_over("whether a decision on a model was recorded is not known");
+  if (outcome.unknown) start_over("a model change may or may not have been recorded");
   throw_if_not_recorded(outcome);
   facts_ = outcome.offset;
   models_.take_fact(fact);

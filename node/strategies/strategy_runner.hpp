@@ -12,9 +12,9 @@
 //  - A bar is taken after everything that was said of the ones before stands in the log. An intent whose entry nobody knows to
 //    be there is decided anew, once the log says what is there.
 //  - An opening of a bar that closed more than two bars ago is late: recorded without a signal. A flat never is.
-//  - A role that trades contracts (contract_desk.hpp) goes on after each bar with what is recorded of it.
-//  - What models advise (model_desk.hpp) of a bar stands in the entry of the intent that it led to; where there is none, in one of
-//    its own, after all bars that are there.
+//  - A role that trades contracts (contract_roller.hpp) goes on after each bar with what is recorded of it.
+//  - What models advise (model_registry.hpp) of a bar stands in the entry of the intent that it led to; where there is none, in
+//    one of its own, after all bars that are there.
 #pragma once
 
 #include <condition_variable>

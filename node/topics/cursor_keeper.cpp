@@ -15,7 +15,7 @@ constexpr auto after_a_refusal = 1s;
 constexpr auto patience_for_others = 500ms;
 
 NotFound no_cursor(const std::string& name, const std::string& shard) {
-  return NotFound("there is no cursor '" + name + "' of " + shard + "; tally topic cursors lists them");
+  return NotFound("no cursor '" + name + "' exists for shard " + shard + ". List cursors with tally topic cursors");
 }
 
 }  // namespace
@@ -35,8 +35,8 @@ void CursorKeeper::read() {
     table_ = {};
     const std::string aside = file_.string() + ".damaged";
     std::filesystem::rename(file_, aside);
-    spdlog::error("{} is damaged ({}), and is {} now: tally topic follow must be told --from where to begin", file_.string(),
-                  error.what(), aside);
+    spdlog::error("{} is corrupt ({}) and was renamed to {}. Pass --from to tally topic follow to set the start position",
+                  file_.string(), error.what(), aside);
   }
 }
 
@@ -72,7 +72,8 @@ TopicCursor CursorKeeper::make(TopicCursor wanted) {
     std::lock_guard lock(mutex_);
     made = table_.make(std::move(wanted));
     if (!made)
-      throw Refused("there are " + std::to_string(CursorTable::cursors_max) + " cursors already: drop one (tally topic drop)");
+      throw Refused("the limit of " + std::to_string(CursorTable::cursors_max) +
+                    " cursors is reached. Remove one with tally topic drop");
     changed(*made);
   }
   await_disk();
@@ -127,7 +128,7 @@ void CursorKeeper::await_disk() {
   const std::uint64_t before = tries_;
   written_.wait(lock, [&] { return on_disk_ >= wanted || (tried_ >= wanted && tries_ > before); });
   if (pass_on_) written_.wait_for(lock, patience_for_others, [&] { return told_ >= wanted; });
-  if (on_disk_ < wanted) throw Failure("the cursor is in memory only, the disk refused it: " + refusal_);
+  if (on_disk_ < wanted) throw Failure("the cursor is held in memory only, because writing it to disk failed: " + refusal_);
 }
 
 void CursorKeeper::keep() {
@@ -149,7 +150,7 @@ void CursorKeeper::keep() {
     }
     lock.lock();
     if (refusal.empty()) on_disk_ = changes;
-    else if (refusal_ != refusal) spdlog::error("the cursors of topics are not on disk: {}", refusal);
+    else if (refusal_ != refusal) spdlog::error("cannot write topic cursors to disk: {}", refusal);
     refusal_ = refusal;
     tried_ = changes;
     ++tries_;
@@ -159,7 +160,7 @@ void CursorKeeper::keep() {
     try {
       if (!told.empty()) pass_on_(cursors_text(told));
     } catch (const std::exception& error) {   // whoever comes is told all of them
-      spdlog::debug("cursors were not passed on: {}", error.what());
+      spdlog::debug("cannot send cursors to the other nodes: {}", error.what());
     }
     lock.lock();
     told_ = changes;

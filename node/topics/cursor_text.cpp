@@ -23,7 +23,7 @@ std::string cursors_text(const std::vector<TopicCursor>& rows) {
 std::vector<TopicCursor> cursors_of(const std::string& text) {
   const json::value parsed = parse_json_text(text);
   if (parsed.at("format").to_number<int>() != 1)
-    throw std::runtime_error("cursors of another version: install this one's program");
+    throw std::runtime_error("the cursors were written by another version of Tallystick. Install that version");
   std::vector<TopicCursor> rows;
   const auto text_of = [](const json::object& row, const char* name) { return std::string(row.at(name).as_string()); };
   for (const json::value& value : parsed.at("cursors").as_array()) {
@@ -31,7 +31,7 @@ std::vector<TopicCursor> cursors_of(const std::string& text) {
     rows.push_back({text_of(row, "name"), text_of(row, "shard"), row.at("epoch").to_number<std::uint64_t>(),
                     row.at("gone").as_bool(), row.at("offset").to_number<Offset>(), row.at("mark").to_number<std::uint64_t>(),
                     text_of(row, "topics"), Time{row.at("at").to_number<std::int64_t>()}});
-    if (!is_cursor_name(rows.back().name)) throw std::runtime_error("a cursor's name is no name");
+    if (!is_cursor_name(rows.back().name)) throw std::runtime_error("invalid cursor name");
   }
   return rows;
 }

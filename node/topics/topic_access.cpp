@@ -26,14 +26,14 @@ class RunningTopics final : public TopicAccess {
   // Asked anew each time: the node has few connections for commands, and a follower stays for long.
   json::object ask(const json::object& request) override {
     auto control = ControlClient::connect(data_.socket());
-    if (!control) throw Unreachable("the node went away");
+    if (!control) throw Unreachable("lost the connection to the node");
     return control->ask(request);
   }
 
   void begin(const std::string& topics, const std::vector<TopicPlace>& places, bool until_end) override {
     opened_.journal.reset();
     auto socket = LineSocket::connect(topics_socket(data_));
-    if (!socket) throw Failure("the node that runs on " + data_.path.string() + " serves no topics");
+    if (!socket) throw Failure("the node running on " + data_.path.string() + " does not serve topics");
     stream_ = std::move(*socket);
     json::array rows;
     for (const TopicPlace& place : places)

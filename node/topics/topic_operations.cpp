@@ -19,7 +19,7 @@ struct Place {
 
 Place place_in(const json::object& request) {
   Place place{text_at(request, "name"), text_at(request, "shard")};
-  if (!is_cursor_name(place.name)) throw BadRequest("a cursor's name has letters, digits, - _ . and at most 64 of them");
+  if (!is_cursor_name(place.name)) throw BadRequest("a cursor name must be at most 64 letters, digits, '-', '_' or '.'");
   return place;
 }
 
@@ -27,7 +27,7 @@ Place place_in(const json::object& request) {
 std::uint64_t mark_of(const Journal& journal, const Place& place, Offset offset) {
   const Symbol shard(place.shard);
   if (offset > journal.committed(shard))
-    throw NotFound(place.shard + " ends at " + std::to_string(journal.committed(shard)) + " on this node");
+    throw NotFound(place.shard + " ends at offset " + std::to_string(journal.committed(shard)) + " on this node");
   return entry_mark(journal, shard, offset);
 }
 
@@ -45,7 +45,8 @@ json::object open(const Journal& journal, CursorKeeper& cursors, const json::obj
   const TopicFilter filter = topic_filter_of(text_at(request, "topics"));
   if (const auto known = cursors.find(place.name, place.shard)) {
     if (known->topics != filter.text())
-      throw Refused("the cursor '" + place.name + "' is of " + known->topics + ": read these, or drop it (tally topic drop)");
+      throw Refused("cursor '" + place.name + "' follows the topics " + known->topics +
+                    ". Request the same topics, or remove it with tally topic drop");
     json::object row = row_of(*known, journal);
     row["made"] = false;
     return row;

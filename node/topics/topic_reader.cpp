@@ -53,7 +53,7 @@ std::vector<Symbol> logs_wanted(const TopicAccess& access, const TopicWanted& wa
   if (wanted.shard.empty()) return access.logs();
   const Symbol shard(wanted.shard);
   const auto all = access.journal().shards();
-  if (std::find(all.begin(), all.end(), shard) == all.end()) throw NotFound("there is no shard '" + wanted.shard + "' here");
+  if (std::find(all.begin(), all.end(), shard) == all.end()) throw NotFound("unknown shard '" + wanted.shard + "'");
   return {shard};
 }
 
@@ -65,14 +65,16 @@ Offset offset_before(const Journal& journal, Symbol log, const std::string& from
   Offset offset = 0;
   const auto [end, error] = std::from_chars(from.data(), from.data() + from.size(), offset);
   if (error == std::errc() && end == from.data() + from.size()) {
-    if (logs > 1) throw BadRequest("an offset is one log's: say which with --shard, e.g. --shard " + std::string(log.text()));
-    if (offset == 0) throw BadRequest("the first offset is 1");
+    if (logs > 1)
+      throw BadRequest("an offset applies to a single shard. Specify it with --shard, e.g. --shard " + std::string(log.text()));
+    if (offset == 0) throw BadRequest("offsets start at 1");
     return offset - 1;
   }
   try {
     return journal.offset_at(log, time_of_iso(from)) - 1;
   } catch (const TimeError&) {
-    throw BadRequest("'" + from + "' is none of start, end, an offset, or a time as 2026-01-02T03:04:05Z");
+    throw BadRequest("'" + from + "' is not a valid position: expected start, end, an offset, or a time such as "
+                     "2026-01-02T03:04:05Z");
   }
 }
 
@@ -94,8 +96,9 @@ TopicStart topic_start(TopicAccess& access, const TopicWanted& wanted, const std
                                            {"topics", start.topics},
                                            {"offset", place.offset}});
       if (!row.at("made").as_bool() && !wanted.from.empty())
-        throw Refused("the cursor '" + wanted.cursor + "' stands at " + std::to_string(row.at("offset").to_number<Offset>()) +
-                      " of " + std::string(log.text()) + ": leave --from away, or move it (tally topic move)");
+        throw Refused("cursor '" + wanted.cursor + "' is already at offset " +
+                      std::to_string(row.at("offset").to_number<Offset>()) +
+                      " of " + std::string(log.text()) + ". Omit --from, or move the cursor with tally topic move");
       place.offset = row.at("offset").to_number<Offset>();
       place.mark = row.at("mark").to_number<std::uint64_t>();
       start.epochs[log] = row.at("epoch").to_number<std::uint64_t>();

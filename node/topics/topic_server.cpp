@@ -80,7 +80,7 @@ void TopicServer::serve() {
         if (events & (POLLIN | POLLHUP | POLLERR)) hear(follower, now);
         if (!follower.gone) more |= give(follower, now);
       } catch (const std::exception& error) {   // the others follow on
-        spdlog::error("topics: a follower is cut off: {}", error.what());
+        spdlog::error("topics: disconnected a consumer: {}", error.what());
         follower.gone = true;
       }
     }
@@ -99,9 +99,9 @@ void TopicServer::admit(Clock::time_point now) {
   follower.socket = LineSocket(fd);
   follower.came = now;
   if (!same_user(fd))
-    follower.last_words = line_of(Failure("this node belongs to another user"));
+    follower.last_words = line_of(Failure("this node is run by another user. Run the command as that user"));
   else if (followers_.size() > followers_max)
-    follower.last_words = line_of(TryAgain("BUSY: too many followers of topics at once"));
+    follower.last_words = line_of(TryAgain("BUSY: too many topic consumers are connected. Try again"));
   if (followers_.size() > 2 * followers_max) follower.gone = true;   // too many to be told
 }
 
@@ -138,13 +138,13 @@ void TopicServer::take_line(Follower& follower, const std::string& line, Clock::
       cursors_.acknowledge(text_at(row, "name"), shard, number_at(row, "epoch"), offset, mark, wall_time());
     return;
   }
-  if (follower.stream) throw BadRequest("this connection follows already");
+  if (follower.stream) throw BadRequest("this connection is already following topics");
   std::vector<TopicPlace> places;
   for (const json::value& value : said.at("places").as_array()) {
     const json::object& place = value.as_object();
     places.push_back({Symbol(text_at(place, "shard")), number_at(place, "offset"), number_at(place, "mark")});
   }
-  if (places.empty() || places.size() > places_max) throw BadRequest("name the shards to follow, 64 at most");
+  if (places.empty() || places.size() > places_max) throw BadRequest("specify between 1 and 64 shards to follow");
   follower.stream = std::make_unique<TopicStream>(topic_filter_of(text_at(said, "topics")), std::move(places),
                                                   said.at("until_end").as_bool(), settings_, now);
 }
@@ -169,7 +169,7 @@ bool TopicServer::give(Follower& follower, Clock::time_point now) {
     more &= count > 0;
   }
   if (streams && follower.stream->over(now)) {
-    if (follower.stream->cut_off()) spdlog::warn("a follower of topics that took nothing was cut off");
+    if (follower.stream->cut_off()) spdlog::warn("topics: disconnected a consumer that stopped reading");
     follower.gone = true;
   }
   if (!follower.stream && now - follower.came > patience_for_a_request) follower.gone = true;

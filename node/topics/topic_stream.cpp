@@ -60,7 +60,7 @@ bool TopicStream::check_mark(const Journal& journal, std::size_t at) {
   log.checked = true;
   if (log.mark == 0 || entry_mark(journal, log.shard, log.next - 1) == log.mark) return true;
   add_line(
-      json::serialize(gap(log.shard, log.next - 1, log.next - 1, "another history: what was read up to here is not in this log")),
+      json::serialize(gap(log.shard, log.next - 1, log.next - 1, "another history: this journal lacks the entries read so far")),
       no_log, 0);
   ended_ = true;
   return false;
@@ -162,7 +162,7 @@ void TopicStream::cut_off(const Journal& journal, Clock::time_point now) {
   for (std::size_t at = 0; at < logs_.size(); ++at) {
     const Offset to = std::max(journal.committed(logs_[at].shard), logs_[at].next - 1);
     if (from[at] <= to)
-      add_line(json::serialize(gap(logs_[at].shard, from[at], to, "slow: nothing was taken for too long")), no_log, 0);
+      add_line(json::serialize(gap(logs_[at].shard, from[at], to, "slow: the consumer stopped reading for too long")), no_log, 0);
   }
   ended_ = true;
   cut_at_ = now;

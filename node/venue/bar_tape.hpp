@@ -57,7 +57,7 @@ class BarTape {
 template <class Visit>
 Offset read_tape(BarTape& tape, Offset from, Visit visit) {
   const auto end = tape.end();
-  if (!end) throw TapeUnavailable("the venue has not said so far what it recorded");
+  if (!end) throw TapeUnavailable("the venue has not yet reported the end of its journal");
   while (from <= *end) {
     const BarTape::Piece piece = tape.read(from);
     for (const EntryPtr& entry : piece.entries) visit(*entry);

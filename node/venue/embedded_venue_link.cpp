@@ -15,8 +15,8 @@ Symbol account_of(const Message& message) {
 
 OrderSendReported send_report(const OrderCommanded& command, const Outcome& outcome) {
   if (outcome.accepted) return {command.order, SendOutcome::sent, ""};
-  if (outcome.unknown) return {command.order, SendOutcome::ambiguous, "the venue started anew before it answered"};
-  return {command.order, SendOutcome::refused_locally, "the venue's inlet refused it: " + outcome.refusal};
+  if (outcome.unknown) return {command.order, SendOutcome::ambiguous, "the venue restarted before it responded"};
+  return {command.order, SendOutcome::refused_locally, "the venue did not accept the request: " + outcome.refusal};
 }
 
 }  // namespace

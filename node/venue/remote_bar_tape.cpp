@@ -27,8 +27,8 @@ struct RemoteBarTape::Answer {
 std::optional<Offset> RemoteBarTape::end() {
   const std::int64_t end = end_.load();
   if (const std::int64_t left = lost_.load(); left >= 0)
-    throw TapeUnavailable("the venue at " + address_ + " has records up to " + std::to_string(left) + " only, and told of " +
-                          std::to_string(end));
+    throw TapeUnavailable("the venue at " + address_ + " has entries only up to " + std::to_string(left) +
+                          ", but earlier reported " + std::to_string(end));
   return end < 0 ? std::nullopt : std::optional<Offset>(static_cast<Offset>(end));
 }
 
@@ -53,7 +53,7 @@ void RemoteBarTape::stop() {
 
 void RemoteBarTape::connect() {
   auto socket = LineSocket::connect_tcp(address_, protocol::connect_seconds);
-  if (!socket) throw TapeUnavailable("no venue listens on " + address_);
+  if (!socket) throw TapeUnavailable("no venue is listening on " + address_);
   socket->give_up_after(answer_seconds);
   std::lock_guard lock(socket_mutex_);
   if (stopped_) throw TapeUnavailable("stopped");
@@ -64,7 +64,7 @@ void RemoteBarTape::connect() {
 RemoteBarTape::Answer RemoteBarTape::ask(const std::string& line) {
   socket_.write_line(line);
   const auto answer = socket_.read_line(LineSocket::line_max);
-  if (!answer) throw SocketError("it went away, or did not answer");
+  if (!answer) throw SocketError("the connection closed or timed out");
   return {protocol::read_from_venue(*answer)};
 }
 
@@ -93,7 +93,7 @@ RemoteBarTape::Answer RemoteBarTape::ask_again(const std::string& line) {
     std::lock_guard lock(socket_mutex_);
     connected_ = false;
     socket_.close();
-    throw TapeUnavailable("the venue at " + address_ + " answered something else: " + error.what());
+    throw TapeUnavailable("the venue at " + address_ + " sent an invalid response: " + error.what());
   }
 }
 
@@ -105,8 +105,8 @@ void RemoteBarTape::check_last() {
   std::lock_guard lock(socket_mutex_);
   connected_ = false;
   socket_.close();
-  throw TapeUnavailable("the venue at " + address_ + " has another record than before at " + std::to_string(last_->offset) +
-                        ": nothing more is read from it");
+  throw TapeUnavailable("the venue at " + address_ + " returned different content than before for entry " +
+                        std::to_string(last_->offset) + ". Reading from it has stopped");
 }
 
 BarTape::Piece RemoteBarTape::read(Offset from) {
@@ -119,17 +119,17 @@ BarTape::Piece RemoteBarTape::read(Offset from) {
     throw TapeUnavailable("the venue at " + address_ + ": " + failed->error);
   const auto* taped = std::get_if<protocol::Taped>(&answer.said);
   if (!taped || taped->venue != venue_.text())
-    throw TapeUnavailable("the venue at " + address_ + " has no tape of " + std::string(venue_.text()));
+    throw TapeUnavailable("the venue at " + address_ + " has no bar history for " + std::string(venue_.text()));
   for (const EntryPtr& entry : taped->entries) {
     if (entry->offset < from || entry->offset > taped->through)
-      throw TapeUnavailable("the venue at " + address_ + " answered entries that were not asked for");
+      throw TapeUnavailable("the venue at " + address_ + " returned entries outside the requested range");
     if (entry->offset > end) break;
     piece.entries.push_back(entry);
   }
   piece.through = std::min(std::max(taped->through, from - 1), end);
   if (piece.through < from)
-    throw TapeUnavailable("the venue at " + address_ + " has records up to " + std::to_string(taped->end) +
-                          " only, and told of " + std::to_string(end));
+    throw TapeUnavailable("the venue at " + address_ + " has entries only up to " + std::to_string(taped->end) +
+                          ", but earlier reported " + std::to_string(end));
   if (!piece.entries.empty()) last_ = piece.entries.back();
   return piece;
 }
@@ -138,7 +138,7 @@ void RemoteBarTape::ask_end() {
   std::lock_guard lock(reading_);
   const Answer answer = ask_again(protocol::text_of(protocol::ToVenue(protocol::Ping{})));
   const auto* pong = std::get_if<protocol::Pong>(&answer.said);
-  if (!pong) throw TapeUnavailable("the venue at " + address_ + " answered something else");
+  if (!pong) throw TapeUnavailable("the venue at " + address_ + " sent an unexpected response");
   told(pong->number);
 }
 

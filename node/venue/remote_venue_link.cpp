@@ -67,7 +67,7 @@ void RemoteVenueLink::perform(const Entry&, const Event& event, Port port) {
       return;
     }
   }
-  refuse(event.body, "too much waits for the venue");
+  refuse(event.body, "the send queue to the venue is full");
 }
 
 // As long as this node may act, what is on its way is answered first, for a moment: whoever takes over need not doubt it.
@@ -127,7 +127,7 @@ void RemoteVenueLink::converse(Connection& connection) {
   try {
     auto socket = LineSocket::connect_tcp(options_.address, protocol::silence_seconds, !options_.unencrypted);
     if (!socket) {
-      connection.why = "nobody answers there";
+      connection.why = "cannot connect";
       return;
     }
     connection.socket = std::move(*socket);
@@ -143,7 +143,7 @@ void RemoteVenueLink::converse(Connection& connection) {
 // How long to wait before the next attempt.
 std::chrono::milliseconds RemoteVenueLink::pause_after(const Connection& connection) {
   if (connection.how == End::not_understood) {
-    spdlog::error("the venue at {} is there and not understood: {}", options_.address, connection.why);
+    spdlog::error("the venue at {} is reachable, but the protocol exchange failed: {}", options_.address, connection.why);
     if (!std::exchange(on_trial_, true) && options_.not_understood) options_.not_understood(connection.why);
     return jittered(patience_ = std::clamp(2 * patience_, patience_first, patience_last));
   }
@@ -203,7 +203,8 @@ void RemoteVenueLink::try_out(Connection& connection) {
     log_in(connection);
     while (const auto line = connection.socket.read_line(LineSocket::line_max)) {
       const protocol::FromVenue said = protocol::read_from_venue(*line);
-      if (const auto* failed = std::get_if<protocol::Failed>(&said)) throw protocol::BadLine("it says: " + failed->error);
+      if (const auto* failed = std::get_if<protocol::Failed>(&said))
+        throw protocol::BadLine("the venue reported an error: " + failed->error);
       if (std::holds_alternative<protocol::Kicked>(said)) break;
       if (std::holds_alternative<protocol::Welcome>(said)) {
         const VenueStateRequested question{0, "can it be understood", options_.account, {}};
@@ -255,7 +256,7 @@ void RemoteVenueLink::doubt_unanswered(Connection& connection, std::unique_lock<
   }
   if (unanswered.empty()) return;
   lock.unlock();
-  const std::string why = "the venue has not answered for " + std::to_string(answer_ms / 1'000) + " s";
+  const std::string why = "the venue has not responded for " + std::to_string(answer_ms / 1'000) + " s";
   for (const Message& message : unanswered) {
     if (const auto* order = std::get_if<OrderCommanded>(&message))
       conclude(OrderSendReported{order->order, SendOutcome::ambiguous, why});
@@ -268,10 +269,10 @@ void RemoteVenueLink::doubt_unanswered(Connection& connection, std::unique_lock<
 std::string RemoteVenueLink::why_not(const Message& message) {
   if (const auto* order = std::get_if<OrderCommanded>(&message); order && options_.worth) {
     const auto worth = options_.worth(*order);
-    if (!worth) return "the last hop has no price of the product";
-    if (!cap_.admit(now_ns(), *worth)) return "the last hop's cap of orders or notional a second is reached";
+    if (!worth) return "the final pre-send check has no price for the product";
+    if (!cap_.admit(now_ns(), *worth)) return "the send rate limit is reached (ordersPerSecondMax or notionalPerSecondMax)";
   }
-  return permitted() ? "" : "this node may not act: its lease is over";
+  return permitted() ? "" : "this node's leader lease has expired";
 }
 
 void RemoteVenueLink::send(Connection& connection, Hop hop) {
@@ -287,7 +288,7 @@ void RemoteVenueLink::send(Connection& connection, Hop hop) {
 
 // The connection's reader.
 void RemoteVenueLink::listen(Connection& connection) {
-  std::string why = "the venue fell silent or closed the connection";
+  std::string why = "the connection timed out or was closed by the venue";
   End how = End::lost;
   try {
     while (const auto line = connection.socket.read_line(LineSocket::line_max)) take_line(connection, *line);
@@ -323,7 +324,8 @@ void RemoteVenueLink::take_line(Connection& connection, const std::string& line)
     return;
   }
   if (const auto* welcome = std::get_if<protocol::Welcome>(&said)) return welcomed(connection, welcome->end, welcome->simulated);
-  if (const auto* failed = std::get_if<protocol::Failed>(&said)) throw protocol::BadLine("it says: " + failed->error);
+  if (const auto* failed = std::get_if<protocol::Failed>(&said))
+    throw protocol::BadLine("the venue reported an error: " + failed->error);
   if (const auto* kicked = std::get_if<protocol::Kicked>(&said)) {
     std::lock_guard lock(mutex_);
     connection.how = End::kicked;
@@ -344,7 +346,8 @@ void RemoteVenueLink::welcomed(Connection& connection, Offset end, bool simulate
   simulated_ = simulated;
   connected_ = true;
   if (!again && options_.welcomed) options_.welcomed(end);  // the newest bars came before
-  spdlog::info("the venue at {} welcomes {} of {}", options_.address, options_.node, options_.account.text());
+  spdlog::info("logged in to the venue at {} as node {} for account {}", options_.address, options_.node,
+               options_.account.text());
   deliver(RequestReconciliation{fresh_key(), "reconnect"}, 0);
   wake_.notify_all();
 }
@@ -354,13 +357,13 @@ void RemoteVenueLink::answered(Connection& connection, std::uint64_t number, boo
   {
     std::lock_guard lock(mutex_);
     const auto it = connection.in_flight.find(number);
-    if (it == connection.in_flight.end()) throw SocketError("the venue answered what it was not asked");
+    if (it == connection.in_flight.end()) throw SocketError("the venue responded to an unknown request");
     if (it->second.doubted) node_.port_work_begun();  // its end was told already
     message = std::move(it->second.message);
     connection.in_flight.erase(it);
   }
   wake_.notify_all();
-  if (!accepted) return refuse(message, "the venue's inlet refused it: " + refusal);
+  if (!accepted) return refuse(message, "the venue did not accept the request: " + refusal);
   if (const auto* order = std::get_if<OrderCommanded>(&message))
     return conclude(OrderSendReported{order->order, SendOutcome::sent, ""});
   node_.port_work_finished();
@@ -382,7 +385,7 @@ void RemoteVenueLink::abandon(Connection& connection) {
     const auto* order = std::get_if<OrderCommanded>(&message);
     if (stopping) node_.port_work_finished();
     else if (order)
-      conclude(OrderSendReported{order->order, SendOutcome::ambiguous, connection.why + " before the venue answered"});
+      conclude(OrderSendReported{order->order, SendOutcome::ambiguous, connection.why + " before the venue responded"});
     else refuse(message, connection.why);
   }
 }

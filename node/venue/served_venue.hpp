@@ -1,6 +1,7 @@
-// What stands behind a venue's door (venue_server.hpp): the simulated exchange (venue_node.hpp), or a broker (node/broker/).
+// Interface of a venue behind a VenueServer (venue_server.hpp): the simulated exchange (venue_node.hpp) or a broker
+// (node/broker/).
 //
-// Calls come from any thread, some with the door's locks held: take() and end() return at once.
+// Calls come from any thread, some with the server's locks held, so take() and end() must return immediately.
 #pragma once
 
 #include <functional>
@@ -14,10 +15,10 @@
 
 namespace tally {
 
-// What a venue tells its door, from any thread.
+// Callbacks from a venue to its server, called from any thread.
 struct VenueListener {
-  std::function<void()> recorded;  // its record has grown, and nobody at the door asked for it
-  std::function<void()> compare;   // it may have missed something: accounts are to ask for its records
+  std::function<void()> recorded;  // the venue's journal grew without a request from the server
+  std::function<void()> compare;   // the venue may have missed events, so accounts should reconcile
 };
 using DoorBell = VenueListener;  // released name
 
@@ -48,7 +49,7 @@ class ServedVenue {
   virtual bool simulated() const = 0;                    // nobody's money is there
   virtual std::string standing() const { return "{}"; }  // how it is, as JSON, for an operator
   virtual void settle() = 0;                             // returns when all that was taken is answered
-  virtual void ring(VenueListener) {}                         // by which its door hears from it; an empty one ends that
+  virtual void ring(VenueListener) {}                    // by which its door hears from it; an empty one ends that
 };
 
 }  // namespace tally

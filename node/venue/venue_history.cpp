@@ -25,7 +25,7 @@ std::int64_t clock_ns(clockid_t clock) {
 }
 
 [[noreturn]] void history_failed(const char* what) {
-  storage_failed(std::string("the venue's history: ") + what + ": " + std::strerror(errno));
+  storage_failed(std::string("the venue history file ") + what + ": " + std::strerror(errno));
 }
 
 // A line that a crash cut in the middle would join the next one: it is cut off.

@@ -19,8 +19,8 @@ LineSocket listen_as_told(const std::string& address, bool unencrypted) {
   try {
     if (!is_loopback(address) && !unencrypted)
       throw BadRequest(address +
-                       " is not of this machine, and this simulated venue speaks in the clear to whoever connects; "
-                       "--unencrypted-simulated has it so");
+                       " is not a loopback address, and the simulated venue has no encryption or authentication. "
+                       "To allow this, pass --unencrypted-simulated");
     return LineSocket::listen_tcp(address);
   } catch (const SocketError& error) {
     throw Failure(error.what());
@@ -35,15 +35,15 @@ std::optional<VenueAudit> audit_of_running(const DataDirectory& data) {
     socket->give_up_after(60);
     socket->write_line(protocol::text_of(protocol::ToVenue(protocol::AskAudit{})));
     const auto line = socket->read_line(LineSocket::line_max);
-    if (!line) throw Unreachable("the venue went away");
+    if (!line) throw Unreachable("lost the connection to the venue");
     const protocol::FromVenue said = protocol::read_from_venue(*line);
     const auto* audited = std::get_if<protocol::Audited>(&said);
-    if (!audited) throw Failure("the venue answered what is no audit");
+    if (!audited) throw Failure("the venue's response is not an audit");
     return venue_audit_of(audited->json);
   } catch (const SocketError& error) {
     throw Unreachable(error.what());
   } catch (const protocol::BadLine& error) {
-    throw Failure(std::string("the venue: ") + error.what());
+    throw Failure(std::string("invalid response from the venue: ") + error.what());
   }
 }
 
@@ -96,11 +96,11 @@ fs::path venue_address_file(const DataDirectory& data) { return data.path / "add
 
 VenueAudit audit_of(const DataDirectory& data) {
   if (auto audit = audit_of_running(data)) return *std::move(audit);
-  if (!data.has_journal()) throw NotFound("no venue in " + data.path.string() + ": start one with tally venue run");
+  if (!data.has_journal()) throw NotFound("no venue found in " + data.path.string() + ". Start one with tally venue run");
   const auto journal = open_own_journal(data, 0);
   for (const Symbol shard : journal->shards())
     if (is_venue_shard(shard)) return audit_venue(*journal, shard, read_venue_history(venue_history_file(data)));
-  throw NotFound("the journal in " + data.path.string() + " holds no venue");
+  throw NotFound("the journal in " + data.path.string() + " does not belong to a venue");
 }
 
 }  // namespace tally

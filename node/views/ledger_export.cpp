@@ -172,7 +172,7 @@ void write_assertions(LedgerFile& file, ShardReading& reading, Time at) {
     lines.push_back({place_of(state.investor, SubscriptionId(key), "Position"),
                      "0 " + commodity + " = " + state.position.text() + ' ' + commodity});
   });
-  if (!lines.empty()) file.transaction(at, "balances as the entities hold them", lines);
+  if (!lines.empty()) file.transaction(at, "closing balance assertions", lines);
 }
 
 // An account knows no time before its first price, and an auditor no 1970.

@@ -94,7 +94,7 @@ class TraceFold {
     trace.operator_flag = "working";
     RedactableText wish = said(words(created.reason), ": close ", with_sign(created.close), ", open ", with_sign(created.open), " ",
                      created.product, ", sized at ", created.price, ", virtual capital ", created.virtual_capital);
-    if (created.stop_loss_ratio) wish << ", stop " << *created.stop_loss_ratio;
+    if (created.stop_loss_ratio) wish << ", stop ratio " << *created.stop_loss_ratio;
     record(trace, intent_stage, "IntentCreated", wish, created.price_source);
     record(trace, desired, "IntentCreated",
            said("target ", with_sign(created.target), " from ", with_sign(trace.confirmed_position)));
@@ -106,13 +106,13 @@ class TraceFold {
     trace->operator_flag = "released " + std::string(released.rule.text());
     if (released.rule == given_back::kept_as_fee) trace->wanted -= released.quantity;  // it got all that there was
     if (trace->filled == trace->wanted && trace->filled != Quantity{}) trace->provider_callback = "filled";
-    record(*trace, reconciliation, "IntentReleased", said(with_sign(released.quantity), " given up: ", words(released.rule)),
+    record(*trace, reconciliation, "IntentReleased", said(with_sign(released.quantity), " released: ", words(released.rule)),
            released.reason);
   }
 
   void take(const IntentCancelRequested& cancel) {
     if (IntentTrace* trace = find(cancel.intent))
-      record(*trace, command, "IntentCancelRequested", "what is not traded yet is wanted no more");
+      record(*trace, command, "IntentCancelRequested", "cancel requested for the unfilled quantity");
   }
 
   void take(const NettingBatchFormed& formed) {
@@ -121,7 +121,7 @@ class TraceFold {
       intents.push_back(row.intent);
       if (IntentTrace* trace = find(row.intent))
         record(*trace, risk, "NettingBatchFormed",
-               said("judged in batch ", formed.batch, " of ", words(formed.rows.size()), " intents, mark ", formed.mark));
+               said("risk-checked in batch ", formed.batch, " of ", words(formed.rows.size()), " intents, mark ", formed.mark));
     }
   }
 
@@ -163,7 +163,7 @@ class TraceFold {
     const auto of_order = [&](const IntentTrace& trace) { return std::ranges::find(trace.orders, change.order) != trace.orders.end(); };
     for (IntentTrace& trace : traces_)
       if (of_order(trace))
-        record(trace, command, "OrderChangeCommanded", said(change.order, " goes on as ", words(change.type)));
+        record(trace, command, "OrderChangeCommanded", said(change.order, " continues as ", words(change.type)));
   }
 
   void take(const InternalNettingSettled& cross) {
@@ -197,9 +197,9 @@ class TraceFold {
       trace->confirmed_position += corrected.change_of(row.quantity);
       RedactableText change = said(with_sign(row.quantity), " at ", corrected.was);
       if (corrected.price)
-        change << " was at " << *corrected.price;
+        change << " was corrected to " << *corrected.price;
       else
-        change << " never was";
+        change << " was busted";
       record(*trace, reconciliation, "FillCorrected", change << ", cash " << row.cash, corrected.reason);
     }
   }
@@ -209,10 +209,10 @@ class TraceFold {
     trace.confirmed_position += row.quantity;
   }
 
-  void take(const OrderSubmitted& order) { of_provider(order.batch, "OrderSubmitted", said("the venue took ", order.order), ""); }
+  void take(const OrderSubmitted& order) { of_provider(order.batch, "OrderSubmitted", said("sent as ", order.order), ""); }
   void take(const OrderAccepted& order) {
     each_of(order.batch, [&](IntentTrace& trace) { trace.venue_orders.push_back(order.venue_order); });
-    of_provider(order.batch, "OrderAccepted", said("the venue's order ", order.venue_order), "accepted");
+    of_provider(order.batch, "OrderAccepted", said("venue order id ", order.venue_order), "accepted");
   }
   void take(const OrderFilled& fill) {
     of_provider(fill.batch, "OrderFilled",
@@ -232,7 +232,7 @@ class TraceFold {
     of_provider(order.batch, "OrderCanceled", said("unfilled ", order.unfilled), "canceled", order.reason);
   }
   void take(const OrderInDoubt& order) {
-    of_provider(order.batch, "OrderInDoubt", "nobody knows whether the venue has it", "unknown", order.reason);
+    of_provider(order.batch, "OrderInDoubt", "the venue may or may not have received the order", "unknown", order.reason);
   }
 
   void of_provider(const BatchId& batch, const char* what, const RedactableText& text, const char* callback, const std::string& note = {}) {
@@ -264,7 +264,7 @@ class TraceFold {
       if (residual && traces_[place->second].filled == traces_[place->second].wanted) continue;  // a late fill completed it
       open_drifts_[drift.drift].push_back({place->second, residual});
       record(traces_[place->second], reconciliation, "DriftDetected",
-             said("expected ", with_sign(drift.expected), ", provider ", with_sign(drift.reported),
+             said("expected ", with_sign(drift.expected), ", broker ", with_sign(drift.reported),
                   residual ? ", residual " : ", difference ", with_sign(drift.difference)),
              drift.playbook);
     }
@@ -282,7 +282,7 @@ class TraceFold {
   void take(const ReconciliationCompleted& completed) {
     for (std::size_t i = compared_; i < traces_.size(); ++i)
       record(traces_[i], reconciliation, "ReconciliationCompleted",
-             completed.clean ? "the provider's positions agree" : said(words(completed.differences), " differences"));
+             completed.clean ? "positions match the broker's" : said(words(completed.differences), " differences"));
     compared_ = traces_.size();
   }
 

@@ -125,7 +125,7 @@ std::string anonymous_page(const std::vector<IntentTrace>& traces) {
     page += "<details><summary>" + escaped(std::string_view(trace.at("intent_id").as_string())) + ": " +
             escaped(std::string_view(trace.at("operator_flag").as_string())) +
             "</summary>\n<table><tr><th>desired position</th>" +
-            "<th>risk decision</th><th>provider callback</th><th>confirmed position</th><th>reconciliation diff</th></tr>\n<tr>" +
+            "<th>risk decision</th><th>broker response</th><th>confirmed position</th><th>reconciliation diff</th></tr>\n<tr>" +
             cell(trace, "desired_position") + cell(trace, "risk_decision") + cell(trace, "provider_callback") +
             cell(trace, "confirmed_position") + cell(trace, "reconciliation_diff") + "</tr></table>\n";
     for (const json::value& stage_value : trace.at("stages").as_array()) {
