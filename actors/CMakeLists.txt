@@ -1,5 +1,11 @@
 if(BUILDS_actors)
-  tally_library(actors *.cpp */*.cpp host/shard/*.cpp host/deterministic/*.cpp host/backtest/*.cpp host/backtest/*/*.cpp)
+  tally_library(actors
+    "programs.cpp"  # instantiates the whole topology
+    "*.cpp signal/*.cpp investor/*.cpp subscription/*.cpp netting_book/*.cpp"
+    "risk_authority/*.cpp broker_session/*.cpp reconciliation/*.cpp"
+    "*/*.cpp"
+    "host/shard/*.cpp host/deterministic/*.cpp host/backtest/*.cpp"
+    "host/backtest/fast_path/*.cpp")  # test_fast_path links its own build of this unit
   target_compile_options(tally_actors PRIVATE -fno-semantic-interposition)  # lets the compiler inline rules
   target_link_libraries(tally_actors PUBLIC tally_messages tally_calendar tally_market tally_strategy)
 endif()

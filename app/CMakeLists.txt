@@ -1,23 +1,31 @@
 # The stage on which scenarios play is pure, so tests of entities can link it too.
-tally_library(stage job/scenarios/stage.cpp job/scenarios/play.cpp)
+tally_library(stage "job/scenarios/stage.cpp job/scenarios/play.cpp")
 target_link_libraries(tally_stage PUBLIC tally_actors tally_persistence)
 
-tally_library(app *.cpp */*.cpp job/scenarios/*.cpp
-              EXCEPT tally.cpp tallyd.cpp huge_pages.cpp job/scenarios/stage.cpp job/scenarios/play.cpp)
+tally_library(app
+  "-O1 commands/command.cpp"  # the only source that includes CLI11
+  "commands/[a-l]*.cpp"
+  "commands/*.cpp"
+  "backtest/*.cpp"
+  "-O1 drill/*.cpp"
+  "-O1 job/*.cpp job/scenarios/*.cpp"
+  "*.cpp */*.cpp"
+  EXCEPT tally.cpp tallyd.cpp huge_pages.cpp job/scenarios/stage.cpp job/scenarios/play.cpp)
 target_compile_definitions(tally_app PRIVATE TALLY_VERSION="${PROJECT_VERSION}")
 target_compile_options(tally_app PRIVATE -fno-semantic-interposition)
 target_link_libraries(tally_app PUBLIC tally_gateway tally_node tally_stage tally_fix tally_training)
 
+# Link settings for our own programs and for the benchmarks that measure them. Users of the libraries do not get these.
+add_library(tally_program INTERFACE)
+target_link_options(tally_program INTERFACE -Wl,--wrap=_ZN7rocksdb6crc32c6ExtendEjPKcm)  # ours is faster: persistence/crc32c.cpp
 # With the C library's allocator, memory that one actor allocates and another frees costs half the time of a fan-out.
-# Sanitizers bring their own allocator.
-add_library(tally_allocator INTERFACE)
-if(NOT TALLY_SANITIZE)
-  target_link_libraries(tally_allocator INTERFACE -Wl,--no-as-needed ${JEMALLOC_LIBRARY} -Wl,--as-needed)
-  target_sources(tally_allocator INTERFACE ${CMAKE_CURRENT_SOURCE_DIR}/huge_pages.cpp)
+if(NOT TALLY_SANITIZE)  # sanitizers bring their own allocator
+  target_link_libraries(tally_program INTERFACE -Wl,--no-as-needed ${JEMALLOC_LIBRARY} -Wl,--as-needed)
+  target_sources(tally_program INTERFACE ${CMAKE_CURRENT_SOURCE_DIR}/huge_pages.cpp)
 endif()
 
 foreach(program tally tallyd)
   add_executable(${program} ${program}.cpp)
-  target_link_libraries(${program} PRIVATE tally_allocator tally_app)
+  target_link_libraries(${program} PRIVATE tally_program tally_app)
   set_target_properties(${program} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 endforeach()

@@ -12,8 +12,10 @@ add_compile_options(-Wall -Wextra -ffp-contract=off -fno-fast-math)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # g++ 12 reports these inside inlined standard and Boost code.
   add_compile_options(-Wno-maybe-uninitialized -Wno-stringop-overflow -Wno-array-bounds -Wno-restrict -Wno-stringop-overread)
+  # Collect the compiler's garbage only above 1 GB instead of 128 MB. That saves about 7 % of its time.
+  add_compile_options(--param=ggc-min-heapsize=1048576)
 endif()
-if(CMAKE_UNITY_BUILD)
+if(CMAKE_UNITY_BUILD)  # the full warnings would confuse the names of one source with those of another
   add_compile_options(-Wshadow=local -Wno-subobject-linkage)
 else()
   add_compile_options(-Wshadow)

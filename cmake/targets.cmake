@@ -1,40 +1,63 @@
 # Functions that the CMakeLists.txt of each folder uses to declare its targets.
+#
+# Half of the compile time of a source goes to headers and to templates that other sources instantiate too. A unity build therefore
+# compiles each declared unit (a group of sources) as one file. Names that are private to a source must be unique within its unit.
+# We write the unit files ourselves: CMake's contain absolute paths, which keeps ccache from sharing results between checkouts.
+set(TALLY_UNITY ${CMAKE_UNITY_BUILD})
+set(CMAKE_UNITY_BUILD OFF)
 
-# glob_sources(VARIABLE PATTERN...): the matching files, sorted. Patterns are relative to the current folder.
+# glob_sources(VARIABLE PATTERN...): the matching files. Patterns are relative to the current folder.
 function(glob_sources variable)
-  file(GLOB sources CONFIGURE_DEPENDS ${ARGN})
+  set(sources "")
+  if(ARGN)
+    file(GLOB matches CONFIGURE_DEPENDS ${ARGN})
+    foreach(source ${matches})
+      cmake_path(NORMAL_PATH source)
+      list(APPEND sources ${source})
+    endforeach()
+  endif()
   set(${variable} ${sources} PARENT_SCOPE)
 endfunction()
 
-# Release builds compile files of one folder together, in half the time. Warnings that would take one file's names for
-# another's, or sources for headers, are left to the dev preset.
-function(compile_by_folder target)
-  get_target_property(sources ${target} SOURCES)
-  foreach(source ${sources})
-    cmake_path(GET source PARENT_PATH folder)
-    cmake_path(RELATIVE_PATH folder BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
-    string(MAKE_C_IDENTIFIER "${folder}" folder)
-    math(EXPR count_${folder} "${count_${folder}} + 0")
-    math(EXPR part "${count_${folder}} / 10")
-    math(EXPR count_${folder} "${count_${folder}} + 1")
-    set_source_files_properties(${source} PROPERTIES UNITY_GROUP "${folder}_${part}")
-  endforeach()
-  set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
+# add_unit(TARGET NAME SOURCES OPTIONS): adds the sources to the target as one unit. The compiler options apply to release builds.
+function(add_unit target name sources options)
+  list(LENGTH sources count)
+  if(TALLY_UNITY AND count GREATER 1)
+    set(text "")
+    foreach(source ${sources})
+      cmake_path(RELATIVE_PATH source BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
+      string(APPEND text "#include \"${source}\"\n")
+    endforeach()
+    set(sources ${CMAKE_CURRENT_BINARY_DIR}/${target}_${name}.cpp)
+    file(CONFIGURE OUTPUT ${sources} CONTENT "${text}")
+  endif()
+  target_sources(${target} PRIVATE ${sources})
+  if(options)
+    set_property(SOURCE ${sources} APPEND PROPERTY COMPILE_OPTIONS "$<$<CONFIG:Release>:${options}>")
+  endif()
 endfunction()
 
-# tally_library(NAME PATTERN... [EXCEPT PATTERN...] [SEPARATE PATTERN...]): the static library tally_NAME.
-# SEPARATE sources are never merged into a unity group.
+# add_units(TARGET UNIT... [EXCEPT PATTERN...]): each UNIT is one string of patterns, and optionally a compiler option such as -O1.
+# A source belongs to the first unit that matches it.
+function(add_units target)
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" EXCEPT)
+  glob_sources(taken ${arg_EXCEPT})
+  set(number 0)
+  foreach(unit ${arg_UNPARSED_ARGUMENTS})
+    separate_arguments(unit)
+    set(options ${unit})
+    list(FILTER options INCLUDE REGEX "^-")
+    list(FILTER unit EXCLUDE REGEX "^-")
+    glob_sources(sources ${unit})
+    list(REMOVE_ITEM sources ${taken})
+    list(APPEND taken ${sources})
+    math(EXPR number "${number} + 1")
+    add_unit(${target} ${number} "${sources}" "${options}")
+  endforeach()
+endfunction()
+
+# tally_library(NAME UNIT... [EXCEPT PATTERN...]): the static library tally_NAME.
 function(tally_library name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "EXCEPT;SEPARATE")
-  glob_sources(sources ${arg_UNPARSED_ARGUMENTS})
-  if(arg_EXCEPT)
-    glob_sources(except ${arg_EXCEPT})
-    list(REMOVE_ITEM sources ${except})
-  endif()
-  add_library(tally_${name} STATIC ${sources})
-  compile_by_folder(tally_${name})
-  if(arg_SEPARATE)
-    glob_sources(separate ${arg_SEPARATE})
-    set_source_files_properties(${separate} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-  endif()
+  add_library(tally_${name} STATIC)
+  add_units(tally_${name} ${ARGN})
 endfunction()

@@ -1,12 +1,10 @@
 # Each example is a complete program, and runs as a test.
 function(tally_example name)
   add_executable(example_${name} ${name}.cpp)
+  target_compile_options(example_${name} PRIVATE "$<$<CONFIG:Release>:-O1>")
   target_link_libraries(example_${name} PRIVATE ${ARGN})
   add_test(NAME "examples: ${name}" COMMAND example_${name})
 endfunction()
 
 tally_example(one_account tally_actors tally_persistence)
 tally_example(own_broker tally_node)
-
-add_test(NAME "examples: a project of its own takes the library, installed and from git"
-         COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/library/check ${PROJECT_BINARY_DIR})

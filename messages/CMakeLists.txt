@@ -1,3 +1,3 @@
-tally_library(messages *.cpp SEPARATE *.cpp)  # code that is instantiated for every message is large enough
+# Code that is instantiated for every message type is large, so it is spread over several units.
+tally_library(messages "-O1 catalog.cpp json_schema.cpp reference.cpp" "json*.cpp" "message.cpp formats.cpp" "*.cpp")
 target_link_libraries(tally_messages PUBLIC Boost::json)
-set_source_files_properties(catalog.cpp json_schema.cpp reference.cpp PROPERTIES COMPILE_OPTIONS -O1)  # not on a hot path

@@ -1,4 +1,10 @@
 if(BUILDS_node)
-  tally_library(node */*.cpp)
+  tally_library(node
+    "core/*.cpp control/*.cpp config/*.cpp models/*.cpp storage/*.cpp"
+    "venue/*.cpp broker/*.cpp"
+    "strategies/*.cpp paper/*.cpp indicator_tables/*.cpp feeds/*.cpp"
+    "account/*.cpp access/*.cpp views/*.cpp"
+    "cluster/*.cpp certificates/*.cpp"
+    "*/*.cpp")
   target_link_libraries(tally_node PUBLIC tally_files tally_live tally_venues tally_cluster ${SYSTEMD_LIBRARY})
 endif()

@@ -1,17 +1,17 @@
 # Pure: no RocksDB, CAF or threads.
 if(BUILDS_consensus)
-  tally_library(consensus consensus/*.cpp sha256.cpp)
+  tally_library(consensus "consensus/*.cpp" sha256.cpp)
   target_link_libraries(tally_consensus PUBLIC OpenSSL::Crypto)
 endif()
 
-# test_cluster_mutations links its own build of these sources, so they must not share an object file with others.
+# test_cluster_mutations links its own build of these sources, so they need a unit of their own.
 glob_sources(sources_with_defects log_format.cpp log_walk.cpp write_round.cpp replication/opened_shard.cpp replication/replica.cpp
              replication/replica_history.cpp replication/unchained.cpp replication/stored_group.cpp)
 set(persistence_sources_with_defects ${sources_with_defects} PARENT_SCOPE)
 
 if(BUILDS_persistence)
-  tally_library(persistence *.cpp replication/*.cpp tape/*.cpp EXCEPT sha256.cpp SEPARATE ${sources_with_defects})
+  tally_library(persistence "*.cpp" "replication/*.cpp tape/*.cpp" EXCEPT sha256.cpp ${sources_with_defects})
+  add_unit(tally_persistence replaceable "${sources_with_defects}" "")
   target_link_libraries(tally_persistence PUBLIC tally_messages tally_consensus RocksDB::rocksdb OpenSSL::Crypto spdlog::spdlog
                                                  ${ZSTD_LIBRARY} Threads::Threads)
-  target_link_options(tally_persistence INTERFACE -Wl,--wrap=_ZN7rocksdb6crc32c6ExtendEjPKcm)  # ours is faster: crc32c.cpp
 endif()

@@ -8,8 +8,13 @@ if(NOT CATCH2_INCLUDE_DIR OR NOT RAPIDCHECK_LIBRARY)
 endif()
 include(harness.cmake)
 
+tally_fixture(account_history account/history.cpp LIBRARIES tally_stage)
+tally_fixture(routes subscription/routes.cpp LIBRARIES tally_actors tally_persistence)
+tally_fixture(certificates venues/certificates.cpp LIBRARIES OpenSSL::SSL)
+tally_fixture(binance_venue binance_spot/server.cpp binance_spot/venue.cpp LIBRARIES tally_venues test_fixture_certificates)
+
 # Messages, market and strategy libraries
-tally_test(messages PURE LIBRARIES tally_actors)
+tally_test(messages PURE LIBRARIES tally_actors SEPARATE evolution_test.cpp golden_test.cpp)
 tally_test(bars PURE LIBRARIES tally_market)
 tally_test(boundary PURE LIBRARIES tally_market)
 tally_test(calendar PURE NO_MESSAGES LIBRARIES tally_calendar)
@@ -22,19 +27,21 @@ tally_test(statistics PURE LIBRARIES tally_strategy)
 tally_test(strategy PURE LIBRARIES tally_actors)
 
 # Entities and their hosts
-tally_test(account PURE LIBRARIES tally_stage)
+tally_test(account PURE LIBRARIES test_fixture_account_history)
 tally_test(broker_session PURE LIBRARIES tally_actors)
-tally_test(investor PURE LIBRARIES tally_actors tally_persistence SOURCES subscription/routes.cpp)
+tally_test(investor PURE LIBRARIES test_fixture_routes)
 tally_test(netting_book PURE LIBRARIES tally_actors)
 tally_test(reconciliation PURE LIBRARIES tally_actors)
 tally_test(risk_authority PURE LIBRARIES tally_actors)
 tally_test(shard PURE LIBRARIES tally_actors tally_persistence)
 tally_test(signal PURE LIBRARIES tally_actors)
 tally_test(simulated_exchange PURE LIBRARIES tally_actors)
-tally_test(subscription PURE LIBRARIES tally_actors tally_persistence)
+tally_test(subscription PURE LIBRARIES test_fixture_routes)
 tally_test(live_host LIBRARIES tally_live)
 # Compiles the backtest fast path again, with its deliberate defects.
 tally_test(fast_path OPTIMIZED LIBRARIES tally_app SOURCES ../actors/host/backtest/fast_path/*.cpp DEFINITIONS TALLY_FAST_PATH_MUTATIONS)
+
+tally_test(structure LIBRARIES tally_actors)
 
 # Storage and replication
 tally_test(persistence LIBRARIES tally_persistence)
@@ -42,7 +49,7 @@ tally_test(replication LIBRARIES tally_persistence)
 tally_test(consensus PURE OPTIMIZED LIBRARIES tally_consensus)
 tally_test(simulation PURE OPTIMIZED LIBRARIES tally_consensus)
 tally_test(session PURE NO_MESSAGES LIBRARIES tally_session)
-tally_test(cluster_transport LIBRARIES tally_cluster tally_persistence SOURCES ../node/certificates/*.cpp)
+tally_test(cluster_transport LIBRARIES tally_node)
 set(cluster_world simulation/truth.cpp ../actors/host/live/clock_discipline.cpp)
 tally_test(cluster_simulation PURE OPTIMIZED LIBRARIES tally_actors tally_persistence tally_session SOURCES ${cluster_world})
 
@@ -59,24 +66,25 @@ tally_test(cluster_mutations PURE OPTIMIZED LIBRARIES tally_actors tally_persist
 # Files and venues
 tally_test(tables LIBRARIES tally_files)
 tally_test(readers LIBRARIES tally_node SOURCES fuzz/readers.cpp)
-tally_test(binance_spot LIBRARIES tally_node SOURCES venues/certificates.cpp)
+tally_test(binance_spot LIBRARIES tally_node test_fixture_binance_venue)
 glob_sources(counterparty fix/counterparty/*.cpp)
 add_library(test_fix_counterparty STATIC ${counterparty})
-set_target_properties(test_fix_counterparty PROPERTIES CXX_STANDARD 14 UNITY_BUILD OFF)
+set_target_properties(test_fix_counterparty PROPERTIES CXX_STANDARD 14)
 target_compile_options(test_fix_counterparty PRIVATE -Wno-deprecated)
 target_link_libraries(test_fix_counterparty PRIVATE tally_fix_engine ${QUICKFIX_LIBRARY})
 tally_test(fix LIBRARIES test_fix_counterparty tally_fix tally_node)
 
 # The node, the gateway and the programs
 foreach(folder advice app backtest backup cluster drill feeds files first_hour metrics node option_chains paper people profile
-               recorded_bars recorded_market replay runs scenarios strategy_files strategy_runner structure topics training
-               venue_process venues)
+               recorded_bars recorded_market replay runs scenarios strategy_files strategy_runner topics training
+               venue_process)
   tally_test(${folder} PROGRAMS LIBRARIES tally_app)
 endforeach()
+tally_test(venues PROGRAMS LIBRARIES tally_app test_fixture_certificates)
 tally_test(job PROGRAMS NO_MESSAGES LIBRARIES tally_app)
-tally_test(broker PROGRAMS LIBRARIES tally_app SOURCES binance_spot/server.cpp binance_spot/venue.cpp venues/certificates.cpp)
-tally_test(gateway PROGRAMS LIBRARIES tally_app SOURCES account/history.cpp)
-tally_test(starts PROGRAMS LIBRARIES tally_app SOURCES account/history.cpp)
+tally_test(broker PROGRAMS LIBRARIES tally_app test_fixture_binance_venue)
+tally_test(gateway PROGRAMS LIBRARIES tally_app test_fixture_account_history)
+tally_test(starts PROGRAMS LIBRARIES tally_app test_fixture_account_history)
 
 add_subdirectory(drill/broken)
 add_subdirectory(released)

@@ -1,11 +1,9 @@
 # The test framework, and tally_test(), which declares one test program.
 
-# Catch2 2 (Debian 12) is header-only. Catch2 3 has a library with its own main.
-if(Catch2_FOUND AND Catch2_VERSION VERSION_GREATER_EQUAL 3)
-  add_library(test_main INTERFACE)
-  target_link_libraries(test_main INTERFACE Catch2::Catch2WithMain)
-else()
-  add_library(test_main STATIC main.cpp)
+add_library(test_main STATIC main.cpp)
+target_compile_options(test_main PRIVATE -O0)
+if(Catch2_FOUND AND Catch2_VERSION VERSION_GREATER_EQUAL 3)  # version 2 is header-only
+  target_link_libraries(test_main PUBLIC Catch2::Catch2)
 endif()
 target_link_libraries(test_main INTERFACE ${RAPIDCHECK_LIBRARY})
 
@@ -18,7 +16,7 @@ file(CONFIGURE OUTPUT headers.cpp CONTENT "int main() {}\n")
 add_executable(test_headers ${CMAKE_CURRENT_BINARY_DIR}/headers.cpp)
 target_compile_options(test_headers PRIVATE ${test_options})
 target_link_libraries(test_headers PRIVATE Boost::json)
-target_precompile_headers(test_headers PRIVATE precompiled.hpp)
+target_precompile_headers(test_headers PRIVATE <tests/precompiled.hpp>)
 
 # Registers each test case of a program with ctest, after the program is linked.
 function(discover_tests target prefix label)
@@ -32,20 +30,42 @@ function(discover_tests target prefix label)
   set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_BINARY_DIR}/${target}_include.cmake)
 endfunction()
 
-# tally_test(FOLDER ...): the program test_FOLDER, from the sources in tests/FOLDER.
+# tally_fixture(NAME PATTERN... LIBRARIES LIBRARY...): the library test_fixture_NAME, for sources that several folders use.
+function(tally_fixture name)
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" LIBRARIES)
+  glob_sources(sources ${arg_UNPARSED_ARGUMENTS})
+  add_library(test_fixture_${name} STATIC)
+  add_unit(test_fixture_${name} all "${sources}" "")
+  target_compile_options(test_fixture_${name} PRIVATE ${test_options})
+  target_link_libraries(test_fixture_${name} PUBLIC ${arg_LIBRARIES})
+  set(shared_fixture_sources ${shared_fixture_sources} ${sources} PARENT_SCOPE)
+endfunction()
+
+# tally_test(FOLDER ...): the program test_FOLDER, from the sources in tests/FOLDER. A unity build compiles them as one unit, with
+# each *_test.cpp in a namespace of its own (write_unit.cmake).
 #   LIBRARIES    the libraries to link
 #   SOURCES      more sources, as patterns relative to tests/
+#   SEPARATE     sources in FOLDER that cannot join the unit, such as a test that specializes a template
 #   DEFINITIONS  preprocessor definitions
 #   PURE         the tests need neither CAF nor the programs (ctest label `pure`)
 #   PROGRAMS     the tests run tally or tallyd
 #   OPTIMIZED    the tests compute for long, so they get the product's optimization level
 #   NO_MESSAGES  the tests do not use messages/, or reuse its names, so they get no precompiled header
 function(tally_test folder)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "PURE;PROGRAMS;OPTIMIZED;NO_MESSAGES" "" "LIBRARIES;SOURCES;DEFINITIONS")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "PURE;PROGRAMS;OPTIMIZED;NO_MESSAGES" "" "LIBRARIES;SOURCES;SEPARATE;DEFINITIONS")
   set(target test_${folder})
+  list(TRANSFORM arg_SEPARATE PREPEND ${folder}/)
+  glob_sources(separate ${arg_SEPARATE})
   glob_sources(sources ${folder}/*.cpp ${arg_SOURCES})
-  add_executable(${target} ${sources})
-  set_target_properties(${target} PROPERTIES UNITY_BUILD OFF)
+  list(REMOVE_ITEM sources ${separate} ${shared_fixture_sources})
+  if(TALLY_UNITY)
+    set(unit ${CMAKE_CURRENT_BINARY_DIR}/${target}.cpp)
+    add_custom_command(OUTPUT ${unit} DEPENDS ${sources} write_unit.cmake COMMENT "" VERBATIM
+                       COMMAND ${CMAKE_COMMAND} -DROOT=${PROJECT_SOURCE_DIR} "-DSOURCES=${sources}" -DUNIT=${unit}
+                               -P ${CMAKE_CURRENT_SOURCE_DIR}/write_unit.cmake)
+    set(sources ${unit})
+  endif()
+  add_executable(${target} ${sources} ${separate})
   target_link_libraries(${target} PRIVATE test_main ${arg_LIBRARIES})
   target_compile_definitions(${target} PRIVATE ${arg_DEFINITIONS})
   if(NOT arg_OPTIMIZED)

@@ -1,15 +1,16 @@
 if(BUILDS_node)
-  tally_library(venues */*.cpp EXCEPT fix/*.cpp SEPARATE binance_spot/connection.cpp)
+  # The connections share one unit, so that Boost.Beast's WebSocket over TLS is instantiated once.
+  tally_library(venues "*/connection.cpp" "*/*.cpp" EXCEPT fix/*.cpp)
   target_link_libraries(tally_venues PUBLIC tally_market spdlog::spdlog OpenSSL::SSL Threads::Threads)
 endif()
 
 # QuickFIX does not compile as C++17 or later. The sources that include it form a library with plain types in its interface.
 if(BUILDS_fix)
-  tally_library(fix_engine fix/engine/*.cpp SEPARATE fix/engine/*.cpp)
+  tally_library(fix_engine fix/engine/*.cpp)
   set_target_properties(tally_fix_engine PROPERTIES CXX_STANDARD 14)
   target_compile_options(tally_fix_engine PRIVATE -Wno-deprecated)  # QuickFIX has exception specifications
   target_link_libraries(tally_fix_engine PRIVATE ${QUICKFIX_LIBRARY} Threads::Threads)
 
-  tally_library(fix fix/*.cpp SEPARATE fix/*.cpp)
+  tally_library(fix fix/*.cpp)
   target_link_libraries(tally_fix PUBLIC tally_messages tally_fix_engine Threads::Threads)
 endif()
