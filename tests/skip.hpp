@@ -5,8 +5,8 @@
 
 namespace tally {
 
-// Marks the running test as skipped; the caller then leaves out what it cannot check. ./test counts the test and prints the reason.
-// An assertion that fails before or afterwards still fails the test.
+// Marks the running test as skipped; the caller then leaves out what it cannot check. ./test counts the test and prints the
+// reason. An assertion that fails before or afterwards still fails the test.
 void skip_test(const std::string& reason);
 
 }  // namespace tally

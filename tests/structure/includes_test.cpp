@@ -7,6 +7,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/places.hpp"
+#include "tests/structure/sources.hpp"
 
 namespace fs = std::filesystem;
 
@@ -20,19 +21,13 @@ struct Include {
 
 std::vector<Include> includes_of_project() {
   static const std::regex line_form(R"(^\s*#\s*include\s*([<"])([^>"]+)[>"])");
-  const fs::path root = TALLY_SOURCE_DIR;
   std::vector<Include> all;
-  for (const char* folder : {"messages", "market", "strategy", "persistence", "actors", "venues", "files", "node", "gateway", "training", "app"}) {
-    if (!fs::exists(root / folder)) continue;
-    for (const auto& found : fs::recursive_directory_iterator(root / folder)) {
-      const std::string extension = found.path().extension().string();
-      if (extension != ".hpp" && extension != ".cpp") continue;
-      std::ifstream in(found.path());
-      for (std::string line; std::getline(in, line);) {
-        std::smatch match;
-        if (std::regex_search(line, match, line_form))
-          all.push_back({fs::relative(found.path(), root).string(), match[2], match[1] == "\""});
-      }
+  for (const auto& [path, text] : tally::test::files_in(tally::test::layers)) {
+    std::istringstream in(text);
+    for (std::string line; std::getline(in, line);) {
+      std::smatch match;
+      if (line.find("include") != std::string::npos && std::regex_search(line, match, line_form))
+        all.push_back({path, match[2], match[1] == "\""});
     }
   }
   return all;
@@ -44,22 +39,23 @@ bool under(const std::string& path, std::initializer_list<const char*> folders) 
   return false;
 }
 
-// The entity's folder of a path, e.g. "actors/signal/"; empty for hosts, venues and what lies beside them.
+// The entity's folder of a path, e.g. "actors/signal/"; empty for hosts and what lies beside them.
 std::string entity_folder(const std::string& path) {
-  if (!under(path, {"actors/"}) || under(path, {"actors/host/", "venues/"})) return "";
+  if (!under(path, {"actors/"}) || under(path, {"actors/host/"})) return "";
   const auto slash = path.find('/', 7);
   return slash == std::string::npos ? "" : path.substr(0, slash + 1);
 }
 
-// Folders under actors/ that are no entities but pure libraries, which entities may use.
-bool is_library(const std::string& folder) {
-  return under(folder, {"market/boundary/", "market/calendar/", "strategy/indicators/", "market/bars/", "market/lots/",
-                        "market/market_data/"});
-}
+// The folders of node/. Each may include only itself and the folders before it.
+const std::vector<std::string> node_layers{
+    "core", "control", "config", "models", "storage", "venue", "strategies", "paper", "indicator_tables", "account", "access",
+    "views", "operations", "feeds", "certificates", "topics", "cluster", "answers", "broker"};
 
-// Figures about a record: ratios, roots and powers of it, which no decimal holds. They are read by people, no amount is ever
-// made from them, and no entity may include them (it is no library of theirs).
-bool is_statistical(const std::string& path) { return under(path, {"strategy/statistics/"}); }
+// The position in `order` of the folder that `path` begins with; -1 if it is not listed.
+std::ptrdiff_t rank_of(const std::string& path, const std::vector<std::string>& order) {
+  const auto found = std::ranges::find(order, path.substr(0, path.find('/')));
+  return found == order.end() ? -1 : found - order.begin();
+}
 
 const std::vector<std::string> impure = {"chrono", "ctime",    "time.h",  "thread",  "mutex",  "atomic",
                                          "future", "random", "iostream", "fstream", "cstdio", "filesystem"};
@@ -87,38 +83,44 @@ TEST_CASE("Every library stays in the rooms that the architecture gives it") {
   }
 }
 
-TEST_CASE("Dependencies point one way") {
+TEST_CASE("Top-level folders, and the folders of node/, include only lower layers") {
+  const std::vector<Include> includes = includes_of_project();
+  CHECK(includes.size() > 3'000);
+  for (const Include& include : includes) {
+    if (!include.quoted) continue;
+    CAPTURE(include.file, include.what);
+    CHECK(rank_of(include.what, tally::test::layers) >= 0);
+    CHECK(rank_of(include.what, tally::test::layers) <= rank_of(include.file, tally::test::layers));
+    if (!under(include.file, {"node/"}) || !under(include.what, {"node/"})) continue;
+    CHECK(rank_of(include.what.substr(5), node_layers) >= 0);
+    CHECK(rank_of(include.what.substr(5), node_layers) <= rank_of(include.file.substr(5), node_layers));
+  }
+}
+
+TEST_CASE("Some folders see less than their layer allows") {
   for (const Include& include : includes_of_project()) {
     if (!include.quoted) continue;
     CAPTURE(include.file, include.what);
-    if (under(include.file, {"messages/"})) CHECK(under(include.what, {"messages/"}));
-    if (under(include.file, {"persistence/"})) CHECK(under(include.what, {"messages/", "persistence/"}));
-    if (under(include.file, {"actors/host/shard/"}))
-      CHECK(under(include.what, {"messages/", "persistence/", "actors/entity.hpp", "actors/price_watch.hpp", "actors/host/shard/"}));
-    if (under(include.file, {"actors/host/deterministic/"}))
-      CHECK(under(include.what,
-                  {"messages/", "persistence/", "actors/entity.hpp", "actors/host/shard/", "actors/host/deterministic/"}));
-    if (under(include.file, {"actors/host/backtest/"}) && !under(include.file, {"actors/host/backtest/fast_path/"}))  // a host of whole accounts: it knows the venue and the strategies
-      CHECK(under(include.what, {"messages/", "actors/host/shard/", "actors/host/deterministic/", "actors/host/backtest/",
-                                 "actors/programs.hpp", "actors/simulated_exchange/", "strategy/engine/"}));
-    if (under(include.file, {"actors/host/live/"}))
-      CHECK(under(include.what, {"messages/", "persistence/", "market/boundary/", "actors/entity.hpp", "actors/host/shard/",
-                                 "actors/host/live/"}));
-    if (under(include.file, {"actors/host/cluster/"})) CHECK(under(include.what, {"persistence/", "actors/host/cluster/"}));
-    if (under(include.file, {"actors/"})) CHECK_FALSE(under(include.what, {"files/", "node/", "gateway/", "app/", "tests/"}));
-    if (under(include.file, {"actors/tables/"})) CHECK(under(include.what, {"messages/", "market/boundary/", "market/lots/", "actors/tables/"}));
-    if (under(include.file, {"files/"})) CHECK(under(include.what, {"messages/", "actors/", "files/"}));
-    if (under(include.file, {"training/"}))
-      CHECK(under(include.what, {"messages/", "actors/", "files/", "persistence/sha256.hpp", "training/"}));
-    if (under(include.file, {"node/"})) CHECK_FALSE(under(include.what, {"training/", "gateway/", "app/", "tests/"}));
-    if (under(include.file, {"gateway/"})) CHECK_FALSE(under(include.what, {"training/", "app/", "tests/"}));
-    if (under(include.file, {"market/boundary/"})) CHECK(under(include.what, {"messages/", "market/boundary/"}));
-    if (under(include.file, {"market/calendar/"})) CHECK(under(include.what, {"market/calendar/"}));
-    if (under(include.file, {"market/bars/"})) CHECK(under(include.what, {"market/bars/", "market/calendar/"}));
-    if (under(include.file, {"market/market_data/"})) CHECK(under(include.what, {"messages/", "market/boundary/", "market/market_data/"}));
-    if (under(include.file, {"venues/"}))
-      CHECK(under(include.what, {"messages/", "market/market_data/", "venues/"}));
-    if (under(include.file, {"strategy/indicators/"})) CHECK(under(include.what, {"strategy/indicators/", "messages/nearest_name.hpp"}));
+    const auto sees_only = [&](const char* folder, std::initializer_list<const char*> others) {
+      if (under(include.file, {folder})) CHECK((under(include.what, {folder}) || under(include.what, others)));
+    };
+    sees_only("market/boundary/", {"messages/"});
+    sees_only("market/calendar/", {});
+    sees_only("market/bars/", {"market/calendar/"});
+    sees_only("market/market_data/", {"messages/", "market/boundary/"});
+    sees_only("strategy/indicators/", {"messages/nearest_name.hpp"});
+    sees_only("persistence/", {"messages/"});
+    sees_only("actors/tables/", {"messages/", "market/"});
+    sees_only("actors/host/shard/", {"messages/", "persistence/", "actors/entity.hpp", "actors/price_watch.hpp"});
+    sees_only("actors/host/deterministic/", {"messages/", "persistence/", "actors/entity.hpp", "actors/host/shard/"});
+    sees_only("actors/host/live/", {"messages/", "persistence/", "market/boundary/", "actors/entity.hpp", "actors/host/shard/"});
+    sees_only("actors/host/cluster/", {"persistence/"});
+    if (!under(include.file, {"actors/host/backtest/fast_path/"}))  // the fast path reads the state of every entity
+      sees_only("actors/host/backtest/", {"messages/", "strategy/engine/", "actors/host/shard/", "actors/host/deterministic/",
+                                          "actors/programs.hpp", "actors/simulated_exchange/"});
+    sees_only("venues/", {"messages/", "market/market_data/"});
+    sees_only("files/", {"messages/", "market/", "strategy/"});
+    sees_only("training/", {"messages/", "market/", "strategy/", "files/", "persistence/sha256.hpp"});
   }
 }
 
@@ -126,7 +128,7 @@ TEST_CASE("How a program ends is known to programs alone: below app/ a failure i
   static const std::regex number(
       R"(\b(CommandFailed|ExitCode|exit_(done|failed|usage|denied|refused|not_found|differs|busy|interrupted))\b)");
   const fs::path root = TALLY_SOURCE_DIR;
-  for (const char* room : {"messages", "persistence", "actors", "files", "node", "gateway"})
+  for (const char* room : {"messages", "market", "strategy", "persistence", "actors", "venues", "files", "node", "gateway"})
     for (const auto& found : fs::recursive_directory_iterator(root / room)) {
       if (!found.is_regular_file()) continue;
       std::ifstream in(found.path());
@@ -143,15 +145,14 @@ TEST_CASE("An entity sees messages, the skeleton and itself, never another entit
     if (own.empty() || !include.quoted) continue;
     CAPTURE(include.file, include.what);
     const std::string other = entity_folder(include.what);
-    if (own == "strategy/advice/" && other == "strategy/engine/") continue;  // no entity: features are read as rules are
-    CHECK((other.empty() || other == own || is_library(other)));
-    CHECK_FALSE(under(include.what, {"actors/host/", "persistence/", "actors/topology", "actors/programs"}));
+    CHECK((other.empty() || other == own));
+    CHECK_FALSE(under(include.what, {"actors/host/", "persistence/", "strategy/", "actors/topology", "actors/programs"}));
   }
 }
 
 TEST_CASE("An entity has no clock, thread, file or log at hand") {
   for (const Include& include : includes_of_project()) {
-    if (entity_folder(include.file).empty()) continue;
+    if (entity_folder(include.file).empty() && !under(include.file, {"market/", "strategy/"})) continue;
     CAPTURE(include.file, include.what);
     CHECK(std::find(impure.begin(), impure.end(), include.what) == impure.end());
   }
@@ -159,12 +160,9 @@ TEST_CASE("An entity has no clock, thread, file or log at hand") {
 
 TEST_CASE("Money, price and quantity never meet floating point in an entity") {
   static const std::regex floating(R"(\b(double|float|long double)\b)");
-  const fs::path root = TALLY_SOURCE_DIR;
-  for (const auto& found : fs::recursive_directory_iterator(root / "actors")) {
-    const std::string path = fs::relative(found.path(), root).string();
-    if (entity_folder(path).empty() || !found.is_regular_file() || is_statistical(path)) continue;
-    if (under(path, {"strategy/indicators/", "strategy/engine/", "strategy/advice/"})) continue;  // advice; see the next two cases
-    std::ifstream in(found.path());
+  for (const auto& [path, text] : tally::test::files_in({"actors", "market"})) {
+    if (entity_folder(path).empty() && !under(path, {"market/"})) continue;
+    std::istringstream in(text);
     int number = 0;
     for (std::string line; std::getline(in, line);) {
       ++number;

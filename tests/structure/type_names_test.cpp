@@ -10,6 +10,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/places.hpp"
+#include "tests/structure/sources.hpp"
 
 namespace fs = std::filesystem;
 
@@ -39,11 +40,9 @@ std::vector<std::string> types_in(const fs::path& file) {
 TEST_CASE("No two types have the same name") {
   const fs::path root = TALLY_SOURCE_DIR;
   std::map<std::string, std::set<std::string>> files_of;
-  for (const char* folder :
-       {"messages", "actors", "persistence", "files", "training", "node", "gateway", "app", "tests", "bench"})
-    for (const auto& found : fs::recursive_directory_iterator(root / folder))
-      if (found.path().extension() == ".hpp" || found.path().extension() == ".cpp")
-        for (const std::string& type : types_in(found.path())) files_of[type].insert(fs::relative(found.path(), root).string());
+  for (const auto& folders : {tally::test::layers, {"tests", "bench"}})
+    for (const tally::test::SourceFile& file : tally::test::files_in(folders))
+      for (const std::string& type : types_in(root / file.path)) files_of[type].insert(file.path);
   CHECK(files_of.size() > 1'000);
   for (const auto& [type, files] : files_of) {
     CAPTURE(type, files);

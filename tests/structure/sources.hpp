@@ -1,0 +1,39 @@
+// The project's source files, for tests that check their text.
+#pragma once
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+#include <string>
+#include <vector>
+
+#include "tests/places.hpp"
+
+namespace tally::test {
+
+// The top-level folders of the product. Each may include only itself and the folders before it.
+inline const std::vector<std::string> layers{"messages", "market", "strategy", "persistence", "actors", "venues",
+                                             "files",    "node",   "gateway",  "training",    "app"};
+
+struct SourceFile {
+  std::string path;  // relative to the project
+  std::string text;
+};
+
+// The files with these extensions below these folders. Throws if a folder is missing.
+inline std::vector<SourceFile> files_in(const std::vector<std::string>& folders,
+                                        const std::vector<std::string>& extensions = {".hpp", ".cpp"}) {
+  const std::filesystem::path root = TALLY_SOURCE_DIR;
+  std::vector<SourceFile> files;
+  for (const std::string& folder : folders)
+    for (const auto& found : std::filesystem::recursive_directory_iterator(root / folder)) {
+      if (std::ranges::count(extensions, found.path().extension().string()) == 0) continue;
+      std::ostringstream text;
+      text << std::ifstream(found.path()).rdbuf();
+      files.push_back({found.path().lexically_relative(root).string(), text.str()});
+    }
+  return files;
+}
+
+}  // namespace tally::test
