@@ -8,6 +8,9 @@ known=$(mktemp -u)
 [ "$1" = --check ] || { mkdir -p "$1"; known=$1/types.json; }  # so that the next time only what changed is looked at
 if command -v tsc > /dev/null && [ -d /usr/share/nodejs/@types/react ]; then
   tsc --project "$here/tsconfig.json" --incremental --tsBuildInfoFile "$known"
+elif [ "$1" = --check ]; then
+  echo "$0: cannot check types: install the packages node-typescript and node-react" >&2
+  exit 1
 fi
 [ "$1" != --check ] || { rm -f "$known"; exit 0; }
 NODE_PATH=/usr/share/nodejs esbuild "$here/src/main.tsx" --bundle --minify --target=es2021 --jsx=automatic \
