@@ -5,20 +5,20 @@ packages_to_build=(
   "g++|the compiler"
   "cmake|configures the build"
   "ninja-build|runs the build"
-  "ccache|keeps what was compiled before"
+  "ccache|the compiler cache"
   "libcaf-dev|actors of the live host"
   "libboost1.81-dev/libboost1.83-dev/libboost-dev|Describe, Container, wide integers"
   "libboost-json1.81-dev/libboost-json1.83-dev/libboost-json-dev|JSON"
   "librocksdb-dev|the journal on disk"
-  "libjemalloc-dev|memory that one thread allocates and another frees"
+  "libjemalloc-dev|the memory allocator"
   "libzstd-dev|compressed exports"
   "zlib1g-dev|compressed CSV files"
   "libssl-dev|the journal's hash chain"
-  "ca-certificates|whose certificates of markets and venues are trusted"
+  "ca-certificates|trusted TLS authorities for feeds and brokers"
   "libspdlog-dev|logging outside the entities"
   "libyaml-cpp-dev|configuration files"
-  "libsystemd-dev|being told before the machine sleeps"
-  "libquickfix-dev|sessions with brokers that speak FIX"
+  "libsystemd-dev|notice before the machine sleeps"
+  "libquickfix-dev|FIX sessions"
   "libcli11-dev|the command line"
   "libhowardhinnant-date-dev|time zones, which the standard library of g++ 12 lacks"
   "prometheus-cpp-dev|the metrics endpoint"
@@ -34,28 +34,28 @@ packages_to_test=(
   "libbenchmark-dev|benchmarks"
   "ledger|checks the exported accounting"
   "hledger|checks the exported accounting"
-  "strace|checks what is synced to the disk"
-  "stunnel4|the encrypted way to a broker"
-  "dbus-daemon|a bus on which a test says that the machine sleeps"
-  "python3|computes the statistics again"
+  "strace|tests of disk syncs"
+  "stunnel4|TLS to a FIX broker"
+  "dbus-daemon|tests of sleep notices"
+  "python3|reference results in tests"
   "libxgboost-dev|trains models"
 )
 # Tests that lack one of these say so, too. Only CI installs them: ./test brings no browser, nor a service that would start.
 # shellcheck disable=SC2034  # .ci/run takes them
 packages_of_ci=(
   "chromium|opens the console's page"
-  "prometheus|its promtool judges the alert rules"
+  "prometheus|promtool checks the alert rules"
 )
 command -v node >/dev/null || packages_of_ci+=("nodejs|runs the page's tests")  # others than Debian's bring npm with them
-command -v npm >/dev/null || packages_of_ci+=("npm|brings what steers the browser")
+command -v npm >/dev/null || packages_of_ci+=("npm|installs the browser driver and the TypeScript linter")
 # Look at new source files (tools/lint).
 packages_to_lint=(
-  "clang-format|how C++ is laid out"
-  "clang-tidy-16/clang-tidy|C++"
-  "shellcheck|shell scripts"
-  "flake8|Python"
-  "mypy|types of Python"
-  "node-typescript|types of the console's page"
+  "clang-format|C++ formatting"
+  "clang-tidy-16/clang-tidy|C++ lint"
+  "shellcheck|shell lint"
+  "flake8|Python lint"
+  "mypy|Python types"
+  "node-typescript|TypeScript types"
 )
 
 is_installed() { [[ "$(dpkg-query --show --showformat='${db:Status-Status}' "$1" 2>/dev/null)" == installed ]]; }
@@ -79,7 +79,7 @@ missing_of() {
 # install_missing "package|reason"...: from Debian, only what is not there. Removes and upgrades nothing else.
 install_missing() {
   if ! command -v dpkg-query >/dev/null; then
-    echo "setup: not a Debian system; the packages that tools/setup.sh lists must be there already"
+    echo "setup: this is not a Debian system. Install the packages listed in tools/setup.sh yourself."
     return
   fi
   local line package wanted=() missing=()
@@ -89,7 +89,7 @@ install_missing() {
   ((${#wanted[@]})) || return 0
   local as_root=()
   if ((EUID != 0)); then
-    command -v sudo >/dev/null || { echo "setup: installing needs root, or a user with sudo" >&2; return 1; }
+    command -v sudo >/dev/null || { echo "setup: cannot install packages. Run as root, or as a user with sudo." >&2; return 1; }
     as_root=(sudo)
   fi
   "${as_root[@]}" apt-get -qq update
@@ -104,11 +104,32 @@ install_missing() {
   "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -qq -y --no-install-recommends --no-remove install "${missing[@]}" >/dev/null
 }
 
-# build PRESET [TARGET...]: configures where needed and builds with at most two jobs.
+# Replaces Ninja's line per step by one progress line, or by a line per quarter if the output is not a terminal. Messages from the
+# compiler pass through.
+show_progress() {
+  local line quarter=-1 erase=""
+  [[ ! -t 1 ]] || erase=$'\r\e[K'
+  while IFS= read -r line; do
+    if [[ $line =~ ^\[([0-9]+)/([0-9]+)\]\  ]]; then
+      local finished=${BASH_REMATCH[1]} total=${BASH_REMATCH[2]}
+      if [[ -n $erase ]]; then
+        printf '%sBuilding: step %d of %d' "$erase" "$finished" "$total"
+      elif ((total > 10 && 4 * finished / total != quarter)); then
+        quarter=$((4 * finished / total))
+        echo "Building: step $finished of $total"
+      fi
+    elif [[ $line != "ninja: no work to do." ]]; then
+      printf '%s%s\n' "$erase" "$line"
+    fi
+  done
+  printf '%s' "$erase"
+}
+
+# build PRESET [TARGET...]: configures if needed and builds with two jobs. Fails if the build fails (with pipefail).
 build() {
   local preset=$1 targets=()
   shift
   (($#)) && targets=(--target "$@")
   cmake --preset "$preset" --log-level=WARNING >/dev/null
-  cmake --build --preset "$preset" -j 2 "${targets[@]}"
+  NINJA_STATUS='[%f/%t] ' cmake --build --preset "$preset" -j 2 "${targets[@]}" | show_progress
 }
