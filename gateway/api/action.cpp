@@ -22,7 +22,7 @@ Symbol account_in(const RequestContext& context) {
   const std::string& name = context.named.text("account");
   for (const Symbol account : context.mirrors.accounts())
     if (account.text() == name) return account;
-  throw NotFound("there is no account '" + name.substr(0, 64) + "' here");
+  throw NotFound("account '" + name.substr(0, 64) + "' not found. GET /v1/accounts lists the accounts");
 }
 
 }  // namespace tally

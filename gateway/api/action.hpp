@@ -1,5 +1,5 @@
-// What can be done through the door beside reading an account: each a row of one table, from which come the routes, OpenAPI, the
-// docs and the test of who may do what.
+// Table of API actions: every endpoint except the account reads in gateway/reads/. Routing, OpenAPI, the API reference and the
+// access-control test are all derived from this table.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -16,12 +16,12 @@
 
 namespace tally {
 
-// What a handler works with.
+// The inputs of a handler. The references are valid only during the call.
 struct RequestContext {
   const HttpRequest& request;
-  const boost::json::value& body;  // an empty object where nothing was sent
+  const boost::json::value& body;  // an empty object if the request has no body
   const Named& named;
-  const Principal& who;  // nobody: an empty name
+  const Principal& who;  // has an empty name if the request is unauthenticated
   Mirrors& mirrors;
   People& people;
   const DataDirectory& data;
@@ -29,11 +29,11 @@ struct RequestContext {
 };
 
 enum class Access : std::uint8_t {
-  anybody,     // without being let in
-  everybody,   // who is let in
+  anybody,     // no authentication
+  everybody,   // any authenticated user
   all_seeing,  // operators and auditors
   operators,
-  some  // whoever it concerns: the handler decides, for what is asked
+  some  // users who may change something: the handler checks ownership
 };
 
 struct Action {
@@ -41,21 +41,21 @@ struct Action {
   std::string path;  // "/v1/people/{name}"
   std::string what;
   Access whom = Access::operators;
-  api::TypePtr takes;  // null: no body
-  api::TypePtr gives;  // null: {}
+  api::TypePtr takes;  // type of the request body; null if there is none
+  api::TypePtr gives;  // type of the response body; null for {}
   std::function<HttpAnswer(RequestContext&)> handler;
 };
 
 const std::vector<Action>& actions();
 
-// Parts of the table.
+// The sections of the table.
 std::vector<Action> people_actions();
 std::vector<Action> command_actions();
 std::vector<Action> stop_actions();
 std::vector<Action> node_actions();
 std::vector<Action> run_actions();
 
-struct Forbidden : Failure {  // let in, but not to this
+struct Forbidden : Failure {  // authenticated but not authorized (HTTP 403)
   using Failure::Failure;
 };
 
@@ -71,7 +71,7 @@ Takes parse_body(const RequestContext& context) {
   return api::value_of<Takes>(context.body, "$");
 }
 
-// The account that the path names. Throws NotFound.
+// The account named in the path. Throws NotFound.
 Symbol account_in(const RequestContext& context);
 
 }  // namespace tally

@@ -1,5 +1,5 @@
-// The API described three ways from its two tables (reads and actions): OpenAPI 3.1 for programs, TypeScript for the page, a
-// table for people.
+// Descriptions of the API, generated from the tables of reads and actions: OpenAPI 3.1, TypeScript types for the console, and the
+// Markdown reference page.
 #pragma once
 
 #include <boost/json/object.hpp>

@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::string_view bearer = "Bearer ";
 
-// "console.lan:8443" is "console.lan"; of "[::1]:8443" "[::1]".
+// "console.lan:8443" becomes "console.lan", and "[::1]:8443" becomes "[::1]".
 std::string without_port(std::string host) {
   const std::size_t colon = host.rfind(':');
   if (colon != std::string::npos && host.find(']', colon) == std::string::npos) host.resize(colon);
@@ -26,7 +26,7 @@ std::string without_port(std::string host) {
   return host;
 }
 
-// Names of the pattern are what the path has in their place.
+// Matches a path against a pattern and stores each {placeholder} in `named`.
 bool matches(std::string_view pattern, std::string_view path, Named& named) {
   while (!pattern.empty() || !path.empty()) {
     const std::string_view wanted = pattern.substr(0, pattern.find('/', 1)), given = path.substr(0, path.find('/', 1));
@@ -40,17 +40,17 @@ bool matches(std::string_view pattern, std::string_view path, Named& named) {
   return true;
 }
 
-// What a browser does for another site it does with that site's Origin; where there is none, no browser of today has sent it.
+// CSRF protection. Browsers send Origin with every state-changing request, so a missing or foreign Origin is refused.
 void refuse_foreign_origin(const HttpRequest& request) {
   const std::string own = (request.secure ? "https://" : "http://") + request.host;
   if (request.origin != own)
     throw Forbidden(request.origin.empty()
-                        ? "a change by cookie needs the Origin of this page; programs send a token (Authorization: Bearer)"
-                        : "this came from another site");
+                        ? "the request has no Origin header. API clients must send a token (Authorization: Bearer TOKEN)"
+                        : "cross-origin requests are not allowed");
 }
 
 Problem problem_here(const std::exception& error) {
-  if (dynamic_cast<const Forbidden*>(&error)) return {403, "Not yours to do", error.what()};
+  if (dynamic_cast<const Forbidden*>(&error)) return {403, "Forbidden", error.what()};
   Problem problem = problem_of(error);
   if (problem.status == 500) spdlog::warn("console: {}", error.what());
   return problem;
@@ -70,8 +70,7 @@ void ApiRouter::stop() {
 
 void ApiRouter::answer(HttpRequest request, HttpServer::Respond respond) {
   if (waiting_ >= waiting_max)
-    return respond(
-        Problem{503, "Too much at once", "others are waiting for answers, too: come again in a second", {}, "again", 1}.answer());
+    return respond(Problem{503, "Server is busy", "too many requests are queued. Retry in a second", {}, "again", 1}.answer());
   ++waiting_;
   boost::asio::post(pool_, [this, request = std::move(request), respond = std::move(respond)] {
     HttpAnswer answer;
@@ -86,10 +85,10 @@ void ApiRouter::answer(HttpRequest request, HttpServer::Respond respond) {
   });
 }
 
-// A name that somebody else's name server gave this address must not open it to that one's page.
+// DNS rebinding protection: only the configured host names are served.
 void ApiRouter::refuse_strange_host(const HttpRequest& request) const {
   if (std::ranges::find(settings_.hosts, without_port(request.host)) == settings_.hosts.end())
-    throw BadRequest("this is not called '" + request.host.substr(0, 80) + "'; its names are given by --name");
+    throw BadRequest("host name '" + request.host.substr(0, 80) + "' is not allowed. Add it with tally console --name");
 }
 
 std::optional<Principal> ApiRouter::who(const HttpRequest& request) const {
@@ -102,35 +101,38 @@ std::optional<Principal> ApiRouter::who(const HttpRequest& request) const {
 HttpAnswer ApiRouter::answer_now(const HttpRequest& request) {
   refuse_strange_host(request);
   if (request.path == "/healthz")
-    return mirrors_.connected() ? HttpAnswer{200, "text/plain", "ok\n"} : HttpAnswer{503, "text/plain", "no node answers\n"};
+    return mirrors_.connected() ? HttpAnswer{200, "text/plain", "ok\n"}
+                                : HttpAnswer{503, "text/plain", "the node is unreachable\n"};
   if (!request.path.starts_with("/v1/")) {
-    if (request.method != "GET" && request.method != "HEAD") return Problem{405, "Not so", "the page is only read"}.answer();
+    if (request.method != "GET" && request.method != "HEAD")
+      return Problem{405, "Not so", "this path supports only GET and HEAD"}.answer();
     if (auto file = settings_.page(request.path)) return std::move(*file);
-    return Problem{404, "Not found", "there is no " + as_utf8(request.path.substr(0, 120))}.answer();
+    return Problem{404, "Not found", "no such file: " + as_utf8(request.path.substr(0, 120))}.answer();
   }
   if (request.path == "/v1/openapi.json") return json_answer(openapi());
-  const std::optional<Principal> asker = who(request);
+  const std::optional<Principal> caller = who(request);
   bool path_known = false;
   for (const Action& action : actions()) {
     Named named;
     if (!matches(action.path, request.path, named)) continue;
     path_known = true;
-    if (action.verb == request.method) return act(action, request, named, asker);
+    if (action.verb == request.method) return act(action, request, named, caller);
   }
-  if (!asker) return Problem{401, "Not let in", "log in, or send a token: Authorization: Bearer TOKEN"}.answer();
-  if (request.method == "GET" || request.method == "HEAD") return read(request, *asker);
-  if (!path_known) throw NotFound("there is nothing to do at " + as_utf8(request.path.substr(0, 120)));
-  return Problem{405, "Not so", "this path does not take " + request.method}.answer();
+  if (!caller) return Problem{401, "Unauthorized", "log in, or send a token (Authorization: Bearer TOKEN)"}.answer();
+  if (request.method == "GET" || request.method == "HEAD") return read(request, *caller);
+  if (!path_known) throw NotFound("no such endpoint: " + request.method + ' ' + as_utf8(request.path.substr(0, 120)));
+  return Problem{405, "Not so", "this path does not support " + request.method}.answer();
 }
 
-HttpAnswer ApiRouter::act(const Action& action, const HttpRequest& request, const Named& named, const std::optional<Principal>& who) {
+HttpAnswer ApiRouter::act(const Action& action, const HttpRequest& request, const Named& named,
+                          const std::optional<Principal>& who) {
   if (action.whom != Access::anybody) {
-    if (!who) return Problem{401, "Not let in", "log in, or send a token: Authorization: Bearer TOKEN"}.answer();
+    if (!who) return Problem{401, "Unauthorized", "log in, or send a token (Authorization: Bearer TOKEN)"}.answer();
     const Rights& rights = rights_of(who->role);
     if ((action.whom == Access::operators && rights.changes != Reach::all) ||
         (action.whom == Access::all_seeing && rights.sees != Reach::all) ||
         (action.whom == Access::some && rights.changes == Reach::nothing))
-      throw Forbidden("this is not yours to do: ask an operator");
+      throw Forbidden("your role does not permit this request. Ask an operator");
   }
   const bool changes = request.method != "GET";
   const bool by_browser = !request.authorization.starts_with(bearer);
@@ -144,26 +146,27 @@ HttpAnswer ApiRouter::act(const Action& action, const HttpRequest& request, cons
 
 HttpAnswer ApiRouter::read(const HttpRequest& request, const Principal& who) {
   const Target target = target_of(request.path, request.query, who, mirrors_);
-  const QueryResult told = read_now(target, mirrors_);
-  boost::json::object out{{"offset", std::to_string(told.offset)}, {"at", exact_iso_time(told.at)}};
+  const QueryResult result = read_now(target, mirrors_);
+  boost::json::object out{{"offset", std::to_string(result.offset)}, {"at", exact_iso_time(result.at)}};
   if (target.read->list) {
     boost::json::array rows;
-    for (const KeyedRow& row : told.rows) rows.push_back(row.row);
+    for (const KeyedRow& row : result.rows) rows.push_back(row.row);
     out["rows"] = std::move(rows);
   } else {
-    out["row"] = told.rows.at(0).row;
+    out["row"] = result.rows.at(0).row;
   }
   return json_answer(out);
 }
 
-std::variant<std::shared_ptr<WebSocketHandler>, HttpAnswer> ApiRouter::upgrade(const HttpRequest& request, HttpServer::Wake wake) {
+std::variant<std::shared_ptr<WebSocketHandler>, HttpAnswer> ApiRouter::upgrade(const HttpRequest& request,
+                                                                               HttpServer::Wake wake) {
   try {
     refuse_strange_host(request);
-    if (request.path != "/v1/stream") throw NotFound("WebSockets begin at /v1/stream");
-    const std::optional<Principal> asker = who(request);
-    if (!asker) return Problem{401, "Not let in", "log in first"}.answer();
+    if (request.path != "/v1/stream") throw NotFound("no WebSocket at this path. Connect to /v1/stream");
+    const std::optional<Principal> caller = who(request);
+    if (!caller) return Problem{401, "Unauthorized", "log in, or send a token (Authorization: Bearer TOKEN)"}.answer();
     if (!request.authorization.starts_with(bearer)) refuse_foreign_origin(request);
-    return watches_.begin(*asker, std::move(wake));
+    return watches_.begin(*caller, std::move(wake));
   } catch (const std::exception& error) {
     return problem_here(error).answer();
   }

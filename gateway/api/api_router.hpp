@@ -1,4 +1,5 @@
-// The one door: who comes, what is asked, and who answers it. Knows the tables of actions and reads, and no socket.
+// Request router of the HTTP API. It validates the Host and Origin headers, authenticates the caller, and dispatches to the
+// tables of actions and reads on a bounded worker pool. It does no socket I/O.
 #pragma once
 
 #include <boost/asio/thread_pool.hpp>
@@ -10,20 +11,20 @@ namespace tally {
 
 class ApiRouter {
  public:
-  static constexpr std::size_t waiting_max = 64;  // requests; one more is told to come again
+  static constexpr std::size_t waiting_max = 64;  // queued requests; further ones get HTTP 503
   static constexpr std::size_t workers = 2;
 
   struct Settings {
-    std::vector<std::string> hosts;  // names by which it may be called, without a port, in lower case
-    std::function<std::optional<HttpAnswer>(const std::string& path)> page;  // a file of the page
+    std::vector<std::string> hosts;  // accepted Host names, in lower case and without a port
+    std::function<std::optional<HttpAnswer>(const std::string& path)> page;  // serves the console's static files
   };
 
   ApiRouter(const DataDirectory& data, Mirrors& mirrors, People& people, Watches& watches, Runs& runs, Settings settings);
-  ~ApiRouter();  // waits for what is being answered
+  ~ApiRouter();  // waits for the handlers that are running
 
   void answer(HttpRequest request, HttpServer::Respond respond);
   std::variant<std::shared_ptr<WebSocketHandler>, HttpAnswer> upgrade(const HttpRequest& request, HttpServer::Wake wake);
-  void stop();  // answers nothing more
+  void stop();  // drops queued requests and waits for running ones
 
  private:
   HttpAnswer answer_now(const HttpRequest& request);

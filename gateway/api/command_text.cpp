@@ -9,17 +9,17 @@
 namespace tally {
 
 Message command_in(const boost::json::value& body, const std::string& by, const std::string& key) {
-  if (!body.is_object()) throw BadRequest("$: an object is wanted");
+  if (!body.is_object()) throw BadRequest("$: expected a JSON object");
   boost::json::object command = body.get_object();
   const boost::json::value* name = command.if_contains("message");
-  if (!name || !name->is_string()) throw BadRequest("$.message: which command? tally schema lists them");
+  if (!name || !name->is_string()) throw BadRequest("$.message: expected a command name. Run tally schema to list the commands");
   const boost::json::value schema = json_schema(std::string_view(name->get_string()));
   const boost::json::object& fields = schema.at("properties").as_object();
   if (fields.contains("by")) command["by"] = by;
   if (fields.contains("key")) {
     boost::json::value& own = command["key"];
     if (!key.empty()) {
-      if (own.is_string() && own.get_string() != key) throw BadRequest("$.key and the header Idempotency-Key differ");
+      if (own.is_string() && own.get_string() != key) throw BadRequest("$.key: does not match the Idempotency-Key header");
       own = key;
     } else if (own.is_null()) {
       own = fresh_key().text();

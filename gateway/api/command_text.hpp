@@ -1,4 +1,4 @@
-// A command as it comes over HTTP. Who asks and the key are written into it, whatever the sender said.
+// Parser for a command in an HTTP request body. The authenticated user always replaces the body's `by` field.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -8,7 +8,8 @@
 
 namespace tally {
 
-// `key`: of the Idempotency-Key header; empty: the body's, else a fresh one. Throws BadRequest and JsonError, with the path.
+// `key` is the Idempotency-Key header. If it is empty, the body's key is used, or else a new one is generated.
+// Throws BadRequest or JsonError with the JSON path of the error.
 Message command_in(const boost::json::value& body, const std::string& by, const std::string& key);
 
 }  // namespace tally

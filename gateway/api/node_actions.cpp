@@ -1,4 +1,4 @@
-// The node itself: its accounts, its cluster, its strategies.
+// Endpoints for the node itself: its accounts, cluster, strategies and models.
 #include <boost/json.hpp>
 
 #include "gateway/api/action.hpp"
@@ -12,12 +12,13 @@ namespace json = boost::json;
 struct AccountHere {
   AccountId account;
   std::string currency;
-  bool connected = false;  // the node answers
-  bool caught_up = false;  // all that it has committed is known here
+  bool connected = false;  // the node is reachable
+  bool caught_up = false;  // the mirror has every committed entry
   Offset offset = 0;
   Time at;
+  Money minimum_unit;  // the currency's smallest unit, to which the console rounds money
 };
-BOOST_DESCRIBE_STRUCT(AccountHere, (), (account, currency, connected, caught_up, offset, at))
+BOOST_DESCRIBE_STRUCT(AccountHere, (), (account, currency, connected, caught_up, offset, at, minimum_unit))
 
 struct AccountsHere {
   std::vector<AccountHere> rows;
@@ -30,14 +31,14 @@ struct SwitchAsked {
 BOOST_DESCRIBE_STRUCT(SwitchAsked, (), (running))
 
 struct ModelSwitchAsked {
-  std::string to;  // off, shadow, live, or back: to the model before
+  std::string to;  // off, shadow, live, or back (roll back to the previous model)
   std::optional<std::string> reason;
 };
 BOOST_DESCRIBE_STRUCT(ModelSwitchAsked, (), (to, reason))
 
 struct HandOver {
   std::string to;                      // name or id of a node
-  std::optional<std::string> account;  // none: all of them
+  std::optional<std::string> account;  // default: all accounts
 };
 BOOST_DESCRIBE_STRUCT(HandOver, (), (to, account))
 
@@ -47,8 +48,8 @@ HttpAnswer accounts(RequestContext& context) {
     const bool caught_up = context.mirrors.caught_up(account);
     here.rows.push_back(context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
       return AccountHere{
-          AccountId(account), mirror.books().account.currency, context.mirrors.connected(), caught_up, mirror.offset(),
-          mirror.at()};
+          AccountId(account), mirror.books().account.currency,    context.mirrors.connected(), caught_up, mirror.offset(),
+          mirror.at(),        mirror.books().account.minimum_unit};
     }));
   }
   return json_response(here);
@@ -57,28 +58,28 @@ HttpAnswer accounts(RequestContext& context) {
 HttpAnswer cluster(RequestContext& context) {
   try {
     return json_answer(context.mirrors.journal().ask({{"op", "cluster_status"}}));
-  } catch (const BadRequest&) {  // it knows no such question: it is alone
+  } catch (const BadRequest&) {  // a standalone node does not support this operation
     const json::object node = context.mirrors.journal().ask({{"op", "ping"}});
     return json_answer(json::object{{"alone", true}, {"accounts", node.at("accounts")}, {"pid", node.at("pid")}});
   }
 }
 
-// Answered when it is asked for: the one who leads hands over as soon as no order is in doubt.
+// Responds immediately. The leader completes the transfer once the status of every order is known.
 HttpAnswer hand_over(RequestContext& context) {
-  const auto wish = parse_body<HandOver>(context);
-  return json_answer(
-      context.mirrors.journal().ask({{"op", "cluster_transfer"}, {"to", wish.to}, {"all", !wish.account}}, wish.account));
+  const auto transfer = parse_body<HandOver>(context);
+  return json_answer(context.mirrors.journal().ask({{"op", "cluster_transfer"}, {"to", transfer.to}, {"all", !transfer.account}},
+                                                   transfer.account));
 }
 
 HttpAnswer switch_strategy(RequestContext& context) {
   const auto asked = parse_body<SwitchAsked>(context);
   const std::string account(account_in(context).text());
   return json_answer(context.mirrors.journal().ask({{"op", "strategy_switch"},
-                                                   {"strategy", context.named.text("strategy")},
-                                                   {"to", asked.running ? "on" : "off"},
-                                                   {"key", fresh_key().text()},
-                                                   {"by", context.who.name}},
-                                                  account));
+                                                    {"strategy", context.named.text("strategy")},
+                                                    {"to", asked.running ? "on" : "off"},
+                                                    {"key", fresh_key().text()},
+                                                    {"by", context.who.name}},
+                                                   account));
 }
 
 HttpAnswer switch_model(RequestContext& context) {
@@ -102,17 +103,17 @@ std::vector<Action> node_actions() {
   using api::type_of;
   const api::TypePtr any = type_of<json::value>();
   return {
-      {"GET", "/v1/accounts", "The accounts of this node", Access::everybody, nullptr, type_of<AccountsHere>(), accounts},
-      {"GET", "/v1/cluster", "The nodes, and who leads what", Access::all_seeing, nullptr, any, cluster},
-      {"POST", "/v1/cluster/leader", "Let another node lead an account, or all of them", Access::operators, type_of<HandOver>(), any,
-       hand_over},
-      {"POST", "/v1/accounts/{account}/strategies/{strategy}", "Switch a strategy on or off", Access::operators,
+      {"GET", "/v1/accounts", "List the accounts on this node", Access::everybody, nullptr, type_of<AccountsHere>(), accounts},
+      {"GET", "/v1/cluster", "Get the cluster's nodes and the leader of each account", Access::all_seeing, nullptr, any, cluster},
+      {"POST", "/v1/cluster/leader", "Transfer leadership of one account or all accounts", Access::operators, type_of<HandOver>(),
+       any, hand_over},
+      {"POST", "/v1/accounts/{account}/strategies/{strategy}", "Enable or disable a strategy", Access::operators,
        type_of<SwitchAsked>(), any, switch_strategy},
-      {"POST", "/v1/accounts/{account}/strategies", "Read the strategies' files again", Access::operators, nullptr, any,
+      {"POST", "/v1/accounts/{account}/strategies", "Reload the strategy files", Access::operators, nullptr, any,
        reload_strategies},
       {"POST", "/v1/accounts/{account}/models/{model}",
-       "Let a model be live, only looked at or off, or go back to the one before", Access::operators, type_of<ModelSwitchAsked>(),
-       any, switch_model},
+       "Set a model's mode (live, shadow or off), or roll back to the previous model", Access::operators,
+       type_of<ModelSwitchAsked>(), any, switch_model},
   };
 }
 

@@ -1,4 +1,4 @@
-// Getting in, and who does.
+// Endpoints for logging in and for managing users, passwords and API tokens.
 #include "gateway/api/action.hpp"
 #include "gateway/api/session_cookie.hpp"
 
@@ -27,7 +27,7 @@ BOOST_DESCRIBE_STRUCT(NewPassword, (), (old, fresh))
 struct Me {
   std::string name;
   std::string role;
-  std::string of;  // the investor or signal source whom they stand for
+  std::string of;  // the investor or signal source that the user represents
   Time expires;
 };
 BOOST_DESCRIBE_STRUCT(Me, (), (name, role, of, expires))
@@ -62,7 +62,7 @@ struct NewPerson {
   std::string name;
   std::string role;
   std::optional<std::string> of;
-  std::optional<std::string> password;  // none: tokens alone let them in
+  std::optional<std::string> password;  // without one, the user can only use API tokens
 };
 BOOST_DESCRIBE_STRUCT(NewPerson, (), (name, role, of, password))
 
@@ -75,14 +75,14 @@ struct TokenAsked {
 BOOST_DESCRIBE_STRUCT(TokenAsked, (), (what, days, role, of))
 
 struct TokenMade {
-  std::string secret;  // shown this once
+  std::string secret;  // returned only once
   TokenRow token;
 };
 BOOST_DESCRIBE_STRUCT(TokenMade, (), (secret, token))
 
 Role role_named(const std::string& text) {
   if (const auto role = role_of(text)) return *role;
-  throw BadRequest("role is operator, auditor, investor or provider");
+  throw BadRequest("role must be operator, auditor, investor or provider");
 }
 
 Me me_of(const Principal& who) { return {who.name, std::string(text_of(who.role)), who.of, who.expires}; }
@@ -120,7 +120,7 @@ HttpAnswer change_password(RequestContext& context) {
   return json_answer(boost::json::object{});
 }
 
-// Whoever does not see everything sees themselves, with their tokens.
+// Investors and providers see only their own user and tokens.
 HttpAnswer list(RequestContext& context) {
   const bool all = rights_of(context.who.role).sees == Reach::all;
   PeopleRow people;
@@ -136,7 +136,7 @@ HttpAnswer list(RequestContext& context) {
 HttpAnswer add(RequestContext& context) {
   const auto person = parse_body<NewPerson>(context);
   context.people.add(person.name, role_named(person.role), person.of.value_or(""),
-                    person.password ? std::optional<std::string_view>(*person.password) : std::nullopt, context.who.name);
+                     person.password ? std::optional<std::string_view>(*person.password) : std::nullopt, context.who.name);
   return json_answer(boost::json::object{}, 201);
 }
 
@@ -145,10 +145,10 @@ HttpAnswer remove(RequestContext& context) {
   return json_answer(boost::json::object{});
 }
 
-// An operator makes tokens for anybody, others for themselves.
+// Operators manage any user's tokens. Other users manage only their own.
 void refuse_others(const RequestContext& context) {
   if (context.who.role != Role::operator_ && context.named.text("name") != context.who.name)
-    throw Forbidden("only an operator sees to other people's tokens");
+    throw Forbidden("only an operator can manage another user's tokens");
 }
 
 HttpAnswer make_token(RequestContext& context) {
@@ -171,21 +171,21 @@ HttpAnswer revoke_token(RequestContext& context) {
 std::vector<Action> people_actions() {
   using api::type_of;
   return {
-      {"POST", "/v1/login", "Let somebody in by name and password", Access::anybody, type_of<Login>(), type_of<Me>(), log_in},
-      {"POST", "/v1/first", "Make the first operator, with the token that the first start printed", Access::anybody,
+      {"POST", "/v1/login", "Log in with a username and password", Access::anybody, type_of<Login>(), type_of<Me>(), log_in},
+      {"POST", "/v1/first", "Create the first operator, using the setup token printed at startup", Access::anybody,
        type_of<FirstLogin>(), type_of<Me>(), first},
-      {"POST", "/v1/logout", "End this session", Access::everybody, nullptr, nullptr, log_out},
-      {"POST", "/v1/password", "Change one's own password", Access::everybody, type_of<NewPassword>(), nullptr, change_password},
-      {"GET", "/v1/me", "Who one is here", Access::everybody, nullptr, type_of<Me>(),
+      {"POST", "/v1/logout", "Log out of the current session", Access::everybody, nullptr, nullptr, log_out},
+      {"POST", "/v1/password", "Change your password", Access::everybody, type_of<NewPassword>(), nullptr, change_password},
+      {"GET", "/v1/me", "Get the current user", Access::everybody, nullptr, type_of<Me>(),
        [](RequestContext& context) { return json_response(me_of(context.who)); }},
-      {"GET", "/v1/people", "Who gets in; of investors and providers themselves", Access::everybody, nullptr, type_of<PeopleRow>(),
-       list},
-      {"POST", "/v1/people", "Let somebody get in from now on", Access::operators, type_of<NewPerson>(), nullptr, add},
-      {"DELETE", "/v1/people/{name}", "Let somebody in no more: sessions and tokens end at once", Access::operators, nullptr,
-       nullptr, remove},
-      {"POST", "/v1/people/{name}/tokens", "Make a token for a program; the answer shows it, once", Access::some,
+      {"GET", "/v1/people", "List users (investors and providers see only themselves)", Access::everybody, nullptr,
+       type_of<PeopleRow>(), list},
+      {"POST", "/v1/people", "Add a user", Access::operators, type_of<NewPerson>(), nullptr, add},
+      {"DELETE", "/v1/people/{name}", "Remove a user and revoke their sessions and tokens", Access::operators, nullptr, nullptr,
+       remove},
+      {"POST", "/v1/people/{name}/tokens", "Create an API token (the secret is returned only once)", Access::some,
        type_of<TokenAsked>(), type_of<TokenMade>(), make_token},
-      {"DELETE", "/v1/people/{name}/tokens/{id}", "End a token", Access::some, nullptr, nullptr, revoke_token},
+      {"DELETE", "/v1/people/{name}/tokens/{id}", "Revoke an API token", Access::some, nullptr, nullptr, revoke_token},
   };
 }
 

@@ -1,4 +1,4 @@
-// Backtests, drills and checks that are run aside.
+// Endpoints for background runs: backtests, drills and journal checks.
 #include <algorithm>
 
 #include "gateway/api/action.hpp"
@@ -33,8 +33,7 @@ const char* type_of_file(const std::string& name) {
   return "text/plain; charset=utf-8";
 }
 
-// A report is made of what others wrote. In a sandbox it is no page of the console: no script, no form, no cookie, nothing from
-// anywhere.
+// A report contains untrusted text, so it is served in a sandbox: no scripts, forms, cookies or external resources.
 HttpAnswer run_file(RequestContext& context) {
   const std::string& name = context.named.text("name");
   return {200,
@@ -51,18 +50,18 @@ HttpAnswer run_file(RequestContext& context) {
 std::vector<Action> run_actions() {
   using api::type_of;
   return {
-      {"GET", "/v1/runs", "What is run aside, and what was: backtests, drills, checks", Access::all_seeing, nullptr,
+      {"GET", "/v1/runs", "List background runs (backtests, drills and journal checks)", Access::all_seeing, nullptr,
        type_of<RunList>(), [](RequestContext& context) { return json_response(RunList{context.runs.all()}); }},
-      {"POST", "/v1/runs", "Run a backtest, a drill or a check aside, when those before it have ended", Access::operators,
-       type_of<RunAsked>(), type_of<Run>(), start_run},
-      {"GET", "/v1/runs/choices", "What there is to begin with: configurations, files, drills", Access::all_seeing, nullptr,
+      {"POST", "/v1/runs", "Queue a backtest, drill or journal check", Access::operators, type_of<RunAsked>(), type_of<Run>(),
+       start_run},
+      {"GET", "/v1/runs/choices", "List the example configurations, data files and drills", Access::all_seeing, nullptr,
        type_of<RunChoices>(), [](RequestContext& context) { return json_response(context.runs.choices()); }},
-      {"GET", "/v1/runs/{id}", "One of them, with what it said and found", Access::all_seeing, nullptr, type_of<RunDetail>(),
+      {"GET", "/v1/runs/{id}", "Get a run with its output and result", Access::all_seeing, nullptr, type_of<RunDetail>(),
        [](RequestContext& context) { return json_response(context.runs.detail(context.named.text("id"))); }},
-      {"POST", "/v1/runs/{id}/stop", "Stop it, and keep what there is", Access::operators, nullptr, nullptr, stop_run},
-      {"DELETE", "/v1/runs/{id}", "Delete it with all that it wrote; what runs is stopped first", Access::operators, nullptr,
-       nullptr, remove_run},
-      {"GET", "/v1/runs/{id}/files/{name}", "A file that it wrote, as it is", Access::all_seeing, nullptr,
+      {"POST", "/v1/runs/{id}/stop", "Stop a run and keep its partial results", Access::operators, nullptr, nullptr, stop_run},
+      {"DELETE", "/v1/runs/{id}", "Delete a run and its files, stopping it first if needed", Access::operators, nullptr, nullptr,
+       remove_run},
+      {"GET", "/v1/runs/{id}/files/{name}", "Download an output file of a run", Access::all_seeing, nullptr,
        type_of<boost::json::value>(), run_file},
   };
 }

@@ -1,4 +1,4 @@
-// The cookie that holds a session's secret. Scripts do not see it, and other sites cannot send it.
+// The session cookie. It is HttpOnly and SameSite=Strict, so scripts cannot read it and other sites cannot send it.
 #pragma once
 
 #include <string>
@@ -6,9 +6,9 @@
 
 namespace tally {
 
-// An empty secret takes the cookie away.
+// The value of a Set-Cookie header. An empty secret deletes the cookie.
 std::string session_cookie(const std::string& secret, bool secure);
-// Out of a Cookie header; empty where it is not there, or there twice.
+// The session secret in a Cookie header. Empty if the cookie is missing or occurs twice.
 std::string secret_in(std::string_view cookies);
 
 }  // namespace tally

@@ -1,4 +1,4 @@
-// Stop, close everything, and open again.
+// Endpoints that halt trading, close all positions and resume trading.
 #include <boost/json.hpp>
 #include <thread>
 
@@ -12,8 +12,8 @@
 namespace tally {
 namespace {
 
-constexpr std::chrono::milliseconds patience{2'500};  // then the answer says what still works; the node goes on
-constexpr std::chrono::milliseconds look_again{15};
+constexpr std::chrono::milliseconds outcome_timeout{2'500};  // then the response lists what is still open
+constexpr std::chrono::milliseconds outcome_poll_interval{15};
 
 struct ScopeAsked {
   std::string kind;  // account, source, investor, subscription
@@ -22,13 +22,13 @@ struct ScopeAsked {
 BOOST_DESCRIBE_STRUCT(ScopeAsked, (), (kind, name))
 
 struct StopAsked {
-  std::optional<ScopeAsked> scope;  // none: the account
+  std::optional<ScopeAsked> scope;  // default: the whole account
   std::optional<std::string> reason;
 };
 BOOST_DESCRIBE_STRUCT(StopAsked, (), (scope, reason))
 
 struct FlattenAsked {
-  bool confirm = false;  // true: it closes at the market
+  bool confirm = false;  // must be true
   std::optional<ScopeAsked> scope;
   std::optional<std::string> reason;
 };
@@ -46,7 +46,7 @@ struct StoppedRow {
   Side side = Side::buy;
   Quantity quantity;
   Quantity filled;
-  std::string now;  // cancelled, filled, rejected, still works
+  std::string now;  // "cancelled", "filled", "rejected", or "still works" if the order is open
 };
 BOOST_DESCRIBE_STRUCT(StoppedRow, (), (order, product, side, quantity, filled, now))
 
@@ -89,19 +89,19 @@ TradingScope scope_in(const std::optional<ScopeAsked>& asked) {
   boost::mp11::mp_for_each<boost::describe::describe_enumerators<ScopeKind>>([&](auto e) {
     if (asked->kind == e.name) scope.kind = e.value, known = true;
   });
-  if (!known) throw BadRequest("$.scope.kind: account, source, investor or subscription");
-  if (!asked->name || asked->name->empty()) throw BadRequest("$.scope.name: missing");
+  if (!known) throw BadRequest("$.scope.kind: must be account, source, investor or subscription");
+  if (!asked->name || asked->name->empty()) throw BadRequest("$.scope.name: required field is missing");
   scope.name = Symbol(*asked->name);
   return scope;
 }
 
-// Waits until the mirror has that entry, then calls `look(mirror)` again and again until it says true or patience is over.
+// Waits until the mirror reaches offset `from`, then polls `look(mirror)` until it returns true or the timeout expires.
 template <class Look>
 void watch(Mirrors& mirrors, Symbol account, Offset from, Look look) {
-  const auto until = std::chrono::steady_clock::now() + patience;
+  const auto until = std::chrono::steady_clock::now() + outcome_timeout;
   for (bool over = false; !over && std::chrono::steady_clock::now() < until;) {
     over = mirrors.with(account, {}, [&](AccountMirror& mirror) { return mirror.offset() >= from && look(mirror); });
-    if (!over) std::this_thread::sleep_for(look_again);
+    if (!over) std::this_thread::sleep_for(outcome_poll_interval);
   }
 }
 
@@ -133,20 +133,20 @@ HttpAnswer stop(RequestContext& context) {
     follow(stopped.orders, mirror);
     return std::ranges::none_of(stopped.orders, [](const auto& order) { return order.second.outcome.empty(); });
   });
-  if (!found) throw OutcomeUnknown("openings are halted; which orders still work is not known yet: look at the orders");
-  StopTold told{std::string(halt.key.text()), text_of(halt.scope), stopped.note, 0, {}, stopped.remarks};
+  if (!found) throw OutcomeUnknown("trading is halted, but the status of its orders is not known yet. Check the open orders");
+  StopTold response{std::string(halt.key.text()), text_of(halt.scope), stopped.note, 0, {}, stopped.remarks};
   for (const auto& [id, order] : stopped.orders) {
-    told.working += order.outcome.empty() ? 1 : 0;
-    told.orders.push_back(
+    response.working += order.outcome.empty() ? 1 : 0;
+    response.orders.push_back(
         {id, order.product, order.side, order.quantity, order.filled, order.outcome.empty() ? "still works" : order.outcome});
   }
-  return tally::json_response(told);
+  return tally::json_response(response);
 }
 
 HttpAnswer flatten(RequestContext& context) {
   const Symbol account = account_in(context);
   const auto asked = parse_body<FlattenAsked>(context);
-  if (!asked.confirm) throw BadRequest("$.confirm: this closes positions at the market: say true");
+  if (!asked.confirm) throw BadRequest("$.confirm: must be true to close positions at market");
   const FlattenPositions command{key_in(context), operator_in(context), asked.reason.value_or("flatten"), scope_in(asked.scope)};
   ClosedPositions held = context.mirrors.with(
       account, {}, [&](AccountMirror& mirror) { return positions_held(mirror.states(), account, command.scope); });
@@ -161,17 +161,17 @@ HttpAnswer flatten(RequestContext& context) {
     }
     return over;
   });
-  FlattenTold told{std::string(command.key.text()), text_of(command.scope), {}, flattened.remarks};
+  FlattenTold response{std::string(command.key.text()), text_of(command.scope), {}, flattened.remarks};
   for (const auto& [id, position] : flattened.positions)
-    told.positions.push_back({id, position.product, position.held, position.left});
-  return tally::json_response(told);
+    response.positions.push_back({id, position.product, position.held, position.left});
+  return tally::json_response(response);
 }
 
-// Both steps in one: the person has seen what is halted, and said why it may open again.
+// Requests and confirms the resume in one call, because the console has already shown the halt and asked for a reason.
 HttpAnswer rearm(RequestContext& context) {
   const Symbol account = account_in(context);
   const auto asked = parse_body<RearmAsked>(context);
-  if (asked.reason.empty()) throw BadRequest("$.reason: why may openings pass again?");
+  if (asked.reason.empty()) throw BadRequest("$.reason: a reason is required to resume trading");
   const RequestRearm request{key_in(context), operator_in(context), asked.reason, scope_in(asked.scope)};
   const auto node = access_running_node(context.data, std::string(account.text()));
   const CommandAnswer first = node->submit(request, "console:" + context.who.name);
@@ -180,7 +180,9 @@ HttpAnswer rearm(RequestContext& context) {
   for (const EntryPtr& entry : first.cascade)
     for (const Event& event : entry->events)
       if (const auto* requested = std::get_if<RearmRequested>(&event.body)) number = requested->request;
-  if (number == 0) return tally::json_response(RearmTold{text_of(request.scope), {"its key was answered before: nothing was done again"}});
+  if (number == 0)
+    return tally::json_response(
+        RearmTold{text_of(request.scope), {"This idempotency key was already used, so the request was not applied again."}});
   const ConfirmRearm confirm{fresh_key(), operator_in(context), number};
   const CommandAnswer second = node->submit(confirm, "console:" + context.who.name);
   require_booked(second, confirm);
@@ -192,11 +194,11 @@ HttpAnswer rearm(RequestContext& context) {
 std::vector<Action> stop_actions() {
   using api::type_of;
   return {
-      {"POST", "/v1/accounts/{account}/stop", "Stop now: nothing opens any more, and opening orders that work are cancelled",
+      {"POST", "/v1/accounts/{account}/stop", "Halt new entries and cancel open entry orders (positions are kept)",
        Access::operators, type_of<StopAsked>(), type_of<StopTold>(), stop},
-      {"POST", "/v1/accounts/{account}/flatten", "Close positions at the market", Access::operators, type_of<FlattenAsked>(),
+      {"POST", "/v1/accounts/{account}/flatten", "Close positions at market", Access::operators, type_of<FlattenAsked>(),
        type_of<FlattenTold>(), flatten},
-      {"POST", "/v1/accounts/{account}/rearm", "Let openings pass again", Access::operators, type_of<RearmAsked>(),
+      {"POST", "/v1/accounts/{account}/rearm", "Resume trading after a halt", Access::operators, type_of<RearmAsked>(),
        type_of<RearmTold>(), rearm},
   };
 }

@@ -33,24 +33,24 @@ std::optional<TlsFiles> tls_of(const DataDirectory& data, const ConsoleSettings&
 
 }  // namespace
 
-class Console::Rooms {
+class Console::Components {
  public:
-  Rooms(const DataDirectory& data, const ConsoleSettings& settings)
+  Components(const DataDirectory& data, const ConsoleSettings& settings)
       : mirrors_(data.socket()),
         people_(data, {.record = [this](const AlertTriggered& alert) { record(alert); }}),
         watches_(mirrors_, [this](const Principal& who) { return people_.still_in(who); }),
         runs_(data, {{}, settings.data_files}),
-        door_(data, mirrors_, people_, watches_, runs_, {names_of(settings), page_file}),
+        router_(data, mirrors_, people_, watches_, runs_, {names_of(settings), page_file}),
         tls_(tls_of(data, settings)),
         server_(std::make_unique<HttpServer>(
             settings.listen, tls_, HttpServer::Bounds{},
-            [this](HttpRequest request, HttpServer::Respond respond) { door_.answer(std::move(request), std::move(respond)); },
-            [this](const HttpRequest& request, HttpServer::Wake wake) { return door_.upgrade(request, std::move(wake)); })) {}
+            [this](HttpRequest request, HttpServer::Respond respond) { router_.answer(std::move(request), std::move(respond)); },
+            [this](const HttpRequest& request, HttpServer::Wake wake) { return router_.upgrade(request, std::move(wake)); })) {}
 
-  // Whoever may still speak to the sockets ends first.
-  ~Rooms() {
+  // Components that can still write to a socket stop before the server does.
+  ~Components() {
     watches_.stop();
-    door_.stop();
+    router_.stop();
     server_.reset();
   }
 
@@ -65,7 +65,7 @@ class Console::Rooms {
   // later.
   void record(const AlertTriggered& alert) {
     const std::vector<Symbol> accounts = mirrors_.accounts();
-    if (accounts.empty()) throw Unreachable("no account is known yet");
+    if (accounts.empty()) throw Unreachable("no account has been loaded from the node yet");
     std::size_t failed = 0;
     for (const Symbol account : accounts) {
       try {
@@ -77,7 +77,7 @@ class Console::Rooms {
                                std::string(account.text()));
       } catch (const std::exception& error) {
         if (++failed == accounts.size()) throw;
-        spdlog::warn("console: not on record in {}: {} ({})", account.text(), alert.text, error.what());
+        spdlog::warn("console: cannot record an audit event in account {}: {} ({})", account.text(), alert.text, error.what());
       }
     }
   }
@@ -86,14 +86,15 @@ class Console::Rooms {
   People people_;
   Watches watches_;
   Runs runs_;
-  ApiRouter door_;
+  ApiRouter router_;
   const std::optional<TlsFiles> tls_;
   std::unique_ptr<HttpServer> server_;
 };
 
-Console::Console(const DataDirectory& data, const ConsoleSettings& settings) : rooms_(std::make_unique<Rooms>(data, settings)) {}
+Console::Console(const DataDirectory& data, const ConsoleSettings& settings)
+    : components_(std::make_unique<Components>(data, settings)) {}
 Console::~Console() = default;
-std::string Console::url() const { return rooms_->url(); }
-std::string Console::first_url() const { return rooms_->first_url(); }
+std::string Console::url() const { return components_->url(); }
+std::string Console::first_url() const { return components_->first_url(); }
 
 }  // namespace tally

@@ -29,8 +29,8 @@ class Console {
   std::string first_url() const;
 
  private:
-  class Rooms;
-  std::unique_ptr<Rooms> rooms_;
+  class Components;
+  std::unique_ptr<Components> components_;
 };
 
 }  // namespace tally

@@ -124,14 +124,14 @@ struct Bell {
   }
 };
 
-// A WebSocket: reads all the time, writes what the talk has while the last message is taken.
+// A WebSocket connection. It reads continuously and writes the handler's messages one at a time.
 template <class Stream>
-class TalkSession : public std::enable_shared_from_this<TalkSession<Stream>> {
+class WebSocketSession : public std::enable_shared_from_this<WebSocketSession<Stream>> {
  public:
-  TalkSession(Stream stream, Serving& serving, std::shared_ptr<Counted> counted)
-      : socket_(std::move(stream)), serving_(serving), counted_(std::move(counted)), patience_(socket_.get_executor()) {}
+  WebSocketSession(Stream stream, Serving& serving, std::shared_ptr<Counted> counted)
+      : socket_(std::move(stream)), serving_(serving), counted_(std::move(counted)), write_timer_(socket_.get_executor()) {}
 
-  void begin(const Message& message, std::shared_ptr<WebSocketHandler> talk, Bell& bell) {
+  void begin(const Message& message, std::shared_ptr<WebSocketHandler> handler, Bell& bell) {
     auto timeout = websocket::stream_base::timeout::suggested(beast::role_type::server);
     timeout.idle_timeout = std::chrono::seconds(serving_.bounds.idle_seconds);
     timeout.keep_alive_pings = true;
@@ -146,7 +146,7 @@ class TalkSession : public std::enable_shared_from_this<TalkSession<Stream>> {
     bell.rings = [weak = this->weak_from_this()] {
       if (const auto self = weak.lock()) self->write();
     };
-    talk_ = std::move(talk);
+    handler_ = std::move(handler);
     socket_.async_accept(message, [self = this->shared_from_this()](error_code error) {
       if (error) return;
       self->open_ = true;
@@ -163,7 +163,7 @@ class TalkSession : public std::enable_shared_from_this<TalkSession<Stream>> {
       std::string heard = beast::buffers_to_string(self->buffer_.data());
       self->buffer_.consume(self->buffer_.size());
       if (!text) return self->close(websocket::close_code::unknown_data);
-      self->talk_->hear(std::move(heard));
+      self->handler_->hear(std::move(heard));
       self->write();
       self->read();
     });
@@ -171,21 +171,21 @@ class TalkSession : public std::enable_shared_from_this<TalkSession<Stream>> {
 
   void write() {
     if (!open_ || writing_) return;
-    auto next = talk_->next();
+    auto next = handler_->next();
     if (!next) {
-      if (talk_->over()) close(websocket::close_code::normal);
+      if (handler_->over()) close(websocket::close_code::normal);
       return;
     }
     writing_ = true;
     out_ = std::move(*next);
-    patience_.expires_after(std::chrono::seconds(serving_.bounds.deaf_seconds));
-    patience_.async_wait([self = this->shared_from_this()](error_code error) {
+    write_timer_.expires_after(std::chrono::seconds(serving_.bounds.deaf_seconds));
+    write_timer_.async_wait([self = this->shared_from_this()](error_code error) {
       if (!error && self->writing_) beast::get_lowest_layer(self->socket_).close();
     });
     socket_.text(true);
     socket_.async_write(asio::buffer(out_), [self = this->shared_from_this()](error_code error, std::size_t) {
       self->writing_ = false;
-      self->patience_.cancel();
+      self->write_timer_.cancel();
       if (error) return self->end();
       self->write();
     });
@@ -199,16 +199,16 @@ class TalkSession : public std::enable_shared_from_this<TalkSession<Stream>> {
 
   void end() {
     open_ = false;
-    patience_.cancel();
+    write_timer_.cancel();
   }
 
   websocket::stream<Stream> socket_;
   Serving& serving_;
   std::shared_ptr<Counted> counted_;
-  asio::steady_timer patience_;
+  asio::steady_timer write_timer_;
   beast::flat_buffer buffer_;
   std::string out_;
-  std::shared_ptr<WebSocketHandler> talk_;
+  std::shared_ptr<WebSocketHandler> handler_;
   bool open_ = false;
   bool writing_ = false;
 };
@@ -257,9 +257,9 @@ class HttpSession : public std::enable_shared_from_this<HttpSession<Stream>> {
       status = 400;
     if (status == 0) return;  // the socket is gone, or its time was over
     write({status, "text/plain; charset=utf-8",
-           status == 413   ? "the body is too large\n"
-           : status == 431 ? "the header is too large\n"
-                           : "this is no HTTP request\n"},
+           status == 413   ? "the request body is too large\n"
+           : status == 431 ? "the request headers are too large\n"
+                           : "malformed HTTP request\n"},
           11, false, false, false);
   }
 
@@ -280,7 +280,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession<Stream>> {
       serving_.answer(std::move(request), respond);
     } catch (const std::exception& error) {
       spdlog::error("http: {}", error.what());
-      respond({500, "text/plain; charset=utf-8", "this could not be answered; the log says why\n"});
+      respond({500, "text/plain; charset=utf-8", "internal server error. See the server log for details\n"});
     }
   }
 
@@ -290,7 +290,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession<Stream>> {
     if (auto* refused = std::get_if<HttpAnswer>(&granted))
       return write(std::move(*refused), message.version(), false, false, false);
     beast::get_lowest_layer(stream_).expires_never();
-    const auto session = std::make_shared<TalkSession<Stream>>(std::move(stream_), serving_, counted_);
+    const auto session = std::make_shared<WebSocketSession<Stream>>(std::move(stream_), serving_, counted_);
     session->begin(message, std::move(std::get<std::shared_ptr<WebSocketHandler>>(granted)), *bell);
   }
 

@@ -1,9 +1,9 @@
-// HTTP/1.1 and WebSocket on one thread for all sockets, with or without TLS. What is asked is answered by whoever was given; this
-// knows sockets, bounds and nothing of accounts.
+// HTTP/1.1 and WebSocket server with optional TLS. One thread serves all sockets. Requests go to the caller's callbacks, so the
+// server knows nothing about accounts.
 //
-// Bounds, each with its answer: connections_max at once (one more is closed), a header of header_max bytes (431), a body of
-// body_max (413), a request within request_seconds (closed), a WebSocket message of text_max (closed). A WebSocket that takes
-// nothing for deaf_seconds is closed; nobody waits for it.
+// Limits (see Bounds): a header above header_max gets 431 and a body above body_max gets 413. A connection is closed if it
+// exceeds connections_max, takes longer than request_seconds to send a request, or sends a WebSocket message above text_max. A
+// WebSocket whose peer does not read for deaf_seconds is closed, so a slow client never blocks others.
 #pragma once
 
 #include <filesystem>
@@ -18,15 +18,15 @@ namespace tally {
 
 struct HttpRequest {
   std::string method;
-  std::string path;   // without the query; as it came: still escaped
+  std::string path;   // without the query, and still percent-encoded
   std::string query;  // after the question mark
   std::string body;
-  std::string peer;  // address of the other end, without its port
+  std::string peer;  // client address, without the port
   bool from_loopback = false;
   bool secure = false;  // over TLS
   bool takes_gzip = false;
 
-  // Empty where it was not sent, or sent more than once.
+  // Each is empty if the header is missing or repeated.
   std::string host, origin, cookie, authorization, content_type, idempotency_key;
 };
 
@@ -37,14 +37,14 @@ struct HttpAnswer {
   std::vector<std::pair<std::string, std::string>> headers{};
 };
 
-// One side of a WebSocket. All is called on the server's thread, one call at a time.
+// The application side of a WebSocket connection. All methods are called on the server's thread, one at a time.
 class WebSocketHandler {
  public:
   virtual ~WebSocketHandler() = default;
   virtual void hear(std::string text) = 0;
-  // What to send next; nothing: not now. Asked again after each message that was taken, and after each wake().
+  // The next message to send, if any. Called again after each message that is sent or received, and after each wake().
   virtual std::optional<std::string> next() = 0;
-  // True once it should be closed, when all that next() gave is sent.
+  // True if the connection should close once next() has no more messages.
   virtual bool over() const = 0;
 };
 
@@ -64,16 +64,16 @@ class HttpServer {
     int idle_seconds = 75;
     int deaf_seconds = 10;
   };
-  using Respond = std::function<void(HttpAnswer)>;  // from any thread, once; later ones and those of a closed socket do nothing
+  using Respond = std::function<void(HttpAnswer)>;  // thread-safe; only the first call on an open socket has an effect
   using Answer = std::function<void(HttpRequest, Respond)>;
-  using Wake = std::function<void()>;  // from any thread, at any time
-  // Whether a WebSocket may begin: a talk, or why not.
+  using Wake = std::function<void()>;  // thread-safe; may be called at any time
+  // Accepts a WebSocket upgrade by returning a handler, or refuses it by returning a response.
   using Upgrade = std::function<std::variant<std::shared_ptr<WebSocketHandler>, HttpAnswer>(const HttpRequest&, Wake)>;
 
-  // Listens on `address`, HOST:PORT; port 0: any free one. Without `upgrade` there are no WebSockets. Throws std::runtime_error.
+  // Listens on `address` (HOST:PORT; port 0 picks a free port). WebSockets require `upgrade`. Throws std::runtime_error.
   HttpServer(const std::string& address, const std::optional<TlsFiles>& tls, Bounds bounds, Answer answer,
              Upgrade upgrade = nullptr);
-  ~HttpServer();  // closes everything
+  ~HttpServer();  // closes all connections
   HttpServer(const HttpServer&) = delete;
   HttpServer& operator=(const HttpServer&) = delete;
 

@@ -101,11 +101,11 @@ std::vector<MetricFamilyOf> AccountMetrics::at(Time now) const {
     for (const auto& [source, strategy] : strategies)
       of.samples.push_back({{{"account", account_}, {"strategy", std::string(source.text())}}, value_of(strategy)});
   };
-  per_strategy("te_unrealized_pnl_total", "Open positions at the last price, less what they cost",
+  per_strategy("te_unrealized_pnl_total", "Unrealized P&L of open positions at the last price",
                [](const OfStrategy& of) { return number(of.unrealized); });
-  per_strategy("te_realized_pnl_total", "What closed lots realized, before fees",
+  per_strategy("te_realized_pnl_total", "Realized P&L of closed lots, before fees",
                [](const OfStrategy& of) { return number(of.realized); });
-  per_strategy("te_net_exposure", "Signed worth of open positions at the last price",
+  per_strategy("te_net_exposure", "Net market value of open positions at the last price",
                [](const OfStrategy& of) { return number(of.exposure); });
   per_strategy("te_open_positions_count", "Symbols with an open position",
                [](const OfStrategy& of) { return static_cast<double>(of.open); });
@@ -115,19 +115,19 @@ std::vector<MetricFamilyOf> AccountMetrics::at(Time now) const {
         {{{"account", account_}, {"strategy", std::string(key.first.text())}, {"symbol", std::string(key.second.text())}},
          number(pnl)});
 
-  family("tp_signals_accepted_total", "Wishes of strategies that risk let pass", Kind::counter)
+  family("tp_signals_accepted_total", "Strategy signals accepted by the risk checks", Kind::counter)
       .samples.push_back({{{"account", account_}, {"reason", "OK"}}, static_cast<double>(accepted_)});
-  MetricFamilyOf& denied = family("tp_signals_rejected_total", "Intents whose opening risk denied, by rule", Kind::counter);
+  MetricFamilyOf& denied = family("tp_signals_rejected_total", "Entries denied by the risk checks, by rule", Kind::counter);
   for (const auto& [rule, count] : rejected_) denied.samples.push_back({{{"code", rule}}, static_cast<double>(count)});
   MetricFamilyOf& alerts = family("tally_alerts_total", "Alerts of the account, by rule", Kind::counter);
   for (const auto& [rule, count] : alerts_) alerts.samples.push_back({{{"code", rule}}, static_cast<double>(count)});
-  family("engine_matches_emitted_total", "Closed segments", Kind::counter).samples.push_back({{}, static_cast<double>(matches_)});
+  family("engine_matches_emitted_total", "Matched trades", Kind::counter).samples.push_back({{}, static_cast<double>(matches_)});
 
   MetricFamilyOf& stale =
-      family("te_rollup_staleness_seconds", "Since the oldest open position of the symbol was valued anew", Kind::gauge);
+      family("te_rollup_staleness_seconds", "Age of the oldest position valuation for the symbol", Kind::gauge);
   for (const auto& [product, at] : updated)
     stale.samples.push_back({{{"symbol", std::string(product.text())}}, seconds(now - at)});
-  MetricFamilyOf& delay = family("prices_bar_delay_seconds", "Since the close of the newest bar", Kind::gauge);
+  MetricFamilyOf& delay = family("prices_bar_delay_seconds", "Seconds since the newest bar closed", Kind::gauge);
   for (const auto& [product, at] : bars_) delay.samples.push_back({{{"symbol", std::string(product.text())}}, seconds(now - at)});
   return all;
 }

@@ -38,7 +38,7 @@ std::vector<MetricFamilyOf> LedAccounts::at(const std::vector<Symbol>& led, Time
         folded.next = entry.offset + 1;
       });
     } catch (const JournalError& error) {   // the other accounts have something to say
-      if (!std::exchange(folded.failed, true)) spdlog::error("metrics of {}: {}", account.text(), error.what());
+      if (!std::exchange(folded.failed, true)) spdlog::error("no metrics for {}: {}", account.text(), error.what());
       continue;
     }
     if (folded.next <= committed) continue;

@@ -69,13 +69,13 @@ class OfAccount {
 
 std::vector<MetricFamilyOf> of_journal(const Journal& journal, const MetricsEndpoint::Shards& shards) {
   MetricFamilyOf behind{
-      "tally_commit_lag_entries", "Entries that are sequenced and not durable yet", MetricFamilyOf::Kind::gauge, {}};
+      "tally_commit_lag_entries", "Journal entries sequenced but not yet durable", MetricFamilyOf::Kind::gauge, {}};
   for (const Symbol shard : {shards.account, shards.venue})
     behind.samples.push_back(
         {{{"shard", std::string(shard.text())}}, static_cast<double>(journal.end(shard) - journal.committed(shard))});
   return {std::move(behind),
           {"tally_accepts_commands",
-           "0 while the disk is below its reserve",
+           "1 if the node accepts commands, 0 while free disk space is below the reserve",
            MetricFamilyOf::Kind::gauge,
            {{{}, journal.accepts_commands() ? 1.0 : 0.0}}}};
 }
@@ -97,7 +97,7 @@ class Collector {
       }
     }
     out.push_back(exported({"tally_metrics_failures_total",
-                            "How often something could not be read for a scrape; the log says what",
+                            "Failures to read a metrics source. See the log for details",
                             MetricFamilyOf::Kind::counter,
                             {{{}, failures_}}}));
     return out;
@@ -116,12 +116,12 @@ class MetricsEndpoint::Listener {
  public:
   Listener(const std::string& address, std::vector<Source> sources)
       : collector_(std::move(sources)),
-        bytes_(prometheus::BuildCounter().Name("exposer_transferred_bytes_total").Help("Sent to scrapes").Register(own_).Add({})),
+        bytes_(prometheus::BuildCounter().Name("exposer_transferred_bytes_total").Help("Bytes served").Register(own_).Add({})),
         scrapes_(
-            prometheus::BuildCounter().Name("exposer_scrapes_total").Help("Scrapes that were answered").Register(own_).Add({})),
+            prometheus::BuildCounter().Name("exposer_scrapes_total").Help("Number of scrapes served").Register(own_).Add({})),
         latencies_(prometheus::BuildSummary()
                        .Name("exposer_request_latencies")
-                       .Help("Microseconds that a scrape took")
+                       .Help("Scrape duration in microseconds")
                        .Register(own_)
                        .Add({}, prometheus::Summary::Quantiles{{0.5, 0.05}, {0.9, 0.01}, {0.99, 0.001}})) {
     collector_.collect();  // so that the first answer is quick

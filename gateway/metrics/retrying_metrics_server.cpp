@@ -13,13 +13,13 @@ constexpr std::chrono::seconds look_again{2};
 
 }  // namespace
 
-RetryingMetricsServer::RetryingMetricsServer(std::string address, std::vector<MetricsEndpoint::Source> sources, const Missing& missing)
+RetryingMetricsServer::RetryingMetricsServer(std::string address, std::vector<MetricsEndpoint::Source> sources,
+                                             const Missing& missing)
     : address_(std::move(address)), sources_(std::move(sources)) {
   is_name(address_);
   const std::string why = listen();
   if (why.empty()) return;
-  spdlog::error("{}: this node runs without metrics, and serves them once it can; a second node needs an address of its own",
-                why);
+  spdlog::error("{}. The node runs without metrics until the address is free. Give each node its own metrics address", why);
   if (missing) missing(why);
   waiting_ = std::jthread([this](const std::stop_token& stop) { wait(stop); });
 }

@@ -1,5 +1,5 @@
-// The metrics of a node that trades whether they can be served or not. Where their port is taken it says so, and takes the port
-// once it is free.
+// Metrics server that never keeps a node from trading. If its port is in use, it logs an error and retries until the port is
+// free.
 #pragma once
 
 #include <condition_variable>
@@ -12,15 +12,15 @@ namespace tally {
 
 class RetryingMetricsServer {
  public:
-  using Missing = std::function<void(const std::string& why)>;  // called once, before the constructor returns
+  using Missing = std::function<void(const std::string& why)>;  // called by the constructor if the first attempt fails
 
-  // Throws SocketError where `address` is no HOST:PORT.
+  // Throws SocketError if `address` is not HOST:PORT.
   RetryingMetricsServer(std::string address, std::vector<MetricsEndpoint::Source> sources, const Missing& missing = nullptr);
 
-  int port() const;  // 0 as long as it waits
+  int port() const;  // 0 until it is listening
 
  private:
-  std::string listen();  // why not; empty: it does
+  std::string listen();  // returns the error, or an empty string on success
   void wait(const std::stop_token& stop);
 
   const std::string address_;
@@ -28,7 +28,7 @@ class RetryingMetricsServer {
   mutable std::mutex mutex_;
   std::condition_variable_any stopped_;
   std::unique_ptr<MetricsEndpoint> endpoint_;
-  std::jthread waiting_;  // last: it uses the others
+  std::jthread waiting_;  // declared last because it uses the other members
 };
 
 }  // namespace tally

@@ -1,5 +1,5 @@
-// What each investor was worth over time, in at most points_max points: where there are more, every other one goes, and the next
-// ones lie twice as far apart.
+// Equity curve of each investor, downsampled to at most points_max points. When it is full, every second point is dropped and the
+// sampling interval doubles.
 #pragma once
 
 #include <map>
@@ -15,12 +15,12 @@ class EquityCurve {
  public:
   static constexpr std::size_t points_max = 600;
 
-  // Whether a point at `at` is wanted.
+  // Whether the next sample is due at `at`.
   bool wants(Time at) const { return at.ns >= next_; }
   void begin(Time at);
   void add(InvestorId investor, Money worth, Money paid_in);
 
-  // Oldest first; of everybody together where none is named.
+  // The points, oldest first. Without an investor, the total of all investors.
   std::vector<WorthRow> points(const std::optional<std::string>& investor) const;
 
  private:

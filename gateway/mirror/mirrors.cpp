@@ -24,7 +24,7 @@ AsOf as_of(std::string_view text) {
   try {
     return {{}, time_of_iso(text)};
   } catch (const TimeError&) {
-    throw BadRequest("at is an entry's offset, or a time such as 2024-01-02T03:04:05Z");
+    throw BadRequest("at must be a journal offset or a time such as 2024-01-02T03:04:05Z");
   }
 }
 
@@ -82,7 +82,7 @@ std::vector<Symbol> Mirrors::accounts() const {
 Mirrors::Held& Mirrors::held_of(Symbol account) const {
   std::lock_guard lock(accounts_mutex_);
   const auto held = accounts_.find(account);
-  if (held == accounts_.end()) throw NotFound("there is no account '" + std::string(account.text()) + "' here");
+  if (held == accounts_.end()) throw NotFound("account '" + std::string(account.text()) + "' not found");
   return *held->second;
 }
 
@@ -102,7 +102,8 @@ AccountMirror& Mirrors::past_of(Symbol account, const AsOf& moment) {
     }
   }
   if (upto == 0 || upto > last)
-    throw NotFound("the journal of " + std::string(account.text()) + " has entries 1 to " + std::to_string(last));
+    throw NotFound("no journal entry at the requested point. Account " + std::string(account.text()) + " has entries 1 to " +
+                   std::to_string(last));
   auto best = past_.end();
   for (auto one = past_.begin(); one != past_.end(); ++one)
     if ((*one)->account() == account && (*one)->offset() <= upto && (best == past_.end() || (*one)->offset() > (*best)->offset()))
@@ -115,7 +116,7 @@ AccountMirror& Mirrors::past_of(Symbol account, const AsOf& moment) {
     past_.splice(past_.begin(), past_, best);
   }
   AccountMirror& mirror = *past_.front();
-  if (!mirror.follow(upto)) throw Failure("the journal could not be read up to entry " + std::to_string(upto));
+  if (!mirror.follow(upto)) throw Failure("cannot read the journal up to entry " + std::to_string(upto));
   return mirror;
 }
 

@@ -1,5 +1,5 @@
-// What happened in an account, as rows that are kept up entry by entry: the newest of each kind. What is older stands in the
-// journal.
+// Bounded in-memory index of an account's newest fills, intents, signals, alerts and actor restarts, updated entry by entry.
+// Older rows are available only from the journal.
 #pragma once
 
 #include <map>
@@ -17,11 +17,11 @@ class RecentActivity {
   static constexpr std::size_t intents_max = 20'000;
   static constexpr std::size_t signals_max = 5'000;
   static constexpr std::size_t alerts_max = 2'000;
-  static constexpr std::size_t restarts_max = 50;  // of one entity
+  static constexpr std::size_t restarts_max = 50;  // per entity
 
   using Place = std::pair<Offset, std::uint32_t>;
 
-  // What the journal says of one entity's life.
+  // An entity's version and restart history, as recorded in the journal.
   struct Life {
     std::uint64_t version = 0;  // of its stream
     Offset last_input = 0;

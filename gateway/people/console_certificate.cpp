@@ -46,7 +46,7 @@ void refuse_unless_host(const std::string& name) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '.' || c == '_';
   });
   if (!fits && kind_of_name(name) == NameKind::dns)
-    throw cluster::CertificateError("'" + name + "' is no name or address of a machine");
+    throw cluster::CertificateError("'" + name + "' is not a valid host name or IP address");
 }
 
 std::string permitted(const std::string& name) {
@@ -191,7 +191,7 @@ std::vector<std::string> machine_names() {
 }
 
 TlsFiles console_certificate(const DataDirectory& data, const std::vector<std::string>& names, Time now) {
-  if (names.empty()) throw cluster::CertificateError("a certificate needs a name");
+  if (names.empty()) throw cluster::CertificateError("cannot create a certificate without a host name");
   for (const std::string& name : names) refuse_unless_host(name);
   if (!fs::exists(data.path)) make_directory(data);
   const AsOwnerOf owner(data.path);
@@ -206,7 +206,8 @@ TlsFiles console_certificate(const DataDirectory& data, const std::vector<std::s
   if (!issued.certificate || !vouches(authority, issued.certificate.get(), names, soon_s)) {
     if (fs::exists(place.authority()))
       spdlog::warn(
-          "the console has another authority, since the old one is over or cannot vouch for {}: browsers must trust {} anew",
+          "console: created a new certificate authority because the old one expired or does not cover {}. "
+          "Import {} into your browsers again",
           names.back(), place.authority().string());
     authority = make_console_authority(place, names, now_s);
     issued = issue(authority, names, now_s);
@@ -217,14 +218,15 @@ TlsFiles console_certificate(const DataDirectory& data, const std::vector<std::s
 
 TlsFiles own_certificate(const fs::path& certificate, const fs::path& key, Time now) {
   const Certificate read = drafting::certificate_in(read_pem(certificate));
-  if (!read) throw cluster::CertificateError(certificate.string() + ": holds no certificate (PEM)");
+  if (!read) throw cluster::CertificateError(certificate.string() + ": no PEM certificate found");
   const Key read_key = drafting::key_in(read_pem(key));
-  if (!read_key) throw cluster::CertificateError(key.string() + ": holds no private key without a password (PEM)");
+  if (!read_key) throw cluster::CertificateError(key.string() + ": no unencrypted PEM private key found");
   const bool fits = X509_check_private_key(read.get(), read_key.get()) == 1;
   ERR_clear_error();
-  if (!fits) throw cluster::CertificateError(key.string() + ": is not the key of " + certificate.string());
+  if (!fits)
+    throw cluster::CertificateError(key.string() + ": the private key does not match the certificate " + certificate.string());
   if (end_of(read.get()) <= now.ns / ns_per_s)
-    spdlog::warn("{} is over: browsers will not believe it. Renew it, or leave it out for the console's own",
+    spdlog::warn("certificate {} has expired, so browsers will reject it. Renew it, or omit it to use a generated certificate",
                  certificate.string());
   return {certificate, key};
 }

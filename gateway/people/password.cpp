@@ -16,7 +16,7 @@ constexpr std::size_t salt_bytes = 16, hash_bytes = 32;
 
 std::string scrypt(std::string_view password, const std::string& salt, const PasswordCost& cost) {
   const auto salt_read = from_hex(salt);
-  if (!salt_read) throw std::runtime_error("a salt that is no hexadecimal text");
+  if (!salt_read) throw std::runtime_error("the stored password salt is not valid hexadecimal");
   const std::uint64_t n = std::uint64_t{1} << cost.log2_n;
   const std::uint64_t memory_max = 2 * 128 * n * cost.r + (std::uint64_t{1} << 20);  // scrypt takes half of it, and some
   std::vector<std::byte> hash(hash_bytes);
@@ -24,7 +24,7 @@ std::string scrypt(std::string_view password, const std::string& salt, const Pas
                      salt_read->size(), n, cost.r, cost.p, memory_max, reinterpret_cast<unsigned char*>(hash.data()),
                      hash.size()) != 1) {
     ERR_clear_error();
-    throw std::runtime_error("a password could not be hashed: it takes 32 MB of memory");
+    throw std::runtime_error("cannot hash the password. Check that 32 MB of memory is available");
   }
   return to_hex(hash);
 }

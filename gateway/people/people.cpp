@@ -23,11 +23,11 @@ PeopleSettings with_clock(PeopleSettings settings) {
 
 Role role_in(const std::string& text) {
   if (const auto role = role_of(text)) return *role;
-  throw Damaged("there is a role '" + text + "' that this program does not know");
+  throw Damaged("the user file contains the unknown role '" + text + "'");
 }
 
 void refuse_unless_name(std::string_view name, const std::string& what) {
-  if (name.empty()) throw BadRequest(what + " has no name");
+  if (name.empty()) throw BadRequest(what + " must not be empty");
   try {
     const Symbol judged(name);
   } catch (const NameError& error) {
@@ -36,8 +36,8 @@ void refuse_unless_name(std::string_view name, const std::string& what) {
 }
 
 void refuse_unless_password(std::string_view password) {
-  if (password.size() < People::password_min) throw BadRequest("a password has at least 8 characters");
-  if (password.size() > People::password_max) throw BadRequest("a password has at most 1,024 bytes");
+  if (password.size() < People::password_min) throw BadRequest("the password must have at least 8 characters");
+  if (password.size() > People::password_max) throw BadRequest("the password must not exceed 1,024 bytes");
 }
 
 // Investors and providers stand for somebody, the others for nobody.
@@ -45,21 +45,21 @@ void refuse_unless_scope(Role role, const std::string& of) {
   const std::string text(text_of(role));
   const bool own = rights_of(role).sees == Reach::own;
   if (own && of.empty())
-    throw BadRequest("role " + text +
-                     " needs 'of': " + (role == Role::investor ? "the investor who it is" : "its signal source"));
+    throw BadRequest("role " + text + " requires 'of', the name of the " +
+                     (role == Role::investor ? "investor" : "signal source"));
   if (own) return refuse_unless_name(of, "'of'");
-  if (!of.empty()) throw BadRequest("role " + text + " sees all: 'of' is for investors and providers");
+  if (!of.empty()) throw BadRequest("role " + text + " does not take 'of', which applies only to investors and providers");
 }
 
 void refuse_unless_what(std::string_view what) {
   const bool printable = std::none_of(what.begin(), what.end(), [](char c) { return static_cast<unsigned char>(c) < ' '; });
   if (what.empty() || what.size() > People::what_max || !printable || as_utf8(what) != what)
-    throw BadRequest("say what the token is for, in 1 to 100 bytes of one line");
+    throw BadRequest("the token description must be a single line of 1 to 100 bytes");
 }
 
 StoredUser& known(PeopleBook& book, std::string_view name) {
   if (StoredUser* person = person_in(book, name)) return *person;
-  throw NotFound("there is nobody called '" + std::string(name) + "'");
+  throw NotFound("user '" + std::string(name) + "' not found");
 }
 
 std::ptrdiff_t operators_in(const PeopleBook& book) {
@@ -69,12 +69,12 @@ std::ptrdiff_t operators_in(const PeopleBook& book) {
 
 void refuse_last_operator(const PeopleBook& book, const StoredUser& person) {
   if (person.role == text_of(Role::operator_) && operators_in(book) == 1)
-    throw Denied("'" + person.name + "' is the last operator: add another one first");
+    throw Denied("'" + person.name + "' is the last operator. Add another operator first");
 }
 
 void insert_person(PeopleBook& book, StoredUser person) {
-  if (person_in(book, person.name)) throw Denied("there is a '" + person.name + "' already");
-  if (book.people.size() >= People::people_max) throw Denied("there are 1,000 people already, which is the most there can be");
+  if (person_in(book, person.name)) throw Denied("user '" + person.name + "' already exists");
+  if (book.people.size() >= People::people_max) throw Denied("the limit of 1,000 users is reached. Remove a user first");
   const auto at =
       std::find_if(book.people.begin(), book.people.end(), [&](const StoredUser& other) { return other.name > person.name; });
   book.people.insert(at, std::move(person));
@@ -96,7 +96,7 @@ class People::Turn {
   explicit Turn(People& people) : waiting_(people.waiting_) {
     if (++waiting_ > waiting_max) {
       --waiting_;
-      throw TooManyLogins("many are logging in: try again in a moment", 2);
+      throw TooManyLogins("too many logins are in progress. Try again in a moment", 2);
     }
     turn_ = std::unique_lock(people.turn_);
   }
@@ -128,7 +128,7 @@ People::~People() {
     });
   } catch (const std::exception& error) {
     // Sessions count as used when they were last written: some end earlier.
-    spdlog::warn("the console's people were not written down at the end: {}", error.what());
+    spdlog::warn("console: cannot save user sessions at shutdown: {}", error.what());
   }
 }
 
@@ -210,14 +210,14 @@ People::LetIn People::begin_session(const std::string& name, const PasswordHash&
   change(
       [&](PeopleBook& book) {
         StoredUser* person = person_in(book, name);
-        if (!person || person->password != proven) throw NotLetIn("the password was changed meanwhile: log in again");
+        if (!person || person->password != proven) throw NotLetIn("the password was changed during login. Log in again");
         if (person->sessions.size() >= sessions_max) person->sessions.erase(person->sessions.begin());
         person->sessions.push_back({hash, began, began});
         person->last_login = began;
         in.who.role = role_in(person->role);
         in.who.of = person->of;
       },
-      told("LOGIN", name, name + " logged in from " + address));
+      told("LOGIN", name, "User " + name + " logged in from " + address + "."));
   return in;
 }
 
@@ -271,7 +271,7 @@ void People::refuse_in_pause(const std::string& name, const std::string& address
   const std::int64_t pause_s = pauses_.pause_s(name, address, now());
   if (pause_s > 0)
     throw TooManyLogins(
-        "too many logins failed: try again in " + std::to_string(pause_s) + (pause_s == 1 ? " second" : " seconds"), pause_s);
+        "too many failed logins. Try again in " + std::to_string(pause_s) + (pause_s == 1 ? " second" : " seconds"), pause_s);
 }
 
 PasswordHash People::hashed(std::string_view password) {
@@ -299,7 +299,7 @@ PasswordHash People::prove(const std::string& name, std::string_view password, c
     failures_.add(person ? std::optional(name) : std::nullopt, address, now());
   }
   tell_failures();
-  throw NotLetIn("the name or the password is wrong");
+  throw NotLetIn("incorrect username or password");
 }
 
 People::LetIn People::log_in(const std::string& name, std::string_view password, const std::string& address) {
@@ -313,11 +313,11 @@ void People::change_password(const Principal& who, std::string_view old, std::st
   change(
       [&](PeopleBook& book) {
         StoredUser& person = known(book, who.name);
-        if (person.password != proven) throw NotLetIn("the password was changed meanwhile");
+        if (person.password != proven) throw NotLetIn("the password was changed by another request. Log in again");
         person.password = next;
         std::erase_if(person.sessions, [&](const StoredSession& one) { return id_of_secret(one.hash) != who.session; });
       },
-      told("PASSWORD_CHANGED", who.name, who.name + " has another password, which they chose"));
+      told("PASSWORD_CHANGED", who.name, "User " + who.name + " changed their password."));
 }
 
 // ---- The first start
@@ -332,20 +332,20 @@ std::string People::first_token() {
 
 People::LetIn People::first(std::string_view token, const std::string& name, std::string_view password,
                             const std::string& address) {
-  if (!is_this_machine(address)) throw Denied("the first operator comes from the machine that the console runs on");
+  if (!is_this_machine(address)) throw Denied("the first operator must be created from the machine that runs the console");
   {
     const std::scoped_lock lock(mutex_);
     if (first_.empty() || first_ != hash_of_secret(token))
-      throw NotLetIn("this link was used, or is an older one: the console prints another when it starts anew");
+      throw NotLetIn("this setup link was already used or is out of date. Restart the console to get a new link");
   }
-  refuse_unless_name(name, "the first operator");
+  refuse_unless_name(name, "the username");
   const PasswordHash kept = hashed(password);
   change(
       [&](PeopleBook& book) {
-        if (operators_in(book) > 0) throw Denied("there is an operator already, who can add others");
+        if (operators_in(book) > 0) throw Denied("an operator already exists. Ask them to add you as a user");
         insert_person(book, {name, std::string(text_of(Role::operator_)), {}, now(), {}, kept, {}, {}});
       },
-      told("PERSON_ADDED", name, name + " is the first operator"));
+      told("PERSON_ADDED", name, "User " + name + " added as the first operator."));
   {
     const std::scoped_lock lock(mutex_);
     first_.clear();
@@ -368,13 +368,13 @@ std::vector<People::Person> People::list() {
 
 void People::add(const std::string& name, Role role, const std::string& of, std::optional<std::string_view> password,
                  std::string_view by) {
-  refuse_unless_name(name, "a person");
+  refuse_unless_name(name, "the username");
   refuse_unless_scope(role, of);
-  if (!password && role == Role::operator_) throw BadRequest("an operator needs a password");
+  if (!password && role == Role::operator_) throw BadRequest("an operator must have a password");
   StoredUser person{name, std::string(text_of(role)), of, now(), {}, {}, {}, {}};
   if (password) person.password = hashed(*password);
   change([&](PeopleBook& book) { insert_person(book, person); },
-         told("PERSON_ADDED", name, name + " gets in as " + text_of(role, of) + ", says " + std::string(by)));
+         told("PERSON_ADDED", name, "User " + name + " added with role " + text_of(role, of) + " (by " + std::string(by) + ")."));
 }
 
 void People::remove(const std::string& name, std::string_view by) {
@@ -384,7 +384,7 @@ void People::remove(const std::string& name, std::string_view by) {
         refuse_last_operator(book, person);
         book.people.erase(book.people.begin() + (&person - book.people.data()));
       },
-      told("PERSON_REMOVED", name, name + " gets in no more, says " + std::string(by)));
+      told("PERSON_REMOVED", name, "User " + name + " removed (by " + std::string(by) + ")."));
 }
 
 void People::change_role(const std::string& name, Role role, const std::string& of, std::string_view by) {
@@ -394,14 +394,14 @@ void People::change_role(const std::string& name, Role role, const std::string& 
       [&](PeopleBook& book) {
         StoredUser& person = known(book, name);
         if (role == Role::operator_ && !person.password)
-          throw Denied("an operator needs a password: give '" + name + "' one first");
+          throw Denied("an operator must have a password. Set one for '" + name + "' first");
         if (role != Role::operator_) refuse_last_operator(book, person);
         person.role = text;
         person.of = of;
         person.sessions.clear();
         person.tokens.clear();
       },
-      told("ROLE_CHANGED", name, name + " gets in as " + text_of(role, of) + " from now on, says " + std::string(by)));
+      told("ROLE_CHANGED", name, "Role of user " + name + " changed to " + text_of(role, of) + " (by " + std::string(by) + ")."));
 }
 
 void People::set_password(const std::string& name, std::string_view password, std::string_view by) {
@@ -412,14 +412,14 @@ void People::set_password(const std::string& name, std::string_view password, st
         person.password = kept;
         person.sessions.clear();
       },
-      told("PASSWORD_CHANGED", name, name + " has another password, says " + std::string(by)));
+      told("PASSWORD_CHANGED", name, "Password of user " + name + " changed (by " + std::string(by) + ")."));
 }
 
 People::MadeToken People::make_token(const std::string& name, const TokenWish& wish, std::string_view by) {
   refuse_unless_what(wish.what);
-  if (wish.days < 1 || wish.days > days_max) throw BadRequest("a token lasts 1 to 3,650 days");
+  if (wish.days < 1 || wish.days > days_max) throw BadRequest("the token lifetime must be 1 to 3,650 days");
   if (wish.role) refuse_unless_scope(*wish.role, wish.of);
-  if (!wish.role && !wish.of.empty()) throw BadRequest("'of' goes with a role: a token without one is as its owner");
+  if (!wish.role && !wish.of.empty()) throw BadRequest("'of' requires a role. Omit both to give the token its owner's role");
   std::string secret = std::string(token_prefix) + fresh_secret();
   const Time made = now(), expires = made + wish.days * ns_per_day;
   StoredToken token{hash_of_secret(secret), wish.what, {}, {}, made, expires};
@@ -429,14 +429,15 @@ People::MadeToken People::make_token(const std::string& name, const TokenWish& w
         token.role = wish.role ? std::string(text_of(*wish.role)) : person.role;
         token.of = wish.role ? wish.of : person.of;
         if (person.role != text_of(Role::operator_) && (token.role != person.role || token.of != person.of))
-          throw Denied("a token of '" + name + "' reaches what they reach: " + text_of(role_in(person.role), person.of));
+          throw Denied("a token of user '" + name + "' must have that user's role: " + text_of(role_in(person.role), person.of));
         std::erase_if(person.tokens, [&](const StoredToken& one) { return one.expires <= made; });
-        if (person.tokens.size() >= tokens_max) throw Denied("'" + name + "' has 32 tokens: revoke one that is not used");
+        if (person.tokens.size() >= tokens_max)
+          throw Denied("user '" + name + "' has reached the limit of 32 tokens. Revoke an unused token first");
         person.tokens.push_back(token);
       },
       told("TOKEN_MADE", name,
-           name + " has token " + id_of_secret(token.hash) + " until " + iso_date(expires) + " for: " + wish.what + ", says " +
-               std::string(by)));
+           "Token " + id_of_secret(token.hash) + " (" + wish.what + ") created for user " + name + ", valid until " +
+               iso_date(expires) + " (by " + std::string(by) + ")."));
   return {secret, shown(token)};
 }
 
@@ -444,9 +445,9 @@ void People::revoke_token(const std::string& name, const std::string& id, std::s
   change(
       [&](PeopleBook& book) {
         const auto is_it = [&](const StoredToken& token) { return id_of_secret(token.hash) == id; };
-        if (std::erase_if(known(book, name).tokens, is_it) == 0) throw NotFound("'" + name + "' has no token '" + id + "'");
+        if (std::erase_if(known(book, name).tokens, is_it) == 0) throw NotFound("user '" + name + "' has no token '" + id + "'");
       },
-      told("TOKEN_REVOKED", name, "token " + id + " of " + name + " counts no more, says " + std::string(by)));
+      told("TOKEN_REVOKED", name, "Token " + id + " of user " + name + " revoked (by " + std::string(by) + ")."));
 }
 
 }  // namespace tally

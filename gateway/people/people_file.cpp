@@ -32,15 +32,14 @@ std::string book_text(const PeopleBook& book) {
   return R"({"format":)" + std::to_string(people_format) + R"(,"sha256":")" + sum_of_text(text) + R"(","book":)" + text + "}\n";
 }
 
-// Throws std::exception with what is wrong.
+// Throws std::exception if the file is invalid.
 PeopleBook book_of(const std::string& text) {
   const json::value file = json::parse(text);
   if (const std::int64_t format = file.at("format").to_number<std::int64_t>(); format != people_format)
-    throw std::runtime_error("it has format " + std::to_string(format) + ", and this program knows " +
+    throw std::runtime_error("it has format version " + std::to_string(format) + ", but this program supports version " +
                              std::to_string(people_format));
   const json::value& book = file.at("book");
-  if (file.at("sha256").as_string() != sum_of_text(json::serialize(book)))
-    throw std::runtime_error("it is not what was written: its sum is another");
+  if (file.at("sha256").as_string() != sum_of_text(json::serialize(book))) throw std::runtime_error("checksum mismatch");
   PeopleBook read;
   json_codec::read(book, JsonPath(), read);
   return read;
@@ -50,7 +49,7 @@ OpenFile locked(const std::filesystem::path& file) {
   OpenFile lock(file, O_RDWR | O_CREAT, 0600);
   for (const auto until = std::chrono::steady_clock::now() + patience; !lock.try_lock();) {
     if (std::chrono::steady_clock::now() > until)
-      throw TryAgain("another process has been changing who gets in for seconds: it holds " + file.string());
+      throw TryAgain("cannot update users: another process holds the lock " + file.string() + ". Try again");
     std::this_thread::sleep_for(std::chrono::milliseconds(5));
   }
   return lock;
@@ -83,8 +82,8 @@ PeopleFile::Book PeopleFile::now() {
     try {
       book_ = std::make_shared<PeopleBook>(there == Stamp{} ? PeopleBook{} : book_of(text));
     } catch (const std::exception& error) {
-      damage_ = file().string() + " cannot be believed, so nobody gets in: " + error.what() +
-                ". Put a copy of it back, or move it away and add people anew (tally user add)";
+      damage_ = file().string() + " is invalid, so all logins are disabled: " + error.what() +
+                ". Restore it from a backup, or move it away and add the users again with tally user add";
     }
     seen_ = there;
   }

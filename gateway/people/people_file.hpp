@@ -1,7 +1,7 @@
-// DATA/console/people.json: who gets in, for its owner's eyes only. Several processes read and change it; each change is made
-// under the lock of people.lock beside it, on what is there by then, and replaces the file as a whole.
+// The user database, DATA/console/people.json, readable only by its owner. Several processes may use it. Each change locks
+// people.lock, re-reads the file and replaces it atomically.
 //
-//   {"format": 1, "sha256": "...", "book": {...}}      the sum is of the book's text
+//   {"format": 1, "sha256": "...", "book": {...}}      sha256 is the checksum of the serialized book
 #pragma once
 
 #include <functional>
@@ -17,7 +17,7 @@
 
 namespace tally {
 
-// Of a token and a session only the secret's hash is kept. Roles are texts, as people write them.
+// Only the hash of a token or session secret is stored. Roles are stored by name. Member names are keys in the file.
 struct StoredToken {
   std::string hash;
   std::string what;
@@ -31,7 +31,7 @@ BOOST_DESCRIBE_STRUCT(StoredToken, (), (hash, what, role, of, made, expires))
 struct StoredSession {
   std::string hash;
   Time made;
-  Time used;  // when it was last written down
+  Time used;  // last use that was saved to the file
 };
 BOOST_DESCRIBE_STRUCT(StoredSession, (), (hash, made, used))
 
@@ -48,8 +48,8 @@ struct StoredUser {
 BOOST_DESCRIBE_STRUCT(StoredUser, (), (name, role, of, since, last_login, password, tokens, sessions))
 
 struct PeopleBook {
-  std::vector<StoredUser> people;  // by name
-  // What nobody could put on record yet, since no console was running; the first has this number.
+  std::vector<StoredUser> people;  // sorted by name
+  // Audit events not yet recorded in a journal because no console was running. untold_first is the number of the first one.
   std::uint64_t untold_first = 0;
   std::vector<AlertTriggered> untold;
 };
@@ -64,15 +64,15 @@ class PeopleFile {
 
   explicit PeopleFile(DataDirectory data) : data_(std::move(data)) {}
 
-  // As it is now; empty where there is no file. Costs one look at the directory where nothing has changed. Throws Damaged.
+  // The current contents, or an empty book if there is no file. Costs one stat() if the file is unchanged. Throws Damaged.
   Book now();
 
-  // Durable when it returns; where `edit` throws nothing is changed. Throws Damaged, and TryAgain where another process holds the
-  // lock for seconds.
+  // Applies `edit` and saves the result durably. If `edit` throws, nothing changes. Throws Damaged, or TryAgain if another
+  // process holds the lock for 5 seconds.
   void change(const std::function<void(PeopleBook&)>& edit);
 
  private:
-  struct Stamp {  // differs where the file was replaced
+  struct Stamp {  // changes when the file is replaced
     std::uint64_t inode = 0;
     std::int64_t size = 0, s = 0, ns = 0;
     bool operator==(const Stamp&) const = default;
@@ -83,11 +83,11 @@ class PeopleFile {
   Stamp stamp() const;
 
   const DataDirectory data_;
-  std::mutex changing_;  // taken before the next
+  std::mutex changing_;  // locked before mutex_
   std::mutex mutex_;
   Stamp seen_;
   Book book_ = std::make_shared<PeopleBook>();
-  std::string damage_;  // what is wrong with the file that was seen
+  std::string damage_;  // why the last file read is invalid; empty if it is valid
 };
 
 }  // namespace tally

@@ -12,7 +12,7 @@ void Recorder::tell(AlertTriggered what) {
   const std::scoped_lock lock(mutex_);
   waiting_.push_back(std::move(what));
   if (waiting_.size() > waiting_max) {
-    spdlog::warn("not on record, since nobody took it for long: {}", waiting_.front().text);
+    spdlog::warn("audit event dropped because too many are waiting to be recorded: {}", waiting_.front().text);
     waiting_.pop_front();
   }
   changed_.notify_one();
@@ -23,7 +23,7 @@ bool Recorder::taken(const AlertTriggered& what) const {
     record_(what);
     return true;
   } catch (const std::exception& error) {
-    spdlog::warn("not on record yet: {} ({})", what.text, error.what());
+    spdlog::warn("cannot record an audit event yet, will retry: {} ({})", what.text, error.what());
     return false;
   }
 }

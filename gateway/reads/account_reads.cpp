@@ -220,12 +220,14 @@ Keyed<SpanRow> span(QueryContext& query) {
 
 std::vector<Read> account_reads() {
   return {
-      read_of<Overview>("", "How the account stands, in one row", Visibility::by_nobody_else, false, overview).with_prices(),
-      read_of<RiskRow>("risk", "What risk allows, and how near its limits are", Visibility::by_nobody_else, false, risk).with_prices(),
-      read_of<AlertRow>("alerts", "What warned, newest first", Visibility::by_nobody_else, true, alerts),
-      read_of<DriftRow>("drifts", "Where the provider's books and the account's differ, and what became of it",
-                        Visibility::by_nobody_else, true, drifts),
-      read_of<SpanRow>("span", "The first and the last moment that can be looked at", Visibility::by_both, false, span),
+      read_of<Overview>("", "Account summary: equity, P&L, cash, open orders and halts", Visibility::by_nobody_else, false,
+                        overview)
+          .with_prices(),
+      read_of<RiskRow>("risk", "Risk limits, current exposure and halts", Visibility::by_nobody_else, false, risk).with_prices(),
+      read_of<AlertRow>("alerts", "Alerts, newest first", Visibility::by_nobody_else, true, alerts),
+      read_of<DriftRow>("drifts", "Reconciliation breaks (drifts) and their resolutions", Visibility::by_nobody_else, true,
+                        drifts),
+      read_of<SpanRow>("span", "Offset and time of the first and last journal entries", Visibility::by_both, false, span),
   };
 }
 

@@ -109,15 +109,15 @@ EntityRef named_entity(QueryContext& query) {
   const std::string name = query.named.text("kind") + '/' + query.named.text("key");
   for (const auto& [entity, life] : query.account.happenings().lives())
     if (text_of(entity) == name && (query.sees_all() || may_see(query.who, owner_of(query, entity)))) return entity;
-  throw NotFound("there is no actor '" + name + "' (they are written kind/key, as actors lists them)");
+  throw NotFound("actor '" + name + "' not found. Use a kind/key name from the list of actors");
 }
 
 Keyed<ActorState> state(QueryContext& query) {
   const EntityRef entity = named_entity(query);
   const std::vector<Offset>* waiting = waiting_for(query, entity);
   return {{"",
-           {entity, query.account.states().state_json_of(entity), waiting != nullptr,
-            waiting ? *waiting : std::vector<Offset>{}, query.account.happenings().lives().at(entity).last}}};
+           {entity, query.account.states().state_json_of(entity), waiting != nullptr, waiting ? *waiting : std::vector<Offset>{},
+            query.account.happenings().lives().at(entity).last}}};
 }
 
 std::vector<Offset> newest_entries(const QueryContext& query, const EntityRef& entity, std::size_t count) {
@@ -152,12 +152,12 @@ Keyed<HistoryRow> history(QueryContext& query) {
 }  // namespace
 
 std::vector<Read> actor_reads() {
-  const Parameter kind{"kind", "only actors of this kind, e.g. subscription"};
+  const Parameter kind{"kind", "Filter by actor kind, such as subscription"};
   return {
-      read_of<ActorRow>("actors", "Every actor, and how it is", Visibility::by_investors, true, actors, {kind}).each(1'000),
-      read_of<ActorState>("actors/{kind}/{key}", "What an actor knows, and what restarted it", Visibility::by_investors, false, state),
-      read_of<HistoryRow>("actors/{kind}/{key}/history", "What an actor heard and said, newest first", Visibility::by_investors, true,
-                          history),
+      read_of<ActorRow>("actors", "Actors and their status", Visibility::by_investors, true, actors, {kind}).each(1'000),
+      read_of<ActorState>("actors/{kind}/{key}", "State and restart history of an actor", Visibility::by_investors, false, state),
+      read_of<HistoryRow>("actors/{kind}/{key}/history", "Messages that an actor received and emitted, newest first",
+                          Visibility::by_investors, true, history),
   };
 }
 

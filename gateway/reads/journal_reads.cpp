@@ -110,7 +110,7 @@ Keyed<EntryStory> story(QueryContext& query) {
   const Offset last = query.account.offset();
   const Offset offset = query.named.number("entry", 0, UINT64_MAX);
   const EntryPtr entry = offset == 0 || offset > last ? nullptr : entry_at(query, offset);
-  if (!entry) throw NotFound("there is no entry " + std::to_string(offset) + ": the last one is " + std::to_string(last));
+  if (!entry) throw NotFound("journal entry " + std::to_string(offset) + " not found. The last entry is " + std::to_string(last));
   EntryStory story;
   story.events_in_all = entry->events.size();
   for (std::uint32_t number = 0; number < std::min(entry->events.size(), events_max); ++number)
@@ -129,9 +129,10 @@ Keyed<EntryStory> story(QueryContext& query) {
 
 std::vector<Read> journal_reads() {
   return {
-      read_of<EventRow>("entries", "The journal, newest first", Visibility::by_nobody_else, true, entries,
-                        {{"topic", "only these, e.g. order.*"}, {"before", "only entries before this offset"}}),
-      read_of<EntryStory>("entries/{entry}", "One entry in full, what caused it and what followed", Visibility::by_nobody_else, false,
+      read_of<EventRow>(
+          "entries", "Journal entries, newest first", Visibility::by_nobody_else, true, entries,
+          {{"topic", "Filter by topic pattern, such as order.*"}, {"before", "Return only entries before this offset"}}),
+      read_of<EntryStory>("entries/{entry}", "A journal entry with its causes and effects", Visibility::by_nobody_else, false,
                           story)
           .each(1'000),
   };

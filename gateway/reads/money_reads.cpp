@@ -107,14 +107,13 @@ Keyed<StatementRow> statement(QueryContext& query) {
   const AccountStatement& all = query.account.statement();
   const std::string investor = *query.investor();
   const auto one = std::ranges::find(all.investors, investor, [](const InvestorStatement& row) { return row.investor.text(); });
-  if (one == all.investors.end()) throw NotFound("there is no investor '" + investor + "'");
+  if (one == all.investors.end()) throw NotFound("investor '" + investor + "' not found");
   return {{"", {*one, all.currency}}};
 }
 
 Keyed<WorthRow> worth(QueryContext& query) {
   Keyed<WorthRow> rows;
-  for (const WorthRow& point : query.account.worth().points(query.investor()))
-    rows.emplace_back(exact_iso_time(point.at), point);
+  for (const WorthRow& point : query.account.worth().points(query.investor())) rows.emplace_back(exact_iso_time(point.at), point);
   return rows;
 }
 
@@ -205,24 +204,24 @@ Keyed<PriceRow> prices(QueryContext& query) {
 }  // namespace
 
 std::vector<Read> money_reads() {
-  const Parameter investor{"investor", "only this one's"};
-  const Parameter source{"source", "only what follows this one"};
+  const Parameter investor{"investor", "Filter by investor"};
+  const Parameter source{"source", "Filter by signal source"};
   return {
-      read_of<InvestorRow>("investors", "What each investor has", Visibility::by_investors, true, investors).with_prices(),
-      read_of<StatementRow>("investors/{investor}/statement", "What an investor has, where it lies, and what it is worth",
-                            Visibility::by_investors, false, statement)
+      read_of<InvestorRow>("investors", "Equity, P&L and cash of each investor", Visibility::by_investors, true, investors)
           .with_prices(),
-      read_of<WorthRow>("investors/{investor}/worth", "What an investor was worth over time, oldest first", Visibility::by_investors,
-                        true, worth),
-      read_of<WorthRow>("worth", "What all investors together were worth over time, oldest first", Visibility::by_nobody_else, true,
+      read_of<StatementRow>("investors/{investor}/statement",
+                            "An investor's statement: equity, P&L and positions by subscription", Visibility::by_investors, false,
+                            statement)
+          .with_prices(),
+      read_of<WorthRow>("investors/{investor}/worth", "An investor's equity curve, oldest first", Visibility::by_investors, true,
                         worth),
-      read_of<HoldingRow>("subscriptions", "Terms and positions of subscriptions, and what led to them", Visibility::by_investors, true,
-                          subscriptions, {investor, source}),
-      read_of<PositionRow>("positions", "Positions by product: what subscriptions hold, and what the provider confirmed",
+      read_of<WorthRow>("worth", "Total equity curve of all investors, oldest first", Visibility::by_nobody_else, true, worth),
+      read_of<HoldingRow>("subscriptions", "Subscriptions with their terms, position, last signal and last intent",
+                          Visibility::by_investors, true, subscriptions, {investor, source}),
+      read_of<PositionRow>("positions", "Positions by product: the subscriptions' total and the broker-confirmed quantity",
                            Visibility::by_nobody_else, true, positions)
           .with_prices(),
-      read_of<PriceRow>("prices", "The last price of each product, by which everything is valued", Visibility::by_both, true, prices)
-          .with_prices(),
+      read_of<PriceRow>("prices", "Mark price of each product", Visibility::by_both, true, prices).with_prices(),
   };
 }
 

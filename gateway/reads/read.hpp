@@ -1,5 +1,5 @@
-// What can be read of an account: each a path, who may, and a function that makes its rows of a mirror. A request reads them
-// once, a stream watches them; both go by this table.
+// Table of account reads. Each read has a path, the roles that may see it, and a function that builds its rows from an account
+// mirror. HTTP requests and WebSocket watches use the same table.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -17,14 +17,14 @@
 
 namespace tally {
 
-// What the path and the query named, by the names of the route.
+// The path and query parameters of a request, by name.
 class Named {
  public:
   void set(const std::string& name, std::string value) { values_[name] = std::move(value); }
-  const std::string& text(const std::string& name) const;  // empty where it was not named
+  const std::string& text(const std::string& name) const;  // empty if the parameter is absent
   bool flag(const std::string& name) const;                // "true" or "false"; throws BadRequest
   std::uint64_t number(const std::string& name, std::uint64_t otherwise, std::uint64_t most) const;  // throws BadRequest
-  // Names stay text: one that nobody has must not be interned for ever.
+  // Returns a string, not a Symbol: interning unknown names from requests would grow memory without bound.
   std::optional<std::string> given(const std::string& name) const;
   const std::map<std::string, std::string>& all() const { return values_; }
 
@@ -32,48 +32,49 @@ class Named {
   std::map<std::string, std::string> values_;
 };
 
+// The inputs of a read. The references are valid only during the call.
 struct QueryContext {
-  AccountMirror& account;     // as of the moment that was asked for
-  const RemoteJournal& node;  // for what only the journal or a running node can tell
+  AccountMirror& account;     // as of the requested time
+  const RemoteJournal& node;  // for data that the mirror does not hold
   const Principal& who;
   const Named& named;
-  bool now = true;  // not a past moment
+  bool now = true;  // false for a historical query
 
-  // Whose rows are wanted: an investor's own alone, whatever was named; else those of the one that was. Throws NotFound where an
-  // investor names another: to them there is none.
+  // The investor to filter by: the caller if they are an investor, otherwise the `investor` parameter. Throws NotFound if an
+  // investor names another investor, so that the response does not reveal who exists.
   std::optional<std::string> investor() const;
-  std::optional<std::string> source() const;  // a provider's own, likewise
+  std::optional<std::string> source() const;  // the same rule for signal providers
   bool sees_all() const { return rights_of(who.role).sees == Reach::all; }
   std::size_t limit() const { return named.number("limit", 200, 1'000); }
 };
 
 struct KeyedRow {
-  std::string key;  // empty where the route has one row
+  std::string key;  // empty if the read returns a single row
   boost::json::value row;
 };
 using Rows = std::vector<KeyedRow>;
 template <class Row>
-using Keyed = std::vector<std::pair<std::string, Row>>;  // before it is JSON
+using Keyed = std::vector<std::pair<std::string, Row>>;  // rows before serialization
 
 struct Parameter {
   std::string name;
   std::string what;
 };
 
-// Beside operators and auditors, who see everything.
+// The roles that may use a read in addition to operators and auditors, who see everything.
 enum class Visibility : std::uint8_t { by_nobody_else = 0, by_investors = 1, by_providers = 2, by_both = 3 };
 
 struct Read {
-  std::string path;  // below an account: "investors/{investor}/statement"
-  std::string what;  // for a person
+  std::string path;  // relative to an account: "investors/{investor}/statement"
+  std::string what;  // summary for OpenAPI and the reference
   Visibility seen = Visibility::by_nobody_else;
-  bool list = true;  // else one row
+  bool list = true;  // false: a single row
   api::TypePtr row;
   std::vector<Parameter> parameters{};
   std::function<Rows(QueryContext&)> rows;
-  bool by_prices = false;  // changes with prices, too, not with entries alone
-  bool now_only = false;   // a running node tells it: there is no past of it
-  int pause_ms = 60;       // between two looks for whoever watches it
+  bool by_prices = false;  // also changes with prices, not only with journal entries
+  bool now_only = false;   // comes from the running node and has no history
+  int pause_ms = 60;       // minimum interval between refreshes of a watch
 
   Read each(int milliseconds) && {
     pause_ms = milliseconds;
@@ -93,7 +94,7 @@ bool may_read(const Read& read, Role role);
 
 const std::vector<Read>& reads();
 
-// Parts of the table.
+// The sections of the table.
 std::vector<Read> money_reads();
 std::vector<Read> trade_reads();
 std::vector<Read> actor_reads();
@@ -101,7 +102,7 @@ std::vector<Read> account_reads();
 std::vector<Read> journal_reads();
 std::vector<Read> strategy_reads();
 
-// A read of one type of row: the function gives pairs of key and row.
+// Builds a Read from a function that returns typed (key, row) pairs.
 template <class Row>
 Read read_of(std::string path, std::string what, Visibility seen, bool list, std::function<Keyed<Row>(QueryContext&)> rows,
              std::vector<Parameter> parameters = {}) {

@@ -65,7 +65,7 @@ Keyed<StrategySource> source(QueryContext& query) {
 std::vector<Read> strategy_reads() {
   return {
       Read{"strategies",
-           "The strategies that the node runs",
+           "Strategies running on the node",
            Visibility::by_nobody_else,
            true,
            api::type_of<boost::json::value>(),
@@ -74,7 +74,7 @@ std::vector<Read> strategy_reads() {
           .of_now()
           .each(1'000),
       Read{"models",
-           "The models that advise strategies: what they say, what they withheld, and how they do",
+           "Models that filter strategy entries: predictions, blocked entries and accuracy",
            Visibility::by_nobody_else,
            true,
            api::type_of<boost::json::value>(),
@@ -82,7 +82,7 @@ std::vector<Read> strategy_reads() {
            models}
           .of_now()
           .each(1'000),
-      read_of<StrategySource>("strategies/{strategy}", "The file of a strategy, and the lines that decided last",
+      read_of<StrategySource>("strategies/{strategy}", "A strategy's source file and the rules that fired last",
                               Visibility::by_nobody_else, false, source)
           .of_now()
           .each(1'000),

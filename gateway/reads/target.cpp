@@ -41,7 +41,8 @@ bool matches(const Read& read, const std::vector<std::string_view>& given, Named
 void take_query(std::string_view query, Target& target) {
   std::size_t count = 0;
   while (!query.empty()) {
-    if (++count > parameters_max) throw BadRequest("more than " + std::to_string(parameters_max) + " parameters");
+    if (++count > parameters_max)
+      throw BadRequest("too many query parameters (the maximum is " + std::to_string(parameters_max) + ")");
     const std::string_view one = query.substr(0, query.find('&'));
     query.remove_prefix(std::min(one.size() + 1, query.size()));
     const std::size_t equals = std::min(one.find('='), one.size());
@@ -50,13 +51,14 @@ void take_query(std::string_view query, Target& target) {
     const bool known =
         name == "at" || (target.read->list && name == "limit") ||
         std::ranges::any_of(target.read->parameters, [&](const Parameter& parameter) { return parameter.name == name; });
-    if (!known) throw BadRequest("'" + name.substr(0, 48) + "' is no parameter of this path");
+    if (!known) throw BadRequest("unknown query parameter '" + name.substr(0, 48) + "'");
     if (name == "at")
       target.moment = as_of(value);
     else
       target.named.set(name, std::move(value));
   }
-  if (target.read->now_only && !target.moment.now()) throw BadRequest("only a running node tells this: there is no past of it");
+  if (target.read->now_only && !target.moment.now())
+    throw BadRequest("this path has no historical data. Remove the parameter 'at'");
 }
 
 }  // namespace
@@ -71,12 +73,12 @@ std::string unescaped(std::string_view text) {
     } else {
       const int high = i + 2 < text.size() ? hex_digit(text[i + 1]) : -1;
       const int low = high < 0 ? -1 : hex_digit(text[i + 2]);
-      if (low < 0) throw BadRequest("the path holds a % that begins nothing");
+      if (low < 0) throw BadRequest("the URL contains an invalid percent-escape");
       out += static_cast<char>(high * 16 + low);
       i += 2;
     }
   }
-  if (as_utf8(out) != out || out.find('\0') != std::string::npos) throw BadRequest("the path is no UTF-8 text");
+  if (as_utf8(out) != out || out.find('\0') != std::string::npos) throw BadRequest("the URL is not valid UTF-8 text");
   return out;
 }
 
@@ -91,7 +93,7 @@ std::string Target::text() const {
 }
 
 Target target_of(std::string_view path, std::string_view query, const Principal& who, const Mirrors& mirrors) {
-  const auto missing = [&] { return NotFound("there is no " + std::string(path.substr(0, 120))); };
+  const auto missing = [&] { return NotFound("no such endpoint: " + std::string(path.substr(0, 120))); };
   if (!path.starts_with(below)) throw missing();
   std::vector<std::string_view> parts = parts_of(path.substr(below.size()));
   if (parts.empty()) throw missing();
@@ -100,7 +102,8 @@ Target target_of(std::string_view path, std::string_view query, const Principal&
   const std::string account = unescaped(parts.front());
   for (const Symbol one : mirrors.accounts())
     if (one.text() == account) target.account = one;
-  if (target.account.empty()) throw NotFound("there is no account '" + account.substr(0, 64) + "' here");
+  if (target.account.empty())
+    throw NotFound("account '" + account.substr(0, 64) + "' not found. GET /v1/accounts lists the accounts");
   parts.erase(parts.begin());
   for (const Read& read : reads())
     if (may_read(read, who.role) && matches(read, parts, target.named)) {
@@ -113,8 +116,8 @@ Target target_of(std::string_view path, std::string_view query, const Principal&
 
 QueryResult read_now(const Target& target, Mirrors& mirrors) {
   return mirrors.with(target.account, target.moment, [&](AccountMirror& account) {
-    QueryContext reading{account, mirrors.journal(), target.who, target.named, target.moment.now()};
-    return QueryResult{target.read->rows(reading), account.offset(), account.at()};
+    QueryContext context{account, mirrors.journal(), target.who, target.named, target.moment.now()};
+    return QueryResult{target.read->rows(context), account.offset(), account.at()};
   });
 }
 

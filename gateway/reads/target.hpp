@@ -1,4 +1,5 @@
-// One read that was asked for: which, of which account, as of when, by whom. The same for a request and for a stream.
+// A resolved read request: the read, the account, the as-of time, the parameters and the caller. HTTP requests and WebSocket
+// watches share it.
 #pragma once
 
 #include <memory>
@@ -15,11 +16,12 @@ struct Target {
   Named named;
   Principal who;
 
-  // Equal texts, equal answers: whoever sees all sees the same.
+  // Cache key. Targets with equal keys have equal results, so all operators and auditors share one key.
   std::string text() const;
 };
 
-// `path` as in "/v1/accounts/demo/orders?open=true". Throws NotFound (no such path, or none for this role) and BadRequest.
+// Resolves a path such as "/v1/accounts/demo/orders" and a query such as "open=true". Throws NotFound if the path does not
+// exist or is hidden from the caller's role, and BadRequest if a parameter is invalid.
 Target target_of(std::string_view path, std::string_view query, const Principal& who, const Mirrors& mirrors);
 
 struct QueryResult {
@@ -27,10 +29,10 @@ struct QueryResult {
   Offset offset = 0;
   Time at;
 };
-// Reads it. Throws Failure.
+// Executes the read. Throws Failure.
 QueryResult read_now(const Target& target, Mirrors& mirrors);
 
-// "a%20b" as "a b"; throws BadRequest on what is no such text.
+// Decodes percent-encoding: "a%20b" becomes "a b". Throws BadRequest on an invalid escape or invalid UTF-8.
 std::string unescaped(std::string_view text);
 
 }  // namespace tally

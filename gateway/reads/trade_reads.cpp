@@ -1,5 +1,6 @@
 // What was signalled, wished, ordered and filled.
 #include "gateway/reads/read.hpp"
+#include "messages/money_text.hpp"
 #include "node/views/trace.hpp"
 
 namespace tally {
@@ -125,13 +126,14 @@ IntentTrace own_trace(const QueryContext& query, const IntentRow& intent) {
   TraceStage got{"S05", "provider event", {}};
   query.account.happenings().fills().for_each([&](const FillRow& fill) {
     if (fill.intent == intent.intent)
-      got.records.insert(got.records.begin(), {fill.offset,
-                                               fill.at,
-                                               "FillSplit",
-                                               (fill.quantity < Quantity{} ? "sold " : "bought ") + abs(fill.quantity).text() +
-                                                   " at " + fill.price.text() + ", fee " + fill.fee.text(),
-                                               "",
-                                               {}});
+      got.records.insert(got.records.begin(),
+                         {fill.offset,
+                          fill.at,
+                          "FillSplit",
+                          (fill.quantity < Quantity{} ? "sold " : "bought ") + abs(fill.quantity).text() + " at " +
+                              fill.price.text() + ", fee " + money_text(fill.fee, query.account.books().account.minimum_unit),
+                          "",
+                          {}});
     return fill.offset > intent.offset;
   });
   trace.stages.push_back(std::move(got));
@@ -141,7 +143,7 @@ IntentTrace own_trace(const QueryContext& query, const IntentRow& intent) {
                             {{intent.offset,
                               intent.at,
                               "IntentReleased",
-                              intent.released.text() + " given up: " + std::string(intent.rule.text()),
+                              intent.released.text() + " released unfilled: " + std::string(intent.rule.text()),
                               "",
                               {}}}});
   return trace;
@@ -150,7 +152,7 @@ IntentTrace own_trace(const QueryContext& query, const IntentRow& intent) {
 Keyed<IntentTrace> trace(QueryContext& query) {
   const std::string name = query.named.text("subscription") + '#' + query.named.text("number");
   const IntentRow* intent = known(query, name);
-  const auto missing = [&] { return NotFound("there is no intent '" + name + "'"); };
+  const auto missing = [&] { return NotFound("intent '" + name + "' not found"); };
   if (!query.sees_all()) {
     if (!intent || !may_see(query.who, {Role::investor, intent->investor.text()})) throw missing();
     return {{"", own_trace(query, *intent)}};
@@ -171,18 +173,17 @@ Keyed<IntentTrace> trace(QueryContext& query) {
 }  // namespace
 
 std::vector<Read> trade_reads() {
-  const Parameter investor{"investor", "only this one's"}, source{"source", "only what follows this one"};
-  const Parameter subscription{"subscription", "only this one's"}, product{"product", "only this one"};
+  const Parameter investor{"investor", "Filter by investor"}, source{"source", "Filter by signal source"};
+  const Parameter subscription{"subscription", "Filter by subscription"}, product{"product", "Filter by product"};
   return {
-      read_of<SignalRow>("signals", "What signal sources said, newest first", Visibility::by_providers, true, signals,
-                         {source, product}),
-      read_of<IntentRow>("intents", "What subscriptions wanted to trade, and what became of it, newest first", Visibility::by_investors,
-                         true, intents, {investor, source, subscription}),
-      read_of<IntentTrace>("intents/{subscription}/{number}", "One wish from the signal to the last fill", Visibility::by_investors,
-                           false, trace),
-      read_of<OrderRow>("orders", "Orders at the venue, newest first", Visibility::by_nobody_else, true, venue_orders,
-                        {{"open", "true: only those that work"}, product}),
-      read_of<FillRow>("fills", "Each subscription's share of each fill, newest first", Visibility::by_investors, true, fills,
+      read_of<SignalRow>("signals", "Signals, newest first", Visibility::by_providers, true, signals, {source, product}),
+      read_of<IntentRow>("intents", "Intents and their outcomes, newest first", Visibility::by_investors, true, intents,
+                         {investor, source, subscription}),
+      read_of<IntentTrace>("intents/{subscription}/{number}", "Trace of an intent from its signal to its last fill",
+                           Visibility::by_investors, false, trace),
+      read_of<OrderRow>("orders", "Orders sent to the broker, newest first", Visibility::by_nobody_else, true, venue_orders,
+                        {{"open", "If true, return only open orders"}, product}),
+      read_of<FillRow>("fills", "Fill allocations by subscription, newest first", Visibility::by_investors, true, fills,
                        {investor, source, subscription, product}),
   };
 }

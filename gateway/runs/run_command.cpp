@@ -13,7 +13,7 @@ constexpr std::int32_t nodes_max = 9;
 
 // The program says what is wrong with the rest, with line and column, as soon as it starts.
 std::string title_of_config(const std::string& text) {
-  if (text.size() > config_bytes_max) throw BadRequest("$.config: at most 256 KiB");
+  if (text.size() > config_bytes_max) throw BadRequest("$.config: must not exceed 256 KiB");
   try {
     const std::string title = YamlSection("line", "", yaml_root(text, "line")).value<std::string>("backtest");
     return title.substr(0, 80);
@@ -24,11 +24,13 @@ std::string title_of_config(const std::string& text) {
 
 std::string title_of_drill(const RunAsked& asked, const std::vector<DrillOffered>& drills) {
   const auto named = std::ranges::find(drills, *asked.drill, &DrillOffered::name);
-  if (named == drills.end()) throw NotFound("there is no drill '" + asked.drill->substr(0, 64) + "'");
-  if (!named->missing.empty()) throw BadRequest(named->name + " cannot be held here: " + named->missing);
+  if (named == drills.end())
+    throw NotFound("drill '" + asked.drill->substr(0, 64) + "' not found. Run tally drill list to see the drills");
+  if (!named->missing.empty()) throw BadRequest("drill " + named->name + " cannot run on this machine: " + named->missing);
   const std::int32_t nodes = asked.nodes.value_or(named->nodes);
   if (nodes < named->nodes || nodes > nodes_max)
-    throw BadRequest("$.nodes: " + named->name + " needs " + std::to_string(named->nodes) + " to " + std::to_string(nodes_max));
+    throw BadRequest("$.nodes: " + named->name + " needs " + std::to_string(named->nodes) + " to " + std::to_string(nodes_max) +
+                     " nodes");
   return named->name;
 }
 
@@ -37,13 +39,13 @@ std::string title_of_drill(const RunAsked& asked, const std::vector<DrillOffered
 RunKind kind_of(const RunAsked& asked) {
   RunKind kind{};
   if (boost::describe::enum_from_string(asked.kind.c_str(), kind)) return kind;
-  throw BadRequest("$.kind: backtest, drill, replay or journal");
+  throw BadRequest("$.kind: must be backtest, drill, replay or journal");
 }
 
 std::string checked_title(const RunAsked& asked, const std::vector<DrillOffered>& drills) {
   const RunKind kind = kind_of(asked);
   const auto belongs = [&](const char* field, bool said, RunKind to) {
-    if (said && kind != to) throw BadRequest("$." + std::string(field) + " says nothing to a " + asked.kind);
+    if (said && kind != to) throw BadRequest("$." + std::string(field) + ": does not apply to a run of kind " + asked.kind);
   };
   belongs("config", asked.config.has_value(), RunKind::backtest);
   belongs("drill", asked.drill.has_value(), RunKind::drill);
@@ -52,10 +54,10 @@ std::string checked_title(const RunAsked& asked, const std::vector<DrillOffered>
   belongs("account", asked.account.has_value(), RunKind::replay);
   switch (kind) {
     case RunKind::backtest:
-      if (!asked.config) throw BadRequest("$.config: missing: the backtest's configuration, as YAML");
+      if (!asked.config) throw BadRequest("$.config: a backtest requires its configuration as YAML");
       return title_of_config(*asked.config);
     case RunKind::drill:
-      if (!asked.drill) throw BadRequest("$.drill: missing: which one?");
+      if (!asked.drill) throw BadRequest("$.drill: the name of a drill is required");
       return title_of_drill(asked, drills);
     case RunKind::replay:
       return asked.account.value_or("all accounts");

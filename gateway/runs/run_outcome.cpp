@@ -5,6 +5,7 @@
 #include <charconv>
 #include <cstdio>
 
+#include "messages/money_text.hpp"
 #include "messages/utf8.hpp"
 
 namespace tally {
@@ -36,10 +37,10 @@ void each_line(std::string_view text, Take take) {
 }
 
 std::string why(const RunEnd& end) {
-  if (end.code == no_program) return "The program tally was not found beside the console";
-  if (end.code < 0) return "It was ended by signal " + std::to_string(-end.code) + ", as where memory is short";
+  if (end.code == no_program) return "The tally executable was not found in the console's program directory";
+  if (end.code < 0) return "The run was killed by signal " + std::to_string(-end.code) + ". It may have run out of memory";
   const auto lines = lines_in(end.said, 1);
-  if (lines.empty()) return "It ended with code " + std::to_string(end.code) + " and said nothing";
+  if (lines.empty()) return "The run exited with code " + std::to_string(end.code) + " and printed no error";
   constexpr std::string_view speaker = "tally: ";
   return lines.front().starts_with(speaker) ? lines.front().substr(speaker.size()) : lines.front();
 }
@@ -71,11 +72,22 @@ std::string figure_text(const json::value& figure) {
   return {text, static_cast<std::size_t>(std::clamp<int>(size, 0, sizeof text - 1))};
 }
 
+// An amount from the result, rounded for display. Text that is not a decimal is returned unchanged.
+std::string rounded_amount_in(const json::value& result, const char* name) {
+  const std::string text = text_in(result, name);
+  try {
+    return money_text(Money::parse(text));
+  } catch (const DecimalError&) {
+    return text;
+  }
+}
+
 void tell_backtest(const json::value& result, RunOutcome& outcome) {
   const std::string currency = text_in(result, "currency");
   outcome.sentence = text_in(result, "note");  // of a sweep
   if (!currency.empty())
-    outcome.sentence = text_in(result, "initial_equity") + " became " + text_in(result, "final_equity") + ' ' + currency;
+    outcome.sentence = "Equity went from " + rounded_amount_in(result, "initial_equity") + " to " +
+                       rounded_amount_in(result, "final_equity") + ' ' + currency;
   for (const char* name : figures_of_list)
     if (const std::string text = figure_text(in(in(result, "statistics"), name)); !text.empty())
       outcome.figures.push_back({name, text});
@@ -83,7 +95,7 @@ void tell_backtest(const json::value& result, RunOutcome& outcome) {
 
 void tell_drill(const json::value& result, RunOutcome& outcome) {
   if (const std::string skipped = text_in(result, "skipped"); !skipped.empty()) {
-    outcome = {RunState::failed, "It proved nothing: " + skipped, {}};
+    outcome = {RunState::failed, "The drill was skipped: " + skipped, {}};
     return;
   }
   std::size_t held = 0;
@@ -91,21 +103,21 @@ void tell_drill(const json::value& result, RunOutcome& outcome) {
   for (const json::value& verdict : rows_in(in(result, "verdicts"))) {
     const std::string finding = text_in(verdict, "finding");
     held += finding == "held";
-    if (finding == "broken") broken += (broken.empty() ? "Broken: " : "; ") + text_in(verdict, "claim");
+    if (finding == "broken") broken += (broken.empty() ? "Invariants violated: " : "; ") + text_in(verdict, "claim");
   }
-  outcome.sentence = broken.empty() ? std::to_string(held) + " promises held" : broken;
+  outcome.sentence = broken.empty() ? std::to_string(held) + " invariant checks passed" : broken;
 }
 
 void tell_replay(const json::value& result, RunOutcome& outcome) {
   std::int64_t decisions = 0;
   for (const json::value& shard : rows_in(result)) decisions += count_in(shard, "decisions");
-  outcome.sentence = std::to_string(decisions) + " decisions came out the same";
+  outcome.sentence = std::to_string(decisions) + " replayed decisions match the journal";
 }
 
 void tell_journal(const json::value& result, RunOutcome& outcome) {
   std::int64_t entries = 0;
   for (const json::value& shard : rows_in(in(result, "shards"))) entries += count_in(shard, "end");
-  outcome.sentence = std::to_string(entries) + " entries are as they were written";
+  outcome.sentence = std::to_string(entries) + " journal entries are intact";
 }
 
 }  // namespace
@@ -132,7 +144,7 @@ RunOutcome outcome_of(RunKind kind, const RunEnd& end) {
   const json::value result = json::parse(end.answer, unreadable);
   RunOutcome outcome;
   if (end.code != well && end.code != difference && end.code != interrupted) {
-    if (end.wished) return {RunState::stopped, "It was stopped", {}};
+    if (end.wished) return {RunState::stopped, "The run was stopped", {}};
     return {RunState::failed, why(end), {}};
   }
   if (end.code == difference) outcome.state = RunState::found;
@@ -154,7 +166,7 @@ RunOutcome outcome_of(RunKind kind, const RunEnd& end) {
   if (end.code == difference && kind != RunKind::drill) outcome.sentence = why(end);
   if (end.code == interrupted) {
     outcome.state = RunState::stopped;
-    outcome.sentence = "It was stopped: this is what it had until then";
+    outcome.sentence = "The run was stopped early, so these results are partial";
   }
   return outcome;
 }

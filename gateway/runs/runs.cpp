@@ -104,7 +104,7 @@ Runs::~Runs() {
 }
 
 Runs::Lock Runs::locked() {
-  if (!ours_) throw Refused("another console of this data directory sees to its runs: ask that one, or end it");
+  if (!ours_) throw Refused("another console manages the runs of this data directory. Use that console, or stop it");
   return Lock(mutex_);
 }
 
@@ -122,11 +122,11 @@ void Runs::read_kept() {
       held.kept = std::move(kept);
       if (held.kept.run.state != RunState::running) continue;
       held.kept.run.state = RunState::lost;
-      held.kept.run.outcome = "The console ended before it did, so there is no result";
+      held.kept.run.outcome = "The console exited during this run, so there is no result";
       keep(held);
     } catch (const std::exception& failed) {
       runs_.erase(number);
-      spdlog::warn("console: {} is no run: {}", entry.path().string(), failed.what());
+      spdlog::warn("console: skipping invalid run folder {}: {}", entry.path().string(), failed.what());
     }
   }
 }
@@ -139,8 +139,8 @@ const std::vector<DrillOffered>& Runs::drills() {
   make_closed_directory(aside.path);
   RunProcess list({places_.program.string(), "drill", "list", "--json"}, aside.path, {aside.answer(), aside.said()});
   for (const auto until = std::chrono::steady_clock::now() + patience; !list.ended(); std::this_thread::sleep_for(2ms))
-    if (std::chrono::steady_clock::now() > until) throw TryAgain("the program does not say which drills it has: try again");
-  if (list.code() != 0) throw Failure("the program does not say which drills it has: " + end_of_file(aside.said()));
+    if (std::chrono::steady_clock::now() > until) throw TryAgain("cannot list the drills: tally drill list timed out. Try again");
+  if (list.code() != 0) throw Failure("cannot list the drills: " + end_of_file(aside.said()));
   drills_ = drills_in(read_file(aside.answer()));
   return drills_;
 }
@@ -154,12 +154,13 @@ Run Runs::start(const RunAsked& asked, const std::string& by, const std::string&
   const Lock lock = locked();
   for (const auto& [number, held] : runs_) {
     if (key.empty() || held.kept.key != key || held.kept.run.by != by) continue;
-    if (held.kept.asked != asked) throw Denied("this key was used for something else: run " + held.kept.run.id);
+    if (held.kept.asked != asked)
+      throw Denied("this idempotency key was already used for a different request (run " + held.kept.run.id + "). Use a new key");
     return shown(held);
   }
   const auto waits = [](const auto& each) { return each.second.kept.run.state == RunState::waiting; };
   if (static_cast<std::size_t>(std::ranges::count_if(runs_, waits)) >= waiting_max)
-    throw TryAgain(std::to_string(waiting_max) + " runs wait already: come again when one has ended, or stop one");
+    throw TryAgain(std::to_string(waiting_max) + " runs are already queued. Wait for one to finish, or stop one");
   const AsOwnerOf owner(data_);
   const int number = last_ + 1;
   const RunFolder room = folder(number);
@@ -223,7 +224,7 @@ RunOutcome Runs::play(int number, const RunAsked& asked, const std::atomic<bool>
   while (!process.ended() && !stops && !closing_) std::this_thread::sleep_for(10ms);
   const bool wished = !process.ended();
   if (wished) process.stop(closing_ ? 1s : patience);
-  if (closing_ && wished) return {RunState::lost, "The console ended before it did, so there is no result", {}};
+  if (closing_ && wished) return {RunState::lost, "The console exited during this run, so there is no result", {}};
   return outcome_of(kind, {process.code(), wished, text_of_file(room.result(kind)), end_of_file(room.said())});
 }
 
@@ -232,14 +233,14 @@ void Runs::keep(const Held& held) const {
   try {
     write_private_file_atomically(file, boost::json::serialize(json_codec::write(held.kept)) + '\n');
   } catch (const std::exception& error) {
-    spdlog::warn("console: {} is not as it should be: {}", file.string(), error.what());
+    spdlog::warn("console: cannot save {}: {}", file.string(), error.what());
   }
 }
 
 void Runs::drop(std::map<int, Held>::iterator run) {
   std::error_code kept;
   fs::remove_all(folder(run->first).path, kept);
-  if (kept) spdlog::warn("console: {} could not be removed: {}", folder(run->first).path.string(), kept.message());
+  if (kept) spdlog::warn("console: cannot remove {}: {}", folder(run->first).path.string(), kept.message());
   runs_.erase(run);
 }
 
@@ -251,7 +252,7 @@ void Runs::drop_oldest() {
 
 std::map<int, Runs::Held>::iterator Runs::named(const std::string& id) {
   const auto found = std::ranges::find(runs_, id, [](const auto& each) { return each.second.kept.run.id; });
-  if (found == runs_.end()) throw NotFound("there is no run " + id.substr(0, 20));
+  if (found == runs_.end()) throw NotFound("run " + id.substr(0, 20) + " not found");
   return found;
 }
 
@@ -288,7 +289,7 @@ void Runs::stop(const std::string& id) {
   held.stops = true;
   if (held.kept.run.state == RunState::running) return;
   held.kept.run.state = RunState::stopped;
-  held.kept.run.outcome = "It was stopped before it began";
+  held.kept.run.outcome = "The run was cancelled before it started";
   held.kept.run.ended_at = wall_clock();
   keep(held);
 }
@@ -308,7 +309,7 @@ std::string Runs::content(const std::string& id, const std::string& name) {
   if (file == files.end()) throw NotFound("run " + id + " has no file of that name");
   const fs::path path = room.files() / file->name;
   if (static_cast<std::uintmax_t>(file->bytes) > file_bytes_max)
-    throw Refused("it is too large to be handed out here: " + path.string());
+    throw Refused("the file is too large to download. Copy it from the server: " + path.string());
   return read_file(path);
 }
 

@@ -1,9 +1,9 @@
-// Backtests, drills and checks that the console runs aside, one at a time and in the order in which they were asked for. Each has
-// a folder below DATA/console/runs, which holds all that it was told, said and wrote.
+// Queue of the console's background runs: backtests, drills and journal checks. Runs execute one at a time, in submission order.
+// Each has a folder under DATA/console/runs with its inputs, output and files.
 //
-// Bounds: waiting_max wait (one more is told to come again), kept_max that ended are kept (the oldest go). What ran when the
-// console ended is `lost`; what waited then is begun by the next console. Every call may come from any thread, and throws
-// Failure.
+// At most waiting_max runs are queued, and a further request throws TryAgain. The newest kept_max finished runs are kept. If the
+// console exits, the active run becomes `lost` and the next console starts the queued ones. All methods are thread-safe and may
+// throw Failure.
 #pragma once
 
 #include <atomic>
@@ -20,11 +20,11 @@
 namespace tally {
 
 struct RunSettings {
-  std::filesystem::path program = {};                  // tally; empty: the one beside this program
-  std::vector<std::filesystem::path> data_files = {};  // folders whose files a backtest may name
+  std::filesystem::path program = {};                  // path of tally; empty: next to this executable
+  std::vector<std::filesystem::path> data_files = {};  // folders from which a backtest may read
 };
 
-struct StoredRun {  // as it stands in run.json
+struct StoredRun {  // the contents of run.json
   Run run;
   RunAsked asked;
   std::string key;
@@ -34,21 +34,21 @@ BOOST_DESCRIBE_STRUCT(StoredRun, (), (run, asked, key))
 class Runs {
  public:
   static constexpr std::size_t waiting_max = 8, kept_max = 40;
-  static constexpr std::uintmax_t file_bytes_max = std::uintmax_t{64} << 20;  // that are handed out
+  static constexpr std::uintmax_t file_bytes_max = std::uintmax_t{64} << 20;  // largest downloadable file
 
   Runs(const DataDirectory& data, const RunSettings& settings);
-  ~Runs();  // ends what runs
+  ~Runs();  // stops the active run
   Runs(const Runs&) = delete;
   Runs& operator=(const Runs&) = delete;
 
   RunChoices choices();
-  // With a key that was used before it is that run; Denied where something else was asked for with it.
+  // Queues a run. A repeated idempotency key returns the earlier run, or throws Denied if the request differs.
   Run start(const RunAsked& asked, const std::string& by, const std::string& key);
-  std::vector<Run> all();  // the newest first
+  std::vector<Run> all();  // newest first
   RunDetail detail(const std::string& id);
-  void stop(const std::string& id);    // keeps what there is of it
-  void remove(const std::string& id);  // with everything of it, as soon as it has ended
-  // One of detail().files.
+  void stop(const std::string& id);    // keeps partial results
+  void remove(const std::string& id);  // stops the run if needed, then deletes its files
+  // The contents of a file listed in detail().files.
   std::string content(const std::string& id, const std::string& name);
 
  private:
@@ -59,7 +59,7 @@ class Runs {
   };
   using Lock = std::unique_lock<std::mutex>;
 
-  Lock locked();  // throws Refused where another console has the folder
+  Lock locked();  // throws Refused if another console owns the folder
   void read_kept();
   void work();
   void hold(int number, Held& held, Lock& lock);

@@ -66,14 +66,14 @@ class Watches::Viewer final : public WebSocketHandler {
   void hear(std::string text) override {
     try {
       const json::value value = parse_json_text(text);
-      if (!value.is_object()) throw BadRequest("a message is an object");
+      if (!value.is_object()) throw BadRequest("expected a JSON object");
       const json::object& message = value.get_object();
       if (const json::value* ids = message.if_contains("unwatch"))
         for (const json::value& id : ids->as_array()) unwatch(id.to_number<std::int64_t>());
       if (const json::value* wanted = message.if_contains("watch"))
         for (const json::value& one : wanted->as_array()) watch(one.as_object());
     } catch (const std::exception& error) {
-      end(std::string("this was not understood: ") + error.what());
+      end(std::string("invalid message: ") + error.what());
     }
   }
 
@@ -146,7 +146,7 @@ class Watches::Viewer final : public WebSocketHandler {
       Target target = target_of(path.substr(0, mark), path.substr(std::min(mark + 1, path.size())), who_, all_.mirrors_);
       std::lock_guard lock(all_.mutex_);
       if (seen_.size() >= watches_max)
-        throw BadRequest("a connection watches " + std::to_string(watches_max) + " things at most");
+        throw BadRequest("too many watches on this connection (the maximum is " + std::to_string(watches_max) + ")");
       Seen seen{all_.watch_of(std::move(target))};
       if (const json::value* since = wanted.if_contains("since"); since && since->is_string())
         if (const auto place = place_of(std::string_view(since->get_string())); place && seen.watch->rows.knows(*place)) {

@@ -17,20 +17,20 @@ T value_of(const boost::json::value& value, const std::string& path) {
   if constexpr (std::same_as<T, boost::json::value>)
     return value;
   else if constexpr (std::same_as<T, bool>) {
-    if (!value.is_bool()) throw BadRequest(path + ": true or false is wanted");
+    if (!value.is_bool()) throw BadRequest(path + ": expected true or false");
     return value.get_bool();
   } else if constexpr (std::same_as<T, std::string>) {
-    if (!value.is_string()) throw BadRequest(path + ": a text is wanted");
+    if (!value.is_string()) throw BadRequest(path + ": expected a string");
     return std::string(value.get_string());
   } else if constexpr (Number<T>) {
     if (!value.is_int64() || value.get_int64() < 0 || value.get_int64() > INT32_MAX)
-      throw BadRequest(path + ": a whole number is wanted");
+      throw BadRequest(path + ": expected an integer from 0 to 2147483647");
     return static_cast<T>(value.get_int64());
   } else if constexpr (AnyOptional<T>)
     return value_of<typename T::value_type>(value, path);
   else {
     static_assert(Described<T>, "not a type that the API takes");
-    if (!value.is_object()) throw BadRequest(path + ": an object is wanted");
+    if (!value.is_object()) throw BadRequest(path + ": expected a JSON object");
     const boost::json::object& object = value.get_object();
     T out;
     std::size_t known = 0;
@@ -41,14 +41,14 @@ T value_of(const boost::json::value& value, const std::string& path) {
         ++known;
         out.*(member.pointer) = value_of<Field>(*field, path + '.' + member.name);
       } else if constexpr (!is_optional<Field>) {
-        throw BadRequest(path + '.' + member.name + ": missing");
+        throw BadRequest(path + '.' + member.name + ": required field is missing");
       }
     });
     if (known == object.size()) return out;
     for (const auto& field : object) {
       bool found = false;
       for_each_member<T>([&](auto member) { found = found || field.key() == member.name; });
-      if (!found) throw BadRequest(path + '.' + std::string(field.key().substr(0, 48)) + ": there is no such field");
+      if (!found) throw BadRequest(path + '.' + std::string(field.key().substr(0, 48)) + ": unknown field");
     }
     return out;
   }

@@ -29,16 +29,16 @@ std::string rule_in(const std::string& detail) {
 Problem problem_of(const std::exception& error) {
   const std::string why = error.what();
   if (const auto* pause = dynamic_cast<const TooManyLogins*>(&error))
-    return {429, "Too many logins", why, {}, "again", static_cast<int>(pause->pause_s)};
-  if (is<NotLetIn>(error)) return {401, "Not let in", why};
+    return {429, "Too many login attempts", why, {}, "again", static_cast<int>(pause->pause_s)};
+  if (is<NotLetIn>(error)) return {401, "Unauthorized", why};
   if (is<BadRequest, JsonError, NameError, TimeError>(error)) return {400, "Bad request", why};
   if (is<NotFound>(error)) return {404, "Not found", why};
   if (is<Denied>(error)) return {422, "Denied", why, rule_in(why)};
   if (is<OutcomeUnknown>(error)) return {504, "Outcome unknown", why, {}, "unknown"};
   if (is<TryAgain>(error)) return {503, "Not now", why, {}, "again", 1};
-  if (is<Refused>(error)) return {503, "Refused: nothing was recorded", why};
-  if (is<Unreachable>(error)) return {503, "No node answers", why, {}, "again", 1};
-  return {500, "It could not be done", why};
+  if (is<Refused>(error)) return {503, "Request refused and not recorded", why};
+  if (is<Unreachable>(error)) return {503, "Node is unreachable", why, {}, "again", 1};
+  return {500, "Internal server error", why};
 }
 
 boost::json::object Problem::json() const {
