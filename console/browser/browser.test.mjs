@@ -45,17 +45,17 @@ test('An investor sees what the statement says, to the last unit, after a hundre
   }, 'ann');
 });
 
-test('Stop ends an order that works, and says so', { timeout: 60_000 }, async () => {
+test('Halt cancels an open entry order and reports it', { timeout: 60_000 }, async () => {
   const page = await world.page('ada');
   const orders = () => world.json('order', 'list', '--open');
   for (let n = 1; n < 20 && orders().length === 0; ++n) {
     world.tally('signal', 'send', '--source', 'crossing', '--product', 'BTC-USD', '--direction', n % 2 ? 'short' : 'long', '--stop', '0.002');
     world.tally('play', ...bars(900 + n));
   }
-  assert.ok(orders().length > 0, 'no order works: nothing to stop');
-  await page.getByRole('button', { name: 'Stop', exact: true }).click();
-  await eventually(async () => (/cancelled/.test(await page.locator('dialog, [role=dialog], [role=alert]').allInnerTexts().then((all) => all.join(' '))) ? '' : 'nothing says what was cancelled'), 'Stop');
-  await eventually(() => (orders().length === 0 ? '' : 'an order still works'), 'Stop');
+  assert.ok(orders().length > 0, 'there is no open order to cancel');
+  await page.getByRole('button', { name: 'Halt', exact: true }).click();
+  await eventually(async () => (/cancelled/.test(await page.locator('dialog, [role=dialog], [role=alert]').allInnerTexts().then((all) => all.join(' '))) ? '' : 'the dialog lists no cancelled order'), 'Halt');
+  await eventually(() => (orders().length === 0 ? '' : 'an order is still open'), 'Halt');
 });
 
 test('A past moment is what a replay says of it', { timeout: 60_000 }, async () => {

@@ -1,4 +1,4 @@
-// Draws the pictures of docs/console-and-api.md anew, from the main job's account: run.sh BINARY_DIR pictures.mjs FOLDER
+// Takes the screenshots for docs/console-and-api.md from the demo account: run.sh BINARY_DIR pictures.mjs FOLDER
 import { join } from 'node:path';
 import { World } from './world.mjs';
 

@@ -1,4 +1,4 @@
-// A node with the main job's account, its console, and browsers before it, cut off as often as a test wants.
+// Test fixture: a node with the demo account, its console, and a browser behind a proxy that can drop its connections.
 import { execFileSync, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
@@ -17,11 +17,11 @@ export class World {
     this.folder = mkdtempSync(join(tmpdir(), 'tally-browser-'));
     this.data = join(this.folder, 'data');
     writeFileSync(join(this.folder, 'password'), password + '\n');
-    this.tally('run', '--minutes', minutes);
-    await this.start('tallyd', ['--data', this.data], /runs in/);
+    this.tally('demo', '--minutes', minutes);
+    await this.start('tallyd', ['--data', this.data], /node\.sock/); // logged once the node accepts commands
     for (const [name, role, of] of [['ada', 'operator'], ['ann', 'investor', 'ann'], ['bob', 'investor', 'bob']])
       this.tally('user', 'add', name, '--role', role, ...(of ? ['--of', of] : []), '--password-file', join(this.folder, 'password'));
-    const said = await this.start('tally', ['console', '--data', this.data, '--listen', '127.0.0.1:0'], /http:\S+:(\d+)\//);
+    const said = await this.start('tally', ['console', '--data', this.data, '--listen', '127.0.0.1:0'], /http:\/\/127\.0\.0\.1:(\d+)\//);
     this.port = Number(said[1]);
     await this.begin_proxy();
     this.browser = await chromium.launch({

@@ -22,10 +22,10 @@ export function Age(): JSX.Element {
     return (
       <div className="age cut" title={link.why}>
         <i />
-        <span role="status">No connection</span>
+        <span role="status">Disconnected</span>
         <span aria-hidden> for {span(cut_ms)}</span>
         <button className="quiet" onClick={() => stream.retry()}>
-          {wait > 1000 ? `again in ${span(wait)}` : 'trying…'}
+          {wait > 1000 ? `Retry in ${span(wait)}` : 'Retrying…'}
         </button>
       </div>
     );
@@ -41,14 +41,14 @@ export function Age(): JSX.Element {
     return (
       <div className="age cut" role="status" title={link.node_gone}>
         <i />
-        No node answers{last && `: this is of ${clock(last)}`}
+        Node unreachable{last && `: data as of ${clock(last)}`}
       </div>
     );
   }
   return (
     <div className={`age ${at ? '' : 'live'}`} role="status">
       <i />
-      {at ? 'Past' : 'Live'}
+      {at ? 'Historical' : 'Live'}
     </div>
   );
 }

@@ -11,9 +11,9 @@ export function new_key(): string {
 }
 
 const unheard: Problem = {
-  title: 'No answer',
+  title: 'No response',
   status: 504,
-  detail: 'The server did not answer. It may have done it or not; pressing again is safe.',
+  detail: 'The server did not respond, so the request may or may not have been applied. It is safe to retry.',
   kind: 'unknown',
 };
 
@@ -34,7 +34,11 @@ export async function ask<Result>(
   if (answer.ok) return said as Result;
   throw said && typeof said === 'object' && 'detail' in said
     ? said
-    : { title: answer.statusText || 'Refused', status: answer.status, detail: `The server answered ${answer.status}.` };
+    : {
+        title: answer.statusText || 'Request failed',
+        status: answer.status,
+        detail: `The server returned HTTP ${answer.status}.`,
+      };
 }
 
 /** A change below the chosen account: below('/stop', {reason}). */

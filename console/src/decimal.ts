@@ -74,6 +74,9 @@ export function grouped(text: string): string {
   return `${text.startsWith('-') ? '−' : ''}${apart}${part === undefined ? '' : `.${part}`}`;
 }
 
+/** The decimal places of a currency's smallest unit: 2 for "0.01", 0 for "1". */
+export const places_of = (unit: string): number => exact(written(exact(unit))).places;
+
 export const money = (text: string, places = 2): string => grouped(rounded(text, places));
 
 /** Gains and losses never go without a sign. */

@@ -15,13 +15,13 @@ export function Login({ entered }: { entered: (me: Me) => void }): JSX.Element {
     else set_password('');
   };
   return (
-    <Door title="Log in" submit={submit}>
+    <LoginForm title="Log in" submit={submit}>
       <NameAndPassword name={name} set_name={set_name} password={password} set_password={set_password} known />
       {login.problem && <Refused problem={login.problem} />}
       <button className="main" disabled={login.busy}>
-        {login.busy ? 'Looking…' : 'Log in'}
+        {login.busy ? 'Logging in…' : 'Log in'}
       </button>
-    </Door>
+    </LoginForm>
   );
 }
 
@@ -35,17 +35,14 @@ export function First({ token, entered }: { token: string; entered: (me: Me) => 
     if (me) entered(me);
   };
   return (
-    <Door title="Welcome" submit={submit}>
-      <p>
-        Nobody is known here yet. Choose your name and a password: you will be the first operator, who sees and steers everything,
-        and lets others in.
-      </p>
+    <LoginForm title="Create the first operator" submit={submit}>
+      <p>No users exist yet. Choose a username and a password. As an operator, you have full access and can add other users.</p>
       <NameAndPassword name={name} set_name={set_name} password={password} set_password={set_password} />
       {first.problem && <Refused problem={first.problem} />}
       <button className="main" disabled={first.busy}>
-        Begin
+        Create operator
       </button>
-    </Door>
+    </LoginForm>
   );
 }
 
@@ -65,7 +62,8 @@ const NameAndPassword = ({
 }): JSX.Element => (
   <>
     <label>
-      Name
+      {' '}
+      Username
       <input value={name} onChange={(event) => set_name(event.target.value)} autoComplete="username" autoFocus required />
     </label>
     <label>
@@ -81,7 +79,7 @@ const NameAndPassword = ({
   </>
 );
 
-const Door = ({
+const LoginForm = ({
   title,
   submit,
   children,

@@ -15,7 +15,7 @@ export function Flatten({ scope }: { scope?: Scope }): JSX.Element {
     const { positions, remarks } = close.answer;
     return (
       <div role="status">
-        <p>{positions.length ? 'Closing at the market:' : 'Nothing was held.'}</p>
+        <p>{positions.length ? 'Closing these positions at market:' : 'There are no open positions.'}</p>
         <ul className="plain">
           {positions.map(({ subscription, product, held, left }) => (
             <li key={subscription}>
@@ -25,7 +25,7 @@ export function Flatten({ scope }: { scope?: Scope }): JSX.Element {
               <span className="muted">
                 {sign(left) ? (
                   <>
-                    <Quantity of={left} way /> left, being closed
+                    <Quantity of={left} way /> still to close
                   </>
                 ) : (
                   'closed'
@@ -46,10 +46,10 @@ export function Flatten({ scope }: { scope?: Scope }): JSX.Element {
     <div className="row">
       {sure ? (
         <button className="stop" onClick={() => void close.run()} disabled={close.busy}>
-          {close.busy ? 'Closing…' : 'Yes, sell and buy back everything now'}
+          {close.busy ? 'Closing…' : 'Confirm: close at market now'}
         </button>
       ) : (
-        <button onClick={() => set_sure(true)}>Close {scope ? `what ${scope.name} holds` : 'everything that is held'}…</button>
+        <button onClick={() => set_sure(true)}>Close all positions{scope && ` of ${scope.name}`}…</button>
       )}
       {close.problem && <Refused problem={close.problem} />}
     </div>

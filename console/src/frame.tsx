@@ -1,11 +1,13 @@
 // What is always there: menu, account, search, age of the data, Stop, the time bar. The screen is in the middle.
 import { useEffect, useRef, useState } from 'react';
-import type { AccountsHere } from './api';
+import type { AccountHere, Decimal } from './api';
 import { Age } from './age';
 import { useAsked } from './ask';
+import { places_of } from './decimal';
 import { Mark } from './enter';
 import { Help, useKeys } from './keys';
 import { useMe } from './me';
+import { MoneyPlaces } from './parts/figures';
 import { Empty, Loading, Refused } from './parts/shown';
 import { go, to, useRoute } from './route';
 import { screens_of } from './screens';
@@ -18,8 +20,9 @@ import type { Problem } from './wire';
 export function Frame({ leave }: { leave: () => void }): JSX.Element {
   const me = useMe();
   const route = useRoute();
-  const accounts = useAsked<AccountsHere>('/accounts', 15_000);
+  const accounts = useAsked<{ rows: (AccountHere & { minimum_unit: Decimal })[] }>('/accounts', 15_000);
   const all = accounts.answer?.rows ?? [];
+  const unit = all.find(({ account }) => account === route.account)?.minimum_unit;
   const screens = screens_of(me.role);
   const screen = screens.find(({ name }) => name === route.screen) ?? screens[0];
   const [open, set_open] = useState<'search' | 'help' | 'menu'>();
@@ -53,7 +56,7 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
           main.current?.focus();
         }}
       >
-        To the content
+        Skip to content
       </a>
       <header className="top">
         <button
@@ -106,7 +109,7 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
           </span>
           <ThemeButton />
           <button className="quiet" onClick={() => set_open('help')}>
-            Keys<kbd>?</kbd>
+            Shortcuts<kbd>?</kbd>
           </button>
           <button className="quiet" onClick={leave}>
             Log out
@@ -116,7 +119,9 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
       <main id="main" ref={main} tabIndex={-1}>
         <Halted />
         {route.account && screen ? (
-          <screen.view key={`${route.account}/${screen.name}`} />
+          <MoneyPlaces.Provider value={unit && unit !== '0' ? places_of(unit) : 2}>
+            <screen.view key={`${route.account}/${screen.name}`} />
+          </MoneyPlaces.Provider>
         ) : (
           <NoAccount known={accounts.answer !== undefined} problem={accounts.problem} />
         )}
@@ -132,7 +137,7 @@ function NoAccount({ known, problem }: { known: boolean; problem: Problem | unde
   if (known)
     return (
       <Empty>
-        No account is here yet. A node founds one when it starts: <code>tallyd</code>
+        No account exists yet. Start a node with <code>tallyd</code> to create one.
       </Empty>
     );
   return problem ? <Refused problem={problem} /> : <Loading />;

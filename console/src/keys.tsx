@@ -32,7 +32,7 @@ export function useKeys(screens: Screen[], open: (what: 'search' | 'help') => vo
 }
 
 export const Help = ({ screens, close }: { screens: Screen[]; close: () => void }): JSX.Element => (
-  <Dialog title="Keys" close={close}>
+  <Dialog title="Keyboard shortcuts" close={close}>
     <dl className="keys">
       <div>
         <dt>
@@ -45,20 +45,20 @@ export const Help = ({ screens, close }: { screens: Screen[]; close: () => void 
           <kbd>j</kbd> <kbd>k</kbd>
         </dt>
         <dd>
-          Down and up in a list; <kbd>Enter</kbd> opens
+          Next or previous row (<kbd>Enter</kbd> opens it)
         </dd>
       </div>
       <div>
         <dt>
           <kbd>[</kbd> <kbd>]</kbd>
         </dt>
-        <dd>One entry back and forward in time</dd>
+        <dd>Step one journal entry back or forward</dd>
       </div>
       <div>
         <dt>
           <kbd>?</kbd>
         </dt>
-        <dd>These keys</dd>
+        <dd>Show these shortcuts</dd>
       </div>
       {screens.map(({ name, key, title }) => (
         <div key={name}>

@@ -26,13 +26,13 @@ export type Screen = {
 const staff: Role[] = ['operator', 'auditor'];
 
 export const screens: Screen[] = [
-  { name: 'now', title: 'Now', key: 'n', roles: staff, view: Now },
+  { name: 'now', title: 'Overview', key: 'n', roles: staff, view: Now },
   { name: 'investors', title: 'Investors', key: 'i', roles: staff, view: Investors },
-  { name: 'investors', title: 'My money', key: 'i', roles: ['investor'], view: Investors },
+  { name: 'investors', title: 'My portfolio', key: 'i', roles: ['investor'], view: Investors },
   { name: 'signals', title: 'My signals', key: 's', roles: ['provider'], view: Signals },
-  { name: 'why', title: 'Why', key: 'w', roles: [...staff, 'investor'], view: Why },
+  { name: 'why', title: 'Trade trace', key: 'w', roles: [...staff, 'investor'], view: Why },
   { name: 'orders', title: 'Orders', key: 'o', roles: staff, view: Orders },
-  { name: 'risk', title: 'Risk and profit', key: 'r', roles: staff, view: Risk },
+  { name: 'risk', title: 'Risk and P&L', key: 'r', roles: staff, view: Risk },
   { name: 'strategies', title: 'Strategies', key: 's', roles: staff, view: Strategies },
   { name: 'actors', title: 'Actors', key: 'a', roles: staff, view: Actors },
   { name: 'journal', title: 'Journal', key: 'l', roles: staff, view: Journal },
@@ -40,8 +40,8 @@ export const screens: Screen[] = [
   { name: 'drills', title: 'Drills', key: 'd', roles: staff, view: Drills },
   { name: 'replay', title: 'Replay', key: 'v', roles: staff, view: Replay },
   { name: 'cluster', title: 'Cluster', key: 'c', roles: staff, view: Cluster },
-  { name: 'people', title: 'People', key: 'p', roles: staff, view: People },
-  { name: 'people', title: 'My access', key: 'p', roles: ['investor', 'provider'], view: People },
+  { name: 'people', title: 'Users', key: 'p', roles: staff, view: People },
+  { name: 'people', title: 'My login', key: 'p', roles: ['investor', 'provider'], view: People },
 ];
 
 export const screens_of = (role: string): Screen[] => screens.filter((screen) => screen.roles.some((each) => each === role));

@@ -32,9 +32,9 @@ export function Search({ close }: { close: () => void }): JSX.Element {
   const hits = useMemo(() => {
     const wanted = text.trim().toLowerCase();
     const found = all.filter(({ name, what }) => `${name} ${what}`.toLowerCase().includes(wanted));
-    if (/^\S+#\d+$/.test(wanted)) found.unshift({ name: text.trim(), what: 'why this happened', href: to('why', text.trim()) });
-    if (/^\d+$/.test(wanted) && sees_all(me))
-      found.unshift({ name: wanted, what: 'entry of the journal', href: to('journal', wanted) });
+    if (/^\S+#\d+$/.test(wanted))
+      found.unshift({ name: text.trim(), what: 'trace of this intent', href: to('why', text.trim()) });
+    if (/^\d+$/.test(wanted) && sees_all(me)) found.unshift({ name: wanted, what: 'journal entry', href: to('journal', wanted) });
     return found
       .sort((a, b) => Number(!a.name.toLowerCase().startsWith(wanted)) - Number(!b.name.toLowerCase().startsWith(wanted)))
       .slice(0, shown_max);
@@ -55,7 +55,7 @@ export function Search({ close }: { close: () => void }): JSX.Element {
         aria-controls="hits"
         aria-activedescendant={`hit-${chosen}`}
         aria-label="Search"
-        placeholder="An investor, a subscription, a screen, or ann-btc#2"
+        placeholder="Investor, subscription, screen or intent (such as ann-btc#2)"
         value={text}
         autoFocus
         onKeyDown={key}
@@ -74,7 +74,7 @@ export function Search({ close }: { close: () => void }): JSX.Element {
           </li>
         ))}
       </ul>
-      {hits.length === 0 && <p className="muted">Nothing is called that.</p>}
+      {hits.length === 0 && <p className="muted">No matches.</p>}
     </Dialog>
   );
 }

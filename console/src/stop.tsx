@@ -1,4 +1,4 @@
-// Stop: one press. Nothing opens any more, and what was about to open is cancelled. Positions stay, and closing still works.
+// The Halt button and banner. A halt blocks new entries and cancels open entry orders. Positions are kept and exits still run.
 import { useState, type FormEvent } from 'react';
 import type { RearmTold, StopTold } from './api';
 import { below, useAsk } from './ask';
@@ -23,17 +23,20 @@ export function Stop(): JSX.Element | null {
   };
   return (
     <>
-      <button className="stop" onClick={press} title="Nothing opens any more, and orders that would open are cancelled">
-        Stop
+      <button className="stop" onClick={press} title="Halt new entries and cancel open entry orders. Positions are kept.">
+        Halt
       </button>
       {open && (
-        <Dialog title={stop.busy ? 'Stopping…' : stop.answer ? 'Stopped' : 'Not stopped'} close={() => set_open(false)}>
+        <Dialog
+          title={stop.busy ? 'Halting…' : stop.answer ? 'Trading halted' : 'Halt not confirmed'}
+          close={() => set_open(false)}
+        >
           <div role="status">
             {stop.problem && (
               <>
                 <Refused problem={stop.problem} />
                 <button className="main" onClick={press}>
-                  Stop again
+                  Retry halt
                 </button>
               </>
             )}
@@ -45,15 +48,16 @@ export function Stop(): JSX.Element | null {
   );
 }
 
+const still_open = 'still works'; // the API's status value for an order that has not ended
+
 function WhatStopped({ answer }: { answer: StopTold }): JSX.Element {
-  const still = answer.orders.filter(({ now }) => now === 'still works');
   return (
     <>
       <p>
-        Nothing opens any more. What is held stays, and closing it still works.{' '}
-        {answer.orders.length === 0 && 'No order was at work.'}
-        {still.length > 0 && (
-          <strong>{still.length === 1 ? 'One order still works' : `${still.length} orders still work`}: press Stop again.</strong>
+        New entries are blocked. Positions are kept, and exits are still allowed.{' '}
+        {answer.orders.length === 0 && 'There were no open entry orders.'}
+        {answer.working > 0 && (
+          <strong>{answer.working === 1 ? '1 order is' : `${answer.working} orders are`} still open. Press Halt again.</strong>
         )}
       </p>
       {answer.orders.length > 0 && (
@@ -63,11 +67,11 @@ function WhatStopped({ answer }: { answer: StopTold }): JSX.Element {
               <span>
                 {side} <Quantity of={quantity} /> {product}
               </span>
-              <span className={now === 'still works' ? 'loss' : 'muted'}>
-                {now}
+              <span className={now === still_open ? 'loss' : 'muted'}>
+                {now === still_open ? 'still open' : now}
                 {filled !== '0' && (
                   <>
-                    , <Quantity of={filled} /> was filled
+                    , <Quantity of={filled} /> filled
                   </>
                 )}
               </span>
@@ -80,9 +84,9 @@ function WhatStopped({ answer }: { answer: StopTold }): JSX.Element {
           {said}
         </p>
       ))}
-      <h3>Close what is held, too?</h3>
+      <h3>Close positions</h3>
       <Flatten />
-      <h3>To open again</h3>
+      <h3>Resume trading</h3>
       <Rearm />
     </>
   );
@@ -98,7 +102,7 @@ function Rearm({ done }: { done?: () => void }): JSX.Element {
   if (rearm.answer)
     return (
       <div role="status">
-        <p>Openings pass again.</p>
+        <p>Trading resumed.</p>
         {rearm.answer.remarks.map((remark) => (
           <p key={remark} className="muted">
             {remark}
@@ -109,13 +113,13 @@ function Rearm({ done }: { done?: () => void }): JSX.Element {
   return (
     <form className="row" onSubmit={submit}>
       <input
-        aria-label="Why"
-        placeholder="Why it is safe now"
+        aria-label="Reason"
+        placeholder="Reason for resuming"
         value={reason}
         onChange={(event) => set_reason(event.target.value)}
         required
       />
-      <button disabled={rearm.busy}>Let openings pass</button>
+      <button disabled={rearm.busy}>Resume</button>
       {rearm.problem && <Refused problem={rearm.problem} />}
     </form>
   );
@@ -132,21 +136,21 @@ export function Halted(): JSX.Element | null {
   return (
     <div className="halted" role="status">
       <span>
-        <strong>Stopped{halt?.by && ` by ${halt.by}`}.</strong>{' '}
+        <strong>Trading halted{halt?.by && ` by ${halt.by}`}.</strong>{' '}
         {sentence(
           [
-            'Nothing opens',
-            halt && halt.scope !== 'the account' && ` of ${halt.scope}`,
-            halt?.reason && halt.reason !== 'stop' && `: ${halt.reason}`,
+            'New entries are blocked',
+            halt && halt.scope !== 'the account' && ` for ${halt.scope}`,
+            halt?.reason && !['stop', 'halt'].includes(halt.reason) && `: ${halt.reason}`,
           ]
             .filter(Boolean)
             .join(''),
         )}
       </span>
-      <button onClick={() => set_open(true)}>Open again…</button>
+      <button onClick={() => set_open(true)}>Resume…</button>
       {open && (
-        <Dialog title="Let openings pass again" close={() => set_open(false)}>
-          <p>Signals that come from now on may open positions. What was missed is not made up for.</p>
+        <Dialog title="Resume trading" close={() => set_open(false)}>
+          <p>Resuming does not execute signals that arrived during the halt. Trading restarts with the next signal.</p>
           <Rearm done={() => set_open(false)} />
         </Dialog>
       )}

@@ -34,10 +34,7 @@ export class Stream {
   constructor(private readonly url: string) {
     addEventListener('online', () => this.retry());
     document.addEventListener('visibilitychange', () => document.hidden || this.retry());
-    setInterval(
-      () => this.socket && Date.now() - this.heard_at > silence_ms_max && this.lost('nothing was heard for a while'),
-      1000,
-    );
+    setInterval(() => this.socket && Date.now() - this.heard_at > silence_ms_max && this.lost('the connection timed out'), 1000);
   }
 
   start(): void {
@@ -126,7 +123,10 @@ export class Stream {
     if ('ping' in frame) return this.send({ pong: frame.ping });
     if ('bye' in frame) return this.lost(frame.bye);
     if ('node' in frame)
-      return this.say_link({ ...this.link, node_gone: frame.node.connected ? undefined : (frame.node.why ?? 'no node answers') });
+      return this.say_link({
+        ...this.link,
+        node_gone: frame.node.connected ? undefined : (frame.node.why ?? 'the node is unreachable'),
+      });
     const watch = this.by_id.get(frame.id);
     if (!watch) return;
     const before = watch.held;

@@ -3,7 +3,7 @@ import { useEffect, useState } from 'react';
 
 const themes = ['system', 'light', 'dark'] as const;
 type Theme = (typeof themes)[number];
-const words: Record<Theme, string> = { system: 'Light and dark as the system', light: 'Light', dark: 'Dark' };
+const words: Record<Theme, string> = { system: 'System default', light: 'Light', dark: 'Dark' };
 
 const kept = (): Theme => themes.find((theme) => theme === localStorage.getItem('theme')) ?? 'system';
 
@@ -16,7 +16,11 @@ export function ThemeButton(): JSX.Element {
   }, [theme]);
   const next = themes[(themes.indexOf(theme) + 1) % themes.length] ?? 'system';
   return (
-    <button className="quiet" onClick={() => set_theme(next)} title={`${words[theme]}. Next: ${words[next]}`}>
+    <button
+      className="quiet"
+      onClick={() => set_theme(next)}
+      title={`Theme: ${words[theme]}. Click to switch to ${words[next]}.`}
+    >
       {theme === 'system' ? 'Auto' : words[theme]}
     </button>
   );

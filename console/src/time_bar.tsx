@@ -70,27 +70,32 @@ export function TimeBar(): JSX.Element | null {
       <button className="quiet" onClick={play} aria-pressed={playing}>
         {playing ? 'Pause' : 'Play'}
       </button>
-      <button className="quiet" onClick={() => step(-1)} title="One entry back: [" aria-label="One entry back">
+      <button
+        className="quiet"
+        onClick={() => step(-1)}
+        title="Previous journal entry (shortcut: [)"
+        aria-label="Previous journal entry"
+      >
         ‹
       </button>
       <button
         className="quiet"
         onClick={() => step(1)}
-        title="One entry forward: ]"
-        aria-label="One entry forward"
+        title="Next journal entry (shortcut: ])"
+        aria-label="Next journal entry"
         disabled={at === undefined}
       >
         ›
       </button>
       <select
         className="wide"
-        aria-label="Entries a second"
+        aria-label="Playback speed in journal entries per second"
         value={speed}
         onChange={(event) => set_speed(Number(event.target.value))}
       >
         {speeds.map((each) => (
           <option key={each} value={each}>
-            {each} a second
+            {each} entries/s
           </option>
         ))}
       </select>
@@ -99,7 +104,7 @@ export function TimeBar(): JSX.Element | null {
         min={1}
         max={last}
         value={place}
-        aria-label="Moment"
+        aria-label="Selected time"
         aria-valuetext={when && moment(when)}
         onChange={(event) => {
           set_playing(false);
@@ -111,7 +116,7 @@ export function TimeBar(): JSX.Element | null {
       />
       {when && <Moment when={when} />}
       {at === undefined ? (
-        <span className="faint">now</span>
+        <span className="faint">live</span>
       ) : (
         <button
           className="main"
@@ -120,7 +125,7 @@ export function TimeBar(): JSX.Element | null {
             go({ at: undefined });
           }}
         >
-          Back to now
+          Back to live
         </button>
       )}
     </div>
@@ -132,7 +137,7 @@ function Moment({ when }: { when: string }): JSX.Element {
   const [asked, ask] = useState<string>();
   if (asked === undefined) {
     return (
-      <button className="quiet figure" onClick={() => ask(when.slice(0, 19))} title="Go to another moment">
+      <button className="quiet figure" onClick={() => ask(when.slice(0, 19))} title="Go to a date and time">
         <span>{day(when)}</span> <strong>{clock(when)}</strong>
         <span className="wide"> UTC</span>
       </button>
@@ -148,7 +153,7 @@ function Moment({ when }: { when: string }): JSX.Element {
       <input
         type="datetime-local"
         step={1}
-        aria-label="Moment, UTC"
+        aria-label="Date and time (UTC)"
         value={asked}
         autoFocus
         onChange={(event) => ask(event.target.value)}

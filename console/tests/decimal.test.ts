@@ -1,7 +1,22 @@
 // Exact text: what is shown and summed never went through a JavaScript number.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { compare, grouped, minus, money, percent, price, ratio, rounded, sign, signed, size, sum, times } from '../src/decimal';
+import {
+  compare,
+  grouped,
+  minus,
+  money,
+  percent,
+  places_of,
+  price,
+  ratio,
+  rounded,
+  sign,
+  signed,
+  size,
+  sum,
+  times,
+} from '../src/decimal';
 
 test('Sums keep every digit, far beyond what a number holds', () => {
   assert.equal(sum('90071992547409931.000000001', '0.000000001'), '90071992547409931.000000002');
@@ -32,6 +47,12 @@ test('People see thousands apart, and a sign on each gain and loss', () => {
   assert.equal(price('471.58009'), '471.58');
   assert.equal(price('1.10100'), '1.101');
   assert.equal(percent('0.01'), '1 %');
+});
+
+test('Money is rounded to the unit of its currency', () => {
+  assert.equal(money('1234567.5', places_of('1')), '1,234,568');
+  assert.equal(money('1234.5', places_of('0.010')), '1,234.50');
+  assert.equal(money('0.123456789', places_of('0.00000001')), '0.12345679');
 });
 
 test('Ratios are rounded, and nothing is divided by zero', () => {

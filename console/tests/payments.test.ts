@@ -7,14 +7,14 @@ import { payment_of } from '../src/payment';
 const told = (message: string, body: object) => payment_of({ message, body });
 
 test('Money that comes to hand is +, money that leaves it is −', () => {
-  assert.deepEqual(told('InvestorLedgerUpdated', { amount: '120000' }), { what: 'Paid in', amount: '120000' });
-  assert.deepEqual(told('InvestorLedgerUpdated', { amount: '-30000' }), { what: 'Taken out', amount: '-30000' });
+  assert.deepEqual(told('InvestorLedgerUpdated', { amount: '120000' }), { what: 'Deposit', amount: '120000' });
+  assert.deepEqual(told('InvestorLedgerUpdated', { amount: '-30000' }), { what: 'Withdrawal', amount: '-30000' });
   assert.deepEqual(told('CapitalAllotted', { amount: '5000', subscription: 'eve-eur' }), {
-    what: 'Put to work in eve-eur',
+    what: 'Allocated to eve-eur',
     amount: '-5000',
   });
   assert.deepEqual(told('CapitalReleased', { amount: '5', subscription: 'eve-eur' }), {
-    what: 'Taken back from eve-eur',
+    what: 'Released from eve-eur',
     amount: '5',
   });
   assert.equal(told('SubscriptionUpdated', {}), undefined);

@@ -1,4 +1,4 @@
-// One plain sentence on why something is held, for each way that it can have come.
+// The explanation of a position, for each way in which it can arise.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { HoldingRow, IntentRow } from '../src/api';
@@ -47,44 +47,38 @@ const intent = (state: IntentRow['state'], why = ''): IntentRow => ({
 });
 const said = (change: Partial<HoldingRow>): string => why_held({ ...holding, ...change }).sentence;
 
-test('What is held follows from what the source expects', () => {
-  assert.equal(
-    said({}),
-    'Since 3 Jan, 15:41, crossing expects BTC-USD to fall, so 0.318 of it is sold short: that gains when the price falls.',
-  );
-  assert.match(
-    said({ position: '2', heard: { ...heard, direction: 1 } }),
-    /to rise, so 2 of it is held: that gains when the price rises/,
-  );
+test('A position is explained by the last signal', () => {
+  assert.equal(said({}), 'On 3 Jan at 15:41, crossing signalled short. The position is short 0.318 BTC-USD.');
+  assert.match(said({ position: '2', heard: { ...heard, direction: 1 } }), /signalled long\. The position is long 2 BTC-USD/);
 });
 
-test('The term that sets the size is named, and only that', () => {
-  assert.equal(why_held(holding).more, 'As much as the terms allow: 2 times the money in it.');
+test('The term that sets the size is named, and no loss limit is promised', () => {
+  assert.equal(why_held(holding).more, 'The size is capped by the maximum leverage of 2×.');
   assert.match(
     why_held({ ...holding, heard: { ...heard, stop_loss_ratio: '0.05' } }).more ?? '',
-    /rises by 5 %, about 1 % of the money/,
+    /risk fraction of 1 % and a stop ratio of 5 %\. No stop order is placed\.$/,
   );
-  assert.equal(why_held({ ...holding, intent: intent('working') }).more, 'An order for more is at work.');
+  assert.equal(why_held({ ...holding, intent: intent('working') }).more, 'An order to increase the position is open.');
 });
 
-test('Nothing held has a reason too', () => {
-  assert.match(said({ position: '0', heard: undefined }), /^Nothing is held, because crossing has not said anything/);
+test('A flat subscription is explained too', () => {
+  assert.match(said({ position: '0', heard: undefined }), /^There is no position, because crossing has not sent a signal/);
   assert.match(
     said({ position: '0', heard: { ...heard, direction: 0 } }),
-    /^Nothing is held, because crossing sees no clear direction/,
+    /^There is no position, because crossing signalled flat/,
   );
   assert.match(
-    said({ position: '0', intent: intent('released', 'Openings are halted by ada: drill') }),
-    /nothing was opened: Openings are halted by ada: drill\.$/,
+    said({ position: '0', intent: intent('released', 'trading was halted by ada: drill') }),
+    /no position was opened: trading was halted by ada: drill\.$/,
   );
-  assert.match(said({ position: '0', active: false }), /^Switched off: nothing is held/);
+  assert.match(said({ position: '0', active: false }), /disabled and has no position/);
 });
 
-test('What should be gone and is not is a worry', () => {
-  const stuck = why_held({ ...holding, heard: { ...heard, direction: 0 }, intent: intent('released', 'refused by the venue') });
+test('A failed exit is flagged', () => {
+  const stuck = why_held({ ...holding, heard: { ...heard, direction: 0 }, intent: intent('released', 'rejected by the venue') });
   assert.deepEqual(
     [stuck.worry, stuck.sentence],
-    [true, '0.318 BTC-USD could not be closed yet, though crossing said to leave: refused by the venue.'],
+    [true, 'crossing signalled flat, but 0.318 BTC-USD could not be closed yet: rejected by the venue.'],
   );
   assert.equal(why_held({ ...holding, heard: { ...heard, direction: 1 }, intent: intent('working') }).worry, false);
 });

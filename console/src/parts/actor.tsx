@@ -12,13 +12,13 @@ import { When } from './when';
 
 /** What each kind does, for people. */
 const duties: Record<string, string> = {
-  signal: 'hears signals and passes them on to who follows them',
-  subscription: 'decides how much to hold after each signal',
-  investor: 'keeps the money that is not at work',
-  netting_book: 'puts everybody’s orders together and divides what was traded',
-  risk_authority: 'checks each order against the limits before it leaves',
-  broker_session: 'sends orders to the market and hears what became of them',
-  reconciliation: 'compares the books with the market’s',
+  signal: 'receives signals and forwards them to subscriptions',
+  subscription: 'sizes the position for each signal',
+  investor: 'holds the investor’s unallocated cash',
+  netting_book: 'nets intents into orders and allocates the fills',
+  risk_authority: 'checks each order against the risk limits before it is sent',
+  broker_session: 'sends orders to the broker and tracks their status',
+  reconciliation: 'reconciles the books with the broker’s records',
 };
 export const duty_of = (entity: string): string => duties[entity.split('/')[0] ?? ''] ?? 'an actor of this account';
 
@@ -37,7 +37,7 @@ export function close_actor(): void {
   go({ query });
 }
 
-const lives: Record<string, string> = { running: 'at work', passive: 'resting', 'at rest': '' };
+const lives: Record<string, string> = { running: 'running', passive: 'idle', 'at rest': '' };
 /** How it is, in a word; of a past moment only whether it had stopped is known. */
 export const life_of = (state: string): string => lives[state] ?? state;
 export const troubled = ({ state }: { state: string }): boolean => state === 'stopped' || state === 'restarting';
@@ -81,21 +81,21 @@ function Panel({ entity }: { entity: string }): JSX.Element {
       <p className="muted">
         {kind.replace(/_/g, ' ')}: {duty_of(entity)}
       </p>
-      <Shown watch={view} empty="It did not exist yet at this moment.">
+      <Shown watch={view} empty="This actor did not exist at the selected time.">
         {({ row }) =>
           row && (
             <>
               <SteerActor actor={row} />
-              <h3>State {at ? 'at this moment' : 'now'}</h3>
+              <h3>{at ? 'State at the selected time' : 'Current state'}</h3>
               <State of={row.state} />
-              <h3>What restarted it</h3>
-              {row.restarts.length === 0 && <p className="muted">Nothing: it never failed.</p>}
+              <h3>Restarts</h3>
+              {row.restarts.length === 0 && <p className="muted">No restarts.</p>}
               <ul className="plain">
                 {row.restarts.map((restart) => (
                   <li key={`${restart.offset}/${restart.attempt}`}>
                     <span>
                       {restart.cause}, <EntryLink entry={restart.input} />
-                      {restart.stopped && <span className="loss"> and it stopped</span>}
+                      {restart.stopped && <span className="loss"> (actor stopped)</span>}
                     </span>
                     <span className="muted">
                       <When at={restart.at} date />
@@ -107,8 +107,8 @@ function Panel({ entity }: { entity: string }): JSX.Element {
           )
         }
       </Shown>
-      <h3>What it heard and said</h3>
-      <Shown watch={history} empty="Nothing yet.">
+      <h3>Message history</h3>
+      <Shown watch={history} empty="No messages yet.">
         {({ rows }) => (
           <ol className="said">
             {rows.map((entry) => (
@@ -116,7 +116,7 @@ function Panel({ entity }: { entity: string }): JSX.Element {
                 <When at={entry.at} date entry={entry.offset} />
                 <span>
                   <strong>
-                    {entry.said ? 'said' : 'heard'} <EntryLink entry={entry.offset}>{entry.message}</EntryLink>
+                    {entry.said ? 'emitted' : 'received'} <EntryLink entry={entry.offset}>{entry.message}</EntryLink>
                   </strong>{' '}
                   {in_short(entry.body)}
                 </span>

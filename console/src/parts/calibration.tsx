@@ -6,7 +6,9 @@ const at = (share: string): number => Number(share) * size;
 const radius = (rows: number, all: number): number => 3 + 6 * Math.sqrt(rows / Math.max(1, all));
 
 const in_words = (tenths: Tenth[]): string =>
-  tenths.map(({ said, came, rows }) => `said ${Number(said).toFixed(2)}, came ${Number(came).toFixed(2)} of ${rows}`).join('; ');
+  tenths
+    .map(({ said, came, rows }) => `predicted ${Number(said).toFixed(2)}, observed ${Number(came).toFixed(2)}, ${rows} samples`)
+    .join('; ');
 
 export function Calibration({ trained, live }: { trained: Tenth[]; live: Tenth[] }): JSX.Element {
   const dots = (tenths: Tenth[], kind: string): JSX.Element[] => {
@@ -22,7 +24,7 @@ export function Calibration({ trained, live }: { trained: Tenth[]; live: Tenth[]
       <svg
         viewBox={`-4 -4 ${size + 8} ${size + 8}`}
         role="img"
-        aria-label={`In tests: ${in_words(trained) || 'nothing'}. Live: ${in_words(live) || 'nothing yet'}.`}
+        aria-label={`Test data: ${in_words(trained) || 'none'}. Live data: ${in_words(live) || 'none yet'}.`}
       >
         <rect width={size} height={size} />
         <path d={`M0 ${size}L${size} 0`} />
@@ -30,12 +32,12 @@ export function Calibration({ trained, live }: { trained: Tenth[]; live: Tenth[]
         {dots(live, 'live')}
       </svg>
       <figcaption>
-        <span className="muted">Across: what it said, 0 to 1. Up: how much of that came.</span>
+        <span className="muted">X axis: predicted probability (0 to 1). Y axis: observed frequency.</span>
         <span>
-          <i className="trained" /> in tests
+          <i className="trained" /> test data
         </span>
         <span>
-          <i className="live" /> live
+          <i className="live" /> live data
         </span>
       </figcaption>
     </figure>

@@ -1,21 +1,27 @@
 // How amounts stand on the page: tabular, exact in `value` and on hover, gains and losses with a sign and a colour.
+import { createContext, useContext } from 'react';
 import { grouped, money, percent, price, sign, signed } from '../decimal';
 
 type Of = { of: string | undefined };
 const none = <span className="faint">–</span>;
 
-/** What something is worth. With `way`, what comes in is + and what goes out is −: cash is no gain. */
-export const Money = ({ of, places = 2, way = false }: Of & { places?: number; way?: boolean }): JSX.Element =>
-  of === undefined ? (
-    none
-  ) : (
+/** The decimal places of the account currency's smallest unit. Money is rounded to them for display. */
+export const MoneyPlaces = createContext(2);
+
+/** An amount of money. With `way`, it has a sign but no colour, because a cash flow is not a gain. */
+export function Money({ of, way = false }: Of & { way?: boolean }): JSX.Element {
+  const places = useContext(MoneyPlaces);
+  if (of === undefined) return none;
+  return (
     <data className="figure" value={of} title={of}>
       {way ? signed(of, places) : money(of, places)}
     </data>
   );
+}
 
-/** What was won or lost. */
-export function Gain({ of, places = 2 }: Of & { places?: number }): JSX.Element {
+/** A profit or a loss. */
+export function Gain({ of }: Of): JSX.Element {
+  const places = useContext(MoneyPlaces);
   if (of === undefined) return none;
   const way = sign(of) > 0 ? 'gain' : sign(of) < 0 ? 'loss' : 'even';
   return (

@@ -19,8 +19,8 @@ export function useFilter<Row>(rows: Row[], text_of: (row: Row) => string): [Row
       <span className="filter">
         <input
           type="search"
-          placeholder="Only…"
-          aria-label="Show only rows with"
+          placeholder="Filter…"
+          aria-label="Filter rows"
           value={asked}
           onChange={(event) => ask(event.target.value)}
         />

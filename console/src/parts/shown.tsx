@@ -3,7 +3,9 @@ import type { ReactNode } from 'react';
 import type { Watch } from '../watch';
 import type { Problem } from '../wire';
 
-/** <Shown watch={orders} empty="No order works now.">{() => <Table .../>}</Shown> */
+const no_data = 'The connection is down. The data will load when it is restored.';
+
+/** <Shown watch={orders} empty="No open orders.">{() => <Table .../>}</Shown> */
 export function Shown<Row>({
   watch,
   empty,
@@ -16,8 +18,7 @@ export function Shown<Row>({
   if (watch.problem) return <Refused problem={watch.problem} />;
   if (watch.rows.length) return <>{children(watch)}</>;
   if (watch.state === 'loading') return <Loading />;
-  if (watch.state === 'disconnected' && !watch.at)
-    return <Empty>Nothing is known of this yet, and nobody answers now. It comes as soon as somebody does.</Empty>;
+  if (watch.state === 'disconnected' && !watch.at) return <Empty>{no_data}</Empty>;
   return <Empty>{empty}</Empty>;
 }
 
@@ -33,13 +34,7 @@ export function Asked<Answer>({
   return (
     <>
       {problem && !unanswered && <Refused problem={problem} />}
-      {unanswered && (
-        <Empty>
-          {answer
-            ? 'Nobody answers now. This is what was known last.'
-            : 'Nothing is known of this yet, and nobody answers now. It comes as soon as somebody does.'}
-        </Empty>
-      )}
+      {unanswered && <Empty>{answer ? 'The connection is down. This is the last known data.' : no_data}</Empty>}
       {answer ? children(answer) : !problem && <Loading />}
     </>
   );
@@ -56,14 +51,16 @@ export const Loading = (): JSX.Element => (
   </div>
 );
 
-/** "denied A_RULE: why" names the rule twice. */
-function in_words(detail: string): string {
-  const plain = detail.replace(/^denied \w+: /, '');
+/** The detail as a sentence. A denial starts with its rule code and a colon, which are left out. */
+function in_words({ detail, rule }: Problem): string {
+  const code_at = rule ? detail.indexOf(`${rule}: `) : -1;
+  const plain = code_at < 0 ? detail : detail.slice(code_at + `${rule}: `.length);
   return `${plain.slice(0, 1).toUpperCase()}${plain.slice(1)}${/[.!?]$/.test(plain) ? '' : '.'}`;
 }
 
 export const Refused = ({ problem }: { problem: Problem }): JSX.Element => (
   <div className="refused" role="alert">
-    <strong>{problem.title}.</strong> {in_words(problem.detail)}
+    <strong>{problem.status === 503 && problem.kind === 'again' ? 'Temporarily unavailable' : problem.title}.</strong>{' '}
+    {in_words(problem)}
   </div>
 );

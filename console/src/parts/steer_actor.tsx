@@ -25,21 +25,21 @@ export function SteerActor({ actor }: { actor: ActorState }): JSX.Element | null
       <Said by={[resume, aside]} />
       {actor.stopped && (
         <div className="refused">
-          <strong>It stopped</strong>
+          <strong>This actor stopped</strong>
           {last && (
             <>
               {' '}
-              after {last.attempt} tries on <EntryLink entry={last.input} />: {sentence(last.cause)}
+              after {last.attempt} failed attempts on <EntryLink entry={last.input} />: {sentence(last.cause)}
             </>
           )}{' '}
           {waits(actor.waiting.length)}
           {operates(me) && !at && (
             <div className="row">
-              <button onClick={() => set_open('resume')}>Let it go on…</button>
-              {poison && <button onClick={() => set_open('aside')}>Set entry {poison} aside…</button>}
+              <button onClick={() => set_open('resume')}>Resume actor…</button>
+              {poison && <button onClick={() => set_open('aside')}>Quarantine entry {poison}…</button>}
             </div>
           )}
-          {!operates(me) && ' An operator can let it go on.'}
+          {!operates(me) && ' An operator can resume it.'}
         </div>
       )}
       {open === 'resume' && <Resume actor={actor} doing={resume} close={close} />}
@@ -49,7 +49,7 @@ export function SteerActor({ actor }: { actor: ActorState }): JSX.Element | null
 }
 
 const waits = (count: number): string =>
-  count === 0 ? 'Nothing waits for it.' : count === 1 ? 'One entry waits for it.' : `${count} entries wait for it.`;
+  count === 0 ? 'Its queue is empty.' : `${count} journal ${count === 1 ? 'entry is' : 'entries are'} queued for it.`;
 
 const Said = ({ by }: { by: { answer: CommandTold | undefined }[] }): JSX.Element => (
   <div role="status">
@@ -69,15 +69,13 @@ function Resume({ actor, doing, close }: Acts<[]>): JSX.Element {
     if (await doing.run()) close();
   };
   return (
-    <Dialog title={`Let ${actor.entity} go on`} close={close}>
+    <Dialog title={`Resume ${actor.entity}`} close={close}>
       <form className="fields" onSubmit={submit}>
-        <p>
-          It takes what waited, in order. What would open a position comes too late and is not carried out; what closes one is.
-        </p>
-        <p className="muted">Fails it on the same entry again, then set that entry aside.</p>
+        <p>The actor processes its queued messages in order. It executes exits, but does not open positions for stale signals.</p>
+        <p className="muted">If it fails on the same journal entry again, quarantine that entry.</p>
         {doing.problem && <Refused problem={doing.problem} />}
         <button className="main" disabled={doing.busy}>
-          Let it go on
+          Resume actor
         </button>
       </form>
     </Dialog>
@@ -91,20 +89,21 @@ function Aside({ actor, input, doing, close }: Acts<[string, string]> & { input:
     if (await doing.run(input, cause)) close();
   };
   return (
-    <Dialog title={`Set entry ${input} aside`} close={close}>
+    <Dialog title={`Quarantine journal entry ${input}`} close={close}>
       <form className="fields" onSubmit={submit}>
         <p>
-          {actor.entity} will decide nothing of this entry, for good. <strong>Openings of the whole account stop</strong>, until
-          its books were compared with the market’s and somebody lets openings pass again.
+          {actor.entity} will skip this journal entry permanently. <strong>This halts trading for the whole account</strong>: no
+          position is opened until the account is reconciled with the broker and an operator resumes trading.
         </p>
         <label>
-          Why
+          {' '}
+          Reason
           <input value={cause} onChange={(event) => set_cause(event.target.value)} required />
         </label>
-        <p className="muted">Afterwards let it go on: it takes what waited behind this entry.</p>
+        <p className="muted">Resume the actor afterwards so that it processes the rest of its queue.</p>
         {doing.problem && <Refused problem={doing.problem} />}
         <button className="stop" disabled={doing.busy || !cause.trim()}>
-          Set it aside
+          Quarantine
         </button>
       </form>
     </Dialog>

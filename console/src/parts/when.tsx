@@ -13,7 +13,7 @@ export function When({ at, date = false, seconds = true, entry }: Props): JSX.El
     <time
       className="figure"
       dateTime={at}
-      title={entry ? 'See everything as it was then' : `${at} (${local.format(ms_of(at))} where you are)`}
+      title={entry ? 'View the account as of this time' : `${at} (${local.format(ms_of(at))} local time)`}
     >
       {date && <span className="muted">{day(at).slice(0, -5)} </span>}
       {clock(at, seconds)}

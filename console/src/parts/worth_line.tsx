@@ -1,9 +1,10 @@
 // What somebody was worth over time, against what they paid in: above it a gain, below it a loss. A click goes to that moment.
-import { useEffect, useId, useMemo, useRef, useState, type PointerEvent } from 'react';
+import { useContext, useEffect, useId, useMemo, useRef, useState, type PointerEvent } from 'react';
 import type { WorthRow } from '../api';
 import { minus, money, signed } from '../decimal';
 import { go } from '../route';
 import { moment, ms_of } from '../time';
+import { MoneyPlaces } from './figures';
 
 const height = 232;
 const [above, below, right] = [12, 24, 96];
@@ -16,6 +17,7 @@ export function WorthLine({ rows, at }: { rows: WorthRow[]; at: string | undefin
   const width = useWidth(box);
   const [pointed, set_pointed] = useState<Dot>();
   const id = useId();
+  const places = useContext(MoneyPlaces);
   const known = useMemo(() => {
     const in_time = [...rows].sort((a, b) => ms_of(a.at) - ms_of(b.at));
     return in_time.slice(
@@ -58,7 +60,7 @@ export function WorthLine({ rows, at }: { rows: WorthRow[]; at: string | undefin
         width={width}
         height={height}
         role="img"
-        aria-label={`From ${money(known[0]?.worth ?? '0')} to ${money(end.row.worth)} until ${moment(end.row.at)}`}
+        aria-label={`Equity curve, ending at ${money(end.row.worth, places)} on ${moment(end.row.at)}`}
         onPointerMove={(event) => set_pointed(nearest(event))}
         onClick={() => pointed && go({ at: pointed.row.at })}
       >
@@ -76,11 +78,11 @@ export function WorthLine({ rows, at }: { rows: WorthRow[]; at: string | undefin
         {pointed && <path className="pointer" d={`M${pointed.x},0V${height - below}`} />}
         <circle cx={shown.x} cy={shown.worth} r={3.5} />
         <text x={room + 8} y={end.paid + 4} className="faint">
-          {money(end.row.paid_in, 0)} paid in
+          Net deposits
         </text>
         {Math.abs(end.paid - end.worth) > 14 && (
           <text x={room + 8} y={end.worth + 4}>
-            {money(end.row.worth, 0)}
+            {money(end.row.worth, places)}
           </text>
         )}
         <text x={0} y={height - 6} className="faint">
@@ -93,8 +95,8 @@ export function WorthLine({ rows, at }: { rows: WorthRow[]; at: string | undefin
       <p className="figure muted" aria-hidden={!pointed}>
         {pointed ? (
           <>
-            {moment(pointed.row.at)}: <strong>{money(pointed.row.worth)}</strong>,{' '}
-            {signed(minus(pointed.row.worth, pointed.row.paid_in), 2)}. Click to see everything as it was then.
+            {moment(pointed.row.at)}: equity <strong>{money(pointed.row.worth, places)}</strong>, P&amp;L{' '}
+            {signed(minus(pointed.row.worth, pointed.row.paid_in), places)}. Click to view the account as of this time.
           </>
         ) : (
           ' '

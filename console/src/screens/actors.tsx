@@ -11,9 +11,9 @@ import { useWatch } from '../watch';
 
 /** Those that there is one of in an account, and then the many. */
 const single: Partial<Record<EntityKind, string>> = {
-  risk_authority: 'Risk',
-  broker_session: 'Market session',
-  reconciliation: 'Comparison with the market',
+  risk_authority: 'Risk authority',
+  broker_session: 'Broker session',
+  reconciliation: 'Reconciliation',
 };
 const many: Partial<Record<EntityKind, string>> = {
   netting_book: 'Netting books',
@@ -43,10 +43,10 @@ function tree(actors: ActorRow[]): Line[] {
     else by_kind.set(kind, [actor]);
   }
   const in_need = actors.filter(troubled);
-  if (in_need.length) add('Need help', 'failed too often, and wait for an operator', in_need);
+  if (in_need.length) add('Need attention', 'restarting, or stopped after repeated failures', in_need);
   for (const [kind, some] of by_kind)
     if (kind) add(many[kind as EntityKind] ?? kind.replace(/_/g, ' '), duty_of(kind), some);
-    else add('The whole account', '', some);
+    else add('Account-wide', '', some);
   return lines;
 }
 
@@ -65,7 +65,7 @@ export function Actors(): JSX.Element {
         <h1>Actors</h1>
         {filter}
       </header>
-      <Shown watch={actors} empty="Nobody has worked here yet.">
+      <Shown watch={actors} empty="No actors have started yet.">
         {() => (
           <Table
             label="Actors"
@@ -98,20 +98,25 @@ const columns: Column<Line>[] = [
     head: 'State',
     cell: ({ actor }) => actor && <span className={troubled(actor) ? 'loss' : 'muted'}>{life_of(actor.state)}</span>,
   },
-  { head: 'Waits', cell: ({ actor }) => actor && count(actor.mailbox), figure: true, title: 'Entries that it has not taken yet' },
+  {
+    head: 'Queued',
+    cell: ({ actor }) => actor && count(actor.mailbox),
+    figure: true,
+    title: 'Journal entries that the actor has not processed yet',
+  },
   { head: 'Restarts', cell: ({ actor }) => actor && count(actor.restarts), figure: true, wide: true },
   {
-    head: 'Decisions',
+    head: 'Events',
     cell: ({ actor }) => actor && count(actor.version),
     figure: true,
     wide: true,
-    title: 'What it has said so far',
+    title: 'Events that the actor has emitted',
   },
   {
-    head: 'Heard last',
+    head: 'Last input',
     cell: ({ actor }) => actor && actor.last_input !== '0' && <EntryLink entry={actor.last_input} />,
     wide: true,
-    title: 'The entry of the journal that it decided on last',
+    title: 'The last journal entry that the actor processed',
   },
 ];
 const duties: Column<Line> = { head: '', cell: ({ duty }) => <span className="muted">{duty}</span>, wide: true, grow: true };

@@ -3,7 +3,6 @@ import { useEffect, useState } from 'react';
 import type { RunDetail } from '../api';
 import { useAsked } from '../ask';
 import { differences, compared, figure_text, figures, is_result, is_trials, type Result, type Trials } from '../backtest_result';
-import { grouped } from '../decimal';
 import { operates, useMe } from '../me';
 import { EquityLines, type Curve } from '../parts/equity_lines';
 import { Loading, Refused } from '../parts/shown';
@@ -33,7 +32,7 @@ function One({ of: detail }: { of: RunDetail }): JSX.Element {
         )}
         {operates(me) && (
           <a className="button" href={again(run.id)}>
-            Change and run again
+            Edit and rerun
           </a>
         )}
       </RunHead>
@@ -81,6 +80,15 @@ function useCurve(detail: RunDetail | undefined): Curve | undefined {
 
 const tone = (value: unknown): string => (typeof value !== 'number' || value === 0 ? '' : value > 0 ? 'gain' : 'loss');
 
+/** Labels for the counts whose keys are not the usual terms. */
+const activity: Record<string, string> = {
+  crosses: 'Internal crosses',
+  risk_rejections: 'Denied by risk checks',
+  venue_rejections: 'Rejected by the venue',
+  releases: 'Released intents',
+  rows_without_price: 'Rows without a price',
+};
+
 function Earned({ of: detail, result }: { of: RunDetail; result: Result }): JSX.Element {
   const curve = useCurve(detail);
   const { statistics } = result;
@@ -89,7 +97,7 @@ function Earned({ of: detail, result }: { of: RunDetail; result: Result }): JSX.
     <>
       <dl className="figures">
         <div className="first">
-          <dt>Result after all costs</dt>
+          <dt>Net return</dt>
           <dd className={tone(gained)}>
             {typeof gained === 'number' && gained > 0 && '+'}
             {figure_text(gained, 'share')}
@@ -97,7 +105,7 @@ function Earned({ of: detail, result }: { of: RunDetail; result: Result }): JSX.
         </div>
         <div>
           <dt>
-            {grouped(result.initial_equity)} {result.currency} became
+            Final equity (from {figure_text(Number(result.initial_equity), 'money')} {result.currency})
           </dt>
           <dd className="figure">{figure_text(Number(result.final_equity), 'money')}</dd>
         </div>
@@ -112,10 +120,10 @@ function Earned({ of: detail, result }: { of: RunDetail; result: Result }): JSX.
         })}
       </dl>
       {curve && <EquityLines curves={[curve]} />}
-      {result.no_statistics && <p className="lead">There are no statistics: {result.no_statistics}.</p>}
+      {result.no_statistics && <p className="lead">No statistics are available: {result.no_statistics}.</p>}
       <div className="two">
         <section>
-          <h2>In figures</h2>
+          <h2>Statistics</h2>
           <table className="sum">
             <tbody>
               {figures.map(({ name, title, as, means }) => (
@@ -130,14 +138,14 @@ function Earned({ of: detail, result }: { of: RunDetail; result: Result }): JSX.
         <section>
           <h2>{result.first_bar_opened && `${day(result.first_bar_opened)} to ${day(result.last_bar_closed)}`}</h2>
           <Months of={result.months} />
-          <h2>What happened</h2>
+          <h2>Activity</h2>
           <table className="sum">
             <tbody>
               {Object.entries(result.happened)
                 .filter(([, count]) => count > 0)
                 .map(([what, count]) => (
                   <tr key={what}>
-                    <th scope="row">{`${what[0]?.toUpperCase()}${what.slice(1).replace(/_/g, ' ')}`}</th>
+                    <th scope="row">{activity[what] ?? `${what[0]?.toUpperCase()}${what.slice(1).replace(/_/g, ' ')}`}</th>
                     <td className="right figure">{figure_text(count, 'count')}</td>
                   </tr>
                 ))}
@@ -177,7 +185,7 @@ function CompareWith({ id, other }: { id: string; other: string | null }): JSX.E
       value={other ?? ''}
       onChange={({ target: { value } }) => go({ query: new URLSearchParams(value ? { with: value } : {}) })}
     >
-      <option value="">{other ? 'By itself' : 'Compare with…'}</option>
+      <option value="">{other ? 'No comparison' : 'Compare with…'}</option>
       {others.map((run) => (
         <option key={run.id} value={run.id}>
           {run.title} {run.id}
@@ -192,7 +200,7 @@ function Against({ here: first, other }: { here: RunDetail; other: string }): JS
   const curves = [useCurve(first), useCurve(second)].filter((curve): curve is Curve => curve !== undefined);
   if (!second) return problem ? <Refused problem={problem} /> : <Loading />;
   if (!is_result(first.result) || !is_result(second.result))
-    return <p className="empty">Run {other} has no figures to compare with.</p>;
+    return <p className="empty">Run {other} has no statistics to compare.</p>;
   const { differ, same } = differences(first.result.statistics, second.result.statistics);
   const lines = compared(first.asked.config ?? '', second.asked.config ?? '');
   return (
@@ -200,17 +208,17 @@ function Against({ here: first, other }: { here: RunDetail; other: string }): JS
       <EquityLines curves={curves} />
       <div className="two">
         <section>
-          <h2>{differ.length ? 'What differs' : 'Every figure is the same'}</h2>
+          <h2>{differ.length ? 'Differences' : 'All statistics are identical'}</h2>
           {differ.length > 0 && <Figures rows={differ} first={first} second={second} />}
           {same.length > 0 && differ.length > 0 && (
             <details>
-              <summary>{same.length === 1 ? 'One figure is' : `${same.length} figures are`} the same</summary>
+              <summary>Identical statistics ({same.length})</summary>
               <Figures rows={same} first={first} second={second} />
             </details>
           )}
         </section>
         <section>
-          <h2>{lines.some(({ only }) => only) ? 'What was changed' : 'They were told the same'}</h2>
+          <h2>{lines.some(({ only }) => only) ? 'Configuration changes' : 'The configurations are identical'}</h2>
           <Changed lines={lines} />
         </section>
       </div>
@@ -277,7 +285,7 @@ function Tried({ of: { note, rows } }: { of: Trials }): JSX.Element {
       <p className="lead">{note}</p>
       <div className="sideways">
         <Table<Trials['rows'][number]>
-          label="Tries"
+          label="Trials"
           rows={rows}
           id={(row) => row.run ?? row.step ?? JSON.stringify(row)}
           columns={columns.map((name, index) => ({

@@ -37,8 +37,8 @@ function All(): JSX.Element {
       {problem ?? (!runs && <Loading />)}
       {runs?.length === 0 && (
         <Empty>
-          Nothing was tried yet. A backtest takes strategies over past prices through the same account code that trades, costs
-          included. {operates(me) ? 'Begin with an example: it needs no data.' : 'An operator starts one.'}
+          No backtests yet. A backtest runs your strategies on historical prices, including costs.{' '}
+          {operates(me) ? 'Start with an example, which needs no data files.' : 'Only an operator can start one.'}
         </Empty>
       )}
       {runs && runs.length > 0 && (
@@ -50,11 +50,11 @@ function All(): JSX.Element {
           columns={[
             { head: 'Backtest', cell: (run) => run.title },
             { head: 'Run', cell: ({ id }) => <span className="muted figure">{id}</span>, figure: true, wide: true },
-            { head: 'Asked for', cell: ({ asked_at }) => <When at={asked_at} date seconds={false} />, wide: true },
-            { head: '', cell: (run) => <Standing of={run} /> },
-            { head: 'Result', cell: (run) => <Result of={figure(run, 'total_return')} />, figure: true },
+            { head: 'Submitted', cell: ({ asked_at }) => <When at={asked_at} date seconds={false} />, wide: true },
+            { head: 'Status', cell: (run) => <Standing of={run} /> },
+            { head: 'Return', cell: (run) => <Result of={figure(run, 'total_return')} />, figure: true },
             {
-              head: 'Deepest fall',
+              head: 'Max drawdown',
               cell: (run) => <Part of={figure(run, 'max_drawdown_daily_close')} />,
               figure: true,
               wide: true,

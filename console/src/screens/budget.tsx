@@ -49,21 +49,20 @@ export function Budget({ source, budgets }: { source: string; budgets: Budgets }
       <p>
         {share ? (
           <>
-            At most <Money of={budgets.of(source)} places={0} /> may be open because of it: {percent(share)} of what the account
-            may have open.
+            The exposure budget is <Money of={budgets.of(source)} />, or {percent(share)} of the account’s gross exposure limit.
           </>
         ) : (
-          'It has no budget.'
+          'No budget is set.'
         )}{' '}
         <span className="muted">
           {budgets.on
-            ? !share && 'Budgets bind, so it opens nothing.'
-            : 'Budgets do not bind at present: the limits of the account alone do.'}
+            ? !share && 'Budgets are enforced, so this source cannot open positions.'
+            : 'Budgets are not enforced. The account’s risk limits still apply.'}
         </span>
       </p>
       {operates(me) && !at && (
         <div className="row">
-          <button onClick={() => set_open(true)}>Budget…</button>
+          <button onClick={() => set_open(true)}>Edit budget…</button>
         </div>
       )}
       {open && <Change source={source} budgets={budgets} close={() => set_open(false)} />}
@@ -84,28 +83,28 @@ function Change({ source, budgets, close }: { source: string; budgets: Budgets; 
     if (right && (await change.run(share === '' ? undefined : ratio(share, '100', 9), on))) close();
   };
   return (
-    <Dialog title={`Budget of ${source}`} close={close}>
+    <Dialog title={`Exposure budget for ${source}`} close={close}>
       <form className="fields" onSubmit={submit}>
         <label>
-          Of all that the account may have open, this may have (%)
+          Share of the account’s gross exposure limit (%)
           <input inputMode="decimal" value={share} onChange={(event) => set_share(event.target.value)} placeholder="none" />
         </label>
         <p className="muted">
           {right && share !== '' && budgets.all ? (
             <>
-              That is <Money of={times(budgets.all, ratio(share, '100', 9) ?? '0')} places={0} />.
+              This equals <Money of={times(budgets.all, ratio(share, '100', 9) ?? '0')} />.
             </>
           ) : (
-            'Empty: it has no budget.'
+            'Leave the field empty for no budget.'
           )}
         </p>
         <label className="check">
           <input type="checkbox" checked={on} onChange={(event) => set_on(event.target.checked)} />
-          Budgets bind, for all sources: one without a budget opens nothing
+          Enforce budgets for all signal sources (a source without a budget cannot open positions)
         </label>
         {change.problem && <Refused problem={change.problem} />}
         <button className="main" disabled={!right || change.busy}>
-          Change
+          Save
         </button>
       </form>
     </Dialog>

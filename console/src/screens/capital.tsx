@@ -16,12 +16,13 @@ export function PutToWork({ investor, free, subscriptions, close }: Props & { su
   const [subscription, choose] = useState(subscriptions[0] ?? '');
   const pay = useAsk((key, amount: string) => command({ message: 'AllotCapital', investor, subscription, amount }, key));
   return (
-    <Pay title="Put money to work" button="Put to work" done="It is at work from now on." pay={pay} close={close}>
+    <Pay title="Allocate capital" button="Allocate" done="Capital allocated." pay={pay} close={close}>
       <p className="muted">
-        <Money of={free} /> is free.
+        Available cash: <Money of={free} />
       </p>
       <label>
-        In
+        {' '}
+        Subscription
         <select value={subscription} onChange={(event) => choose(event.target.value)}>
           {subscriptions.map((each) => (
             <option key={each}>{each}</option>
@@ -43,11 +44,19 @@ export function TakeBack({
 }): JSX.Element {
   const pay = useAsk((key, amount: string) => command({ message: 'ReleaseCapital', investor, subscription, amount }, key));
   return (
-    <Pay title={`Take money back from ${subscription}`} button="Take back" done="It is free now." pay={pay} close={close}>
-      <p className="muted">What is held stays. Only cash that it does not need can go.</p>
+    <Pay title={`Release capital from ${subscription}`} button="Release" done="Capital released." pay={pay} close={close}>
+      <p className="muted">Open positions are kept. You can release only the cash that they do not need.</p>
     </Pay>
   );
 }
+
+/** Shown wherever a user sets the risk fraction, which is easily mistaken for a loss limit. */
+export const SizingNote = (): JSX.Element => (
+  <p className="muted">
+    Position size = capital × risk fraction ÷ the signal’s stop ratio, capped by the maximum leverage. No stop order is placed, so
+    a trade can lose more than the risk fraction.
+  </p>
+);
 
 export function Follow({ investor, free, close }: Props): JSX.Element {
   const known = useWatch('subscriptions').rows;
@@ -70,10 +79,10 @@ export function Follow({ investor, free, close }: Props): JSX.Element {
     onChange: (event) => set_wish({ ...wish, [name]: event.target.value.trim() }),
   });
   return (
-    <Dialog title={`Whom should ${investor} follow?`} close={close}>
+    <Dialog title={`New subscription for ${investor}`} close={close}>
       <form className="fields" onSubmit={submit}>
         <label>
-          A strategy, or somebody who sends signals
+          Signal source (strategy or signal provider)
           <input list="sources" {...field('source')} autoComplete="off" />
           <datalist id="sources">
             {[...new Set(known.map(({ source }) => source))].map((source) => (
@@ -82,7 +91,8 @@ export function Follow({ investor, free, close }: Props): JSX.Element {
           </datalist>
         </label>
         <label>
-          On
+          {' '}
+          Product
           <select {...field('product')} value={product}>
             {prices.map((price) => (
               <option key={price.product}>{price.product}</option>
@@ -91,21 +101,22 @@ export function Follow({ investor, free, close }: Props): JSX.Element {
         </label>
         <label>
           <span>
-            With (<Money of={free} /> is free)
+            Capital (<Money of={free} /> available)
           </span>
           <input inputMode="decimal" {...field('capital')} />
         </label>
         <label>
-          Of that, one trade may lose about (%)
+          Risk fraction (% of capital)
           <input inputMode="decimal" {...field('risk')} />
         </label>
         <label>
-          What is held may be worth so many times as much
+          Maximum leverage
           <input inputMode="decimal" {...field('leverage')} />
         </label>
+        <SizingNote />
         {follow.problem && <Refused problem={follow.problem} />}
         <button className="main" disabled={!right || follow.busy}>
-          Follow
+          Subscribe
         </button>
       </form>
     </Dialog>

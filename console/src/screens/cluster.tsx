@@ -52,8 +52,8 @@ export function Cluster(): JSX.Element {
             <>
               <h1>Cluster</h1>
               <Empty>
-                One node carries {answer.accounts.join(', ')} alone. When its machine stops, the account stops with it. With three
-                machines any one may fail: <code>tally cluster init</code>
+                A single node hosts {answer.accounts.join(', ')}. If its machine fails, trading stops. A cluster of three machines
+                tolerates the failure of any one. To create a cluster, run <code>tally cluster init</code>.
               </Empty>
             </>
           ) : (
@@ -61,7 +61,7 @@ export function Cluster(): JSX.Element {
           )
         }
       </Asked>
-      {at && <p className="muted">This is of now, whatever moment is chosen below.</p>}
+      {at && <p className="muted">Cluster status is always current. The selected time does not apply to it.</p>}
     </>
   );
 }
@@ -79,50 +79,50 @@ function Nodes({ of: cluster, again }: { of: Together; again: () => void }): JSX
       <header className="head">
         <h1>Cluster {cluster.cluster}</h1>
         {operates(me) && nodes.length > 1 && (
-          <button onClick={() => set_open(null)} title="Before a machine is shut down or its lid closed">
-            Hand everything over…
+          <button onClick={() => set_open(null)} title="Do this before you shut down or suspend a machine">
+            Transfer all leadership…
           </button>
         )}
       </header>
-      <ul className="health" aria-label="How the cluster is">
+      <ul className="health" aria-label="Cluster health">
         <li className={away.length ? 'bad' : ''}>
-          {away.length ? `Not heard: ${away.map(({ name }) => name).join(', ')}` : 'Every node is heard'}
+          {away.length ? `Unreachable: ${away.map(({ name }) => name).join(', ')}` : 'All nodes are reachable'}
         </li>
         <li className={spare < 1 ? 'bad' : ''}>
           {spare < 0
-            ? 'Too few nodes are there: nothing moves'
+            ? 'No quorum: trading has stopped'
             : spare === 0
-              ? 'None more may fail: the accounts would stop'
+              ? 'No redundancy: one node failure would stop trading'
               : spare === 1
-                ? 'One more may fail'
-                : `${spare} more may fail`}
+                ? 'Tolerates 1 node failure'
+                : `Tolerates ${spare} node failures`}
         </li>
         {ahead !== undefined && (
           <li className={Math.abs(ahead) >= 250 ? 'bad' : ''}>
             {ahead === 0
-              ? 'The clocks agree'
+              ? 'Clocks are in sync'
               : `The clock of ${cluster.name} is ${Math.abs(ahead)} ms ${ahead > 0 ? 'ahead' : 'behind'}`}
           </li>
         )}
         {cluster.unfit && <li className="bad">{cluster.unfit}</li>}
       </ul>
       <section>
-        <h2>Who leads</h2>
+        <h2>Leaders</h2>
         <Table
-          label="Who leads"
+          label="Leaders"
           rows={cluster.groups}
           id={({ shard }) => shard}
           columns={[
             { head: 'Account', cell: ({ shard }) => own_logs[shard] ?? shard },
-            { head: 'Led by', cell: ({ leader }) => leader || <span className="loss">nobody</span> },
-            { head: 'Entries', cell: ({ commit }) => commit, figure: true, wide: true },
-            { head: 'Kept by', cell: (group) => <Keepers of={group} />, wide: true, grow: true },
+            { head: 'Leader', cell: ({ leader }) => leader || <span className="loss">none</span> },
+            { head: 'Committed entries', cell: ({ commit }) => commit, figure: true, wide: true },
+            { head: 'Replicas', cell: (group) => <Keepers of={group} />, wide: true, grow: true },
             {
               head: '',
               cell: ({ shard }) =>
                 operates(me) && !(shard in own_logs) && nodes.length > 1 ? (
-                  <button className="small" onClick={() => set_open(shard)} aria-label={`Let another node lead ${shard}`}>
-                    Hand over…
+                  <button className="small" onClick={() => set_open(shard)} aria-label={`Transfer leadership of ${shard}`}>
+                    Transfer…
                   </button>
                 ) : null,
               figure: true,
@@ -132,7 +132,7 @@ function Nodes({ of: cluster, again }: { of: Together; again: () => void }): JSX
       </section>
       <section>
         <h2>
-          Nodes <span className="muted">as heard by {cluster.name}</span>
+          Nodes <span className="muted">as seen from {cluster.name}</span>
         </h2>
         <Table
           label="Nodes"
@@ -148,21 +148,21 @@ function Nodes({ of: cluster, again }: { of: Together; again: () => void }): JSX
                 </>
               ),
             },
-            { head: 'Heard', cell: (node) => <Heard of={node} /> },
+            { head: 'Reachable', cell: (node) => <Heard of={node} /> },
             {
-              head: 'There and back',
+              head: 'Round trip',
               cell: ({ self, reachable, round_trip_us }) =>
                 self || !reachable || round_trip_us === undefined ? '' : `${(round_trip_us / 1000).toFixed(1)} ms`,
               figure: true,
             },
             {
-              head: 'Missed',
+              head: 'Missed heartbeats',
               cell: ({ heartbeats_missed }) => heartbeats_missed ?? '',
               figure: true,
               wide: true,
-              title: 'Heartbeats that did not come in time',
+              title: 'Heartbeats that did not arrive in time',
             },
-            { head: 'Duty', cell: ({ duty }) => duties[duty] ?? duty, wide: true },
+            { head: 'Role', cell: ({ duty }) => duties[duty] ?? duty, wide: true },
             { head: 'Address', cell: ({ address }) => <span className="muted">{address}</span>, wide: true },
             { head: '', cell: ({ trouble }) => <span className="muted">{trouble}</span>, wide: true, grow: true },
           ]}
@@ -177,16 +177,16 @@ function Nodes({ of: cluster, again }: { of: Together; again: () => void }): JSX
 
 const by_name = <Named extends { name: string }>(all: Named[]): Named[] => [...all].sort((a, b) => (a.name < b.name ? -1 : 1));
 
-const own_logs: { [shard: string]: string } = { accounts: 'the list of accounts', system: 'the cluster’s own record' };
+const own_logs: { [shard: string]: string } = { accounts: 'account registry', system: 'cluster system log' };
 const duties: { [duty: string]: string } = {
-  voter: 'keeps and leads',
-  witness: 'keeps, never leads',
-  learner: 'still learns',
+  voter: 'voter',
+  witness: 'witness (never the leader)',
+  learner: 'learner (catching up)',
 };
 
 const Heard = ({ of: { self, reachable, heard_ago_ms } }: { of: Node }): JSX.Element =>
   self ? (
-    <span className="faint">itself</span>
+    <span className="faint">this node</span>
   ) : reachable ? (
     <>yes</>
   ) : (
@@ -202,7 +202,7 @@ const Keepers = ({ of: { members, commit, parked } }: { of: Group }): JSX.Elemen
       {by_name(members)
         .map(({ name, match, duty, suspect }) => {
           const behind = match > 0 && match < commit ? `${commit - match} behind` : '';
-          return [name, [duty === 'voter' ? '' : duty, behind, suspect ? 'in doubt' : ''].filter(Boolean).join(', ')]
+          return [name, [duty === 'voter' ? '' : duty, behind, suspect ? 'suspect' : ''].filter(Boolean).join(', ')]
             .filter(Boolean)
             .join(': ');
         })
@@ -231,21 +231,24 @@ function HandOver({
     event.preventDefault();
     if (await hand.run({ to, ...(account !== null && { account }) })) again();
   };
-  const what = account ?? 'everything';
+  const what = account ?? 'all accounts';
   if (hand.answer)
     return (
-      <Dialog title={`${to} is asked to lead ${what}`} close={close}>
-        <p role="status">It does so as soon as no order is in doubt, mostly within a second. Nothing is lost or done twice.</p>
+      <Dialog title={`Transferring leadership of ${what} to ${to}`} close={close}>
+        <p role="status">
+          The transfer completes once the status of every order is known, usually within a second. No order is lost or sent twice.
+        </p>
         <button className="main" onClick={close}>
-          Good
+          Close
         </button>
       </Dialog>
     );
   return (
-    <Dialog title={`Let another node lead ${what}`} close={close}>
+    <Dialog title={`Transfer leadership of ${what}`} close={close}>
       <form className="fields" onSubmit={submit}>
         <label>
-          Node
+          {' '}
+          New leader
           <select value={to} onChange={(event) => set_to(event.target.value)}>
             {able.map(({ name, address }) => (
               <option key={name} value={name}>
@@ -254,10 +257,10 @@ function HandOver({
             ))}
           </select>
         </label>
-        {able.length === 0 && <p className="muted">No other node can lead now.</p>}
+        {able.length === 0 && <p className="muted">No other voter is reachable.</p>}
         {hand.problem && <Refused problem={hand.problem} />}
         <button className="main" disabled={!to || hand.busy}>
-          Let {to || 'it'} lead {what}
+          Transfer leadership
         </button>
       </form>
     </Dialog>

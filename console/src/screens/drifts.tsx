@@ -5,7 +5,7 @@ import { command, useAsk } from '../ask';
 import { is_number, size } from '../decimal';
 import { operates, useMe } from '../me';
 import { Dialog } from '../parts/dialog';
-import { Gain, Price, Quantity } from '../parts/figures';
+import { Price, Quantity } from '../parts/figures';
 import { Refused } from '../parts/shown';
 import { When } from '../parts/when';
 import { useRoute } from '../route';
@@ -20,10 +20,10 @@ export function Drifts(): JSX.Element | null {
   if (!open.length) return null;
   return (
     <section className="drifts">
-      <h2>The market’s records differ from ours</h2>
+      <h2>Reconciliation breaks</h2>
       <p className="muted">
-        Nobody carries the difference yet. Compare again first: a trade that was under way explains itself. What stays needs an
-        owner.
+        The broker’s records differ from the books. No investor is charged until you assign a break. Reconcile again first,
+        because a fill in transit resolves itself.
       </p>
       <ul className="plain">
         {open.map((drift) => (
@@ -33,17 +33,17 @@ export function Drifts(): JSX.Element | null {
                 {drift.product || drift.currency} <Amount of={drift} />
               </strong>{' '}
               <span className="muted">
-                {drift.cause?.replace(/[:\s]+$/, '') || `ours ${drift.expected}, theirs ${drift.reported}`}, since{' '}
+                {drift.cause?.replace(/[:\s]+$/, '') || `expected ${drift.expected}, reported ${drift.reported}`}, since{' '}
                 <When at={drift.first_seen} date />
               </span>
             </span>
-            {operates(me) && !at && <button onClick={() => choose(drift)}>Give it to…</button>}
+            {operates(me) && !at && <button onClick={() => choose(drift)}>Assign…</button>}
           </li>
         ))}
       </ul>
       {operates(me) && !at && (
         <button onClick={() => void compare.run()} disabled={compare.busy}>
-          Compare again
+          Reconcile now{' '}
         </button>
       )}
       {compare.problem && <Refused problem={compare.problem} />}
@@ -52,10 +52,12 @@ export function Drifts(): JSX.Element | null {
   );
 }
 
-const Amount = ({ of: drift }: { of: Drift }): JSX.Element =>
-  drift.kind === 'cash' ? <Gain of={drift.amount} /> : <Quantity of={drift.difference} way />;
+/** A break is shown exactly, because rounding could hide it. */
+const Amount = ({ of: drift }: { of: Drift }): JSX.Element => (
+  <Quantity of={drift.kind === 'cash' ? drift.amount : drift.difference} way />
+);
 
-const holders = 'all who hold it'; // no subscription's name has spaces
+const holders = 'all holders'; // no subscription's name has spaces
 
 function Settle({ drift, close }: { drift: Drift; close: () => void }): JSX.Element {
   const owners = useWatch('subscriptions').rows.filter(({ product }) => !drift.product || product === drift.product);
@@ -81,36 +83,38 @@ function Settle({ drift, close }: { drift: Drift; close: () => void }): JSX.Elem
     if (right && (await settle.run(owner, price, reason))) close();
   };
   return (
-    <Dialog title="Who has to carry it" close={close}>
+    <Dialog title="Assign reconciliation break" close={close}>
       <form className="fields" onSubmit={submit}>
         <p>
-          <Amount of={drift} /> {drift.product || drift.currency}. This is final: the books of who takes it change.
+          <Amount of={drift} /> {drift.product || drift.currency}. The break is booked to the subscription that you select. You
+          cannot undo this.
         </p>
         <label>
           Subscription
           <select value={owner} onChange={(event) => set_owner(event.target.value)}>
-            <option value="">Choose</option>
-            {drift.product && owners.length > 1 && <option value={holders}>All who hold it, each by what they hold</option>}
+            <option value="">Select…</option>
+            {drift.product && owners.length > 1 && <option value={holders}>All holders, pro rata</option>}
             {owners.map(({ subscription, position }) => (
               <option key={subscription} value={subscription}>
-                {subscription}, holds {size(position)}
+                {subscription}, position size {size(position)}
               </option>
             ))}
           </select>
         </label>
         {by_price && (
           <label>
-            Price it was done at
+            Execution price
             <input inputMode="decimal" value={price} onChange={(event) => set_price(event.target.value)} />
           </label>
         )}
         <label>
-          Why
+          {' '}
+          Reason
           <input value={reason} onChange={(event) => set_reason(event.target.value)} />
         </label>
         {settle.problem && <Refused problem={settle.problem} />}
         <button className="main" disabled={!right || settle.busy}>
-          Give it to {owner || '…'}
+          Assign to {owner || '…'}
           {by_price && is_number(price) && (
             <>
               {' '}

@@ -26,7 +26,7 @@ function One({ of: { run, asked, result, said, files } }: { of: RunDetail }): JS
       <RunHead of={{ ...run, title: drill_title(run.title) }} back="drills">
         {operates(me) && (
           <button disabled={start.busy} onClick={() => void start.run(asked)}>
-            Hold it again
+            Run again
           </button>
         )}
       </RunHead>
@@ -54,7 +54,7 @@ const Happening = ({ lines }: { lines: string[] }): JSX.Element => (
 
 const seconds = (ms: number): string => (ms < 0 ? 'never' : `${(ms / 1000).toFixed(1)} s`);
 const marks = { held: '✓', broken: '✕', not_judged: '–' };
-const words = { held: 'Held', broken: 'Broken', not_judged: 'Not judged' };
+const words = { held: 'Passed', broken: 'Failed', not_judged: 'Not checked' };
 const order = { broken: 0, held: 1, not_judged: 2 };
 
 function Judged({ of: { faults, timings, counts, nodes, verdicts } }: { of: Report }): JSX.Element {
@@ -63,17 +63,17 @@ function Judged({ of: { faults, timings, counts, nodes, verdicts } }: { of: Repo
       <ol className="happening">
         {faults.slice(0, 20).map(({ what, at, healed }, index) => (
           <li key={index}>
-            {what}, {seconds(at)} after the start; healed {seconds(healed - at)} later
+            At {seconds(at)}: {what} ({healed < at ? 'not cleared' : `cleared after ${seconds(healed - at)}`})
           </li>
         ))}
       </ol>
       <dl className="figures">
         <div>
-          <dt>Commands were taken again after</dt>
+          <dt>Time until commands were accepted again</dt>
           <dd className="figure">{seconds(timings.acknowledged)}</dd>
         </div>
         <div>
-          <dt>Commands taken</dt>
+          <dt>Commands acknowledged</dt>
           <dd className="figure">{counts.acknowledged}</dd>
         </div>
         <div>
@@ -81,7 +81,7 @@ function Judged({ of: { faults, timings, counts, nodes, verdicts } }: { of: Repo
           <dd className="figure">{counts.orders}</dd>
         </div>
         <div>
-          <dt>Trades</dt>
+          <dt>Fills</dt>
           <dd className="figure">{counts.executions}</dd>
         </div>
         <div>

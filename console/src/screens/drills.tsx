@@ -21,8 +21,8 @@ export function Drills(): JSX.Element {
 const groups: { title: string; of: RegExp }[] = [
   { title: 'Certificates and clocks', of: /certificate|clock|sleeps/ },
   { title: 'Disks', of: /disk|sync|bit-/ },
-  { title: 'The network between nodes', of: /cut-off|apart|unheard|deaf|mesh|network|half-open|packets|partition/ },
-  { title: 'Nodes and venues that die or freeze', of: /killed|stopped|silent|hand-over/ },
+  { title: 'Network faults', of: /cut-off|apart|unheard|deaf|mesh|network|half-open|packets|partition/ },
+  { title: 'Node and venue crashes or hangs', of: /killed|stopped|silent|hand-over/ },
   { title: 'Load, limits and failures', of: /./ },
 ];
 const group_of = ({ name }: DrillOffered): string => groups.find(({ of }) => of.test(name))!.title;
@@ -43,16 +43,15 @@ function All(): JSX.Element {
     <>
       <h1>Drills</h1>
       <p className="lead">
-        A drill starts a simulated market and nodes of its own, puts them under load, and does one thing to them that must do no
-        harm. Then it judges from outside whether every promise held: no command lost, no order sent twice, no limit passed. Your
-        accounts are not touched.
+        A drill starts its own nodes and simulated exchange, puts them under load and injects a fault. It then checks that no
+        command was lost, no order was sent twice and no risk limit was exceeded. Your accounts are not affected.
       </p>
       {problem && <Refused problem={problem} />}
       {start.problem && <Refused problem={start.problem} />}
       {!choices && !problem && <Loading />}
       {now.length > 0 && (
         <section>
-          <h2>Now</h2>
+          <h2>In progress</h2>
           <ul className="drills">
             {now.map((run) => (
               <li key={run.id}>
@@ -71,9 +70,9 @@ function All(): JSX.Element {
         <div className="drills-head">
           {operates(me) && (
             <label>
-              Hold them on
+              Cluster size
               <select value={nodes} onChange={({ target }) => set_nodes(Number(target.value))}>
-                <option value={1}>1 node, or as many as it takes</option>
+                <option value={1}>Minimum for the drill</option>
                 <option value={3}>3 nodes</option>
                 <option value={5}>5 nodes</option>
               </select>
@@ -103,7 +102,7 @@ function All(): JSX.Element {
       })}
       {able.length < all.length && (
         <details className="run-rest">
-          <summary>{all.length - able.length} cannot be held here</summary>
+          <summary>Unavailable on this machine ({all.length - able.length})</summary>
           <ul className="drills">
             {all
               .filter(({ missing }) => missing !== '')

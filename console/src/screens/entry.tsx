@@ -24,16 +24,16 @@ export function EntryPage({ entry }: { entry: string }): JSX.Element {
         </h1>
         {number > 1 && (
           <a className="button" href={to('journal', String(number - 1))}>
-            Before
+            Previous
           </a>
         )}
         {number < Number(last ?? 0) && (
           <a className="button" href={to('journal', String(number + 1))}>
-            After
+            Next
           </a>
         )}
       </header>
-      <Shown watch={story} empty="There is no such entry.">
+      <Shown watch={story} empty="This journal entry does not exist.">
         {({ row }) => row && <Story of={row} entry={entry} />}
       </Shown>
       <ActorPanel />
@@ -52,32 +52,41 @@ function Story({
   return (
     <div className="story">
       <section>
-        <h2>What caused it?</h2>
+        <h2>Causes</h2>
         {causes.length > 0 ? (
           <Lines of={causes} />
         ) : (
           <p className="muted">
-            Nothing in the journal: {first?.producer ? <strong>{first.producer}</strong> : 'somebody'} handed it in.
+            This entry is an external input
+            {first?.producer && (
+              <>
+                {' '}
+                from <strong>{first.producer}</strong>
+              </>
+            )}
+            .
           </p>
         )}
       </section>
       <section>
-        <h2>What does it say?</h2>
+        <h2>Events</h2>
         <p className="muted">
           <When at={first?.at} date />.{' '}
           <a className="link" href={write({ ...here(), at: entry })}>
-            See everything as it was then
+            View the account as of this entry
           </a>
         </p>
         {events.map((event) => (
           <Event key={event.number} of={event} />
         ))}
-        {Number(events_in_all) > events.length && <p className="muted">And {Number(events_in_all) - events.length} more.</p>}
+        {Number(events_in_all) > events.length && (
+          <p className="muted">Events not shown: {Number(events_in_all) - events.length}.</p>
+        )}
       </section>
       <section>
-        <h2>What followed?</h2>
-        {followed.length > 0 ? <Lines of={followed} /> : <p className="muted">Nobody had to decide anything because of it.</p>}
-        {more_followed && <p className="muted">And more.</p>}
+        <h2>Effects</h2>
+        {followed.length > 0 ? <Lines of={followed} /> : <p className="muted">This entry caused no further entries.</p>}
+        {more_followed && <p className="muted">Later effects are not shown.</p>}
       </section>
     </div>
   );
@@ -106,13 +115,13 @@ function Event({ of: event }: { of: EventRow }): JSX.Element {
         <span className="muted">
           {event.stream ? (
             <>
-              said by{' '}
+              emitted by{' '}
               <a className="link" href={beside(event.stream)}>
                 {event.stream}
               </a>
             </>
           ) : (
-            `from ${event.producer || 'outside'}`
+            `from ${event.producer || 'an external source'}`
           )}
         </span>
       </h3>

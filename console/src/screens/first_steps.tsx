@@ -13,24 +13,24 @@ export function FirstSteps({ of: row }: { of: Overview }): JSX.Element | null {
   const steps = [
     {
       done: row.investors > 0,
-      what: <a href={to('investors')}>Take in an investor</a>,
-      how: 'with the money that they paid in.',
+      what: <a href={to('investors')}>Add an investor</a>,
+      how: 'and record their first deposit.',
     },
     {
       done: row.prices_at !== undefined,
-      what: 'Bring prices',
+      what: 'Load market data',
       how: <code>tally play --bars BTC-USD=generate:1000:1 --speed 60</code>,
     },
     {
       done: follows,
-      what: <a href={to('investors')}>Let them follow somebody</a>,
-      how: 'a strategy, or who sends signals, on a product.',
+      what: <a href={to('investors')}>Add a subscription</a>,
+      how: 'to a strategy or signal provider for one product.',
     },
     { done: signalled, what: 'Wait for a signal', how: 'or send one: ', or: <code>tally signal send</code> },
   ];
   return (
     <section className="steps">
-      <h2>First steps</h2>
+      <h2>Getting started</h2>
       <ol>
         {steps.map(({ done, what, how, or }, index) => (
           <li key={index} className={done ? 'done' : ''}>

@@ -26,7 +26,7 @@ export function HoldingRow({ line, holding, investor, open }: Props): JSX.Elemen
           <span className="muted">
             {' '}
             follows {line.source}
-            {!line.active && ', switched off'}
+            {!line.active && ', disabled'}
           </span>
         </h3>
         <p className={why?.worry ? 'loss' : ''}>{why?.sentence ?? ' '}</p>
@@ -37,7 +37,7 @@ export function HoldingRow({ line, holding, investor, open }: Props): JSX.Elemen
           <>
             <span>{entered(line.position, line.average_price)}</span>
             <span>
-              now <Price of={line.mark} />
+              mark <Price of={line.mark} />
             </span>
           </>
         )}
@@ -67,23 +67,23 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
   return (
     <div className="behind">
       <section>
-        <h4>Result of this</h4>
+        <h4>P&amp;L</h4>
         <table className="sum">
           <tbody>
             <tr>
-              <th scope="row">Closed trades</th>
+              <th scope="row">Realized P&amp;L</th>
               <td className="right">
                 <Gain of={line.realized} />
               </td>
             </tr>
             <tr>
-              <th scope="row">Open trades</th>
+              <th scope="row">Unrealized P&amp;L</th>
               <td className="right">
                 <Gain of={line.unrealized} />
               </td>
             </tr>
             <tr>
-              <th scope="row">Costs</th>
+              <th scope="row">Fees</th>
               <td className="right">
                 <Gain of={negative(line.fees)} />
               </td>
@@ -93,19 +93,15 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
         {!at && (me.role === 'operator' || me.role === 'investor') && <TermsOf holding={holding} />}
       </section>
       <section>
-        <h4>
-          {holding.lots.length
-            ? `Held in ${holding.lots.length === 1 ? 'one part' : `${holding.lots.length} parts`}`
-            : 'Nothing is held'}
-        </h4>
+        <h4>{holding.lots.length ? `Open lots (${holding.lots.length})` : 'No open position'}</h4>
         {holding.lots.length > 0 && (
           <table>
             <thead>
               <tr>
-                <th>Since</th>
-                <th className="right">Amount</th>
-                <th className="right">Price</th>
-                <th className="right">Gain</th>
+                <th>Opened</th>
+                <th className="right">Quantity</th>
+                <th className="right">Entry price</th>
+                <th className="right">Unrealized P&amp;L</th>
               </tr>
             </thead>
             <tbody>
@@ -130,8 +126,8 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
         )}
       </section>
       <section>
-        <h4>Latest trades</h4>
-        <Shown watch={fills} empty="None yet.">
+        <h4>Recent fills</h4>
+        <Shown watch={fills} empty="No fills yet.">
           {({ rows }) => (
             <ul className="trades">
               {rows.map((fill) => (
@@ -143,7 +139,7 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
                   </span>
                   {fill.intent && (
                     <a className="link" href={to('why', fill.intent)}>
-                      why
+                      trace
                     </a>
                   )}
                 </li>
@@ -154,7 +150,7 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
       </section>
       {involved.length > 0 && (
         <section className="actors">
-          <h4>Who works on it{at && ', as they were then'}</h4>
+          <h4>Actors involved{at && ' at the selected time'}</h4>
           {involved.map((actor) => (
             <ActorLink key={actor.entity} actor={actor} />
           ))}

@@ -40,47 +40,49 @@ export function Investor({ name }: { name: string }): JSX.Element {
         </h1>
         {me.role !== 'auditor' && !at && (
           <>
-            <button onClick={() => set_paying('in')}>Pay in…</button>
-            <button onClick={() => set_paying('out')}>Take out…</button>
+            <button onClick={() => set_paying('in')}>Deposit…</button>
+            <button onClick={() => set_paying('out')}>Withdraw…</button>
           </>
         )}
       </header>
-      <Shown watch={statement} empty={`${name} had nothing here at this moment.`}>
+      <Shown watch={statement} empty={`${name} had no funds in this account at the selected time.`}>
         {({ row: have }) =>
           have && (
             <>
               <div className="have">
-                <section aria-label="Worth">
-                  <p className="muted">{at && statement.at ? `Worth on ${moment(statement.at)}` : 'Worth now'}</p>
+                <section aria-label="Equity">
+                  <p className="muted">{at && statement.at ? `Equity as of ${moment(statement.at)}` : 'Equity'}</p>
                   <p className="large">
                     <Money of={have.virtual_capital} /> <small>{have.currency}</small>
                   </p>
                   <p className="result">
                     <Gain of={have.result} /> <Share of={ratio(have.result, have.deposits, 4)} />
                   </p>
-                  <table className="sum" aria-label="Where that comes from">
+                  <table className="sum" aria-label="Equity breakdown">
                     <tbody>
-                      <Line name="Paid in" of={<Money of={have.deposits} />} />
-                      <Line name="Taken out" of={<Money of={negative(have.withdrawals)} />} />
-                      <Line name="Closed trades" of={<Gain of={have.realized} />} />
-                      <Line name="Open trades" of={<Gain of={have.unrealized} />} />
-                      <Line name="Costs of trading" of={<Gain of={negative(have.fees)} />} />
-                      <Line name="Worth" of={<Money of={have.virtual_capital} />} />
+                      <Line name="Deposits" of={<Money of={have.deposits} />} />
+                      <Line name="Withdrawals" of={<Money of={negative(have.withdrawals)} />} />
+                      <Line name="Realized P&L" of={<Gain of={have.realized} />} />
+                      <Line name="Unrealized P&L" of={<Gain of={have.unrealized} />} />
+                      <Line name="Fees" of={<Gain of={negative(have.fees)} />} />
+                      <Line name="Equity" of={<Money of={have.virtual_capital} />} />
                     </tbody>
                   </table>
                 </section>
-                <section aria-label="Over time">
+                <section aria-label="Equity curve">
                   <WorthLine rows={at ? worth.rows : [...worth.rows, ...newest(statement.at, have)]} at={at && statement.at} />
                 </section>
               </div>
               <section>
-                <h2>What is held, and why</h2>
-                {have.subscriptions.length === 0 && <p className="empty">{name} follows nobody yet, so the money rests.</p>}
+                <h2>Subscriptions and positions</h2>
+                {have.subscriptions.length === 0 && (
+                  <p className="empty">{name} has no subscriptions, so all funds are held as cash.</p>
+                )}
                 <div className="holdings">
                   <div className="holding heads muted" aria-hidden>
                     <span />
                     <span>Price</span>
-                    <span className="right">Worth, and result</span>
+                    <span className="right">Equity and P&amp;L</span>
                   </div>
                   {have.subscriptions.map((line) => (
                     <HoldingRow
@@ -93,14 +95,16 @@ export function Investor({ name }: { name: string }): JSX.Element {
                   ))}
                   <div className="holding rest">
                     <div>
-                      <h3>Not at work</h3>
+                      <h3>Unallocated cash</h3>
                       <p className="muted">
-                        <Money of={have.withdrawable} /> can be taken out now.
+                        <Money of={have.withdrawable} /> is available to withdraw.
                       </p>
                       {operates(me) && !at && (
                         <div className="row">
-                          {have.subscriptions.length > 0 && <button onClick={() => set_paying('to work')}>Put to work…</button>}
-                          <button onClick={() => set_paying('follow')}>Follow somebody…</button>
+                          {have.subscriptions.length > 0 && (
+                            <button onClick={() => set_paying('to work')}>Allocate capital…</button>
+                          )}
+                          <button onClick={() => set_paying('follow')}>Add subscription…</button>
                         </div>
                       )}
                     </div>

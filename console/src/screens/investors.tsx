@@ -31,7 +31,7 @@ function Everybody(): JSX.Element {
         {operates(me) && !at && <button onClick={() => take_in(true)}>New investor…</button>}
       </header>
       {taking_in && <NewInvestor close={() => take_in(false)} />}
-      <Shown watch={investors} empty="Nobody has money here yet. An investor is there with the first payment.">
+      <Shown watch={investors} empty="No investors yet. The first deposit creates an investor.">
         {({ rows }) => (
           <Table
             label="Investors"
@@ -40,18 +40,24 @@ function Everybody(): JSX.Element {
             href={(row) => to('investors', row.investor)}
             columns={[
               { head: 'Investor', cell: (row) => row.investor },
-              { head: 'Worth', cell: (row) => <Money of={row.virtual_capital} />, figure: true },
+              { head: 'Equity', cell: (row) => <Money of={row.virtual_capital} />, figure: true },
               {
-                head: 'Result',
+                head: 'P&L',
                 cell: (row) => <Gain of={row.result} />,
                 figure: true,
-                title: 'Worth, less what was paid in, and what was taken out',
+                title: 'Equity minus deposits plus withdrawals',
               },
-              { head: '', cell: (row) => <Share of={ratio(row.result, row.deposits, 4)} />, figure: true, wide: true },
-              { head: 'Paid in', cell: (row) => <Money of={row.deposits} />, figure: true, wide: true },
-              { head: 'Taken out', cell: (row) => <Money of={row.withdrawals} />, figure: true, wide: true },
-              { head: 'Costs', cell: (row) => <Money of={row.fees} />, figure: true, wide: true },
-              { head: 'Free to take out', cell: (row) => <Money of={row.withdrawable} />, figure: true, wide: true },
+              {
+                head: 'Return',
+                title: 'P&L divided by deposits',
+                cell: (row) => <Share of={ratio(row.result, row.deposits, 4)} />,
+                figure: true,
+                wide: true,
+              },
+              { head: 'Deposits', cell: (row) => <Money of={row.deposits} />, figure: true, wide: true },
+              { head: 'Withdrawals', cell: (row) => <Money of={row.withdrawals} />, figure: true, wide: true },
+              { head: 'Fees', cell: (row) => <Money of={row.fees} />, figure: true, wide: true },
+              { head: 'Withdrawable', cell: (row) => <Money of={row.withdrawable} />, figure: true, wide: true },
             ]}
           />
         )}

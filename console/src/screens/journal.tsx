@@ -16,13 +16,13 @@ export function Journal(): JSX.Element {
 }
 
 const topics = {
-  all: 'Everything',
-  strategy: 'Signals and wishes',
+  all: 'All',
+  strategy: 'Signals and intents',
   risk: 'Risk',
   order: 'Orders',
-  pnl: 'Money',
-  md: 'Prices',
-  system: 'The account itself',
+  pnl: 'Cash and P&L',
+  md: 'Market data',
+  system: 'System',
 };
 
 const page = 300;
@@ -45,8 +45,8 @@ function All(): JSX.Element {
         watch={entries}
         empty={
           topic === 'all'
-            ? 'Nothing happened yet.'
-            : 'None of the last 20,000 entries is about that. Look further back by the time bar.'
+            ? 'The journal is empty.'
+            : 'None of the last 20,000 entries matches this topic. Use the time bar to look further back.'
         }
       >
         {() => (
@@ -60,8 +60,8 @@ function All(): JSX.Element {
               columns={[
                 { head: 'Entry', cell: (row) => <span className="figure">{row.offset}</span> },
                 { head: 'Time', cell: (row) => <When at={row.at} date /> },
-                { head: 'What', cell: (row) => row.message },
-                { head: 'By', cell: (row) => <span className="muted">{said_by(row)}</span>, wide: true },
+                { head: 'Message', cell: (row) => row.message },
+                { head: 'Source', cell: (row) => <span className="muted">{said_by(row)}</span>, wide: true },
                 { head: '', cell: (row) => <span className="muted">{in_short(row.body)}</span>, wide: true, grow: true },
               ]}
             />

@@ -15,7 +15,7 @@ export function Models(): JSX.Element | null {
   if (models.rows.length === 0) return null; // a model is adopted on the command line, and most accounts have none
   return (
     <section className="models">
-      <h2>Models that advise them</h2>
+      <h2>Models</h2>
       {models.rows.map((model) => (
         <One key={model.model} of={model} />
       ))}
@@ -23,7 +23,7 @@ export function Models(): JSX.Element | null {
   );
 }
 
-const modes: Record<Mode, string> = { live: 'live', shadow: 'only looked at', off: 'off' };
+const modes: Record<Mode, string> = { live: 'live', shadow: 'shadow', off: 'off' };
 
 function One({ of: model }: { of: Model }): JSX.Element {
   return (
@@ -36,24 +36,29 @@ function One({ of: model }: { of: Model }): JSX.Element {
       </header>
       {model.trouble && (
         <p className="refused">
-          <strong>No advice from this node.</strong> {model.trouble}. Strategies trade as without a model.
+          <strong>The model is unavailable on this node.</strong> {model.trouble}. Strategies trade without it.
         </p>
       )}
       {model.switched && !model.switched.by && (
         <p className="refused">
-          <strong>It stepped back by itself.</strong> {model.switched.why}.
+          <strong>The model was demoted automatically.</strong> {model.switched.why}.
         </p>
       )}
       <dl className="figures">
         <div>
-          <dt>It is</dt>
+          <dt>Mode</dt>
           <dd className={model.mode === 'live' ? 'working' : ''}>{modes[model.mode]}</dd>
         </div>
         {model.products.map(({ product, confidence, since }) => (
-          <div key={product} title={`What it was asked: ${model.label}`}>
-            <dt>Confidence in {product}</dt>
+          <div key={product} title={`Prediction target: ${model.label}`}>
+            <dt>Confidence for {product}</dt>
             <dd className="figure">
-              {confidence ?? 'none'} {since && <small>since <When at={at_ns(since)} date seconds={false} /></small>}
+              {confidence ?? 'none'}{' '}
+              {since && (
+                <small>
+                  since <When at={at_ns(since)} date seconds={false} />
+                </small>
+              )}
             </dd>
           </div>
         ))}
@@ -63,7 +68,7 @@ function One({ of: model }: { of: Model }): JSX.Element {
       </dl>
       {model.strategies.length === 0 && (
         <p className="muted">
-          No strategy is damped by it. The file of one that should be says{' '}
+          No strategy uses this model. To filter a strategy’s entries with it, add this line to the strategy file:{' '}
           <code>{`damper: {model: ${model.model}, least: 0.45}`}</code>
         </p>
       )}
@@ -87,10 +92,10 @@ function Switches({ of: { model, mode, before } }: { of: Model }): JSX.Element |
   return (
     <>
       {change.problem && <Refused problem={change.problem} />}
-      {before && button('back', 'Go back', `To the model that it was before: ${before.slice(0, 12)}`)}
-      {mode !== 'live' && button('live', 'Let it withhold', 'From the next bar on it may withhold openings, and nothing else')}
-      {mode !== 'shadow' && button('shadow', 'Only look at it', 'What it says is recorded, and changes nothing')}
-      {mode !== 'off' && button('off', 'Switch off', 'From the next bar on it is not asked')}
+      {before && button('back', 'Roll back', `Restore the previous model: ${before.slice(0, 12)}`)}
+      {mode !== 'live' && button('live', 'Go live', 'From the next bar, the model can block entries. It never affects exits.')}
+      {mode !== 'shadow' && button('shadow', 'Run in shadow mode', 'Predictions are recorded but do not affect trading')}
+      {mode !== 'off' && button('off', 'Disable', 'From the next bar, the model is not evaluated')}
     </>
   );
 }
@@ -104,20 +109,20 @@ function Missed({ of, live }: { of: Damped; live: boolean }): JSX.Element {
     : [of.would_withhold, of.would_withhold_open, of.would_withhold_moved];
   const saves = moved <= 0;
   return (
-    <div title={`Openings of ${of.strategy} in which its confidence was below ${of.least}. Shares of the price, in sum, before costs.`}>
+    <div title={`Entries of ${of.strategy} with confidence below ${of.least}. Their returns are summed, before costs.`}>
       <dt>
-        {live ? 'Withheld from' : 'Would have withheld from'} {of.strategy}
+        {live ? 'Blocked for' : 'Would have blocked for'} {of.strategy}
       </dt>
       <dd>
         {count === 0 ? (
-          'nothing yet'
+          'none yet'
         ) : (
           <>
-            {count} {count === 1 ? 'opening' : 'openings'}{' '}
+            {count} {count === 1 ? 'entry' : 'entries'}{' '}
             <small>
               {live ? (saves ? 'saved' : 'cost') : saves ? 'would have saved' : 'would have cost'}{' '}
               <span className={`figure ${saves ? 'gain' : 'loss'}`}>{percent(moved)}</span>
-              {open > 0 && `, ${open} not over`}
+              {open > 0 && `, ${open} still open`}
             </small>
           </>
         )}
@@ -126,14 +131,14 @@ function Missed({ of, live }: { of: Damped; live: boolean }): JSX.Element {
   );
 }
 
-const heights = ['very low', 'low', 'low', 'usual', 'usual', 'usual', 'usual', 'high', 'high', 'very high'];
+const heights = ['very low', 'low', 'low', 'normal', 'normal', 'normal', 'normal', 'high', 'high', 'very high'];
 
 function Eyes({ of: product, model }: { of: ModelProduct; model: Model }): JSX.Element | null {
   if (!product.regime?.length && !model.trained?.reliability.length) return null;
   return (
     <div className="two">
       <section>
-        <h4>{product.product} as it sees it</h4>
+        <h4>Features for {product.product}</h4>
         {product.regime?.length ? (
           <ul className="regime">
             {product.regime.map((feature) => (
@@ -141,12 +146,12 @@ function Eyes({ of: product, model }: { of: ModelProduct; model: Model }): JSX.E
             ))}
           </ul>
         ) : (
-          <p className="muted">Nothing yet: it speaks of the next bars, once there are enough for all that it reads.</p>
+          <p className="muted">No predictions yet. The model starts once all its features have warmed up.</p>
         )}
         {product.doubt && <p className="loss">{product.doubt}.</p>}
       </section>
       <section>
-        <h4>Does it keep its word?</h4>
+        <h4>Calibration</h4>
         <Calibration trained={model.trained?.reliability ?? []} live={product.reliability ?? []} />
         <Word of={product} base_rate={model.trained?.base_rate} />
       </section>
@@ -156,7 +161,7 @@ function Eyes({ of: product, model }: { of: ModelProduct; model: Model }): JSX.E
 
 /** Where the value lies among those of its training: ten cells, the lowest first. */
 const Seen = ({ of: { feature, value, tenth, psi } }: { of: Feature }): JSX.Element => (
-  <li title={`${feature} is ${value.toPrecision(4)}, in tenth ${tenth + 1} of its values in training`}>
+  <li title={`${feature} is ${value.toPrecision(4)}, in decile ${tenth + 1} of the training data`}>
     <span>{feature}</span>
     <svg viewBox="0 0 100 8" preserveAspectRatio="none" aria-hidden>
       {heights.map((_, at) => (
@@ -177,13 +182,14 @@ function Word({ of, base_rate }: { of: ModelProduct; base_rate: string | undefin
   if (of.answers < answers_wanted)
     return (
       <p className="muted">
-        {of.answers} of {answers_wanted} live answers so far: too few to judge.
+        {of.answers} of {answers_wanted} live outcomes needed for an evaluation are known.
       </p>
     );
   const better = of.loss <= of.loss_of_base_rate;
   return (
     <p className={better ? 'muted' : 'loss'}>
-      Over its last {answers_wanted} answers it did {better ? 'better' : 'worse'} than always saying {base_rate ?? 'the base rate'}.
+      Over its last {answers_wanted} predictions, the model performed {better ? 'better' : 'worse'} than always predicting{' '}
+      {base_rate ?? 'the base rate'}.
     </p>
   );
 }

@@ -30,7 +30,7 @@ export function NewBacktest(): JSX.Element {
     if (!like && choices) set_config((before) => before ?? choices.configs.find(({ name }) => name === 'crossing')?.text ?? '');
   }, [like, choices]);
 
-  if (!operates(me)) return <Empty>An operator starts backtests.</Empty>;
+  if (!operates(me)) return <Empty>Only an operator can start a backtest.</Empty>;
   const trouble = problem ?? refused;
   if (trouble) return <Refused problem={trouble} />;
   if (!choices || config === undefined) return <Loading />;
@@ -40,7 +40,7 @@ export function NewBacktest(): JSX.Element {
         <header className="head run-head">
           <h1>New backtest</h1>
           <button className="quiet" onClick={() => go({ rest: [], query: new URLSearchParams() })}>
-            Leave
+            Cancel
           </button>
           <button
             className="main"
@@ -55,7 +55,7 @@ export function NewBacktest(): JSX.Element {
       <div className="two write">
         <Editor text={config} change={set_config} wrong={line_in(start.problem?.detail ?? earlier)} />
         <aside>
-          <h2>Begin with</h2>
+          <h2>Examples</h2>
           <ul className="begin">
             {choices.configs.map(({ name, what, text }) => (
               <li key={name}>
@@ -66,7 +66,7 @@ export function NewBacktest(): JSX.Element {
               </li>
             ))}
           </ul>
-          <h2>Prices of your own</h2>
+          <h2>Your own price data</h2>
           <DataFiles of={choices} />
         </aside>
       </div>
@@ -80,14 +80,15 @@ function DataFiles({ of: { data_folder, data_files } }: { of: RunChoices }): JSX
   if (!data_folder)
     return (
       <p className="muted">
-        Only generated ones, so far. Let the console read a folder: <code>tally console --data-files DIR</code>
+        Only synthetic prices are available. To use your own files, start the console with{' '}
+        <code>tally console --data-files DIR</code>.
       </p>
     );
-  if (data_files.length === 0) return <p className="muted">The folder that the console may read is empty.</p>;
+  if (data_files.length === 0) return <p className="muted">The data folder is empty. Copy your price files into it.</p>;
   return (
     <>
       <p className="muted">
-        Instead of <code>generate</code>, a file by its name here:
+        To use a file, replace <code>generate</code> with one of these lines:
       </p>
       <ul className="data-files">
         {data_files.map(({ name }) => (
@@ -130,7 +131,7 @@ function Editor({
       </ol>
       <textarea
         ref={area}
-        aria-label="Configuration, as YAML"
+        aria-label="Configuration (YAML)"
         value={text}
         rows={lines.length}
         wrap="off"

@@ -17,22 +17,22 @@ export function Now(): JSX.Element {
   const { at } = useRoute();
   const overview = useWatch('');
   return (
-    <Shown watch={overview} empty="Nothing is known of this account yet.">
+    <Shown watch={overview} empty="This account has no data yet.">
       {({ row }) =>
         row && (
           <>
             <header className="head">
-              <h1>{at && overview.at ? `${row.account} on ${moment(overview.at)}` : row.account}</h1>
+              <h1>{at && overview.at ? `${row.account} as of ${moment(overview.at)}` : row.account}</h1>
             </header>
             <dl className="figures">
               <div className="first">
-                <dt>Worth of all investors</dt>
+                <dt>Total equity</dt>
                 <dd>
                   <Money of={row.worth} /> <small>{row.currency}</small>
                 </dd>
               </div>
               <div>
-                <dt>Result</dt>
+                <dt>P&amp;L</dt>
                 <dd>
                   <Gain of={row.result} /> <Share of={ratio(row.result, row.deposits, 4)} />
                 </dd>
@@ -50,7 +50,7 @@ export function Now(): JSX.Element {
                 </dd>
               </div>
               <div>
-                <dt>Orders at work</dt>
+                <dt>Open orders</dt>
                 <dd>
                   <a href={to('orders')}>{row.working_orders}</a>
                 </dd>
@@ -80,34 +80,37 @@ function Health({ of: row }: { of: Overview }): JSX.Element {
   const { at } = useRoute();
   const gone = useLink().node_gone !== undefined && !at;
   const checks: { good: boolean; text: JSX.Element | string }[] = [
-    { good: !gone, text: gone ? 'No node answers: start one with tallyd' : 'The node answers' },
+    { good: !gone, text: gone ? 'Node unreachable: start it with tallyd' : 'Node connected' },
     {
       good: !row.halted && row.armed,
       text: row.halted
-        ? 'Openings are stopped'
+        ? `Entries are halted for ${[...new Set(row.halts.map(({ scope }) => scope))].join(', ')}`
         : row.armed
-          ? 'Trading is open'
-          : 'Nothing opens before the market’s records were compared',
+          ? 'Trading is enabled'
+          : 'Entries are blocked until the first reconciliation',
     },
     {
       good: row.conservation_holds,
       text: row.conservation_holds ? (
-        'Every cent is accounted for'
+        'The books balance'
       ) : (
         <>
-          The books do not add up: <Money of={row.difference} /> too much or too little
+          The books are out of balance by <Quantity of={row.difference} way /> {row.currency}
         </>
       ),
     },
     {
       good: row.open_drifts === 0,
-      text: row.open_drifts === 0 ? 'The market’s records agree with ours' : 'The market’s records differ: see below',
+      text: row.open_drifts === 0 ? 'No reconciliation breaks' : `Reconciliation breaks: ${row.open_drifts} (see below)`,
     },
     {
       good: row.stopped_entities === 0,
-      text: row.stopped_entities === 0 ? 'All actors run' : `${row.stopped_entities} actors stopped and wait for an operator`,
+      text:
+        row.stopped_entities === 0
+          ? 'All actors are running'
+          : `Stopped actors: ${row.stopped_entities} (resume them under Actors)`,
     },
-    { good: true, text: row.prices_at ? `Prices of ${clock(row.prices_at)}` : 'No price was seen yet' },
+    { good: true, text: row.prices_at ? `Last price at ${clock(row.prices_at)}` : 'No prices received yet' },
   ];
   return (
     <ul className="health" aria-label="Health">
@@ -115,7 +118,7 @@ function Health({ of: row }: { of: Overview }): JSX.Element {
         .sort((a, b) => Number(a.good) - Number(b.good))
         .map(({ good, text }, index) => (
           <li key={index} className={good ? '' : 'bad'}>
-            <span className="unseen">{good ? 'good: ' : 'look at this: '}</span>
+            <span className="unseen">{good ? 'OK: ' : 'Needs attention: '}</span>
             {text}
           </li>
         ))}
@@ -128,7 +131,7 @@ function OverTime(): JSX.Element | null {
   const worth = useWatch('worth', {}, 'now');
   const shown_at = useWatch(at !== undefined && 'span').at;
   return worth.rows.length > 1 ? (
-    <section aria-label="Worth over time">
+    <section aria-label="Equity curve">
       <WorthLine rows={worth.rows} at={shown_at} />
     </section>
   ) : null;
@@ -139,7 +142,7 @@ function Positions(): JSX.Element {
   return (
     <section>
       <h2>Positions</h2>
-      <Shown watch={positions} empty="Nothing is held.">
+      <Shown watch={positions} empty="No open positions.">
         {({ rows }) => (
           <Table
             label="Positions"
@@ -147,9 +150,9 @@ function Positions(): JSX.Element {
             id={(row) => row.product}
             columns={[
               { head: 'Product', cell: (row) => row.product },
-              { head: 'Investors hold', cell: (row) => <Quantity of={row.subscriptions} way />, figure: true },
+              { head: 'Investor positions', cell: (row) => <Quantity of={row.subscriptions} way />, figure: true },
               {
-                head: 'The market says',
+                head: 'Broker position',
                 figure: true,
                 wide: true,
                 cell: (row) => (
@@ -158,8 +161,8 @@ function Positions(): JSX.Element {
                   </span>
                 ),
               },
-              { head: 'Price', cell: (row) => <Price of={row.mark} />, figure: true },
-              { head: 'Value', cell: (row) => <Money of={row.value} />, figure: true, wide: true },
+              { head: 'Mark price', cell: (row) => <Price of={row.mark} />, figure: true },
+              { head: 'Market value', cell: (row) => <Money of={row.value} />, figure: true, wide: true },
             ]}
           />
         )}
@@ -172,11 +175,11 @@ function Working(): JSX.Element {
   const orders = useWatch('orders', { open: 'true' });
   return (
     <section>
-      <h2>Orders at work</h2>
-      <Shown watch={orders} empty="None now.">
+      <h2>Open orders</h2>
+      <Shown watch={orders} empty="No open orders.">
         {({ rows }) => (
           <Table
-            label="Orders at work"
+            label="Open orders"
             rows={rows}
             id={(row) => row.order}
             columns={[
@@ -190,7 +193,7 @@ function Working(): JSX.Element {
                 ),
               },
               { head: 'Filled', cell: (row) => <Quantity of={row.cumulative} />, figure: true },
-              { head: 'Left', cell: (row) => <Quantity of={row.leaves} />, figure: true, wide: true },
+              { head: 'Remaining', cell: (row) => <Quantity of={row.leaves} />, figure: true, wide: true },
             ]}
           />
         )}
@@ -199,12 +202,15 @@ function Working(): JSX.Element {
   );
 }
 
+const names_subject = ({ text, subject }: AlertRow): boolean =>
+  text.startsWith(subject) || text.split(/[\s,:]+/).includes(subject);
+
 function Alerts(): JSX.Element {
   const alerts = useWatch('alerts');
   return (
     <section>
       <h2>Alerts</h2>
-      <Shown watch={alerts} empty="None. What somebody should know of stands here.">
+      <Shown watch={alerts} empty="No alerts.">
         {({ rows }) => (
           <ol className="alerts">
             {together(rows)
@@ -213,7 +219,7 @@ function Alerts(): JSX.Element {
                 <li key={`${first.offset}/${first.number}`} className={first.severity}>
                   <When at={first.at} date seconds={false} entry={first.offset} />
                   <span>
-                    {!first.text.startsWith(first.subject) && <strong>{subjects.join(', ')} </strong>}
+                    {!names_subject(first) && <strong>{subjects.join(', ')} </strong>}
                     {first.text.replace(/[:\s]+$/, '')}
                   </span>
                 </li>

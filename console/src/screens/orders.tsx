@@ -9,7 +9,7 @@ import { When } from '../parts/when';
 import { useWatch } from '../watch';
 
 export function Orders(): JSX.Element {
-  const [which, tabs] = useChoice('show', { all: 'All', open: 'At work' });
+  const [which, tabs] = useChoice('show', { all: 'All', open: 'Open' });
   const orders = useWatch('orders', which === 'open' ? { open: 'true' } : { limit: '1000' });
   const [rows, filter] = useFilter(
     orders.rows,
@@ -24,8 +24,8 @@ export function Orders(): JSX.Element {
         watch={orders}
         empty={
           which === 'open'
-            ? 'None is at work now.'
-            : 'No order was sent yet. One goes out as soon as a signal changes what somebody wants to hold.'
+            ? 'No open orders.'
+            : 'No orders yet. An order is sent when a signal changes a subscription’s target position.'
         }
       >
         {() => (
@@ -41,14 +41,23 @@ export function Orders(): JSX.Element {
                 { head: 'Side', cell: (row) => row.side },
                 { head: 'Quantity', cell: (row) => <Quantity of={row.quantity} />, figure: true },
                 { head: 'Filled', cell: (row) => <Quantity of={row.cumulative} />, figure: true, wide: true },
-                { head: 'Price', cell: (row) => <Price of={row.average_price} />, figure: true, wide: true, title: 'On average' },
-                { head: 'Costs', cell: (row) => <Money of={row.fees} />, figure: true, wide: true },
+                {
+                  head: 'Avg price',
+                  cell: (row) => <Price of={row.average_price} />,
+                  figure: true,
+                  wide: true,
+                  title: 'Average fill price',
+                },
+                { head: 'Fees', cell: (row) => <Money of={row.fees} />, figure: true, wide: true },
                 { head: 'Status', cell: (row) => <Status of={row} /> },
                 { head: '', cell: (row) => <span className="muted">{row.reason}</span>, wide: true, grow: true },
                 {
                   head: 'Order',
                   cell: (row) => (
-                    <span className="faint" title={`${row.order}, at the market ${row.venue_order || 'unknown'}`}>
+                    <span
+                      className="faint"
+                      title={`Client order ID ${row.order}, broker order ID ${row.venue_order || 'unknown'}`}
+                    >
                       {row.batch}
                     </span>
                   ),
@@ -68,7 +77,7 @@ const Status = ({ of: { status, cumulative, quantity } }: { of: OrderRow }): JSX
   return (
     <span className={status === 'filled' ? 'muted' : over ? '' : 'working'}>
       {status.replace(/_/g, ' ')}
-      {over && status !== 'filled' && cumulative !== '0' && cumulative !== quantity && ', in part'}
+      {over && status !== 'filled' && cumulative !== '0' && cumulative !== quantity && ', partially filled'}
     </span>
   );
 };

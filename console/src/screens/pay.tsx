@@ -1,10 +1,10 @@
 // Money that comes in or goes out.
-import { useState, type FormEvent, type ReactNode } from 'react';
+import { useContext, useState, type FormEvent, type ReactNode } from 'react';
 import { below, command, useAsk } from '../ask';
 import { operates, useMe } from '../me';
 import { is_number, money, sign } from '../decimal';
 import { Dialog } from '../parts/dialog';
-import { Money } from '../parts/figures';
+import { Money, MoneyPlaces } from '../parts/figures';
 import { Refused } from '../parts/shown';
 
 export function PayIn({ investor, close }: { investor: string; close: () => void }): JSX.Element {
@@ -15,18 +15,20 @@ export function PayIn({ investor, close }: { investor: string; close: () => void
       : below<object>('/deposits', { amount }, key).then(() => ({ said: [], remarks: [] })),
   );
   return operates(me) ? (
-    <Pay title={`${investor} paid in`} button="Record" done="It is recorded." pay={pay} close={close}>
-      <p className="muted">Record what has arrived. It rests until it is given to something that {investor} follows.</p>
+    <Pay title={`Record a deposit for ${investor}`} button="Record deposit of" done="Deposit recorded." pay={pay} close={close}>
+      <p className="muted">
+        Record only funds that have arrived. They are held as cash until you allocate them to a subscription.
+      </p>
     </Pay>
   ) : (
     <Pay
-      title="Pay in"
+      title="Announce a deposit"
       button="Announce"
-      done="Thank you. It counts as soon as an operator has seen it arrive."
+      done="Deposit announced. It is credited once an operator confirms that the funds have arrived."
       pay={pay}
       close={close}
     >
-      <p className="muted">Say what is on its way. An operator books it when it has arrived.</p>
+      <p className="muted">Enter the amount that you are sending. An operator records the deposit when the funds arrive.</p>
     </Pay>
   );
 }
@@ -36,7 +38,14 @@ export function NewInvestor({ close }: { close: () => void }): JSX.Element {
   const [name, set_name] = useState('');
   const pay = useAsk((key, amount: string) => command({ message: 'DepositFunds', investor: name.trim(), amount }, key));
   return (
-    <Pay title="A new investor" button="Take in, with" done="They are in." pay={pay} close={close} lacks={!name.trim()}>
+    <Pay
+      title="New investor"
+      button="Add investor and deposit"
+      done="Investor added."
+      pay={pay}
+      close={close}
+      lacks={!name.trim()}
+    >
       <label>
         Name
         <input value={name} onChange={(event) => set_name(event.target.value)} autoComplete="off" />
@@ -57,13 +66,13 @@ export function TakeOut({
   const [immediate, set_immediate] = useState(false);
   const pay = useAsk((key, amount: string) => command({ message: 'WithdrawFunds', investor, amount, immediate }, key));
   return (
-    <Pay title="Take money out" button="Take out" done="It is on its way." pay={pay} close={close}>
+    <Pay title="Withdraw funds" button="Withdraw" done="Withdrawal requested." pay={pay} close={close}>
       <p className="muted">
-        <Money of={free} /> is free. The rest is at work.
+        <Money of={free} /> is available to withdraw without closing positions.
       </p>
       <label className="check">
         <input type="checkbox" checked={immediate} onChange={(event) => set_immediate(event.target.checked)} />
-        If that is not enough, close a part of what is held, at its price and cost
+        If needed, reduce positions at market to raise the cash (trading costs apply)
       </label>
     </Pay>
   );
@@ -88,6 +97,7 @@ export function Pay({
   lacks?: boolean; // something else, that the children ask for
   children: ReactNode;
 }): JSX.Element {
+  const places = useContext(MoneyPlaces);
   const [amount, set_amount] = useState('');
   const plain = amount.replace(/[,\s]/g, '');
   const right = is_number(plain) && sign(plain) > 0 && !lacks;
@@ -103,7 +113,7 @@ export function Pay({
             <p key={said}>{said}</p>
           ))}
           <button className="main" onClick={close}>
-            Good
+            Close
           </button>
         </div>
       ) : (
@@ -122,7 +132,7 @@ export function Pay({
           {pay.problem && <Refused problem={pay.problem} />}
           <button className="main" disabled={!right || pay.busy}>
             {button}
-            {right && ` ${money(plain)}`}
+            {right && ` ${money(plain, places)}`}
           </button>
         </form>
       )}

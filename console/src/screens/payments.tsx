@@ -13,8 +13,8 @@ export function Payments({ investor }: { investor: string }): JSX.Element {
   });
   return (
     <section className="payments">
-      <h2>Money in hand</h2>
-      <Shown watch={{ ...history, rows }} empty="Nothing was paid in yet.">
+      <h2>Cash movements</h2>
+      <Shown watch={{ ...history, rows }} empty="No recent cash movements.">
         {() => (
           <ul className="plain">
             {rows.map(({ offset, number, at, what, amount }) => (

@@ -37,29 +37,29 @@ function All({ people, again }: { people: PersonRow[]; again: () => void }): JSX
   return (
     <>
       <header className="head">
-        <h1>People</h1>
+        <h1>Users</h1>
         {filter}
-        {operates(me) && <button onClick={() => set_open(true)}>Let somebody in…</button>}
+        {operates(me) && <button onClick={() => set_open(true)}>Add user…</button>}
       </header>
       <Table
-        label="People"
+        label="Users"
         rows={rows}
         id={(row) => row.name}
         href={(row) => to('people', row.name)}
         columns={[
           {
-            head: 'Name',
+            head: 'Username',
             cell: (row) => (
               <>
                 {row.name}
-                {row.name === me.name && <span className="faint"> you</span>}
+                {row.name === me.name && <span className="faint"> (you)</span>}
               </>
             ),
           },
           { head: 'Role', cell: ({ role, of }) => `${role}${of && ` ${of}`}` },
-          { head: 'Here last', cell: ({ last_login }) => (last_login ? day(last_login) : <span className="faint">never</span>) },
+          { head: 'Last login', cell: ({ last_login }) => (last_login ? day(last_login) : <span className="faint">never</span>) },
           {
-            head: 'Tokens',
+            head: 'API tokens',
             cell: ({ tokens }) => <span className={tokens.length ? '' : 'faint'}>{tokens.length}</span>,
             figure: true,
           },
@@ -83,21 +83,21 @@ function Add({ close, again }: { close: () => void; again: () => void }): JSX.El
   };
   if (add.answer)
     return (
-      <Dialog title={`${name} gets in`} close={close}>
+      <Dialog title={`User ${name} added`} close={close}>
         <div role="status">
-          <p>Tell them, by a way that only they read:</p>
+          <p>Send these details to the user over a private channel:</p>
           <dl className="state">
             <div>
-              <dt>address</dt>
+              <dt>URL</dt>
               <dd>{location.origin}</dd>
             </div>
             <div>
-              <dt>name</dt>
+              <dt>Username</dt>
               <dd>{name}</dd>
             </div>
             {password && (
               <div>
-                <dt>password</dt>
+                <dt>Password</dt>
                 <dd>
                   <code>{password}</code>
                 </dd>
@@ -105,19 +105,22 @@ function Add({ close, again }: { close: () => void; again: () => void }): JSX.El
             )}
           </dl>
           <p className="muted">
-            {password ? 'It is not shown again. They can choose another one.' : 'They have no password: make them a token.'}
+            {password
+              ? 'The password will not be shown again. The user can change it after logging in.'
+              : 'This user has no password. Create an API token to give them access.'}
           </p>
         </div>
         <button className="main" onClick={close}>
-          Good
+          Close
         </button>
       </Dialog>
     );
   return (
-    <Dialog title="Let somebody in" close={close}>
+    <Dialog title="Add user" close={close}>
       <form className="fields" onSubmit={submit}>
         <label>
-          Name
+          {' '}
+          Username
           <input value={name} onChange={(event) => set_name(event.target.value)} autoComplete="off" required />
         </label>
         <Role role={role} set_role={set_role} of={of} set_of={set_of} choices={Object.keys(reach)} />
@@ -131,10 +134,10 @@ function Add({ close, again }: { close: () => void; again: () => void }): JSX.El
             required={role === 'operator'}
           />
         </label>
-        <p className="muted">At least 8 characters. Empty: tokens alone let them in.</p>
+        <p className="muted">Use at least 8 characters. Leave the password empty for a user who only needs API tokens.</p>
         {add.problem && <Refused problem={add.problem} />}
         <button className="main" disabled={add.busy}>
-          Let {name || 'them'} in
+          Add user
         </button>
       </form>
     </Dialog>

@@ -21,7 +21,7 @@ export function PersonPage({ name, person, again }: Props): JSX.Element {
           {sees_all(me) && (
             <>
               <a className="muted" href={to('people')}>
-                People
+                Users
               </a>{' '}
               <span className="faint">/</span>{' '}
             </>
@@ -33,9 +33,9 @@ export function PersonPage({ name, person, again }: Props): JSX.Element {
       {person ? (
         <>
           <p className="lead muted">
-            {person.role}
-            {person.of && ` ${person.of}`}: {reach[person.role]}. Gets in since {day(person.since)}
-            {person.last_login ? `, was here last on ${day(person.last_login)}` : ', was never here'}.
+            Role: {person.role}
+            {person.of && ` ${person.of}`} ({reach[person.role]}). Added on {day(person.since)}. Last login:{' '}
+            {person.last_login ? day(person.last_login) : 'never'}.
           </p>
           <div className="two">
             <Tokens person={person} again={again} />
@@ -43,7 +43,7 @@ export function PersonPage({ name, person, again }: Props): JSX.Element {
           </div>
         </>
       ) : (
-        <Empty>Nobody of that name gets in.</Empty>
+        <Empty>This user does not exist.</Empty>
       )}
     </>
   );
@@ -55,8 +55,8 @@ function Tokens({ person, again }: { person: PersonRow; again: () => void }): JS
   const [open, set_open] = useState(false);
   return (
     <section>
-      <h2>Tokens</h2>
-      <p className="muted">With a token a program gets in as {person.name}, without a password.</p>
+      <h2>API tokens</h2>
+      <p className="muted">A token lets a program use the API as {person.name} without a password.</p>
       {person.tokens.length > 0 && (
         <ul className="plain">
           {person.tokens.map((token) => (
@@ -66,10 +66,10 @@ function Tokens({ person, again }: { person: PersonRow; again: () => void }): JS
       )}
       {may ? (
         <div className="row pages">
-          <button onClick={() => set_open(true)}>Make a token…</button>
+          <button onClick={() => set_open(true)}>Create token…</button>
         </div>
       ) : (
-        <p className="muted">An operator makes them.</p>
+        <p className="muted">Ask an operator to create a token.</p>
       )}
       {open && <Make person={person} close={() => set_open(false)} again={again} />}
     </section>
@@ -89,7 +89,7 @@ function Token({ of: token, owner, may, again }: TokenProps): JSX.Element {
       <span>
         <strong>{token.what}</strong>{' '}
         <span className="muted">
-          {less && `as ${token.role}${token.of && ` ${token.of}`}, `}until {day(token.expires)}
+          {less && `role ${token.role}${token.of && ` ${token.of}`}, `}expires {day(token.expires)}
         </span>
         {end.problem && <Refused problem={end.problem} />}
       </span>
@@ -97,10 +97,10 @@ function Token({ of: token, owner, may, again }: TokenProps): JSX.Element {
         <button
           className={sure ? 'stop' : ''}
           disabled={end.busy}
-          aria-label={`${sure ? 'Yes, end' : 'End'} the token for ${token.what}`}
+          aria-label={`${sure ? 'Confirm: revoke' : 'Revoke'} the token for ${token.what}`}
           onClick={() => (sure ? void end.run().then(again) : set_sure(true))}
         >
-          {sure ? 'Yes, end it' : 'End…'}
+          {sure ? 'Confirm: revoke' : 'Revoke…'}
         </button>
       )}
     </li>
@@ -119,14 +119,19 @@ function Make({ person, close, again }: { person: PersonRow; close: () => void; 
   };
   if (make.answer) return <Once made={make.answer} close={close} />;
   return (
-    <Dialog title={`A token of ${person.name}`} close={close}>
+    <Dialog title={`New API token for ${person.name}`} close={close}>
       <form className="fields" onSubmit={submit}>
         <label>
-          What is it for?
-          <input value={what} onChange={(event) => set_what(event.target.value)} placeholder="The charts’ signals" required />
+          Description
+          <input
+            value={what}
+            onChange={(event) => set_what(event.target.value)}
+            placeholder="Webhook for chart alerts"
+            required
+          />
         </label>
         <label>
-          For how many days?
+          Expires after (days)
           <input inputMode="numeric" pattern="[0-9]+" value={days} onChange={(event) => set_days(event.target.value)} required />
         </label>
         {person.role === 'operator' && (
@@ -134,7 +139,7 @@ function Make({ person, close, again }: { person: PersonRow; close: () => void; 
         )}
         {make.problem && <Refused problem={make.problem} />}
         <button className="main" disabled={make.busy}>
-          Make it
+          Create token
         </button>
       </form>
     </Dialog>
@@ -145,19 +150,19 @@ function Once({ made: { secret, token }, close }: { made: TokenMade; close: () =
   const [copied, set_copied] = useState(false);
   const copy = (): void => void navigator.clipboard?.writeText(secret).then(() => set_copied(true));
   return (
-    <Dialog title={`The token for ${token.what}`} close={close}>
+    <Dialog title={`API token: ${token.what}`} close={close}>
       <p>
-        <strong>It is shown this once.</strong> Put it where the program reads it.
+        <strong>Copy the token now.</strong> It will not be shown again.
       </p>
       <div className="row">
-        <input className="secret" aria-label="The token" value={secret} readOnly onFocus={(event) => event.target.select()} />
+        <input className="secret" aria-label="API token" value={secret} readOnly onFocus={(event) => event.target.select()} />
         {'clipboard' in navigator && <button onClick={copy}>{copied ? 'Copied' : 'Copy'}</button>}
       </div>
       <p className="muted">
-        The program sends it with each request: <code>Authorization: Bearer …</code>
+        Send it in this header with every request: <code>Authorization: Bearer …</code>
       </p>
       <button className="main" onClick={close}>
-        I have it
+        Done
       </button>
     </Dialog>
   );
@@ -176,11 +181,11 @@ function Password(): JSX.Element {
   };
   return (
     <section>
-      <h2>Your password</h2>
+      <h2>Change password</h2>
       <form className="fields" onSubmit={submit}>
         <input hidden readOnly autoComplete="username" value={me.name} />
         <label>
-          As it is
+          Current password
           <input
             type="password"
             value={old}
@@ -190,7 +195,7 @@ function Password(): JSX.Element {
           />
         </label>
         <label>
-          As it shall be
+          New password
           <input
             type="password"
             value={fresh}
@@ -201,8 +206,8 @@ function Password(): JSX.Element {
           />
         </label>
         {change.problem && <Refused problem={change.problem} />}
-        <div role="status">{change.answer && <p>It is changed. Wherever else you were logged in, you are no more.</p>}</div>
-        <button disabled={change.busy}>Change it</button>
+        <div role="status">{change.answer && <p>Password changed. Your other sessions have been logged out.</p>}</div>
+        <button disabled={change.busy}>Change password</button>
       </form>
     </section>
   );
@@ -219,14 +224,14 @@ function Remove({ name, again }: { name: string; again: () => void }): JSX.Eleme
   };
   return (
     <>
-      <button onClick={() => set_open(true)}>Let in no more…</button>
+      <button onClick={() => set_open(true)}>Remove user…</button>
       {open && (
-        <Dialog title={`Let ${name} in no more`} close={() => set_open(false)}>
+        <Dialog title={`Remove user ${name}`} close={() => set_open(false)}>
           <form className="fields" onSubmit={submit}>
-            <p>Wherever they are logged in, that ends at once, and so do their tokens. Money and positions stay as they are.</p>
+            <p>The user is logged out immediately and their API tokens are revoked. Funds and positions are not affected.</p>
             {remove.problem && <Refused problem={remove.problem} />}
             <button className="stop" disabled={remove.busy}>
-              Let {name} in no more
+              Remove {name}
             </button>
           </form>
         </Dialog>

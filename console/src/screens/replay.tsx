@@ -8,15 +8,15 @@ import { RunHead, Progress, Said, Standing, Whole, over, useRuns, useStart } fro
 const checks: { kind: RunKind & ('replay' | 'journal'); title: string; what: string; button: string }[] = [
   {
     kind: 'replay',
-    title: 'Decide everything again',
-    what: 'Every signal, fill and command that was recorded is given to the same rules once more. Each decision has to come out the same, byte for byte.',
-    button: 'Decide again',
+    title: 'Verify by replay',
+    what: 'Replays every recorded signal, fill and command. Each decision must match the journal byte for byte.',
+    button: 'Replay',
   },
   {
     kind: 'journal',
-    title: 'Check the log',
-    what: 'Every entry and every link of the chain between them is read and compared with its sum, so that no change and no damage goes unseen.',
-    button: 'Check',
+    title: 'Verify journal integrity',
+    what: 'Checks the checksum of every journal entry and the hash chain between entries to detect corruption or modification.',
+    button: 'Verify',
   },
 ];
 
@@ -35,8 +35,8 @@ function Checks(): JSX.Element {
     <>
       <h1>Replay</h1>
       <p className="lead">
-        What is shown here comes from a record of everything that happened. To see any screen as it was, move the bar below, or
-        press <kbd>[</kbd> and <kbd>]</kbd>. Whether the record can be believed is checked here, beside the running node.
+        Every event is recorded in the journal. To view any screen as of an earlier time, drag the time bar below or press{' '}
+        <kbd>[</kbd> and <kbd>]</kbd>. The checks on this page verify the journal while the node keeps running.
       </p>
       {problem}
       {start.problem && <p className="refused">{start.problem.detail}</p>}
@@ -105,7 +105,7 @@ const Shards = ({ of }: { of: Shard[] }): JSX.Element => (
   <table className="against">
     <thead>
       <tr>
-        <th scope="col">Record of</th>
+        <th scope="col">Journal</th>
         <th scope="col" className="right">
           Entries
         </th>
@@ -113,7 +113,7 @@ const Shards = ({ of }: { of: Shard[] }): JSX.Element => (
           {of[0]?.decisions === undefined ? 'Events' : 'Decisions'}
         </th>
         <th scope="col" className="right">
-          Verdict
+          Result
         </th>
       </tr>
     </thead>
@@ -124,7 +124,7 @@ const Shards = ({ of }: { of: Shard[] }): JSX.Element => (
           <td className="right figure">{count(checked ?? end)}</td>
           <td className="right figure">{count(decisions ?? events)}</td>
           <td className={`right ${(equal ?? sound) ? '' : 'loss'}`}>
-            {equal === undefined ? (sound ? 'Sound' : 'Damaged') : equal ? 'The same' : 'Differs'}
+            {equal === undefined ? (sound ? 'Valid' : 'Corrupt') : equal ? 'Identical' : 'Mismatch'}
           </td>
         </tr>
       ))}

@@ -1,11 +1,11 @@
 // How much room is left under each limit, what is open, and who won and lost.
-import { useState, type FormEvent } from 'react';
+import { useContext, useState, type FormEvent } from 'react';
 import type { RiskRow } from '../api';
 import { command, useAsk } from '../ask';
 import { compare, is_number, minus, money, negative, percent, ratio, size, sum } from '../decimal';
 import { operates, useMe } from '../me';
 import { Dialog } from '../parts/dialog';
-import { Gain, Money, Price, Quantity } from '../parts/figures';
+import { Gain, Money, MoneyPlaces, Price, Quantity } from '../parts/figures';
 import { Refused, Shown } from '../parts/shown';
 import { Table } from '../parts/table';
 import { to, useRoute } from '../route';
@@ -14,18 +14,18 @@ import { useWatch } from '../watch';
 export function Risk(): JSX.Element {
   const risk = useWatch('risk');
   return (
-    <Shown watch={risk} empty="Nothing was traded yet, so nothing is at risk.">
+    <Shown watch={risk} empty="No risk data yet.">
       {({ row }) =>
         row && (
           <>
             <header className="head">
-              <h1>Risk and profit</h1>
+              <h1>Risk and P&amp;L</h1>
               <ChangeLimits />
             </header>
             <Room of={row} />
             <div className="two">
               <section>
-                <h2>What is open</h2>
+                <h2>Exposure by product</h2>
                 <Open of={row} />
               </section>
               <Profit />
@@ -39,6 +39,7 @@ export function Risk(): JSX.Element {
 
 /** A limit that is not set denies: there is no "unlimited". */
 function Room({ of: row }: { of: RiskRow }): JSX.Element {
+  const places = useContext(MoneyPlaces);
   const limit_of = (name: string): string | undefined => {
     const value = row.limits.find((limit) => limit.name === name)?.value;
     return value !== undefined && is_number(value) ? value : undefined;
@@ -47,32 +48,32 @@ function Room({ of: row }: { of: RiskRow }): JSX.Element {
   const open = sum(...row.products.map(({ value }) => size(value)));
   const lines: { name: string; now: string; limit: string | undefined; as: (value: string) => string; means: string }[] = [
     {
-      name: 'Open in all',
+      name: 'Gross exposure',
       now: open,
       limit: limit_of('grossNotionalMax'),
-      as: (value) => money(value, 0),
-      means: 'The worth of all open positions, bought and sold',
+      as: (value) => money(value, places),
+      means: 'Market value of long positions plus short positions',
     },
     {
-      name: 'Lost since the best moment',
+      name: 'Drawdown',
       now: ratio(lost(row.peak), row.peak, 4) ?? '0',
       limit: limit_of('drawdownMax'),
       as: (value) => percent(value),
-      means: 'From the highest worth to now',
+      means: 'Decline from peak equity',
     },
     {
-      name: 'Lost today',
+      name: 'Daily loss',
       now: lost(row.day_start),
       limit: limit_of('dailyLossMax'),
-      as: (value) => money(value, 0),
-      means: 'Since midnight UTC',
+      as: (value) => money(value, places),
+      means: 'Decline in equity since midnight UTC',
     },
     {
-      name: 'Products open',
+      name: 'Open positions',
       now: String(row.open_positions),
       limit: limit_of('maxOpenPositions'),
       as: (value) => value,
-      means: 'How many products may be held at once',
+      means: 'Number of products with an open position',
     },
   ];
   return (
@@ -85,7 +86,10 @@ function Room({ of: row }: { of: RiskRow }): JSX.Element {
             <dt>{name}</dt>
             <dd>
               <span className={`figure${full ? ' loss' : ''}`}>{as(now)}</span>
-              <span className="muted figure"> {limit === undefined ? 'no limit is set: nothing opens' : `of ${as(limit)}`}</span>
+              <span className="muted figure">
+                {' '}
+                {limit === undefined ? 'no limit set, so entries are denied' : `of ${as(limit)}`}
+              </span>
               <svg className={`meter${full ? ' full' : ''}`} viewBox="0 0 100 4" preserveAspectRatio="none" aria-hidden>
                 <rect width={Math.min(100, 100 * Number(part ?? 1))} height={4} />
               </svg>
@@ -99,14 +103,14 @@ function Room({ of: row }: { of: RiskRow }): JSX.Element {
 
 const Open = ({ of: row }: { of: RiskRow }): JSX.Element => (
   <Table
-    label="What is open"
+    label="Exposure by product"
     rows={row.products}
     id={({ product }) => product}
     columns={[
       { head: 'Product', cell: ({ product }) => product },
       { head: 'Position', cell: ({ position }) => <Quantity of={position} way />, figure: true },
-      { head: 'Worth', cell: ({ value }) => <Money of={value} />, figure: true },
-      { head: 'Price', cell: ({ mark }) => <Price of={mark} />, figure: true, wide: true },
+      { head: 'Market value', cell: ({ value }) => <Money of={value} />, figure: true },
+      { head: 'Mark price', cell: ({ mark }) => <Price of={mark} />, figure: true, wide: true },
     ]}
   />
 );
@@ -118,25 +122,25 @@ function Profit(): JSX.Element {
   const most = investors.rows.reduce((best, { result }) => (compare(size(result), best) > 0 ? size(result) : best), '0');
   return (
     <section>
-      <h2>Who won and lost{!at && ', so far'}</h2>
-      <Shown watch={investors} empty="Nobody has money here yet.">
+      <h2>P&amp;L by investor{!at && ', to date'}</h2>
+      <Shown watch={investors} empty="No investors yet.">
         {({ rows }) => (
           <Table
-            label="Results"
+            label="P&L by investor"
             rows={rows}
             id={(row) => row.investor}
             href={(row) => to('investors', row.investor)}
             columns={[
               { head: 'Investor', cell: (row) => row.investor },
               {
-                head: 'Trades',
+                head: 'Realized P&L',
                 cell: (row) => <Gain of={row.realized} />,
                 figure: true,
                 wide: true,
-                title: 'Closed trades, before costs',
+                title: 'P&L of closed trades, before fees',
               },
-              { head: 'Costs', cell: (row) => <Gain of={negative(row.fees)} />, figure: true, wide: true },
-              { head: 'Result', cell: (row) => <Gain of={row.result} />, figure: true },
+              { head: 'Fees', cell: (row) => <Gain of={negative(row.fees)} />, figure: true, wide: true },
+              { head: 'Total P&L', cell: (row) => <Gain of={row.result} />, figure: true },
               { head: '', cell: (row) => <Bar part={Number(ratio(row.result, most, 4) ?? 0)} />, grow: true },
             ]}
           />
@@ -154,12 +158,12 @@ const Bar = ({ part }: { part: number }): JSX.Element => (
 );
 
 const changeable: { name: string; title: string }[] = [
-  { name: 'gross_notional_max', title: 'Open in all, at most' },
-  { name: 'order_notional_max', title: 'One order, at most' },
-  { name: 'leverage_max', title: 'Open, in times of what is there' },
-  { name: 'drawdown_max', title: 'Lost since the best day, as a share (0.2 is 20 %)' },
-  { name: 'daily_loss_max', title: 'Lost in a day' },
-  { name: 'open_positions_max', title: 'Products open at once' },
+  { name: 'gross_notional_max', title: 'Maximum gross exposure' },
+  { name: 'order_notional_max', title: 'Maximum order notional' },
+  { name: 'leverage_max', title: 'Maximum leverage' },
+  { name: 'drawdown_max', title: 'Maximum drawdown (0.2 means 20 %)' },
+  { name: 'daily_loss_max', title: 'Maximum daily loss' },
+  { name: 'open_positions_max', title: 'Maximum open positions' },
 ];
 
 type Limits = { [name: string]: string | number | boolean };
@@ -186,10 +190,10 @@ function ChangeLimits(): JSX.Element | null {
   return (
     <>
       <button onClick={() => want(Object.fromEntries(changeable.map(({ name }) => [name, String(limits[name] ?? '')])))}>
-        Limits…
+        Edit limits…
       </button>
       {wanted && (
-        <Dialog title="Limits of the account" close={() => want(undefined)}>
+        <Dialog title="Account risk limits" close={() => want(undefined)}>
           <form className="fields" onSubmit={submit}>
             {changeable.map(({ name, title }) => (
               <label key={name}>
@@ -202,12 +206,11 @@ function ChangeLimits(): JSX.Element | null {
               </label>
             ))}
             <p className="muted">
-              They hold from the next order that opens something; an empty one lets nothing open. Closing is never stopped by
-              them.
+              New limits apply from the next entry order. If a limit is empty, all entries are denied. Limits never block exits.
             </p>
             {change.problem && <Refused problem={change.problem} />}
             <button className="main" disabled={!right || change.busy}>
-              Change
+              Save
             </button>
           </form>
         </Dialog>

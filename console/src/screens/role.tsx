@@ -3,10 +3,10 @@ import { useWatch } from '../watch';
 
 /** What a role means, in a few words. */
 export const reach: { [role: string]: string } = {
-  operator: 'sees and steers everything',
-  auditor: 'sees everything, changes nothing',
-  investor: 'sees their own money, changes their own terms',
-  provider: 'sends signals of their own source',
+  operator: 'full access',
+  auditor: 'read-only access to everything',
+  investor: 'views their own portfolio and edits their subscriptions',
+  provider: 'sends signals for their own signal source',
 };
 export const is_of = (role: string): boolean => role === 'investor' || role === 'provider';
 
@@ -34,7 +34,7 @@ export function Role({
         <select value={role} onChange={(event) => set_role(event.target.value)}>
           {choices.map((choice) => (
             <option key={choice} value={choice}>
-              {choice || 'the same'}
+              {choice || 'same as the user'}
               {choice && `: ${reach[choice]}`}
             </option>
           ))}
@@ -42,7 +42,7 @@ export function Role({
       </label>
       {is_of(role) && (
         <label>
-          {role === 'investor' ? 'Which investor' : 'Which source of signals'}
+          {role === 'investor' ? 'Investor' : 'Signal source'}
           <input value={of} onChange={(event) => set_of(event.target.value)} list="known" autoComplete="off" required />
           <datalist id="known">
             {known.map((one) => (

@@ -33,13 +33,13 @@ export function useStart(screen: string): ReturnType<typeof useAsk<Run, [RunAske
 }
 
 const words: Record<RunState, string> = {
-  waiting: 'Waits for its turn',
-  running: 'Runs',
-  done: 'Done',
-  found: 'Found a fault',
-  failed: 'Did not run',
+  waiting: 'Queued',
+  running: 'Running',
+  done: 'Completed',
+  found: 'Check failed',
+  failed: 'Error',
   stopped: 'Stopped',
-  lost: 'Without a result',
+  lost: 'Interrupted',
 };
 
 export const Standing = ({ of: run }: { of: Run }): JSX.Element => (
@@ -78,16 +78,16 @@ export function RunHead({ of: run, back, children }: { of: Run; back: string; ch
             </button>
           ) : (
             <button onClick={() => void stop.run()} disabled={stop.busy || stop.answer !== undefined}>
-              {stop.answer !== undefined ? 'Stopping…' : 'End this run'}
+              {stop.answer !== undefined ? 'Stopping…' : 'Stop run'}
             </button>
           ))}
       </header>
       <p className="muted run-facts">
         <Standing of={run} />
         <span>
-          Run {run.id}, asked for by {run.by} <When at={run.asked_at} date />
+          Run {run.id}, submitted by {run.by} <When at={run.asked_at} date />
         </span>
-        {took(run) && <span>Took {took(run)}</span>}
+        {took(run) && <span>Duration: {took(run)}</span>}
       </p>
       {problem && <Refused problem={problem} />}
     </>
@@ -97,13 +97,13 @@ export function RunHead({ of: run, back, children }: { of: Run; back: string; ch
 /** While it runs: how far it is. */
 export const Progress = ({ of: run }: { of: Run }): JSX.Element => (
   <div className="run-progress">
-    <progress max={100} value={run.state === 'waiting' ? 0 : run.percent} aria-label="How far it is" />
+    <progress max={100} value={run.state === 'waiting' ? 0 : run.percent} aria-label="Progress" />
     <p className="muted">
       {run.state === 'waiting'
-        ? 'Others are before it. It begins by itself.'
+        ? 'This run is queued. It starts when the earlier runs finish.'
         : run.percent === undefined
-          ? 'It runs. You may leave this page: it goes on.'
-          : `${run.percent} %. You may leave this page: it goes on.`}
+          ? 'The run is in progress. It continues if you leave this page.'
+          : `${run.percent} % complete. The run continues if you leave this page.`}
     </p>
   </div>
 );
@@ -111,7 +111,7 @@ export const Progress = ({ of: run }: { of: Run }): JSX.Element => (
 export const Said = ({ lines, open = false }: { lines: string[]; open?: boolean }): JSX.Element | null =>
   lines.length === 0 ? null : (
     <details open={open} className="said-lines">
-      <summary>What it said</summary>
+      <summary>Output</summary>
       <pre tabIndex={0}>{lines.join('\n')}</pre>
     </details>
   );

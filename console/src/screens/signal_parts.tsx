@@ -6,7 +6,7 @@ import { Table } from '../parts/table';
 import { When } from '../parts/when';
 import { to } from '../route';
 
-export const says = (direction: number): string => (direction > 0 ? 'rise' : direction < 0 ? 'fall' : 'out');
+export const says = (direction: number): string => (direction > 0 ? 'long' : direction < 0 ? 'short' : 'flat');
 
 export const SignalTable = ({ rows }: { rows: SignalRow[] }): JSX.Element => (
   <Table
@@ -16,12 +16,12 @@ export const SignalTable = ({ rows }: { rows: SignalRow[] }): JSX.Element => (
     href={(row) => to('why', 'signal', row.source, row.key)}
     columns={[
       { head: 'Time', cell: (row) => <When at={row.at} date /> },
-      { head: 'From', cell: (row) => row.source },
+      { head: 'Source', cell: (row) => row.source },
       { head: 'Product', cell: (row) => row.product },
-      { head: 'Says', cell: (row) => says(row.direction) },
+      { head: 'Direction', cell: (row) => says(row.direction) },
       { head: 'Price', cell: (row) => <Price of={sign(row.price) ? row.price : undefined} />, figure: true, wide: true },
-      { head: 'Followed by', cell: (row) => row.subscriptions, figure: true, wide: true },
-      { head: 'Wishes', cell: (row) => row.intents, figure: true, wide: true },
+      { head: 'Subscriptions', cell: (row) => row.subscriptions, figure: true, wide: true },
+      { head: 'Intents', cell: (row) => row.intents, figure: true, wide: true },
       { head: '', cell: () => null, grow: true, wide: true },
     ]}
   />

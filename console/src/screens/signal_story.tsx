@@ -18,16 +18,16 @@ export function SignalStory({ source, name }: { source: string; name: string }):
       <header className="head">
         <h1>
           <a className="muted" href={to('why')}>
-            Why
+            Trade trace
           </a>{' '}
           <span className="faint">/</span> {source}, {name}
         </h1>
       </header>
       {signal && (
         <p className="lead">
-          <When at={signal.at} date entry={signal.offset} />: {source} said{' '}
+          <When at={signal.at} date entry={signal.offset} />: {source} signalled{' '}
           <strong>
-            {signal.product} {signal.direction ? `will ${says(signal.direction)}` : 'has no clear direction'}
+            {says(signal.direction)} {signal.product}
           </strong>
           {sign(signal.price) > 0 && (
             <>
@@ -35,12 +35,12 @@ export function SignalStory({ source, name }: { source: string; name: string }):
               at <Price of={signal.price} />
             </>
           )}
-          . {signal.subscriptions} follow it there, and {signal.intents || 'none'} wished for something.
+          . Subscriptions reached: {signal.subscriptions}. Intents created: {signal.intents}.
         </p>
       )}
       <Shown
         watch={{ ...intents, rows: wishes }}
-        empty="It changed nothing: everybody who follows held what they should already, or could not open."
+        empty="This signal created no intents. Every subscription was already at its target or could not open a position."
       >
         {({ rows }) => <WishTable rows={rows} />}
       </Shown>

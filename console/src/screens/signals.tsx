@@ -19,13 +19,10 @@ export function Signals(): JSX.Element {
     <>
       <h1>{me.of}</h1>
       {!at && <Send />}
-      <Shown
-        watch={signals}
-        empty="You have not said anything yet. Say where a price goes, and everybody who follows you trades on it."
-      >
+      <Shown watch={signals} empty="You have not sent any signals yet. When you send one, your subscribers trade on it.">
         {() => (
           <>
-            <h2>What you said</h2>
+            <h2>Sent signals</h2>
             {filter}
             <SignalTable rows={rows} />
           </>
@@ -36,9 +33,9 @@ export function Signals(): JSX.Element {
 }
 
 const ways = [
-  { direction: 1, title: 'It will rise' },
-  { direction: -1, title: 'It will fall' },
-  { direction: 0, title: 'Get out' },
+  { direction: 1, title: 'Long' },
+  { direction: -1, title: 'Short' },
+  { direction: 0, title: 'Flat' },
 ];
 
 function Send(): JSX.Element {
@@ -80,16 +77,19 @@ function Send(): JSX.Element {
         ))}
       </div>
       {needs_stop && (
-        <label title="It sizes what your followers hold: the nearer, the more">
-          Wrong beyond (%)
+        <label title="A smaller stop ratio gives your subscribers a larger position">
+          Stop ratio (%)
           <input inputMode="decimal" value={stop} onChange={(event) => set_stop(event.target.value)} />
         </label>
       )}
       <button className="main" disabled={!right || send.busy}>
-        Send
+        Send signal
       </button>
-      {send.answer && direction === undefined && <p role="status">Sent.</p>}
+      {send.answer && direction === undefined && <p role="status">Signal sent.</p>}
       {send.problem && <Refused problem={send.problem} />}
+      {needs_stop && (
+        <p className="muted">The stop ratio only sizes the position. No stop order is placed, so send a flat signal to exit.</p>
+      )}
     </form>
   );
 }

@@ -30,21 +30,21 @@ function All(): JSX.Element {
           <button
             onClick={() => void again.run()}
             disabled={again.busy}
-            title="The node looks by itself, too, unless the account moves between machines"
+            title="The node also reloads changed files automatically, unless the account runs in a cluster"
           >
-            Read the files again
+            Reload strategy files
           </button>
         )}
       </header>
       {again.problem && <Refused problem={again.problem} />}
-      <div role="status">{again.answer !== undefined && <p className="muted">The files were read.</p>}</div>
+      <div role="status">{again.answer !== undefined && <p className="muted">Strategy files reloaded.</p>}</div>
       {strategies.problem?.status === 404 ? (
         <Empty>
-          No strategy runs in this account; its signals come from outside. A profile names those that should:{' '}
-          <code>strategies:</code>
+          This account runs no strategies and trades only on external signals. To add a strategy, list it under{' '}
+          <code>strategies:</code> in the profile.
         </Empty>
       ) : (
-        <Shown watch={strategies} empty="No strategy runs in this account.">
+        <Shown watch={strategies} empty="This account runs no strategies.">
           {({ rows }) => (
             <Table
               label="Strategies"
@@ -53,27 +53,27 @@ function All(): JSX.Element {
               href={({ strategy }) => to('strategies', strategy)}
               columns={[
                 { head: 'Strategy', cell: ({ strategy }) => strategy },
-                { head: 'Switch', cell: (row) => <Switched of={row} /> },
-                { head: 'Wants', cell: wants },
+                { head: 'Status', cell: (row) => <Switched of={row} /> },
+                { head: 'Target direction', cell: wants },
                 {
-                  head: 'Open',
-                  cell: ({ strategy }) => <Money of={budgets?.open_of(strategy)} places={0} />,
+                  head: 'Exposure',
+                  cell: ({ strategy }) => <Money of={budgets?.open_of(strategy)} />,
                   figure: true,
-                  title: 'What its followers hold, at the last price',
+                  title: 'Gross exposure of its subscriptions at the last price',
                 },
                 {
                   head: 'Budget',
-                  cell: ({ strategy }) => <Money of={budgets?.of(strategy)} places={0} />,
+                  cell: ({ strategy }) => <Money of={budgets?.of(strategy)} />,
                   figure: true,
                   wide: true,
-                  title: 'What may be open because of it',
+                  title: 'Maximum gross exposure for this strategy',
                 },
                 {
-                  head: 'Held back',
+                  head: 'Blocked entries',
                   cell: (row) => held_back(row),
                   figure: true,
                   wide: true,
-                  title: 'Openings that it did not say',
+                  title: 'Entry signals that were suppressed',
                 },
                 {
                   head: '',

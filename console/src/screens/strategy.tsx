@@ -35,8 +35,8 @@ export function StrategyPage({ name }: { name: string }): JSX.Element {
       {row && <Standing of={row} />}
       <div className="two">
         <section>
-          <h2>What it says</h2>
-          <Shown watch={source} empty="Its file cannot be read.">
+          <h2>Rules and latest decisions</h2>
+          <Shown watch={source} empty="The strategy file cannot be read.">
             {({ row: text }) => text && <Source of={text} />}
           </Shown>
         </section>
@@ -57,13 +57,9 @@ function Switch({ of: { strategy, running } }: { of: Strategy }): JSX.Element | 
       <button
         onClick={() => void change.run(strategy, !running)}
         disabled={change.busy}
-        title={
-          running
-            ? 'From the next bar on it opens nothing; it still closes what it opened'
-            : 'It opens again from the next bar on'
-        }
+        title={running ? 'Block new entries from the next bar. Exit rules still apply.' : 'Allow new entries from the next bar'}
       >
-        {running ? 'Switch off' : 'Switch on'}
+        {running ? 'Disable' : 'Enable'}
       </button>
     </>
   );
@@ -72,33 +68,33 @@ function Switch({ of: { strategy, running } }: { of: Strategy }): JSX.Element | 
 function Standing({ of: row }: { of: Strategy }): JSX.Element {
   const budgets = useBudgets();
   const kept: [number, string][] = [
-    [row.withheld_switched_off, 'while it was off'],
-    [row.withheld_rate_limit, 'beyond its own limit of openings'],
-    [row.withheld_stop, 'without a stop'],
+    [row.withheld_switched_off, 'while disabled'],
+    [row.withheld_rate_limit, 'by the entry rate limit'],
+    [row.withheld_stop, 'without a stop ratio'],
     [row.withheld_by_model, 'by a model'],
-    [row.late_openings, 'too late'],
+    [row.late_openings, 'as stale'],
   ];
   return (
     <>
       <dl className="figures">
         <div>
-          <dt>Switch</dt>
+          <dt>Status</dt>
           <dd>
             <Switched of={row} />
           </dd>
         </div>
         <div>
-          <dt>Wants</dt>
+          <dt>Target direction</dt>
           <dd>{wants(row)}</dd>
         </div>
         <div>
-          <dt>Open because of it</dt>
+          <dt>Exposure</dt>
           <dd>
-            <Money of={budgets?.open_of(row.strategy)} places={0} />
+            <Money of={budgets?.open_of(row.strategy)} />
           </dd>
         </div>
         <div title={kept.map(([count, why]) => `${count} ${why}`).join(', ')}>
-          <dt>Openings held back</dt>
+          <dt>Blocked entries</dt>
           <dd>
             {held_back(row)}{' '}
             <small>
@@ -110,13 +106,13 @@ function Standing({ of: row }: { of: Strategy }): JSX.Element {
           </dd>
         </div>
         <div>
-          <dt>Judged up to</dt>
-          <dd>{row.moment ? <When at={at_ns(row.moment)} date seconds={false} /> : 'no bar yet'}</dd>
+          <dt>Last bar evaluated</dt>
+          <dd>{row.moment ? <When at={at_ns(row.moment)} date seconds={false} /> : 'none yet'}</dd>
         </div>
       </dl>
       {row.mistakes.length > 0 && (
         <div className="refused" role="alert">
-          <strong>The file as it is now was not taken</strong>; version {row.version} goes on.
+          <strong>The strategy file has errors and was not loaded.</strong> Version {row.version} is still running.
           <ul>
             {row.mistakes.map((mistake) => (
               <li key={mistake}>{mistake}</li>
@@ -133,7 +129,7 @@ function Source({ of: { file, text, version, taken, fired } }: { of: StrategySou
   for (const one of fired) if (one.line) by_line.set(one.line, [...(by_line.get(one.line) ?? []), one]);
   return (
     <>
-      {fired.length === 0 && <p className="muted">It has not decided anything yet.</p>}
+      {fired.length === 0 && <p className="muted">No rule has fired yet.</p>}
       <ul className="decided">
         {fired.map((one) => (
           <li key={one.decision.role}>
@@ -142,7 +138,7 @@ function Source({ of: { file, text, version, taken, fired } }: { of: StrategySou
         ))}
       </ul>
       <p className="muted">
-        {file}, {taken ? `version ${version}` : `which is not what runs: that is version ${version}`}
+        {file} ({taken ? `version ${version}` : `not loaded, version ${version} is running`})
       </p>
       <ol className="source" aria-label={file}>
         {text
@@ -153,7 +149,7 @@ function Source({ of: { file, text, version, taken, fired } }: { of: StrategySou
             return (
               <li key={index} className={here && 'fired'}>
                 <code>{line || ' '}</code>
-                {here && <span className="unseen">This line decided last.</span>}
+                {here && <span className="unseen">This rule fired last.</span>}
               </li>
             );
           })}
@@ -162,9 +158,9 @@ function Source({ of: { file, text, version, taken, fired } }: { of: StrategySou
   );
 }
 
-const outcome = (direction: number): string => (direction > 0 ? 'long' : direction < 0 ? 'short' : 'out');
+const outcome = (direction: number): string => (direction > 0 ? 'long' : direction < 0 ? 'short' : 'flat');
 
-/** "BTC-USD: short since 2 Jan 06:12, by line 19. It read fast 101.2, slow 101.4." */
+/** "BTC-USD: short since 2 Jan 06:12, set by line 19. Inputs: fast 101.2, slow 101.4." */
 function Decided({ by: { decision, line } }: { by: FiredRow }): JSX.Element {
   const { product, direction, closed_at, rule, evidence, offset, version } = decision;
   return (
@@ -172,11 +168,11 @@ function Decided({ by: { decision, line } }: { by: FiredRow }): JSX.Element {
       <strong>
         {product}: {outcome(direction)}
       </strong>{' '}
-      since <When at={closed_at} date seconds={false} />, by {line ? `line ${line}` : `“${rule}” of version ${version}`} (
+      since <When at={closed_at} date seconds={false} />, set by {line ? `line ${line}` : `“${rule}” of version ${version}`} (
       <EntryLink entry={offset} />
       ).{' '}
       {evidence.length > 0 && (
-        <span className="muted">It read {evidence.map(({ name, value }) => `${name} ${short(value)}`).join(', ')}.</span>
+        <span className="muted">Inputs: {evidence.map(({ name, value }) => `${name} ${short(value)}`).join(', ')}.</span>
       )}
     </>
   );
@@ -193,23 +189,23 @@ function Around({ name }: { name: string }): JSX.Element {
   return (
     <div>
       <section>
-        <h2>What it may have open</h2>
+        <h2>Exposure budget</h2>
         {budgets && <Budget source={name} budgets={budgets} />}
       </section>
       <section>
-        <h2>Who follows it</h2>
-        <Shown watch={{ ...followers, rows: mine }} empty="Nobody. What it wants is on record, and nothing is traded.">
+        <h2>Subscriptions</h2>
+        <Shown watch={{ ...followers, rows: mine }} empty="No subscriptions. The strategy’s signals are recorded but not traded.">
           {() => (
             <Table
-              label="Followers"
+              label="Subscriptions"
               rows={mine}
               id={({ subscription }) => subscription}
               href={({ investor, subscription }) => to('investors', investor, subscription)}
               columns={[
                 { head: 'Subscription', cell: ({ subscription }) => subscription },
                 { head: 'Product', cell: ({ product }) => product },
-                { head: 'Holds', cell: ({ position }) => <Quantity of={position} way />, figure: true },
-                { head: '', cell: ({ active }) => (active ? '' : <span className="muted">switched off</span>), grow: true },
+                { head: 'Position', cell: ({ position }) => <Quantity of={position} way />, figure: true },
+                { head: '', cell: ({ active }) => (active ? '' : <span className="muted">disabled</span>), grow: true },
               ]}
             />
           )}

@@ -1,4 +1,4 @@
-// How much a subscription may risk, and whether it is on. Changes hold from the next opening trade on.
+// A subscription's sizing terms, and whether it is enabled. The terms size each entry. They do not limit its loss.
 import { useState, type FormEvent } from 'react';
 import type { CommandTold, HoldingRow as Holding } from '../api';
 import { command, useAsk } from '../ask';
@@ -7,7 +7,7 @@ import { operates, useMe } from '../me';
 import { Dialog } from '../parts/dialog';
 import { Money } from '../parts/figures';
 import { Refused } from '../parts/shown';
-import { TakeBack } from './capital';
+import { SizingNote, TakeBack } from './capital';
 
 type Terms = { [name: string]: string | boolean };
 
@@ -39,25 +39,28 @@ export function TermsOf({ holding }: { holding: Holding }): JSX.Element {
   return (
     <div className="terms">
       <p className="muted">
-        At most {percent(holding.risk_fraction, 2)} lost per trade, at most {holding.leverage_max} × the money in it
+        Position sizing: risk fraction {percent(holding.risk_fraction, 2)}
         {holding.loss_max && (
           <>
-            , never more than <Money of={holding.loss_max} /> lost
+            {' '}
+            (capped at <Money of={holding.loss_max} />)
           </>
         )}
+        , maximum leverage {holding.leverage_max}×
         {holding.notional_max && (
           <>
-            , never more than <Money of={holding.notional_max} /> at stake
+            , maximum notional <Money of={holding.notional_max} />
           </>
         )}
-        {holding.entry && <>, bought and sold by orders that wait for their price</>}.
+        . These terms set the size of a position and do not limit its loss.
+        {holding.entry && ` Entries use ${holding.entry.type.replace('_', '-')} orders.`}
       </p>
       <div className="row">
         <button onClick={() => void change.run({ ...terms_of(holding), active: !holding.active })} disabled={change.busy}>
-          {holding.active ? 'Switch off' : 'Switch on'}
+          {holding.active ? 'Disable' : 'Enable'}
         </button>
-        <button onClick={() => set_open(true)}>Change…</button>
-        {operates(me) && <button onClick={() => set_taking(true)}>Take money back…</button>}
+        <button onClick={() => set_open(true)}>Edit sizing…</button>
+        {operates(me) && <button onClick={() => set_taking(true)}>Release capital…</button>}
       </div>
       {change.problem && <Refused problem={change.problem} />}
       {taking && <TakeBack investor={holding.investor} subscription={holding.subscription} close={() => set_taking(false)} />}
@@ -93,20 +96,21 @@ function Change({
       close();
   };
   return (
-    <Dialog title={`${holding.product}, following ${holding.source}`} close={close}>
+    <Dialog title={`Position sizing for ${holding.subscription}`} close={close}>
       <form className="fields" onSubmit={submit}>
         <label>
-          Of the money in it, one trade may lose about (%)
+          Risk fraction (% of capital)
           <input inputMode="decimal" value={risk} onChange={(event) => set_risk(event.target.value)} />
         </label>
         <label>
-          What is held may be worth so many times the money in it
+          Maximum leverage
           <input inputMode="decimal" value={leverage} onChange={(event) => set_leverage(event.target.value)} />
         </label>
-        <p className="muted">This holds from the next trade that opens something.</p>
+        <SizingNote />
+        <p className="muted">Changes apply from the next entry.</p>
         {problem}
         <button className="main" disabled={!right}>
-          Change
+          Save
         </button>
       </form>
     </Dialog>

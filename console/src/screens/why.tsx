@@ -13,8 +13,8 @@ import { SignalStory } from './signal_story';
 import { kinds, WishTable } from './wish_parts';
 import { WishStory } from './wish_story';
 
-const own = { trades: 'From a trade', wishes: 'From a wish' };
-const lists = { ...own, signals: 'From a signal' };
+const own = { trades: 'Fills', wishes: 'Intents' };
+const lists = { ...own, signals: 'Signals' };
 
 export function Why(): JSX.Element {
   const {
@@ -29,10 +29,10 @@ function Begin(): JSX.Element {
   const [list, tabs] = useChoice<keyof typeof lists>('from', me.role === 'investor' ? own : lists); // a signal is its provider's
   return (
     <>
-      <h1>Why</h1>
+      <h1>Trade trace</h1>
       <p className="lead muted">
-        Somebody signals a direction. Everyone who follows wishes for a position. The wish becomes a trade, and the trade money.
-        Begin anywhere.
+        A signal creates an intent (a requested position change) for each subscription. Intents are netted into orders, and fills
+        are allocated back to the subscriptions. Select a row to trace it.
       </p>
       {tabs}
       {list === 'trades' ? <Trades /> : list === 'wishes' ? <Wishes /> : <Signals />}
@@ -49,30 +49,30 @@ function Trades(): JSX.Element {
     (row) => `${row.subscription} ${row.investor} ${row.source} ${row.product} ${row.at} ${row.cash}`,
   );
   return (
-    <Shown watch={fills} empty="Nothing was traded yet.">
+    <Shown watch={fills} empty="No fills yet.">
       {() => (
         <>
           {filter}
           <Table
-            label="Trades"
+            label="Fills"
             rows={rows}
             id={(row) => `${row.offset}/${row.number}`}
             href={(row) => row.intent && to('why', row.intent)}
             columns={[
               { head: 'Time', cell: (row) => <When at={row.at} date /> },
-              { head: 'Who', cell: (row) => row.subscription },
-              { head: 'Amount', cell: (row) => <Quantity of={row.quantity} way />, figure: true },
+              { head: 'Subscription', cell: (row) => row.subscription },
+              { head: 'Quantity', cell: (row) => <Quantity of={row.quantity} way />, figure: true },
               { head: 'Product', cell: (row) => row.product, wide: true },
               { head: 'Price', cell: (row) => <Price of={row.price} />, figure: true },
-              { head: 'Costs', cell: (row) => <Money of={row.fee} />, figure: true, wide: true },
+              { head: 'Fees', cell: (row) => <Money of={row.fee} />, figure: true, wide: true },
               {
-                head: 'Cash',
+                head: 'Cash flow',
                 cell: (row) => <Money of={row.cash} way />,
                 figure: true,
                 wide: true,
-                title: 'What the cash changed by',
+                title: 'Change in the subscription’s cash',
               },
-              { head: 'How', cell: (row) => kinds[row.kind], wide: true, grow: true },
+              { head: 'Execution', cell: (row) => kinds[row.kind], wide: true, grow: true },
             ]}
           />
         </>
@@ -88,7 +88,7 @@ function Wishes(): JSX.Element {
     (row) => `${row.intent} ${row.investor} ${row.source} ${row.product} ${row.at} ${row.state} ${row.why}`,
   );
   return (
-    <Shown watch={intents} empty="Nobody wished for anything yet. A signal brings it about.">
+    <Shown watch={intents} empty="No intents yet. Intents are created when a signal arrives.">
       {() => (
         <>
           {filter}
@@ -110,7 +110,7 @@ function Signals(): JSX.Element {
       watch={signals}
       empty={
         <>
-          No signal came yet. Send one: <code>tally signal send</code>
+          No signals yet. To send one, run <code>tally signal send</code>.
         </>
       }
     >

@@ -8,40 +8,40 @@ import { to } from '../route';
 import { because } from '../rules';
 
 export const kinds: Record<FillRow['kind'], string> = {
-  market: 'at the market',
-  internal: 'with another investor, without costs',
-  drift: 'given by an operator',
-  correction: 'corrected by the market',
+  market: 'filled at the broker',
+  internal: 'internal cross, no fees',
+  drift: 'reconciliation break assigned by an operator',
+  correction: 'broker correction',
 };
 
 export const WishTable = ({ rows }: { rows: IntentRow[] }): JSX.Element => (
   <Table
-    label="Wishes"
+    label="Intents"
     rows={rows}
     id={(row) => row.intent}
     href={(row) => to('why', row.intent)}
     columns={[
-      { head: 'Wish', cell: (row) => row.intent },
+      { head: 'Intent', cell: (row) => row.intent },
       { head: 'Time', cell: (row) => <When at={row.at} date />, wide: true },
       { head: 'Product', cell: (row) => row.product, wide: true },
-      { head: 'Wanted', cell: (row) => <Quantity of={row.wanted} way />, figure: true },
-      { head: 'Traded', cell: (row) => <Quantity of={row.filled} way />, figure: true },
-      { head: 'Outcome', cell: outcome, grow: true },
+      { head: 'Requested', cell: (row) => <Quantity of={row.wanted} way />, figure: true },
+      { head: 'Filled', cell: (row) => <Quantity of={row.filled} way />, figure: true },
+      { head: 'Status', cell: outcome, grow: true },
     ]}
   />
 );
 
 export const outcome = ({ state, filled, rule, why }: IntentRow): JSX.Element =>
   state === 'working' ? (
-    <>at work</>
+    <>open</>
   ) : state === 'done' ? (
-    <span className="muted">done</span>
+    <span className="muted">filled</span>
   ) : (
     <span className={sign(filled) ? 'muted' : ''} title={why}>
-      {sign(filled) ? 'in part' : 'not done'}
+      {sign(filled) ? 'partially filled' : 'not filled'}
       {rule && `: ${because(rule, why)}`}
     </span>
   );
 
-/** "+1.418 instead of −1.414" */
-export const turn = (target: string, before: string): string => `${signed(target)} instead of ${signed(before)}`;
+/** "from −1.414 to +1.418" */
+export const turn = (target: string, before: string): string => `from ${signed(before)} to ${signed(target)}`;

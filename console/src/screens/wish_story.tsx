@@ -9,15 +9,15 @@ import { to } from '../route';
 import { useWatch } from '../watch';
 import { kinds, outcome, turn } from './wish_parts';
 
-/** The stages as questions that people have. */
-const questions: Record<string, string> = {
-  S01: 'What was wished for?',
-  S02: 'What should be held then?',
-  S03: 'Was it allowed?',
-  S04: 'What was ordered?',
-  S05: 'What did the market do?',
-  S06: 'Do both records agree?',
-  S07: 'What came of it?',
+/** The heading of each stage of a trace. */
+const headings: Record<string, string> = {
+  S01: 'Intent',
+  S02: 'Target position',
+  S03: 'Risk check',
+  S04: 'Order',
+  S05: 'Execution',
+  S06: 'Reconciliation',
+  S07: 'Outcome',
 };
 
 export function WishStory({ intent }: { intent: string }): JSX.Element {
@@ -31,22 +31,22 @@ export function WishStory({ intent }: { intent: string }): JSX.Element {
       <header className="head">
         <h1>
           <a className="muted" href={to('why')}>
-            Why
+            Trade trace
           </a>{' '}
           <span className="faint">/</span> {intent}
         </h1>
         <span>
           {Number(number) > 1 && (
             <a className="button" href={to('why', `${subscription}#${Number(number) - 1}`)}>
-              Before
+              Previous
             </a>
           )}{' '}
           <a className="button" href={to('why', `${subscription}#${Number(number) + 1}`)}>
-            After
+            Next
           </a>
         </span>
       </header>
-      <Shown watch={trace} empty="This wish did not exist yet at this moment.">
+      <Shown watch={trace} empty="This intent did not exist at the selected time.">
         {({ row }) =>
           row && (
             <div className="story">
@@ -65,16 +65,24 @@ export function WishStory({ intent }: { intent: string }): JSX.Element {
   );
 }
 
+const triggers: Record<IntentRow['reason'], string> = {
+  signal: 'A signal',
+  forced_flat: 'A forced exit',
+  late_fill: 'A late fill',
+  withdrawal: 'A withdrawal',
+  operator_command: 'An operator command',
+};
+
 function Beginning({ wish }: { wish: IntentRow }): JSX.Element {
   const me = useMe();
   return (
     <section>
-      <h2>How did it begin?</h2>
+      <h2>Trigger</h2>
       <p>
         <When at={wish.at} date entry={wish.offset} />{' '}
         {wish.signal ? (
           <>
-            A signal of{' '}
+            A signal from{' '}
             {me.role === 'investor' ? (
               wish.source
             ) : (
@@ -84,13 +92,13 @@ function Beginning({ wish }: { wish: IntentRow }): JSX.Element {
             )}
           </>
         ) : (
-          <>{wish.reason.replace(/_/g, ' ')}</>
+          <>{triggers[wish.reason]}</>
         )}{' '}
-        on {wish.product}, which{' '}
+        changed the {wish.product} target position of{' '}
         <a className="link" href={to('investors', wish.investor, wish.subscription)}>
           {wish.investor}
         </a>{' '}
-        follows. It should hold {turn(wish.target, minus(wish.target, wish.wanted))}. Outcome: {outcome(wish)}.
+        {turn(wish.target, minus(wish.target, wish.wanted))}. Status: {outcome(wish)}.
       </p>
     </section>
   );
@@ -98,7 +106,7 @@ function Beginning({ wish }: { wish: IntentRow }): JSX.Element {
 
 const Step = ({ stage: { stage, name, records } }: { stage: TraceStage }): JSX.Element => (
   <section>
-    <h2 title={`${stage}, ${name}`}>{questions[stage] ?? name}</h2>
+    <h2 title={`${stage}, ${name}`}>{headings[stage] ?? name}</h2>
     {records.length <= shown_max ? (
       <Records of={records} />
     ) : (
@@ -140,16 +148,16 @@ function Ledger({ fills }: { fills: FillRow[] }): JSX.Element {
   const bought = sum(...fills.map(({ quantity }) => quantity));
   return (
     <section>
-      <h2>What did it do to the money?</h2>
+      <h2>Fills and cash flow</h2>
       <table>
         <thead>
           <tr>
             <th>Time</th>
-            <th className="right">Amount</th>
+            <th className="right">Quantity</th>
             <th className="right">Price</th>
-            <th className="right">Costs</th>
-            <th className="right">Cash</th>
-            <th className="wide">How</th>
+            <th className="right">Fees</th>
+            <th className="right">Cash flow</th>
+            <th className="wide">Execution</th>
           </tr>
         </thead>
         <tbody>
