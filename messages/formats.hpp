@@ -4,7 +4,7 @@
 // Each message says in its About which format it came with, and so does each version of it that has grown.
 //
 // A program knows all formats up to its newest_format. What several nodes write is of a format that each of them knows, whatever
-// the one that writes knows besides (node/cluster/cluster_format.cpp).
+// the one that writes knows besides (node/cluster/common_format.hpp).
 //
 // Law: what an entity decides from inputs that an older format can say, that format can say, too. So nothing newer is written
 // while nothing newer is taken in. `tally replay --verify` holds entities to it: they decide what they decided before.
@@ -14,7 +14,8 @@
 
 namespace tally {
 
-inline constexpr std::uint16_t newest_format = 5;
+// Format 6 adds no message. A node that knows it announces that it can decide by rules 6.
+inline constexpr std::uint16_t newest_format = 6;
 
 // The rules by which entities decide, as one number. It is raised where the same inputs lead to other decisions than before, or to
 // messages of a newer format. They hold from a recorded input on: ShardStarted says which, and a host says the newest that fits the
@@ -24,8 +25,10 @@ inline constexpr std::uint16_t newest_format = 5;
 //   3  format 3; a simulated venue of bars trades an order that arrives within a bar in that bar
 //   4  format 4: what a venue keeps as its fee, its balances and its bounds; other orders than those at the market
 //   5  format 4: what a venue tells twice, late or in part; what waits at a stop; sales for a withdrawal; shared keys
-inline constexpr std::uint16_t newest_rules = 5;
-constexpr std::uint16_t rules_of_format(std::uint16_t format) { return format >= 4 ? newest_rules : format == 3 ? 3 : 1; }
+//   6  format 6: reworded reasons and alerts (actors/wording.hpp)
+inline constexpr std::uint16_t newest_rules = 6;
+constexpr std::uint16_t rules_of_format(std::uint16_t format) { return format >= 6 ? 6 : format >= 4 ? 5 : format == 3 ? 3 : 1; }
+static_assert(rules_of_format(newest_format) == newest_rules);
 // Entities still decide by these, and by those between, where a recorded start says so.
 inline constexpr std::uint16_t oldest_rules_decided = 2;
 

@@ -2,6 +2,7 @@
 
 #include "actors/broker_session/client_order_id.hpp"
 #include "actors/broker_session/judgement.hpp"
+#include "actors/broker_session/legacy_wording.hpp"
 #include "actors/broker_session/rules.hpp"
 #include "messages/assert.hpp"
 
@@ -25,26 +26,31 @@ void repeat_cancel(const ClientOrderId& id, const Order& order, const Moment& mo
   out(cancel_command(id, order, moment));
   if (order.cancels != cancels_before_alert) return;
   out(AlertTriggered{rule::cancel_without_effect, Severity::critical, std::string(id.text()),
-                     "The venue was told " + std::to_string(order.cancels) +
-                         " times to cancel this order, and it works on. "
-                         "It is told again until the order has ended.",
+                     worded(moment.rules, legacy::cancel_without_effect,
+                            "The order is still open after {} cancel requests. The cancel is repeated until the order is closed.",
+                            order.cancels),
                      moment.now});
 }
 
 // Says a change again; one that the venue never answers has not been made.
 void repeat_change(const ClientOrderId& id, const Order& order, const Moment& moment, Out<BrokerSession::Events>& out) {
   if (order.change->tries < change_tries_max) return out(change_command(id, order, moment));
-  out(OrderChanged{id, order.batch, order.change->number, false, "the venue has not answered"});
+  out(OrderChanged{id, order.batch, order.change->number, false,
+                   worded(moment.rules, legacy::change_unanswered, "the broker did not respond")});
 }
 
 void see_to(const ClientOrderId& id, const Order& order, const Moment& moment, Out<BrokerSession::Events>& out) {
   if (order.answered && order.cancels == 0) return repeat_change(id, order, moment, out);
   if (order.answered) return repeat_cancel(id, order, moment, out);
   if (order.standing.status != OrderStatus::unknown)
-    return out(OrderInDoubt{id, order.batch, "the venue has said nothing of it since it was sent"});
-  out(AlertTriggered{rule::order_unanswered, Severity::critical, std::string(id.text()),
-                     "Nobody knows whether the venue has this order: it has not said so, nor answered when it was asked.",
-                     moment.now});
+    return out(OrderInDoubt{
+        id, order.batch,
+        worded(moment.rules, legacy::order_unacknowledged, "the broker has not responded since the order was sent")});
+  out(AlertTriggered{
+      rule::order_unanswered, Severity::critical, std::string(id.text()),
+      worded(moment.rules, legacy::order_unanswered,
+             "The state of this order is unknown. The broker has neither acknowledged it nor responded to a status request."),
+      moment.now});
 }
 
 }  // namespace
@@ -65,12 +71,15 @@ void BrokerSession::decide(const State& state, const NetOrderRequested& ask, con
     return;                                   // a retry changes nothing
   }
   const auto approval = state.approvals.find(ask.batch);
-  if (approval == state.approvals.end()) return deny("risk has approved no order of this batch, or it was used");
+  if (approval == state.approvals.end())
+    return deny(worded(state.rules, legacy::approval_missing, "the batch has no unused risk approval"));
   const auto& [buy, sell, expires_at] = approval->second;
   if (expires_at != Time{} && moment.now >= expires_at) return deny("the approval has expired");
-  if (expires_at != Time{} && moment.since < moment.now) return deny("it waited for a stopped entity, and would open");
+  if (expires_at != Time{} && moment.since < moment.now)
+    return deny(worded(state.rules, legacy::entry_delayed, "the entry order was delayed by a stopped entity"));
   if (ask.quantity <= Quantity{}) return deny("the quantity is not positive");
-  if (ask.quantity > (ask.side == Side::buy ? buy : sell)) return deny("more than risk approved");
+  if (ask.quantity > (ask.side == Side::buy ? buy : sell))
+    return deny(worded(state.rules, legacy::above_approval, "the quantity exceeds the risk approval"));
 
   OrderCommanded command;
   command.order = id;
@@ -101,7 +110,8 @@ void BrokerSession::decide(const State& state, const OrderChangeReported& report
   const Order* order = state.find(report.order);
   if (!order) {
     Draft draft(state, moment, out, Draft::Copies::none);
-    return draft.mismatch(report.order, {}, rule::unknown_order, Severity::warning, "a change of an order that is not ours");
+    return draft.mismatch(report.order, {}, rule::unknown_order, Severity::warning,
+                          worded(state.rules, legacy::change_of_unknown_order, "received a change report for an unknown order"));
   }
   if (order->closed() || !order->change || order->change->number != report.number) return;  // told late
   out(OrderChanged{report.order, order->batch, report.number, report.changed, report.text});
@@ -117,7 +127,8 @@ void BrokerSession::decide(const State& state, const TradeReported& report, cons
   if (order) judge_trade(*order, trade, report.kept, draft);
   else judge_stranger(trade, draft, report.kept);
   if (known || report.fee_asset.empty() || report.fee_amount == Money{}) return;
-  draft.unbooked(trade.order, trade.execution, rule::fee_in_other_asset, "the venue took its fee in " + report.fee_asset,
+  draft.unbooked(trade.order, trade.execution, rule::fee_in_other_asset,
+                 worded(state.rules, legacy::fee_in_other_asset, "the broker charged its fee in {}", report.fee_asset),
                  {trade.product, {}, {}, report.fee_amount, trade.at, report.fee_asset});
 }
 
@@ -131,7 +142,8 @@ void BrokerSession::decide(const State& state, const OrderSendReported& report, 
   Draft draft(state, moment, out, Draft::Copies::none);
   const Order* order = state.find(report.order);
   if (!order)
-    return draft.mismatch(report.order, {}, rule::unknown_order, Severity::warning, "the send of an order that is not ours");
+    return draft.mismatch(report.order, {}, rule::unknown_order, Severity::warning,
+                          worded(state.rules, legacy::send_of_unknown_order, "received a send report for an unknown order"));
   const OrderStatus status = order->standing.status;
   const bool waiting = !order->answered && !order->closed();
   switch (report.outcome) {
@@ -144,8 +156,10 @@ void BrokerSession::decide(const State& state, const OrderSendReported& report, 
     case SendOutcome::refused_locally:
       if (status == OrderStatus::rejected) return;
       if (!waiting)
-        return draft.mismatch(report.order, {}, rule::illegal_transition, Severity::critical,
-                              std::string("said not to have left, but it is ") + boost::describe::enum_to_string(status, "?"));
+        return draft.mismatch(
+            report.order, {}, rule::illegal_transition, Severity::critical,
+            worded(state.rules, legacy::reported_as_not_sent, "the order was reported as not sent, but its status is {}",
+                   boost::describe::enum_to_string(status, "?")));
       out(OrderRejected{report.order, order->batch, order->leaves(), rule::send_refused, report.text});
       return;
   }
@@ -184,7 +198,9 @@ void BrokerSession::decide(const State& state, const VenueStateReported& report,
 void BrokerSession::decide(const State& state, const ShardStarted&, const Moment&, Out<Events>& out) {
   for (const auto& [id, order] : state.open)
     if (!order.answered && order.standing.status != OrderStatus::unknown)
-      out(OrderInDoubt{id, order.batch, "the host began anew while nothing had answered"});
+      out(OrderInDoubt{
+          id, order.batch,
+          worded(state.rules, legacy::unacknowledged_at_restart, "the node restarted before the broker acknowledged the order")});
 }
 
 void BrokerSession::decide(const State& state, const DeadlineReached& reached, const Moment& moment, Out<Events>& out) {

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "actors/broker_session/legacy_wording.hpp"
 #include "actors/broker_session/rules.hpp"
 
 namespace tally {
@@ -15,7 +16,8 @@ std::string name_of(auto value) { return boost::describe::enum_to_string(value, 
 
 void illegal(const ExecutionReported& report, const Order& order, Severity severity, Draft& draft) {
   draft.mismatch(report.order, report.execution, rule::illegal_transition, severity,
-                 "the venue reports '" + name_of(report.type) + "' of an order that is " + name_of(order.standing.status),
+                 worded(draft.rules(), legacy::illegal_report, "the broker reported '{}' for an order whose status is {}",
+                        name_of(report.type), name_of(order.standing.status)),
                  unbooked_of(report));
 }
 
@@ -49,11 +51,14 @@ ExecutionId name_of_trade(const ExecutionReported& report, const Draft& draft) {
 }
 
 // Why this trade cannot be a fill of this order; empty where it can.
-std::string contradiction(const Order& order, const ExecutionReported& trade) {
-  if (trade.execution.empty()) return "the trade has no execution id, so a repetition could not be told from a second fill";
+std::string contradiction(const Order& order, const ExecutionReported& trade, const Draft& draft) {
+  if (trade.execution.empty())
+    return worded(draft.rules(), legacy::trade_without_id, "the trade has no execution id, so duplicates cannot be detected");
   if (trade.last_quantity <= Quantity{}) return "the trade's quantity is not positive";
-  if (trade.side != order.side) return "the trade is on the other side";
-  if (!trade.product.empty() && trade.product != order.batch.product) return "the trade is in another product";
+  if (trade.side != order.side)
+    return worded(draft.rules(), legacy::trade_side_differs, "the trade's side differs from the order's");
+  if (!trade.product.empty() && trade.product != order.batch.product)
+    return worded(draft.rules(), legacy::trade_product_differs, "the trade's product differs from the order's");
   return {};
 }
 
@@ -101,7 +106,7 @@ struct Rest {
   std::string reason;
 };
 
-std::optional<Rest> rest_of(const Order& order, const ExecutionReported& trade, const Fitting& fits) {
+std::optional<Rest> rest_of(const Order& order, const ExecutionReported& trade, const Fitting& fits, const Draft& draft) {
   if (fits.quantity == trade.last_quantity) return std::nullopt;
   Rest rest{rule::not_whole_lots, unbooked_of(trade), {}};
   rest.fact.product = order.batch.product;
@@ -111,9 +116,11 @@ std::optional<Rest> rest_of(const Order& order, const ExecutionReported& trade, 
   const Quantity unbooked = order.odd.quantity + trade.last_quantity - fits.quantity;
   if (unbooked >= std::max(order.lot, Quantity::from_units(1))) {
     rest.why = rule::overfill;
-    rest.reason = "filled " + trade.last_quantity.text() + " where " + order.leaves().text() + " was left";
+    rest.reason = worded(draft.rules(), legacy::overfill, "the fill of {} exceeds the remaining quantity of {}",
+                         trade.last_quantity, order.leaves());
   } else {
-    rest.reason = "filled " + trade.last_quantity.text() + ", which is no whole number of lots of " + order.lot.text();
+    rest.reason = worded(draft.rules(), legacy::odd_lot_fill, "the fill of {} is not a multiple of the lot size {}",
+                         trade.last_quantity, order.lot);
   }
   return rest;
 }
@@ -121,14 +128,16 @@ std::optional<Rest> rest_of(const Order& order, const ExecutionReported& trade, 
 void tell_kept(const ExecutionReported& trade, Quantity kept, std::int64_t multiplier, Draft& draft) {
   if (kept == Quantity{}) return;
   const Money worth = notional(trade.last_price, kept, multiplier);
-  draft.unbooked(trade.order, trade.execution, rule::fee_in_kind, "the venue kept " + kept.text() + " as its fee",
+  draft.unbooked(trade.order, trade.execution, rule::fee_in_kind,
+                 worded(draft.rules(), legacy::fee_in_kind, "the broker deducted {} from the traded quantity as its fee", kept),
                  {trade.product, -kept, trade.last_price, worth, trade.at, {}});
 }
 
 void tell(const Rest& rest, const ExecutionReported& trade, const Fitting& fits, Draft& draft) {
   if (fits.uses_odd && rest.why == rule::not_whole_lots)
-    return draft.unbooked(trade.order, trade.execution, rest.why, "with this trade the odd parts before it are whole lots",
-                          rest.fact);
+    return draft.unbooked(
+        trade.order, trade.execution, rest.why,
+        worded(draft.rules(), legacy::odd_lots_completed, "this trade completes earlier odd-lot fills to whole lots"), rest.fact);
   const Severity severity = rest.why == rule::overfill ? Severity::critical : Severity::warning;
   draft.mismatch(trade.order, trade.execution, rest.why, severity, rest.reason, rest.fact);
 }
@@ -143,20 +152,22 @@ void judge_again(const ToldTrade& first, const ExecutionReported& trade, Draft& 
   const bool same = now.quantity == first.quantity && now.price == first.price && now.fee == first.fee;
   if (same || draft.rules() < 5) return;
   draft.mismatch(trade.order, trade.execution, rule::execution_changed, Severity::critical,
-                 "the venue now says " + text_of(now) + " of this execution, and said " + text_of(first) +
-                     " when it was booked: where it corrected the trade, and nobody has said so here yet, correct the fill");
+                 worded(draft.rules(), legacy::execution_changed,
+                        "the broker now reports this execution as {}, but it was booked as {}. If the broker corrected the "
+                        "trade, correct the fill unless you already have",
+                        text_of(now), text_of(first)));
 }
 
 }  // namespace
 
 void judge_trade(const Order& order, const ExecutionReported& trade, Quantity kept, Draft& draft) {
   if (const ToldTrade* first = order.judged(trade.execution)) return judge_again(*first, trade, draft);
-  if (std::string why = contradiction(order, trade); !why.empty())
+  if (std::string why = contradiction(order, trade, draft); !why.empty())
     return draft.mismatch(trade.order, name_of_trade(trade, draft), rule::contradicts_order, Severity::critical, std::move(why),
                           unbooked_of(trade, kept, order.multiplier));
   const Fitting fits = fitting(order, trade.last_quantity);
   const bool left_us = order.standing.status != OrderStatus::denied && order.standing.status != OrderStatus::rejected;
-  const std::optional<Rest> rest = left_us ? rest_of(order, trade, fits) : std::nullopt;
+  const std::optional<Rest> rest = left_us ? rest_of(order, trade, fits, draft) : std::nullopt;
   if (rest) tell_kept(trade, std::exchange(kept, {}), order.multiplier, draft);  // of a part that no book has: the account's
   if (rest && fits.quantity == Quantity{}) return tell(*rest, trade, fits, draft);
   const bool whole = fits.quantity == order.leaves();
@@ -174,11 +185,17 @@ void judge_trade(const Order& order, const ExecutionReported& trade, Quantity ke
   if (rest) tell(*rest, trade, fits, draft);
   if (trade.cumulative_quantity != Quantity{} && trade.cumulative_quantity != known)
     draft(ReportMismatched{trade.order, trade.execution, rule::quantity_mismatch,
-                           "the venue adds up to " + trade.cumulative_quantity.text() + ", the executions to " + known.text()});
+                           worded(draft.rules(), legacy::cumulative_mismatch,
+                                  "the broker reports a cumulative quantity of {}, but the executions add up to {}",
+                                  trade.cumulative_quantity, known)});
   if (!whole && !order.closed() && order.ended_with && known >= *order.ended_with)
-    return draft(OrderCanceled{trade.order, order.batch, ours, order.quantity - ours, false, "its last fill came after its end"});
+    return draft(
+        OrderCanceled{trade.order, order.batch, ours, order.quantity - ours, false,
+                      worded(draft.rules(), legacy::closed_after_last_fill, "the last fill arrived after the order was closed")});
   if (ended && !whole && !order.closed() && draft.rules() >= 5)
-    return draft(OrderInDoubt{trade.order, order.batch, "the venue ended it, and has not told of all its fills"});
+    return draft(OrderInDoubt{
+        trade.order, order.batch,
+        worded(draft.rules(), legacy::fills_missing, "the broker closed the order but has not reported all its fills")});
   if (resend_cancel) draft(cancel);
 }
 
@@ -206,9 +223,10 @@ void judge_close(const Order& order, const ExecutionReported& report, Draft& dra
   const bool untold = report.cumulative_quantity > order.cumulative + order.odd.quantity;
   if (untold && order.lacks_fills()) return;  // the venue is being asked
   if (untold && waits_for_fills(order, draft.rules())) {
-    OrderInDoubt doubt{
-        report.order, order.batch,
-        "the venue ended it with " + report.cumulative_quantity.text() + " filled, and has told of " + order.cumulative.text()};
+    OrderInDoubt doubt{report.order, order.batch,
+                       worded(draft.rules(), legacy::fills_missing_at_close,
+                              "the broker closed the order with {} filled, but has reported fills for only {}",
+                              report.cumulative_quantity, order.cumulative)};
     if (draft.rules() >= 5) note_answer(order, report, draft);
     return draft(std::move(doubt));
   }
@@ -273,8 +291,9 @@ void judge_orphan(const ExecutionReported& report, Draft& draft) {
   Unbooked fact = unbooked_of(report);
   fact.quantity = {};  // the positions of the same records have it
   draft.mismatch(report.order, report.execution, rule::orphan, Severity::critical,
-                 trade ? "the venue has a trade of this account that is not ours: " + text_of(report)
-                       : "the venue has an open order of this account that is not ours",
+                 trade ? worded(draft.rules(), legacy::orphan_trade, "the broker reports a trade that matches no known order: {}",
+                                text_of(report))
+                       : worded(draft.rules(), legacy::orphan_order, "the broker reports an unknown open order in this account"),
                  fact);
 }
 
@@ -285,9 +304,10 @@ void judge_stranger(const ExecutionReported& report, Draft& draft, Quantity kept
   // Its order may have been ours: then somebody has it, and a comparison tells.
   const Unbooked fact = draft.may_be_forgotten(report.at) ? Unbooked{} : unbooked_of(report, kept);
   draft.mismatch(report.order, name, rule::unknown_order, trade ? Severity::critical : Severity::warning,
-                 (trade ? text_of(report) + " by an order that is not ours, or closed too long ago: "
-                        : "a report of an order that is not ours, or closed too long ago: ") +
-                     report.text,
+                 trade ? worded(draft.rules(), legacy::trade_of_unknown_order,
+                                "{} with an order that is unknown or was closed too long ago: {}", text_of(report), report.text)
+                       : worded(draft.rules(), legacy::report_of_unknown_order,
+                                "received a report for an order that is unknown or was closed too long ago: {}", report.text),
                  fact);
 }
 
@@ -313,13 +333,19 @@ void judge_absence(const ClientOrderId& id, const Order& order, const VenueState
   const bool ended = (order.answered && status == OrderStatus::pending_cancel) || (order.lacks_fills() && draft.rules() >= 5);
   if (order.cumulative > Quantity{} || ended)
     return draft(OrderCanceled{id, order.batch, order.cumulative, order.leaves(), false, "no longer open at the venue"});
-  if (order.answered) return reject("the venue accepted it and no longer has it");
+  if (order.answered)
+    return reject(worded(draft.rules(), legacy::accepted_order_missing, "the broker accepted the order but no longer lists it"));
   if (order.commanded_at < report.since)
     return draft(AlertTriggered{rule::still_in_doubt, Severity::critical, std::string(id.text()),
-                                "the venue's records do not reach back to this order", draft.moment().now});
+                                worded(draft.rules(), legacy::history_too_short,
+                                       "the broker's order history does not go back far enough to include this order"),
+                                draft.moment().now});
   if (draft.moment().now - order.commanded_at < order_in_flight_ns) return;  // it may still be on its way
-  if (status == OrderStatus::unknown) return reject("in doubt, and the venue does not know it");
-  if (status == OrderStatus::submitted) return reject("sent, and the venue does not know it");
+  if (status == OrderStatus::unknown)
+    return reject(worded(draft.rules(), legacy::doubtful_order_missing,
+                         "the order's state was unknown, and the broker has no record of it"));
+  if (status == OrderStatus::submitted)
+    return reject(worded(draft.rules(), legacy::sent_order_missing, "the order was sent, but the broker has no record of it"));
 }
 
 }  // namespace tally

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "actors/investor/legacy_wording.hpp"
 #include "actors/investor/plan.hpp"
 
 namespace tally {
@@ -25,48 +26,63 @@ bool repeats(const State& state, const IdempotencyKey& key, const Content& conte
   const ScopedKey scoped{content.subscription.symbol(), key};
   KeyMatch known = state.answered.look(scoped, content);
   if (known == KeyMatch::no && moment.rules >= 5 && state.released.find(fingerprint_of(scoped))) known = KeyMatch::other;
-  if (known == KeyMatch::other) deny(key, {"KEY_REUSED", "this key already came with another command"}, out);
+  if (known == KeyMatch::other)
+    deny(key,
+         {"KEY_REUSED",
+          worded(moment.rules, legacy::investor_key_reused, "this idempotency key was already used for a different command")},
+         out);
   return known != KeyMatch::no;
 }
 
 bool is_whole(Money amount, Money unit) { return unit > Money{} && whole_units(amount, unit).residual == Money{}; }
 
-Denial judge_amount(Money amount, Money unit) {
+Denial judge_amount(Money amount, Money unit, const Moment& moment) {
   if (amount <= Money{}) return {"AMOUNT_NOT_POSITIVE", "the amount must be above zero"};
-  if (amount > Investor::amount_max) return {"AMOUNT_TOO_LARGE", "the amount is above 1000000000000000"};
+  if (amount > Investor::amount_max)
+    return {"AMOUNT_TOO_LARGE",
+            worded(moment.rules, legacy::amount_too_large, "the amount must not exceed 1,000,000,000,000,000")};
   if (!is_whole(amount, unit))
     return {"AMOUNT_NOT_WHOLE_UNITS", "the amount is not a whole number of the currency's minimum units"};
   return {};
 }
 
-Denial judge_terms(const SubscriptionTerms& terms) {
+Denial judge_terms(const SubscriptionTerms& terms, const Moment& moment) {
   const auto refuse = [](const char* reason) { return Denial{"TERMS_OUT_OF_RANGE", reason}; };
   if (terms.risk_fraction <= Ratio{} || terms.risk_fraction > Ratio::whole(1))
-    return refuse("risk_fraction is above 0 and at most 1");
+    return refuse(worded(moment.rules, legacy::risk_fraction_range, "risk_fraction must be above 0 and at most 1"));
   if (terms.leverage_max <= Ratio{} || terms.leverage_max > Investor::leverage_max)
-    return refuse("leverage_max is above 0 and at most 10000");
-  if (terms.loss_max && *terms.loss_max <= Money{}) return refuse("loss_max is above 0");
-  if (terms.notional_max && *terms.notional_max <= Money{}) return refuse("notional_max is above 0");
+    return refuse(worded(moment.rules, legacy::leverage_range, "leverage_max must be above 0 and at most 10000"));
+  if (terms.loss_max && *terms.loss_max <= Money{})
+    return refuse(worded(moment.rules, legacy::loss_max_range, "loss_max must be above 0"));
+  if (terms.notional_max && *terms.notional_max <= Money{})
+    return refuse(worded(moment.rules, legacy::notional_max_range, "notional_max must be above 0"));
   return {};
 }
 
-Denial judge_entry(const std::optional<EntryTerms>& entry) {
+Denial judge_entry(const std::optional<EntryTerms>& entry, const Moment& moment) {
   const auto refuse = [](const char* reason) { return Denial{"ENTRY_OUT_OF_RANGE", reason}; };
   if (!entry) return {};
   const auto far = [](std::int64_t ticks) { return std::abs(ticks) > Investor::entry_ticks_max; };
-  if (far(entry->ticks) || far(entry->limit_ticks)) return refuse("an entry lies at most 1000000 ticks from the mark");
+  if (far(entry->ticks) || far(entry->limit_ticks))
+    return refuse(worded(moment.rules, legacy::entry_ticks_range,
+                         "an entry order's price must be within 1,000,000 ticks of the mark price"));
   if (entry->patience_ms < 0 || entry->patience_ms > Investor::patience_ms_max)
-    return refuse("the patience of an entry is at most a day");
+    return refuse(worded(moment.rules, legacy::entry_timeout_range, "an entry order's timeout must be between zero and one day"));
   const bool ends_by_itself = entry->type == OrderType::market || entry->time_in_force != TimeInForce::until_cancelled;
   if (!ends_by_itself && entry->patience_ms == 0)
-    return refuse("an entry that is not at the market says how long it waits: patience_ms");
+    return refuse(
+        worded(moment.rules, legacy::entry_timeout_missing, "a GTC limit or stop entry order requires a timeout (patience_ms)"));
   return {};
 }
 
 // Cash that a withdrawal collects is not allotted away meanwhile.
-Denial judge_allotment(const State& state, Money amount) {
-  if (amount > Money{} && state.withdrawal) return {"WITHDRAWAL_IN_PROGRESS", "a withdrawal is collecting the unallotted cash"};
-  if (amount > state.unallotted) return {"INSUFFICIENT_CASH", "the unallotted cash is less than that"};
+Denial judge_allotment(const State& state, Money amount, const Moment& moment) {
+  if (amount > Money{} && state.withdrawal)
+    return {"WITHDRAWAL_IN_PROGRESS",
+            worded(moment.rules, legacy::cash_reserved, "the unallotted cash is reserved for a withdrawal in progress")};
+  if (amount > state.unallotted)
+    return {"INSUFFICIENT_CASH",
+            worded(moment.rules, legacy::unallotted_cash_short, "the amount exceeds the investor's unallotted cash")};
   return {};
 }
 
@@ -154,21 +170,27 @@ Investor::State Investor::shown(State state) {
 
 void Investor::decide(const State& state, const DepositFunds& ask, const Moment& moment, Out<Events>& out) {
   if (repeats(state, ask.key, content_of(ask), moment, out)) return;
-  if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit)) return deny(ask.key, denial, out);
+  if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit, moment)) return deny(ask.key, denial, out);
   if (state.unallotted > amount_max - ask.amount)
-    return deny(ask.key, {"AMOUNT_TOO_LARGE", "the investor's unallotted cash would be above 1000000000000000"}, out);
+    return deny(ask.key,
+                {"AMOUNT_TOO_LARGE", worded(moment.rules, legacy::unallotted_cash_too_large,
+                                            "the investor's unallotted cash would exceed 1,000,000,000,000,000")},
+                out);
 
   out(InvestorLedgerUpdated{ask.key, ask.investor, {}, LedgerReason::deposit, ask.amount, moment.now});
 }
 
 void Investor::decide(const State& state, const WithdrawFunds& ask, const Moment& moment, Out<Events>& out) {
   if (repeats(state, ask.key, content_of(ask), moment, out)) return;
-  if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit)) return deny(ask.key, denial, out);
+  if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit, moment)) return deny(ask.key, denial, out);
   if (state.withdrawal) return deny(ask.key, {"WITHDRAWAL_IN_PROGRESS", "another withdrawal is under way"}, out);
   const Money payable = withdrawable(state, ask.minimum_unit);
   if (ask.amount <= payable) return pay(state, ask.key, ask.amount, ask.amount, ask.immediate, moment, out);
   if (!ask.immediate)
-    return deny(ask.key, {"INSUFFICIENT_CASH", "less than that can be withdrawn without reducing positions"}, out);
+    return deny(ask.key,
+                {"INSUFFICIENT_CASH", worded(moment.rules, legacy::withdrawable_cash_short,
+                                             "the amount exceeds the cash that can be withdrawn without reducing positions")},
+                out);
   std::vector<WithdrawalRow> rows = plan_withdrawal(state, ask.amount - payable, ask.minimum_unit);
   if (rows.empty() && payable <= Money{}) return deny(ask.key, {"INSUFFICIENT_CASH", "nothing is left to withdraw"}, out);
   if (rows.empty()) return pay(state, ask.key, ask.amount, payable, true, moment, out);
@@ -179,14 +201,20 @@ void Investor::decide(const State& state, const WithdrawFunds& ask, const Moment
 void Investor::decide(const State& state, const AddSubscription& ask, const Moment& moment, Out<Events>& out) {
   if (repeats(state, ask.key, content_of(ask), moment, out)) return;
   if (ask.subscription.empty() || ask.source.empty() || ask.product.empty())
-    return deny(ask.key, {"NAME_MISSING", "a subscription names itself, its signal source and its product"}, out);
+    return deny(ask.key,
+                {"NAME_MISSING", worded(moment.rules, legacy::subscription_incomplete,
+                                        "a subscription requires a name, a signal source and a product")},
+                out);
   if (state.holdings.contains(ask.subscription))
-    return deny(ask.key, {"SUBSCRIPTION_EXISTS", "there is a subscription of this name"}, out);
-  if (const Denial denial = judge_terms(ask.terms)) return deny(ask.key, denial, out);
-  if (const Denial denial = judge_entry(ask.entry)) return deny(ask.key, denial, out);
+    return deny(ask.key,
+                {"SUBSCRIPTION_EXISTS",
+                 worded(moment.rules, legacy::subscription_exists, "a subscription with this name already exists")},
+                out);
+  if (const Denial denial = judge_terms(ask.terms, moment)) return deny(ask.key, denial, out);
+  if (const Denial denial = judge_entry(ask.entry, moment)) return deny(ask.key, denial, out);
   if (ask.capital != Money{})
-    if (const Denial denial = judge_amount(ask.capital, ask.minimum_unit)) return deny(ask.key, denial, out);
-  if (const Denial denial = judge_allotment(state, ask.capital)) return deny(ask.key, denial, out);
+    if (const Denial denial = judge_amount(ask.capital, ask.minimum_unit, moment)) return deny(ask.key, denial, out);
+  if (const Denial denial = judge_allotment(state, ask.capital, moment)) return deny(ask.key, denial, out);
 
   out(SubscriptionUpdated{ask.key, ask.subscription, 1, ask.investor, ask.source, ask.product, ask.terms, moment.now,
                           ask.entry});
@@ -198,13 +226,20 @@ void Investor::decide(const State& state, const ChangeSubscription& ask, const M
   const auto holding = state.holdings.find(ask.subscription);
   if (holding == state.holdings.end())
     return deny(ask.key, {"UNKNOWN_SUBSCRIPTION", "this investor has no subscription of this name"}, out);
-  if (const Denial denial = judge_terms(ask.terms)) return deny(ask.key, denial, out);
-  if (const Denial denial = judge_entry(ask.entry)) return deny(ask.key, denial, out);
+  if (const Denial denial = judge_terms(ask.terms, moment)) return deny(ask.key, denial, out);
+  if (const Denial denial = judge_entry(ask.entry, moment)) return deny(ask.key, denial, out);
 
   const Holding& held = holding->second;
-  if (ask.product == held.product) return deny(ask.key, {"PRODUCT_SAME", "the subscription trades that already"}, out);
+  if (ask.product == held.product)
+    return deny(ask.key,
+                {"PRODUCT_SAME", worded(moment.rules, legacy::product_unchanged, "the subscription already trades this product")},
+                out);
   if (ask.product && held.stake.position != Quantity{})
-    return deny(ask.key, {"POSITION_OPEN", "the subscription still holds what it trades now"}, out);
+    return deny(
+        ask.key,
+        {"POSITION_OPEN", worded(moment.rules, legacy::position_still_open,
+                                 "the subscription has an open position, which must be closed before its product can change")},
+        out);
   out(SubscriptionUpdated{ask.key, ask.subscription, held.version + 1, ask.investor, held.source,
                           ask.product.value_or(held.product), ask.terms, moment.now, ask.entry});
 }
@@ -213,8 +248,8 @@ void Investor::decide(const State& state, const AllotCapital& ask, const Moment&
   if (repeats(state, ask.key, content_of(ask), moment, out)) return;
   if (!state.holdings.contains(ask.subscription))
     return deny(ask.key, {"UNKNOWN_SUBSCRIPTION", "this investor has no subscription of this name"}, out);
-  if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit)) return deny(ask.key, denial, out);
-  if (const Denial denial = judge_allotment(state, ask.amount)) return deny(ask.key, denial, out);
+  if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit, moment)) return deny(ask.key, denial, out);
+  if (const Denial denial = judge_allotment(state, ask.amount, moment)) return deny(ask.key, denial, out);
 
   out(CapitalAllotted{ask.key, ask.investor, ask.subscription, ask.amount, moment.now});
 }

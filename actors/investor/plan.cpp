@@ -56,7 +56,7 @@ void take_tied(std::vector<Source>& sources, Int128 left, Int128 total) {
   for (Source& source : sources) {
     before += source.tied;
     Int128 product{};
-    if (__builtin_mul_overflow(left, before, &product)) decimal_text::overflow("the plan of a withdrawal");
+    if (__builtin_mul_overflow(left, before, &product)) decimal_text::overflow("withdrawal planning");
     const Int128 upto = product / total;
     source.ask += upto - asked;
     asked = upto;

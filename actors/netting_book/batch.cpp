@@ -26,7 +26,7 @@ SideLots lots_by_side(const Batch& batch) {
   SideLots lots;
   for (const Member& member : batch.members) {
     std::int64_t& side = member.lots > 0 ? lots.buy : lots.sell;
-    if (__builtin_add_overflow(side, std::abs(member.lots), &side)) decimal_text::overflow("lots of a batch");
+    if (__builtin_add_overflow(side, std::abs(member.lots), &side)) decimal_text::overflow("the total lots of a batch");
   }
   return lots;
 }

@@ -1,5 +1,6 @@
 #include "actors/netting_book/correction.hpp"
 
+#include "actors/netting_book/legacy_wording.hpp"
 #include "messages/assert.hpp"
 
 namespace tally {
@@ -39,9 +40,9 @@ FillCorrected correct_fill(const CorrectFill& command, Price was, std::uint64_t 
   return corrected;
 }
 
-FillCorrected nobodys(const OrderFilled& fill, std::int64_t multiplier, std::uint64_t number, Time now) {
+FillCorrected nobodys(const OrderFilled& fill, std::int64_t multiplier, std::uint64_t number, Time now, std::uint16_t rules) {
   CorrectFill command;
-  command.reason = "filled after its order was forgotten: nobody can be given a part of it";
+  command.reason = worded(rules, legacy::fill_unallocated, "the fill cannot be allocated because its order is no longer tracked");
   command.order = fill.order;
   command.execution = fill.execution;
   command.fill.batch = fill.batch;

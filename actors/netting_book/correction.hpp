@@ -4,6 +4,7 @@
 // books the right one. The rows add up to the whole; where they do not, LawBroken.
 #pragma once
 
+#include "messages/formats.hpp"
 #include "messages/orders.hpp"
 
 namespace tally {
@@ -24,7 +25,10 @@ struct Correction {
 BOOST_DESCRIBE_STRUCT(Correction, (), (key, price))
 
 // A fill that nobody can be given a part of: without rows.
-FillCorrected nobodys(const OrderFilled& fill, std::int64_t multiplier, std::uint64_t number, Time now);
+FillCorrected nobodys(const OrderFilled& fill, std::int64_t multiplier, std::uint64_t number, Time now, std::uint16_t rules);
+inline FillCorrected nobodys(const OrderFilled& fill, std::int64_t multiplier, std::uint64_t number, Time now) {
+  return nobodys(fill, multiplier, number, now, newest_rules);  // released signature
+}
 
 // `was`: the price that the fill is booked at.
 FillCorrected correct_fill(const CorrectFill& command, Price was, std::uint64_t number, Time now);

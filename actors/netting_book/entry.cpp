@@ -2,6 +2,7 @@
 
 #include "market/boundary/possible.hpp"
 #include "actors/given_back.hpp"
+#include "actors/netting_book/legacy_wording.hpp"
 
 namespace tally::netting {
 namespace {
@@ -73,10 +74,12 @@ void end_patience(const Batch& ordered, Output& out) {
     out(OrderChangeRequested{ordered.id, OrderType::market, {}});
 }
 
-std::optional<GivenUp> given_up(const Batch& ended) {
+std::optional<GivenUp> given_up(const Batch& ended, std::uint16_t rules) {
   if (!ended.cancel_requested || !ended.patient) return std::nullopt;
-  if (!ended.patience_over) return GivenUp{given_back::ask_again, "the order was given up for others"};
-  return GivenUp{entry_given_up, "it was not filled in the time that it had"};
+  if (!ended.patience_over)
+    return GivenUp{given_back::ask_again,
+                   worded(rules, legacy::order_replaced, "the order was withdrawn so that other intents can proceed")};
+  return GivenUp{entry_given_up, worded(rules, legacy::entry_timed_out, "the entry order was not filled before its timeout")};
 }
 
 }  // namespace tally::netting

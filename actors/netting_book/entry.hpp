@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/netting_book/returns.hpp"
+#include "messages/formats.hpp"
 
 namespace tally::netting {
 
@@ -21,6 +22,9 @@ struct GivenUp {
   RuleId rule;
   std::string reason;
 };
-std::optional<GivenUp> given_up(const Batch& ended);
+std::optional<GivenUp> given_up(const Batch& ended, std::uint16_t rules);
+inline std::optional<GivenUp> given_up(const Batch& ended) {  // released signature
+  return given_up(ended, newest_rules);
+}
 
 }  // namespace tally::netting

@@ -5,6 +5,7 @@
 #include "market/boundary/possible.hpp"
 #include "actors/given_back.hpp"
 #include "actors/netting_book/entry.hpp"
+#include "actors/netting_book/legacy_wording.hpp"
 #include "actors/netting_book/settlement.hpp"
 #include "actors/netting_book/venue_bounds.hpp"
 
@@ -15,13 +16,15 @@ using State = NettingBook::State;
 
 const RuleId mid_unavailable("MID_UNAVAILABLE");
 
-std::string why_unusable(const State& state, Time now) {
-  if (!state.mid) return "no book was captured";
+std::string why_unusable(const State& state, const Moment& moment) {
+  if (!state.mid) return worded(moment.rules, legacy::no_order_book, "no order book is available");
   if (state.mid->state == BookState::locked) return "the book is locked";
   if (state.mid->state == BookState::crossed) return "the book is crossed";
-  if (state.mid->state != BookState::two_sided) return "the book has no two sides";
-  if (!boundary::may_trade_at(state.mid->mid, state.negative_prices)) return "its mid is " + state.mid->mid.text();
-  return "the book is " + std::to_string((now - state.mid->at) / ns_per_ms) + " ms old";
+  if (state.mid->state != BookState::two_sided)
+    return worded(moment.rules, legacy::one_sided_book, "the book has no bid or no ask");
+  if (!boundary::may_trade_at(state.mid->mid, state.negative_prices))
+    return worded(moment.rules, legacy::invalid_mid, "the mid price {} is not a valid price", state.mid->mid);
+  return "the book is " + std::to_string((moment.now - state.mid->at) / ns_per_ms) + " ms old";
 }
 
 // How many of `lots` on `side` stay back: what is missing at the provider and could not be borne by what is held beside them.
@@ -40,10 +43,10 @@ std::int64_t held_back(const State& state, const Batch& batch, Side side, std::i
 }
 
 // What may be ordered of `rest` lots now.
-Orderable orderable_now(const State& state, const Batch& batch, Side side, std::int64_t rest) {
+Orderable orderable_now(const State& state, const Batch& batch, Side side, std::int64_t rest, std::uint16_t rules) {
   const std::int64_t there = rest - held_back(state, batch, side, rest);
-  if (there == 0) return {0, why_held_back(state).first, why_held_back(state).second};
-  return orderable(state, batch, there);
+  if (there == 0) return {0, why_held_back(state, rules).first, why_held_back(state, rules).second};
+  return orderable(state, batch, there, rules);
 }
 
 // Whether nobody on `side`, of whom each has `got` lots, wants the rest any more. Only openings can be cancelled.
@@ -73,10 +76,14 @@ bool mid_usable(const State& state, Time now) {
          now - state.mid->at <= state.mid_age_ms_max * ns_per_ms;
 }
 
-std::pair<RuleId, std::string> why_held_back(const State& state) {
-  if (state.drift == Quantity{}) return {given_back::ask_again, "the venue takes no more in one order"};
-  return {drift_open, "the provider's position differs from the books by " + state.drift.text() +
-                          ": what closes more than it holds waits until that drift has an owner"};
+std::pair<RuleId, std::string> why_held_back(const State& state, std::uint16_t rules) {
+  if (state.drift == Quantity{})
+    return {given_back::ask_again,
+            worded(rules, legacy::rest_above_maximum, "the remaining quantity exceeds the broker's maximum order size")};
+  return {drift_open, worded(rules, legacy::exit_blocked_by_drift,
+                             "the broker's position differs from the recorded position by {}, so exits beyond the broker's "
+                             "position wait until the drift is resolved",
+                             state.drift)};
 }
 
 bool all_want_it_cancelled(const Batch& ordered) {
@@ -100,7 +107,7 @@ bool cross_and_order(const State& state, const Batch& batch, const Moment& momen
   if (sides.two_sided()) settled = settle_cross(batch, *state.mid);
   const bool cancelled = all_want_it_cancelled(batch, sides.heavier(), settled.rows);
   const std::int64_t rest = std::max(sides.buy, sides.sell) - std::min(sides.buy, sides.sell);
-  const Orderable now = rest > 0 ? orderable_now(state, batch, sides.heavier(), rest) : Orderable{};
+  const Orderable now = rest > 0 ? orderable_now(state, batch, sides.heavier(), rest, moment.rules) : Orderable{};
   std::vector<ReturnedRow> held;
   if (rest > 0 && now.lots == 0) held = rows_after(batch, settled.rows);
   if (sides.two_sided()) out(std::move(settled));
@@ -112,7 +119,9 @@ bool cross_and_order(const State& state, const Batch& batch, const Moment& momen
   } else if (sides.two_sided()) {
     finish_whole(batch, back);
   } else {
-    back(batch.id, below_min_lot, "what is left closes less than a lot", rows_at_end(batch, false));
+    back(batch.id, below_min_lot,
+         worded(moment.rules, legacy::exit_below_lot, "the remaining exit quantity is less than one lot"),
+         rows_at_end(batch, false));
   }
   return now.lots == 0;
 }
@@ -126,7 +135,8 @@ void ask_for_mid(const Batch& batch, Time at, const Moment& moment, Output& out)
 }
 
 void execute_without_mid(const State& state, const Batch& batch, const Moment& moment, Output& out) {
-  const std::string why = "no mid to cross at: " + why_unusable(state, moment.now);
+  const std::string why = worded(moment.rules, legacy::mid_unavailable, "no mid price is available for the internal cross: {}",
+                                 why_unusable(state, moment));
   out(AlertTriggered{mid_unavailable, Severity::warning, text_of(batch.id), why, moment.now});
   SideLots closing;
   for (const Member& member : batch.members) {
@@ -134,7 +144,7 @@ void execute_without_mid(const State& state, const Batch& batch, const Moment& m
     (lots > 0 ? closing.buy : closing.sell) += std::abs(lots);
   }
   const Side side = closing.heavier();
-  const Orderable now = closing.on(side) > 0 ? orderable_now(state, batch, side, closing.on(side)) : Orderable{};
+  const Orderable now = closing.on(side) > 0 ? orderable_now(state, batch, side, closing.on(side), moment.rules) : Orderable{};
   if (closing.on(side) > 0 && now.lots == 0) return Returns(state, out)(batch.id, now.why, now.reason, rows_after(batch, {}));
   std::vector<ReturnedRow> openings;
   for (const Member& member : batch.members) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/netting_book/returns.hpp"
+#include "messages/formats.hpp"
 
 namespace tally::netting {
 
@@ -22,7 +23,10 @@ bool cross_and_order(const NettingBook::State& state, const Batch& batch, const 
 void execute_without_mid(const NettingBook::State& state, const Batch& batch, const Moment& moment, Output& out);
 
 // Why an order was smaller than what its batch wanted.
-std::pair<RuleId, std::string> why_held_back(const NettingBook::State& state);
+std::pair<RuleId, std::string> why_held_back(const NettingBook::State& state, std::uint16_t rules);
+inline std::pair<RuleId, std::string> why_held_back(const NettingBook::State& state) {  // released signature
+  return why_held_back(state, newest_rules);
+}
 
 // Whether nobody wants the rest of the order any more. Only openings can be cancelled.
 bool all_want_it_cancelled(const Batch& ordered);

@@ -7,6 +7,7 @@
 #include "actors/given_back.hpp"
 #include "actors/netting_book/entry.hpp"
 #include "actors/netting_book/execution.hpp"
+#include "actors/netting_book/legacy_wording.hpp"
 #include "actors/netting_book/settlement.hpp"
 #include "messages/assert.hpp"
 
@@ -53,9 +54,10 @@ bool unjudged(const Batch& batch, const Moment& moment) {
 
 // What an operator set aside was folded and never decided: nobody else would end what waits for it.
 void end_what_was_set_aside(const State& state, const Moment& moment, Returns& back, Output& out) {
-  const std::string why = "an input that it waited for was set aside by an operator";
+  const char* const why =
+      worded(moment.rules, legacy::batch_input_quarantined, "an operator quarantined an input that the batch was waiting for");
   std::uint64_t corrections = state.correction_count;
-  for (const OrderFilled& fill : state.undivided) out(nobodys(fill, state.multiplier, ++corrections, moment.now));
+  for (const OrderFilled& fill : state.undivided) out(nobodys(fill, state.multiplier, ++corrections, moment.now, moment.rules));
   for (const Batch& batch : state.open) {
     const bool judging = batch.phase == BatchPhase::judging;
     const auto filled = [&](const OrderFilled& fill) { return fill.batch == batch.id && fill.leaves_quantity == Quantity{}; };
@@ -63,7 +65,9 @@ void end_what_was_set_aside(const State& state, const Moment& moment, Returns& b
     if (judging ? batch.judged : batch.phase == BatchPhase::ordered && over)
       back(batch.id, rule::set_aside, why, rows_at_end(batch, false));
     else if (unjudged(batch, moment))
-      back(batch.id, given_back::not_judged, "risk has not judged it", rows_at_end(batch, false));
+      back(batch.id, given_back::not_judged,
+           worded(moment.rules, legacy::risk_check_missing, "the risk check did not complete in time"),
+           rows_at_end(batch, false));
   }
 }
 
@@ -79,7 +83,8 @@ std::vector<ReturnedRow> waiting_openings(const Lane& lane, const auto& which) {
 }
 
 void give_back_stale(const State& state, const Moment& moment, Returns& back) {
-  back(no_batch(moment, BatchKind::shared), given_back::stale, "it waited for a stopped entity",
+  back(no_batch(moment, BatchKind::shared), given_back::stale,
+       worded(moment.rules, legacy::intent_delayed, "the intent was delayed by a stopped entity"),
        waiting_openings(state.shared, [](const Member&) { return true; }));
 }
 
@@ -156,16 +161,18 @@ bool cancel_waiting(const State& state, BatchKind kind, const IntentId& intent, 
   for (const Member& member : lane_of(state, kind).waiting) {
     if (member.wish.intent != intent) continue;
     if (member.wish.open != Quantity{})
-      answer(state, no_batch(moment, kind), intent, member.wish.open, "cancelled before it was ordered", out);
+      answer(state, no_batch(moment, kind), intent, member.wish.open,
+             worded(moment.rules, legacy::cancelled_before_order, "cancelled before an order was placed"), out);
     return true;
   }
   return false;
 }
 
 // What was judged is executed as it was judged: without this wish the net order could be larger than risk has seen.
-void cancel_in_batch(const State& state, const Batch& batch, std::size_t place, Output& out) {
+void cancel_in_batch(const State& state, const Batch& batch, std::size_t place, const Moment& moment, Output& out) {
   if (batch.phase != BatchPhase::ordered || unfilled(batch, place) != Quantity{}) return;
-  answer(state, batch.id, batch.members[place].wish.intent, {}, "already executed whole", out);
+  answer(state, batch.id, batch.members[place].wish.intent, {},
+         worded(moment.rules, legacy::already_filled, "already filled completely"), out);
 }
 
 // Tells those whom a stop names and whose intents work or wait.
@@ -179,7 +186,8 @@ void stop_signals(const State& state, const TradingScope& scope, const Moment& m
   tell(state.shared.waiting);
   for (const Batch& batch : state.open) tell(batch.members);
   std::ranges::sort(stopped, {}, &ReturnedRow::intent);
-  back(no_batch(moment, BatchKind::shared), given_back::signals_stopped, "openings were stopped", std::move(stopped));
+  back(no_batch(moment, BatchKind::shared), given_back::signals_stopped,
+       worded(moment.rules, legacy::entries_stopped, "entries were stopped"), std::move(stopped));
 }
 
 }  // namespace
@@ -220,20 +228,22 @@ void NettingBook::decide(const State& state, const RiskApproved& approved, const
   if (!batch || batch->phase != BatchPhase::judging) return;  // a retry
   const SideLots sides = lots_by_side(*batch);
   TALLY_ASSERT(quantity_of(sides.buy, batch->lot) <= approved.buy && quantity_of(sides.sell, batch->lot) <= approved.sell);
-  Returns back(state, out);
+  Returns back(state, moment, out);
   const auto opens = [](const Member& member) { return member.wish.open != Quantity{}; };
   if (holds_stopped_opening(*batch)) return give_back_stopped(*batch, back);
   if (judged_late(*batch, moment) && std::ranges::any_of(batch->members, opens))
-    return give_back(*batch, given_back::stale, "it waited for a stopped entity", opens, back);
+    return give_back(*batch, given_back::stale,
+                     worded(moment.rules, legacy::intent_delayed, "the intent was delayed by a stopped entity"), opens, back);
   if (sides.two_sided() && !mid_usable(state, moment.now)) return ask_for_mid(*batch, moment.now, moment, out);
   cross_and_order(state, *batch, moment, back, out);
 }
 
 // Orders are conclude's to cancel.
 void NettingBook::decide(const State& state, const OpeningsCancelRequested& stop, const Moment& moment, Out<Events>& out) {
-  Returns back(state, out);
+  Returns back(state, moment, out);
   stop_signals(state, stop.scope, moment, back);
-  back(no_batch(moment, BatchKind::shared), given_back::openings_stopped, "openings were stopped",
+  back(no_batch(moment, BatchKind::shared), given_back::openings_stopped,
+       worded(moment.rules, legacy::entries_stopped, "entries were stopped"),
        waiting_openings(state.shared, [](const Member& member) { return member.stopped; }));
   if (const Batch* batch = shared_batch(state);
       batch && batch->phase == BatchPhase::waiting_for_mid && holds_stopped_opening(*batch))
@@ -260,20 +270,25 @@ void NettingBook::decide(const State& state, const OrderFilled& fill, const Mome
     std::vector<ReturnedRow> left;
     if (over && (kept || !whole)) left = rows_after(*batch, split.rows);
     out(std::move(split));
-    Returns back(state, out);
-    if (whole && kept) back(batch->id, given_back::kept_as_fee, "the venue kept it as its fee", std::move(left));
+    Returns back(state, moment, out);
+    if (whole && kept)
+      back(batch->id, given_back::kept_as_fee,
+           worded(moment.rules, legacy::kept_as_fee, "the broker deducted this quantity as its fee"), std::move(left));
     else if (whole) finish_whole(*batch, back);
-    else if (over) back(batch->id, why_held_back(state).first, why_held_back(state).second, std::move(left));
+    else if (over)
+      back(batch->id, why_held_back(state, moment.rules).first, why_held_back(state, moment.rules).second, std::move(left));
     return;
   }
   const auto is_late = [&](const Batch& batch) { return batch.id == fill.batch && fits(batch, fill); };
   const auto late = std::find_if(state.ended.begin(), state.ended.end(), is_late);
-  if (late == state.ended.end()) return out(nobodys(fill, state.multiplier, state.correction_count + 1, moment.now));
+  if (late == state.ended.end())
+    return out(nobodys(fill, state.multiplier, state.correction_count + 1, moment.now, moment.rules));
   FillSplit split = split_fill(*late, fill);
   std::vector<ReturnedRow> got;
   for (const SplitRow& row : split.rows) got.push_back({row.intent, {}});
   out(std::move(split));
-  Returns(state, out)(late->id, rule::late_fill, "filled after its order had ended", std::move(got));
+  Returns(state, out)(late->id, rule::late_fill, worded(moment.rules, legacy::late_fill, "filled after the order was closed"),
+                      std::move(got));
 }
 
 void NettingBook::decide(const State& state, const OrderRejected& rejected, const Moment&, Out<Events>& out) {
@@ -283,14 +298,15 @@ void NettingBook::decide(const State& state, const OrderRejected& rejected, cons
   finish_short(state, rejected.batch, denied ? order_denied_rule() : order_rejected_rule(), cause, out);
 }
 
-void NettingBook::decide(const State& state, const OrderCanceled& canceled, const Moment&, Out<Events>& out) {
+void NettingBook::decide(const State& state, const OrderCanceled& canceled, const Moment& moment, Out<Events>& out) {
   if (canceled.unfilled == Quantity{}) return;  // it was executed whole, and ended with its last fill
   const Batch* batch = open_batch(state, canceled.batch);
   if (batch && holds_stopped_opening(*batch)) {
-    Returns back(state, out);
+    Returns back(state, moment, out);
     return give_back_stopped(*batch, back);
   }
-  if (const auto why = batch ? given_up(*batch) : std::nullopt) return finish_short(state, canceled.batch, why->rule, why->reason, out);
+  if (const auto why = batch ? given_up(*batch, moment.rules) : std::nullopt)
+    return finish_short(state, canceled.batch, why->rule, why->reason, out);
   finish_short(state, canceled.batch, canceled.expired ? rule::order_expired : rule::order_canceled, canceled.reason, out);
 }
 
@@ -299,9 +315,10 @@ void NettingBook::decide(const State& state, const IntentCancelRequested& asked,
     if (cancel_waiting(state, kind, asked.intent, moment, out)) return;
   for (const Batch& batch : state.open)
     if (const std::size_t place = place_of(batch, asked.intent); place < batch.members.size())
-      return cancel_in_batch(state, batch, place, out);
+      return cancel_in_batch(state, batch, place, moment, out);
   // It was over before the wish to cancel came.
-  answer(state, no_batch(moment, BatchKind::shared), asked.intent, {}, "nothing of it works", out);
+  answer(state, no_batch(moment, BatchKind::shared), asked.intent, {},
+         worded(moment.rules, legacy::nothing_to_cancel, "the intent has no open quantity"), out);
 }
 
 void NettingBook::decide(const State& state, const CorrectFill& command, const Moment& moment, Out<Events>& out) {
@@ -309,11 +326,20 @@ void NettingBook::decide(const State& state, const CorrectFill& command, const M
   const auto said = place == state.corrections.end() ? std::vector<Correction>() : place->second;
   const auto before = std::ranges::find(said, command.key, &Correction::key);
   if (before != said.end() && before->price == command.price) return;  // a retry changes nothing, however late it comes
-  if (before != said.end()) return deny(command.key, "KEY_REUSED", "This key already corrected the fill otherwise.", out);
+  if (before != said.end())
+    return deny(command.key, "KEY_REUSED",
+                worded(moment.rules, legacy::correction_key_reused,
+                       "This idempotency key was already used for a different correction of this fill."),
+                out);
   if (command.by.empty()) return deny(command.key, "OPERATOR_MISSING", "The command names no operator.", out);
-  if (command.reason.empty()) return deny(command.key, "REASON_MISSING", "A fill is corrected for a reason; name it.", out);
+  if (command.reason.empty())
+    return deny(command.key, "REASON_MISSING",
+                worded(moment.rules, legacy::correction_reason_missing, "Specify a reason for correcting the fill."), out);
   if (command.price && *command.price == Price{})
-    return deny(command.key, "PRICE_MISSING", "Nothing trades at 0; a bust names no price.", out);
+    return deny(
+        command.key, "PRICE_MISSING",
+        worded(moment.rules, legacy::correction_price_zero, "The corrected price cannot be 0. To bust the fill, omit the price."),
+        out);
   if (!said.empty() && !said.back().price) return deny(command.key, "FILL_BUSTED", "This fill is busted already.", out);
   const Price was = said.empty() ? command.fill.price : *said.back().price;
   if (command.price == was) return deny(command.key, "PRICE_UNCHANGED", "This fill is booked at that price.", out);
@@ -328,7 +354,7 @@ void NettingBook::conclude(const State& state, const Moment& moment, Out<Events>
     else if (patience_ends(state, ordered)) end_patience(ordered, out);
   }
   const Batch* batch = shared_batch(state);
-  Returns back(state, out);
+  Returns back(state, moment, out);
   end_what_was_set_aside(state, moment, back, out);
   bool free = batch == nullptr;
   if (batch && can_go_on(state, *batch, moment.now)) free = cross_and_order(state, *batch, moment, back, out);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/given_back.hpp"
+#include "actors/netting_book/legacy_wording.hpp"
 
 namespace tally::netting {
 namespace {
@@ -37,7 +38,8 @@ std::vector<ReturnedRow> rows_at_end(const Batch& batch, bool executed_whole) {
 }
 
 void finish_whole(const Batch& batch, Returns& back) {
-  back(batch.id, RuleId("FILLED"), "the batch was executed whole", rows_at_end(batch, true));
+  back(batch.id, RuleId("FILLED"), worded(back.rules(), legacy::batch_filled, "the batch was filled completely"),
+       rows_at_end(batch, true));
 }
 
 void finish_short(const NettingBook::State& state, const BatchId& id, const RuleId& why, std::string reason, Output& out) {
@@ -67,13 +69,15 @@ void give_back(const Batch& batch, const RuleId& why, std::string reason, const 
   for (const ReturnedRow& row : rows_at_end(batch, false))
     (opening(batch.members[place_of(batch, row.intent)]) ? over : again).push_back(row);
   back(batch.id, why, std::move(reason), std::move(over));
-  back(batch.id, given_back::ask_again, "the order was given up for others", std::move(again));
+  back(batch.id, given_back::ask_again,
+       worded(back.rules(), legacy::order_replaced, "the order was withdrawn so that other intents can proceed"),
+       std::move(again));
 }
 
 void give_back_stopped(const Batch& batch, Returns& back) {
   give_back(
-      batch, given_back::openings_stopped, "openings were stopped", [](const Member& member) { return member.stopped_opening(); },
-      back);
+      batch, given_back::openings_stopped, worded(back.rules(), legacy::entries_stopped, "entries were stopped"),
+      [](const Member& member) { return member.stopped_opening(); }, back);
 }
 
 bool holds_stopped_opening(const Batch& batch) {

@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "actors/netting_book/netting_book.hpp"
+#include "messages/formats.hpp"
 
 namespace tally::netting {
 
@@ -14,6 +15,10 @@ class Returns {
  public:
   Returns(const NettingBook::State& state, Output& out)
       : state_(state), shared_(state.shared.returns), withdrawals_(state.withdrawals.returns), out_(out) {}
+  // For decisions that pass it to the functions below, which word their reasons by the moment's rules.
+  Returns(const NettingBook::State& state, const Moment& moment, Output& out) : Returns(state, out) { rules_ = moment.rules; }
+
+  std::uint16_t rules() const { return rules_; }
 
   void operator()(const BatchId& batch, const RuleId& why, std::string reason, std::vector<ReturnedRow> rows);
 
@@ -22,6 +27,7 @@ class Returns {
   std::uint64_t shared_;
   std::uint64_t withdrawals_;
   Output& out_;
+  std::uint16_t rules_ = newest_rules;
 };
 
 // Who hears of a batch's end: those with something untraded, those that asked to cancel, withdrawals.

@@ -96,7 +96,7 @@ template <class Amount>
 void divide(Amount amount, std::span<const std::int64_t> parts, std::int64_t parts_total, std::span<const Share> tie_rows,
             std::span<Amount> amounts) {
   TALLY_ASSERT(parts_total > 0 && parts.size() == tie_rows.size() && parts.size() == amounts.size());
-  if (abs(amount) > largest_amount<Amount>) decimal_text::overflow("sharing out");
+  if (abs(amount) > largest_amount<Amount>) decimal_text::overflow("an allocation");
   // amount = each * parts_total + rest with 0 <= rest < parts_total, for a rebate (negative) too.
   Int128 each = amount.units() / parts_total;
   Int128 rest = amount.units() % parts_total;

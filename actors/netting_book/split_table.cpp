@@ -20,7 +20,7 @@ std::vector<std::size_t> ascending(std::span<const WeightRow> rows) {
 void refuse_bad_names(std::span<const WeightRow> rows, std::span<const std::size_t> order) {
   for (std::size_t i = 0; i < order.size(); ++i) {
     const std::string& name = rows[order[i]].subscription;
-    if (name.empty()) throw SplitError("row " + std::to_string(order[i] + 1) + " names no subscription");
+    if (name.empty()) throw SplitError("row " + std::to_string(order[i] + 1) + " does not specify a subscription");
     if (i > 0 && rows[order[i - 1]].subscription == name) throw SplitError("subscription '" + name + "' is listed twice");
   }
 }
@@ -46,7 +46,7 @@ std::vector<std::int64_t> whole_weights(std::span<const WeightRow> rows) {
 std::int64_t sum(std::span<const std::int64_t> weights) {
   std::int64_t total = 0;
   for (std::int64_t weight : weights)
-    if (__builtin_add_overflow(total, weight, &total)) throw SplitError("the weights are too large to be added up");
+    if (__builtin_add_overflow(total, weight, &total)) throw SplitError("the weights are too large to sum");
   return total;
 }
 
@@ -55,7 +55,7 @@ std::int64_t sum(std::span<const std::int64_t> weights) {
 std::vector<Allocation> split_table(Quantity quantity, Quantity step, std::span<const WeightRow> rows, std::string_view id) {
   if (step <= Quantity{}) throw SplitError("the step must be greater than zero");
   if (quantity.units() % step.units() != 0)
-    throw SplitError("quantity " + quantity.text() + " is no multiple of step " + step.text());
+    throw SplitError("quantity " + quantity.text() + " is not a multiple of the step " + step.text());
   if (rows.empty()) throw SplitError("there are no weights");
   const std::vector<std::size_t> order = ascending(rows);
   refuse_bad_names(rows, order);
@@ -64,7 +64,7 @@ std::vector<Allocation> split_table(Quantity quantity, Quantity step, std::span<
   std::vector<Share> shares;
   for (std::size_t i : order) shares.push_back({weights[i], 0, tie_of(id, rows[i].subscription)});
   std::vector<std::int64_t> lots(rows.size());
-  allot(shares, sum(weights), fitting(abs(quantity).units() / step.units(), "the quantity has too many steps"), lots);
+  allot(shares, sum(weights), fitting(abs(quantity).units() / step.units(), "the quantity is too large for this step"), lots);
 
   std::vector<Allocation> allocations(rows.size());
   for (std::size_t i = 0; i < order.size(); ++i) {

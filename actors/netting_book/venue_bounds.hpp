@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/netting_book/netting_book.hpp"
+#include "messages/formats.hpp"
 
 namespace tally::netting {
 
@@ -11,6 +12,9 @@ struct Orderable {
   RuleId why{};
   std::string reason{};
 };
-Orderable orderable(const NettingBook::State& state, const Batch& batch, std::int64_t lots);
+Orderable orderable(const NettingBook::State& state, const Batch& batch, std::int64_t lots, std::uint16_t rules);
+inline Orderable orderable(const NettingBook::State& state, const Batch& batch, std::int64_t lots) {  // released signature
+  return orderable(state, batch, lots, newest_rules);
+}
 
 }  // namespace tally::netting

@@ -7,6 +7,7 @@
 #include "actors/capital.hpp"
 #include "actors/denial.hpp"
 #include "actors/reconciliation/fact.hpp"
+#include "actors/reconciliation/legacy_wording.hpp"
 #include "actors/reconciliation/shares.hpp"
 
 namespace tally {
@@ -39,12 +40,15 @@ void ask_at_once(const ReconciliationState& state, std::string cause, const Mome
 }
 
 // The venue could not say, or said it while we traded: later again, or give up aloud.
-void ask_later(const VenueRequest& request, const Moment& moment, Output& out) {
+void ask_later(const ReconciliationState& state, const Moment& moment, Output& out) {
+  const VenueRequest& request = *state.request;
   if (request.attempt < Reconciliation::attempts_max)
     return set_deadline(numbered("retry", request.number), Reconciliation::backoff_ms << (request.attempt - 1), moment, out);
   out(AlertTriggered{RuleId("VENUE_UNREACHABLE"), Severity::critical, std::string(moment.self.text()),
-                     "The venue gave no complete account of itself in " + std::to_string(request.attempt) +
-                         " attempts. It is not taken to be flat; ask again when it can be reached.",
+                     worded(state.rules, legacy::venue_unreachable,
+                            "The broker returned no complete account state in {} attempts, so its positions are unknown. "
+                            "Reconcile again when the broker is reachable.",
+                            request.attempt),
                      moment.now});
 }
 
@@ -65,11 +69,19 @@ DriftResolved ended(const NumberedDrift& drift, DriftResolution resolution, std:
   return resolved;
 }
 
-constexpr const char* replaced = "The difference is another one now; a new drift stands for it.";
+const char* replaced(const ReconciliationState& state) {
+  return worded(state.rules, legacy::drift_replaced, "The difference changed, so a new drift replaces this one.");
+}
 
-const char* playbook_of(DriftKind kind) {
-  if (kind == DriftKind::cash) return "docs/runbooks/drift.md#cash-drift";
-  return kind == DriftKind::position ? "docs/runbooks/drift.md#position-drift" : "docs/runbooks/drift.md#target-residual";
+const char* explained_by_report(const ReconciliationState& state) {
+  return worded(state.rules, legacy::drift_explained, "A later broker report offset the difference.");
+}
+
+const char* playbook_of(const ReconciliationState& state, DriftKind kind) {
+  if (kind == DriftKind::cash) return worded(state.rules, legacy::cash_drift_playbook, "docs/operations.md#cash-drift");
+  if (kind == DriftKind::position)
+    return worded(state.rules, legacy::position_drift_playbook, "docs/operations.md#position-drift");
+  return worded(state.rules, legacy::target_residual_playbook, "docs/operations.md#target-residual");
 }
 
 // Makes the open drift of a product, where there is one, say `difference` from now on.
@@ -89,10 +101,11 @@ bool restate(const ReconciliationState& state, const Restatement& to, std::uint6
   const NumberedDrift* open = drift_of(state, to.kind, to.product);
   if ((open ? open->second.difference : Quantity{}) == to.difference) return false;
   const bool none = to.difference == Quantity{};
-  if (open) out(none ? ended(*open, to.gone, to.gone_reason, now) : ended(*open, DriftResolution::superseded, replaced, now));
+  if (open)
+    out(none ? ended(*open, to.gone, to.gone_reason, now) : ended(*open, DriftResolution::superseded, replaced(state), now));
   if (none) return false;
-  DriftDetected drift{
-      state.drift_count + ++numbered_up, to.kind, to.product, to.expected, to.reported, to.difference, playbook_of(to.kind), now};
+  DriftDetected drift{state.drift_count + ++numbered_up, to.kind, to.product, to.expected, to.reported, to.difference,
+                      playbook_of(state, to.kind),       now};
   if (state.rules >= 2) drift.cause = to.cause;
   out(std::move(drift));
   return true;
@@ -108,7 +121,7 @@ void take_quantity(const ReconciliationState& state, ProductId product, Quantity
   const Quantity difference = (open ? open->second.difference : Quantity{}) + quantity;
   restate(state,
           {DriftKind::position, product, difference, ours, ours + difference, DriftResolution::explained_by_fills,
-           "What was nobody's has an owner now.", cause},
+           explained_by_report(state), cause},
           numbered_up, now, out);
 }
 
@@ -122,11 +135,11 @@ void take_cash(const ReconciliationState& state, ProductId product, Money amount
   const bool known = open != state.drifts.end();
   const Money sum = amount + (known ? open->second.amount : Money{});
   if (known)
-    out(sum == Money{} ? ended(*open, DriftResolution::explained_by_fills, "What was nobody's has an owner now.", now)
-                       : ended(*open, DriftResolution::superseded, replaced, now));
+    out(sum == Money{} ? ended(*open, DriftResolution::explained_by_fills, explained_by_report(state), now)
+                       : ended(*open, DriftResolution::superseded, replaced(state), now));
   if (sum == Money{}) return;
   DriftDetected drift{
-      state.drift_count + ++numbered_up, DriftKind::cash, product, {}, {}, {}, playbook_of(DriftKind::cash), now};
+      state.drift_count + ++numbered_up, DriftKind::cash, product, {}, {}, {}, playbook_of(state, DriftKind::cash), now};
   drift.amount = sum;
   drift.currency = currency;
   drift.cause = cause;
@@ -157,13 +170,17 @@ bool disturbed(const ReconciliationState& state) {
   });
 }
 
-constexpr const char* once_more = "asked before all was told";
+// A request never outlives a start, so its cause is always in the wording of the current rules.
+const char* once_more(const ReconciliationState& state) {
+  return worded(state.rules, legacy::repeated_request, "reports arrived during the last reconciliation");
+}
 
 // Something was told in part since the venue was asked: its picture may be older. Once: who tells the same again before each
 // answer would be asked for ever.
 bool may_lack_a_part(const ReconciliationState& state) {
   const auto unnamed = state.positions.find(ProductId{});
-  return state.rules >= 5 && unnamed != state.positions.end() && unnamed->second.moved && state.request->cause != once_more;
+  return state.rules >= 5 && unnamed != state.positions.end() && unnamed->second.moved &&
+         state.request->cause != once_more(state);
 }
 
 bool has_moved(const ReconciliationState& state) {
@@ -172,22 +189,27 @@ bool has_moved(const ReconciliationState& state) {
 
 // Where the last comparison left the balance aside, and this one cannot use it: once more, too.
 bool owes_balance(const ReconciliationState& state) {
-  return state.rules >= 5 && state.balance && !state.clean && has_moved(state) && state.request->cause != once_more;
+  return state.rules >= 5 && state.balance && !state.clean && has_moved(state) && state.request->cause != once_more(state);
 }
 
 bool in_doubt(const ReconciliationState& state) {
   return std::ranges::any_of(state.orders, [](const auto& order) { return order.second.in_doubt; });
 }
 
-void alert_drift(ProductId product, const ComparedPosition& position, Time now, Output& out) {
-  out(AlertTriggered{RuleId("POSITION_DRIFT"), Severity::critical, std::string(product.text()),
-                     "The venue holds " + position.reported.text() + ", our book " + position.ours.text() + ".", now});
+void alert_drift(const ReconciliationState& state, ProductId product, const ComparedPosition& position, Time now, Output& out) {
+  out(AlertTriggered{
+      RuleId("POSITION_DRIFT"), Severity::critical, std::string(product.text()),
+      worded(state.rules, legacy::position_drift_alert, "The broker reports a position of {}, but the recorded position is {}.",
+             position.reported, position.ours),
+      now});
 }
 
 // Moved under every attempt: nobody can say yet whether it is a drift.
-void alert_unsettled(ProductId product, Time now, Output& out) {
+void alert_unsettled(const ReconciliationState& state, ProductId product, Time now, Output& out) {
   out(AlertTriggered{RuleId("RECONCILIATION_UNSETTLED"), Severity::warning, std::string(product.text()),
-                     "Fills kept coming while the venue was asked; the comparison of this product is not settled.", now});
+                     worded(state.rules, legacy::reconciliation_unsettled,
+                            "Fills kept arriving during reconciliation, so the result for this product is inconclusive."),
+                     now});
 }
 
 // What is in the venue's balance and in no ledger here: paid in without a word, charged, or earned. A trade that came since the
@@ -206,7 +228,10 @@ void set_balance_aside(const ReconciliationState& state, Time now, Output& out) 
   if (!state.balance) return;
   for (const NumberedDrift& drift : state.drifts)
     if (drift.second.kind == DriftKind::cash && drift.second.product.empty() && drift.second.currency.empty())
-      out(ended(drift, DriftResolution::superseded, "A position drift is open; the balance is compared once it has an owner.", now));
+      out(ended(drift, DriftResolution::superseded,
+                worded(state.rules, legacy::balance_deferred,
+                       "A position drift is open. The cash balance is reconciled after that drift is resolved."),
+                now));
 }
 
 // Whether the positions agree.
@@ -217,14 +242,15 @@ bool compare(const ReconciliationState& state, const Moment& moment, Output& out
     const Quantity difference = position.reported - position.ours;
     if (difference != Quantity{}) ++differences;
     if (position.moved && difference != Quantity{} && differs_anew(state, product, position)) {
-      alert_unsettled(product, moment.now, out);
+      alert_unsettled(state, product, moment.now, out);
       continue;
     }
-    const bool anew = restate(state,
-                              {DriftKind::position, product, difference, position.ours, position.reported,
-                               DriftResolution::explained_by_fills, "The venue's position and ours agree again."},
-                              numbered_up, moment.now, out);
-    if (anew) alert_drift(product, position, moment.now, out);
+    const bool anew =
+        restate(state,
+                {DriftKind::position, product, difference, position.ours, position.reported, DriftResolution::explained_by_fills,
+                 worded(state.rules, legacy::positions_agree, "The broker's position matches the recorded position again.")},
+                numbered_up, moment.now, out);
+    if (anew) alert_drift(state, product, position, moment.now, out);
   }
   if (differences == 0 || state.rules < 5) compare_balance(state, numbered_up, moment.now, out);
   else set_balance_aside(state, moment.now, out);
@@ -239,15 +265,24 @@ Money value_of(const OpenDrift& drift, const std::optional<Price>& price) {
   return drift.amount < Money{} ? -value : value;
 }
 
-constexpr const char* worth_too_much = "At that price it would be worth more money than exists.";
+const char* worth_too_much(const ReconciliationState& state) {
+  return worded(state.rules, legacy::drift_value_too_large,
+                "At that price the value exceeds the largest supported amount. Check the price.");
+}
 
 std::string misfit_of_cash(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
-  if (command.subscription && command.investor) return "A cash drift has one taker: a subscription or an investor.";
-  if (!command.subscription && !command.investor) return "A cash drift is given to a subscription or an investor; name one.";
-  if (drift.currency.empty() && command.price) return "This drift is in the account's currency; it has no price.";
+  if (command.subscription && command.investor)
+    return worded(state.rules, legacy::cash_drift_two_assignees,
+                  "Assign a cash drift to either a subscription or an investor, not both.");
+  if (!command.subscription && !command.investor)
+    return worded(state.rules, legacy::cash_drift_no_assignee,
+                  "Specify the subscription or investor to assign the cash drift to.");
+  if (drift.currency.empty() && command.price)
+    return worded(state.rules, legacy::drift_price_not_needed, "This drift is in the account's currency. Omit the price.");
   if (!drift.currency.empty() && (!command.price || *command.price <= Price{}))
-    return "This drift is in " + drift.currency + "; name the price of one " + drift.currency + ".";
-  if (state.rules >= 5 && boundary::beyond_measure([&] { return value_of(drift, command.price); })) return worth_too_much;
+    return worded(state.rules, legacy::drift_price_missing,
+                  "This drift is in {}. Specify the price of one {} in the account's currency.", drift.currency, drift.currency);
+  if (state.rules >= 5 && boundary::beyond_measure([&] { return value_of(drift, command.price); })) return worth_too_much(state);
   if (command.subscription && !state.subscriptions.contains(*command.subscription))
     return "There is no subscription of that name.";
   if (!command.investor) return "";
@@ -255,30 +290,38 @@ std::string misfit_of_cash(const ReconciliationState& state, const OpenDrift& dr
   const Money value = value_of(drift, command.price);
   return whole_units(value, state.minimum_unit).residual == Money{}
              ? ""
-             : value.text() +
-                   " is no whole number of minimum units: give it to a subscription, whose cash may hold parts of them.";
+             : worded(state.rules, legacy::drift_not_whole_units,
+                      "{} is not a multiple of the currency's minimum unit. Assign it to a subscription, whose cash can hold "
+                      "fractions of a unit.",
+                      value.text());
 }
 
 // Why a drift cannot be resolved as asked; empty where it can.
 std::string misfit(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
   if (drift.kind == DriftKind::cash) return misfit_of_cash(state, drift, command);
-  if (command.investor) return "A position belongs to a subscription; an investor takes cash only.";
+  if (command.investor)
+    return worded(state.rules, legacy::position_to_investor,
+                  "Only a cash drift can be assigned to an investor. Assign a position to a subscription.");
   if (drift.kind == DriftKind::target_residual)
-    return command.subscription || command.price ? "A target residual is acknowledged: it has no quantity to give." : "";
+    return command.subscription || command.price
+               ? worded(state.rules, legacy::residual_not_assignable,
+                        "A target residual can only be acknowledged. Omit the subscription and the price.")
+               : "";
   if (!command.subscription || !command.price || (state.rules < 5 && *command.price == Price{}))
-    return "A position drift is given to a subscription at a price; name both.";
+    return worded(state.rules, legacy::position_drift_incomplete,
+                  "Specify both a subscription and a price to assign a position drift.");
   const auto taker = state.subscriptions.find(*command.subscription);
   if (taker == state.subscriptions.end()) return "There is no subscription of that name.";
   if (taker->second.product != drift.product) return "That subscription trades another product.";
   const ComparedPosition& position = state.positions.at(drift.product);
   const Quantity all = abs(position.ours) + abs(drift.difference);  // the price is that of what is held, too
   if (state.rules >= 5 && boundary::beyond_measure([&] { return notional(*command.price, all, position.multiplier); }))
-    return worth_too_much;
+    return worth_too_much(state);
   return "";
 }
 
 std::string misfit_of_several(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
-  if (std::string why = misfit_of_shares(drift, command); !why.empty()) return why;
+  if (std::string why = misfit_of_shares(drift, command, state.rules); !why.empty()) return why;
   for (const DriftShare& share : command.shares)
     if (const std::string why = misfit(state, drift, part_of(command, share)); !why.empty())
       return std::string(share.subscription.text()) + ": " + why;
@@ -311,15 +354,18 @@ DriftResolved assigned(const ReconciliationState& state, const NumberedDrift& dr
 void assign_shares(const ReconciliationState& state, const NumberedDrift& whole, const ResolveDrift& command, Time now,
                    Output& out) {
   const auto& [number, drift] = whole;
-  DriftResolved shared = ended(whole, DriftResolution::superseded, "Shared out: " + command.reason, now);
+  DriftResolved shared =
+      ended(whole, DriftResolution::superseded,
+            worded(state.rules, legacy::drift_allocated, "Allocated to several subscriptions: {}", command.reason), now);
   shared.key = command.key;
   out(std::move(shared));
   std::uint64_t next = state.drift_count;
   Quantity ours = drift.kind == DriftKind::position ? state.positions.at(drift.product).ours : Quantity{};
   for (const DriftShare& share : command.shares) {
     const OpenDrift part = part_of(drift, share);
-    out(DriftDetected{++next, part.kind, part.product, ours, ours + part.difference, part.difference, playbook_of(part.kind), now,
-                      part.amount, part.currency, "a share of drift " + std::to_string(number)});
+    out(DriftDetected{++next, part.kind, part.product, ours, ours + part.difference, part.difference,
+                      playbook_of(state, part.kind), now, part.amount, part.currency,
+                      "a share of drift " + std::to_string(number)});
     out(assigned(state, {next, part}, part_of(command, share), now));
     ours += part.difference;
   }
@@ -361,29 +407,35 @@ void Reconciliation::decide(const State& state, const DeadlineReached& reached, 
   }
   if (!state.request) return;
   if (state.request->asked && reached.name == numbered("answer", state.request->number))
-    return ask_later(*state.request, moment, out);
+    return ask_later(state, moment, out);
   if (!state.request->asked && reached.name == numbered("retry", state.request->number))
     return ask(state, state.request->cause, moment, out);
 }
 
 void Reconciliation::decide(const State& state, const VenueStateFolded& report, const Moment& moment, Out<Events>& out) {
   if (!state.request || !state.request->asked || report.request != state.request->number) return;  // late: another is asked
-  if (!report.complete) return ask_later(*state.request, moment, out);
-  if (disturbed(state) && state.request->attempt < attempts_max) return ask_later(*state.request, moment, out);
+  if (!report.complete) return ask_later(state, moment, out);
+  if (disturbed(state) && state.request->attempt < attempts_max) return ask_later(state, moment, out);
   const bool clean = compare(state, moment, out);
-  if (may_lack_a_part(state) || (clean && owes_balance(state))) ask(state, once_more, moment, out);
+  if (may_lack_a_part(state) || (clean && owes_balance(state))) ask(state, once_more(state), moment, out);
 }
 
 void Reconciliation::decide(const State& state, const ResolveDrift& command, const Moment& moment, Out<Events>& out) {
   const std::uint64_t* said = state.answered.find({{}, command.key});
   if (said && *said == command.drift) return;  // a retry changes nothing
-  if (said) return deny(command.key, "KEY_REUSED", "This key already resolved another drift.", out);
+  if (said)
+    return deny(command.key, "KEY_REUSED",
+                worded(state.rules, legacy::drift_key_reused, "This idempotency key was already used to resolve another drift."),
+                out);
   if (command.by.empty()) return deny(command.key, "OPERATOR_MISSING", "The command names no operator.", out);
-  if (command.reason.empty()) return deny(command.key, "REASON_MISSING", "A drift is resolved for a reason; name it.", out);
+  if (command.reason.empty())
+    return deny(command.key, "REASON_MISSING",
+                worded(state.rules, legacy::drift_reason_missing, "Specify a reason for resolving the drift."), out);
   const auto drift = state.drifts.find(command.drift);
   if (drift == state.drifts.end())
     return deny(command.key, "DRIFT_UNKNOWN",
-                "Drift " + std::to_string(command.drift) + " is not open; it may be resolved already.", out);
+                worded(state.rules, legacy::drift_not_open, "Drift {} is not open. It may already be resolved.", command.drift),
+                out);
   if (std::string why = (is_shared(command) ? misfit_of_several : misfit)(state, drift->second, command); !why.empty())
     return deny(command.key, "RESOLUTION_REFUSED", std::move(why), out);
 
@@ -395,7 +447,8 @@ void Reconciliation::decide(const State& state, const ResolveDrift& command, con
 }
 
 void Reconciliation::decide(const State& state, const OrderCommanded& order, const Moment& moment, Out<Events>& out) {
-  restate_residual(state, order.batch.product, DriftResolution::superseded, "A newer order restates what is wanted.", moment,
+  restate_residual(state, order.batch.product, DriftResolution::superseded,
+                   worded(state.rules, legacy::residual_superseded, "A newer order replaces the unfilled quantity."), moment,
                    out);
 }
 
@@ -439,7 +492,8 @@ void Reconciliation::decide(const State& state, const ReportMismatched& report, 
             moment.now, out);
   const bool unknown = report.rule == unknown_order && !report.product.empty();
   if (unknown) ask_at_once(state, "unknown order", moment, out);
-  else if (state.rules >= 5 && told_in_part(report)) ask_at_once(state, "told in part", moment, out);
+  else if (state.rules >= 5 && told_in_part(report))
+    ask_at_once(state, worded(state.rules, legacy::incomplete_report, "incomplete report"), moment, out);
   else if (state.rules >= 5 && explained && awaits_comparison(state, drift->first)) ask(state, "drift explained", moment, out);
 }
 

@@ -2,29 +2,39 @@
 
 #include <set>
 
+#include "actors/reconciliation/legacy_wording.hpp"
+
 namespace tally {
 namespace {
 
 // Each has the sign of the whole and fits into what is left of it, so that no sum leaves its numbers.
 template <class Size>
-std::string misfit_of_sizes(Size whole, const std::vector<DriftShare>& shares, std::optional<Size> DriftShare::*size) {
+std::string misfit_of_sizes(Size whole, const std::vector<DriftShare>& shares, std::optional<Size> DriftShare::*size,
+                            std::uint16_t rules) {
   Size left = whole;
   for (const DriftShare& share : shares) {
     const Size part = (share.*size).value_or(Size{});
     if (sign(part) != sign(whole))
-      return "The share of " + std::string(share.subscription.text()) + " is no part of " + whole.text() + ": mind its sign.";
-    if (whole > Size{} ? part > left : part < left) return "The shares are more than the drift, which is " + whole.text() + ".";
+      return worded(rules, legacy::share_sign, "The share of {} must be nonzero and have the same sign as the drift of {}.",
+                    share.subscription, whole.text());
+    if (whole > Size{} ? part > left : part < left)
+      return worded(rules, legacy::shares_exceed_drift, "The shares add up to more than the drift of {}.", whole.text());
     left -= part;
   }
-  return left == Size{} ? "" : "The shares leave " + left.text() + " of the drift to nobody.";
+  return left == Size{} ? ""
+                        : worded(rules, legacy::shares_incomplete, "The shares leave {} of the drift unassigned.", left.text());
 }
 
 }  // namespace
 
-std::string misfit_of_shares(const OpenDrift& drift, const ResolveDrift& command) {
-  if (drift.kind == DriftKind::target_residual) return "A target residual is acknowledged: it has nothing to share.";
-  if (command.subscription || command.investor) return "A drift has one taker, or shares: not both.";
-  if (command.shares.empty()) return "Nobody holds anything by which this drift could be shared; name the shares.";
+std::string misfit_of_shares(const OpenDrift& drift, const ResolveDrift& command, std::uint16_t rules) {
+  if (drift.kind == DriftKind::target_residual)
+    return worded(rules, legacy::residual_not_shareable, "A target residual can only be acknowledged. Omit the shares.");
+  if (command.subscription || command.investor)
+    return worded(rules, legacy::assignee_and_shares, "Specify either one assignee or shares, not both.");
+  if (command.shares.empty())
+    return worded(rules, legacy::no_pro_rata_basis,
+                  "No subscription holds a position to allocate this drift pro rata. Specify the shares.");
   const bool of_cash = drift.kind == DriftKind::cash;
   std::set<SubscriptionId> takers;
   for (const DriftShare& share : command.shares) {
@@ -32,8 +42,8 @@ std::string misfit_of_shares(const OpenDrift& drift, const ResolveDrift& command
     if (of_cash && share.quantity) return "A share of a cash drift is an amount, not a quantity.";
     if (!of_cash && share.amount) return "A share of a position drift is a quantity, not an amount.";
   }
-  return of_cash ? misfit_of_sizes(drift.amount, command.shares, &DriftShare::amount)
-                 : misfit_of_sizes(drift.difference, command.shares, &DriftShare::quantity);
+  return of_cash ? misfit_of_sizes(drift.amount, command.shares, &DriftShare::amount, rules)
+                 : misfit_of_sizes(drift.difference, command.shares, &DriftShare::quantity, rules);
 }
 
 OpenDrift part_of(OpenDrift drift, const DriftShare& share) {

@@ -4,13 +4,17 @@
 #pragma once
 
 #include "actors/reconciliation/reconciliation.hpp"
+#include "messages/formats.hpp"
 
 namespace tally {
 
 inline bool is_shared(const ResolveDrift& command) { return command.pro_rata || !command.shares.empty(); }
 
 // Why the command's shares are not those of that drift; empty where they are. Who takes them is not asked.
-std::string misfit_of_shares(const OpenDrift& drift, const ResolveDrift& command);
+std::string misfit_of_shares(const OpenDrift& drift, const ResolveDrift& command, std::uint16_t rules);
+inline std::string misfit_of_shares(const OpenDrift& drift, const ResolveDrift& command) {  // released signature
+  return misfit_of_shares(drift, command, newest_rules);
+}
 
 // One share, as if it were all: the drift, and the command that gives it away.
 OpenDrift part_of(OpenDrift drift, const DriftShare& share);

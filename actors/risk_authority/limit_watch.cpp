@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/risk_authority/legacy_wording.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 
 namespace tally {
@@ -33,13 +34,16 @@ Money carried_by(const RiskState& state) {
 std::vector<Violation> violations_of(const RiskState& state) {
   std::vector<Violation> all;
   if (drawdown_exceeded(state) && !state.halts.contains(drawdown_rule))
-    all.push_back({drawdown_rule.text(), true, drawdown(state), drawdown_allowed(state),
-                   "Equity fell by " + drawdown(state).text() + " from " + state.peak.text() + ", beyond a share of " +
-                       state.limits.drawdown_max->text() + ". Openings are halted."});
+    all.push_back(
+        {drawdown_rule.text(), true, drawdown(state), drawdown_allowed(state),
+         worded(state.rules, legacy::drawdown_halt,
+                "Equity fell by {} from its peak of {}, above the drawdown limit of {} times the peak. Entries are halted.",
+                drawdown(state), state.peak, *state.limits.drawdown_max)});
   if (daily_loss_exceeded(state) && !state.halts.contains(daily_loss_rule))
     all.push_back({daily_loss_rule.text(), true, daily_loss(state), *state.limits.daily_loss_max,
-                   "Equity fell by " + daily_loss(state).text() + " since the UTC day began, beyond " +
-                       state.limits.daily_loss_max->text() + ". Openings are halted."});
+                   worded(state.rules, legacy::daily_loss_halt,
+                          "Equity fell by {} within one UTC day, above the daily loss limit of {}. Entries are halted.",
+                          daily_loss(state), *state.limits.daily_loss_max)});
   if (state.rules < 2 || state.totals.open == 0) return all;
   // The exposure counts pending orders, too, so it is no less than what is held: the products are walked only where it may be
   // true.
@@ -51,12 +55,15 @@ std::vector<Violation> violations_of(const RiskState& state) {
   const Money held = gross_notional(state);
   if (gross && held > *limits.gross_notional_max)
     all.push_back({gross_rule.text(), false, held, *limits.gross_notional_max,
-                   "Prices carried the account's gross notional to " + held.text() + ", beyond the limit of " +
-                       limits.gross_notional_max->text() + "."});
+                   worded(state.rules, legacy::gross_notional_alert,
+                          "Price moves raised the account's gross exposure to {}, above the limit of {}.", held,
+                          *limits.gross_notional_max)});
   if (leverage && held > Money{} && held > carried_by(state))
     all.push_back({leverage_rule.text(), false, held, carried_by(state),
-                   "Prices left an equity of " + carrying_equity(state).text() + " in subscriptions for a gross notional of " +
-                       held.text() + ", beyond the limit of " + limits.leverage_max->text() + " times."});
+                   worded(state.rules, legacy::leverage_alert,
+                          "After price moves, the gross exposure is {1} on an equity of {0} in subscriptions, above the leverage "
+                          "limit of {2}x.",
+                          carrying_equity(state), held, *limits.leverage_max)});
   return all;
 }
 

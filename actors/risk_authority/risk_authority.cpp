@@ -7,6 +7,7 @@
 
 #include "actors/denial.hpp"
 #include "actors/risk_authority/deadlines.hpp"
+#include "actors/risk_authority/legacy_wording.hpp"
 #include "actors/risk_authority/limit_watch.hpp"
 #include "actors/risk_authority/rules.hpp"
 #include "actors/risk_authority/scopes.hpp"
@@ -168,8 +169,8 @@ void watch_rejections(const RiskState& state, std::int64_t unrecorded, const Mom
   const auto recent = std::ranges::count_if(state.rejections, [&](Time at) { return moment.now - at < window; });
   if (recent + unrecorded < state.limits.reject_alert_count) return;
   out(AlertTriggered{RuleId("REJECT_RATE"), Severity::warning, std::string(moment.self.text()),
-                     std::to_string(recent + unrecorded) + " rejections within " +
-                         std::to_string(state.limits.reject_alert_window_ms) + " ms.",
+                     worded(state.rules, legacy::reject_rate, "There were {} risk denials or broker rejections within {} ms.",
+                            recent + unrecorded, state.limits.reject_alert_window_ms),
                      moment.now});
 }
 
@@ -196,11 +197,22 @@ void change_limits(const RiskState& state, LimitsChanged changed, Output& out) {
   const bool last = is_last_change(state, changed.key);
   if (!last && !is_known(state, changed.key)) return out(std::move(changed));
   if (!last || !stands(state, changed))
-    deny(changed.key, "KEY_REUSED", "This key already changed limits or budgets, and nothing is changed again.", out);
+    deny(changed.key, "KEY_REUSED",
+         worded(state.rules, legacy::limits_key_reused,
+                "This idempotency key was already used for another change of limits or budgets. Nothing was changed."),
+         out);
 }
 
 void refuse_anonymous(const IdempotencyKey& key, Output& out) {
   deny(key, "OPERATOR_MISSING", "The command names no operator.", out);
+}
+
+// Names the limit that is exceeded: the drawdown limit, if both are.
+std::string loss_still_exceeded_reason(const RiskState& state) {
+  const char* pattern = drawdown_exceeded(state)
+                            ? "The drawdown of {0} still exceeds its limit. Raise the limit before you resume."
+                            : "Today's loss of {1} still exceeds its limit. Raise the limit or wait for the next UTC day.";
+  return worded(state.rules, legacy::loss_still_exceeded, pattern, drawdown(state), daily_loss(state));
 }
 
 }  // namespace
@@ -261,10 +273,11 @@ void RiskAuthority::decide(const State& state, const DeadlineReached& reached, c
   if (next != Time{}) out(sweep_deadline(moment, next));
 }
 
-void RiskAuthority::decide(const State&, const EntityStopped& stopped, const Moment& moment, Out<Events>& out) {
+void RiskAuthority::decide(const State& state, const EntityStopped& stopped, const Moment& moment, Out<Events>& out) {
   out(AlertTriggered{RuleId("ENTITY_STOPPED"), Severity::critical, text_of(stopped.entity),
-                     "It failed " + std::to_string(stopped.attempt) + " times on entry " + std::to_string(stopped.input) +
-                         " and waits for an operator: " + stopped.cause,
+                     worded(state.rules, legacy::entity_stopped,
+                            "The entity failed {} times on journal entry {} and is stopped until an operator resumes it: {}",
+                            stopped.attempt, stopped.input, stopped.cause),
                      moment.now});
 }
 
@@ -277,8 +290,9 @@ void RiskAuthority::decide(const State& state, const InputQuarantined& aside, co
   static const RuleId rule("INPUT_QUARANTINED");
   if (state.halts.contains(rule)) return;
   halt_for(state, rule.text(),
-           text_of(aside.entity) + " will never see entry " + std::to_string(aside.input) +
-               ", so what it knows of the account is in doubt. Openings are halted.",
+           worded(state.rules, legacy::input_quarantined,
+                  "Journal entry {1} was quarantined for {0}, so the state of that entity may be incomplete. Entries are halted.",
+                  text_of(aside.entity), aside.input),
            1, moment, out);
 }
 
@@ -313,10 +327,13 @@ void RiskAuthority::decide(const State& state, const HaltTrading& halt, const Mo
   if (standing && standing->key == halt.key) return;
   if (halt.by.empty()) return refuse_anonymous(halt.key, out);
   if (halt.scope.kind != ScopeKind::account && subscriptions_in(state, halt.scope).empty())
-    return deny(halt.key, "SCOPE_UNKNOWN", "No subscription is of " + text_of(halt.scope) + ": nothing was halted.", out);
+    return deny(
+        halt.key, "SCOPE_UNKNOWN",
+        worded(state.rules, legacy::scope_unknown, "No subscription matches {}. Nothing was halted.", text_of(halt.scope)), out);
   if (standing)
     deny(halt.key, "ALREADY_HALTED",
-         "Openings are already halted by " + std::string(standing->by.text()) + ": " + standing->reason, out);
+         worded(state.rules, legacy::already_halted, "Entries are already halted by {}: {}", standing->by, standing->reason),
+         out);
   else
     out(TradingHalted{halt.key, halt.by, RuleId("TRADING_HALTED"), halt.reason, halt.scope});
   cancel_openings(state, halt.key, halt.scope, out);
@@ -344,8 +361,10 @@ void RiskAuthority::decide(const State& state, const RequestRearm& request, cons
   const bool halted = request.scope.kind == ScopeKind::account ? !state.halts.empty() : halt_of(state, request.scope) != nullptr;
   if (!halted)
     return deny(request.key, "NOT_HALTED",
-                request.scope.kind == ScopeKind::account ? "Openings are not halted."
-                                                         : "Openings of " + text_of(request.scope) + " are not halted.",
+                request.scope.kind == ScopeKind::account
+                    ? worded(state.rules, legacy::account_not_halted,
+                             "The account as a whole is not halted. To resume a source, investor or subscription, specify it.")
+                    : worded(state.rules, legacy::scope_not_halted, "There is no halt specific to {}.", text_of(request.scope)),
                 out);
   out(RearmRequested{request.key, request.by, state.rearm_count + 1, request.reason, request.scope});
 }
@@ -354,17 +373,18 @@ void RiskAuthority::decide(const State& state, const ConfirmRearm& confirm, cons
   if (!confirm.key.empty() && ((!state.rearm_pending && confirm.key == state.rearm_key) || is_known(state, confirm.key))) return;
   if (confirm.by.empty()) return refuse_anonymous(confirm.key, out);
   if (!state.rearm_pending)
-    return deny(confirm.key, "REARM_NOT_REQUESTED", "No request to re-arm is waiting: ask for one first.", out);
+    return deny(confirm.key, "REARM_NOT_REQUESTED",
+                worded(state.rules, legacy::resume_not_requested,
+                       "No resume request is pending. Run `tally risk resume` first, then confirm the request."),
+                out);
   if (confirm.request != state.rearm_count)
     return deny(confirm.key, "REARM_REQUEST_DIFFERS",
-                "Request " + std::to_string(state.rearm_count) + " is waiting, not " + std::to_string(confirm.request) + ".",
+                worded(state.rules, legacy::resume_request_differs, "The pending resume request is number {}, not {}.",
+                       state.rearm_count, confirm.request),
                 out);
   const bool of_account = state.rearm_scope.kind == ScopeKind::account;
   if (of_account && (drawdown_exceeded(state) || daily_loss_exceeded(state)))
-    return deny(confirm.key, "LOSS_STILL_EXCEEDED",
-                "The loss is still beyond its limit (drawdown " + drawdown(state).text() + ", today " + daily_loss(state).text() +
-                    "): change the limit first.",
-                out);
+    return deny(confirm.key, "LOSS_STILL_EXCEEDED", loss_still_exceeded_reason(state), out);
   out(TradingRearmed{confirm.key, confirm.by, confirm.request, state.rearm_scope});
   if (state.rules >= 5) cancel_openings(state, confirm.key, state.rearm_scope, out);  // wished while it was halted, and not judged
 }

@@ -4,6 +4,8 @@
 #include <array>
 #include <boost/mp11/algorithm.hpp>
 
+#include "actors/risk_authority/legacy_wording.hpp"
+
 namespace tally {
 
 namespace {
@@ -20,20 +22,23 @@ Sides net_side(const BatchCase& asked, bool beyond) {
   return {beyond && asked.net() > Quantity{}, beyond && asked.net() < Quantity{}};
 }
 
-string text(auto value) { return value.text(); }
-string text(std::int64_t value) { return std::to_string(value); }
 string text_of(const SourceCase& source) { return string(source.part.source.text()); }
 string named(const BatchCase& asked) { return string(asked.batch.batch.product.text()); }
 
-// "<what> would be <measured>, beyond the limit of <limit>."
-string beyond(const string& what, const auto& measured, const auto& limit) {
-  return what + " would be " + text(measured) + ", beyond the limit of " + text(limit) + ".";
+// Whether a denial is due to a halt recorded earlier, and must cite it. Today's measure may be within the limit again.
+bool cites_halt(const BatchCase& asked, const RuleId& rule) {
+  return uses_standard_wording(asked.state.rules) && asked.state.halts.contains(rule);
+}
+string standing_halt_reason(const BatchCase& asked, const RuleId& rule) {
+  return "An earlier halt is still in force. Recorded cause: " + asked.state.halts.at(rule).reason +
+         " To allow entries again, run `tally risk resume`.";
 }
 
 // ---- the account may not open at all ----
 Sides disarmed(const BatchCase& asked) { return if_so(!asked.state.armed); }
-string disarmed_reason(const BatchCase&) {
-  return "The account has not been compared cleanly with the venue since it was started; openings wait for that.";
+string disarmed_reason(const BatchCase& asked) {
+  return worded(asked.state.rules, legacy::not_reconciled,
+                "Entries are blocked until the first clean reconciliation with the broker after startup.");
 }
 
 const RuleId operator_halt{"TRADING_HALTED"};
@@ -43,18 +48,23 @@ const RuleId daily_loss_halt{"DAILY_LOSS_EXCEEDED"};
 Sides halted(const BatchCase& asked) { return if_so(asked.state.halts.contains(operator_halt)); }
 string halted_reason(const BatchCase& asked) {
   const Halt& halt = asked.state.halts.at(operator_halt);
-  return "Openings are halted by " + string(halt.by.text()) + ": " + halt.reason;
+  return worded(asked.state.rules, legacy::halted_by_operator, "Entries are halted by {}: {}", halt.by, halt.reason);
 }
 
 const RuleId quarantine_halt{"INPUT_QUARANTINED"};
 
 Sides quarantined(const BatchCase& asked) { return if_so(asked.state.halts.contains(quarantine_halt)); }
-string quarantined_reason(const BatchCase& asked) { return asked.state.halts.at(quarantine_halt).reason; }
+string quarantined_reason(const BatchCase& asked) {
+  if (cites_halt(asked, quarantine_halt)) return standing_halt_reason(asked, quarantine_halt);
+  return asked.state.halts.at(quarantine_halt).reason;
+}
 
 Sides drifting(const BatchCase& asked) { return if_so(asked.product.drift != Quantity{}); }
 string drifting_reason(const BatchCase& asked) {
-  return "The provider's position in " + named(asked) + " differs from the books by " + text(asked.product.drift) +
-         "; openings there wait until that has an owner.";
+  return worded(asked.state.rules, legacy::entries_blocked_by_drift,
+                "The broker's position in {} differs from the recorded position by {}. Entries in this product are blocked until "
+                "the drift is resolved.",
+                named(asked), asked.product.drift);
 }
 
 template <class Visit>
@@ -76,7 +86,8 @@ Sides limit_missing(const BatchCase& asked) {
   return if_so(missing);
 }
 string limit_missing_reason(const BatchCase& asked) {
-  return "An opening needs every limit; not set: " + missing_limits(asked.state.limits) + ".";
+  return worded(asked.state.rules, legacy::limits_missing, "Entries require all risk limits to be set. Missing: {}.",
+                missing_limits(asked.state.limits));
 }
 
 // ---- the price and the age ----
@@ -84,29 +95,30 @@ Sides mark_missing(const BatchCase& asked) {
   return if_so(asked.product.mark == Price{} || asked.product.mark_at == Time{});
 }
 string mark_missing_reason(const BatchCase& asked) {
-  return "No mark of " + named(asked) + " is known, so nothing can be measured.";
+  return worded(asked.state.rules, legacy::mark_missing,
+                "No mark price is available for {}, so the risk limits cannot be checked.", named(asked));
 }
 
 std::int64_t mark_age_ms(const BatchCase& asked) { return (asked.now - asked.product.mark_at) / ns_per_ms; }
 Sides mark_stale(const BatchCase& asked) { return if_so(mark_age_ms(asked) > asked.state.limits.mark_age_ms_max); }
 string mark_stale_reason(const BatchCase& asked) {
-  return "The mark of " + named(asked) + " is " + text(mark_age_ms(asked)) + " ms old; at most " +
-         text(asked.state.limits.mark_age_ms_max) + " ms are allowed.";
+  return worded(asked.state.rules, legacy::mark_stale, "The mark price of {} is {} ms old. The limit is {} ms.", named(asked),
+                mark_age_ms(asked), asked.state.limits.mark_age_ms_max);
 }
 
 std::int64_t batch_age_ms(const BatchCase& asked) { return (asked.now - asked.batch.formed_at) / ns_per_ms; }
 Sides stale(const BatchCase& asked) { return if_so(batch_age_ms(asked) > batch_age_ms_max); }
 string stale_reason(const BatchCase& asked) {
-  return "The batch was formed " + text(batch_age_ms(asked)) +
-         " ms ago and waited; its openings are no longer wanted at any price.";
+  return worded(asked.state.rules, legacy::batch_stale, "The batch was formed {} ms ago. Its entries are too old to execute.",
+                batch_age_ms(asked));
 }
 
 // ---- budgets: what a source may have open in the account ----
 Sides budget_missing(const BatchCase& asked, const SourceCase& source) {
   return if_so(asked.state.budgets_on && !asked.state.budgets.contains(source.part.source));
 }
-string budget_missing_reason(const BatchCase&, const SourceCase& source) {
-  return "Source " + text_of(source) + " has no budget, and budgets are on.";
+string budget_missing_reason(const BatchCase& asked, const SourceCase& source) {
+  return worded(asked.state.rules, legacy::budget_missing, "Source {} has no budget, and budgets are enabled.", text_of(source));
 }
 
 // What the source would have open with all that it asks for on one side.
@@ -136,7 +148,8 @@ Sides budget_exceeded(const BatchCase& asked, const SourceCase& source) {
 }
 string budget_reason(const BatchCase& asked, const SourceCase& source) {
   const Sides by = budget_exceeded(asked, source) & source.asked.openings();
-  return beyond("What source " + text_of(source) + " has open over all products, pending orders included,",
+  return worded(asked.state.rules, legacy::budget_exceeded,
+                "The gross exposure of source {}, including open orders, would be {}. Its budget is {}.", text_of(source),
                 exposed_with(asked, source, by.buy ? with_buy(source) : with_sell(source)),
                 budget_of(asked.state, source.part.source).value_or(Money{}));
 }
@@ -146,7 +159,9 @@ Sides quantity_beyond(const BatchCase& asked) {
   return net_side(asked, abs(asked.net()) > *asked.state.limits.order_quantity_max);
 }
 string quantity_reason(const BatchCase& asked) {
-  return beyond("The net order in " + named(asked), abs(asked.net()), *asked.state.limits.order_quantity_max);
+  return worded(asked.state.rules, legacy::order_quantity_exceeded,
+                "The quantity of the net order in {} would be {}. The limit is {}.", named(asked), abs(asked.net()),
+                *asked.state.limits.order_quantity_max);
 }
 
 Money order_notional(const BatchCase& asked) {
@@ -156,7 +171,8 @@ Sides notional_beyond(const BatchCase& asked) {
   return net_side(asked, order_notional(asked) > *asked.state.limits.order_notional_max);
 }
 string notional_reason(const BatchCase& asked) {
-  return beyond("The notional of the net order in " + named(asked), order_notional(asked),
+  return worded(asked.state.rules, legacy::order_notional_exceeded,
+                "The notional of the net order in {} would be {}. The limit is {}.", named(asked), order_notional(asked),
                 *asked.state.limits.order_notional_max);
 }
 
@@ -168,8 +184,9 @@ Quantity furthest(const BatchCase& asked) {
 }
 Sides position_beyond(const BatchCase& asked) { return net_side(asked, furthest(asked) > *asked.state.limits.position_max); }
 string position_reason(const BatchCase& asked) {
-  return beyond("The account's position in " + named(asked) + ", pending orders included,", furthest(asked),
-                *asked.state.limits.position_max);
+  return worded(asked.state.rules, legacy::position_exceeded,
+                "The account's position in {}, including open orders, would be {}. The limit is {}.", named(asked),
+                furthest(asked), *asked.state.limits.position_max);
 }
 
 // ---- the account as a whole ----
@@ -182,7 +199,8 @@ Sides gross_beyond(const BatchCase& asked) {
   return net_side(asked, raises_exposure(asked) && exposed_after(asked) > *asked.state.limits.gross_notional_max);
 }
 string gross_reason(const BatchCase& asked) {
-  return beyond("The account's gross notional, pending orders included,", exposed_after(asked),
+  return worded(asked.state.rules, legacy::gross_notional_exceeded,
+                "The account's gross exposure, including open orders, would be {}. The limit is {}.", exposed_after(asked),
                 *asked.state.limits.gross_notional_max);
 }
 
@@ -192,24 +210,33 @@ Sides leverage_beyond(const BatchCase& asked) {
   return net_side(asked, raises_exposure(asked) && exposed_after(asked) > share_of(worth, *asked.state.limits.leverage_max));
 }
 string leverage_reason(const BatchCase& asked) {
-  return "No margin is left: the gross notional would be " + text(exposed_after(asked)) + " on an equity of " +
-         text(carrying_equity(asked.state)) + " in subscriptions, beyond the limit of " + text(*asked.state.limits.leverage_max) + " times.";
+  if (const Money equity = carrying_equity(asked.state); equity <= Money{} && uses_standard_wording(asked.state.rules))
+    return "The equity in subscriptions is " + recorded_money_text(equity) + ". Entries require positive equity.";
+  return worded(asked.state.rules, legacy::leverage_exceeded,
+                "The gross exposure would be {} on an equity of {} in subscriptions. The leverage limit is {}x.",
+                exposed_after(asked), carrying_equity(asked.state), *asked.state.limits.leverage_max);
 }
 
 Sides drawdown_beyond(const BatchCase& asked) {
   return if_so(asked.state.halts.contains(drawdown_halt) || drawdown_exceeded(asked.state));
 }
 string drawdown_reason(const BatchCase& asked) {
-  return "The account lost " + text(drawdown(asked.state)) + " from its highest equity of " + text(asked.state.peak) +
-         "; the limit is a share of " + text(*asked.state.limits.drawdown_max) + ", and openings stay halted until re-armed.";
+  if (cites_halt(asked, drawdown_halt)) return standing_halt_reason(asked, drawdown_halt);
+  return worded(asked.state.rules, legacy::drawdown_exceeded,
+                "The drawdown is {} from a peak equity of {}, above the limit of {} times the peak. Entries stay halted until "
+                "you run `tally risk resume`.",
+                drawdown(asked.state), asked.state.peak, *asked.state.limits.drawdown_max);
 }
 
 Sides daily_loss_beyond(const BatchCase& asked) {
   return if_so(asked.state.halts.contains(daily_loss_halt) || daily_loss_exceeded(asked.state));
 }
 string daily_loss_reason(const BatchCase& asked) {
-  return "The account lost " + text(daily_loss(asked.state)) + " since the UTC day began; the limit is " +
-         text(*asked.state.limits.daily_loss_max) + ", and openings stay halted until re-armed.";
+  if (cites_halt(asked, daily_loss_halt)) return standing_halt_reason(asked, daily_loss_halt);
+  return worded(asked.state.rules, legacy::daily_loss_exceeded,
+                "The account has lost {} today (UTC), above the daily loss limit of {}. Entries stay halted until you run `tally "
+                "risk resume`.",
+                daily_loss(asked.state), *asked.state.limits.daily_loss_max);
 }
 
 // ---- the trade picker: keyed by account ----
@@ -227,14 +254,17 @@ Sides without_position(const BatchCase& asked, bool open, Quantity unsold) {
   return {false, limits.sell_requires_long ? unsold <= Quantity{} : !open};
 }
 string no_slot_reason(const BatchCase& asked, const string& whose, std::int64_t others) {
-  return text(others) + " other products" + whose + " are open or about to be, of " +
-         text(*asked.state.limits.open_positions_max) + " allowed; " + named(asked) + " is not open.";
+  return worded(asked.state.rules, legacy::open_limit_exceeded,
+                "Cannot open a position in {3}. The number of open or pending positions{1} is {0}, and the limit is {2}.", others,
+                whose, *asked.state.limits.open_positions_max, named(asked));
 }
 string no_position_reason(const BatchCase& asked, const string& whose, Quantity unsold) {
-  return asked.state.limits.sell_requires_long
-             ? "An opening sell of " + named(asked) + " needs a long position; " + whose + ", less pending sells, is " +
-                   text(unsold) + "."
-             : "An opening sell of " + named(asked) + " needs an open position, and shorts are not allowed.";
+  if (asked.state.limits.sell_requires_long)
+    return worded(asked.state.rules, legacy::no_long_position,
+                  "A sell entry in {} requires a long position, but {}, net of open sell orders, is {}.", named(asked), whose,
+                  unsold);
+  return worded(asked.state.rules, legacy::no_open_position,
+                "A sell entry in {} requires an open position because short selling is not allowed.", named(asked));
 }
 
 // Products other than this one that are open or, where openings reserve, about to be.
@@ -289,77 +319,82 @@ Sides measured(const BatchCase& asked, const SourceCase& source) {
 }
 string never_reason(const BatchCase&) { return {}; }
 string overflow_reason(const BatchCase& asked) {
-  return "A measure of this batch in " + named(asked) + " is too large to be computed, so it is beyond every limit.";
+  return worded(asked.state.rules, legacy::measure_overflow,
+                "The exposure of this batch in {} is too large to compute, so it is treated as exceeding every limit.",
+                named(asked));
 }
 
 constexpr auto table = std::to_array<OpeningRule>({
-    {"NOT_RECONCILED", "No clean comparison with the venue since the start.", disarmed, disarmed_reason},
-    {"TRADING_HALTED", "An operator halted openings.", halted, halted_reason},
-    {"INPUT_QUARANTINED", "An input of this account was set aside unread, and openings were not re-armed since.", quarantined,
-     quarantined_reason},
-    {"DRIFT_OPEN", "The provider's position in the product is not the books': a position drift is open.", drifting,
+    {"NOT_RECONCILED", "There has been no clean reconciliation with the broker since startup.", disarmed, disarmed_reason},
+    {"TRADING_HALTED", "An operator halted entries for the account.", halted, halted_reason},
+    {"INPUT_QUARANTINED", "An operator quarantined an input of this account, and trading has not been resumed since.",
+     quarantined, quarantined_reason},
+    {"DRIFT_OPEN", "A position drift is open: the broker's position in the product differs from the recorded position.", drifting,
      drifting_reason},
-    {"LIMIT_MISSING", "A limit is not set. The reason names it.", limit_missing, limit_missing_reason},
-    {"MARK_MISSING", "No mark of the product was ever captured.", mark_missing, mark_missing_reason},
-    {"MARK_STALE", "The mark is older than `mark_age_ms_max`.", mark_stale, mark_stale_reason},
-    {"STALE", "The batch waited for more than 5,000 ms, because an entity was stopped.", stale, stale_reason},
-    {"BUDGET_MISSING", "Budgets are on, and the signal source has none. Its own openings only.", never, never_reason,
-     budget_missing, budget_missing_reason},
+    {"LIMIT_MISSING", "A risk limit is not set. The reason names the limit.", limit_missing, limit_missing_reason},
+    {"MARK_MISSING", "No mark price is available for the product.", mark_missing, mark_missing_reason},
+    {"MARK_STALE", "The mark price is older than `mark_age_ms_max`.", mark_stale, mark_stale_reason},
+    {"STALE", "The batch was delayed for more than 5,000 ms because an entity was stopped.", stale, stale_reason},
+    {"BUDGET_MISSING", "Budgets are enabled and the signal source has none. Only that source's entries are denied.", never,
+     never_reason, budget_missing, budget_missing_reason},
     {"BUDGET_EXCEEDED",
-     "What the source has open over all products would pass its budget, its weight x `gross_notional_max`. Its own openings "
-     "only.",
+     "The source's gross exposure would exceed its budget (weight x `gross_notional_max`). Only that source's entries are "
+     "denied.",
      never, never_reason, budget_exceeded, budget_reason},
-    {"ORDER_QUANTITY_EXCEEDED", "The net order is larger than `order_quantity_max`.", quantity_beyond, quantity_reason},
-    {"ORDER_NOTIONAL_EXCEEDED", "The net order at the mark is larger than `order_notional_max`.", notional_beyond,
+    {"ORDER_QUANTITY_EXCEEDED", "The quantity of the net order exceeds `order_quantity_max`.", quantity_beyond, quantity_reason},
+    {"ORDER_NOTIONAL_EXCEEDED", "The notional of the net order at the mark price exceeds `order_notional_max`.", notional_beyond,
      notional_reason},
-    {"POSITION_LIMIT_EXCEEDED", "The account's position would pass `position_max` in the net order's direction.", position_beyond,
-     position_reason},
-    {"GROSS_NOTIONAL_EXCEEDED", "The net order raises the account's gross notional beyond `gross_notional_max`.", gross_beyond,
-     gross_reason},
-    {"LEVERAGE_EXCEEDED", "The net order raises gross notional beyond `leverage_max` x equity, or there is no equity.",
+    {"POSITION_LIMIT_EXCEEDED", "The account's position would exceed `position_max` in the direction of the net order.",
+     position_beyond, position_reason},
+    {"GROSS_NOTIONAL_EXCEEDED", "The net order would raise the account's gross exposure above `gross_notional_max`.",
+     gross_beyond, gross_reason},
+    {"LEVERAGE_EXCEEDED", "The net order would raise gross exposure above `leverage_max` x equity, or equity is not positive.",
      leverage_beyond, leverage_reason},
-    {"DRAWDOWN_EXCEEDED", "Equity fell from its highest by more than the share `drawdown_max`. Also halts.", drawdown_beyond,
-     drawdown_reason},
-    {"DAILY_LOSS_EXCEEDED", "Equity fell since the UTC day began by more than `daily_loss_max`. Also halts.", daily_loss_beyond,
+    {"DRAWDOWN_EXCEEDED", "The drawdown exceeds `drawdown_max` x peak equity. This also halts entries until `tally risk resume`.",
+     drawdown_beyond, drawdown_reason},
+    {"DAILY_LOSS_EXCEEDED",
+     "The loss since 00:00 UTC exceeds `daily_loss_max`. This also halts entries until `tally risk resume`.", daily_loss_beyond,
      daily_loss_reason},
     {"OPEN_LIMIT_EXCEEDED",
-     "The product is not open, and `open_positions_max` others are open or about to be. With `picker_key` "
-     "`account_and_source`: of the source's, and its own openings only.",
+     "The product has no position, and `open_positions_max` other products have an open or pending one. If `picker_key` is "
+     "`account_and_source`, the rule applies to each source separately.",
      open_limit, open_limit_reason, open_limit_by, open_limit_reason_of},
     {"NO_OPEN_POSITION",
-     "Shorts are not allowed, and an opening sell finds no position (with `sell_requires_long`: no long one). With `picker_key` "
-     "`account_and_source`: of the source's, and its own openings only.",
+     "Short selling is not allowed, and a sell entry has no open position (no long position, if `sell_requires_long` is set). If "
+     "`picker_key` is `account_and_source`, the rule applies to each source separately.",
      no_open_position, no_open_position_reason, no_open_position_by, no_open_position_reason_of},
-    {"MEASURE_OVERFLOW", "A measure is too large to be computed exactly.", never, overflow_reason, measured, nullptr},
+    {"MEASURE_OVERFLOW", "An exposure is too large to compute exactly.", never, overflow_reason, measured, nullptr},
 });
 
 constexpr auto commands = std::to_array<NamedRule>({
-    {"OPERATOR_MISSING", "The command names no operator."},
-    {"LIMIT_INVALID", "A limit is negative, or a time or count below 1. The reason names it."},
-    {"BUDGET_INVALID", "A budget is negative, a source is not named or named twice, or more than 1,000 would have one."},
-    {"ALREADY_HALTED", "An operator's halt of the same scope stands already. What works is cancelled all the same."},
-    {"SCOPE_UNKNOWN", "No subscription is of the source, investor or name that is to be halted."},
-    {"NOT_HALTED", "There is nothing to re-arm."},
-    {"REARM_NOT_REQUESTED", "No request to re-arm is waiting, or a halt came after it."},
-    {"REARM_REQUEST_DIFFERS", "The confirmation names another request than the one that waits."},
-    {"LOSS_STILL_EXCEEDED", "A loss is still beyond its limit: change the limit, or wait, before re-arming."},
+    {"OPERATOR_MISSING", "The command does not specify an operator."},
+    {"LIMIT_INVALID", "A limit is negative, or a duration or count is out of range. The reason names the limit."},
+    {"BUDGET_INVALID", "A budget is negative, a source is missing or listed twice, or there would be more than 1,000 budgets."},
+    {"ALREADY_HALTED", "An operator has already halted this scope. Open entry orders are still cancelled."},
+    {"SCOPE_UNKNOWN", "No subscription matches the source, investor or subscription to halt."},
+    {"NOT_HALTED", "The scope to resume is not halted."},
+    {"REARM_NOT_REQUESTED", "No resume request is pending, or a later halt cancelled it."},
+    {"REARM_REQUEST_DIFFERS", "The confirmed number is not that of the pending resume request."},
+    {"LOSS_STILL_EXCEEDED", "The drawdown or daily loss still exceeds its limit. Raise the limit or wait, then resume."},
 });
 
 constexpr auto stops = std::to_array<NamedRule>({
-    {"SOURCE_HALTED", "An operator halted openings of its source."},
-    {"INVESTOR_HALTED", "An operator halted openings of its investor."},
-    {"SUBSCRIPTION_HALTED", "An operator halted openings of its subscription."},
-    {"STRATEGY_OFF", "Its strategy is switched off."},
+    {"SOURCE_HALTED", "An operator halted entries for the signal source."},
+    {"INVESTOR_HALTED", "An operator halted entries for the investor."},
+    {"SUBSCRIPTION_HALTED", "An operator halted entries for the subscription."},
+    {"STRATEGY_OFF", "The strategy is switched off."},
 });
 
 constexpr auto alerts = std::to_array<NamedRule>({
-    {"DRAWDOWN_EXCEEDED", "Once per breach, with the halt it causes."},
-    {"DAILY_LOSS_EXCEEDED", "Once per breach, with the halt it causes."},
-    {"GROSS_NOTIONAL_EXCEEDED", "Prices carried what is held beyond the limit; once a UTC day. Nothing is halted or closed."},
-    {"LEVERAGE_EXCEEDED", "Prices left too little equity for what is held; once a UTC day. Nothing is halted or closed."},
-    {"INPUT_QUARANTINED", "An operator set an input aside; with the halt it causes."},
-    {"ENTITY_STOPPED", "An entity failed too often on one input: its inputs wait until an operator resumes it."},
-    {"REJECT_RATE", "`reject_alert_count` rejections, ours or the venue's, within `reject_alert_window_ms`; once per window."},
+    {"DRAWDOWN_EXCEEDED", "The drawdown limit was breached. Entries are halted. Raised once per breach."},
+    {"DAILY_LOSS_EXCEEDED", "The daily loss limit was breached. Entries are halted. Raised once per breach."},
+    {"GROSS_NOTIONAL_EXCEEDED",
+     "Price moves took gross exposure above its limit. Raised once per UTC day. Nothing is halted or closed."},
+    {"LEVERAGE_EXCEEDED", "Price moves took leverage above its limit. Raised once per UTC day. Nothing is halted or closed."},
+    {"INPUT_QUARANTINED", "An operator quarantined an input. Entries are halted."},
+    {"ENTITY_STOPPED", "An entity failed repeatedly on one input. Its inputs are queued until an operator resumes it."},
+    {"REJECT_RATE",
+     "There were `reject_alert_count` denials or broker rejections within `reject_alert_window_ms`. Raised once per window."},
 });
 
 }  // namespace
@@ -431,25 +466,24 @@ std::optional<InvalidLimit> invalid_limit(const RiskLimits& limits) {
 std::string rules_page() {
   string page =
       "# Risk rules\n\n"
-      "Every reason for which the risk authority of an account says no, or raises its voice. The tables are the ones in\n"
-      "`actors/risk_authority/rules.cpp`; a test compares this page with them.\n\n"
-      "## Denials of openings\n\n"
-      "A batch is asked these in order; the first that is broken denies all openings of the offending direction\n"
-      "(`RiskRejected` with the rule, a reason in English and the intents), and the ladder begins again with what is left.\n"
-      "For measures of size the offending direction is the net order's; for the trade picker each opening's own; otherwise\n"
-      "both. A rule that asks by signal source denies that source's openings and nobody else's: then the event names the "
-      "source.\n"
-      "What only closes passes every rule. Pending orders of approved batches count in every measure of the account and of a "
-      "source.\n\n"
-      "| # | rule | an opening is denied because |\n|---|---|---|\n";
+      "This page lists every denial and alert of an account's risk authority. It is generated from the tables in\n"
+      "`actors/risk_authority/rules.cpp`, and a test checks that it is current.\n\n"
+      "## Entry denials\n\n"
+      "Each batch is checked against these rules in order. The first rule that fails denies all entries in the offending\n"
+      "direction and emits `RiskRejected` with the rule, a reason and the intents. The rest of the batch is checked again.\n\n"
+      "For size limits, the offending direction is that of the net order. For rules 18 and 19 (the trade picker), it is the\n"
+      "direction of each entry. All other rules deny both directions. A per-source rule denies only that source's entries,\n"
+      "and the event names the source.\n\n"
+      "Exits pass every rule. Open orders of approved batches count toward every exposure of the account and of a source.\n\n"
+      "| # | rule | an entry is denied if |\n|---|---|---|\n";
   for (std::size_t i = 0; i < table.size(); ++i)
     page += "| " + std::to_string(i + 1) + " | `" + string(table[i].id) + "` | " + string(table[i].meaning) + " |\n";
   const auto list = [&](const char* title, const char* column, const auto& rules) {
     page += string("\n## ") + title + "\n\n| rule | " + column + " |\n|---|---|\n";
     for (const NamedRule& rule : rules) page += "| `" + string(rule.id) + "` | " + string(rule.meaning) + " |\n";
   };
-  list("Openings that were stopped", "asked intent by intent, before the others: an opening is denied because", stops);
-  list("Refusals of commands", "the command is denied because", commands);
+  list("Scoped halts (checked first, for each intent)", "an entry is denied if", stops);
+  list("Command denials", "the command is denied if", commands);
   list("Alerts", "when", alerts);
   return page;
 }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "actors/risk_authority/legacy_wording.hpp"
+
 namespace tally {
 
 namespace {
@@ -36,8 +38,8 @@ Reason stopped_by(const RiskState& state, const BatchRow& row) {
        {"SUBSCRIPTION_HALTED", {ScopeKind::subscription, row.intent.subscription.symbol()}}}};
   for (const auto& [rule, scope] : scopes)
     if (const auto halt = state.scoped_halts.find(scope); halt != state.scoped_halts.end())
-      return {rule,
-              "Openings of " + text_of(scope) + " are halted by " + text(halt->second.by.symbol()) + ": " + halt->second.reason};
+      return {rule, worded(state.rules, legacy::scope_halted, "Entries for {} are halted by {}: {}", text_of(scope),
+                           halt->second.by, halt->second.reason)};
   if (state.switched_off.contains(row.source))
     return {"STRATEGY_OFF", "Strategy " + text(row.source.symbol()) + " is switched off."};
   return {};

@@ -1,5 +1,7 @@
 #include "actors/signal/signal.hpp"
 
+#include "actors/signal/legacy_wording.hpp"
+
 namespace tally {
 namespace {
 
@@ -15,11 +17,15 @@ void Signal::decide(const State& state, const SendSignal& ask, const Moment& mom
   const auto deny = [&](const char* rule, const char* reason) { out(CommandDenied{ask.key, RuleId(rule), reason}); };
   const Said* said = state.answered.find(key_of(ask.source, ask.key));
   if (said && *said == Said{ask.direction, ask.stop_loss_ratio}) return;  // a retry changes nothing
-  if (said) return deny("KEY_REUSED", "this key already came with another signal");
+  if (said)
+    return deny("KEY_REUSED",
+                worded(moment.rules, legacy::signal_key_reused, "this idempotency key was already used for a different signal"));
   if (state.lot == Quantity{}) return deny("UNKNOWN_PRODUCT", "the product is not defined in this account");
-  if (!is_direction(ask.direction)) return deny("DIRECTION_OUT_OF_RANGE", "direction is -1, 0 or 1");
+  if (!is_direction(ask.direction))
+    return deny("DIRECTION_OUT_OF_RANGE", worded(moment.rules, legacy::direction_range, "direction must be -1, 0 or 1"));
   if (!is_stop_loss_ratio(ask.stop_loss_ratio))
-    return deny("STOP_LOSS_RATIO_OUT_OF_RANGE", "stop_loss_ratio is above 0 and at most 1");
+    return deny("STOP_LOSS_RATIO_OUT_OF_RANGE",
+                worded(moment.rules, legacy::stop_loss_ratio_range, "stop_loss_ratio must be above 0 and at most 1"));
 
   SignalReceived received;
   received.key = ask.key;

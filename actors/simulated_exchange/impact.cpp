@@ -38,7 +38,7 @@ Price of(const VenueModelsConfigured& models, Price price, Quantity quantity, Qu
                           : static_cast<Int128>(root_up(static_cast<std::uint64_t>(share * one)));
   const Int128 whole = over_up(static_cast<Int128>(abs(price).units()) * models.impact_coefficient.units(), one);
   const Int128 worse = over_up(whole * part, one);
-  if (worse > INT64_MAX) decimal_text::overflow("the impact of an order");
+  if (worse > INT64_MAX) decimal_text::overflow("the market impact of an order");
   return Price::from_units(static_cast<std::int64_t>(worse));
 }
 

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "actors/simulated_exchange/draw.hpp"
+#include "actors/simulated_exchange/legacy_wording.hpp"
 
 namespace tally::reports {
 namespace {
@@ -56,8 +57,9 @@ ExecutionReported cancellation_of(const VenueOrder& order, Quantity filled, Time
   return report;
 }
 
-ExecutionReported expiry_of(const VenueOrder& order, Time at) {
-  ExecutionReported report = cancellation_of(order, order.filled, at, "its day is over");
+ExecutionReported expiry_of(const VenueOrder& order, Time at, std::uint16_t rules) {
+  ExecutionReported report =
+      cancellation_of(order, order.filled, at, worded(rules, legacy::day_order_expired, "the day order expired"));
   report.type = ExecutionType::expired;
   return report;
 }

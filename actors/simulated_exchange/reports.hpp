@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/simulated_exchange/simulated_exchange.hpp"
+#include "messages/formats.hpp"
 
 namespace tally::reports {
 
@@ -11,7 +12,10 @@ ExecutionReported report_of(const VenueOrder& order, ExecutionType type, std::st
 ExecutionReported acceptance_of(const VenueOrder& order);
 ExecutionReported rejection_of(const VenueOrder& order, std::string text);
 ExecutionReported cancellation_of(const VenueOrder& order, Quantity filled, Time at, std::string text);
-ExecutionReported expiry_of(const VenueOrder& order, Time at);
+ExecutionReported expiry_of(const VenueOrder& order, Time at, std::uint16_t rules);
+inline ExecutionReported expiry_of(const VenueOrder& order, Time at) {  // released signature
+  return expiry_of(order, at, newest_rules);
+}
 
 // The order's n-th trade, from 1.
 ExecutionReported trade_of(const VenueOrder& order, std::size_t n, const VenueTrade& trade);

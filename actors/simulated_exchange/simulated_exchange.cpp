@@ -8,6 +8,7 @@
 #include "actors/simulated_exchange/book_trading.hpp"
 #include "actors/simulated_exchange/draw.hpp"
 #include "actors/simulated_exchange/halts.hpp"
+#include "actors/simulated_exchange/legacy_wording.hpp"
 #include "actors/simulated_exchange/matching.hpp"
 #include "actors/simulated_exchange/reports.hpp"
 
@@ -30,7 +31,8 @@ std::string refusal(const State& state, const VenueOrder& order) {
   if (!state.settings) return "the venue is not configured";
   if (!market) return "unknown product";
   const ProductDefined& product = market->product;
-  if (product.lot <= Quantity{} || product.tick <= Price{}) return "the product has no lot or no tick";
+  if (product.lot <= Quantity{} || product.tick <= Price{})
+    return worded(state.rules, legacy::no_lot_or_tick, "the product has no lot size or no tick size");
   if (command.quantity <= Quantity{}) return "the quantity is not positive";
   if (command.quantity.units() % product.lot.units() != 0) return "the quantity is not a whole number of lots";
   if (has_limit(command.type) && command.limit.units() % product.tick.units() != 0)
@@ -38,7 +40,8 @@ std::string refusal(const State& state, const VenueOrder& order) {
   if (has_stop(command.type) && command.stop.units() % product.tick.units() != 0)
     return "the stop is not a whole number of ticks";
   if (state.book(product.product) && (has_stop(command.type) || command.time_in_force != TimeInForce::until_cancelled))
-    return "in a recorded book orders are at the market or have a limit, and work until they are cancelled";
+    return worded(state.rules, legacy::unsupported_in_recorded_book,
+                  "a recorded order book supports only GTC market and limit orders");
   const VenueHalt* halt = halts::at(state.models_or_null(), command.batch.product, order.arrives_at);
   if (halt && halt->orders == HaltedOrders::rejected) return "halted (simulated)";
   if (draw::chance(state.settings->seed, command.order, "reject", state.settings->reject_probability))
@@ -80,7 +83,7 @@ bool is_of_an_earlier_day(const VenueOrder& order, const BarObserved& bar) {
 void trade_in_bar(const State& state, const VenueMarket& market, const VenueOrder& order, const BarObserved& bar, Quantity& taken,
                   Out<Events>& out) {
   const VenueConfigured& settings = *state.settings;
-  if (is_of_an_earlier_day(order, bar)) return send(settings, expiry_of(order, bar.opened_at), out);
+  if (is_of_an_earlier_day(order, bar)) return send(settings, expiry_of(order, bar.opened_at, state.rules), out);
   const VenueModelsConfigured* models = state.models_or_null();
   Quantity filled = order.filled;
   const Time opens = models ? halts::resumption(models, bar.product, bar.opened_at) : bar.opened_at;
@@ -104,7 +107,11 @@ void trade_in_bar(const State& state, const VenueMarket& market, const VenueOrde
   if (order.cancel_at && *order.cancel_at <= bar.closed_at)
     send(settings, cancellation_of(order, filled, *order.cancel_at, "cancelled on request"), out);
   else if (had_its_chance(state, market, order, arrives_at, bar))
-    send(settings, cancellation_of(order, filled, quote ? quote->at : std::max(arrives_at, bar.opened_at), "it does not wait"), out);
+    send(settings,
+         cancellation_of(
+             order, filled, quote ? quote->at : std::max(arrives_at, bar.opened_at),
+             worded(state.rules, legacy::immediate_order_unfilled, "the IOC or FOK order could not be filled completely")),
+         out);
 }
 
 }  // namespace
@@ -121,7 +128,7 @@ void SimulatedExchange::decide(const State& state, const OrderCommanded& command
   const VenueOrder& order = state.orders.at(command.order);
   if (!same_order(order.command, command)) {
     ExecutionReported other = report_of(order, ExecutionType::status, "s", command.commanded_at);
-    other.text = "this id names another order";
+    other.text = worded(state.rules, legacy::duplicate_order_id, "the client order id is already used by a different order");
     return out(std::move(other));
   }
   if (order.status == VenueOrderStatus::rejected) return out(rejection_of(order, order.text));

@@ -1,6 +1,7 @@
 // What a subscription does about its capital: who may put it in, and what may leave.
 #include <algorithm>
 
+#include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/wishes.hpp"
 
 namespace tally {
@@ -114,14 +115,22 @@ void Subscription::decide(const State& state, const ReleaseCapital& ask, const M
   if (state.investor.empty()) return deny(rules::unknown_subscription, "there is no subscription of this name");
   if (ask.investor != state.investor) return deny(rules::other_investor, "the subscription belongs to another investor");
   if (known == KeyMatch::same) return;  // a retry changes nothing
-  if (known == KeyMatch::other) return deny(rules::key_reused, "this key already came with another amount");
+  if (known == KeyMatch::other)
+    return deny(rules::key_reused, worded(moment.rules, legacy::release_key_reused,
+                                          "this idempotency key was already used with a different amount"));
   if (moment.rules >= 5 && state.taken.find(fingerprint_of(ScopedKey{{}, ask.key})))
-    return deny(rules::key_reused, "this key already came with another command");
+    return deny(rules::key_reused, worded(moment.rules, legacy::withdrawal_key_reused,
+                                          "this idempotency key was already used for a different command"));
   if (ask.amount <= Money{}) return deny(rules::amount_not_positive, "the amount must be above zero");
   if (ask.minimum_unit <= Money{} || whole_units(ask.amount, ask.minimum_unit).residual != Money{})
     return deny(rules::amount_not_whole_units, "the amount is not a whole number of the currency's minimum units");
   if (state.withdrawal) return deny(rules::withdrawal_in_progress, "a withdrawal is releasing this subscription's cash");
-  if (ask.amount > free_cash(state)) return deny(rules::insufficient_free_cash, "the open position needs that cash");
+  if (ask.amount > free_cash(state)) {
+    const char* reason = exposure_of(state) == Quantity{}
+                             ? "the amount exceeds the subscription's cash"
+                             : "the amount exceeds the subscription's free cash, which is its equity less the required margin";
+    return deny(rules::insufficient_free_cash, worded(moment.rules, legacy::free_cash_short, reason));
+  }
 
   out(CapitalReleased{ask.key, ask.investor, ask.subscription, ask.amount, true, moment.now});
 }

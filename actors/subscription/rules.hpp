@@ -1,6 +1,9 @@
 // Why a subscription refuses, releases or warns: contracts with everybody who reads the log.
 #pragma once
 
+#include <string>
+
+#include "messages/decimal.hpp"
 #include "messages/ids.hpp"
 
 namespace tally::rules {
@@ -33,5 +36,8 @@ inline const RuleId insufficient_free_cash{"INSUFFICIENT_FREE_CASH"};
 inline const RuleId stop_loss_crossed{"STOP_LOSS_CROSSED"};
 inline const RuleId forced_flat_unfilled{"FORCED_FLAT_UNFILLED"};
 inline const RuleId reduction_unfilled{"REDUCTION_UNFILLED"};
+
+// Text of the STOP_LOSS_CROSSED alert. The backtest fast path records the same text.
+std::string stop_loss_crossed_text(std::uint16_t rules_version, Price mark);
 
 }  // namespace tally::rules

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "actors/given_back.hpp"
+#include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/sizing.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "messages/assert.hpp"
@@ -17,22 +18,32 @@ struct Sized {
   const char* reason = "";
 };
 
-Sized size_opening(const State& state, const Subscription::Heard& signal, Money virtual_capital, bool late) {
+Sized size_opening(const State& state, const Subscription::Heard& signal, Money virtual_capital, bool late,
+                   const Moment& moment) {
   const auto refuse = [](RuleId rule, const char* reason) { return Sized{{}, rule, reason}; };
-  if (!state.terms.active) return refuse(rules::inactive, "the subscription is inactive: it closes, but does not open");
-  if (late) return refuse(rules::stale, "the signal could not be taken when it came");
+  if (!state.terms.active)
+    return refuse(rules::inactive,
+                  worded(moment.rules, legacy::subscription_inactive, "the subscription is inactive, so only exits are allowed"));
+  if (late)
+    return refuse(rules::stale, worded(moment.rules, legacy::signal_stale,
+                                       "the signal is stale: it was delayed, or it arrived while the subscription was inactive"));
   if (state.terms.stop_required && !signal.stop_loss_ratio)
-    return refuse(rules::stop_required, "an opening needs a stop_loss_ratio");
-  if (signal.price == Price{}) return refuse(rules::mark_missing, "no price was known to size with");
+    return refuse(rules::stop_required,
+                  worded(moment.rules, legacy::stop_required, "the subscription requires a stop_loss_ratio for every entry"));
+  if (signal.price == Price{})
+    return refuse(rules::mark_missing,
+                  worded(moment.rules, legacy::no_price_for_sizing, "no mark price was available to size the position"));
   if (virtual_capital <= Money{}) return refuse(rules::vc_exhausted, "no virtual capital is left");
   try {
     const Quantity size =
         size_of({virtual_capital, signal.stop_loss_ratio.value_or(Ratio::whole(1)), signal.price, state.lot, state.multiplier},
                 state.terms);
-    if (size == Quantity{}) return refuse(rules::below_min_lot, "its size is below one lot");
+    if (size == Quantity{})
+      return refuse(rules::below_min_lot, worded(moment.rules, legacy::size_below_lot, "the position size is less than one lot"));
     return {signal.direction.value > 0 ? size : -size, {}};
   } catch (const DecimalError&) {
-    return refuse(rules::size_out_of_range, "its size is beyond what a quantity can hold");
+    return refuse(rules::size_out_of_range,
+                  worded(moment.rules, legacy::size_out_of_range, "the position size exceeds the largest supported quantity"));
   }
 }
 
@@ -55,13 +66,17 @@ void retry_later(const State& state, std::string name, const RuleId& alert, cons
 }
 
 void retry_flat_later(const State& state, const Moment& moment, Outlet& out) {
-  retry_later(state, flat_retry_name(state), rules::forced_flat_unfilled,
-              "a closing order filled nothing; it is tried again until the position is flat", moment, out);
+  retry_later(
+      state, flat_retry_name(state), rules::forced_flat_unfilled,
+      worded(moment.rules, legacy::exit_unfilled, "an exit order was not filled and is retried until the position is flat"),
+      moment, out);
 }
 
 void retry_reduction_later(const State& state, const Moment& moment, Outlet& out) {
   retry_later(state, reduction_retry, rules::reduction_unfilled,
-              "nothing was traded of what a withdrawal sells; it is tried again for about two minutes, then it pays what is free",
+              worded(moment.rules, legacy::reduction_unfilled,
+                     "an order to reduce the position for a withdrawal was not filled. It is retried for about two minutes, then "
+                     "only the free cash is paid out"),
               moment, out);
 }
 
@@ -141,7 +156,7 @@ void open_position(const State& state, Money released, bool late, const Moment& 
     intent.price_at = signal.price_at;
   }
   intent.virtual_capital = virtual_capital(state, intent.price) - released;
-  const Sized sized = size_opening(state, signal, intent.virtual_capital, late);
+  const Sized sized = size_opening(state, signal, intent.virtual_capital, late, moment);
   intent.close = -held(state);
   intent.open = sized.quantity;
   intent.target = sized.quantity;
@@ -223,7 +238,8 @@ void Subscription::decide(const State& state, const IntentsReturned& returned, R
   // A return may concern one leg only; the intent is over when nothing of it is outstanding.
   const Quantity working = outstanding(state);
   if (back.unfilled == Quantity{} && working != Quantity{}) {  // what ended it was set aside by an operator
-    out(IntentReleased{back.intent, state.product, working, returned.rule, "nothing of it works any more"});
+    out(IntentReleased{back.intent, state.product, working, returned.rule,
+                       worded(moment.rules, legacy::intent_not_open, "the intent no longer has an open order")});
     return after_intent(state, returned.rule, moment, out);
   }
   // A late fill of what comes back may stand in the same entry, and is folded already.

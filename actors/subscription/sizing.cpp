@@ -27,7 +27,7 @@ Quantity size_of(const Opening& opening, const SubscriptionTerms& terms) {
   const Money lot_notional = abs(notional(opening.price, opening.lot, opening.multiplier));
   const Int128 lots = notional_budget(opening, terms).units() / lot_notional.units();
   Int128 units{};
-  if (lots > lots_max || __builtin_mul_overflow(lots, opening.lot.units(), &units)) decimal_text::overflow("the size of an opening");
+  if (lots > lots_max || __builtin_mul_overflow(lots, opening.lot.units(), &units)) decimal_text::overflow("position sizing");
   return Quantity::from_units(units);
 }
 

@@ -1,7 +1,16 @@
 // What a subscription does about the stop distance of its open position: marks alone never close, they warn, once a position.
+#include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/wishes.hpp"
 
 namespace tally {
+
+std::string rules::stop_loss_crossed_text(std::uint16_t rules_version, Price mark) {
+  return worded(
+      rules_version, legacy::stop_loss_crossed,
+      "the mark price {} has crossed the stop distance of the open position. No stop order exists, so the position stays open",
+      mark);
+}
+
 namespace wishes {
 namespace {
 
@@ -21,7 +30,7 @@ void warn_of_crossed_stop(const State& state, const Moment& moment, Outlet& out)
   const auto stop = worth_at_stop(state);
   if (!stop || worth(state) > *stop) return;
   out(AlertTriggered{rules::stop_loss_crossed, Severity::warning, std::string(moment.self.text()),
-                     "the mark " + state.price.text() + " is beyond the stop distance of the open position", moment.now});
+                     rules::stop_loss_crossed_text(moment.rules, state.price), moment.now});
 }
 
 }  // namespace wishes

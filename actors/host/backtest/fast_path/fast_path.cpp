@@ -4,14 +4,15 @@
 
 #include "actors/risk_authority/deadlines.hpp"
 #include "actors/subscription/rules.hpp"
+#include "messages/formats.hpp"
 
 namespace tally::backtest::fast_path {
 namespace {
 
-// Of one usual cascade, in all shards but the strategies'.
-constexpr std::uint64_t events_of_signal = 15, events_of_forced_flat = 1, events_of_trade = 4;  // and the fill that is told
-constexpr std::uint64_t events_of_prices = 1, events_of_alert = 1;                              // and the price, where it is new
-constexpr int told_max = 4;  // of the same prices, one after another
+// Event counts of one fast-path cascade, in all shards except the strategies'.
+constexpr std::uint64_t events_of_signal = 15, events_of_forced_flat = 1, events_of_trade = 4;  // plus the emitted fill
+constexpr std::uint64_t events_of_prices = 1, events_of_alert = 1;                              // plus the price, if it is new
+constexpr int told_max = 4;  // consecutive deliveries of the same prices
 
 }  // namespace
 
@@ -142,7 +143,7 @@ bool FastPath::tell(Time now, bool all, std::size_t which) try {
     untold_.alerts += crossed;
     untold_.events += events_of_prices + !known + (crossed ? events_of_alert : 0);
   }
-} catch (const DecimalError&) {  // a worth that no number holds
+} catch (const DecimalError&) {  // the market value overflows
   return false;
 }
 
@@ -182,7 +183,7 @@ void FastPath::write_prices(const BufferedInput& taken) {
   if (!crossed) return;
   pen_->follow(EntityKind::subscription, taken.place,
                AlertTriggered{rules::stop_loss_crossed, Severity::warning, std::string(subscription.text()),
-                              "the mark " + mark.price.text() + " is beyond the stop distance of the open position", taken.now});
+                              rules::stop_loss_crossed_text(newest_rules, mark.price), taken.now});
 }
 
 StrategyIntent FastPath::word_of(const BufferedInput& signal) const {
@@ -193,4 +194,4 @@ StrategyIntent FastPath::word_of(const BufferedInput& signal) const {
   return intent;
 }
 
-}  // namespace tally::backtest::straight
+}  // namespace tally::backtest::fast_path
