@@ -17,7 +17,7 @@ std::string how_late(Time at, Time machine) {
   const std::string span = seconds >= 172'800 ? std::to_string(seconds / 86'400) + " days"
                            : seconds >= 7'200 ? std::to_string(seconds / 3'600) + " hours"
                                               : std::to_string(seconds / 60) + " minutes";
-  return span + " after this machine's own clock";
+  return span + " ahead of this machine's clock";
 }
 
 // Of a product that is not known here nobody can say which prices it has; a report that names none is of one of ours.
@@ -29,8 +29,8 @@ bool trades_at(Price price, ProductId product, const Context& context) {
 }
 
 std::string no_price(Price price, ProductId product) {
-  return (product.empty() ? "the product" : std::string(product.text())) + " does not trade at " + price.text() +
-         "; where it does, its profile says negativePrices: true";
+  return (product.empty() ? "the product" : std::string(product.text())) + " cannot trade at " + price.text() +
+         ". To allow zero or negative prices, set negativePrices: true in the profile";
 }
 
 bool beyond(Quantity quantity) { return quantity > quantity_max || quantity < -quantity_max; }
@@ -50,32 +50,33 @@ bool held_beyond(Price price, ProductId product, const Context& context) {
 }
 
 std::string worth_of_held(Price price) {
-  return "at " + price.text() + " what the account holds of it would be worth more money than exists";
+  return "at a price of " + price.text() + ", the position's market value would exceed the largest supported amount";
 }
 
 // What a tick says of a product.
 std::optional<Refusal> no_price_of_now(ProductId product, Price price, Time at, const Context& context) {
   const std::string subject(product.text());
-  if (is_future(at, context.machine)) return Refusal{impossible_time, subject, "the price is of " + how_late(at, context.machine)};
+  if (is_future(at, context.machine))
+    return Refusal{impossible_time, subject, "the price is dated " + how_late(at, context.machine)};
   if (!trades_at(price, product, context)) return Refusal{impossible_price, subject, no_price(price, product)};
   if (held_beyond(price, product, context)) return Refusal{impossible_amount, subject, worth_of_held(price)};
   return std::nullopt;
 }
 
-// Why a venue cannot say that to this account; empty where it can.
+// Why a venue may not send this type of message to this account; empty where it can.
 std::string no_word_of_venue(const Message& said, const Context& context) {
   return std::visit(
       [&]<class M>(const M& body) -> std::string {
         if constexpr (!requires { M::about; })
-          return "it says nothing";
+          return "the message is empty or of an unknown type";
         else if constexpr (M::about.speaker != Speaker::venue)
-          return "a venue cannot say that";
+          return "a venue may not send this type of message";
         else if constexpr (std::same_as<M, TradeReported>)
           return no_word_of_venue(Message(body.trade), context);
         else if constexpr (requires { body.account.symbol(); })
           return context.account.empty() || body.account.empty() || body.account == context.account
                      ? std::string()
-                     : "it is about account " + std::string(body.account.text());
+                     : "the message belongs to account " + std::string(body.account.text());
         else
           return {};
       },
@@ -95,8 +96,9 @@ void judge_state(VenueStateReported& state, const Context& context, Time now, Ju
     });
   for (const VenuePosition& position : state.positions) {
     if (!beyond(position.quantity)) continue;
-    judged.refused.push_back({impossible_quantity, std::string(position.product.text()),
-                              "nobody holds " + position.quantity.text() + ": the venue's records are taken for not answered"});
+    judged.refused.push_back(
+        {impossible_quantity, std::string(position.product.text()),
+         "the position of " + position.quantity.text() + " is out of range, so the venue's report is treated as incomplete"});
     state.complete = false;
   }
 }
@@ -114,14 +116,14 @@ std::optional<Refusal> refusal(const BarObserved& bar, const Context& context) {
   };
   if (is_future(bar.closed_at, context.machine))
     return refuse(impossible_time, "the bar closes " + how_late(bar.closed_at, context.machine));
-  if (bar.closed_at <= bar.opened_at) return refuse(impossible_time, "the bar closes no later than it opens");
+  if (bar.closed_at <= bar.opened_at) return refuse(impossible_time, "the bar's close time is not after its open time");
   if (!trades_at(bar.low, bar.product, context)) return refuse(impossible_price, no_price(bar.low, bar.product));
   if (bar.high < std::max({bar.open, bar.close, bar.low}))
     return refuse(impossible_bar, "the high " + bar.high.text() + " is not the highest price of the bar");
   if (bar.low > std::min(bar.open, bar.close))
     return refuse(impossible_bar, "the low " + bar.low.text() + " is not the lowest price of the bar");
   if (bar.volume < Quantity{} || beyond(bar.volume))
-    return refuse(impossible_quantity, "the volume " + bar.volume.text() + " cannot have been traded");
+    return refuse(impossible_quantity, "the volume " + bar.volume.text() + " is negative or too large");
   for (const Price price : {bar.high, bar.low})
     if (held_beyond(price, bar.product, context)) return refuse(impossible_amount, worth_of_held(price));
   return std::nullopt;
@@ -135,7 +137,8 @@ std::optional<Refusal> refusal(const MarkCaptured& mark, const Context& context)
 std::optional<Refusal> refusal(const MidPriceCaptured& top, const Context& context) {
   if (top.state == BookState::two_sided) return no_price_of_now(top.product, top.mid, top.at, context);
   if (!is_future(top.at, context.machine)) return std::nullopt;
-  return Refusal{impossible_time, std::string(top.product.text()), "the book is of " + how_late(top.at, context.machine)};
+  return Refusal{impossible_time, std::string(top.product.text()),
+                 "the order book is dated " + how_late(top.at, context.machine)};
 }
 
 // Whether the trade is one of an order of ours is for the broker session; its time is judged apart.
@@ -145,14 +148,16 @@ std::optional<Refusal> refusal(const ExecutionReported& report, const Context& c
     return Refusal{rule, std::string(id), std::move(reason)};
   };
   for (const Quantity quantity : {report.last_quantity, report.cumulative_quantity, report.leaves_quantity})
-    if (beyond(quantity)) return refuse(impossible_quantity, "nobody orders " + quantity.text());
+    if (beyond(quantity)) return refuse(impossible_quantity, "the quantity " + quantity.text() + " is out of range");
   if (report.type != ExecutionType::trade) return std::nullopt;
   if (!trades_at(report.last_price, report.product, context))
     return refuse(impossible_price, no_price(report.last_price, report.product));
-  if (report.last_quantity <= Quantity{}) return refuse(impossible_quantity, "a trade of " + report.last_quantity.text());
-  if (beyond(report.fee)) return refuse(impossible_amount, "a fee of " + report.fee.text());
+  if (report.last_quantity <= Quantity{})
+    return refuse(impossible_quantity, "the trade quantity " + report.last_quantity.text() + " is not positive");
+  if (beyond(report.fee)) return refuse(impossible_amount, "the fee " + report.fee.text() + " is out of range");
   if (beyond(report.last_price, report.last_quantity, report.product, context))
-    return refuse(impossible_amount, "a trade of " + report.last_quantity.text() + " at " + report.last_price.text());
+    return refuse(impossible_amount,
+                  "the notional of " + report.last_quantity.text() + " at " + report.last_price.text() + " is out of range");
   if (held_beyond(report.last_price, report.product, context)) return refuse(impossible_amount, worth_of_held(report.last_price));
   return std::nullopt;
 }
@@ -164,9 +169,10 @@ std::optional<Refusal> refusal(const VenueFactReported& fact, const Context& con
   };
   if (fact.price != Price{} && !trades_at(fact.price, fact.product, context))
     return refuse(impossible_price, no_price(fact.price, fact.product));
-  if (beyond(fact.quantity)) return refuse(impossible_quantity, "a change of " + fact.quantity.text());
+  if (beyond(fact.quantity))
+    return refuse(impossible_quantity, "the position change " + fact.quantity.text() + " is out of range");
   if (beyond(fact.amount) || beyond(fact.price, fact.quantity, fact.product, context))
-    return refuse(impossible_amount, "an amount beyond all measure: " + fact.amount.text());
+    return refuse(impossible_amount, "the notional or the cash amount (" + fact.amount.text() + ") is out of range");
   return std::nullopt;
 }
 
@@ -179,7 +185,7 @@ std::optional<Refusal> refusal(const InstrumentReported& instrument, const Conte
   const bool below = instrument.lot < Quantity{} || instrument.tick < Price{} || instrument.quantity_min < Quantity{} ||
                      instrument.quantity_max < Quantity{} || instrument.notional_min < Money{};
   if (!below) return std::nullopt;
-  return Refusal{impossible_quantity, std::string(instrument.product.text()), "a lot, tick or bound below zero"};
+  return Refusal{impossible_quantity, std::string(instrument.product.text()), "a lot size, tick size or order limit is negative"};
 }
 
 std::optional<Refusal> refusal(const Message& command, const Context& context) {
@@ -192,7 +198,7 @@ std::optional<Refusal> refusal(const Message& command, const Context& context) {
     if (auto why = priced(correction->price, fill.batch.product)) return why;
     if (!correction->price || !beyond(*correction->price, fill.quantity, fill.batch.product, context)) return std::nullopt;
     return Refusal{impossible_amount, std::string(correction->execution.text()),
-                   "a trade of " + abs(fill.quantity).text() + " at " + correction->price->text()};
+                   "the notional of " + abs(fill.quantity).text() + " at " + correction->price->text() + " is out of range"};
   }
   if (const auto* drift = std::get_if<ResolveDrift>(&command))
     return priced(drift->price, context.drifted && drift->price ? context.drifted(drift->drift) : ProductId{});
@@ -208,7 +214,7 @@ void judge_trade(TradeReported& trade, const auto& take, Judged& judged) {
     return;
   judged.refused.push_back({impossible_amount, std::string(trade.trade.execution.text()),
                             "a fee of " + (trade.kept == Quantity{} ? trade.fee_amount.text() : trade.kept.text()) +
-                                " for a trade of " + trade.trade.last_quantity.text()});
+                                " is out of range for a trade of " + trade.trade.last_quantity.text()});
   judged.goes_on = false;
 }
 
@@ -227,7 +233,8 @@ Judged validate(Message& said, const Context& context, Time now) {
       judged.goes_on = false;
     } else if (is_future(fact.at, context.machine)) {
       judged.refused.push_back(
-          {impossible_time, subject, "it is said to be of " + how_late(fact.at, context.machine) + "; it counts from now"});
+          {impossible_time, subject,
+           "the report is dated " + how_late(fact.at, context.machine) + ", so the current time is used instead"});
       fact.at = now;
     }
   };

@@ -1,13 +1,14 @@
-// The boundary of an account: whether what comes from outside can be so at all. Everything is judged here before an entity sees
-// it: bars and ticks, what a venue reports, fills and prices that people give by hand, files.
+// Validation of external input before any entity sees it: bars, ticks, venue reports, files, and manually entered fills and
+// prices.
 //
-// Impossible is what no market can have done: a price of zero or below in a product that has none such, a trade of nothing, a
-// high that is not the highest, a time that has not come yet, a number beyond all measure. It is refused with its cause.
+// An input is refused, with a reason, if no market could have produced it. Examples are a non-positive price in a product that
+// does not allow one, a trade of zero quantity, a high below the close, a timestamp in the future, and a number out of range.
 //
-// What is real and fits nothing is possible: half a lot, more than was ordered, an order or a product that nobody here knows, a
-// fee in another currency. It goes on, and the entities make it the account's drift.
+// A plausible input that matches no record is accepted, and the entities book it as drift. Examples are an odd lot, an overfill,
+// an unknown order or product, and a fee in another currency.
 //
-// Pure: the machine's clock comes with the question. The first cause found is named, in this order: time, price, shape, size.
+// The functions are pure: the caller passes the machine's clock. The first failure is reported, in this order: time, price,
+// shape, size.
 #pragma once
 
 #include <functional>
@@ -21,21 +22,20 @@
 
 namespace tally::boundary {
 
-// A time may lie so much after the machine's own clock: one of the two is a little wrong. What lies further has not come yet.
-// Where the machine's clock is not known (ns 0) no time is judged.
+// The tolerated clock skew. A time further ahead of the machine's clock is in the future.
+// If the machine's clock is unknown (ns 0), times are not checked.
 inline constexpr std::int64_t skew_ns = 300 * ns_per_s;
 constexpr bool is_future(Time at, Time machine) { return machine != Time{} && at > machine + skew_ns; }
 
-// A journal may hold a time that had not come and was believed. At the shard's next start time goes on from what can be, and what
-// was to be woken at times of then is woken here instead: the host and whoever set the deadline find the same moment in
-// ShardStarted.
+// A journal may contain a future time that was once accepted. At the next start, the shard's clock is reset to a plausible time
+// and the affected deadlines move to this one. The host and the entities both derive it from ShardStarted, so they agree.
 constexpr Time woken_instead(Time started) { return started + skew_ns; }
 
-// More than exists of the cheapest coin, and more money than exists; their sums and products stay within 128 bits.
+// Upper bounds far above any real quantity or amount. Their sums and products fit in 128 bits.
 inline constexpr Quantity quantity_max = Quantity::whole(1'000'000'000'000'000'000);
 inline constexpr Money amount_max = Money::whole(1'000'000'000'000'000);
 
-// Whether a sum of money is more than exists, or more than can be said at all.
+// Whether an amount exceeds amount_max or overflows.
 template <class Sum>
 bool beyond_measure(const Sum& sum) {
   try {
@@ -45,15 +45,15 @@ bool beyond_measure(const Sum& sum) {
   }
 }
 
-// What the judge goes by. What the account's books say is asked for only where a price alone does not tell; where nobody can say
-// it, nothing is judged by it.
+// The data that validation uses. The callbacks are called only if the price alone is inconclusive. A check is skipped if its
+// callback is empty.
 struct Context {
-  std::span<const ProductDefined> products;               // of the account or venue; of others only the shape is judged
+  std::span<const ProductDefined> products;               // for other products, only the shape is checked
   Time machine;                                           // the machine's own clock
-  AccountId account{};                                    // whose venue speaks; empty: anybody's
+  AccountId account{};                                    // the expected account; empty: any
   std::function<std::optional<Price>(ProductId)> last{};  // the newest price of a product
-  std::function<Quantity(ProductId)> held{};              // what the account holds of it
-  std::function<ProductId(std::uint64_t)> drifted{};      // of which product a drift is; empty: not known
+  std::function<Quantity(ProductId)> held{};              // the account's position in a product
+  std::function<ProductId(std::uint64_t)> drifted{};      // the product of a drift; empty: unknown
 
   const ProductDefined* find(ProductId product) const;
 };
@@ -66,10 +66,10 @@ struct Refusal {
   std::string text() const { return std::string(rule.text()) + ": " + reason; }
 };
 
-// Whether a product may trade at a price: above zero, or anywhere where it allows that.
+// Whether a product may trade at a price: above zero, or any price if it allows negative prices.
 constexpr bool may_trade_at(Price price, bool negative_prices) { return negative_prices || price > Price{}; }
 
-// Whether a refusal, in words, is one of these: then the same is refused again however often it is offered.
+// Whether a refusal text comes from this validation. If so, a retry would be refused again.
 inline bool stays_refused(std::string_view refusal) { return refusal.find("IMPOSSIBLE_") != std::string_view::npos; }
 
 std::optional<Refusal> refusal(const BarObserved& bar, const Context& context);
@@ -80,12 +80,12 @@ std::optional<Refusal> refusal(const VenueFactReported& fact, const Context& con
 std::optional<Refusal> refusal(const TradeRevisionReported& revision, const Context& context);
 std::optional<Refusal> refusal(const InstrumentReported& instrument, const Context& context);
 
-// A person's command that names a price.
+// Validates the price in a user's command.
 std::optional<Refusal> refusal(const Message& command, const Context& context);
 
-// What a venue says, on its way to an account whose time is `now`. Takes out of it what cannot be so, and says why; what is left
-// goes on, unless `goes_on` is false: so it is with what is no word of a venue (a deposit, say), or about another account. Of a
-// trade that is possible but for its time the time is not believed: it counts from now.
+// Validates a venue's message for an account whose time is `now`. Invalid parts are removed and listed in `refused`. The rest is
+// delivered unless `goes_on` is false, as for a type that a venue may not send (such as a deposit) or another account's message.
+// If only its timestamp is invalid, a trade is accepted with `now` as its time.
 struct Judged {
   bool goes_on = true;
   std::vector<Refusal> refused;

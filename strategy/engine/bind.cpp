@@ -16,10 +16,13 @@ StrategyDefinition bind(StrategyDefinition definition, const std::map<std::strin
       if (parameter.name == name) meant = &parameter;
     }
     if (!meant)
-      mistakes.push_back({"parameters." + name, 0, quoted(name) + " is no parameter", nearest_name(name, known)});
-    else if (value < meant->minimum || meant->maximum < value)
       mistakes.push_back(
-          {"parameters." + name, 0, value.text() + " is outside " + meant->minimum.text() + " to " + meant->maximum.text(), {}});
+          {"parameters." + name, 0, quoted(name) + " is not a parameter of this strategy", nearest_name(name, known)});
+    else if (value < meant->minimum || meant->maximum < value)
+      mistakes.push_back({"parameters." + name,
+                          0,
+                          value.text() + " is outside the range " + meant->minimum.text() + " to " + meant->maximum.text(),
+                          {}});
     else meant->value = value;
   }
   if (!mistakes.empty()) throw Mistakes(mistakes);

@@ -64,10 +64,11 @@ class Compiler {
       Expression read = parse_expression(indicator.expression);
       const bool is_call =
           read.kind == Expression::Kind::reference && read.called && !is_among(function_names, read.names.back().text);
-      if (!is_call) throw ExpressionError(read.at, "an indicator is expected here, such as ema(close, 20)");
+      if (!is_call) throw ExpressionError(read.at, "expected an indicator, such as ema(close, 20)");
       if (!read.bars_back.empty())
-        throw ExpressionError(read.bars_back.front().at,
-                              "an indicator is named as a whole; look back where it is used: " + indicator.name + "[1]");
+        throw ExpressionError(
+            read.bars_back.front().at,
+            "an indicator definition cannot have a lookback. Add it where you use the indicator: " + indicator.name + "[1]");
       names_.meant_by_call(read, 0);
       named_.emplace(indicator.name, std::move(read));
       broken_.erase(indicator.name);
@@ -99,8 +100,8 @@ class Compiler {
       const Type type = emit(read);
       if (type != wanted)
         throw ExpressionError(read.at, wanted == Type::condition
-                                           ? "a condition is expected, and " + quoted(written(read)) + " is a number"
-                                           : "a number is expected, and " + quoted(written(read)) + " is a condition");
+                                           ? "expected a condition, but " + quoted(written(read)) + " is a number"
+                                           : "expected a number, but " + quoted(written(read)) + " is a condition");
     });
   }
 
@@ -112,7 +113,7 @@ class Compiler {
     switch (of.kind) {
       case Expression::Kind::number: return push({Code::constant, 0, 0, of.number}), Type::number;
       case Expression::Kind::parameter: return push({Code::constant, 0, 0, names_.parameter(of)}), Type::number;
-      case Expression::Kind::text: throw ExpressionError(of.at, "a text stands in advice(\"name\", default) only");
+      case Expression::Kind::text: throw ExpressionError(of.at, "a string is allowed only in advice(\"name\", default)");
       case Expression::Kind::unary: return emit_unary(of);
       case Expression::Kind::binary: return emit_binary(of);
       case Expression::Kind::reference: return emit_reference(of);
@@ -122,7 +123,7 @@ class Compiler {
 
   void emit_as(const Expression& of, Type wanted, std::string_view who) {
     if (emit(of) == wanted) return;
-    throw ExpressionError(of.at, quoted(who) + (wanted == Type::number ? " takes numbers, and " : " takes conditions, and ") +
+    throw ExpressionError(of.at, quoted(who) + (wanted == Type::number ? " takes numbers, but " : " takes conditions, but ") +
                                      quoted(written(of)) + (wanted == Type::number ? " is a condition" : " is a number"));
   }
 
@@ -187,8 +188,9 @@ class Compiler {
     const Word& head = of.names[next];
     const std::size_t left = of.names.size() - next - 1;
     if (const auto field = field_of(head.text)) {
-      if (left > 0) throw ExpressionError(of.names[next + 1].at, quoted(head.text) + " is one series and has no outputs");
-      if (of.output) throw ExpressionError(of.output->at, quoted(head.text) + " is one series and has no outputs");
+      if (left > 0)
+        throw ExpressionError(of.names[next + 1].at, quoted(head.text) + " is a single series and has no named outputs");
+      if (of.output) throw ExpressionError(of.output->at, quoted(head.text) + " is a single series and has no named outputs");
       note_role(role_);
       return layout_->field(layout_->stream(role_, names_.timeframe_of(of)), *field, back);
     }
@@ -196,8 +198,9 @@ class Compiler {
     const auto named = named_.find(head.text);
     if (named == named_.end()) names_.unknown(head, next == 0);
     if (of.timeframe)
-      throw ExpressionError(of.timeframe->at, quoted(head.text) + " has its timeframe where it is defined, under indicators");
-    if (left > 1) throw ExpressionError(of.names[next + 2].at, "nothing may follow the output of an indicator");
+      throw ExpressionError(of.timeframe->at,
+                            quoted(head.text) + " cannot take a timeframe here. Set it in the definition, under indicators");
+    if (left > 1) throw ExpressionError(of.names[next + 2].at, "unexpected name after the indicator's output");
     Meant meant = names_.meant_by_call(named->second, role_);
     if (left == 1) names_.choose_output(meant, of.names[next + 1]);
     return slot_of(meant, back, of);
@@ -208,7 +211,7 @@ class Compiler {
     if (!outputs.empty() && !meant.output_chosen) {
       std::string names;
       for (const std::string_view output : outputs) names += (names.empty() ? "" : ", ") + std::string(output);
-      throw ExpressionError(of.at, quoted(written(of)) + " has several outputs: " + names,
+      throw ExpressionError(of.at, quoted(written(of)) + " has several outputs. Choose one of: " + names,
                             std::string(written(of)) + '.' + std::string(outputs[0]));
     }
     note_role(meant.role);
@@ -218,15 +221,16 @@ class Compiler {
 
   Type emit_function(const Expression& of) {
     const std::string& name = of.names[0].text;
-    if (of.timeframe) throw ExpressionError(of.timeframe->at, "a timeframe goes with a series or an indicator");
+    if (of.timeframe) throw ExpressionError(of.timeframe->at, "only a series or an indicator can have a timeframe");
     if (of.output) throw ExpressionError(of.output->at, quoted(name) + " has no outputs");
     if (!of.bars_back.empty())
-      throw ExpressionError(of.bars_back[0].at, "looking back goes with a series or an indicator, such as close[1]");
+      throw ExpressionError(of.bars_back[0].at, "only a series or an indicator can have a lookback, as in close[1]");
     if (name == "advice") return emit_advice(of);
     const std::size_t wanted = name == "abs" ? 1 : 2;
     if (of.operands.size() != wanted)
       throw ExpressionError(of.at, quoted(name) + " takes " + std::to_string(wanted) +
-                                       (wanted == 1 ? " number, not " : " numbers, not ") + std::to_string(of.operands.size()));
+                                       (wanted == 1 ? " argument, not " : " arguments, not ") +
+                                       std::to_string(of.operands.size()));
     for (const Expression& operand : of.operands) emit_as(operand, Type::number, name);
     if (name == "abs") return push({Code::absolute}), Type::number;
     if (name == "min") return push({Code::smaller}), Type::number;
@@ -239,7 +243,7 @@ class Compiler {
 
   Type emit_advice(const Expression& of) {
     const bool right = of.operands.size() == 2 && of.operands[0].kind == Expression::Kind::text && !of.operands[0].name.empty();
-    if (!right) throw ExpressionError(of.at, "advice takes a name and the number that stands in for it", "advice(\"name\", 0)");
+    if (!right) throw ExpressionError(of.at, "advice takes a name and a default value", "advice(\"name\", 0)");
     const Instruction load{Code::advice, 0, layout_->advice(of.operands[0].name, names_.constant(of.operands[1]))};
     push(load);
     read_as(std::string(written(of)), load);

@@ -27,7 +27,7 @@ class Check {
     indicators();
     rules();
     if (definition_.rate_limit.openings > 0 && definition_.rate_limit.per_ns <= 0)
-      wrong("rate_limit.per", "must be a length of time above 0");
+      wrong("rate_limit.per", "must be a positive duration");
     return std::move(found_);
   }
 
@@ -41,21 +41,22 @@ class Check {
     const auto letter = [](char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_'; };
     const auto good = [&](char c) { return letter(c) || (c >= '0' && c <= '9'); };
     if (text.empty() || !letter(text.front()) || !std::all_of(text.begin(), text.end(), good))
-      wrong(place, "'" + text + "' is no name: letters, digits and '_', a letter first");
+      wrong(place, "'" + text + "' is not a valid name. Use letters, digits and '_', and do not start with a digit");
     else if (!taken.insert(text).second)
-      wrong(place, "'" + text + "' is a name already");
+      wrong(place, "'" + text + "' is already defined");
   }
   // One that stands there without '$', and must not be what other words are.
   void bare_name(const std::string& place, const std::string& text) {
     if (holds(reserved_words, text) || holds(field_names, text) || holds(function_names, text))
-      wrong(place, "'" + text + "' means something already and cannot be a name");
+      wrong(place, "'" + text + "' is reserved and cannot be used as a name");
     else
       name(place, text, names_);
   }
 
   void roles() {
     if (definition_.roles.empty()) wrong("universe", "a universe needs at least one role");
-    if (definition_.roles.size() > roles_max) wrong("universe", "no more than " + std::to_string(roles_max) + " roles");
+    if (definition_.roles.size() > roles_max)
+      wrong("universe", "a universe can have at most " + std::to_string(roles_max) + " roles");
     for (std::size_t i = 0; i < definition_.roles.size(); ++i)
       bare_name("universe[" + std::to_string(i) + ']', definition_.roles[i]);
   }
@@ -81,9 +82,9 @@ class Check {
       try {
         bars::Timeframe::parse(text);
         const std::int64_t length = text == "1d" ? ns_per_day : bars::length_of(text);
-        if (!taken.insert(text).second) wrong(place, "'" + text + "' stands there already");
+        if (!taken.insert(text).second) wrong(place, "'" + text + "' is listed twice");
         else if (anchor > 0 && (length <= anchor || length % anchor != 0))
-          wrong(place, "'" + text + "' is no whole number of bars of the anchor, " + definition_.anchor);
+          wrong(place, "'" + text + "' must be a higher multiple of the anchor timeframe " + definition_.anchor);
       } catch (const bars::TimeframeError& error) {
         wrong(place, error.what());
       }
@@ -95,10 +96,11 @@ class Check {
     for (const StrategyParameter& parameter : definition_.parameters) {
       const std::string place = "parameters." + parameter.name;
       name(place, parameter.name, taken);
-      if (parameter.maximum < parameter.minimum) wrong(place + ".max", "is below min, " + parameter.minimum.text());
+      if (parameter.maximum < parameter.minimum)
+        wrong(place + ".max", "must not be less than min, which is " + parameter.minimum.text());
       else if (parameter.value < parameter.minimum || parameter.maximum < parameter.value)
         wrong(place + ".default",
-              parameter.value.text() + " is outside " + parameter.minimum.text() + " to " + parameter.maximum.text());
+              parameter.value.text() + " is outside the range " + parameter.minimum.text() + " to " + parameter.maximum.text());
     }
   }
 
@@ -107,17 +109,17 @@ class Check {
   }
 
   void rules() {
-    if (definition_.rules.empty()) wrong("rules", "a strategy without rules wishes for nothing");
+    if (definition_.rules.empty()) wrong("rules", "a strategy needs at least one rule");
     std::set<std::string> taken;
     for (const StrategyRules& rules : definition_.rules) {
       const std::string place = "rules." + rules.role;
       if (!holds(definition_.roles, rules.role)) {
         const std::vector<std::string_view> known(definition_.roles.begin(), definition_.roles.end());
-        wrong(place, "'" + rules.role + "' is no role of the universe", nearest_name(rules.role, known));
+        wrong(place, "'" + rules.role + "' is not a role listed under universe", nearest_name(rules.role, known));
       } else if (!taken.insert(rules.role).second) {
-        wrong(place, "'" + rules.role + "' has its rules already");
+        wrong(place, "'" + rules.role + "' has more than one set of rules");
       } else if (rules.long_when.empty() && rules.short_when.empty()) {
-        wrong(place, "has neither long nor short, so it would never open");
+        wrong(place, "has neither a long nor a short rule, so it would never enter a position");
       }
     }
   }

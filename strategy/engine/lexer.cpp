@@ -27,8 +27,8 @@ class Lexer {
     const char c = text_[at_];
     if (is_digit(c)) return number();
     if (is_letter(c)) return {TokenKind::name, word(at_), begun_};
-    if (c == '$') return marked(TokenKind::parameter, "the name of a parameter must follow '$'");
-    if (c == '@') return marked(TokenKind::timeframe, "a timeframe must follow '@'");
+    if (c == '$') return marked(TokenKind::parameter, "expected a parameter name after '$'");
+    if (c == '@') return marked(TokenKind::timeframe, "expected a timeframe after '@'");
     if (c == '"' || c == '\'') return quoted(c);
     return symbol();
   }
@@ -55,13 +55,13 @@ class Lexer {
     double value = 0;
     const auto [end, code] = std::from_chars(written.data(), written.data() + written.size(), value, std::chars_format::fixed);
     if (code != std::errc() || end != written.data() + written.size() || written.back() == '.')
-      throw ExpressionError(begin, "'" + std::string(written) + "' is no number");
+      throw ExpressionError(begin, "'" + std::string(written) + "' is not a valid number");
     return {TokenKind::number, written, begin, value};
   }
 
   Token quoted(char quote) {
     const std::size_t begin = at_, close = text_.find(quote, begin + 1);
-    if (close == std::string_view::npos) throw ExpressionError(begin, "this text has no closing quote");
+    if (close == std::string_view::npos) throw ExpressionError(begin, "this string has no closing quote");
     at_ = close + 1;
     return {TokenKind::text, text_.substr(begin + 1, close - begin - 1), begin};
   }
@@ -78,11 +78,11 @@ class Lexer {
       }
     for (const Foreign& other : foreign_single)
       if (rest.starts_with(other.written)) refuse(other);
-    throw ExpressionError(begin, "'" + std::string(rest.substr(0, 1)) + "' is no part of an expression");
+    throw ExpressionError(begin, "'" + std::string(rest.substr(0, 1)) + "' is not allowed in an expression");
   }
 
   [[noreturn]] void refuse(const Foreign& other) const {
-    throw ExpressionError(at_, "'" + std::string(other.written) + "' is no operator here", std::string(other.meant));
+    throw ExpressionError(at_, "'" + std::string(other.written) + "' is not a supported operator", std::string(other.meant));
   }
 
   std::string_view text_;

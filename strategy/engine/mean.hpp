@@ -49,7 +49,7 @@ class ExactMean final : public indicators::Indicator {
 
  private:
   static std::int64_t units_of(double close) {
-    if (!(std::fabs(close) < 9.2e9)) throw DecimalError("a price outside the range of Price came to sma()");
+    if (!(std::fabs(close) < 9.2e9)) throw DecimalError("sma() received a price outside the supported range");
     return static_cast<std::int64_t>(close * 1e9 + (close < 0 ? -0.5 : 0.5));  // to the nearest unit
   }
   void take_value() {

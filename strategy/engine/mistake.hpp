@@ -13,10 +13,10 @@ namespace tally::strategy {
 struct Mistake {
   std::string place;
   std::size_t offset = 0;   // characters into that scalar, from 0
-  std::string problem;      // "'fsat' is not known"
+  std::string problem;      // "'fsat' is not defined"
   std::string suggestion;   // "fast"; empty where nothing is near
 
-  // "'fsat' is not known; did you mean 'fast'?"
+  // "'fsat' is not defined; did you mean 'fast'?"
   std::string text() const { return problem + (suggestion.empty() ? "" : "; did you mean '" + suggestion + "'?"); }
 };
 

@@ -53,16 +53,16 @@ std::optional<std::uint32_t> Names::role_named(const Word& word) const {
 
 void Names::unknown(const Word& word, bool may_be_role) const {
   if (kind_named(word.text) || is_among(function_names, word.text))
-    throw ExpressionError(word.at, quoted(word.text) + " needs its arguments",
+    throw ExpressionError(word.at, quoted(word.text) + " requires arguments",
                           kind_named(word.text) ? Spec::parse(word.text).text() : word.text + "(a, b)");
   if (may_be_role && role_named(word))
-    throw ExpressionError(word.at, quoted(word.text) + " is a role; name a series of it", word.text + ".close");
+    throw ExpressionError(word.at, quoted(word.text) + " is a role, not a series", word.text + ".close");
   for (const StrategyParameter& parameter : definition_.parameters)
-    if (parameter.name == word.text) throw ExpressionError(word.at, quoted(word.text) + " is not known", '$' + word.text);
+    if (parameter.name == word.text) throw ExpressionError(word.at, quoted(word.text) + " is not defined", '$' + word.text);
   std::vector<std::string_view> known(field_names.begin(), field_names.end());
   for (const StrategyIndicator& indicator : definition_.indicators) known.push_back(indicator.name);
   if (may_be_role) known.insert(known.end(), definition_.roles.begin(), definition_.roles.end());
-  throw ExpressionError(word.at, quoted(word.text) + " is not known", nearest_name(word.text, known));
+  throw ExpressionError(word.at, quoted(word.text) + " is not defined", nearest_name(word.text, known));
 }
 
 std::string Names::timeframe_of(const Expression& of) const {
@@ -71,18 +71,18 @@ std::string Names::timeframe_of(const Expression& of) const {
   if (is_among(definition.timeframes, of.timeframe->text)) return of.timeframe->text;
   std::vector<std::string_view> known(definition.timeframes.begin(), definition.timeframes.end());
   known.push_back(definition.anchor);
-  throw ExpressionError(of.timeframe->at, quoted(of.timeframe->text) + " is none of the timeframes",
+  throw ExpressionError(of.timeframe->at, quoted(of.timeframe->text) + " is not listed under timeframes",
                         nearest_name(of.timeframe->text, known));
 }
 
 // [ role "." ] kind "(" [ series "," ] numbers ")" [ "@" timeframe ] [ "." output ], whether it is used or only named.
 Meant Names::meant_by_call(const Expression& of, std::uint32_t role) const {
-  if (of.names.size() > 2) throw ExpressionError(of.names[1].at, "a role and an indicator are expected before '('");
+  if (of.names.size() > 2) throw ExpressionError(of.names[1].at, "expected an indicator or role.indicator before '('");
   if (of.names.size() == 2) {
     const auto named = role_named(of.names[0]);
     if (!named) {
       const std::vector<std::string_view> known(definition_.roles.begin(), definition_.roles.end());
-      throw ExpressionError(of.names[0].at, quoted(of.names[0].text) + " is no role of the universe",
+      throw ExpressionError(of.names[0].at, quoted(of.names[0].text) + " is not a role listed under universe",
                             nearest_name(of.names[0].text, known));
     }
     role = *named;
@@ -94,7 +94,8 @@ Meant Names::meant_by_call(const Expression& of, std::uint32_t role) const {
   std::size_t first = 0;
   if (!of.operands.empty() && is_series(of.operands[0])) {
     if (!reads_one_series(kind->name))
-      throw ExpressionError(of.operands[0].at, quoted(kind->name) + " reads whole bars, not one series", kind->shape());
+      throw ExpressionError(of.operands[0].at, quoted(kind->name) + " uses whole bars and takes no series argument",
+                            kind->shape());
     input = *field_of(of.operands[0].names[0].text);
     first = 1;
   }
@@ -123,10 +124,11 @@ Spec Names::spec_of(const Kind& kind, const Expression& of, std::size_t first) c
 
 void Names::choose_output(Meant& meant, const Word& word) const {
   const auto outputs = outputs_of(meant.spec.kind().name);
-  if (outputs.empty() || meant.output_chosen) throw ExpressionError(word.at, "this indicator has one value and no outputs");
+  if (outputs.empty() || meant.output_chosen)
+    throw ExpressionError(word.at, "this indicator has a single value and no named outputs");
   const auto found = std::find(outputs.begin(), outputs.end(), word.text);
   if (found == outputs.end())
-    throw ExpressionError(word.at, quoted(word.text) + " is no output of " + std::string(meant.spec.kind().name),
+    throw ExpressionError(word.at, quoted(word.text) + " is not an output of " + std::string(meant.spec.kind().name),
                           nearest_name(word.text, outputs));
   meant.output = static_cast<std::uint32_t>(found - outputs.begin());
   meant.output_chosen = true;
@@ -139,7 +141,7 @@ double Names::parameter(const Expression& of) const {
     known.push_back(parameter.name);
   }
   const std::string nearest = nearest_name(of.name, known);
-  throw ExpressionError(of.at, "'$" + of.name + "' is no parameter", nearest.empty() ? "" : '$' + nearest);
+  throw ExpressionError(of.at, "'$" + of.name + "' is not a parameter of this strategy", nearest.empty() ? "" : '$' + nearest);
 }
 
 double Names::constant(const Expression& of) const {
@@ -152,14 +154,14 @@ double Names::constant(const Expression& of) const {
     if (of.op == Operator::subtract) return left - right;
     return of.op == Operator::multiply ? left * right : left / right;
   }
-  throw ExpressionError(of.at, "a number or a parameter is expected here, not " + quoted(written(of)));
+  throw ExpressionError(of.at, "expected a number or a parameter, not " + quoted(written(of)));
 }
 
 std::uint32_t Names::bars_back(const Expression& of) const {
   if (of.bars_back.empty()) return 0;
   const double back = constant(of.bars_back[0]);
   if (back >= 0 && back <= bars_back_max && back == std::floor(back)) return static_cast<std::uint32_t>(back);
-  throw ExpressionError(of.bars_back[0].at, "bars back must be a whole number from 0 to " + std::to_string(bars_back_max) +
+  throw ExpressionError(of.bars_back[0].at, "the lookback must be a whole number from 0 to " + std::to_string(bars_back_max) +
                                                 ", not " + indicators::number_text(back));
 }
 

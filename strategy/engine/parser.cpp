@@ -45,7 +45,7 @@ class Parser {
   Expression whole() {
     Expression read = expression(0);
     if (now().kind != TokenKind::end)
-      throw ExpressionError(now().at, "'" + shown(now()) + "' may not follow here; an operator or the end is expected");
+      throw ExpressionError(now().at, "expected an operator or the end of the expression, not '" + shown(now()) + "'");
     return read;
   }
 
@@ -76,8 +76,8 @@ class Parser {
   }
   [[noreturn]] void expected(const std::string& what) const {
     const Token& met = now();
-    throw ExpressionError(met.at,
-                          what + " is expected, not " + (met.kind == TokenKind::end ? "the end" : "'" + shown(met) + "'"));
+    throw ExpressionError(met.at, "expected " + what + ", not " +
+                                      (met.kind == TokenKind::end ? "the end of the expression" : "'" + shown(met) + "'"));
   }
   void must_take(std::string_view symbol) {
     if (!take_if(symbol)) expected("'" + std::string(symbol) + "'");
@@ -85,13 +85,14 @@ class Parser {
 
   // Operators that bind tighter than `power`.
   Expression expression(int power) {
-    if (++depth_ > depth_max) throw ExpressionError(now().at, "nested deeper than " + std::to_string(depth_max));
+    if (++depth_ > depth_max)
+      throw ExpressionError(now().at, "the expression is nested more than " + std::to_string(depth_max) + " levels deep");
     Expression left = operand();
     bool compared = false;
     for (const Binary* binary; (binary = binary_of(now())) && binary->power > power;) {
       const Token& op = take();
       if (binary->power == comparison_power && std::exchange(compared, true))
-        throw ExpressionError(op.at, "comparisons do not chain; write 'a < b and b < c'");
+        throw ExpressionError(op.at, "comparisons cannot be chained. Write 'a < b and b < c'");
       Expression both;
       both.kind = Expression::Kind::binary;
       both.op = binary->op;

@@ -32,7 +32,8 @@ class RateLimiter {
     std::uint64_t count = self.openings_.size();
     visit(count);
     if constexpr (Visitor::reads) {
-      if (count > self.limit_.openings) throw indicators::StateError("more openings than the rate limit counts");
+      if (count > self.limit_.openings)
+        throw indicators::StateError("the checkpoint has more entries than the rate limit allows");
       self.openings_.resize(count);
     }
     for (auto& at : self.openings_) visit(at);

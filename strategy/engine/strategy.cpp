@@ -41,7 +41,7 @@ std::optional<std::string> Strategy::objection_to(const Program& program, const 
   if (next.strategy != name_)
     return "the strategy is " + std::string(name_.text()) + ", not " + std::string(next.strategy.text());
   for (const std::string& role : next.roles)
-    if (!binding_of(bindings, role)) return "role '" + role + "' is bound to no product";
+    if (!binding_of(bindings, role)) return "role '" + role + "' is not bound to a product";
   for (std::uint32_t role = 0; role < roles_.size(); ++role) {
     if (roles_[role].direction == 0) continue;
     const std::string& held = program_->definition.roles[role];
@@ -159,7 +159,7 @@ void Strategy::drop_spare_words() { intents_.resize(said_); }
 
 void Strategy::take(const AnchorBar& bar) {
   if (bar.role >= roles_.size())
-    throw std::invalid_argument("a bar of role " + std::to_string(bar.role) + ", which is not there");
+    throw std::invalid_argument("received a bar for unknown role " + std::to_string(bar.role));
   Role& role = roles_[bar.role];
   if (bar.closed_at < moment_ || bar.closed_at <= role.last_bar || (between_moments() && bar.closed_at == moment_)) {
     ++counts_.late_bars;
