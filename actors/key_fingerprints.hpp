@@ -1,9 +1,9 @@
-// Keys that were answered long ago: of each 12 bytes, for ever.
+// A permanent set of idempotency key fingerprints, each with a fingerprint of its content (12 bytes per key).
 //
-// Promises: a key that was added is found, with the print of what was said under it. Another is taken for one of them once in
-// 2^64 / size() cases. Adding costs O(log n) moves on average, finding O(log^2 n); a million keys take 16 MB.
+// A key that was added is always found. The false positive rate is size() / 2^64. add() takes amortized O(log n) moves and find()
+// takes O(log^2 n). A million keys use 16 MB.
 //
-// Sorted runs, each more than twice as long as the next: equal histories give equal runs.
+// Keys are stored in sorted runs, each more than twice as long as the next. Equal histories produce equal runs.
 #pragma once
 
 #include <boost/describe.hpp>
@@ -14,7 +14,7 @@
 
 namespace tally {
 
-// A number by which texts are told apart (XXH3). Not for enemies: who finds two texts of one number has his own command denied.
+// A non-cryptographic hash (XXH3). A deliberate collision only gets the sender's own command denied.
 std::uint64_t fingerprint_of(std::string_view text);
 inline std::uint64_t print_of(std::string_view text) { return fingerprint_of(text); }  // released name
 
@@ -23,7 +23,7 @@ class KeyFingerprints {
   void add(std::uint64_t key, std::uint32_t content);
   std::optional<std::uint32_t> find(std::uint64_t key) const;
   std::size_t size() const;
-  // For people: how many, without each of them.
+  // A copy for display, with the count but without the keys.
   KeyFingerprints counted() const;
 
  private:

@@ -1,7 +1,6 @@
-// What an entity has answered, by idempotency key, for ever: what moves money never moves it twice, however late it is asked
-// again.
+// Permanent deduplication index, by idempotency key. A command that moves money is never applied twice, however late the retry.
 //
-// The newest answers are kept as they were said (answered.hpp); of each older one there is a print of key and content.
+// Recent commands are stored in full (answered.hpp). Older ones are reduced to fingerprints of their key and content.
 #pragma once
 
 #include "actors/answered.hpp"
@@ -14,10 +13,10 @@ inline std::uint64_t fingerprint_of(const ScopedKey& key) {
 }
 inline std::uint64_t print_of(const ScopedKey& key) { return fingerprint_of(key); }  // released name
 
-enum class KeyMatch : std::uint8_t { no, same, other };  // other: with another content
+enum class KeyMatch : std::uint8_t { no, same, other };  // other: same key, different content
 using KeyKnown = KeyMatch;  // released name
 
-template <class Content, std::size_t Bound>  // Content has `std::string text() const`: all of it
+template <class Content, std::size_t Bound>  // Content::text() must cover every field
 class PermanentDedupeIndex {
  public:
   KeyMatch look(const ScopedKey& key, const Content& content) const {
@@ -27,16 +26,16 @@ class PermanentDedupeIndex {
     return *print == short_fingerprint_of(content) ? KeyMatch::same : KeyMatch::other;
   }
 
-  // What was said under a key within the cascade that goes on, to say more of it.
+  // The content stored under a key during the current cascade, so that the caller can complete it.
   Content* find(const ScopedKey& key) { return lately_.find(key); }
 
-  // A key that is known keeps its first content.
+  // A known key keeps its first content.
   void remember(const ScopedKey& key, Time at, Content content) {
     lately_.remember(key, at, std::move(content),
                      [this](const ScopedKey& old, const Content& said) { before_.add(fingerprint_of(old), short_fingerprint_of(said)); });
   }
 
-  PermanentDedupeIndex shown() const {  // for people
+  PermanentDedupeIndex shown() const {  // for display
     PermanentDedupeIndex shown = *this;
     shown.before_ = before_.counted();
     return shown;

@@ -14,7 +14,7 @@ struct LawBroken : std::logic_error {
 };
 
 [[noreturn, gnu::cold, gnu::noinline]] inline void law_broken(const char* expression, const char* file, int line) {
-  throw LawBroken(std::string(expression) + " does not hold, " + file + ":" + std::to_string(line));
+  throw LawBroken("assertion failed: " + std::string(expression) + ", " + file + ":" + std::to_string(line));
 }
 
 }  // namespace tally

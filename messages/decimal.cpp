@@ -28,7 +28,7 @@ Int128 parse(std::string_view text, int scale) {
     if (c < '0' || c > '9') refuse("is not a decimal number");
     ++digits;
     if (decimals >= 0 && ++decimals > scale) {
-      if (c != '0') refuse("has more decimals than fit exactly");
+      if (c != '0') refuse("has too many decimal places");
       continue;
     }
     // Accumulated negatively, because the most negative value has no positive twin.

@@ -6,7 +6,7 @@ namespace tally {
 namespace {
 
 [[noreturn]] void refuse(std::string_view text, const char* what) {
-  throw NameError("'" + std::string(text.substr(0, 80)) + "' is no " + what);
+  throw NameError("'" + std::string(text.substr(0, 80)) + "' is not a valid " + what);
 }
 
 // Digits only, without leading zeros, so that one id has one text.
@@ -29,14 +29,14 @@ std::string text_of(const BatchId& batch) {
 }
 
 IntentId intent_of(std::string_view text) {
-  constexpr auto what = "intent id, like \"sub-7#12\"";
+  constexpr auto what = "intent id, such as \"sub-7#12\"";
   const auto hash = text.find('#');
   if (hash == std::string_view::npos) refuse(text, what);
   return {SubscriptionId(text.substr(0, hash)), number_of(text.substr(hash + 1), text, what)};
 }
 
 BatchId batch_of(std::string_view text) {
-  constexpr auto what = "batch id, like \"BTC-USD#12\" or \"BTC-USD#w3\"";
+  constexpr auto what = "batch id, such as \"BTC-USD#12\" or \"BTC-USD#w3\"";
   const auto hash = text.find('#');
   if (hash == std::string_view::npos) refuse(text, what);
   std::string_view rest = text.substr(hash + 1);

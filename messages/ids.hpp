@@ -73,10 +73,10 @@ class Token {
   static_assert(Capacity % 8 == 0 || Capacity % 8 == 7);
 
   [[noreturn, gnu::cold, gnu::noinline]] static void refuse_long() {
-    throw NameError("id longer than " + std::to_string(Capacity) + " characters");
+    throw NameError("the id is longer than " + std::to_string(Capacity) + " characters");
   }
   [[noreturn, gnu::cold, gnu::noinline]] static void refuse_strange() {
-    throw NameError("id with a space or a character that is not printable ASCII");
+    throw NameError("the id contains a space or a character that is not printable ASCII");
   }
   // A mask for a text of any length: its characters are kept where one reads from `Capacity + 1 - length` on.
   static constexpr std::array<unsigned char, 2 * (Capacity + 1)> kept_then_not = [] {

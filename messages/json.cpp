@@ -101,7 +101,8 @@ Message read_message_json(const json::value& value, const JsonPath& path) {
     const auto number = read_number<std::uint16_t>(*version, path / version_key);
     if (number == 0) (path / version_key).refuse("must be at least 1");
     if (number > row->about.version)
-      (path / version_key).refuse("is newer than version " + std::to_string(row->about.version) + ", the newest known here");
+      (path / version_key)
+          .refuse("is newer than version " + std::to_string(row->about.version) + ", the newest that this program supports");
   }
   return readers[row->alternative](value, path);
 }

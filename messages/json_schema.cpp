@@ -63,7 +63,8 @@ json::object schema_of(json::object& definitions) {
   else if constexpr (std::same_as<T, IntentId>)
     return text_schema("^" + name_pattern + "#" + count_pattern + "$", "subscription#number");
   else if constexpr (std::same_as<T, BatchId>)
-    return text_schema("^" + name_pattern + "#w?" + count_pattern + "$", "product#number; w: a withdrawal's");
+    return text_schema("^" + name_pattern + "#w?" + count_pattern + "$",
+                       "product#number, with a w before the number for a withdrawal batch");
   else if constexpr (std::same_as<T, EntityRef>) {
     std::string kinds;
     boost::mp11::mp_for_each<boost::describe::describe_enumerators<EntityKind>>(
@@ -113,7 +114,7 @@ json::value schema_of_one(std::string_view name, std::type_identity<boost::mp11:
   json::object definitions;
   json::object schema;
   ((name == type_name<M>() ? void(schema = message_schema<M>(definitions)) : void()), ...);
-  if (schema.empty()) throw JsonError("$: no message is called '" + std::string(name.substr(0, 48)) + "'");
+  if (schema.empty()) throw JsonError("$: unknown message '" + std::string(name.substr(0, 48)) + "'");
   schema.emplace("$schema", dialect);
   if (!definitions.empty()) schema.emplace("$defs", std::move(definitions));
   return schema;

@@ -110,7 +110,7 @@ class CheckingHandler {
     std::string path = "$";
     for (const Level& level : levels_)
       path += level.is_array ? "[" + std::to_string(level.index) + "]" : "." + level.key.substr(0, 64);
-    throw JsonError(path + ": stands twice");
+    throw JsonError(path + ": duplicate key");
   }
 
   json::value_stack values_;
@@ -122,7 +122,7 @@ class CheckingHandler {
 
 json::value parse_json_text(std::string_view text) {
   const JsonPath root;
-  if (text.size() > json_text_size_max) root.refuse("JSON text larger than 1 MiB");
+  if (text.size() > json_text_size_max) root.refuse("the JSON text is larger than 1 MiB");
   json::parse_options options;
   options.max_depth = json_depth_max;
   json::basic_parser<CheckingHandler> parser(options);

@@ -23,13 +23,13 @@ constexpr std::array<std::string_view, 17> signal_trader_events{
 
 constexpr std::string_view opening =
     "# Messages\n\n"
-    "Every command and event, derived from the structs in `messages/`. Written by `tally schema --reference > docs/reference/messages.md`; "
-    "a test\n"
-    "fails where this page and the code differ. What a message means is said above its struct; how it is stored in\n"
-    "[formats/stored-bytes.md](formats/stored-bytes.md); `tally schema NAME` prints its JSON Schema.\n\n"
-    "In JSON a message is one object: `message` (its name), `schema_version`, then its fields. Decimals, ids and enumerators are "
-    "strings,\n"
-    "times integers (UTC nanoseconds). A field with a default may be absent. ★ marks the signal trader's own list of events.\n";
+    "This page lists every command and event. It is generated from the structs in `messages/` by\n"
+    "`tally schema --reference > docs/reference/messages.md`, and a test checks that it is current. The comment above each\n"
+    "struct explains the message. [Stored bytes](../internals/formats/stored-bytes.md) describes the binary encoding, and\n"
+    "`tally schema NAME` prints the JSON Schema.\n\n"
+    "In JSON, a message is one object with `message` (its name), `schema_version` and its fields. Decimals, ids and\n"
+    "enumerators are strings. Times are integers (UTC nanoseconds). You may omit a field that has a default.\n"
+    "★ marks the core events on the path from signal to ledger.\n";
 
 struct LayerText {
   Layer layer;
@@ -37,12 +37,13 @@ struct LayerText {
   std::string_view text;
 };
 constexpr LayerText layers[] = {
-    {Layer::command, "Commands and other inputs", "They ask, or report from outside; nothing is decided by recording them."},
-    {Layer::intent, "Intent", "What signals say, and what each subscription therefore wants."},
-    {Layer::risk, "Risk", "What may and may not happen."},
-    {Layer::execution, "Execution", "How action enters the market, and what the venue said of it."},
-    {Layer::ledger, "Ledger", "Who owns what."},
-    {Layer::market, "Market", "Prices as facts."},
+    {Layer::command, "Commands and other inputs",
+     "Requests and reports from outside the account. Recording one does not accept it."},
+    {Layer::intent, "Intent", "Signals, and the intents that subscriptions derive from them."},
+    {Layer::risk, "Risk", "Risk approvals, denials, limits and halts."},
+    {Layer::execution, "Execution", "Batches, orders and the broker's responses."},
+    {Layer::ledger, "Ledger", "Cash and positions of investors and subscriptions."},
+    {Layer::market, "Market", "Market data."},
     {Layer::system, "System", "Configuration, time, alerts and supervision."},
 };
 
@@ -171,14 +172,14 @@ std::string message_reference() {
     for (const CatalogRow& row : catalog())
       if (row.about.layer == layer.layer) page += by_number.at(row.about.number);
   }
-  page += "\n## Topics\n\nWhat `tally topic` reads by ([topics.md](topics.md)).\n\n| Topic | Messages |\n|---|---|\n";
+  page += "\n## Topics\n\nRead these with `tally topic`. See [Topics](topics.md).\n\n| Topic | Messages |\n|---|---|\n";
   for (const TopicRow& row : topics()) {
     page += "| `" + std::string(row.topic) + "` |";
     for (const std::string_view name : row.messages)
-      page += " " + (name == "Opaque" ? "what this build has no type for" : anchor(name));
+      page += " " + (name == "Opaque" ? "messages of types unknown to this version" : anchor(name));
     page += " |\n";
   }
-  page += "\n## Parts\n\nStructs and enumerations that fields are made of. Enumerators stand with their stored numbers.\n";
+  page += "\n## Parts\n\nStructs and enumerations used in message fields. Each enumerator is listed with its stored number.\n";
   for (const auto& [name, text] : parts) page += "\n### " + name + "\n\n" + text;
   return page;
 }

@@ -259,7 +259,7 @@ void read_fee_bits(StoreReader& in, const Arithmetic& arithmetic, const Column<s
 }
 
 void read_columns(StoreReader& in, std::uint8_t form, FillSplit& split) {
-  if (!Arithmetic::can(split, step_of(split, form))) in.refuse("columns of a fill that cannot be divided");
+  if (!Arithmetic::can(split, step_of(split, form))) in.refuse("columns for a fill that cannot be allocated");
   const Arithmetic arithmetic(split, step_of(split, form));
   Rows& rows = split.rows;
   rows.resize(in.take_count(who_size_min + 1));
@@ -308,13 +308,13 @@ void StoredForm<FillSplit>::read(StoreReader& in, FillSplit& split) {
   for_each_but_rows([&](auto field) { stored::read(in, split.*field); });
   const std::uint8_t form = in.take_byte();
   if (form > (in_columns | in_units | fees_as_numbers) || (form != in_full && !(form & in_columns)))
-    in.refuse("unknown form of rows");
+    in.refuse("unknown row encoding");
   if (form == in_full)
     stored::read(in, split.rows);
   else
     read_columns(in, form, split);
   // What is counted in lots with fees of a bit cannot be said otherwise.
-  if (form != in_columns && columns_of(split).form != form) in.refuse("rows in a form that is not theirs");
+  if (form != in_columns && columns_of(split).form != form) in.refuse("non-canonical row encoding");
 }
 
 }  // namespace tally

@@ -41,7 +41,7 @@ void store_body(const Message& message, StoreWriter& out) {
   std::visit(
       [&]<class M>(const M& body) {
         if constexpr (std::same_as<M, Opaque>) {
-          if (body.number == 0 || body.version == 0) throw StoredError("type number and version begin at 1");
+          if (body.number == 0 || body.version == 0) throw StoredError("type number and version must be at least 1");
           out.reserve(body.bytes.size());
           out.put_bytes(body.bytes.data(), body.bytes.size());
         } else {
@@ -106,7 +106,7 @@ void store_event(const Event& event, StoreWriter& out) {
 
 void read_envelope(StoreReader& in, Entry& entry) {
   const std::uint8_t shape = in.take_byte();
-  if (shape & ~entry_shapes) in.refuse("unknown shape of entry");
+  if (shape & ~entry_shapes) in.refuse("unknown entry flags");
   entry.offset = in.take_varint();
   entry.term = in.take_varint();
   entry.causation = shape & is_input ? 0 : entry.offset - in.take_varint();
@@ -119,12 +119,12 @@ void read_envelope(StoreReader& in, Entry& entry) {
   const bool canonical = (entry.causation == 0) == bool(shape & is_input) &&
                          entry.producer.empty() != bool(shape & has_producer) &&
                          (entry.correlation == entry.offset) == bool(shape & begins_cascade);
-  if (!canonical) in.refuse("envelope in two ways at once");
+  if (!canonical) in.refuse("non-canonical envelope encoding");
 }
 
 void read_body(std::uint16_t number, std::uint16_t version, std::span<const std::byte> payload, Message& message) {
   if (payload.size() > payload_size_max) throw StoredError("payload larger than 16 MiB");
-  if (number == 0 || version == 0) throw StoredError("type number and version begin at 1");
+  if (number == 0 || version == 0) throw StoredError("type number and version must be at least 1");
   if (number < readers.size() && readers[number].read && version <= readers[number].version)
     readers[number].read(version, payload, message);
   else message.emplace<Opaque>(number, version, std::vector(payload.begin(), payload.end()));

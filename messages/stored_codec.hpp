@@ -145,7 +145,7 @@ template <Enumeration E>
 inline E read_enumeration(StoreReader& in) {
   const std::uint64_t number = in.take_varint();
   const E value = static_cast<E>(number);
-  if (static_cast<std::uint64_t>(value) != number || !is_described(value)) in.refuse("number that its enumeration does not name");
+  if (static_cast<std::uint64_t>(value) != number || !is_described(value)) in.refuse("unknown enum value");
   return value;
 }
 
@@ -176,7 +176,7 @@ inline void read_token(StoreReader& in, T& value) {
 
 inline bool read_bool(StoreReader& in) {
   const std::uint8_t byte = in.take_byte();
-  if (byte > 1) in.refuse("neither 0 nor 1");
+  if (byte > 1) in.refuse("boolean is neither 0 nor 1");
   return byte == 1;
 }
 
@@ -211,7 +211,7 @@ void read_ordered(StoreReader& in, C& out) {
   if constexpr (requires { out.reserve(count); }) out.reserve(count);
   for (; count > 0; --count) {
     auto key = read_new<Key>(in);
-    if (!out.empty() && !(key_of(*out.rbegin()) < key)) in.refuse("keys that do not ascend");
+    if (!out.empty() && !(key_of(*out.rbegin()) < key)) in.refuse("keys are not in ascending order");
     if constexpr (AnyMap<C>) read(in, out.emplace_hint(out.end(), std::move(key), typename C::mapped_type{})->second);
     else out.emplace_hint(out.end(), std::move(key));
   }

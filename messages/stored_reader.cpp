@@ -21,14 +21,14 @@ std::uint64_t StoreReader::take_slow_varint() {
   }
   for (; shift < 64; shift += 7) {
     const std::uint64_t byte = take_byte();
-    if (shift == 63 && byte > 1) refuse("varint beyond 64 bits");
+    if (shift == 63 && byte > 1) refuse("varint exceeds 64 bits");
     value |= (byte & 0x7F) << shift;
     if (byte < 0x80) {
       if (byte == 0 && shift != 0) refuse("varint longer than needed");
       return value;
     }
   }
-  refuse("varint beyond 64 bits");
+  refuse("varint exceeds 64 bits");
 }
 
 unsigned __int128 StoreReader::take_long_wide_varint() {
@@ -50,7 +50,7 @@ unsigned __int128 StoreReader::take_long_wide_varint() {
     }
   for (;; shift += 7) {
     const std::uint8_t byte = take_byte();
-    if (shift > 126 || (shift == 126 && byte > 3)) refuse("varint beyond 128 bits");
+    if (shift > 126 || (shift == 126 && byte > 3)) refuse("varint exceeds 128 bits");
     value |= static_cast<unsigned __int128>(byte & 0x7F) << shift;
     if (byte < 0x80) {
       if (byte == 0 && shift != 0) refuse("varint longer than needed");
@@ -65,14 +65,14 @@ Symbol StoreReader::take_other_name(std::size_t slot, std::uint8_t code) {
   if (code == 0xFF) {
     cut = take_byte();
     added = take_byte();
-    if (cut <= 15 && added <= 15 && cut + added < 30) refuse("name coded longer than needed");
+    if (cut <= 15 && added <= 15 && cut + added < 30) refuse("non-canonical name encoding");
   }
   const std::string_view before = names_[slot].text();
-  if (cut > before.size()) refuse("name cut beyond its predecessor");
+  if (cut > before.size()) refuse("name prefix is longer than the previous name");
   const std::size_t shared = before.size() - cut;
   if (shared + added > Symbol::length_max) refuse("name longer than 63 characters");
   const std::string_view tail = take_text(added);
-  if (cut != 0 && added != 0 && before[shared] == tail[0]) refuse("name coded longer than needed");
+  if (cut != 0 && added != 0 && before[shared] == tail[0]) refuse("non-canonical name encoding");
   std::array<char, Symbol::length_max> joined;
   std::string_view text = tail;
   if (shared != 0) {

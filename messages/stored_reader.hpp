@@ -62,7 +62,7 @@ class StoreReader {
   // A count of elements of at least `element_size` bytes each: refused before anything is allocated for them.
   std::size_t take_count(std::size_t element_size) {
     const std::uint64_t count = take_varint();
-    if (count > remaining() / element_size) [[unlikely]] refuse("count beyond the bytes that are left");
+    if (count > remaining() / element_size) [[unlikely]] refuse("count exceeds the remaining bytes");
     return static_cast<std::size_t>(count);
   }
   Symbol take_name(std::size_t slot) {
@@ -70,7 +70,7 @@ class StoreReader {
     return code == 0 ? names_[slot] : take_other_name(slot, code);
   }
   void finish() const {
-    if (cursor_ != end_) [[unlikely]] refuse("bytes after the end");
+    if (cursor_ != end_) [[unlikely]] refuse("unexpected trailing bytes");
   }
 
  private:

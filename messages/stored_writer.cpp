@@ -39,7 +39,7 @@ StoreWriter::~StoreWriter() {
 void StoreWriter::grow(std::size_t bytes) {
   const std::size_t used = size();
   // Twice the bound: a payload is written whole before its size is refused.
-  if (used + bytes > 2 * entry_size_max) throw StoredError("stored form larger than its bound");
+  if (used + bytes > 2 * entry_size_max) throw StoredError("encoded data exceeds the maximum size");
   const std::size_t capacity = std::bit_ceil(used + bytes);
   auto larger = uninitialised(capacity);
   std::memcpy(larger.get(), begin_.get(), used);

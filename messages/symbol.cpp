@@ -21,7 +21,7 @@ constexpr auto allowed = [] {
 
 void refuse_foreign_characters(std::string_view text) {
   for (unsigned char c : text)
-    if (!allowed[c]) throw NameError("name with a character outside [A-Za-z0-9._:/@-]: '" + std::string(text) + "'");
+    if (!allowed[c]) throw NameError("the name contains a character outside [A-Za-z0-9._:/@-]: '" + std::string(text) + "'");
 }
 
 template <class Word>
@@ -155,7 +155,8 @@ class Table {
 }  // namespace
 
 Symbol::Symbol(std::string_view text) {
-  if (text.size() > length_max) throw NameError("name longer than 63 characters: '" + std::string(text.substr(0, 24)) + "…'");
+  if (text.size() > length_max)
+    throw NameError("the name is longer than 63 characters: '" + std::string(text.substr(0, 24)) + "…'");
   index_ = Table::instance().intern(text);
 }
 

@@ -57,9 +57,9 @@ bool topic_matches(std::string_view pattern, std::string_view topic) {
 }
 
 TopicFilter::TopicFilter(std::vector<std::string> patterns) : takes_(std::variant_size_v<AnyMessage>) {
-  if (patterns.empty()) throw std::invalid_argument("name a topic, or a pattern such as 'order.*'");
+  if (patterns.empty()) throw std::invalid_argument("specify a topic, or a pattern such as 'order.*'");
   if (patterns.size() > patterns_max)
-    throw std::invalid_argument("at most " + std::to_string(patterns_max) + " patterns of topics");
+    throw std::invalid_argument("at most " + std::to_string(patterns_max) + " topic patterns are allowed");
   std::sort(patterns.begin(), patterns.end());
   patterns.erase(std::unique(patterns.begin(), patterns.end()), patterns.end());
   for (const std::string& pattern : patterns) {
@@ -67,8 +67,8 @@ TopicFilter::TopicFilter(std::vector<std::string> patterns) : takes_(std::varian
         pattern.size() <= pattern_length_max &&
         std::any_of(topics().begin(), topics().end(), [&](const TopicRow& row) { return topic_matches(pattern, row.topic); });
     if (!any)
-      throw std::invalid_argument("no topic is called '" + pattern.substr(0, pattern_length_max) +
-                                  "'; tally topic list names them all");
+      throw std::invalid_argument("unknown topic '" + pattern.substr(0, pattern_length_max) +
+                                  "'. Run `tally topic list` to see all topics");
     text_ += (text_.empty() ? "" : ",") + pattern;
     takes_[opaque_alternative] = takes_[opaque_alternative] || topic_matches(pattern, opaque_topic);
     for (const CatalogRow& row : catalog())

@@ -26,7 +26,7 @@ BOOST_DESCRIBE_ENUM(Action, BUY, SELL, FLAT)
 
 // ---- histories ----
 struct Price1mHistory {
-  static constexpr About about{"price_1m_history", 0, "bars that the venue traded on"};
+  static constexpr About about{"price_1m_history", 0, "price bars used by the venue"};
   ProductId symbol;
   Time ts;   // the bar's close
   Price open, high, low, close;
@@ -55,7 +55,7 @@ BOOST_DESCRIBE_STRUCT(StrategySignalHistory, (),
                        strategyVersion, paramsHash, runId))
 
 struct AcceptedTradeSignalHistory {
-  static constexpr About about{"accepted_trade_signal_history", 0, "what risk let pass of each strategy's wishes"};
+  static constexpr About about{"accepted_trade_signal_history", 0, "each strategy's intents that passed the risk checks"};
   AccountId accountId;
   SignalSourceId strategyId;
   ProductId symbol;
@@ -83,7 +83,7 @@ BOOST_DESCRIBE_STRUCT(ExecReportHistory, (), (accountId, orderId, fillId, symbol
 
 // One closed segment of a strategy's position: the sum of its subscriptions' segments between the same two executions.
 struct TradeMatchHistory {
-  static constexpr About about{"trade_match_history", 0, "closed segments, first in, first out"};
+  static constexpr About about{"trade_match_history", 0, "closed trades, matched FIFO"};
   std::uint64_t matchId;   // 1, 2, ... of the account
   AccountId accountId;
   SignalSourceId strategyId;
@@ -111,7 +111,7 @@ BOOST_DESCRIBE_STRUCT(RiskAlertsHistory, (), (accountId, code, message, ts))
 
 // ---- latest ----
 struct StrategySignalLatest {
-  static constexpr About about{"strategy_signal_latest", 2, "each strategy's last word on a symbol"};
+  static constexpr About about{"strategy_signal_latest", 2, "each strategy's latest signal per symbol"};
   SignalSourceId strategyId;
   ProductId symbol;
   Action action;
@@ -123,7 +123,7 @@ struct StrategySignalLatest {
 BOOST_DESCRIBE_STRUCT(StrategySignalLatest, (), (strategyId, symbol, action, lastUpdated, timeframe, sizeHint, confidence))
 
 struct OpenPositionsLots {
-  static constexpr About about{"open_positions_lots", 4, "open lots; a row goes when its lot is closed"};
+  static constexpr About about{"open_positions_lots", 4, "open lots (a row is deleted when its lot is closed)"};
   AccountId accountId;
   SignalSourceId strategyId;
   ProductId symbol;
@@ -139,7 +139,7 @@ BOOST_DESCRIBE_STRUCT(OpenPositionsLots, (),
                       (accountId, strategyId, symbol, lotId, side, qtyOpen, qtyRem, avgPrice, tsOpen, tsUpdated))
 
 struct OpenPositionsRollup {
-  static constexpr About about{"open_positions_rollup", 3, "open positions; a row goes when its position is flat"};
+  static constexpr About about{"open_positions_rollup", 3, "open positions (a row is deleted when flat)"};
   AccountId accountId;
   SignalSourceId strategyId;
   ProductId symbol;
@@ -151,7 +151,7 @@ struct OpenPositionsRollup {
 BOOST_DESCRIBE_STRUCT(OpenPositionsRollup, (), (accountId, strategyId, symbol, side, netQty, avgPrice, lastUpdated))
 
 struct RealizedPnlLatest {
-  static constexpr About about{"realized_pnl_latest", 3, "what closed segments realized, before fees"};
+  static constexpr About about{"realized_pnl_latest", 3, "realized P&L, before fees"};
   AccountId accountId;
   SignalSourceId strategyId;
   ProductId symbol;
@@ -161,7 +161,7 @@ struct RealizedPnlLatest {
 BOOST_DESCRIBE_STRUCT(RealizedPnlLatest, (), (accountId, strategyId, symbol, realizedPnl, ts))
 
 struct UnrealizedPnlLatest {
-  static constexpr About about{"unrealized_pnl_latest", 3, "open positions at the last price"};
+  static constexpr About about{"unrealized_pnl_latest", 3, "unrealized P&L at the last price"};
   AccountId accountId;
   SignalSourceId strategyId;
   ProductId symbol;
@@ -175,7 +175,7 @@ BOOST_DESCRIBE_STRUCT(UnrealizedPnlLatest, (), (accountId, strategyId, symbol, u
 
 // ---- of what is computed, not of the account's facts: figures of returns and indicators, rounded as docs/reference/tables.md says ----
 struct IndicatorHistory {
-  static constexpr About about{"indicator_history", 0, "indicators of final bars, as the profile asks for them"};
+  static constexpr About about{"indicator_history", 0, "values of the profile's indicators on final bars"};
   ProductId symbol;
   std::string timeframe;   // "1m"
   std::string indicator;   // its column, "ema_30"
@@ -191,7 +191,7 @@ BOOST_DESCRIBE_STRUCT(IndicatorHistory, (),
                       (symbol, timeframe, indicator, version, ts, value, barTs, final, calcTs, indicatorVersion))
 
 struct IndicatorLatest {
-  static constexpr About about{"indicator_latest", 3, "the newest value of each indicator"};
+  static constexpr About about{"indicator_latest", 3, "the latest value of each indicator"};
   ProductId symbol;
   std::string timeframe;
   std::string indicator;
@@ -207,7 +207,7 @@ BOOST_DESCRIBE_STRUCT(IndicatorLatest, (),
                       (symbol, timeframe, indicator, version, ts, value, barTs, final, calcTs, indicatorVersion))
 
 struct StrategyPerfLatest {
-  static constexpr About about{"strategy_perf_latest", 2, "how each strategy did on paper, net of fees"};
+  static constexpr About about{"strategy_perf_latest", 2, "paper performance per strategy, net of fees"};
   std::string runTag;        // PAPER_LIVE
   SignalSourceId strategyId;
   AccountId accountId;       // paper:NAME
@@ -225,7 +225,7 @@ BOOST_DESCRIBE_STRUCT(StrategyPerfLatest, (),
                        sharpe, shrunkSharpe, tStat))
 
 struct StrategyWeightsLatest {
-  static constexpr About about{"strategy_weights_latest", 2, "each strategy's weight, by its record on paper"};
+  static constexpr About about{"strategy_weights_latest", 2, "strategy weights, from paper performance"};
   std::string runTag;
   SignalSourceId strategyId;
   Time ts;
@@ -237,7 +237,7 @@ BOOST_DESCRIBE_STRUCT(StrategyWeightsLatest, (), (runTag, strategyId, ts, weight
 
 // trade_match_history of the strategies' accounts on paper.
 struct PaperTradeMatchHistory {
-  static constexpr About about{"paper_trade_match_history", 0, "closed segments of the accounts on paper"};
+  static constexpr About about{"paper_trade_match_history", 0, "closed trades of the paper accounts"};
   std::uint64_t matchId;   // 1, 2, ... of the account
   AccountId accountId;     // paper:NAME
   SignalSourceId strategyId;

@@ -81,12 +81,12 @@ std::string objection_to(X509* certificate, X509* authority, NodeId id, std::str
   if (verdict != 1)
     return std::string("its certificate is not valid: ") + X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get()));
   const CertificateFacts facts = facts_of(certificate);
-  if (facts.authority) return "its certificate is the authority's, not a node's";
+  if (facts.authority) return "its certificate is the CA certificate, not a node certificate";
   if (facts.cluster != cluster)
-    return "its certificate is of cluster '" + facts.cluster + "', not '" + std::string(cluster) + "'";
+    return "its certificate was issued for cluster '" + facts.cluster + "', not '" + std::string(cluster) + "'";
   if (facts.node != id)
-    return "its certificate is of node " + (facts.node ? node_text(*facts.node) : std::string("?")) + ", it says it is " +
-           node_text(id);
+    return "its certificate was issued for node " + (facts.node ? node_text(*facts.node) : std::string("?")) +
+           ", but it claims to be node " + node_text(id);
   return {};
 }
 
@@ -101,7 +101,7 @@ std::string read_file(const std::filesystem::path& file) {
 std::string random_nonce() {
   std::string nonce(Credentials::nonce_bytes, '\0');
   if (RAND_bytes(reinterpret_cast<unsigned char*>(nonce.data()), static_cast<int>(nonce.size())) != 1)
-    throw CertificateError("the kernel gives no random bytes");
+    throw CertificateError("cannot get random bytes from the kernel");
   return nonce;
 }
 
@@ -143,7 +143,7 @@ class Certified : public Credentials {
   std::string objection(NodeId id, std::string_view cluster, std::string_view certificate, std::string_view text,
                         std::string_view signature) override {
     const Certificate other = certificate_of(certificate);
-    if (!other) return "it has no certificate that can be read";
+    if (!other) return "it presented no readable certificate";
     if (std::string why = objection_to(other.get(), authority_.get(), id, cluster); !why.empty()) return why;
     const Digesting digest(EVP_MD_CTX_new());
     const bool good = digest &&
@@ -151,7 +151,7 @@ class Certified : public Credentials {
                       EVP_DigestVerify(digest.get(), reinterpret_cast<const unsigned char*>(signature.data()), signature.size(),
                                        reinterpret_cast<const unsigned char*>(text.data()), text.size()) == 1;
     ERR_clear_error();
-    return good ? "" : "it does not hold the key of its certificate";
+    return good ? "" : "it did not prove that it has its certificate's private key";
   }
 
  private:
@@ -161,12 +161,12 @@ class Certified : public Credentials {
     Certificate authority = certificate_of(read_file(directory_ / authority_file));
     Certificate own = certificate_of(text);
     Key key = key_of(text);
-    if (!authority) throw CertificateError((directory_ / authority_file).string() + ": holds no certificate");
-    if (!own) throw CertificateError(file.string() + ": holds no certificate");
-    if (!key) throw CertificateError(file.string() + ": holds no private key without a password");
+    if (!authority) throw CertificateError((directory_ / authority_file).string() + ": contains no certificate");
+    if (!own) throw CertificateError(file.string() + ": contains no certificate");
+    if (!key) throw CertificateError(file.string() + ": contains no unencrypted private key");
     if (X509_check_private_key(own.get(), key.get()) != 1) {
       ERR_clear_error();
-      throw CertificateError(file.string() + ": the key is not the certificate's");
+      throw CertificateError(file.string() + ": the private key does not match the certificate");
     }
     if (const std::string why = objection_to(own.get(), authority.get(), self_, cluster_); !why.empty())
       throw CertificateError(file.string() + ": " + why);
@@ -210,7 +210,7 @@ std::optional<NodeId> parsed_node(std::string_view text) {
 
 CertificateFacts facts_of(std::string_view pem) {
   const Certificate certificate = certificate_of(pem);
-  if (!certificate) throw CertificateError("holds no certificate");
+  if (!certificate) throw CertificateError("contains no certificate");
   return facts_of(certificate.get());
 }
 

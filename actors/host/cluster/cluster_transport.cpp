@@ -105,12 +105,12 @@ class Dialer : public caf::event_based_actor {
       request(broker_, dial_patience, caf::connect_atom::value, std::move(scribe), dial_.address.port)
           .then(
                 [this](caf::node_id&, caf::strong_actor_ptr& door, std::set<std::string>&) {
-                  done(door, door ? "" : "nobody answers there");
+                  done(door, door ? "" : "no node responds at this address");
                 },
                 [this](caf::error&) {
                   // It may be frozen, or refuse our certificate: CAF would keep the socket.
                   handshake_.shut_down();
-                  done(nullptr, "no connection was made: it does not answer, or does not accept our certificate");
+                  done(nullptr, "connection failed: the peer does not respond or does not accept this node's certificate");
                 });
     } catch (const std::exception& error) {
       done(nullptr, error.what());
@@ -277,8 +277,8 @@ class Hub : public caf::event_based_actor {
 };
 
 std::unique_ptr<Credentials> credentials_for(const TransportSettings& settings) {
-  if (settings.self == 0) throw TransportError("a node without an id takes no part in a cluster");
-  if (settings.cluster.empty()) throw TransportError("no cluster is named");
+  if (settings.self == 0) throw TransportError("cannot join a cluster: this node has no id");
+  if (settings.cluster.empty()) throw TransportError("cannot join a cluster: the cluster name is empty");
   if (settings.certificates.empty()) return uncertified();
   try {
     return certified(settings.certificates, settings.self, settings.cluster);
@@ -321,7 +321,7 @@ void CafTransport::on_reachable(Reachable call) { body_->reachable = std::move(c
 
 void CafTransport::start() {
   Body& body = *body_;
-  if (body.shared) throw TransportError("was started before");
+  if (body.shared) throw TransportError("the cluster transport is already started");
   const bool secure = !body.settings.certificates.empty();
   Socket listener;
   try {
@@ -381,7 +381,7 @@ void CafTransport::remove_peer(NodeId id) {
 }
 
 void CafTransport::introduce(const Address& address) {
-  if (!body_->shared) throw TransportError("not started");
+  if (!body_->shared) throw TransportError("the cluster transport is not started");
   body_->change([&](Mesh& mesh) { mesh.introduce(boot_time(), address); });
 }
 

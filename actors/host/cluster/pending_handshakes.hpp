@@ -1,8 +1,7 @@
-// Connections that did not prove so far who they are. They are many, and threads are not, so places are few; but strangers who
-// say nothing, or say it slowly, must not keep peers out.
+// A bounded set of connections that have not authenticated yet. Each one occupies a thread, so there are few slots.
 //
-// Where all places are taken, the address that has most of them gives up its oldest one: a peer, who needs milliseconds, gets in
-// beside any number of others.
+// Silent or slow clients must not lock out peers. If all slots are taken, the address with the most slots loses its oldest one.
+// A real peer needs only milliseconds, so it can connect however many other clients there are.
 #pragma once
 
 #include <cstdint>
@@ -18,9 +17,10 @@ namespace tally::cluster {
 class PendingHandshakes {
  public:
   static constexpr std::size_t places_max = 16;
-  static constexpr std::size_t all_max = 64;  // with those that were given up, whose threads have not ended so far
+  static constexpr std::size_t all_max = 64;  // includes evicted connections whose threads are still running
 
-  // `connection`: a duplicate, to end it by. None: there are too many; it is to be closed. Safe from any thread.
+  // `connection` is a duplicate socket, used for eviction. Returns none if the set is full: the caller then closes the
+  // connection. Thread-safe.
   std::optional<std::uint64_t> enter(std::string address, Socket connection);
   void leave(std::uint64_t place);
 

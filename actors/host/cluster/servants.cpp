@@ -54,7 +54,7 @@ std::string address_of(native_socket fd) {
 // Of this thread's last failure in OpenSSL.
 std::string tls_reason() {
   const char* reason = ERR_reason_error_string(ERR_peek_error());
-  return reason ? reason : "a certificate is missing, not accepted or over, or the other end speaks no TLS";
+  return reason ? reason : "a certificate is missing, untrusted or expired, or the peer does not use TLS";
 }
 
 // CAF has these for its own sockets only, and keeps them to itself.
@@ -130,7 +130,7 @@ caf::io::scribe_ptr tls_scribe(caf::actor_system& system, Socket socket, bool ac
   const std::string address = address_of(socket.fd());
   const auto fail = [&](const std::string& why) -> SocketError {
     say_refused(address, why);
-    return SocketError("no TLS: " + why);
+    return SocketError("TLS handshake failed: " + why);
   };
   const auto until = std::chrono::steady_clock::now() + handshake_patience;
   socket.never_block();
@@ -143,7 +143,7 @@ caf::io::scribe_ptr tls_scribe(caf::actor_system& system, Socket socket, bool ac
     const rw_state state = session->read_some(none, socket.fd(), nullptr, 0);
     if (state == rw_state::failure) throw fail(tls_reason());
     if (state != rw_state::success) break;
-    if (!socket.readable_by(until)) throw fail("the handshake is not over in time");
+    if (!socket.readable_by(until)) throw fail("the handshake timed out");
   }
   return caf::make_counted<TlsScribe>(multiplexer_of(system), socket.release(), std::move(session), address);
 }
@@ -158,7 +158,7 @@ class TlsDoorman : public caf::io::network::doorman_impl {
     const std::string address = address_of(accepted->fd());
     const auto place = strangers_.enter(address, accepted->duplicate());
     if (!place) {
-      say_refused(address, "too many connections whose handshake is not over");
+      say_refused(address, "too many pending handshakes");
       return true;
     }
     const caf::intrusive_ptr<TlsDoorman> self(this);
@@ -181,7 +181,7 @@ class TlsDoorman : public caf::io::network::doorman_impl {
       return;   // said already
     } catch (const std::exception& error) {
       // Certificates are read for each connection: while they are replaced, or gone, this one is refused, and we live.
-      spdlog::warn("cluster: a connection was not accepted: {}", error.what());
+      spdlog::warn("cluster: cannot accept a connection: {}", error.what());
       return;
     }
     auto& multiplexer = multiplexer_of(system);

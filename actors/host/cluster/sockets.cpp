@@ -136,7 +136,8 @@ Socket connected(const Address& address, std::chrono::milliseconds patience, boo
     if (failure == 0) return socket;
     trouble = reason(failure);
   }
-  if (trouble.empty()) throw LeavesMachine("is not on this machine, and what is not encrypted does not leave it");
+  if (trouble.empty())
+    throw LeavesMachine("is not a loopback address, and unencrypted connections to other machines are not allowed");
   throw SocketError("cannot be reached: " + trouble);
 }
 
@@ -160,8 +161,8 @@ Socket listening(const Address& address, bool loopback_only) {
   const Addresses list = resolved(address, AI_PASSIVE);
   const std::vector<const addrinfo*> order = in_listening_order(list.get());
   if (loopback_only && !std::all_of(order.begin(), order.end(), [](const addrinfo* at) { return is_loopback(*at); }))
-    throw SocketError("refuses to listen on " + text_of(address) +
-                      " without certificates: only on a loopback address; see `tally certs`");
+    throw SocketError("cannot listen on " + text_of(address) +
+                      " without certificates. Use a loopback address, or create certificates with `tally certs`");
   std::string trouble = "no address";
   for (const addrinfo* at : order) {
     Socket socket(::socket(at->ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));

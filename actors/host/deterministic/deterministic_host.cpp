@@ -44,10 +44,11 @@ HostState DeterministicHost::known() {
 }
 
 void DeterministicHost::know(const HostState& state) {
-  if (state.version != core_version) throw StoredError("the state of another program's core");
+  if (state.version != core_version) throw StoredError("the shard snapshot was written by an incompatible version");
   for (const HostState::Entity& entity : state.entities) {
     AnyCell& known = cell(entity.entity);
-    if (entity.reducer_version != known.reducer_version()) throw StoredError("the state of another program's entity");
+    if (entity.reducer_version != known.reducer_version())
+      throw StoredError("the entity snapshot was written by an incompatible version");
     known.restore(std::as_bytes(std::span(entity.state)), entity.sequence);
     note_watch(known);
   }

@@ -64,7 +64,8 @@ bool ReplaySession::step() {
   const EntryPtr input = next_input();
   if (!input) return false;
   try {
-    if (!input->is_input()) throw Differs{{next_, "decided then, not decided now", event_text(input->events.at(0)), ""}};
+    if (!input->is_input())
+      throw Differs{{next_, "recorded in the journal but not produced by the replay", event_text(input->events.at(0)), ""}};
     note_rules(*input);
     now_ = input->at;
     if (rules_ >= oldest_rules_decided && rules_ <= newest_rules) decide_again(*input);
@@ -124,7 +125,8 @@ void ReplaySession::compare(const Entry& decided) {
   if (decided.offset > upto_) return;  // the process ended before it was recorded
   const EntryPtr was = recorded(decided.offset);
   if (was->is_input() && !decided.is_input())
-    throw Differs{{decided.offset, "decided now, not decided then", "", event_text(decided.events.at(0))}};
+    throw Differs{
+        {decided.offset, "produced by the replay but not recorded in the journal", "", event_text(decided.events.at(0))}};
   if (comparable(*was) != comparable(decided)) throw Differs{difference_of(*was, decided)};
   checked_ = decided.offset;
   if (!decided.is_input()) decisions_ += decided.events.size();

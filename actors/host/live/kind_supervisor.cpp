@@ -312,7 +312,7 @@ void KindSupervisor::count_restart() {
   std::erase_if(restart_times_ms_, [&](std::int64_t at) { return at < now - context_->supervision.window_ms; });
   restart_times_ms_.push_back(now);
   if (restart_times_ms_.size() > context_->supervision.restarts_max)
-    quit(caf::make_error(caf::sec::runtime_error, "restart budget spent"));
+    quit(caf::make_error(caf::sec::runtime_error, "restart limit reached"));
 }
 
 }  // namespace tally::live

@@ -111,7 +111,7 @@ class NodeSupervisor : public caf::event_based_actor {
     for (auto& [name, shard] : shards_) {
       if (shard.actor.address() != down.source) continue;
       if (down.reason == caf::exit_reason::user_shutdown) {
-        spdlog::warn("shard {} is not led here any more", name.text());
+        spdlog::warn("this node is no longer the leader of shard {}", name.text());
         return;
       }
       const auto now = std::chrono::steady_clock::now();
@@ -119,8 +119,10 @@ class NodeSupervisor : public caf::event_based_actor {
       shard.failures.push_back(now);
       spdlog::error("shard {} failed: {}", name.text(), system().render(down.reason));
       if (shard.failures.size() > restarts_max) {
-        spdlog::critical("shard {} failed {} times within a minute; this node gives it up", name.text(), shard.failures.size());
-        if (services_.journal->resign(name, "it fails here again and again")) return;  // other accounts of this process go on
+        spdlog::critical("shard {} failed {} times within a minute, so this node stops hosting it", name.text(),
+                         shard.failures.size());
+        if (services_.journal->resign(name, "the shard keeps failing on this node"))
+          return;  // other accounts of this process go on
         spdlog::shutdown();
         std::_Exit(exit_code);
       }
@@ -213,7 +215,7 @@ void Node::start_shard(ShardOptions options) {
 }
 
 void Node::submit(Symbol shard, std::vector<Message> messages, std::string producer, Done done) {
-  if (messages.empty()) throw std::invalid_argument("an input without a message");
+  if (messages.empty()) throw std::invalid_argument("an input must contain at least one message");
   Submit input{std::move(messages.front()), {}, std::move(producer), std::make_shared<Ticket>(body_->work, std::move(done))};
   input.more.assign(std::make_move_iterator(messages.begin() + 1), std::make_move_iterator(messages.end()));
   caf::anon_send(body_->shard(shard), std::move(input));

@@ -158,7 +158,8 @@ class Ticket {
  public:
   Ticket(std::shared_ptr<Work> work, Node::Done done) : work_(std::move(work)), done_(std::move(done)) { work_->begun(); }
   ~Ticket() {
-    answer(sequenced_ ? nobody_knows("UNKNOWN") : not_now("STOPPING: the account's host ends or starts anew"));
+    answer(sequenced_ ? nobody_knows("UNKNOWN")
+                      : not_now("STOPPING: the account is shutting down or restarting. Try again shortly"));
     work_->finished();
   }
   Ticket(const Ticket&) = delete;

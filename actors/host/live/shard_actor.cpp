@@ -135,7 +135,8 @@ void ShardActor::recover() {
   core_ = standby->take_core();
   const Time now = services_.time->now();
   if (boundary::is_future(core_.state().now, wall_clock())) {
-    spdlog::warn("{}: its journal ends at a time that has not come; time goes on from what can be", core_.shard().text());
+    spdlog::warn("{}: the journal ends with a timestamp in the future. Continuing from the last plausible time",
+                 core_.shard().text());
     core_.turn_back(now, boundary::woken_instead(now));
   }
   for (auto& [entity, cell] : standby->take_cells()) {
@@ -163,7 +164,8 @@ Submit ShardActor::own_input(Message message, std::string producer) const {
 // Answers where it is so.
 bool ShardActor::lacks_room(const Submit& input) const {
   if (never_refused(input.message) || services_.journal->accepts_commands()) return false;
-  input.ticket->answer({false, "DISK_RESERVE: the disk is nearly full; what closes, cancels or stops still passes", 0, {}});
+  input.ticket->answer(
+      {false, "DISK_RESERVE: the disk is nearly full. Free some space. Exits, cancels and halts are still accepted", 0, {}});
   return true;
 }
 

@@ -12,7 +12,7 @@ namespace {
 
 void ShardCore::sequence_input(Entry& entry, Time now) {
   if (!idle()) broken("an input was sequenced while a cascade was under way");
-  if (entry.events.empty()) broken("an input without events");
+  if (entry.events.empty()) broken("an input has no events");
   entry.offset = state_.end + 1;
   entry.causation = 0;
   entry.correlation = entry.offset;
@@ -21,8 +21,8 @@ void ShardCore::sequence_input(Entry& entry, Time now) {
 }
 
 bool ShardCore::close_step(const Entry& taken, Entry& entry) {
-  if (taken.offset != state_.cursor + 1) broken("steps are closed in offset order");
-  if (taken.offset - state_.correlation >= cascade_max) broken("a cascade without end");
+  if (taken.offset != state_.cursor + 1) broken("a step was closed out of offset order");
+  if (taken.offset - state_.correlation >= cascade_max) broken("a cascade exceeded its maximum length");
   state_.cursor = taken.offset;
   if (entry.events.empty()) return false;
   entry.offset = state_.end + 1;
@@ -53,7 +53,7 @@ std::vector<std::pair<EntityRef, std::vector<Offset>>> ShardCore::resumed_by(con
 }
 
 void ShardCore::replay(const Entry& entry) {
-  if (entry.offset != state_.end + 1) broken("replay met a gap");
+  if (entry.offset != state_.end + 1) broken("replay found a gap in the offsets");
   state_.cursor = state_.end;
   fold(entry);
 }

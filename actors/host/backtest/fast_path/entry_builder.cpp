@@ -246,4 +246,4 @@ std::vector<Entry> words_of(const DeadlineValues& said, const Kind& kind, Accoun
   return log.entries();
 }
 
-}  // namespace tally::backtest::straight
+}  // namespace tally::backtest::fast_path

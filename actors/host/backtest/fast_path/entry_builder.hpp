@@ -1,5 +1,6 @@
-// What the entities of a straight account say, entry by entry, of one usual cascade: a function of some values and of what stays
-// the same of a place.
+// Builder of the journal entries that the entities would record for one fast-path cascade.
+//
+// The entries depend only on the cascade's values and the product's fixed settings. They must equal the entities' byte for byte.
 #pragma once
 
 #include "actors/host/backtest/fast_path/account.hpp"
@@ -7,11 +8,11 @@
 
 namespace tally::backtest::fast_path {
 
-// What changes from one signal to the next, in the account's shard until the venue has the order.
+// The values that vary between signals, in the account's shard, up to the venue's acceptance of the order.
 struct SignalValues {
   std::uint64_t offset = 0;  // of the entry before the first
   std::uint64_t of_signal = 0, of_subscription = 0, of_book = 0, of_risk = 0,
-                of_session = 0;  // the last of each stream before it
+                of_session = 0;  // the preceding sequence number of each stream
   std::uint64_t intent = 0, batch = 0;
   Time now;
   Price mark, bid, ask;
@@ -26,7 +27,7 @@ BOOST_DESCRIBE_STRUCT(SignalValues, (),
                       (offset, of_signal, of_subscription, of_book, of_risk, of_session, intent, batch, now, mark, bid, ask,
                        book_hash, stop, position, closes, opens, ordered, capital, expires_at, next_day, arrives_at, order))
 
-// The same in the venue's shard.
+// The values that vary between orders, in the venue's shard.
 struct OrderValues {
   std::uint64_t offset = 0, of_exchange = 0, batch = 0;
   Time now, arrives_at;
@@ -35,7 +36,7 @@ struct OrderValues {
 };
 BOOST_DESCRIBE_STRUCT(OrderValues, (), (offset, of_exchange, batch, now, arrives_at, ordered, order))
 
-// A fill, in the account's shard and in the venue's.
+// The values of a fill: FillValues in the account's shard, BarValues in the venue's.
 struct FillValues {
   std::uint64_t offset = 0, of_book = 0, of_session = 0, intent = 0, batch = 0;
   Time now, at;
@@ -59,7 +60,7 @@ struct BarValues {
 BOOST_DESCRIBE_STRUCT(BarValues, (),
                       (offset, of_exchange, open, high, low, close, volume, opened_at, now, at, price, ordered, fee, order))
 
-// A deadline of the risk authority, with all marks.
+// The values of a risk authority deadline, with all mark prices.
 struct DeadlineValues {
   std::uint64_t offset = 0, of_risk = 0;
   Time at, next_day;
@@ -68,7 +69,7 @@ struct DeadlineValues {
 };
 BOOST_DESCRIBE_STRUCT(DeadlineValues, (), (offset, of_risk, at, next_day, marks, marked_at))
 
-// What tells one kind of cascade from another.
+// The shape of a cascade. Cascades of one kind differ only in their values.
 struct Kind {
   int direction = 0;      // of the signal
   Side side = Side::buy;  // of the order
@@ -79,7 +80,7 @@ struct Kind {
 
 class EntryBuilder {
  public:
-  // `key`: of its strategy's signals, without the time at the end.
+  // `key` is the idempotency key of the strategy's signals, without the trailing time.
   EntryBuilder(const Rules& rules, const TradedProduct& place, Symbol venue, const std::string& price_source, const std::string& key)
       : rules_(rules), place_(place), venue_(venue), price_source_(price_source), key_(key) {}
 
@@ -103,4 +104,4 @@ class EntryBuilder {
 std::vector<Entry> words_of(const DeadlineValues& said, const Kind& kind, AccountId account, std::span<const ProductId> products,
                             const std::string& price_source);
 
-}  // namespace tally::backtest::straight
+}  // namespace tally::backtest::fast_path

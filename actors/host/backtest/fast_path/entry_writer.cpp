@@ -10,7 +10,7 @@
 namespace tally::backtest::fast_path {
 namespace {
 
-// Values that are like nothing else, or, with `common`, such as they come.
+// Generator of unique marker values or, with `common`, of typical values.
 struct MadeUp {
   std::mt19937_64 random;
   bool common;
@@ -47,7 +47,7 @@ Said made_up(Said said, std::uint64_t seed, bool common) {
   return said;
 }
 
-// None where the stored bytes are no text with such values in it.
+// Returns none if the stored bytes do not fit a template.
 template <class Said, class EntriesOf>
 std::optional<Form> form_of(const Said& like, const EntriesOf& entries_of) {
   const Said trial = made_up(like, 1, false);
@@ -212,4 +212,4 @@ void EntryWriter::follow(EntityKind kind, std::size_t place, Message message) {
   keeper_.entry(shard_, entry_);
 }
 
-}  // namespace tally::backtest::straight
+}  // namespace tally::backtest::fast_path

@@ -1,4 +1,6 @@
-// Writes what a straight account does as entries: rows of a form where only values change, whole entries else.
+// Writer of the fast path's journal entries.
+//
+// Entries that differ only in their values are written as rows of a template (Form). All others are written in full.
 #pragma once
 
 #include <functional>
@@ -10,7 +12,7 @@
 
 namespace tally::backtest::fast_path {
 
-// Who keeps entries. A row stands for all entries of its form.
+// The destination of the entries. One row represents all entries of its form.
 struct Keeper {
   std::function<void(Symbol shard, const Entry&)> entry;
   std::function<void(Symbol shard, Form&, const Row&)> row;
@@ -18,28 +20,28 @@ struct Keeper {
 
 class EntryWriter {
  public:
-  // Goes on where the entities of that account stand.
+  // Continues from the current offsets and sequence numbers of the two hosts.
   EntryWriter(const Account& account, DeterministicHost& of_account, DeterministicHost& of_venue, Keeper keeper,
       std::string price_source);
 
   void signal(std::size_t place, const SizedIntent& wished, const StrategyIntent& intent, Quantity held);
   void trade(std::size_t place, const Traded& traded, const BarObserved& bar);
-  // `products` and their marks, ascending; what the log counts is added to what is said.
+  // `products` and their marks are in ascending order. Fills in the offset and sequence number of `said`.
   void deadline(bool of_day, bool next, std::span<const ProductId> products, DeadlineValues& said);
-  // Anything else, and what followed from it.
+  // Any other input, and an event that results from it.
   void input(Time now, const char* producer, std::vector<Message> messages);
   void follow(EntityKind kind, std::size_t place, Message message);
 
   const ClientOrderId& order(std::size_t place) const { return lanes_[place].order; }
 
  private:
-  // A place's streams, names and forms.
-  using Forms = std::vector<std::pair<Kind, std::optional<Form>>>;  // none: whole entries are written of that kind
+  // The streams, order ids and forms of one product.
+  using Forms = std::vector<std::pair<Kind, std::optional<Form>>>;  // none: this kind is written in full
   struct Lane {
     explicit Lane(OrderNames of_place) : names(std::move(of_place)) {}
 
     OrderNames names;
-    ClientOrderId order;  // that works, or the last one
+    ClientOrderId order;  // the open order, or else the last one
     std::uint64_t of_signal = 0, of_subscription = 0, of_book = 0;
     std::string key;  // of its strategy's signals, without the time
     Forms signals, orders, fills, bars;
@@ -61,4 +63,4 @@ class EntryWriter {
   Entry entry_;
 };
 
-}  // namespace tally::backtest::straight
+}  // namespace tally::backtest::fast_path

@@ -1,5 +1,6 @@
-// A straight account at work in a run: takes inputs in place of the entities, keeps them until the entities take over, and tells
-// the run what followed.
+// The backtest fast path: handles common inputs in place of the account's entities and reports the results to the run.
+//
+// Every accepted input is buffered, so that the entities can replay it when they take over.
 #pragma once
 
 #include <boost/container/deque.hpp>
@@ -12,31 +13,31 @@
 
 namespace tally::backtest::fast_path {
 
-// An input as it was taken, so that the entities can take it after all.
+// An accepted input, buffered for the entities to replay.
 struct BufferedInput {
   enum class What : std::uint8_t { signal, bar, deadline, prices };
   What what = What::signal;
-  bool is_day = false;  // of a deadline
-  bool known = false;   // of prices: who is told knew them already
+  bool is_day = false;  // deadline: the start of a day, not a sweep
+  bool known = false;   // prices: the recipients already had them
   Direction direction;
   std::uint32_t place = 0;
   Time now;
   std::optional<Ratio> stop;
-  Reached whom;     // of prices
-  BarObserved bar;  // the place's newest, or the one to trade in
+  Reached whom;     // prices: the recipients
+  BarObserved bar;  // the product's latest bar, or the bar to trade in
 };
 
-// The newest price of a place when a deadline came.
+// A product's latest price when a deadline was reached.
 struct PriceAtDeadline {
   Price price;
-  Time at;  // ns 0: it had none
+  Time at;  // ns 0: no price yet
 };
 
-// Grows by large steps, and moves nothing.
+// A buffer that grows in large blocks and never moves its elements.
 template <class T>
 using Kept = boost::container::deque<T, void, boost::container::deque_options_t<boost::container::block_bytes<1 << 16>>>;
 
-// How often what happened that nobody was told of.
+// Counts of the events that the fast path did not emit.
 struct SkippedCounts {
   std::uint64_t events = 0, signals = 0, orders = 0, alerts = 0;
 
@@ -51,32 +52,32 @@ struct SkippedCounts {
 
 class FastPath {
  public:
-  // Hears of each fill: an entry with its FillSplit alone, which is reused after the call returns.
+  // Called for each fill with an entry that holds only its FillSplit. The entry is reused after the call.
   using OnFill = std::function<void(const Entry&)>;
 
-  static constexpr std::size_t kept_bytes_max = 150'000'000;  // then the entities catch up
+  static constexpr std::size_t kept_bytes_max = 150'000'000;  // buffer size at which the entities catch up
 
   FastPath(Account account, OnFill on_fill, const NewestBars& newest, std::string price_source);
   FastPath(const FastPath&) = delete;
 
-  // From here on entries are kept, too.
+  // Starts writing journal entries as well.
   void write(DeterministicHost& account, DeterministicHost& venue, const Keeper& keeper);
 
   const Account& account() const { return account_; }
 
   Deadline deadline_of(bool is_day, Time at) const;
 
-  // False: not the usual way. Nothing was taken then.
+  // These return false if the fast path cannot handle the input. The input is then not consumed.
   bool signal(std::size_t place, const StrategyIntent& intent);
   bool trade(std::size_t place, const BarObserved& bar);
   bool deadline();
-  // Tells who waits for the newest prices: all, or right after an input of this place those whom it concerns.
+  // Delivers the latest prices to all price watchers or, right after an input for `place`, to those it affects.
   bool tell(Time now, bool all, std::size_t place = Reached::nobody);
 
-  // In order. The prices that a deadline found stand one after another, those of each deadline as many as there are places.
+  // Both are in input order. found() holds one price per product for each deadline.
   const Kept<BufferedInput>& taken() const { return taken_; }
   const Kept<PriceAtDeadline>& found() const { return found_; }
-  // The strategy's word that was taken, without what it had read.
+  // The strategy intent of a buffered signal, without its evidence.
   StrategyIntent word_of(const BufferedInput& signal) const;
 
   SkippedCounts& untold() { return untold_; }
@@ -92,18 +93,18 @@ class FastPath {
   Account account_;
   OnFill on_fill_;
   const NewestBars& newest_;                 // by place
-  std::uint64_t looked_ = ~std::uint64_t{};  // at which of them
+  std::uint64_t looked_ = ~std::uint64_t{};  // the version of newest_ last read
   std::string price_source_;
   std::optional<EntryWriter> pen_;
   std::vector<OrderNames> names_;                        // by place
   std::vector<std::size_t> by_name_;                     // places, ascending by product
-  std::vector<std::optional<StrategyIntent>> speakers_;  // by place: what all words of one version share
+  std::vector<std::optional<StrategyIntent>> speakers_;  // by place: fields common to a version's intents
   Kept<BufferedInput> taken_;
   Kept<PriceAtDeadline> found_;
-  std::vector<ProductId> marked_;  // by the deadline under way
+  std::vector<ProductId> marked_;  // products marked by the current deadline
   DeadlineValues said_;
   SkippedCounts untold_;
   Entry fill_;
 };
 
-}  // namespace tally::backtest::straight
+}  // namespace tally::backtest::fast_path

@@ -10,7 +10,7 @@ namespace tally::backtest::fast_path {
 namespace {
 
 constexpr std::uint64_t counted_max = 12;  // entries and events of a stream in one form
-constexpr std::size_t least_mark = 8;      // bytes: a value that is shorter may be like something else
+constexpr std::size_t least_mark = 8;      // bytes: a shorter marker might not be unique
 constexpr std::size_t digits_max = 20;
 
 // Goes through an entry's stored bytes (docs/internals/formats/stored-bytes.md).
@@ -92,7 +92,7 @@ Form::Form(std::span<const Entry> entries, const Row& values) {
   fingerprint_ = std::hash<std::string_view>()({reinterpret_cast<const char*>(whole.data()), whole.size()});
 }
 
-// Slots for all that stands in a gap.
+// Allocates a slot for each gap's value.
 void Form::make_room() {
   entries_ = static_cast<std::size_t>(std::ranges::count(pieces_, Gap::end, &Piece::gap));
   for (Piece& piece : pieces_) {
@@ -108,7 +108,7 @@ void Form::make_room() {
   layouts_.resize(layouts_max);
 }
 
-// Where a value stands there is a gap; what is between is text.
+// Places a gap at each marker value. The bytes in between are literal text.
 void Form::cut(std::span<const std::uint8_t> bytes, const Row& values) {
   auto text = bytes;
   const auto gap = [&](Gap what, std::size_t size, std::size_t value, std::uint64_t plus = 0) {
@@ -234,7 +234,7 @@ void Form::lay_out(Layout& layout) const {
   layout.size = static_cast<std::size_t>(to - begin);
 }
 
-// The length of what stands from there to where it is closed.
+// The payload length from `piece` to its closing gap.
 std::size_t Form::payload_from(std::size_t piece) const {
   std::size_t length = 0;
   for (;; ++piece) {
@@ -265,7 +265,7 @@ std::span<const std::byte> Form::fill(const Row& row) {
   return std::as_bytes(std::span(layout.filled).first(layout.size));
 }
 
-// ---- kept beside its rows: kinds of values, pieces, text; each number a varint ----
+// ---- serialization: kinds of values, pieces, text; each number a varint ----
 void Form::store(std::vector<std::byte>& out) const {
   StoreWriter writer;
   const auto put = [&](std::uint64_t number) {
@@ -291,7 +291,7 @@ Form Form::read(std::span<const std::byte> stored) {
   StoreReader in(stored);
   const auto take = [&](std::uint64_t most) {
     const std::uint64_t number = in.take_varint();
-    if (number > most) in.refuse("a form that there is not");
+    if (number > most) in.refuse("invalid entry template: number out of range");
     return number;
   };
   Form form;
@@ -312,7 +312,7 @@ Form Form::read(std::span<const std::byte> stored) {
                       : piece.gap == Gap::close ? open
                       : piece.gap == Gap::inner ? form.kinds_[piece.value] == As::text
                                                 : true;
-    if (!fits || (of_row && form.kinds_.empty())) in.refuse("a form that does not hold together");
+    if (!fits || (of_row && form.kinds_.empty())) in.refuse("inconsistent entry template");
     open = piece.gap == Gap::open || (open && piece.gap != Gap::close);
   }
   const auto text = in.take_bytes(size);
@@ -323,4 +323,4 @@ Form Form::read(std::span<const std::byte> stored) {
   return form;
 }
 
-}  // namespace tally::backtest::straight
+}  // namespace tally::backtest::fast_path

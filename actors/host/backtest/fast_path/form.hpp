@@ -1,8 +1,9 @@
-// Entries that differ in some values alone. A row has the values; a form has everything else, as stored bytes with gaps. Filled
-// in, they are the entries' stored bytes, to the last one.
+// A template for journal entries that differ only in some values.
 //
-// Nobody writes a form down: entries are made of values that are like nothing else, and where these turn up in the stored bytes
-// there are the gaps. So whatever the stored form of a message is, a form follows it.
+// A Form holds the entries' stored bytes with gaps, and a Row holds the values. A filled form equals the stored bytes exactly.
+//
+// Forms are derived, not written by hand. Sample entries are built from unique marker values, and a gap is placed wherever a
+// marker appears in their stored bytes. A form therefore follows any change to a message's encoding.
 #pragma once
 
 #include <optional>
@@ -15,24 +16,24 @@ namespace tally::backtest::fast_path {
 
 class Form {
  public:
-  // Of entries that were made of these values, each of which is long and like nothing else in them.
+  // `entries` must be built from `values`, each of which is long and unique within them.
   Form(std::span<const Entry> entries, const Row& values);
 
-  // The stored bytes of the entries with other values. They stay until the next call.
+  // The stored bytes of the entries with other values. Valid until the next call.
   std::span<const std::byte> fill(const Row& row);
-  // Where each of these entries ends. After a row was filled in.
+  // The end offset of each entry. Valid after fill().
   std::span<const std::uint32_t> ends() const { return layouts_[last_].ends; }
   std::size_t entries() const { return entries_; }
   std::uint32_t events() const { return events_; }
 
-  // As it is kept beside its rows. Reading throws StoredError on anything else.
+  // Serialization, for storage next to the rows. read() throws StoredError on invalid bytes.
   void store(std::vector<std::byte>& out) const;
   static Form read(std::span<const std::byte> stored);
   std::span<const As> kinds() const { return kinds_; }        // of a row's values
-  std::uint64_t fingerprint() const { return fingerprint_; }  // another number for another form
+  std::uint64_t fingerprint() const { return fingerprint_; }  // differs between forms
 
  private:
-  // What comes after a text: a value, or a part of one, or the length of what follows.
+  // The gap after a literal piece: a value, part of a value, or a length prefix.
   enum class Gap : std::uint8_t { none, value, inner, counted, digits, open, close, end };
   struct Piece {
     std::uint32_t at = 0;  // of its text
@@ -40,10 +41,10 @@ class Form {
     Gap gap = Gap::none;
     std::uint8_t value = 0;  // which one
     std::uint8_t plus = 0;   // of `counted`: what is added
-    std::uint16_t slot = 0;  // where it stands written out
+    std::uint16_t slot = 0;  // index of its encoded bytes
   };
   using Slot = std::array<std::uint8_t, Row::room>;
-  // What a value adds up to with a count, or the digits of it.
+  // A value plus a constant, or its decimal digits.
   struct Derived {
     std::uint8_t value, plus;
     bool digits;
@@ -53,7 +54,7 @@ class Form {
   struct Copy {
     std::uint32_t to, from, rest;
   };
-  // The entries of one row. Another one whose values are of the same sizes differs in what is copied alone.
+  // The filled entries of one row. A row with values of the same sizes reuses it and repeats only the copies.
   struct Layout {
     std::vector<std::uint8_t> sizes;   // of all slots; empty: there is none yet
     std::vector<std::uint8_t> filled;  // and room behind them
@@ -77,7 +78,7 @@ class Form {
   std::vector<std::uint8_t> text_;
   std::vector<As> kinds_;
   std::vector<Derived> derived_;
-  std::vector<Slot> slots_;          // values as they stand in the entries, then what is derived from them
+  std::vector<Slot> slots_;          // encoded values, then derived values
   std::vector<std::uint8_t> sizes_;  // of each
   std::vector<Layout> layouts_;      // by the hash of their sizes
   std::size_t last_ = 0;             // the one that was filled in last
@@ -86,4 +87,4 @@ class Form {
   std::uint64_t fingerprint_ = 0;
 };
 
-}  // namespace tally::backtest::straight
+}  // namespace tally::backtest::fast_path

@@ -48,7 +48,7 @@ std::optional<IntentRows::Said> IntentRows::row_of(const Entry& entry) {
   return Said{*known->form, row_};
 }
 
-// Makes the same entry of values that are like nothing else.
+// Rebuilds the entry from unique marker values.
 IntentRows::Known IntentRows::learn(const Entry& entry, const StrategyIntent& word) {
   constexpr std::int64_t far = 0x3A5B'7C9D'1E2F'4638;
   Entry trial = entry;
@@ -71,4 +71,4 @@ IntentRows::Known IntentRows::learn(const Entry& entry, const StrategyIntent& wo
   return {word, std::ranges::equal(form.fill(row_), stored) ? std::optional(std::move(form)) : std::nullopt};
 }
 
-}  // namespace tally::backtest::straight
+}  // namespace tally::backtest::fast_path

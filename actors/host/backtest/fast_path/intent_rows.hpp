@@ -1,4 +1,4 @@
-// What strategies say in a run, as rows: one word of a rule differs from the next by its moment and by what was read.
+// Compact rows for the strategy intents of a run. Intents from one rule differ only in their time and evidence values.
 #pragma once
 
 #include <boost/unordered/unordered_flat_map.hpp>
@@ -13,13 +13,13 @@ class IntentRows {
     Form& form;
     const Row& row;
   };
-  // The entry as a row; none: it is no such word. Both stay until the next call.
+  // The entry as a form and a row, both valid until the next call. Returns none if the entry does not fit a form.
   std::optional<Said> row_of(const Entry& entry);
 
  private:
   struct Known {
     StrategyIntent like;
-    std::optional<Form> form;  // none: its entries are no text with values in it
+    std::optional<Form> form;  // none: its entries do not fit a template
   };
   Known learn(const Entry& entry, const StrategyIntent& word);
 
@@ -27,4 +27,4 @@ class IntentRows {
   Row row_;
 };
 
-}  // namespace tally::backtest::straight
+}  // namespace tally::backtest::fast_path

@@ -1,5 +1,6 @@
-// Deliberate defects of the straight code, for the test that shows that it notices each of them. They exist only where
-// TALLY_FAST_PATH_MUTATIONS is defined, which no library of the product does.
+// Deliberate defects in the fast path, for the mutation test that checks that each one is detected.
+//
+// They are compiled only if TALLY_FAST_PATH_MUTATIONS is defined, which no product library does.
 #pragma once
 
 #include "actors/host/backtest/fast_path/released_names.hpp"
@@ -29,4 +30,4 @@ inline bool mutated(Mutation mutation) { return active_mutation == mutation; }
 constexpr bool mutated(Mutation) { return false; }
 #endif
 
-}  // namespace tally::backtest::straight
+}  // namespace tally::backtest::fast_path

@@ -49,4 +49,4 @@ ExecutionId execution_of(const ClientOrderId& order, char which) {
   return ExecutionId::at_front({text.data(), id.size() + 2});
 }
 
-}  // namespace tally::backtest::straight
+}  // namespace tally::backtest::fast_path

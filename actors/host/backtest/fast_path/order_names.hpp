@@ -1,5 +1,6 @@
-// The ids of one product's orders, as its account's session makes them (broker_session/client_order_id.hpp), without a text for
-// each part.
+// Fast generator of one product's client order ids.
+//
+// The ids equal the broker session's (actors/broker_session/client_order_id.hpp), but need no temporary strings.
 #pragma once
 
 #include <string>
@@ -12,15 +13,15 @@ namespace tally::backtest::fast_path {
 class OrderNames {
  public:
   OrderNames(AccountId account, ProductId product);
-  // Of the first attempt of that batch, in a log of generation 0.
+  // The id of the batch's first attempt, in a journal of generation 0.
   ClientOrderId of(std::uint64_t batch);
 
  private:
-  std::string text_;    // what is hashed; the batch's number stands at its end
-  std::size_t number_;  // where
+  std::string text_;    // the hash input, which ends with the batch number
+  std::size_t number_;  // position of the batch number in text_
 };
 
-// The venue's ids of an order's acceptance and of its first trade.
+// The venue's execution id for an order's acceptance or for its first trade.
 ExecutionId execution_of(const ClientOrderId& order, char which);
 
-}  // namespace tally::backtest::straight
+}  // namespace tally::backtest::fast_path

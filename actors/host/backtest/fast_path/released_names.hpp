@@ -21,6 +21,6 @@ using DeadlineSaid = struct DeadlineValues;
 
 }  // namespace fast_path
 
-namespace straight = fast_path;  // NOLINT(misc-unused-alias-decls)
+namespace straight = fast_path;
 
 }  // namespace tally::backtest

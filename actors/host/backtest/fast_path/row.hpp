@@ -1,4 +1,4 @@
-// Values, each beside its stored bytes.
+// A row of values for a Form, and their encoding as stored bytes.
 #pragma once
 
 #include <array>
@@ -12,8 +12,7 @@
 
 namespace tally::backtest::fast_path {
 
-// How a value stands in stored bytes: a number that counts, a signed one, a signed one of up to 128 bits, a text behind its
-// length.
+// The encoding of a value: unsigned varint, signed varint, signed varint of up to 128 bits, or length-prefixed text.
 enum class As : std::uint8_t { count, number, wide, text };
 
 // The low 56 bits of a number, all groups but the last of `size` (from 2 on) marked as continued. Eight bytes are written
@@ -52,7 +51,7 @@ inline std::uint8_t* put_wide(unsigned __int128 value, std::uint8_t* to) {
 class Row {
  public:
   static constexpr std::size_t values_max = 48;
-  static constexpr std::size_t room = 32;  // of a text behind its length
+  static constexpr std::size_t room = 32;  // bytes for a text and its length prefix
   static constexpr std::size_t text_max = room - 1;
 
   Row() = default;
@@ -69,7 +68,7 @@ class Row {
   std::string_view text(std::size_t i) const {
     return {reinterpret_cast<const char*>(values_[i].text.data() + 1), values_[i].text[0]};
   }
-  // As stored bytes, of which it returns how many; `to` has room for one value.
+  // Encodes value `i` and returns its size in bytes. `to` must have room for one value.
   std::size_t store(std::size_t i, std::uint8_t* to) const {
     const Value& value = values_[i];
     if (value.as == As::text) {
@@ -105,7 +104,7 @@ class Row {
   template <class Tag, std::size_t Capacity>
   void add(const Token<Tag, Capacity>& value) {
     static_assert(Capacity == text_max);
-    const std::string_view text = value.text();  // with zeros behind it
+    const std::string_view text = value.text();  // zero-padded
     Value& added = values_[count_++];
     added.as = As::text;
     added.text[0] = static_cast<std::uint8_t>(text.size());
@@ -127,7 +126,7 @@ class Row {
     As as;
     union {
       Halves number;
-      std::array<std::uint8_t, room> text;  // behind its length; zeros follow
+      std::array<std::uint8_t, room> text;  // length-prefixed and zero-padded
     };
     Value() {}  // NOLINT: nothing is read before it is added
   };
@@ -136,4 +135,4 @@ class Row {
   std::array<Value, values_max> values_;
 };
 
-}  // namespace tally::backtest::straight
+}  // namespace tally::backtest::fast_path

@@ -127,7 +127,8 @@ void Conversation::refuse(Party peer, std::string why) {
 void Conversation::unreadable(std::uint16_t generation, const char* what) {
   std::string why = std::string(what) + " that cannot be read";
   if (generation != 0 && generation != hello_generation)
-    why = std::string(what) + " of generation " + std::to_string(generation) + ", ours is " + std::to_string(hello_generation);
+    why = std::string(what) + " of handshake version " + std::to_string(generation) + ", but this node uses version " +
+          std::to_string(hello_generation);
   refuse({}, std::move(why));
 }
 
@@ -147,7 +148,7 @@ void Conversation::tick(Nanoseconds now) {
   if ((calling_ && now >= calling_->until) || (awaiting_ && now >= awaiting_->until)) {
     if (calling_) calling_->until = never;
     awaiting_.reset();
-    happenings_.push_back({Happening::Kind::unheard, peer_, "no answer to our hello", {}, 0});
+    happenings_.push_back({Happening::Kind::unheard, peer_, "no response to the handshake", {}, 0});
   }
   if (answering_ && now >= answering_->until) answering_->until = never;
 }

@@ -152,12 +152,13 @@ std::uint64_t epoch_of_nonces(std::string_view caller, std::string_view answerer
 }
 
 std::string objection(const Party& self, const Party& other) {
-  if (other.id == 0) return "a node without an id";
-  if (other.id == self.id) return "it claims our own id";
+  if (other.id == 0) return "it has no node id";
+  if (other.id == self.id) return "it claims this node's id";
   if (other.cluster != self.cluster)
     return "it belongs to cluster '" + printable(other.cluster) + "', not '" + self.cluster + "'";
   if (other.version != self.version)
-    return "it speaks version " + std::to_string(other.version) + ", we speak " + std::to_string(self.version);
+    return "it uses protocol version " + std::to_string(other.version) + ", but this node uses version " +
+           std::to_string(self.version);
   return {};
 }
 

@@ -146,7 +146,7 @@ Mesh::Channel& Mesh::channel_of(ChannelId id) {
   const auto admits = [this, id](const Party& peer) {
     const auto link = links_.find(peer.id);
     if (link == links_.end() || link->second.channel == 0 || link->second.channel == id) return std::string();
-    return "a second claim to node " + node_text(peer.id) + ", which is connected";
+    return "another connection claims to be node " + node_text(peer.id) + ", which is already connected";
   };
   channel.talk =
       std::make_unique<Conversation>(settings_.self, settings_.session, settings_.hello_patience, credentials_, admits);
@@ -156,7 +156,7 @@ Mesh::Channel& Mesh::channel_of(ChannelId id) {
 void Mesh::received(Nanoseconds now, ChannelId id, std::string_view packet) {
   if (!channels_.contains(id) && channels_.size() >= settings_.channels_max) {
     if (!std::exchange(full_, true))
-      note(true, "more than " + std::to_string(settings_.channels_max) + " connections: a new one is not heard");
+      note(true, "more than " + std::to_string(settings_.channels_max) + " connections are open, so a new one is ignored");
     return out_.forgets.push_back(id);
   }
   channel_of(id).talk->receive(now, packet);
@@ -202,10 +202,12 @@ void Mesh::look_at(Nanoseconds now, ChannelId id) {
       case Happening::Kind::unheard: {
         const bool ours = happening.kind == Happening::Kind::refused;
         const bool answered = happening.kind != Happening::Kind::unheard;
-        const std::string why = ours ? "refused: " + happening.why : answered ? "it refuses: " + happening.why : happening.why;
+        const std::string why = ours       ? "refused: " + happening.why
+                                : answered ? "it refused the connection: " + happening.why
+                                           : happening.why;
         const auto target = targets_.find(channel.target);
         if (target != targets_.end()) failed(now, target->second, why);
-        else if (ours && channel.refused != why) note(true, "a node that says it is " + node_text(peer.id) + " was " + why);
+        else if (ours && channel.refused != why) note(true, "a peer claiming to be node " + node_text(peer.id) + " was " + why);
         if (ours) channel.refused = why;
         break;
       }
@@ -227,7 +229,7 @@ void Mesh::proven(Nanoseconds now, ChannelId id, Channel& channel, const Party& 
     if (target_of(peer.id)) targets_.erase(target);   // known already, by another address
     else target->second.id = peer.id;
   } else if (target != targets_.end() && target->second.id != peer.id) {
-    failed(now, target->second, "at this address answers node " + node_text(peer.id));
+    failed(now, target->second, "this address belongs to node " + node_text(peer.id));
   }
   if (Target* target = target_of(peer.id)) {
     target->channel = id;

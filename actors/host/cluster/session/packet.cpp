@@ -5,12 +5,12 @@ namespace {
 
 constexpr std::string_view reasons[] = {
     "still up",
-    "nothing was heard from it",
-    "it heard nothing from us",
+    "no heartbeat was received from it",
+    "it received no heartbeat from this node",
     "it left",
-    "it broke the protocol",
+    "it violated the protocol",
     "its connection was closed",
-    "it began anew",
+    "it restarted the session",
 };
 
 void write_seen(Packet& packet, const Seen& seen) {
