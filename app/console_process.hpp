@@ -1,5 +1,5 @@
-// The console as a child of the node that it shows: started with it, started again where it ends, ended with it. The node never
-// waits for it.
+// Supervisor of the console as a child process of the node. It starts the console, restarts it if it ends, and stops it when the
+// node stops. The node never waits for the console.
 #pragma once
 
 #include <string>

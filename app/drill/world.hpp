@@ -14,11 +14,11 @@
 #include <string>
 #include <vector>
 
-#include "app/drill/child_process.hpp"
 #include "app/drill/load.hpp"
 #include "app/drill/proxy.hpp"
 #include "node/config/data_directory.hpp"
 #include "node/config/profile.hpp"
+#include "node/core/child_process.hpp"
 
 namespace tally::drill {
 

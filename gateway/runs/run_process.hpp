@@ -1,39 +1,34 @@
-// A program that runs aside, below everything else in priority, and first to go where memory is short. Neither it nor what it
-// started outlives this object, or the thread that made it.
+// The process of a backtest or drill that was started from the console. It runs at low CPU and I/O priority, and the kernel kills
+// it first when memory runs out. Neither it nor its children outlive this object or the thread that created it.
 #pragma once
-
-#include <sys/types.h>
 
 #include <chrono>
 #include <filesystem>
 #include <string>
 #include <vector>
 
+#include "node/core/child_process.hpp"
+
 namespace tally {
 
 class RunProcess {
  public:
   struct Output {
-    std::filesystem::path out, error;  // made anew; may be the same
+    std::filesystem::path out, error;  // truncated first; may be the same file
   };
 
-  // In `folder`, as the folder's owner. Throws std::system_error.
+  // Runs `command` in `folder`, as the folder's owner. Throws std::system_error.
   RunProcess(const std::vector<std::string>& command, const std::filesystem::path& folder, const Output& output);
-  ~RunProcess();
-  RunProcess(const RunProcess&) = delete;
-  RunProcess& operator=(const RunProcess&) = delete;
 
-  bool ended();
-  // Asks it to end, and ends it where it has not within `patience`.
-  void stop(std::chrono::milliseconds patience);
+  bool ended() { return !child_.running(); }
+  // Sends SIGTERM, then SIGKILL if the process has not ended within `timeout`.
+  void stop(std::chrono::milliseconds timeout) { child_.terminate(static_cast<int>(timeout.count())); }
 
-  // Once it has ended: its exit code, or the signal that ended it, below zero. 127: there is no such program.
-  int code() const { return code_; }
+  // After it has ended: the exit code, or the negated signal number. 127 means that the program could not be executed.
+  int code() const { return child_.code(); }
 
  private:
-  pid_t pid_ = 0;
-  bool ended_ = false;
-  int code_ = 0;
+  ChildProcess child_;
 };
 
 }  // namespace tally
