@@ -6,13 +6,15 @@ namespace tally {
 
 void add_job_commands(Command app, CommandLine& line) {
   Command run = add_command(
-      app, "run", "The main job: a node, a simulated venue fed by bars, signals, investors, failures, statements", line);
+      app, "demo", "Run the demo: six investors share one simulated account, with injected failures and final checks", line);
+  run.alias("run").example("tally demo").example("tally demo --verbose --bars-count 480 --data /tmp/demo");
   const auto options = std::make_shared<RunOptions>();
   run.add_option("--bars", options->bars,
-                 "Recorded minute bars instead of generated ones: PRODUCT=FILE (CSV, plain or gzip); may be repeated");
-  run.add_option("--seed", options->seed, "Of the generated bars").shows_default();
-  run.add_option("--bars-count,--minutes", options->minutes, "How many bars of each product").shows_default();
-  run.add_flag("--keep", options->keep, "Go on with what the data directory holds instead of starting anew");
+                 "Use recorded one-minute bars instead of synthetic ones: PRODUCT=FILE (CSV, plain or gzip). Repeatable.");
+  run.add_option("--seed", options->seed, "Random seed for the synthetic bars").shows_default();
+  run.add_option("--bars-count,--minutes", options->minutes, "Number of one-minute bars per product").shows_default();
+  run.add_flag("--keep", options->keep, "Continue the demo in the data directory instead of starting again");
+  run.add_flag("--verbose", options->verbose, "Also print each event, the full statement, denials and restarts");
   add_table_options(run, options->words);
   run.callback([options, &line] {
     options->data = line.where.data;

@@ -9,7 +9,7 @@ namespace {
 namespace json = boost::json;
 
 void list_scenarios(const CommandLine& line) {
-  Table table({{"SCENARIO"}, {"WHAT IT SHOWS"}});
+  Table table({{"SCENARIO"}, {"DESCRIPTION"}});
   json::array out;
   for (const ScenarioName& scenario : scenario_names()) {
     table.row({std::string(scenario.name), std::string(scenario.what)});
@@ -21,13 +21,16 @@ void list_scenarios(const CommandLine& line) {
 }  // namespace
 
 void add_scenario_commands(Command app, CommandLine& line) {
-  Command group = add_group(app, "scenario", "Named scenarios that run by themselves and check their own outcome");
-  Command one = group.add_subcommand("run", "Run one; exit 6 where an expectation does not hold");
+  Command group = add_group(app, "scenario", "Run scripted trading scenarios that check their own outcome");
+  group.example("tally scenario run partial-fill");
+  Command one = group.add_subcommand("run", "Run one scenario. Exits with code 6 if an expectation fails.");
+  one.example("tally scenario run partial-fill");
   const auto name = std::make_shared<std::string>();
-  one.add_option("NAME", *name, "Which one; tally scenario list names them").required();
+  one.add_option("NAME", *name, "Scenario name (see `tally scenario list`)").required();
   one.add_flag("--json", line.json, "Print JSON instead of a table");
   one.callback([name, &line] { line.exit_code = run_scenario(*name, line.json); });
-  Command names = group.add_subcommand("list", "Their names");
+  Command names = group.add_subcommand("list", "List the scenarios");
+  names.example("tally scenario list");
   names.add_flag("--json", line.json, "Print JSON instead of a table");
   names.callback([&line] { list_scenarios(line); });
 }

@@ -13,14 +13,14 @@ namespace {
 ProductDefined product_in(const std::vector<ProductDefined>& products, const std::string& name) {
   for (const ProductDefined& product : products)
     if (product.product.text() == name) return product;
-  throw CommandFailed(exit_usage, "--bars: the profile has no product '" + name + "'");
+  throw CommandFailed(exit_usage, "--bars: the profile does not define product '" + name + "'");
 }
 
 std::uint64_t number_of(const std::string& text) {
   std::uint64_t number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (error != std::errc() || end != text.data() + text.size())
-    throw CommandFailed(exit_usage, "--bars: '" + text + "' is no number");
+    throw CommandFailed(exit_usage, "--bars: '" + text + "' is not a whole number");
   return number;
 }
 
@@ -29,14 +29,14 @@ std::vector<BarObserved> bars_of(const std::vector<ProductDefined>& products, co
                                  const TableOptions& words) {
   const std::size_t equals = given.find('=');
   if (equals == std::string::npos)
-    throw CommandFailed(exit_usage, "--bars " + given + ": give PRODUCT=FILE or PRODUCT=generate:COUNT:SEED");
+    throw CommandFailed(exit_usage, "--bars " + given + ": expected PRODUCT=FILE or PRODUCT=generate:COUNT:SEED");
   const ProductDefined product = product_in(products, given.substr(0, equals));
   const std::string from = given.substr(equals + 1);
   const bool trending = from.starts_with("trending:");
   if (!trending && !from.starts_with("generate:")) return read_bars(from, product, count, words).series.bars;
   const std::size_t colon = from.find(':', 9);
   if (colon == std::string::npos)
-    throw CommandFailed(exit_usage, "--bars " + given + ": give " + from.substr(0, 8) + ":COUNT:SEED");
+    throw CommandFailed(exit_usage, "--bars " + given + ": expected " + from.substr(0, 8) + ":COUNT:SEED");
   const std::uint64_t wanted = number_of(from.substr(9, colon - 9)), seed = number_of(from.substr(colon + 1));
   try {
     const std::size_t minutes = std::min<std::size_t>(wanted, count);

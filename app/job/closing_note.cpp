@@ -8,7 +8,9 @@
 #include "files/table.hpp"
 #include "files/time_text.hpp"
 #include "messages/json_codec.hpp"
+#include "messages/money_text.hpp"
 #include "node/access/node_access.hpp"
+#include "node/core/child_process.hpp"
 #include "node/core/shard_names.hpp"
 #include "node/views/statement_text.hpp"
 
@@ -65,11 +67,13 @@ class Counting {
 };
 
 void print_happenings(std::ostream& out, const Happenings& happened, bool bold) {
-  Table table({{"WHAT HAPPENED"}, {"", true}, {"", false}, {"", true}});
+  Table table({{"EVENT"}, {"COUNT", true}, {"EVENT"}, {"COUNT", true}});
   std::vector<std::pair<std::string, std::uint64_t>> lines;
   boost::mp11::mp_for_each<boost::describe::describe_members<Happenings, boost::describe::mod_public>>([&](auto member) {
     std::string name = member.name;
     std::replace(name.begin(), name.end(), '_', ' ');
+    if (name == "risk rejections") name = "risk denials";
+    if (name == "provider rejections") name = "broker rejections";
     lines.emplace_back(std::move(name), happened.*member.pointer);
   });
   const std::size_t rows = (lines.size() + 1) / 2;
@@ -82,41 +86,86 @@ void print_happenings(std::ostream& out, const Happenings& happened, bool bold) 
 }
 
 void print_denials(std::ostream& out, const Denials& denials, bool bold) {
-  Table table({{"DENIED BY RULE"}, {"", true}, {"WHY, THE LAST TIME"}});
+  Table table({{"DENIED BY RULE"}, {"COUNT", true}, {"LAST REASON"}});
   for (const DenialsOfRule& denied : denials.by_rule())
     table.row({std::string(denied.rule.text()), std::to_string(denied.count), denied.reason});
   table.print(out, bold);
-  for (const TradingStop& stop : denials.stops()) out << "trading stopped " << text_of(stop) << '\n';
+  for (const TradingStop& stop : denials.stops()) out << "trading halted " << text_of(stop) << '\n';
 }
 
 void print_supervision(std::ostream& out, const ClosingNote& note, bool bold) {
   Table table(
-      {{"SUPERVISION"}, {"AT OR AFTER ENTRY", true}, {"ATTEMPT", true}, {"REPLAYED", true}, {"TOOK us", true}, {"CAUSE"}});
+      {{"START OR RESTART"}, {"AT OR AFTER ENTRY", true}, {"ATTEMPT", true}, {"REPLAYED", true}, {"TOOK us", true}, {"CAUSE"}});
   for (std::size_t i = 0; i < note.starts.size(); ++i)
-    table.row({"process " + note.starts[i].node, "", std::to_string(i + 1), "", "", i == 0 ? "started" : "started again"});
+    table.row({"process " + note.starts[i].node, "", std::to_string(i + 1), "", "", i == 0 ? "started" : "restarted"});
   for (const EntityRestarted& restart : note.restarts)
     table.row({text_of(restart.entity), std::to_string(restart.input), std::to_string(restart.attempt),
                std::to_string(restart.replayed), std::to_string(restart.duration_us), restart.cause});
   table.print(out, bold);
 }
 
-void print_checks(std::ostream& out, const ClosingNote& note, bool bold) {
-  Table table({{"CHECK"}, {"OF"}, {"RESULT"}});
-  const Conservation& conservation = note.statement.conservation;
-  table.row({"conservation", "every unit of cash, every product",
-             conservation.holds ? "holds to the last unit" : "BROKEN by " + conservation.difference.text()});
-  table.row({"drift", "positions against the venue",
-             note.statement.drifts.empty() ? "none open" : std::to_string(note.statement.drifts.size()) + " open"});
-  for (const ShardReport& shard : note.stored.shards)
-    table.row({"journal verify", std::string(shard.name.text()),
-               shard.first_bad ? "DAMAGED at " + std::to_string(*shard.first_bad) + ": " + shard.why
-                               : std::to_string(shard.end) + " entries, " + std::to_string(shard.groups) + " links: sound"});
-  if (!note.stored.trouble.empty()) table.row({"journal verify", "the files", note.stored.trouble});
-  for (const auto& [shard, replay] : note.replays)
-    table.row({"replay --verify", std::string(shard.text()),
-               replay.equal() ? std::to_string(replay.inputs) + " inputs decided again: equal, byte for byte"
-                              : "DIFFERS at " + std::to_string(replay.first->offset) + ": " + replay.first->what});
+std::string demo_count_text(std::uint64_t count) { return with_thousands_separators(std::to_string(count)); }
+
+void print_investors(std::ostream& out, const AccountStatement& statement, Money unit, bool bold) {
+  Table table({{"INVESTOR"}, {"DEPOSITED", true}, {"WITHDRAWN", true}, {"P&L", true}, {"FEES", true}, {"EQUITY", true}});
+  const auto row = [&](std::string name, const InvestorStatement& of) {
+    table.row({std::move(name), money_text(of.deposits, unit), money_text(of.withdrawals, unit),
+               money_text(of.result + of.fees, unit), money_text(of.fees, unit), money_text(of.virtual_capital, unit)});
+  };
+  InvestorStatement total;
+  for (const InvestorStatement& investor : statement.investors) {
+    row(std::string(investor.investor.text()), investor);
+    total.deposits += investor.deposits;
+    total.withdrawals += investor.withdrawals;
+    total.result += investor.result;
+    total.fees += investor.fees;
+    total.virtual_capital += investor.virtual_capital;
+  }
+  row("total", total);
   table.print(out, bold);
+  out << "Amounts are in " << statement.currency
+      << ". P&L is before fees. The example strategies are not meant to be profitable.\n";
+}
+
+void print_checks(std::ostream& out, const ClosingNote& note, bool bold) {
+  Table table({{"CHECK"}, {"RESULT"}, {"DETAIL"}});
+  const auto row = [&](std::string check, bool passed, std::string detail) {
+    table.row({std::move(check), passed ? "ok" : "FAILED", std::move(detail)});
+  };
+  const Conservation& conservation = note.statement.conservation;
+  row("ledger", conservation.holds,
+      conservation.holds ? "investors' cash and positions add up to the account's exactly"
+                         : "investors do not add up to the account; cash differs by " + conservation.difference.text());
+  const std::size_t breaks = note.statement.drifts.size();
+  table.row({"reconciliation", breaks == 0 ? "ok" : "open",
+             breaks == 0 ? "no open breaks" : "open breaks: " + demo_count_text(breaks) + " (see `tally drift list`)"});
+  for (const ShardReport& shard : note.stored.shards)
+    row("journal " + std::string(shard.name.text()), !shard.first_bad,
+        shard.first_bad ? "damaged at offset " + std::to_string(*shard.first_bad) + ": " + shard.why
+                        : demo_count_text(shard.end) + " entries, hash chain intact");
+  if (!note.stored.trouble.empty()) row("journal files", false, note.stored.trouble);
+  for (const auto& [shard, replay] : note.replays)
+    row("replay " + std::string(shard.text()), replay.equal(),
+        replay.equal() ? demo_count_text(replay.inputs) + " inputs replayed with identical results"
+                       : "differs at offset " + std::to_string(replay.first->offset) + ": " + replay.first->what);
+  table.print(out, bold);
+}
+
+// The commands name the programs as the user called them, so that they can be pasted.
+void print_next_steps(std::ostream& out, const DataDirectory& data) {
+  const std::string program = program_invocation_name, where = " --data " + data.path.string();
+  const std::string daemon = program.ends_with("tally") ? program + 'd' : (program_directory() / "tallyd").string();
+  const std::pair<std::string, const char*> steps[] = {
+      {daemon + where + " &", "start the node"},
+      {program + " console" + where, "then open the console in a browser"},
+      {program + " statement ann" + where, "show one investor's statement"},
+      {program + " trace 'ann-btc#2'" + where, "follow one signal to its fills"}};
+  std::size_t width = 0;
+  for (const auto& step : steps) width = std::max(width, width_of(step.first));
+  out << "Try next (or run the demo with --verbose for details):\n";
+  for (const auto& [command, purpose] : steps)
+    out << "  " << command << std::string(width - width_of(command), ' ') << "  # " << purpose << '\n';
+  out << "  " << program << " backtest --bars BTC-USD=generate --strategy crossing\n";
 }
 
 }  // namespace
@@ -143,7 +192,7 @@ ClosingNote closing_note(const DataDirectory& data) {
   return note;
 }
 
-void print(std::ostream& out, const ClosingNote& note, const DataDirectory& data, bool bold) {
+void print_details(std::ostream& out, const ClosingNote& note, bool bold) {
   print_statement(out, note.statement, {}, bold);
   out << '\n';
   print_happenings(out, note.happened, bold);
@@ -152,12 +201,19 @@ void print(std::ostream& out, const ClosingNote& note, const DataDirectory& data
   out << '\n';
   print_supervision(out, note, bold);
   out << '\n';
+}
+
+void print_summary(std::ostream& out, const ClosingNote& note, const DataDirectory& data, Money unit, bool bold) {
+  out << "Demo finished: " << note.statement.investors.size() << " investors in one simulated account, "
+      << demo_count_text(note.happened.signals) << " signals, " << demo_count_text(note.happened.orders) << " orders, "
+      << demo_count_text(note.happened.fills) << " fills.\n";
+  if (note.starts.size() > 1) out << "The node was killed halfway on purpose and recovered from its journal.\n";
+  out << '\n';
+  print_investors(out, note.statement, unit, bold);
+  out << '\n';
   print_checks(out, note, bold);
-  out << "\nNext:\n";
-  for (const char* what :
-       {"statement ann", "statement --ledger", "trace 'ann-btc#1'", "tree", "order list", "journal verify", "replay --verify"})
-    out << "  " << program_invocation_name << ' ' << what << " --data " << data.path.string() << '\n';
-  out << "  " << program_invocation_name << " scenario list\n";
+  out << '\n';
+  print_next_steps(out, data);
 }
 
 boost::json::value to_json(const ClosingNote& note) {

@@ -55,7 +55,10 @@ struct ClosingNote {
 // Reads and checks everything; nothing else may have the directory open. Throws CommandFailed.
 ClosingNote closing_note(const DataDirectory& data);
 
-void print(std::ostream& out, const ClosingNote& note, const DataDirectory& data, bool bold);
+// The full statement, event counts, denials and restarts.
+void print_details(std::ostream& out, const ClosingNote& note, bool bold);
+// One screen: investors, checks and commands to try next. Money is rounded to `unit`.
+void print_summary(std::ostream& out, const ClosingNote& note, const DataDirectory& data, Money unit, bool bold);
 boost::json::value to_json(const ClosingNote& note);
 
 }  // namespace tally::job

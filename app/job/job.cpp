@@ -1,16 +1,14 @@
 // The process that looks on: starts the node as a child, shows how far it is, kills it half-way, starts it again.
 #include "app/job/job.hpp"
 
-#include <signal.h>
 #include <spdlog/sinks/basic_file_sink.h>
 #include <spdlog/spdlog.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <boost/json.hpp>
 #include <fstream>
 #include <iostream>
+#include <system_error>
 
 #include "app/exit_code.hpp"
 #include "files/bars/bar_file.hpp"
@@ -19,6 +17,7 @@
 #include "app/job/performance.hpp"
 #include "app/job/progress.hpp"
 #include "node/access/node_access.hpp"
+#include "node/core/child_process.hpp"
 #include "node/operations/node_operations.hpp"
 #include "node/topics/topic_operations.hpp"
 #include "node/topics/topic_files.hpp"
@@ -36,7 +35,7 @@ constexpr const char* marker = ".tally-job";
 fs::path profile_of_job(const RunOptions& options) {
   if (options.profile) return *options.profile;
   const fs::path beside = profile_file({}, {}).parent_path() / "job.yaml";
-  if (!fs::exists(beside)) throw CommandFailed(exit_usage, beside.string() + " is missing: name a profile with --profile");
+  if (!fs::exists(beside)) throw CommandFailed(exit_usage, beside.string() + " does not exist. Pass a profile with --profile.");
   return beside;
 }
 
@@ -44,10 +43,11 @@ fs::path profile_of_job(const RunOptions& options) {
 void prepare(const DataDirectory& data, bool keep) {
   const bool used = fs::exists(data.path) && !fs::is_empty(data.path);
   if (used && !fs::exists(data.path / marker))  // the job's investors have no place in real books
-    throw CommandFailed(exit_usage, data.path.string() + " holds something that is not of a job: name another --data. An account's own node is tallyd");
+    throw CommandFailed(exit_usage, "cannot run the demo in " + data.path.string() +
+                                        ": the directory holds other data. Pass another --data. For a real account, use tallyd.");
   if (used && !keep) fs::remove_all(data.path);
   make_directory(data);
-  std::ofstream(data.path / marker) << "made by tally run; removed by the next one\n";
+  std::ofstream(data.path / marker) << "Created by `tally demo`. The next demo run deletes this directory.\n";
 }
 
 std::optional<Series> recorded_series(const RunOptions& options, const ProductDefined& product) {
@@ -60,23 +60,23 @@ std::optional<Series> recorded_series(const RunOptions& options, const ProductDe
 std::vector<Series> series_of(const RunOptions& options, const Profile& profile) {
   for (const std::string& given : options.bars)
     if (const std::size_t equals = given.find('='); equals == std::string::npos)
-      throw CommandFailed(exit_usage, "--bars " + given + ": give PRODUCT=FILE");
+      throw CommandFailed(exit_usage, "invalid --bars '" + given + "': expected PRODUCT=FILE");
     else product_of(given.substr(0, equals));
   std::vector<Series> series;
   for (const ProductDefined& product : profile.products) {
     auto recorded = recorded_series(options, product);
     series.push_back(recorded ? std::move(*recorded) : generate_bars(product, options.seed, options.minutes));
     if (series.back().bars.size() < RunOptions::minutes_min)
-      throw CommandFailed(exit_usage, std::string(product.product.text()) + " has " + std::to_string(series.back().bars.size()) +
-                                          " bars; the job needs " + std::to_string(RunOptions::minutes_min));
+      throw CommandFailed(exit_usage,
+                          std::string(product.product.text()) + " has only " + std::to_string(series.back().bars.size()) +
+                              " bars. The demo needs at least " + std::to_string(RunOptions::minutes_min));
   }
   lay_on_grid(series, default_start);
   return series;
 }
 
 // ---- the child ----
-[[noreturn]] void be_the_node(const DataDirectory& data, const fs::path& profile, const std::vector<Series>& series,
-                              std::FILE* out) {
+int be_the_node(const DataDirectory& data, const fs::path& profile, const std::vector<Series>& series, std::FILE* out) {
   try {
     fs::create_directories(data.log().parent_path());
     spdlog::set_default_logger(spdlog::basic_logger_mt("job", data.log().string()));
@@ -101,79 +101,69 @@ std::vector<Series> series_of(const RunOptions& options, const Profile& profile)
   } catch (const std::exception& error) {
     std::fprintf(out, "error %s\n", error.what());
     std::fflush(out);
-    _exit(exit_failed);
+    return exit_failed;
   }
   spdlog::shutdown();
-  _exit(exit_done);
-}
-
-struct Child {
-  pid_t pid = 0;
-  std::FILE* reports = nullptr;
-};
-
-// Forked while this process has one thread.
-Child start_child(const DataDirectory& data, const fs::path& profile, const std::vector<Series>& series) {
-  int ends[2];
-  if (pipe(ends) != 0) throw CommandFailed(exit_failed, "no pipe to the node");
-  const pid_t pid = fork();
-  if (pid < 0) throw CommandFailed(exit_failed, "the node could not be started");
-  if (pid == 0) {
-    close(ends[0]);
-    prctl(PR_SET_PDEATHSIG, SIGKILL);  // a node whose watcher is gone is nobody's
-    be_the_node(data, profile, series, fdopen(ends[1], "w"));
-  }
-  close(ends[1]);
-  return {pid, fdopen(ends[0], "r")};
+  return exit_done;
 }
 
 // ---- the watcher ----
 struct Watched {
   std::size_t killed_at = 0;   // bar; 0: not killed
   std::string error;
-  int status = 0;
+  int code = 0;                // see ChildProcess::code
 };
 
-// Reads a child's reports until it ends; kills it once it has reached `kill_at` (0: never).
-Watched watch(const Child& child, Progress& progress, std::size_t kill_at) {
+// Starts the node and reads its reports until it ends. Kills it at bar `kill_at` (0: never). This process must have one thread.
+Watched watch(const std::function<int(std::FILE*)>& node, Progress& progress, bool verbose, std::size_t kill_at) {
+  int ends[2];
+  if (pipe(ends) != 0) throw std::system_error(errno, std::generic_category(), "cannot create a pipe to the demo's node");
+  ChildProcess child([&] {
+    close(ends[0]);
+    return node(fdopen(ends[1], "w"));
+  });
+  close(ends[1]);
+  std::FILE* const reports = fdopen(ends[0], "r");
   Watched watched;
   char* line = nullptr;
   std::size_t capacity = 0;
-  for (ssize_t length; (length = getline(&line, &capacity, child.reports)) > 0;) {
+  for (ssize_t length; (length = getline(&line, &capacity, reports)) > 0;) {
     const std::string report(line, static_cast<std::size_t>(length - 1));
-    if (report.starts_with("note ")) progress.note(report.substr(5));
+    if (verbose && report.starts_with("note ")) progress.note(report.substr(5));
     if (report.starts_with("error ")) watched.error = report.substr(6);
     if (!report.starts_with("bar ")) continue;
     const std::size_t bar = std::stoul(report.substr(4));
     progress.reached(bar);
     if (kill_at == 0 || bar < kill_at || watched.killed_at != 0) continue;
     watched.killed_at = bar;
-    kill(child.pid, SIGKILL);
+    child.signal(SIGKILL);
   }
   free(line);
-  fclose(child.reports);
-  waitpid(child.pid, &watched.status, 0);
+  fclose(reports);
+  child.wait();
+  watched.code = child.code();
   return watched;
 }
 
 void require_done(const Watched& watched) {
-  if (!watched.error.empty()) throw CommandFailed(exit_failed, "the node failed: " + watched.error);
-  if (WIFSIGNALED(watched.status))
-    throw CommandFailed(exit_failed, "the node was killed by signal " + std::to_string(WTERMSIG(watched.status)));
-  if (WEXITSTATUS(watched.status) != exit_done)
-    throw CommandFailed(exit_failed, "the node ended with exit code " + std::to_string(WEXITSTATUS(watched.status)));
+  if (!watched.error.empty()) throw CommandFailed(exit_failed, "the demo's node failed: " + watched.error);
+  if (watched.code < 0)
+    throw CommandFailed(exit_failed, "the demo's node was killed by signal " + std::to_string(-watched.code));
+  if (watched.code != exit_done)
+    throw CommandFailed(exit_failed, "the demo's node exited with code " + std::to_string(watched.code));
 }
 
-void run_node(const DataDirectory& data, const fs::path& profile, const std::vector<Series>& series, bool terminal) {
+void run_node(const DataDirectory& data, const fs::path& profile, const std::vector<Series>& series, bool verbose) {
   const std::size_t bars = series.front().bars.size();
-  Progress progress(stderr, terminal, bars, "bars");
-  Watched watched = watch(start_child(data, profile, series), progress, bars / 2);
-  if (watched.killed_at != 0 && WIFSIGNALED(watched.status)) {
-    progress.note("the node's process was killed at bar " + std::to_string(watched.killed_at) +
-                  " (SIGKILL) and is started again");
-    watched = watch(start_child(data, profile, series), progress, 0);
+  Progress progress(stderr, isatty(STDERR_FILENO), bars, "bars", verbose ? 10 : 0);
+  const auto node = [&](std::FILE* reports) { return be_the_node(data, profile, series, reports); };
+  Watched watched = watch(node, progress, verbose, bars / 2);
+  if (watched.killed_at != 0 && watched.code < 0) {
+    if (verbose) progress.note("killed the node (SIGKILL) at bar " + std::to_string(watched.killed_at) + "; restarting it");
+    watched = watch(node, progress, verbose, 0);
   }
-  progress.finish();
+  if (verbose) progress.finish();
+  else progress.erase();
   require_done(watched);
 }
 
@@ -189,12 +179,18 @@ int run_job(const RunOptions& options) {
                         })->bars.size();
   for (Series& one : series) one.bars.resize(shortest);
   prepare(data, options.keep);
-  std::fprintf(stderr, "%zu minute bars of %zu products, data in %s\n", shortest, series.size(), data.path.c_str());
-  run_node(data, profile_path, series, isatty(STDERR_FILENO));
-  std::fprintf(stderr, "checking: conservation, the journal's hash chain, and every decision once more\n");
+  if (options.verbose)
+    std::fprintf(stderr, "running %zu one-minute bars of %zu products in %s\n", shortest, series.size(), data.path.c_str());
+  run_node(data, profile_path, series, options.verbose);
+  if (options.verbose) std::fprintf(stderr, "checking the ledger and the journal, and replaying every decision\n");
   const ClosingNote note = closing_note(data);
-  if (options.json) std::cout << serialize(job::to_json(note)) << '\n';
-  else print(std::cout, note, data, isatty(STDOUT_FILENO));
+  if (options.json) {
+    std::cout << serialize(job::to_json(note)) << '\n';
+  } else {
+    const bool bold = isatty(STDOUT_FILENO);
+    if (options.verbose) print_details(std::cout, note, bold);
+    print_summary(std::cout, note, data, profile.account.minimum_unit, bold);
+  }
   return note.sound() ? exit_done : exit_differs;
 }
 

@@ -1,4 +1,4 @@
-// The main job (`tally run`) and the named scenarios (`tally scenario run`).
+// The main job (`tally demo`) and the named scenarios (`tally scenario run`).
 #pragma once
 
 #include <cstdint>
@@ -21,6 +21,7 @@ struct RunOptions {
   bool keep = false;                             // go on with what the directory holds instead of starting anew
   TableOptions words;                              // of the files of bars
   bool json = false;                             // the closing note as one JSON object
+  bool verbose = false;                          // also print each event, the full statement and the event counts
 
   static constexpr std::size_t minutes_min = 240;
 };

@@ -16,6 +16,10 @@ std::size_t shortest(const std::vector<Series>& series) {
   return bars;
 }
 
+// Sources read 5-minute bars, which keeps turnover moderate. A short run uses shorter bars, so that it still gets past
+// warm-up and trades enough to show rejections and partial fills.
+std::size_t minutes_per_source_bar(std::size_t minutes) { return std::clamp<std::size_t>(minutes / 480, 1, 5); }
+
 IdempotencyKey signal_key(std::size_t bar) { return IdempotencyKey("bar-" + std::to_string(bar)); }
 IdempotencyKey act_key(const char* what, std::size_t bar) {
   return IdempotencyKey(std::string(what) + "-" + std::to_string(bar));
@@ -48,10 +52,18 @@ bool Performance::step() {
 
 std::vector<Message> Performance::listen() {
   std::vector<Message> signals;
-  for (Watch& watch : watches_)
-    if (const auto opinion = watch.source->after(watch.series->bars[bar_]))
+  const std::size_t minutes = minutes_per_source_bar(bars_);
+  for (Watch& watch : watches_) {
+    const Bar& minute = watch.series->bars[bar_];
+    if (bar_ % minutes == 0) watch.forming = minute;
+    watch.forming.high = std::max(watch.forming.high, minute.high);
+    watch.forming.low = std::min(watch.forming.low, minute.low);
+    watch.forming.close = minute.close;
+    if ((bar_ + 1) % minutes != 0) continue;
+    if (const auto opinion = watch.source->after(watch.forming))
       signals.push_back(
           SendSignal{signal_key(bar_), watch.name, watch.series->product.product, opinion->direction, opinion->stop_loss_ratio});
+  }
   return signals;
 }
 
@@ -59,7 +71,7 @@ void Performance::act(const Cue& cue) {
   if (!cue.note.empty()) note_(cue.note);
   if (const auto* message = std::get_if<Message>(&cue.act)) return send(*message);
   if (const auto* fail = std::get_if<FailEntity>(&cue.act))
-    return node_.node().inject_fault(node_.account(), fail->entity, 1, "drill: made to fail by the job");
+    return node_.node().inject_fault(node_.account(), fail->entity, 1, "drill: fault injected by the demo");
   node_.node().settle();
   if (std::holds_alternative<TradeByTelephone>(cue.act)) trade_by_telephone();
   if (std::holds_alternative<ResolveDrifts>(cue.act)) resolve_drifts();
@@ -68,7 +80,7 @@ void Performance::act(const Cue& cue) {
 
 void Performance::send(Message message) {
   const Outcome outcome = node_.command(std::move(message), "job");
-  if (!outcome.accepted) throw std::runtime_error("the node refused an input: " + outcome.refusal);
+  if (!outcome.accepted) throw std::runtime_error("a demo command was refused: " + outcome.refusal);
 }
 
 // An order in our account that did not come from us.

@@ -32,6 +32,7 @@ class Performance {
     std::unique_ptr<Source> source;
     SignalSourceId name;
     const Series* series;
+    Bar forming{};   // the source's current bar, merged from the one-minute bars so far
   };
 
   std::vector<Message> listen();

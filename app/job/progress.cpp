@@ -33,6 +33,11 @@ void Progress::finish() {
   std::fputc('\n', out_);
 }
 
+void Progress::erase() {
+  if (terminal_) std::fputs("\r\033[K", out_);
+  std::fflush(out_);
+}
+
 void Progress::draw() {
   drawn_ = Clock::now();
   const double seconds = std::chrono::duration<double>(drawn_ - began_).count();

@@ -18,6 +18,7 @@ class Progress {
   void reached(std::size_t done);
   void note(const std::string& text);   // a line above the bar
   void finish();
+  void erase();                         // instead of finish(): removes the bar from the terminal
 
  private:
   using Clock = std::chrono::steady_clock;

@@ -25,7 +25,7 @@ class Writer {
                  const char* capital, const char* risk = "0.01") {
     SubscriptionTerms terms;
     terms.risk_fraction = Ratio::parse(risk);
-    terms.leverage_max = Ratio::whole(2);
+    terms.leverage_max = Ratio::whole(1);
     add(bar, {},
         Message(AddSubscription{key(bar), SubscriptionId(name), InvestorId(investor), SignalSourceId(source), ProductId(product),
                                 Money::parse(capital), terms}));
@@ -48,7 +48,7 @@ class Writer {
 };
 
 void open_accounts(Writer& write) {
-  write.deposit(0, "ann", "120000", "six investors pay in");
+  write.deposit(0, "ann", "120000", "six investors deposit funds");
   write.deposit(0, "bob", "70000");
   write.deposit(0, "cid", "40000");
   write.deposit(0, "dot", "90000");
@@ -58,8 +58,8 @@ void open_accounts(Writer& write) {
   write.subscribe(0, "ann-eur", "ann", "breakout", "EUR-USD", "30000");
   write.subscribe(0, "bob-btc", "bob", "crossing", "BTC-USD", "20000", "0.02");
   write.subscribe(0, "bob-eur", "bob", "reversion", "EUR-USD", "20000");
-  write.subscribe(0, "cid-btc", "cid", "reversion", "BTC-USD", "10000");
-  write.subscribe(0, "cid-eur", "cid", "crossing", "EUR-USD", "10000");
+  write.subscribe(0, "cid-btc", "cid", "reversion", "BTC-USD", "10000", "0.02");
+  write.subscribe(0, "cid-eur", "cid", "crossing", "EUR-USD", "10000", "0.02");
   write.subscribe(0, "dot-btc", "dot", "breakout", "BTC-USD", "25000");
   write.subscribe(0, "eve-btc", "eve", "reversion", "BTC-USD", "10000");
   write.subscribe(0, "eve-eur", "eve", "breakout", "EUR-USD", "10000");
@@ -68,13 +68,13 @@ void open_accounts(Writer& write) {
 
 // Two subscriptions alike in everything but their source; the others on SPY come later, so these two meet alone.
 void cross_completely(Writer& write) {
-  write.signal(10, "reversion", "EUR-USD", 0, nullptr, "a forced flat arrives where nobody has a position");
+  write.signal(10, "reversion", "EUR-USD", 0, nullptr, "a flat signal arrives for a product in which nobody has a position");
   write.subscribe(12, "ann-spy", "ann", "crossing", "SPY", "15000");
   write.subscribe(12, "bob-spy", "bob", "reversion", "SPY", "15000");
-  write.signal(16, "crossing", "SPY", 1, "0.01", "two sources want opposite positions in SPY: nets to zero, no order leaves");
-  write.signal(16, "reversion", "SPY", -1, "0.01", {});
+  write.signal(16, "crossing", "SPY", 1, "0.02", "two opposite SPY signals net to zero, so no order is sent");
+  write.signal(16, "reversion", "SPY", -1, "0.02", {});
   write.subscribe(24, "dot-spy", "dot", "crossing", "SPY", "25000");
-  write.subscribe(24, "cid-spy", "cid", "breakout", "SPY", "15000");
+  write.subscribe(24, "cid-spy", "cid", "breakout", "SPY", "15000", "0.02");
   write.subscribe(24, "eve-spy", "eve", "reversion", "SPY", "5000");
   write.subscribe(24, "fay-spy", "fay", "breakout", "SPY", "6000");
 }
@@ -82,31 +82,31 @@ void cross_completely(Writer& write) {
 void trouble(Writer& write) {
   RiskLimits tight = write.profile().limits;
   tight.order_notional_max = Money::whole(100);
-  write.limits(write.at(20), tight, "an operator tightens a limit: openings are rejected by risk");
+  write.limits(write.at(20), tight, "an operator lowers the order size limit, so risk checks deny new entries");
   write.signal(write.at(20) + 1, "crossing", "BTC-USD", 0, nullptr, {});
   write.signal(write.at(20) + 4, "crossing", "BTC-USD", 1, "0.02", {});
-  write.limits(write.at(25), write.profile().limits, "the limit is as before");
+  write.limits(write.at(25), write.profile().limits, "the operator restores the limit");
 
-  write.add(write.at(30), "somebody buys 5 SPY at the venue by telephone", TradeByTelephone{});
-  write.add(write.at(30) + 3, "the venue is asked: a drift", Message(RequestReconciliation{write.key(0), "operator"}));
-  write.add(write.at(30) + 5, "an operator gives the drift to ann-spy", ResolveDrifts{});
+  write.add(write.at(30), "someone buys 5 SPY directly at the broker", TradeByTelephone{});
+  write.add(write.at(30) + 3, "reconciliation finds the break (drift)", Message(RequestReconciliation{write.key(0), "operator"}));
+  write.add(write.at(30) + 5, "an operator assigns the break to ann-spy", ResolveDrifts{});
   write.add(write.at(30) + 7, {}, Message(RequestReconciliation{write.key(0), "operator"}));
 
-  write.add(write.at(45), "subscription/ann-btc is made to fail at its next input",
+  write.add(write.at(45), "a fault is injected into subscription/ann-btc, which restarts",
             FailEntity{{EntityKind::subscription, Symbol("ann-btc")}});
   write.signal(write.at(45), "crossing", "BTC-USD", 0, nullptr, {});
 
-  write.add(write.at(85), "an operator halts openings", Message(HaltTrading{write.key(0), OperatorId("ada"), "drill"}));
-  write.add(write.at(88), "and re-arms them, in two steps", Rearm{});
+  write.add(write.at(85), "an operator halts new entries", Message(HaltTrading{write.key(0), OperatorId("ada"), "drill"}));
+  write.add(write.at(88), "the operator resumes trading (request, then confirmation)", Rearm{});
 }
 
 void money_moves(Writer& write) {
-  write.withdraw(write.at(35), "bob", "5000", false, "bob withdraws 5000 of what is not allotted");
-  write.withdraw(write.at(36), "eve", "1000000", false, "eve asks for more than there is: denied");
-  write.deposit(write.at(55), "dot", "10000", "dot pays in 10000");
-  write.withdraw(write.at(70), "cid", "30000", true, "cid withdraws 30000 at once: only cid's own positions are reduced");
+  write.withdraw(write.at(35), "bob", "5000", false, "bob withdraws 5,000 of unallocated cash");
+  write.withdraw(write.at(36), "eve", "1000000", false, "eve tries to withdraw more than her equity and is denied");
+  write.deposit(write.at(55), "dot", "10000", "dot deposits 10,000");
+  write.withdraw(write.at(70), "cid", "30000", true, "cid withdraws 30,000 immediately, which reduces only cid's positions");
   write.deposit(write.at(75), "eve", "5000.01");
-  write.add(write.at(75), "eve pays in and allots it",
+  write.add(write.at(75), "eve deposits 5,000.01 and allocates 5,000 to eve-eur",
             Message(AllotCapital{write.key(0), InvestorId("eve"), SubscriptionId("eve-eur"), Money::parse("5000")}));
 }
 

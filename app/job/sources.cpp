@@ -69,10 +69,10 @@ Price Window::lowest_before() const { return *std::min_element(closes_.begin(), 
 Price Window::mean_range() const { return mean_of(ranges_.begin(), ranges_.end()); }
 
 Ratio Window::stop_loss_ratio() const {
-  const Int128 share = static_cast<Int128>(mean_range().units()) * 2 * Ratio::whole(1).units() / last().units();
+  const Int128 share = static_cast<Int128>(mean_range().units()) * 10 * Ratio::whole(1).units() / last().units();
   constexpr std::int64_t step = 100'000;  // 0.0001: a stop is not more precise than that
   const auto rounded = static_cast<std::int64_t>(share) / step * step;
-  return Ratio::from_units(std::clamp<std::int64_t>(rounded, 2'000'000, 200'000'000));
+  return Ratio::from_units(std::clamp<std::int64_t>(rounded, 20'000'000, 200'000'000));
 }
 
 std::optional<Opinion> Source::after(const Bar& bar) {

@@ -1,8 +1,8 @@
 // Three small sources of signals, as examples of who might send them. They are not advice and are not meant to earn.
 //
 // Promises: pure integer arithmetic on closes, so the same bars give the same signals anywhere; one signal for a change
-// of mind, none for repeating it. A stop ratio goes with every opening: twice the mean range of the last bars as a
-// share of the price, within [0.002, 0.2].
+// of mind, none for repeating it. A stop ratio goes with every opening: ten times the mean range of the last bars as a
+// share of the price, within [0.02, 0.2]. With 1 % at risk, a position is then at most half of the subscription's capital.
 //
 //   crossing    the mean of the last 15 closes above that of the last 60: long; below: short            (moving averages)
 //   breakout    a close above the highest of the 40 before: long; below the lowest: short; between the two quarters

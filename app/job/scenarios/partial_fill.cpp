@@ -6,7 +6,7 @@ namespace tally::scenario {
 void partial_fill(Play& play) {
   play.open_account();
 
-  play.when("a signal asks for +2, and the provider fills +1 at 100 and lets the rest expire");
+  play.when("a signal targets +2, and the broker fills +1 at 100 and expires the rest");
   play.signal(1);
   const ClientOrderId order = play.send_order();
   play.stage.submit(play.stage.venue.accept(order, play.stage.now));
@@ -14,26 +14,26 @@ void partial_fill(Play& play) {
   play.stage.submit(play.stage.venue.expire(order, play.stage.now));
 
   const Quantity one = Quantity::whole(1);
-  play.then("the desired position was +2", play.stage.last<IntentCreated>().target == Quantity::whole(2));
-  play.then("risk accepted before the provider was reached", play.stage.all<RiskApproved>().size() == 1);
+  play.then("the target position was +2", play.stage.last<IntentCreated>().target == Quantity::whole(2));
+  play.then("risk checks approved the order before it was sent", play.stage.all<RiskApproved>().size() == 1);
   const auto fills = play.stage.all<OrderFilled>();
-  play.then("the provider's callback is a partial fill of +1",
+  play.then("the broker reports a partial fill of +1",
             fills.size() == 1 && fills[0].last_quantity == one && fills[0].leaves_quantity == one);
-  play.then("the confirmed position is +1, in the book and in the subscription",
+  play.then("the confirmed position is +1 in both the netting book and the subscription",
             play.booked() == one && play.subscription().position == one);
   play.then("the residual of +1 was released", play.stage.last<IntentReleased>().quantity == one);
   const auto drifts = play.stage.all<DriftDetected>();
-  play.then("the residual against the target is flagged for the operator, with a playbook",
+  play.then("the target residual is flagged for the operator, with a playbook step",
             drifts.size() == 1 && drifts[0].kind == DriftKind::target_residual && drifts[0].difference == one &&
                 !drifts[0].playbook.empty());
   play.then(
-      "cash paid for what was filled, and nothing more",
+      "cash decreased only by the cost of the fill",
       play.subscription().cash + play.subscription().buffer == Money::whole(1'000) - Money::whole(100) - Money::parse("0.04"));
 
-  play.when("the venue's records are compared");
+  play.when("the account is reconciled with the broker");
   play.stage.submit(RequestReconciliation{IdempotencyKey("compare"), "operator"});
   play.answer_state_requests();
-  play.then("they agree with the book: the residual is no difference of positions",
+  play.then("positions match, because a target residual is not a position break",
             play.stage.last<ReconciliationCompleted>().clean);
 }
 

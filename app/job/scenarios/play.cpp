@@ -34,9 +34,7 @@ void Play::open_account() {
   terms.leverage_max = Ratio::whole(1);
   stage.submit(AddSubscription{fresh_key(), SubscriptionId("sub"), InvestorId("ivy"), SignalSourceId("source"), product(),
                                Money::whole(1'000), terms});
-  given(
-      "an investor with 1000 in one subscription; the product trades at 100 in lots of 1; a signal with a stop of 10 % sizes to "
-      "2");
+  given("an investor has 1000 in one subscription, the price is 100, the lot is 1, and a stop ratio of 10 % gives a size of 2");
 }
 
 void Play::answer_state_requests() {

@@ -9,9 +9,9 @@ void reconciliation_mismatch(Play& play) {
   play.signal(1);
   const ClientOrderId order = play.send_order();
   play.stage.submit(play.stage.venue.fill(order, Quantity::whole(2), Price::whole(100), 1, play.stage.now));
-  play.given("a position of +2 that both sides know");
+  play.given("the account and the broker agree on a position of +2");
 
-  play.when("somebody buys 3 more at the venue without us, and its records are compared");
+  play.when("someone buys 3 more directly at the broker, and the account is reconciled");
   play.stage.venue.trade_behind_our_back(Play::product(), Quantity::whole(3));
   play.stage.submit(RequestReconciliation{IdempotencyKey("compare"), "operator"});
   play.answer_state_requests();
@@ -22,20 +22,20 @@ void reconciliation_mismatch(Play& play) {
             drifts.size() == 1 && drifts[0].kind == DriftKind::position && drifts[0].difference == three &&
                 drifts[0].expected == Quantity::whole(2) && drifts[0].reported == Quantity::whole(5) &&
                 !drifts[0].playbook.empty());
-  play.then("it is on no investor: the subscription still has +2", play.subscription().position == Quantity::whole(2));
+  play.then("no investor is affected: the subscription still holds +2", play.subscription().position == Quantity::whole(2));
   play.then("an alert was raised", !play.stage.all<AlertTriggered>().empty());
   if (drifts.empty()) return;
 
-  play.when("an operator gives it to the subscription at 100");
+  play.when("an operator assigns the drift to the subscription at a price of 100");
   play.stage.submit(ResolveDrift{IdempotencyKey("resolve"), OperatorId("ada"), drifts[0].drift, "bought by telephone",
                                  SubscriptionId("sub"), Price::whole(100)});
-  play.then("book and subscription hold +5 and paid for them",
+  play.then("the netting book and the subscription hold +5, and the cost is debited",
             play.booked() == Quantity::whole(5) && play.subscription().position == Quantity::whole(5) &&
                 play.subscription().cash + play.subscription().buffer ==
                     Money::whole(1'000) - Money::whole(500) - Money::parse("0.08"));
   play.stage.submit(RequestReconciliation{IdempotencyKey("again"), "operator"});
   play.answer_state_requests();
-  play.then("the next comparison is clean", play.stage.last<ReconciliationCompleted>().clean);
+  play.then("the next reconciliation is clean", play.stage.last<ReconciliationCompleted>().clean);
 }
 
 }  // namespace tally::scenario

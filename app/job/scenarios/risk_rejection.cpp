@@ -9,24 +9,24 @@ void risk_rejection(Play& play) {
   RiskLimits limits = play.stage.state<RiskAuthority>("fixture").limits;
   limits.order_quantity_max = Quantity::whole(1);
   play.stage.submit(ChangeLimits{IdempotencyKey("tight"), OperatorId("ada"), limits});
-  play.given("no order may be larger than 1");
+  play.given("the maximum order quantity is 1");
 
-  play.when("a signal asks for a long position of 2");
+  play.when("a signal targets a long position of 2");
   play.signal(1);
 
   const auto rejections = play.stage.all<RiskRejected>();
-  play.then("risk rejects it, with a rule and an English reason",
+  play.then("risk checks deny it with a rule code and a reason",
             rejections.size() == 1 && !rejections[0].rule.empty() && !rejections[0].reason.empty());
   const auto released = play.stage.all<IntentReleased>();
   play.then("the intent is released in full", released.size() == 1 && released[0].quantity == Quantity::whole(2));
-  play.then("no order was ever commanded", play.stage.all<OrderCommanded>().empty() && play.stage.to_venue.empty());
-  play.then("no position and no cash moved",
+  play.then("no order is sent", play.stage.all<OrderCommanded>().empty() && play.stage.to_venue.empty());
+  play.then("position and cash are unchanged",
             play.booked() == Quantity{} && play.subscription().cash == Money::whole(1'000));
 
-  play.when("the position is asked to be flat although it is");
+  play.when("a flat signal arrives while the position is already flat");
   play.signal(0);
   const auto flats = play.stage.all<SignalForcedFlatHandled>();
-  play.then("that is recorded as a success", flats.size() == 1 && flats[0].position == Quantity{} && !flats[0].closing);
+  play.then("the signal is recorded as handled", flats.size() == 1 && flats[0].position == Quantity{} && !flats[0].closing);
 }
 
 }  // namespace tally::scenario

@@ -19,20 +19,20 @@ struct Scenario {
 const std::array<Scenario, 5>& scenarios() {
   using namespace scenario;
   static const std::array<Scenario, 5> all = {
-      Scenario{{"risk-rejection", "risk denies an opening: no order exists, the intent is released"}, risk_rejection},
-      Scenario{{"provider-rejection", "the provider rejects an approved order: released, positions untouched"},
+      Scenario{{"risk-rejection", "Risk checks deny an entry. No order is sent and the intent is released."}, risk_rejection},
+      Scenario{{"provider-rejection", "The broker rejects an approved order. Positions are unchanged."},
                provider_rejection},
-      Scenario{{"partial-fill", "fixture-intent-017: target +2, filled +1, confirmed +1, residual +1, flagged"}, partial_fill},
-      Scenario{{"reconciliation-mismatch", "the venue holds more than the book: drift, playbook, an operator's resolution"},
+      Scenario{{"partial-fill", "A target of +2 fills +1, and the residual is flagged (fixture-intent-017)."}, partial_fill},
+      Scenario{{"reconciliation-mismatch", "Reconciliation finds a position break, and an operator resolves it."},
                reconciliation_mismatch},
-      Scenario{{"trace-replay", "a journal decided again comes out the same, byte for byte"}, trace_replay},
+      Scenario{{"trace-replay", "Replaying the journal gives identical results, byte for byte."}, trace_replay},
   };
   return all;
 }
 
 void print_trace(const IntentTrace& trace) {
   std::cout << "\nintent " << text_of(trace.intent) << "  target " << trace.desired_position.text() << "  risk "
-            << trace.risk_decision << "  provider " << trace.provider_callback << "  filled " << trace.filled.text()
+            << trace.risk_decision << "  broker " << trace.provider_callback << "  filled " << trace.filled.text()
             << "  confirmed " << trace.confirmed_position.text() << "  residual " << trace.residual.text() << "\n";
   for (const TraceStage& stage : trace.stages) {
     std::cout << "  " << stage.stage << ' ' << stage.name << '\n';
@@ -49,7 +49,7 @@ void print_text(const Scenario& scenario, const scenario::Play& play, const std:
               << (line.kind == "then" ? (line.holds ? "  ok   " : "  FAIL ") : line.kind + std::string(7 - line.kind.size(), ' '))
               << line.text << '\n';
   for (const IntentTrace& trace : traced) print_trace(trace);
-  std::cout << "\nverdict: " << (play.holds() ? "holds" : "DOES NOT HOLD") << '\n';
+  std::cout << "\nresult: " << (play.holds() ? "passed" : "FAILED") << '\n';
 }
 
 }  // namespace
@@ -78,7 +78,7 @@ int run_scenario(const std::string& name, bool json) {
     else print_text(scenario, play, traced);
     return play.holds() ? exit_done : exit_differs;
   }
-  throw CommandFailed(exit_not_found, "no scenario '" + name + "'; tally scenario list names them");
+  throw CommandFailed(exit_not_found, "unknown scenario '" + name + "'. Run `tally scenario list` for the names.");
 }
 
 }  // namespace tally

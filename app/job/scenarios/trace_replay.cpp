@@ -37,19 +37,19 @@ void trace_replay(Play& play) {
   play.stage.restart();
   play.answer_state_requests();
   play.signal(-1);
-  play.given("a journal with an opening in two fills, a restart and an opposite signal");
+  play.given("a journal with an entry order filled in two parts, a restart and an opposite signal");
 
-  play.when("every recorded input is decided again");
+  play.when("every recorded input is replayed");
   const Symbol shard = play.stage.shard();
   const ReplayReport replay = verify_replay(account_program(), play.stage.journal(), shard, play.stage.journal().end(shard));
   play.then("all entries are equal, byte for byte", replay.equal() && replay.checked == play.stage.journal().end(shard));
-  play.then("replaying the journal gives every entity the state it had", states_equal(play.stage, play.stage.journal()));
+  play.then("every entity is restored to its original state", states_equal(play.stage, play.stage.journal()));
 
-  play.when("one recorded fill is falsified");
+  play.when("one recorded fill is altered");
   MemoryJournal falsified;
   copy_falsified(play.stage.journal(), shard, falsified);
   const ReplayReport other = verify_replay(account_program(), falsified, shard, falsified.end(shard));
-  play.then("the first difference is named", !other.equal());
+  play.then("the replay reports the first difference", !other.equal());
 }
 
 }  // namespace tally::scenario
