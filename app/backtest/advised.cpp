@@ -26,14 +26,14 @@ constexpr const char* compared[] = {"total_return", "sharpe",         "max_drawd
 ModelOfRun model_of(const std::string& text, const std::filesystem::path& directory) {
   const std::size_t equals = text.find('=');
   if (equals == 0 || equals == std::string::npos || equals + 1 == text.size())
-    throw CommandFailed(exit_usage, "--model: '" + text + "' is not NAME=HASH, such as calm=a1b2c3");
+    throw CommandFailed(exit_usage, "--model: '" + text + "' is not in the form NAME=HASH, e.g. calm=a1b2c3");
   const std::string beginning = text.substr(equals + 1);
   const std::vector<ModelHash> meant = models_like(directory, beginning);
   if (meant.empty())
-    throw CommandFailed(exit_not_found, "no model in " + directory.string() + " begins with '" + beginning + "'");
+    throw CommandFailed(exit_not_found, "no model in " + directory.string() + " has a hash that starts with '" + beginning + "'");
   if (meant.size() > 1)
-    throw CommandFailed(exit_usage,
-                        "--model: '" + beginning + "' begins " + std::to_string(meant.size()) + " models: say more of it");
+    throw CommandFailed(exit_usage, "--model: '" + beginning + "' matches " + std::to_string(meant.size()) +
+                                        " models. Pass more characters of the hash.");
   try {
     return {text.substr(0, equals), load_model(directory, meant.front())};
   } catch (const advice::ModelError& error) {
@@ -68,11 +68,12 @@ std::vector<std::vector<Asked>> asked_by_series(const Config& config) {
             all[series].push_back({&model, bound.product, advice::Adviser(model.model)});
         }
     if (!damps)
-      throw CommandFailed(exit_usage, "--model: no strategy here is damped by '" + model.name +
-                                          "': its file says damper: {model: " + model.name + ", least: 0.45}");
+      throw CommandFailed(exit_usage, "--model: no strategy uses model '" + model.name +
+                                          "'. Add to the strategy file: damper: {model: " + model.name + ", least: 0.45}");
     if (model.model->features()->anchor_ns() != config.timeframe_ns)
-      throw CommandFailed(exit_usage, "--model: " + model.name + " reads bars of " +
-                                          model.model->features()->definition().anchor + ", the bars are of " + config.timeframe);
+      throw CommandFailed(exit_usage, "--model: " + model.name + " needs timeframe " +
+                                          model.model->features()->definition().anchor + ", but the backtest uses " +
+                                          config.timeframe);
   }
   return all;
 }
@@ -81,8 +82,8 @@ void refuse_seen(const ModelOfRun& of, const BarObserved& bar) {
   const advice::ModelFacts& facts = of.model->facts();
   if (bar.closed_at > facts.seen_until) return;
   throw CommandFailed(exit_denied, "MODEL_HAS_SEEN: " + of.name + " was trained on bars up to " + iso_time(facts.until) +
-                                       " and, with the time that its answers take and an embargo, has seen them up to " +
-                                       iso_time(facts.seen_until) + ": say --from " + iso_time(facts.seen_until));
+                                       ". Including its label horizon and embargo, it has seen data up to " +
+                                       iso_time(facts.seen_until) + ". Pass --from " + iso_time(facts.seen_until));
 }
 
 std::string text_of_figure(const std::vector<Figure>& figures, const char* name) {
@@ -202,32 +203,32 @@ std::string Comparison::text() const {
   std::ostringstream out;
   std::string names;
   for (const ModelOfRun& model : config_.advised_by) names += (names.empty() ? "" : ", ") + model.name;
-  Table table({{"ADVISED BY " + names}, {"WITHOUT", true}, {"WITH", true}});
+  Table table({{"MODEL " + names}, {"WITHOUT", true}, {"WITH", true}});
   const std::string& currency = config_.profile.account.currency;
-  table.row({"earned after fees, " + currency, in_cents(without_.earned), in_cents(with_.earned)});
+  table.row({"P&L after fees, " + currency, in_cents(without_.earned), in_cents(with_.earned)});
   table.row({"fees, " + currency, in_cents(without_.fees), in_cents(with_.fees)});
   for (const char* name : compared)
     table.row({name, text_of_figure(without_.figures, name), text_of_figure(with_.figures, name)});
   table.print(out, false);
   if (withheld_.openings == 0) {
-    out << "No opening was withheld.\n";
+    out << "The model blocked no entries.\n";
   } else {
-    out << withheld_.openings << (withheld_.openings == 1 ? " opening was" : " openings were")
-        << " withheld. Without advice they became " << withheld_.trades
+    out << withheld_.openings << (withheld_.openings == 1 ? " entry was" : " entries were")
+        << " blocked. Without the model, this gave " << withheld_.trades
         << (withheld_.trades == 1 ? " trade, which " : " trades, which ") << (withheld_.earned < Money{} ? "lost " : "earned ")
-        << in_cents(abs(withheld_.earned)) << ' ' << currency << " after fees: withholding them "
-        << (withheld_.earned < Money{} ? "saved" : "cost") << " that.\n";
+        << in_cents(abs(withheld_.earned)) << ' ' << currency << " after fees. Blocking "
+        << (withheld_.earned < Money{} ? "saved" : "cost") << " that amount.\n";
   }
   for (const ModelOfRun& model : config_.advised_by) {
     const advice::ModelFacts& facts = model.model->facts();
-    out << model.name << " (" << strategy::short_name(model.model->hash()).text() << ") has seen bars up to "
-        << iso_time(facts.seen_until) << ", and none of these.";
-    if (facts.verdict != advice::Verdict::edge) out << " In training it found nothing: " << facts.why;
+    out << model.name << " (" << strategy::short_name(model.model->hash()).text() << ") was trained on data up to "
+        << iso_time(facts.seen_until) << ". This backtest is out of sample.";
+    if (facts.verdict != advice::Verdict::edge) out << " Training found no edge: " << facts.why;
     out << '\n';
   }
   for (const StepBack& step : steps_back_)
-    out << "Live, " << step.model << " would have stepped back by itself at " << iso_time(step.at) << ": " << step.why << " ("
-        << step.product.text() << ").\n";
+    out << "In live trading, " << step.model << " would have been suspended automatically at " << iso_time(step.at) << ": "
+        << step.why << " (" << step.product.text() << ").\n";
   return out.str();
 }
 

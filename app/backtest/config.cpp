@@ -34,10 +34,10 @@ class Reader {
   Config read() {
     config_.name = read_at(top_, "backtest", [](const std::string& text) { return std::string(Symbol(text).text()); });
     if (config_.name.empty() || config_.name.find('/') != std::string::npos)
-      top_.refuse("backtest", "must be a name without '/', which its directory gets");
+      top_.refuse("backtest", "must be a name without '/', because it names the output directory");
     config_.profile_file = top_.has("profile") ? beside(top_.value<std::string>("profile")) : profile_of_backtests();
     if (!std::filesystem::exists(config_.profile_file))
-      top_.refuse("profile", "there is no file " + config_.profile_file.string());
+      top_.refuse("profile", "cannot find file " + config_.profile_file.string());
     config_.profile = read_profile(config_.profile_file);
     read_products_and_costs(top_, config_);
     if (top_.has("seed")) config_.seed = top_.value<std::uint64_t>("seed");
@@ -49,7 +49,7 @@ class Reader {
         config_.timeframe == "1d" ? 86'400 * ns_per_s : read_at(top_, "timeframe", bars::length_of);
     config_.from = time_if(top_, "from");
     config_.until = time_if(top_, "until");
-    if (config_.from && config_.until && *config_.from >= *config_.until) top_.refuse("until", "must be later than from");
+    if (config_.from && config_.until && *config_.from >= *config_.until) top_.refuse("until", "must be later than 'from'");
     if (top_.has("runId")) config_.run_id = read_at(top_, "runId", run_id_of_text);
     if (const auto output = value_if<std::string>(top_, "output")) config_.output = beside(*output);
     if (top_.has("bars") || !binds_contracts()) read_bars();
@@ -100,10 +100,10 @@ class Reader {
       BarSource source;
       source.product = section.value<ProductId>("product");
       const std::string name(source.product.text());
-      if (!defined(source.product)) section.refuse("product", "the profile defines no product '" + name + "'");
-      if (has_bars(source.product)) section.refuse("product", "'" + name + "' has its bars already");
+      if (!defined(source.product)) section.refuse("product", "the profile does not define product '" + name + "'");
+      if (has_bars(source.product)) section.refuse("product", "'" + name + "' is listed twice");
       if (section.has("file") == section.has("generate"))
-        section.refuse("product", "'" + name + "' needs either a file or generate, and not both");
+        section.refuse("product", "'" + name + "' needs exactly one of 'file' and 'generate'");
       if (section.has("file")) read_file_source(section, source);
       else read_generated(section.section("generate"), source);
       section.finish();
@@ -144,9 +144,9 @@ class Reader {
     try {
       job::product_of(source.product.text());
     } catch (const std::invalid_argument&) {
-      section.refuse("count", "bars are generated of BTC-USD, EUR-USD and SPY only");
+      section.refuse("count", "synthetic bars are available only for BTC-USD, EUR-USD and SPY");
     }
-    if (config_.timeframe_ns != 60 * ns_per_s) section.refuse("count", "generated bars are of 1m, the timeframe is another");
+    if (config_.timeframe_ns != 60 * ns_per_s) section.refuse("count", "synthetic bars require timeframe 1m");
   }
 
   void read_strategies() {
@@ -164,10 +164,10 @@ class Reader {
           continue;
         }
         const auto product = bind.value<ProductId>(role);
-        if (!has_bars(product)) bind.refuse(role, "there are no bars of '" + std::string(product.text()) + "'");
+        if (!has_bars(product)) bind.refuse(role, "the 'bars' section does not list '" + std::string(product.text()) + "'");
         for (const StrategyBinding& other : choice.bind)
           if (other.product == product)
-            bind.refuse(role, "'" + std::string(product.text()) + "' is bound to " + other.role + " already");
+            bind.refuse(role, "'" + std::string(product.text()) + "' is already bound to role " + other.role);
         choice.bind.push_back({role, product});
       }
       if (section.has("parameters")) {
@@ -179,7 +179,7 @@ class Reader {
       load(section, bind, choice);
       config_.strategies.push_back(std::move(choice));
     }
-    if (config_.strategies.empty()) top_.refuse("strategies", "must name at least one");
+    if (config_.strategies.empty()) top_.refuse("strategies", "must have at least one entry");
   }
 
   // Reads and compiles its file; every role has a product, and no other is bound.
@@ -207,16 +207,17 @@ class Reader {
       if (std::find(definition.roles.begin(), definition.roles.end(), binding.role) == definition.roles.end())
         bind.refuse(binding.role, "the universe of '" + choice.file + "' has no such role");
     for (const std::string& role : definition.roles)
-      if (!bound(role)) section.refuse("bind", "role '" + role + "' of '" + choice.file + "' is bound to nothing");
+      if (!bound(role)) section.refuse("bind", "role '" + role + "' of '" + choice.file + "' is not bound to a product");
     if (choice.program->anchor_ns != config_.timeframe_ns)
-      section.refuse("file", "its anchor is " + definition.anchor + ", the bars are of " + config_.timeframe);
+      section.refuse("file", "the strategy's anchor timeframe is " + definition.anchor + ", but the backtest's timeframe is " +
+                                 config_.timeframe);
     for (const StrategyChoice& other : config_.strategies)
       if (other.source() == choice.source())
         for (const StrategyBinding& mine : choice.bind)
           for (const StrategyBinding& theirs : other.bind)
             if (mine.product == theirs.product)
-              section.refuse("file", "'" + std::string(choice.source().text()) + "' speaks of '" +
-                                         std::string(mine.product.text()) + "' already; give one of them another name");
+              section.refuse("file", "'" + std::string(choice.source().text()) + "' already trades '" +
+                                         std::string(mine.product.text()) + "'. Give one of the two strategies another 'name'.");
   }
 
   bool speaks(SignalSourceId source, ProductId product) const {
@@ -233,13 +234,13 @@ class Reader {
       section.fill(choice);
       section.finish();
       for (const InvestorChoice& other : config_.investors)
-        if (other.investor == choice.investor) section.refuse("investor", "stands there twice");
-      if (choice.deposit <= Money{}) section.refuse("deposit", "must be above zero");
+        if (other.investor == choice.investor) section.refuse("investor", "is listed twice");
+      if (choice.deposit <= Money{}) section.refuse("deposit", "must be greater than zero");
       if (choice.deposit.units() % config_.profile.account.minimum_unit.units() != 0)
-        section.refuse("deposit", "must be whole units of " + config_.profile.account.minimum_unit.text());
+        section.refuse("deposit", "must be a multiple of " + config_.profile.account.minimum_unit.text());
       config_.investors.push_back(choice);
     }
-    if (config_.investors.empty()) top_.refuse("investors", "must name at least one");
+    if (config_.investors.empty()) top_.refuse("investors", "must have at least one entry");
   }
 
   void read_subscriptions() {
@@ -252,23 +253,24 @@ class Reader {
       section.finish();
       add.minimum_unit = config_.profile.account.minimum_unit;
       for (const AddSubscription& other : config_.subscriptions)
-        if (other.subscription == add.subscription) section.refuse("subscription", "stands there twice");
+        if (other.subscription == add.subscription) section.refuse("subscription", "is listed twice");
       const auto investor = left.find(add.investor);
-      if (investor == left.end()) section.refuse("investor", "there is no investor '" + std::string(add.investor.text()) + "'");
+      if (investor == left.end())
+        section.refuse("investor", "the 'investors' section does not list '" + std::string(add.investor.text()) + "'");
       if (!defined(add.product))
-        section.refuse("product", "the profile defines no product '" + std::string(add.product.text()) + "'");
+        section.refuse("product", "the profile does not define product '" + std::string(add.product.text()) + "'");
       if (!speaks(add.source, add.product))
         section.refuse("source",
-                       "no strategy '" + std::string(add.source.text()) + "' speaks of " + std::string(add.product.text()));
+                       "no strategy named '" + std::string(add.source.text()) + "' trades " + std::string(add.product.text()));
       if (add.capital < Money{} || add.capital.units() % add.minimum_unit.units() != 0)
-        section.refuse("capital", "must be whole units of " + add.minimum_unit.text() + ", and not negative");
+        section.refuse("capital", "must be zero or a positive multiple of " + add.minimum_unit.text());
       if (add.capital > investor->second)
-        section.refuse("capital", "is more than is left of the deposit: " + investor->second.text());
+        section.refuse("capital", "exceeds the investor's unallocated deposit of " + investor->second.text());
       investor->second -= add.capital;
       add.key = IdempotencyKey("sub-" + std::to_string(config_.subscriptions.size() + 1));
       config_.subscriptions.push_back(std::move(add));
     }
-    if (config_.subscriptions.empty()) top_.refuse("subscriptions", "must name at least one");
+    if (config_.subscriptions.empty()) top_.refuse("subscriptions", "must have at least one entry");
   }
 
   YAML::Node root_;
@@ -292,7 +294,7 @@ strategy::ProgramPtr with_parameters(const strategy::Program& program, const Par
 std::string run_id_of_text(const std::string& text) {
   const auto odd = [](char c) { return !std::isalnum(static_cast<unsigned char>(c)) && c != '-' && c != '_' && c != '.'; };
   if (text.empty() || text.size() > 63 || text.front() == '.' || std::any_of(text.begin(), text.end(), odd))
-    throw std::invalid_argument("must be 1 to 63 of letters, digits, '-', '_' and '.', and not begin with a '.'");
+    throw std::invalid_argument("must be 1 to 63 letters, digits, '-', '_' or '.', and must not start with '.'");
   return text;
 }
 

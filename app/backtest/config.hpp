@@ -126,6 +126,7 @@ struct Config {
   std::vector<ModelOfRun> advised_by;
   std::shared_ptr<const strategy::AdviceBook> advice{};  // what they say of the bars; null: nobody advises
   std::optional<Ratio> liquidation = Ratio{};  // the share of its positions' worth that equity must keep; none: whatever comes
+  bool fast_path = true;  // false: the entities decide every input. Changes neither the results nor the run id
 
   const ProductDefined* product(ProductId id) const;  // contracts, too; null where there is none
 };

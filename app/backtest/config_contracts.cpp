@@ -39,7 +39,7 @@ class ContractNames {
       if (columns[i] == "right") right_ = i;
     }
     if (expiry_ == none || (binding.is_option() && (strike_ == none || right_ == none)))
-      throw TextFileError("has no columns that tell contracts apart: expiry" +
+      throw TextFileError("lacks the columns that identify a contract: expiry" +
                           std::string(binding.is_option() ? ", strike and right" : ""));
   }
 
@@ -105,7 +105,7 @@ BarsByName read_contract_bars(const ContractFile& file, const ContractBinding& b
     std::ranges::stable_sort(bars, {}, &BarObserved::closed_at);
     for (std::size_t i = 1; i < bars.size(); ++i)
       if (bars[i].closed_at - bars[i - 1].closed_at < length)
-        throw TextFileError(file.path.string() + ": bars of " + name + " are closer together than the timeframe is long");
+        throw TextFileError(file.path.string() + ": bars of " + name + " are less than one timeframe apart");
   }
   return all;
 }
@@ -158,7 +158,7 @@ void read_contract_role(YamlSection section, const std::string& role, StrategyCh
   const ProductId underlying = binding.underlying;
   const std::string name(underlying.text());
   for (const StrategyBinding& other : choice.bind)
-    if (other.product == underlying) section.refuse("underlying", "'" + name + "' is bound to " + other.role + " already");
+    if (other.product == underlying) section.refuse("underlying", "'" + name + "' is already bound to role " + other.role);
   chosen.rule = contract_rule_of(binding);
   OptionChainFiles told;
   told.chain = file.path;
@@ -166,14 +166,14 @@ void read_contract_role(YamlSection section, const std::string& role, StrategyCh
 
   const auto series = std::ranges::find(config.bars, underlying, &BarSource::product);
   if (series == config.bars.end() && binding.reads_underlying)
-    section.refuse("underlying", "there are no bars of '" + name + "', which the rules read");
+    section.refuse("underlying", "the 'bars' section does not list '" + name + "', which the strategy's rules need");
   if (series != config.bars.end() && series->of == BarsOf::product && !binding.reads_underlying)
-    section.refuse("underlying", "'" + name + "' has bars of its own: say reads: underlying, or leave them out");
+    section.refuse("underlying", "'" + name + "' is also listed under 'bars'. Set 'reads: underlying', or remove it there.");
   if (series != config.bars.end() && series->of == BarsOf::role)
     for (const StrategyChoice& other : config.strategies)
       for (const ContractRoleChoice& theirs : other.contracts)
         if (theirs.binding.underlying == underlying && theirs.rule->text() != chosen.rule->text())
-          section.refuse("underlying", "'" + name + "' is read by another rule already; name its own bars under bars");
+          section.refuse("underlying", "'" + name + "' already uses another contract rule. List its own bars under 'bars'.");
 
   const BarsByName contracts = read_contract_bars(file, binding, chosen.rule->holidays(), config.timeframe_ns);
   if (contracts.empty()) section.refuse("underlying", "no contract has a bar in " + file.path.string());

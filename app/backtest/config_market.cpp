@@ -25,16 +25,16 @@ BookSource read_book(YamlSection& section, const Config& config) {
   book.product = section.value<ProductId>("product");
   const std::string name(book.product.text());
   const BarSource* bars = bars_of(config, book.product);
-  if (!bars) section.refuse("product", "there are no bars of '" + name + "'");
+  if (!bars) section.refuse("product", "the 'bars' section does not list '" + name + "'");
   for (const BookSource& other : config.books)
-    if (other.product == book.product) section.refuse("product", "'" + name + "' has its book already");
+    if (other.product == book.product) section.refuse("product", "'" + name + "' is listed twice");
   if (section.has("depth") + section.has("quotes") + section.has("generate") != 1)
-    section.refuse("product", "'" + name + "' needs one of depth, quotes and generate");
+    section.refuse("product", "'" + name + "' needs exactly one of 'depth', 'quotes' and 'generate'");
   for (const auto& [key, file] : {std::pair{"depth", &book.depth}, {"quotes", &book.quotes}, {"trades", &book.trades}})
     if (section.has(key)) *file = file_beside(config, section.value<std::string>(key)).string();
   if (section.has("generate")) {
-    if (!bars->file.empty()) section.refuse("generate", "is made from generated bars, and '" + name + "' has those of a file");
-    if (!book.trades.empty()) section.refuse("trades", "does not go with generate, which makes its own");
+    if (!bars->file.empty()) section.refuse("generate", "requires synthetic bars, but '" + name + "' reads its bars from a file");
+    if (!book.trades.empty()) section.refuse("trades", "cannot be combined with 'generate', which creates its own trades");
     YamlSection generate = section.section("generate");
     book.generated = true;
     if (generate.has("seed")) book.seed = generate.value<std::uint64_t>("seed");
@@ -105,7 +105,7 @@ std::filesystem::path file_below(const std::vector<std::filesystem::path>& folde
     if (inside && std::filesystem::is_regular_file(file, missing)) return file;
     looked += (looked.empty() ? "" : " or ") + folder.string();
   }
-  throw ProfileError("there is no file '" + named + "' below " + looked);
+  throw ProfileError("cannot find file '" + named + "' in " + looked);
 }
 
 }  // namespace
@@ -131,7 +131,8 @@ void read_market(YamlSection& top, Config& config) {
   if (!top.has("latencies")) return;
   config.latencies = file_beside(config, top.value<std::string>("latencies")).string();
   VenueModelsConfigured& models = models_of(config);
-  if (models.latency != LatencyModel::constant) top.refuse("latencies", "the profile has another model of latency already");
+  if (models.latency != LatencyModel::constant)
+    top.refuse("latencies", "cannot be used, because the profile already sets a latency model");
   models.latency = LatencyModel::recorded;
   try {
     models.latencies_ns = read_latencies(config.latencies);

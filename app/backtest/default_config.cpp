@@ -19,7 +19,7 @@ constexpr std::int64_t ns_per_minute = 60 * ns_per_s;
 constexpr std::int64_t deposit = 100'000;
 constexpr int decimals_max = 5;  // more of them, at prices above 1, are binary fractions written out
 
-struct Bars {
+struct BarsArgument {
   std::string product;
   std::string file;  // empty: generated
   std::string count = "4800", seed;
@@ -31,13 +31,14 @@ struct Bars {
 
 [[noreturn]] void refuse(const std::string& why) { throw CommandFailed(exit_usage, why); }
 
-Bars bars_of(const std::string& text) {
-  Bars bars;
+BarsArgument bars_of(const std::string& text) {
+  BarsArgument bars;
   const std::size_t equals = text.find('=');
   const std::string from = equals == std::string::npos ? text : text.substr(equals + 1);
   bars.product = equals == std::string::npos ? fs::path(from).filename().string() : text.substr(0, equals);
   if (equals == std::string::npos) bars.product = bars.product.substr(0, bars.product.find('.'));
-  if (from.empty() || bars.product.empty()) refuse("--bars: '" + text + "' is not PRODUCT=FILE, such as AAPL=yahoo.csv");
+  if (from.empty() || bars.product.empty())
+    refuse("--bars: '" + text + "' is not in the form PRODUCT=FILE, e.g. AAPL=prices.csv");
   if (from != "generate" && !from.starts_with("generate:")) {
     bars.file = from;
     return bars;
@@ -58,7 +59,7 @@ int decimals_of(const WrittenDecimal& written) {
 }
 
 // Reads the whole file once.
-void measure(Bars& bars, TableOptions words) {
+void measure(BarsArgument& bars, TableOptions words) {
   words.say = {};  // whoever runs the backtest is told then
   BarRows rows(bars.file, std::nullopt, words);
   BarRow row;
@@ -87,7 +88,7 @@ std::string length_text(std::int64_t ns) {
   if (ns == ns_per_day) return "1d";
   for (const auto& [unit, name] : {std::pair{60 * ns_per_minute, 'h'}, {ns_per_minute, 'm'}, {ns_per_s, 's'}})
     if (ns % unit == 0) return std::to_string(ns / unit) + name;
-  refuse("bars that are shorter than a second are no bars here: tally bars makes some of ticks");
+  refuse("bars shorter than one second are not supported. Use `tally bars` to build bars from ticks.");
 }
 
 std::string step(int decimals) {
@@ -115,7 +116,7 @@ fs::path strategy_file(const std::string& named) {
   std::string names;
   if (fs::exists(folder))
     for (const fs::directory_entry& entry : fs::directory_iterator(folder)) names += ' ' + entry.path().stem().string();
-  refuse("--strategy: there is no file '" + named + "'; examples to begin with:" + names);
+  refuse("--strategy: cannot find file '" + named + "'. Bundled examples:" + names);
 }
 
 strategy::ProgramPtr program_of(const fs::path& file) {
@@ -135,11 +136,11 @@ struct Assignment {
   std::map<std::string, std::string> bind;
 };
 
-std::vector<Assignment> assignments_of(const StrategyDefinition& definition, const std::vector<Bars>& bars) {
+std::vector<Assignment> assignments_of(const StrategyDefinition& definition, const std::vector<BarsArgument>& bars) {
   const std::string name(definition.strategy.text());
   std::vector<Assignment> runs;
   if (definition.roles.size() == 1) {
-    for (const Bars& one : bars)
+    for (const BarsArgument& one : bars)
       runs.push_back(
           {bars.size() == 1 ? name : name + '-' + one.product, bars.size() > 1, {{definition.roles.front(), one.product}}});
     return runs;
@@ -147,21 +148,21 @@ std::vector<Assignment> assignments_of(const StrategyDefinition& definition, con
   std::string roles;
   for (const std::string& role : definition.roles) roles += (roles.empty() ? "" : ", ") + role;
   if (bars.size() != definition.roles.size())
-    refuse("strategy '" + name + "' reads " + std::to_string(definition.roles.size()) + " products at once (" + roles +
-           "): say --bars that often, in this order");
+    refuse("strategy '" + name + "' needs " + std::to_string(definition.roles.size()) + " products (" + roles +
+           "). Pass --bars once for each, in this order.");
   runs.push_back({name, false, {}});
   for (std::size_t i = 0; i < bars.size(); ++i) runs.back().bind[definition.roles[i]] = bars[i].product;
   return runs;
 }
 
-std::string products_text(const std::vector<Bars>& bars) {
+std::string products_text(const std::vector<BarsArgument>& bars) {
   std::string text;
-  for (const Bars& one : bars) {
+  for (const BarsArgument& one : bars) {
     if (one.file.empty()) continue;  // the profile knows it
     text += "  - {product: " + quoted(one.product) + ", tick: " + step(one.price_decimals) +
             ", lot: " + step(one.volume_decimals) + ", multiplier: 1}\n";
   }
-  return text.empty() ? text : "products:                     # tick and lot: as finely as the file is written\n" + text;
+  return text.empty() ? text : "products:                     # tick and lot are inferred from the decimals in the file\n" + text;
 }
 
 // What was said of the files, as the configuration says it.
@@ -173,9 +174,9 @@ std::string words_text(const TableOptions& words) {
   return text;
 }
 
-std::string bars_text(const std::vector<Bars>& bars, const fs::path& folder, const TableOptions& words) {
+std::string bars_text(const std::vector<BarsArgument>& bars, const fs::path& folder, const TableOptions& words) {
   std::string text = "bars:\n";
-  for (const Bars& one : bars) {
+  for (const BarsArgument& one : bars) {
     text += "  - {product: " + quoted(one.product) + ", ";
     if (!one.file.empty())
       text += "file: " + seen_from(folder, one.file) + words_text(words) + "}\n";
@@ -190,7 +191,8 @@ std::string strategies_text(const std::vector<Assignment>& runs, const std::stri
   for (const Assignment& run : runs) {
     text += "  - file: " + file + '\n';
     if (run.renamed) text += "    name: " + quoted(run.name) + '\n';
-    if (!anchor.empty()) text += "    anchor: " + anchor + "                # instead of the shorter one in the file\n";
+    if (!anchor.empty())
+      text += "    anchor: " + anchor + "                # overrides the shorter timeframe in the strategy file\n";
     text += "    bind: {";
     for (const auto& [role, product] : run.bind) text += (text.back() == '{' ? "" : ", ") + role + ": " + quoted(product);
     text += "}\n";
@@ -198,7 +200,7 @@ std::string strategies_text(const std::vector<Assignment>& runs, const std::stri
   return text;
 }
 
-// A stop says what a trade may lose; without one all of the capital is at stake.
+// A stop ratio sizes the position. Without one, a position uses all of the capital.
 std::string subscriptions_text(const std::vector<Assignment>& runs, const StrategyDefinition& definition) {
   const bool stops =
       std::ranges::none_of(definition.rules, [](const StrategyRules& rules) { return rules.stop_loss_ratio.empty(); });
@@ -208,13 +210,13 @@ std::string subscriptions_text(const std::vector<Assignment>& runs, const Strate
   std::size_t number = 0;
   for (const Assignment& run : runs)
     for (const auto& [role, product] : run.bind)
-      text +=
-          "  - subscription: me-" + std::to_string(++number) + "\n    investor: me\n    source: " + quoted(run.name) +
-          "\n    product: " + quoted(product) + "\n    capital: " + std::to_string(deposit / static_cast<std::int64_t>(count)) +
-          "\n    riskFraction: " +
-          (stops ? "0.01          # of its capital, lost where a stop is met\n" : "1             # the strategy says no stop\n") +
-          "    leverageMax: 1\n    lossMax: none\n    notionalMax: none\n    stopRequired: " + (stops ? "true" : "false") +
-          "\n    active: true\n";
+      text += "  - subscription: me-" + std::to_string(++number) + "\n    investor: me\n    source: " + quoted(run.name) +
+              "\n    product: " + quoted(product) +
+              "\n    capital: " + std::to_string(deposit / static_cast<std::int64_t>(count)) + "\n    riskFraction: " +
+              (stops ? "0.01          # notional = capital x riskFraction / stop ratio; no stop order is placed\n"
+                     : "1             # the strategy has no stop ratio, so each position uses all of the capital\n") +
+              "    leverageMax: 1\n    lossMax: none\n    notionalMax: none\n    stopRequired: " + (stops ? "true" : "false") +
+              "\n    active: true\n";
   return text;
 }
 
@@ -222,30 +224,32 @@ std::string subscriptions_text(const std::vector<Assignment>& runs, const Strate
 
 std::string made_up_config(const std::vector<std::string>& asked, const std::string& strategy, const TableOptions& words,
                            const fs::path& folder) {
-  std::vector<Bars> bars;
+  std::vector<BarsArgument> bars;
   for (const std::string& text : asked) {
     bars.push_back(bars_of(text));
     if (!bars.back().file.empty()) measure(bars.back(), words);
     if (bars.back().distance_ns != bars.front().distance_ns)
-      refuse("--bars: those of " + bars.front().product + " are " + length_text(bars.front().distance_ns) + " apart, those of " +
-             bars.back().product + ' ' + length_text(bars.back().distance_ns) + "; tally resample makes the finer ones coarser");
+      refuse("--bars: the timeframes differ. " + bars.front().product + " has " + length_text(bars.front().distance_ns) +
+             " bars and " + bars.back().product + " has " + length_text(bars.back().distance_ns) +
+             " bars. Use `tally resample` to convert the shorter ones.");
   }
   const fs::path file = strategy_file(strategy);
   const strategy::ProgramPtr program = program_of(file);
   const StrategyDefinition& definition = program->definition;
   const std::string timeframe = length_text(bars.front().distance_ns);
   if (program->anchor_ns > bars.front().distance_ns)
-    refuse("'" + file.string() + "' decides on bars of " + definition.anchor + ", and these are of " + timeframe +
-           ": tally resample --to " + definition.anchor + " --bars FILE --out COARSER.csv makes such ones");
+    refuse("strategy '" + file.string() + "' needs " + definition.anchor + " bars, but the data has " + timeframe +
+           " bars. Convert them with `tally resample --to " + definition.anchor + " --bars FILE --out RESAMPLED.csv`.");
   const std::vector<Assignment> runs = assignments_of(definition, bars);
-  const bool every_day = std::ranges::any_of(bars, &Bars::saturdays);
-  return "# Made up by tally backtest from a strategy and its bars. Change what you know better; reference: docs/backtesting.md\n"
+  const bool every_day = std::ranges::any_of(bars, &BarsArgument::saturdays);
+  return "# Default configuration from `tally backtest`. Check the costs and the position size. See docs/backtesting.md.\n"
          "backtest: " +
          quoted(std::string(definition.strategy.text())) + "\ntimeframe: " + timeframe +
-         "                 # the shortest distance between two bars\n" + products_text(bars) + bars_text(bars, folder, words) +
+         "                 # the shortest interval between two bars in the data\n" + products_text(bars) +
+         bars_text(bars, folder, words) +
          strategies_text(runs, seen_from(folder, file), program->anchor_ns < bars.front().distance_ns ? timeframe : "") +
          subscriptions_text(runs, definition) +
-         "costs:                        # of the notional; the spread in ticks on each side of the price\n"
+         "costs:                        # fees are fractions of the notional; the half spread is in ticks\n"
          "  {takerFee: 0.0004, makerFee: 0.0002, halfSpreadTicks: 1, slippageTicks: 0, slippage: 0}\n"
          "statistics: {zone: UTC, " +
          (every_day ? "days: calendar, periodsPerYear: 365" : "days: observed, periodsPerYear: 252") + ", riskFree: 0}\n";

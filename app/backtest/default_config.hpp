@@ -1,8 +1,8 @@
-// The configuration of a backtest that follows from a strategy and files of bars alone, as YAML that can be kept and changed.
+// The default backtest configuration for a strategy and its bar files, as editable YAML.
 //
-// Taken from the files: the timeframe (the shortest distance between two bars), each product's tick and lot (the decimals that
-// prices and volumes are written with), trading days a year. Made up: one investor with 100,000, split evenly over what the
-// strategy trades, and costs. Every line of the text says which it is.
+// Inferred from the files: the timeframe (the shortest interval between two bars), each product's tick and lot (from the decimals
+// of prices and volumes), and the trading days per year. Fixed defaults: the costs, and one investor with 100,000 divided evenly
+// among the traded products.
 #pragma once
 
 #include <filesystem>
@@ -13,10 +13,9 @@
 
 namespace tally::backtest {
 
-// `bars`: PRODUCT=FILE, PRODUCT=generate[:COUNT[:SEED]] or FILE, whose name is then the product's. `strategy`: a strategy file,
-// or the name of one that came with the program. `words`: how the files are to be read; the text says so, too. `folder`: where
-// the text will lie; files in it are found from there. Throws CommandFailed with what to say instead, TextFileError where a file
-// cannot be read.
+// Each of `bars` is PRODUCT=FILE, PRODUCT=generate[:COUNT[:SEED]], or FILE, which names the product after the file. `strategy` is
+// a file or the name of a bundled example. `words` holds the options for reading the files. Paths in the result are relative to
+// `folder`. Throws CommandFailed for invalid arguments and TextFileError for an unreadable file.
 std::string made_up_config(const std::vector<std::string>& bars, const std::string& strategy, const TableOptions& words,
                            const std::filesystem::path& folder);
 

@@ -103,7 +103,7 @@ void EntryFilesOut::finish() {
 EntryFile::EntryFile(const fs::path& file) : name_(file.string()), in_(file, std::ios::binary) {
   std::string line;
   if (!in_ || !std::getline(in_, line) || !(line.starts_with(head) || line.starts_with(head_before)))
-    throw JournalError(name_ + " is no file of entries");
+    throw JournalError(name_ + " is not a backtest journal file");
   shard_ = Symbol(line.substr(head.size()));
 }
 
@@ -121,7 +121,7 @@ bool EntryFile::next(Entry& entry) {
       else if (bytes_.front() == rows_mark) rows_.emplace(std::span(bytes_).subspan(1));
       else {
         read_entry(bytes_, entry);
-        if (entry.offset != last_ + 1) fail("does not follow the last");
+        if (entry.offset != last_ + 1) fail("is out of sequence");
         last_ = entry.offset;
         return true;
       }
@@ -131,14 +131,14 @@ bool EntryFile::next(Entry& entry) {
   } catch (const StoredError& error) {
     fail(std::string("is damaged: ") + error.what());
   }
-  if (entry.offset != last_ + 1) fail("does not follow the last");
+  if (entry.offset != last_ + 1) fail("is out of sequence");
   last_ = entry.offset;
   return true;
 }
 
 void EntryFile::next_row() {
   const std::uint64_t number = rows_->take_varint();
-  if (number >= forms_.size()) rows_->refuse("a row of no form");
+  if (number >= forms_.size()) rows_->refuse("a row refers to an unknown form");
   Known& known = forms_[number];
   known.rows.read(*rows_, known.form.kinds(), row_);
   filled_ = known.form.fill(row_);
@@ -152,10 +152,10 @@ bool EntryFile::next_frame() {
   in_.read(reinterpret_cast<char*>(frame), sizeof frame);
   if (in_.gcount() == 0) return false;
   const std::uint32_t length = value_of(frame);
-  if (in_.gcount() != sizeof frame || length > frame_max) fail("is cut off");
+  if (in_.gcount() != sizeof frame || length > frame_max) fail("is truncated");
   bytes_.resize(length);
   in_.read(reinterpret_cast<char*>(bytes_.data()), length);
-  if (in_.gcount() != static_cast<std::streamsize>(length)) fail("is cut off");
+  if (in_.gcount() != static_cast<std::streamsize>(length)) fail("is truncated");
   if (crc32c(bytes_) != value_of(frame + 4)) fail("is damaged");
   return true;
 }
@@ -172,7 +172,9 @@ ExportReport import_entries(const fs::path& directory, Journal& into) {
     EntryFile file(path);
     const Symbol shard = file.shard();
     if (shard == strategies_shard()) continue;
-    if (into.end(shard) > 0) throw JournalError("the journal has entries of " + std::string(shard.text()) + " already");
+    if (into.end(shard) > 0)
+      throw JournalError("the journal already has entries for " + std::string(shard.text()) +
+                         ". Import into an empty directory.");
     ++report.shards;
     ++report.files;
     std::vector<EntryPtr> piece;

@@ -1,14 +1,14 @@
-// The entries of one shard in a file: what a backtest keeps of its journal.
+// The journal file of one shard of a backtest.
 //
 //   "tally entries v2 SHARD\n"
 //   then frames: length (4 bytes, little-endian), CRC-32C of what follows (4 bytes, little-endian), and by its first byte
 //     0 to 7   an entry as stored bytes
-//     16       a form (actors/host/backtest/fast_path/form.hpp): they are numbered from 0 on
-//     17       rows, one behind the other: the number of its form (varint), its values (entry_rows.hpp). Each stands for all entries
+//     16       a form (actors/host/backtest/fast_path/form.hpp): forms are numbered from 0
+//     17       consecutive rows: the form's number (varint), then the values (entry_rows.hpp). A row expands to all entries
 //              of its form
 // In v1 every frame is an entry.
 //
-// Read back, an entry is the one that was appended, or there is an error that names the frame.
+// Reading returns exactly the entries that were appended, or throws an error that names the frame.
 #pragma once
 
 #include <boost/unordered/unordered_flat_map.hpp>

@@ -42,7 +42,7 @@ void EntryRows::read(StoreReader& in, std::span<const As> kinds, Row& row) {
   for (std::size_t i = 0; i < kinds.size(); ++i) {
     if (kinds[i] == As::text) {
       const std::uint8_t size = in.take_byte();
-      if (size > Row::text_max) in.refuse("a text that is too long for a row");
+      if (size > Row::text_max) in.refuse("a string is too long for a row");
       row.add(in.take_text(size));
       continue;
     }

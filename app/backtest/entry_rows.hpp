@@ -1,8 +1,8 @@
-// Rows of one form as a file keeps them: each number by what changed since the last row.
+// Delta encoding of the rows of one form in a backtest's journal file.
 //
-// A row's numbers of one kind (counts, signed ones, wide ones) go together: a time and a deadline, a price and its spread. So
-// what is said of a number is how much its distance to the one before it, of that kind in the same row, has grown since the last
-// row: a signed wide varint, most of one byte. A text stands behind its length.
+// Numbers of the same kind in a row (counts, signed, wide) tend to move together, such as a time and its deadline. Each number is
+// therefore stored as the change, since the previous row, of its distance from the preceding number of that kind. This is a
+// signed wide varint, usually one byte. A string is prefixed with its length.
 #pragma once
 
 #include <vector>

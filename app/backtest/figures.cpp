@@ -108,7 +108,7 @@ std::string check_statistic(const std::string& name) {
     if (figure.name == name) return name;
     names += (names.empty() ? "" : ", ") + figure.name;
   }
-  throw std::invalid_argument("'" + name + "' is no statistic; there are " + names);
+  throw std::invalid_argument("unknown statistic '" + name + "'. Choose one of: " + names);
 }
 
 }  // namespace tally::backtest

@@ -20,7 +20,7 @@ class FileBars {
         length_(length),
         left_out_(std::move(left_out)) {
     if (const auto usual = rows_->usual_length_ns(); usual && *usual > length_)
-      throw TextFileError(source.file + ": its bars are " + std::to_string(*usual / ns_per_s) + " s long, the timeframe is " +
+      throw TextFileError(source.file + ": its bars are " + std::to_string(*usual / ns_per_s) + " s long, but the timeframe is " +
                           std::to_string(length_ / ns_per_s) + " s");
   }
 
@@ -28,7 +28,7 @@ class FileBars {
     do {
       if (!rows_->next(row_)) return false;
       if (contract_.value_or(row_.contract) != row_.contract)
-        fail(row_.contract + " after " + *contract_ + "; a product is one series, of one contract");
+        fail(row_.contract + " follows " + *contract_ + ". A product's file must hold only one contract.");
       contract_ = row_.contract;
       if (!row_.priced) ++*left_out_;
     } while (!row_.priced);
@@ -40,8 +40,8 @@ class FileBars {
     }
     if (const auto why = boundary::refusal(bar, {{&product_, 1}, machine_})) fail(why->text());
     if (seen_ && bar.closed_at - before < length_)
-      fail(bar.closed_at <= before ? "bars are not in the order of time"
-                                   : "bars are closer together than the timeframe is long");
+      fail(bar.closed_at <= before ? "bars are not in time order"
+                                   : "bars are less than one timeframe apart");
     seen_ = true;
     return true;
   }

@@ -7,15 +7,15 @@ namespace {
 
 std::string impact_text(const VenueModelsConfigured& models) {
   return std::string(boost::describe::enum_to_string(models.impact, "")) + ", coefficient " + models.impact_coefficient.text() +
-         ", of at most " + models.impact_share_max.text() + " of the volume";
+         ", volume share capped at " + models.impact_share_max.text();
 }
 
 std::string latency_text(const VenueModelsConfigured& models) {
   switch (models.latency) {
     case LatencyModel::constant: break;
-    case LatencyModel::uniform: return "0 to " + std::to_string(models.latency_spread_ms) + " ms more, each alike";
-    case LatencyModel::normal: return "a bell of " + std::to_string(models.latency_spread_ms) + " ms around it";
-    case LatencyModel::recorded: return "and one of " + std::to_string(models.latencies_ns.size()) + " recorded ones";
+    case LatencyModel::uniform: return "uniform, 0 to " + std::to_string(models.latency_spread_ms) + " ms added";
+    case LatencyModel::normal: return "normal, with a spread of " + std::to_string(models.latency_spread_ms) + " ms";
+    case LatencyModel::recorded: return "sampled from " + std::to_string(models.latencies_ns.size()) + " recorded latencies";
   }
   return "constant";
 }
@@ -28,7 +28,7 @@ std::string halt_text(const VenueHalt& halt) {
 std::string book_text(const BookSource& book) {
   std::string text(book.product.text());
   if (book.generated) return text + ", generated";
-  text += book.depth.empty() ? " by quotes" : " by depth";
+  text += book.depth.empty() ? " from quotes" : " from depth";
   return book.trades.empty() ? text : text + " and trades";
 }
 
@@ -39,7 +39,7 @@ std::vector<std::pair<std::string, std::string>> models_text(const Config& confi
   if (!config.profile.venue_models) return rows;
   const VenueModelsConfigured& models = *config.profile.venue_models;
   if (models.impact != ImpactModel::none) rows.emplace_back("impact", impact_text(models));
-  if (models.latency != LatencyModel::constant) rows.emplace_back("latency varies", latency_text(models));
+  if (models.latency != LatencyModel::constant) rows.emplace_back("latency model", latency_text(models));
   for (const VenueHalt& halt : models.halts) rows.emplace_back("halt", halt_text(halt));
   for (const BookSource& book : config.books) rows.emplace_back("recorded book", book_text(book));
   if (config.books.empty()) return rows;

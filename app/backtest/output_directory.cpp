@@ -19,11 +19,11 @@ constexpr std::uint64_t piece = 1 << 19;  // that the disk is given at a time
 void check_free(const fs::path& directory, bool overwrite) {
   if (!fs::exists(directory)) return;
   const std::string name = directory.string();
-  if (!fs::is_directory(directory)) throw CommandFailed(exit_usage, name + " is there and no directory; name another --out");
+  if (!fs::is_directory(directory)) throw CommandFailed(exit_usage, name + " exists and is not a directory. Pass another --out.");
   if (fs::is_empty(directory)) return;
   if (!fs::exists(directory / manifest_name))
-    throw CommandFailed(exit_usage, name + " holds something that is no backtest; name another --out");
-  if (!overwrite) throw CommandFailed(exit_usage, name + " holds a run already; name another --out, or say --overwrite");
+    throw CommandFailed(exit_usage, name + " is not empty and does not hold a backtest. Pass another --out.");
+  if (!overwrite) throw CommandFailed(exit_usage, name + " already holds a run. Pass --overwrite or another --out.");
 }
 
 [[noreturn]] void failed(const fs::path& file) {

@@ -6,6 +6,7 @@
 #include "strategy/statistics/ratio.hpp"
 #include "app/backtest/price_costs.hpp"
 #include "files/time_text.hpp"
+#include "messages/money_text.hpp"
 
 namespace tally::backtest {
 namespace {
@@ -199,8 +200,8 @@ std::vector<TradingStop> Recorder::stops() const {
   std::vector<TradingStop> stops = denials_.stops();
   for (const Liquidation& one : liquidations_)
     stops.push_back({one.at, RuleId("LIQUIDATED"),
-                     "What was held could no longer be paid for: the venue " + one.what + ". Equity of " + one.left.text() +
-                         " was left.",
+                     "Equity fell below the liquidation threshold, so the venue " + one.what + ". Remaining equity: " +
+                         money_text(one.left, config_.profile.account.minimum_unit) + '.',
                      {}, {}, {}});
   std::ranges::stable_sort(stops, {}, &TradingStop::at);
   return stops;
@@ -350,7 +351,7 @@ void Recorder::sample(Time at, const Mark& mark) {
   if (listeners_.equity) listeners_.equity(at, now, cash_);
   if (!no_statistics_.empty() && equity_) return;
   if (now <= Money{}) {
-    no_statistics_ = "equity was not above zero at " + exact_iso_time(at) + ": a return on nothing has no meaning";
+    no_statistics_ = "equity was zero or negative at " + exact_iso_time(at) + ", so returns are undefined";
     if (!equity_) equity_.emplace(config_.statistics, initial_);
     return;
   }
@@ -366,7 +367,7 @@ std::optional<EquityReport> Recorder::equity_report() const {
 
 const ProductDefined& Recorder::product(ProductId id) const {
   if (const ProductDefined* known = config_.product(id)) return *known;
-  throw std::logic_error("a fill of a product that nobody defined");
+  throw std::logic_error("received a fill for an undefined product");
 }
 
 }  // namespace tally::backtest

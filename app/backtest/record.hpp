@@ -185,7 +185,7 @@ class Recorder {
   ByName<ProductId, Held> held_;
   Money initial_, cash_, fees_, turnover_;
   std::optional<EquityRecord> equity_;
-  std::string no_statistics_ = "no bar was seen";
+  std::string no_statistics_ = "no bars were processed";
   Thinned curve_;
   std::vector<Thinned> prices_;
   std::vector<std::vector<Marker>> markers_;

@@ -48,8 +48,8 @@ class Page {
     gaps();
     curves();
     conduct();
-    rows("Months and years", month_rows(summary_));
-    rows("Deepest drawdowns, by daily closes", fall_rows(summary_));
+    rows("Monthly and yearly returns", month_rows(summary_));
+    rows("Largest drawdowns (daily closes)", fall_rows(summary_));
     costs();
     rolls();
     no_contracts();
@@ -77,7 +77,7 @@ class Page {
              std::string(summary_.complete ? "" : " · <b class=\"down\">incomplete</b>") + "</p><h1>" + escaped(summary_.name) +
              "</h1><p class=\"sub\">" + minute_of(summary_.first) + " to " + minute_of(summary_.last) +
              " UTC · " + grouped(static_cast<double>(summary_.happened.bars), 0) + " bars of " + escaped(config_.timeframe) +
-             " · last fill " + (summary_.last_fill.empty() ? "never" : minute_of(summary_.last_fill)) +
+             " · last fill " + (summary_.last_fill.empty() ? "none" : minute_of(summary_.last_fill)) +
              " · run <code>" + escaped(summary_.run_id) + "</code></p></header>";
   }
 
@@ -91,13 +91,13 @@ class Page {
     const double gained = initial > 0 ? final / initial - 1 : 0;
     html_ += "<section class=\"cards\">";
     card("Return", percent(gained), tone(gained), grouped(final - initial, 2) + ' ' + escaped(summary_.currency));
-    card("Final equity", grouped(final, 2), "", "of " + grouped(initial, 2) + ' ' + escaped(summary_.currency));
-    card("Largest drawdown", percent(figure("max_drawdown_all_observations")), "down", "of all equity observations");
-    card("Sharpe", plain(figure("sharpe")), tone(figure("sharpe")), "a year, daily closes");
-    card("Sortino", plain(figure("sortino")), tone(figure("sortino")), "a year, daily closes");
-    card("Trades", grouped(figure("trades"), 0), "", percent(figure("trade_win_rate")) + " won, net of fees");
-    card("Profit factor", plain(figure("trade_profit_factor")), "", "won by lost");
-    card("Fees", money(record_.fees()), "", "on " + grouped(number_of(record_.turnover()), 0) + " turned over");
+    card("Final equity", grouped(final, 2), "", "from " + grouped(initial, 2) + ' ' + escaped(summary_.currency));
+    card("Max drawdown", percent(figure("max_drawdown_all_observations")), "down", "over all equity samples");
+    card("Sharpe", plain(figure("sharpe")), tone(figure("sharpe")), "annualized, from daily closes");
+    card("Sortino", plain(figure("sortino")), tone(figure("sortino")), "annualized, from daily closes");
+    card("Trades", grouped(figure("trades"), 0), "", percent(figure("trade_win_rate")) + " win rate, after fees");
+    card("Profit factor", plain(figure("trade_profit_factor")), "", "gross profit / gross loss");
+    card("Fees", money(record_.fees()), "", "on " + grouped(number_of(record_.turnover()), 0) + " turnover");
     html_ += "</section>";
   }
 
@@ -106,7 +106,7 @@ class Page {
     if (equity.size() < 2) return;
     Chart chart;
     chart.title = "Equity";
-    chart.note = escaped(summary_.currency) + ", marked at closes";
+    chart.note = escaped(summary_.currency) + ", marked to closing prices";
     chart.line = equity;
     chart.from = equity.front().at;
     chart.until = equity.back().at;
@@ -114,7 +114,7 @@ class Page {
 
     Chart under = chart;
     under.title = "Drawdown";
-    under.note = "below the highest equity so far";
+    under.note = "from the previous equity peak";
     under.height_px = 140;
     under.style = "fall";
     under.percent = under.area_from_zero = true;
@@ -146,8 +146,8 @@ class Page {
       html_ += html_of(chart);
     }
     if (record_.markers_left_out() > 0)
-      html_ += "<p class=\"note\">The first " + grouped(3'000, 0) + " trades of a product are drawn; " +
-               grouped(static_cast<double>(record_.markers_left_out()), 0) + " more are in trades.csv.</p>";
+      html_ += "<p class=\"note\">The chart shows the first " + grouped(3'000, 0) + " trades per product. Another " +
+               grouped(static_cast<double>(record_.markers_left_out()), 0) + " are listed in trades.csv.</p>";
     html_ += "</section>";
   }
 
@@ -174,7 +174,7 @@ class Page {
   }
 
   void conduct() {
-    table("Against buying and holding", {"Return", "Buy and hold", "Excess", "Time in the market", "Mean exposure", "Largest"});
+    table("Compared with buy and hold", {"Return", "Buy and hold", "Excess", "Time in market", "Mean exposure", "Max exposure"});
     const double excess = figure("excess_return");
     row({percent(figure("total_return")), percent(figure("buy_and_hold_return")), toned(excess, percent(excess)),
          percent(figure("time_in_market")), percent(figure("mean_exposure")), percent(figure("largest_exposure"))});
@@ -182,7 +182,7 @@ class Page {
   }
 
   void costs() {
-    table("Costs", {"What", escaped(summary_.currency), "Basis points of turnover"});
+    table("Costs", {"Cost", escaped(summary_.currency), "Basis points of turnover"});
     const double turned_over = number_of(record_.turnover());
     for (const auto& [what, name] :
          {std::pair{"Fees", "cost_of_fees"}, {"Spread", "cost_of_spread"}, {"Slippage", "cost_of_slippage"}})
@@ -192,8 +192,8 @@ class Page {
 
   void trips() {
     if (record_.heaviest_trips().empty()) return;
-    table("Round trips that weighed most",
-          {"Strategy", "Product", "Opened", "Closed", "Largest position", "Net", "Best moment", "Worst moment"});
+    table("Round trips with the largest P&amp;L impact",
+          {"Strategy", "Product", "Entry", "Exit", "Max position", "Net P&amp;L", "MFE", "MAE"});
     for (const RoundTrip& trip : record_.heaviest_trips()) {
       const double net = number_of(trip.net());
       const auto moment = [](const TripMoment& at) { return money(at.result) + ", " + minute_of(iso_time(at.at)); };
@@ -202,19 +202,22 @@ class Page {
            moment(trip.best), moment(trip.worst)});
     }
     html_ += "</tbody></table></div><p class=\"note\">All " + grouped(figure("trades"), 0) +
-             " are in round_trips.csv. Moments are before fees.</p></section>";
+             " round trips are listed in round_trips.csv. MFE and MAE are the maximum favourable and adverse excursions, "
+             "before fees.</p></section>";
   }
 
   void tails() {
     if (!summary_.no_statistics.empty()) return;
-    table("Worst and best days", {"Worst day", "Worst twentieth from", "Its mean", "Best day", "Skewness", "Excess kurtosis"});
+    table("Daily return distribution",
+          {"Worst day", "VaR (95 %)", "Expected shortfall (95 %)", "Best day", "Skewness", "Excess kurtosis"});
     row({percent(figure("worst_day")), percent(figure("value_at_risk_95")), percent(figure("expected_shortfall_95")),
          percent(figure("best_day")), plain(figure("skewness")), plain(figure("excess_kurtosis"))});
     end_table();
   }
 
   void books() {
-    table("Strategies", {"Strategy", "Product", "Fills", "Trades", "Won", "Gross", "Fees", "Net", "Unrealized", "Position"});
+    table("Strategies", {"Strategy", "Product", "Fills", "Trades", "Win rate", "Gross P&amp;L", "Fees", "Net P&amp;L",
+                         "Unrealized P&amp;L", "Position"});
     for (const auto& [key, book] : record_.books()) {
       const Rollup& total = book.total;
       const Money open = notional(run_.mark(ProductId(key.second)), total.position.value, total.multiplier) - total.cost.value;
@@ -227,7 +230,7 @@ class Page {
   }
 
   void investors() {
-    table("Investors", {"Investor", "Paid in", "Equity", "Profit", "Return", "Fees", "Positions"});
+    table("Investors", {"Investor", "Deposited", "Equity", "Net P&amp;L", "Return", "Fees", "Positions"});
     for (const auto& [name, investor] : record_.investors()) {
       const double worth = number_of(record_.worth(investor, mark())), paid = number_of(investor.deposit);
       std::string positions;
@@ -248,11 +251,11 @@ class Page {
                "</span></div>";
     html_ += "</div></section>";
     if (!summary_.no_statistics.empty())
-      html_ += "<p class=\"note\">No statistics of equity: " + escaped(summary_.no_statistics) + ".</p>";
+      html_ += "<p class=\"note\">No equity statistics: " + escaped(summary_.no_statistics) + ".</p>";
   }
 
   void happened() {
-    table("What happened", {"Event", "Count"});
+    table("Event counts", {"Event", "Count"});
     boost::mp11::mp_for_each<boost::describe::describe_members<Happened, boost::describe::mod_public>>([&](auto member) {
       std::string name = member.name;
       std::replace(name.begin(), name.end(), '_', ' ');
@@ -263,16 +266,16 @@ class Page {
 
   void stops() {
     if (summary_.stops.empty()) return;
-    table("Trading stopped", {"At", "Until", "Rule", "Why"});
+    table("Trading halts", {"From", "Until", "Rule", "Reason"});
     for (const TradingStop& stop : summary_.stops)
-      row({minute_of(iso_time(stop.at)), stop.until ? minute_of(iso_time(*stop.until)) : "the end",
+      row({minute_of(iso_time(stop.at)), stop.until ? minute_of(iso_time(*stop.until)) : "end of run",
            escaped(std::string(stop.rule.text())), escaped(stop.reason)});
     end_table();
   }
 
   void no_contracts() {
     if (summary_.no_contracts.empty()) return;
-    table("No contract was found", {"Underlying", "Rule", "Times", "Last", "Why"});
+    table("Failed contract lookups", {"Underlying", "Rule", "Count", "Last", "Reason"});
     for (const NoContract& none : summary_.no_contracts)
       row({escaped(std::string(none.underlying.text())), escaped(std::string(none.rule.text())), std::to_string(none.times),
            minute_of(iso_time(none.at)), escaped(none.reason)});
@@ -281,30 +284,30 @@ class Page {
 
   void rolls() {
     if (summary_.rolls.empty()) return;
-    table("Rolls", {"Decided", "Strategy", "Role", "From", "To", "Left", "Entered", "Cost"});
+    table("Rolls", {"Time", "Strategy", "Role", "From", "To", "Closed quantity", "Opened quantity", "Cost"});
     for (const Roll& roll : summary_.rolls)
       row({minute_of(iso_time(roll.decided_at)), escaped(std::string(roll.strategy.text())), escaped(roll.role),
-           escaped(std::string(roll.from.text())), roll.to.empty() ? "nothing" : escaped(std::string(roll.to.text())),
+           escaped(std::string(roll.from.text())), roll.to.empty() ? "none" : escaped(std::string(roll.to.text())),
            roll.left.text(), roll.entered.text(), grouped(number_of(roll.cost()), 2)});
     end_table();
   }
 
   void gaps() {
     if (summary_.gaps.empty()) return;
-    table("Gaps in the data", {"Product", "Missing bars", "Places", "Longest", "From", "Until"});
+    table("Gaps in the data", {"Product", "Missing bars", "Gaps", "Longest (bars)", "From", "Until"});
     for (const DataGaps& gaps : summary_.gaps) {
       const bars::SessionGap& longest = gaps.found.longest.front();
       row({escaped(gaps.product), grouped(static_cast<double>(gaps.found.missing), 0),
            grouped(static_cast<double>(gaps.found.places), 0), grouped(static_cast<double>(longest.missing), 0),
            minute_of(iso_time({longest.from_ns})), minute_of(iso_time({longest.until_ns}))});
     }
-    html_ += "</tbody></table></div><p class=\"note\">Within the product's own sessions. Nothing was traded, and no strategy judged, "
-             "while they last.</p></section>";
+    html_ += "</tbody></table></div><p class=\"note\">Only gaps within the product's trading sessions are counted. "
+             "During a gap, nothing is traded and no strategy is evaluated.</p></section>";
   }
 
   void denials() {
     if (summary_.denials.empty()) return;
-    table("Denials", {"Rule", "Count", "First", "Last", "Why, the last time"});
+    table("Denials", {"Rule", "Count", "First", "Last", "Last reason"});
     for (const DenialsOfRule& denied : summary_.denials)
       row({escaped(std::string(denied.rule.text())), grouped(static_cast<double>(denied.count), 0),
            minute_of(iso_time(denied.first)), minute_of(iso_time(denied.last)), escaped(denied.reason)});
@@ -312,7 +315,7 @@ class Page {
   }
 
   void inputs() {
-    table("Inputs", {"What", "Name", "SHA-256"});
+    table("Inputs", {"Input", "Name", "SHA-256"});
     for (const Input& input : inputs_) row({input.what, escaped(input.name), "<code>" + input.sha256 + "</code>"});
     end_table();
     const VenueConfigured& venue = config_.profile.venue;
@@ -323,7 +326,7 @@ class Page {
     row({"half spread, slippage", std::to_string(venue.half_spread_ticks) + " + " + std::to_string(venue.slippage_ticks) +
                                       " ticks, " + percent(static_cast<double>(venue.slippage.units()) / 1e9)});
     row({"participation",
-         venue.participation == Ratio{} ? "all of an order" : percent(static_cast<double>(venue.participation.units()) / 1e9)});
+         venue.participation == Ratio{} ? "unlimited" : percent(static_cast<double>(venue.participation.units()) / 1e9)});
     row({"taker, maker fee", percent(static_cast<double>(venue.taker_fee.units()) / 1e9) + ", " +
                                  percent(static_cast<double>(venue.maker_fee.units()) / 1e9)});
     for (const auto& [what, how] : models_text(config_)) row({what, escaped(how)});
@@ -338,17 +341,16 @@ class Page {
     for (const AddSubscription& add : config_.subscriptions)
       row({"subscription " + escaped(std::string(add.subscription.text())),
            escaped(std::string(add.investor.text()) + " follows " + std::string(add.source.text()) + " in " +
-                   std::string(add.product.text()) + " with " + add.capital.text() + ", risk " +
-                   add.terms.risk_fraction.text() + ", leverage " + add.terms.leverage_max.text())});
+                   std::string(add.product.text()) + " with " + money(add.capital) + ", risk fraction " +
+                   add.terms.risk_fraction.text() + ", max leverage " + add.terms.leverage_max.text())});
     end_table();
   }
 
   void limits() {
     html_ +=
-        "<footer><p>A simulation of the past, not advice. It does not know the order book behind a bar, the market impact of "
-        "its own "
-        "orders beyond the model above, financing, dividends, borrow, or outages. Everything in it follows from the inputs "
-        "whose hashes stand above.</p></footer>";
+        "<footer><p>This is a historical simulation, not investment advice. It does not model the order book within a bar, "
+        "market impact beyond the settings above, financing, dividends, borrow costs or outages. The results depend only on "
+        "the inputs listed above.</p></footer>";
   }
 
   const Config& config_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "files/time_text.hpp"
+#include "messages/money_text.hpp"
 
 namespace tally::backtest {
 
@@ -47,12 +48,12 @@ void Rolls::take(SignalSourceId strategy, ProductId contract, Time at, Quantity 
 
 std::string text_of(const Roll& roll, const std::string& currency) {
   return roll.role + " of " + std::string(roll.strategy.text()) + " from " + std::string(roll.from.text()) + " to " +
-         (roll.to.empty() ? "nothing" : std::string(roll.to.text())) + ", " + iso_time(roll.decided_at) + ", for " +
-         roll.cost().text() + ' ' + currency;
+         (roll.to.empty() ? "no contract" : std::string(roll.to.text())) + ", " + iso_time(roll.decided_at) + ", cost " +
+         money_text(roll.cost()) + ' ' + currency;
 }
 
 std::string text_of(const NoContract& none) {
-  return "no contract of " + std::string(none.underlying.text()) + ", " +
+  return "no contract found for " + std::string(none.underlying.text()) + ", " +
          (none.times == 1 ? "once" : std::to_string(none.times) + " times") + " (" + std::string(none.rule.text()) +
          "): " + iso_time(none.at) + ", " + none.reason;
 }

@@ -104,7 +104,7 @@ void Run::halt(Time now) {
   const auto stands = [](const TradingStop& stop) { return !stop.until && stop.scope.kind == ScopeKind::account; };
   if (std::ranges::any_of(record_.denials().stops(), stands)) return;
   engine_.pair().submit(HaltTrading{IdempotencyKey("liquidated"), OperatorId("backtest"),
-                                    "After a liquidation a backtest opens nothing: nobody is there to say whose loss it was."},
+                                    "The account was liquidated. A backtest makes no new entries after a liquidation."},
                         now, "backtest");
 }
 
@@ -131,7 +131,7 @@ EngineHooks Run::hooks() {
   hooks.liquidated = [this](Time now) { halt(now); };
   hooks.stop = listeners_.stop ? listeners_.stop : [] { return false; };
   open_desk(hooks);
-  if ((!listeners_.journal || listeners_.rows) && !desk_ && config_.books.empty())
+  if (config_.fast_path && (!listeners_.journal || listeners_.rows) && !desk_ && config_.books.empty())
     hooks.fill = [this](const Entry& entry) { record_.entry(config_.profile.account.account.symbol(), entry); };
   if (hooks.fill) hooks.keeper = {listeners_.journal, listeners_.rows};
   if (config_.books.empty()) return hooks;

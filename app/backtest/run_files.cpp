@@ -361,7 +361,7 @@ std::string text_of(const DataGaps& gaps) {
   const std::string missing = std::to_string(gaps.found.missing) + (gaps.found.missing == 1 ? " bar of " : " bars of ") + gaps.product +
                               (gaps.found.missing == 1 ? " is missing" : " are missing");
   return gaps.found.places == 1 ? missing + ", " + when
-                                : missing + " in " + std::to_string(gaps.found.places) + " places, the longest (" +
+                                : missing + " in " + std::to_string(gaps.found.places) + " gaps, the longest (" +
                                       std::to_string(longest.missing) + ") " + when;
 }
 

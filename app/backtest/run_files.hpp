@@ -72,7 +72,7 @@ class RunFiles {
 
 Summary summary_of(const Config& config, const std::string& run_id, const Run& run, bool complete);
 
-// "35 bars of BTC-USD are missing in 2 places, the longest (30) from ... until ...".
+// "35 bars of BTC-USD are missing in 2 gaps, the longest (30) from ... until ...".
 std::string text_of(const DataGaps& gaps);
 
 // The content of run.json but for versions, inputs and files; with where it is, if anywhere.

@@ -40,7 +40,7 @@ Time time_of(const std::string& text) { return time_of_iso(text.size() == 10 ? t
 // NAME=VALUE or STRATEGY.NAME=VALUE: a sweep of one value that changes the strategies themselves.
 void set_parameter(Config& config, const std::string& text) {
   const std::size_t equals = text.find('=');
-  if (equals == std::string::npos) throw CommandFailed(exit_usage, "--param: '" + text + "' is not NAME=VALUE");
+  if (equals == std::string::npos) throw CommandFailed(exit_usage, "--param: '" + text + "' is not in the form NAME=VALUE");
   const std::string value = text.substr(equals + 1);
   const SweepAxis axis = option("--param", [&] { return axis_of(text.substr(0, equals) + '=' + value + ':' + value + ":1"); });
   check_axes(config, {axis});
@@ -58,7 +58,7 @@ void set_parameter(Config& config, const std::string& text) {
 WalkForward walk_of(const std::string& text) {
   const std::size_t first = text.find(':'), second = first == std::string::npos ? first : text.find(':', first + 1);
   if (first == std::string::npos)
-    throw std::invalid_argument("'" + text + "' is not TRAIN:TEST or TRAIN:TEST:STEP, such as 30d:7d");
+    throw std::invalid_argument("'" + text + "' is not in the form TRAIN:TEST[:STEP], e.g. 30d:7d");
   WalkForward walk;
   walk.train_ns = window_of(text.substr(0, first));
   walk.test_ns = window_of(text.substr(first + 1, second == std::string::npos ? second : second - first - 1));
@@ -69,7 +69,10 @@ WalkForward walk_of(const std::string& text) {
 
 // A file that somebody may have changed is not written over.
 void keep(const std::string& text, const fs::path& file) {
-  if (fs::exists(file)) throw CommandFailed(exit_refused, "--write-config: " + file.string() + " is there already");
+  if (fs::exists(file))
+    throw CommandFailed(exit_refused,
+                        "--write-config: " + file.string() + " already exists. Run it with `tally backtest --config " +
+                            file.string() + "`, or choose another file name.");
   StagedFile out(file);
   out.stream() << text;
   out.finish();
@@ -79,19 +82,21 @@ void keep(const std::string& text, const fs::path& file) {
 // What was not said is made up, shown, and kept where that is asked for.
 Config config_of_strategy(const Asked& asked) {
   if (asked.config)
-    throw CommandFailed(exit_usage, "--bars and --strategy are for a backtest without --config, which names both");
+    throw CommandFailed(exit_usage, "--config cannot be combined with --bars or --strategy. Set both in the file.");
   if (asked.bars.empty())
-    throw CommandFailed(exit_usage, "--bars is missing: say PRODUCT=FILE.csv, or BTC-USD=generate for bars that are made up");
-  if (asked.strategy.empty()) throw CommandFailed(exit_usage, "--strategy is missing: a file, or crossing for an example");
+    throw CommandFailed(exit_usage, "--bars is missing. Pass PRODUCT=FILE.csv, or BTC-USD=generate for synthetic bars.");
+  if (asked.strategy.empty())
+    throw CommandFailed(exit_usage, "--strategy is missing. Pass a strategy file, or an example such as crossing.");
   const fs::path file = asked.write_config.value_or("made-up.yaml");
   const std::string text = made_up_config(asked.bars, asked.strategy, asked.words, file.parent_path());
   if (asked.write_config) {
     keep(text, file);
-    if (!asked.json) std::cout << "The configuration is in " << file.string() << "; tally backtest --config " << file.string()
-                               << " runs it again.\n\n";
+    if (!asked.json)
+      std::cout << "Wrote the configuration to " << file.string() << ". To run it again: tally backtest --config "
+                << file.string() << "\n\n";
     return read_config(file);
   }
-  if (!asked.json) std::cout << text << "# Keep this with --write-config FILE.\n\n";
+  if (!asked.json) std::cout << text << "# To save this configuration, pass --write-config FILE.\n\n";
   Config config = read_config_text(text, file);
   config.made_up = text;
   return config;
@@ -102,10 +107,11 @@ Config config_of(const Asked& asked) {
   try {
     if (!asked.bars.empty() || !asked.strategy.empty()) config = config_of_strategy(asked);
     else if (asked.config && asked.write_config)
-      throw CommandFailed(exit_usage, "--write-config keeps what was made up for --bars and --strategy; --config is one");
+      throw CommandFailed(exit_usage, "--write-config cannot be combined with --config. Use it with --bars and --strategy.");
     else if (asked.config) config = read_config(*asked.config, asked.files_below);
     else
-      throw CommandFailed(exit_usage, "what to test? tally backtest --bars AAPL=FILE.csv --strategy FILE.yaml, or --config FILE");
+      throw CommandFailed(exit_usage,
+                          "nothing to test. Pass --bars PRODUCT=FILE.csv and --strategy FILE.yaml, or --config FILE.");
   } catch (const ProfileError& error) {
     throw CommandFailed(exit_usage, error.what());
   }
@@ -114,6 +120,7 @@ Config config_of(const Asked& asked) {
       if ((bars.words.*word).empty()) bars.words.*word = asked.words.*word;
     bars.words.say = asked.words.say;
   }
+  config.fast_path = !asked.no_fast_path;
   if (asked.seed) config.seed = config.profile.venue.seed = *asked.seed;
   if (asked.run_id) config.run_id = option("--run-id", [&] { return run_id_of_text(*asked.run_id); });
   if (!asked.mode.empty()) config.mode = asked.mode == "full" ? Mode::full : Mode::matches_only;
@@ -126,11 +133,11 @@ Config config_of(const Asked& asked) {
   for (const std::string& text : asked.sweep) config.sweep.push_back(option("--sweep", [&] { return axis_of(text); }));
   if (!asked.walk_forward.empty()) config.walk_forward = option("--walk-forward", [&] { return walk_of(asked.walk_forward); });
   if (!asked.statistic.empty()) {
-    if (!config.walk_forward) throw CommandFailed(exit_usage, "--statistic goes with --walk-forward");
+    if (!config.walk_forward) throw CommandFailed(exit_usage, "--statistic requires --walk-forward");
     config.walk_forward->statistic = option("--statistic", [&] { return check_statistic(asked.statistic); });
   }
   if (!asked.models.empty() && (!config.sweep.empty() || config.walk_forward))
-    throw CommandFailed(exit_usage, "--model compares one run with the same without advice: not a sweep or a walk forward");
+    throw CommandFailed(exit_usage, "--model cannot be combined with a sweep or a walk-forward test. Use it on a single run.");
   return config;
 }
 
@@ -159,13 +166,17 @@ fs::path directory_of(const Asked& asked, const Config& config, const std::strin
   return fs::path("backtests") / (config.name + '-' + run_id);
 }
 
+// The default directory is named after the hash of all inputs, so an earlier run in it is the same run and may be replaced.
+bool may_replace_output(const Asked& asked, const Config& config) {
+  return asked.overwrite || (!asked.out && !config.output && !config.run_id);
+}
+
 int run_one(const Asked& asked, Config config) {
   std::vector<StepBack> steps_back;
   if (!asked.models.empty()) steps_back = be_advised(config, asked.models, models_directory);
   const std::vector<Input> inputs = inputs_of(config);
   const std::string run_id = run_id_of(config, inputs);
-  const bool same_again = !config.made_up.empty() && !asked.out && !asked.run_id;  // its name says what it was made of
-  OutputDirectory directory(directory_of(asked, config, run_id), asked.overwrite || same_again);
+  OutputDirectory directory(directory_of(asked, config, run_id), may_replace_output(asked, config));
   RunFiles files(config, run_id, inputs, directory);
   Run::Listeners listeners = files.listeners();
   const Interrupt interrupt;
@@ -183,7 +194,8 @@ int run_one(const Asked& asked, Config config) {
     if (shown(asked)) progress.reached(run.engine().bars());
   }
   if (shown(asked)) progress.finish();
-  if (run.engine().bars() == 0 && complete) throw CommandFailed(exit_failed, "there is no bar between from and until");
+  if (run.engine().bars() == 0 && complete)
+    throw CommandFailed(exit_failed, "no bars in the selected period. Check --from and --until.");
   run.count_left_out(feed.left_out());
   if (comparison) {
     comparison->take(run);
@@ -196,7 +208,7 @@ int run_one(const Asked& asked, Config config) {
     text.pop_back();
     std::cout << text << ",\"advice\":" << boost::json::serialize(comparison->json()) << "}\n";
   } else {
-    print_summary(summary, directory.path(), asked.json);
+    print_summary(summary, directory.path(), config.profile.account.minimum_unit, asked.json);
     if (comparison) std::cout << '\n' << comparison->text();
   }
   return complete ? exit_done : exit_interrupted;
@@ -218,7 +230,7 @@ int run_trials(const Asked& asked, const Config& config) {
   const char* kind = config.walk_forward ? "-walk-forward-" : "-sweep-";
   OutputDirectory directory(
       asked.out || config.output ? directory_of(asked, config, run_id) : fs::path("backtests") / (config.name + kind + run_id),
-      asked.overwrite);
+      may_replace_output(asked, config));
   const Interrupt interrupt;
   const Market market = generated ? std::move(*generated) : market_of(config, asked.chunk);
   std::size_t count = combinations_of(config.sweep).size();

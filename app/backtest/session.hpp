@@ -13,7 +13,7 @@ namespace tally::backtest {
 struct Asked {
   std::optional<std::filesystem::path> config;
   std::vector<std::filesystem::path> files_below;  // where files that `config` names are, and nowhere else; none: beside it
-  std::vector<std::string> bars;    // or these and a strategy: the rest is made up (made_up.hpp)
+  std::vector<std::string> bars;    // or these and a strategy: the rest is made up (default_config.hpp)
   std::string strategy;
   std::optional<std::filesystem::path> write_config;  // where to keep what was made up
   std::optional<std::filesystem::path> out;
@@ -30,6 +30,7 @@ struct Asked {
   TableOptions words;           // of the files of bars, where the configuration says nothing
   std::size_t jobs = 0;       // of a sweep; 0: as many as there are cores
   std::size_t chunk = 4'096;  // bars handed on at once; changes no result
+  bool no_fast_path = false;  // see Config::fast_path
   bool json = false;
   bool progress = false;      // tell it where no terminal is, too
 };

@@ -16,6 +16,6 @@ Rows fall_rows(const Summary& summary);
 // "-1.25 %"; a dash where there is no value.
 std::string percent(double share);
 
-void print_summary(const Summary& summary, const std::filesystem::path& directory, bool as_json);
+void print_summary(const Summary& summary, const std::filesystem::path& directory, Money unit, bool as_json);
 
 }  // namespace tally::backtest

@@ -90,9 +90,9 @@ void TrialFiles::write(const std::vector<Trial>& trials) {
   }
   if (sharpes.tries == 0) return;
   const auto of_year = [&](double sharpe) { return text_of(Figure{"", sharpe * std::sqrt(periods)}); };
-  note_ = "highest sharpe of " + std::to_string(sharpes.tries) + ": " + of_year(sharpes.best) + ", where luck alone would show " +
-          of_year(sharpes.luck) + "; deflated: " + text_of(Figure{"", sharpes.best_deflated}) +
-          ", the probability that there is more to it";
+  note_ = "Best Sharpe ratio of " + std::to_string(sharpes.tries) + " runs: " + of_year(sharpes.best) +
+          ". Expected best by chance: " + of_year(sharpes.luck) +
+          ". Deflated Sharpe ratio (probability of a real edge): " + text_of(Figure{"", sharpes.best_deflated});
 }
 
 void TrialFiles::write(const std::vector<WalkStep>& steps) {
@@ -119,9 +119,9 @@ void TrialFiles::write(const std::vector<WalkStep>& steps) {
     test += step.test;
   }
   const double n = static_cast<double>(judged);
-  note_ = "mean " + statistic + ": " + text_of(Figure{"", train / n}) + " where it was chosen, " +
-          text_of(Figure{"", test / n}) + " where it was not seen, over " + std::to_string(judged) + " of " +
-          std::to_string(steps.size()) + " steps; test windows one after the other return " + text_of(Figure{"", growth - 1});
+  note_ = "Mean " + statistic + ": " + text_of(Figure{"", train / n}) + " in sample, " +
+          text_of(Figure{"", test / n}) + " out of sample, over " + std::to_string(judged) + " of " +
+          std::to_string(steps.size()) + " steps. Compounded out-of-sample return: " + text_of(Figure{"", growth - 1});
 }
 
 void TrialFiles::finish(bool complete) {
@@ -177,7 +177,7 @@ void TrialFiles::print(std::ostream& out, bool as_json, const std::string& direc
   }
   table.print(out, bold);
   if (!note_.empty()) out << note_ << '\n';
-  out << (complete_ ? "" : "INCOMPLETE: stopped before the last run\n") << "in " << directory << '\n';
+  out << (complete_ ? "" : "INCOMPLETE: stopped before the last run\n") << "Results are in " << directory << '\n';
 }
 
 }  // namespace tally::backtest

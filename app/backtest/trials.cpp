@@ -61,11 +61,11 @@ Market market_of(const Config& config, std::size_t chunk, const MarketFeed::Hear
     market.last = next.bars.back().closed_at;
     if (market.bars > bars_max)
       throw CommandFailed(
-          exit_failed, "more than " + std::to_string(bars_max) + " bars: a sweep holds them in memory; narrow from and until");
+          exit_failed, "a sweep can hold at most " + std::to_string(bars_max) + " bars in memory. Narrow --from and --until.");
     next.find_closes();
     market.chunks.push_back(std::move(next));
   }
-  if (market.bars == 0) throw CommandFailed(exit_failed, "there is no bar between from and until");
+  if (market.bars == 0) throw CommandFailed(exit_failed, "no bars in the selected period. Check --from and --until.");
   return market;
 }
 
@@ -90,18 +90,19 @@ void check_axes(const Config& config, const std::vector<SweepAxis>& axes) {
           strategy::bind(choice.program->definition, {{axis.parameter, value}});
         } catch (const strategy::Mistakes& mistakes) {
           throw CommandFailed(exit_usage,
-                              "the sweep of " + axis.parameter + ": " + value.text() + " " + mistakes.found.front().text());
+                              "cannot sweep " + axis.parameter + ": " + value.text() + " " + mistakes.found.front().text());
         }
     }
     if (!found)
-      throw CommandFailed(exit_usage, "the sweep of " + axis.parameter + ": no strategy" +
-                                          (axis.strategy.empty() ? "" : " '" + axis.strategy + "'") + " has such a parameter");
+      throw CommandFailed(exit_usage, "cannot sweep " + axis.parameter + ": no strategy" +
+                                          (axis.strategy.empty() ? "" : " '" + axis.strategy + "'") + " has this parameter");
     for (const SweepAxis& other : axes)
       if (&other != &axis && other.parameter == axis.parameter && other.strategy == axis.strategy)
-        throw CommandFailed(exit_usage, "the sweep of " + axis.parameter + " stands there twice");
+        throw CommandFailed(exit_usage, "cannot sweep " + axis.parameter + ": it is listed twice");
     trials = axis.values.size() > trials_max / trials ? trials_max + 1 : trials * axis.values.size();
     if (trials > trials_max)
-      throw CommandFailed(exit_usage, "a sweep of more than " + std::to_string(trials_max) + " combinations");
+      throw CommandFailed(exit_usage, "the sweep has more than " + std::to_string(trials_max) +
+                                          " combinations. Use narrower ranges or larger steps.");
   }
 }
 
@@ -130,7 +131,7 @@ Trial try_out(const Config& config, const std::vector<SweepAxis>& axes, const st
   try {
     programs = programs_of(config, axes, values);
   } catch (const strategy::Mistakes& mistakes) {  // two parameters that do not go together, such as macd's
-    throw CommandFailed(exit_usage, std::string("a combination of the sweep: ") + mistakes.what());
+    throw CommandFailed(exit_usage, std::string("invalid parameter combination in the sweep: ") + mistakes.what());
   }
   Run run(config, std::move(programs), "trial", std::move(listeners));
   if (before) run.warm_up(before->chunks);
@@ -187,7 +188,8 @@ std::size_t steps_of(const WalkForward& walk, const Market& market) {
 std::vector<WalkStep> walk_forward(const Config& config, const std::vector<SweepAxis>& axes, const WalkForward& walk,
                                    const Market& market, const Crew& crew) {
   const std::size_t count = steps_of(walk, market);
-  if (count == 0) throw CommandFailed(exit_usage, "the bars are shorter than one train and one test window");
+  if (count == 0)
+    throw CommandFailed(exit_usage, "the data is shorter than one training window plus one test window. Use shorter windows.");
   std::vector<WalkStep> steps;
   std::size_t before = 0;
   for (std::size_t k = 0; k < count && !(crew.stop && crew.stop()); ++k) {

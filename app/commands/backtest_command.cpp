@@ -8,38 +8,45 @@ namespace tally {
 void add_backtest_command(Command app, CommandLine& line) {
   Command command = app.add_subcommand(
       "backtest",
-      "Try strategies on past prices: with --bars and --strategy, or all of it in a file, --config (docs/backtesting.md)");
+      "Test strategies on historical prices. Pass --bars and --strategy, or --config. See docs/backtesting.md.");
+  command.example("tally backtest --bars AAPL=prices.csv --strategy crossing --write-config my.yaml")
+      .example("tally backtest --config my.yaml")
+      .example("tally backtest --bars BTC-USD=generate --strategy crossing --sweep fast=10:30:10");
   const auto asked = std::make_shared<backtest::Asked>();
   command.add_option("--bars", asked->bars,
-                     "PRODUCT=FILE.csv, e.g. AAPL=yahoo.csv, or BTC-USD=generate for made-up ones; may be given several times");
-  command.add_option("--strategy", asked->strategy, "A strategy file, or the name of an example: crossing, pullback");
+                     "Price data: PRODUCT=FILE.csv, or BTC-USD=generate for synthetic bars. Repeatable.");
+  command.add_option("--strategy", asked->strategy, "Strategy file, or the name of a bundled example (crossing, pullback)");
   command.add_option("--write-config", asked->write_config,
-                     "Keep what --bars and --strategy left open, to change it and run it again");
-  command.add_option("--config", asked->config, "Instead of both: the backtest's YAML file, e.g. cfg/backtests/crossing.yaml");
+                     "Save the configuration built from --bars and --strategy to this file, so that you can edit it");
+  command.add_option("--config", asked->config, "Backtest configuration file (YAML). Replaces --bars and --strategy.");
   command.add_option("--files-below", asked->files_below,
-                     "Of a --config that somebody else wrote: the files that it names are in this folder, and nowhere else; may be "
-                     "given several times");
-  command.add_option("--out", asked->out, "The directory to write (default: the configuration's, else backtests/NAME-RUNID)");
-  command.add_flag("--overwrite", asked->overwrite, "Replace a run that the directory holds");
-  command.add_option("--run-id", asked->run_id, "The run's name (default: from the hashes of its inputs)");
-  command.add_option("--seed", asked->seed, "Of the venue's draws, and of generated bars that name none");
-  command.add_option("--mode", asked->mode, "full, or matches-only: matches and trades without equity, journal and report")
+                     "Allow --config to read files only from this directory. Use it for untrusted configurations. Repeatable.");
+  command.add_option("--out", asked->out, "Output directory (default: from the configuration, or backtests/NAME-RUNID)");
+  command.add_flag("--overwrite", asked->overwrite, "Replace an earlier run in the output directory");
+  command.add_option("--run-id", asked->run_id, "Run id (default: a hash of the inputs)");
+  command.add_option("--seed", asked->seed,
+                     "Random seed for the simulated exchange and for synthetic bars without their own seed");
+  command.add_option("--mode", asked->mode,
+                     "Output mode. matches-only writes matches and trades, but no equity curve, journal or report.")
       .one_of({"full", "matches-only"});
   command.add_option("--from", asked->from,
-                     "Bars that open at or after this UTC time, e.g. 2024-01-02 or 2024-01-02T12:00:00Z");
-  command.add_option("--until", asked->until, "Bars that close at or before it");
-  command.add_option("--param", asked->params, "NAME=VALUE or STRATEGY.NAME=VALUE; may be given several times");
-  command.add_option("--sweep", asked->sweep, "NAME=LOW:HIGH:STEP or STRATEGY.NAME=LOW:HIGH:STEP: a run of each combination");
+                     "Use only bars that open at or after this UTC time, e.g. 2024-01-02 or 2024-01-02T12:00:00Z");
+  command.add_option("--until", asked->until, "Use only bars that close at or before this UTC time");
+  command.add_option("--param", asked->params, "Set a strategy parameter: [STRATEGY.]NAME=VALUE. Repeatable.");
+  command.add_option("--sweep", asked->sweep,
+                     "Run every combination of parameter values: [STRATEGY.]NAME=LOW:HIGH:STEP. Repeatable.");
   command.add_option("--walk-forward", asked->walk_forward,
-                     "TRAIN:TEST or TRAIN:TEST:STEP, e.g. 30d:7d: choose by the sweep, judge on what follows");
-  command.add_option("--statistic", asked->statistic, "What a walk forward chooses by (default: sharpe)");
+                     "Optimize the sweep on each training window and test it on the next window: TRAIN:TEST[:STEP], e.g. 30d:7d");
+  command.add_option("--statistic", asked->statistic, "Statistic that --walk-forward maximizes (default: sharpe)");
   command.add_option("--model", asked->models,
-                     "NAME=HASH: let that model damp the strategies whose dampers name it, and compare with the same run without; "
-                     "of bars that it has not seen (docs/reference/advice.md)");
-  command.add_option("--jobs", asked->jobs, "Threads of a sweep (default: one a core)");
+                     "Filter entries with a trained model (NAME=HASH) and compare with the unfiltered run. The bars must be "
+                     "out of sample. See docs/reference/advice.md.");
+  command.add_option("--jobs", asked->jobs, "Number of threads for a sweep (default: one per core)");
+  command.add_flag("--no-fast-path", asked->no_fast_path,
+                   "Process every input with the live trading code. This is slower and gives identical results.");
   add_table_options(command, asked->words);
   command.add_flag("--json", line.json, "Print JSON instead of a table");
-  command.add_flag("--progress", asked->progress, "Tell how far it is, on standard error, where no terminal is, too");
+  command.add_flag("--progress", asked->progress, "Print progress to standard error even if it is not a terminal");
   command.callback([asked, &line] {
     asked->json = line.json;
     line.exit_code = backtest::run_backtest(*asked);
