@@ -24,7 +24,7 @@ std::string free_address() {
     } catch (const SocketError&) {  // somebody has it
     }
   }
-  throw CommandFailed(exit_failed, "no port is free between 20000 and 32000");
+  throw CommandFailed(exit_failed, "cannot find a free local port between 20000 and 32000");
 }
 
 }  // namespace tally

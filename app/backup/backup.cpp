@@ -39,7 +39,8 @@ using Committed = std::map<Symbol, Offset>;
 // One backup of a directory at a time: there is one checkpoint. Let go by the kernel where the process is killed.
 OpenFile only_backup(const DataDirectory& data) {
   OpenFile held(data.journal(), O_RDONLY | O_DIRECTORY);
-  if (!held.try_lock()) throw CommandFailed(exit_busy, "another backup of " + data.path.string() + " is under way");
+  if (!held.try_lock())
+    throw CommandFailed(exit_busy, "another backup of " + data.path.string() + " is in progress. Retry when it has finished.");
   return held;
 }
 
@@ -47,7 +48,7 @@ OpenFile only_backup(const DataDirectory& data) {
 Committed make_checkpoint(const DataDirectory& data) {
   if (!open_whole_journal({data.path, {}}).running) return open_own_journal(data, 0)->checkpoint();
   auto node = ControlClient::connect(data.socket());
-  if (!node) throw CommandFailed(exit_busy, "the node went away");
+  if (!node) throw CommandFailed(exit_busy, "lost the connection to the node during the backup. Run the backup again.");
   Committed committed;
   const json::object said = node->ask({{"op", "checkpoint"}});
   for (const auto& [shard, offset] : said.at("committed").as_object()) committed[Symbol(shard)] = offset.to_number<Offset>();
@@ -83,9 +84,9 @@ void require_room(const fs::path& directory, const fs::path& where, const std::v
   const std::uint64_t free = fs::space(where).available;
   if (free >= bytes + reserve) return;
   throw CommandFailed(exit_refused,
-                      "no room: " + std::to_string(bytes >> 20) + " MiB are wanted, " + std::to_string(free >> 20) +
-                          " MiB are free" +
-                          (reserve > 0 ? ", of which the node's reserve is " + std::to_string(reserve >> 20) + " MiB" : ""));
+                      "not enough disk space: " + std::to_string(bytes >> 20) + " MiB needed, " + std::to_string(free >> 20) +
+                          " MiB free" +
+                          (reserve > 0 ? ", including the node's reserve of " + std::to_string(reserve >> 20) + " MiB" : ""));
 }
 
 // A disk that fills up meanwhile is a refusal, too: nothing is left of what was begun.
@@ -106,17 +107,19 @@ BackupReport verified(const fs::path& journal, const Committed& at_least) {
   BackupReport report;
   for (const ShardReport& shard : found.shards) {
     if (shard.first_bad)
-      throw CommandFailed(exit_differs, "the copy is not sound: " + std::string(shard.name.text()) + " is damaged at offset " +
-                                            std::to_string(*shard.first_bad) + ": " + shard.why);
+      throw CommandFailed(exit_differs,
+                          "the copy failed verification: " + std::string(shard.name.text()) + " is damaged at offset " +
+                              std::to_string(*shard.first_bad) + ": " + shard.why);
     report.shards.push_back({shard.name, shard.end});
   }
-  if (!found.sound()) throw CommandFailed(exit_differs, "the copy is not sound: " + found.trouble);
+  if (!found.sound()) throw CommandFailed(exit_differs, "the copy failed verification: " + found.trouble);
   for (const auto& [name, offset] : at_least) {
     const auto shard =
         std::find_if(report.shards.begin(), report.shards.end(), [&](const auto& one) { return one.name == name; });
     if (offset > 0 && (shard == report.shards.end() || shard->end < offset))
       throw CommandFailed(exit_differs,
-                          "the copy is not sound: " + std::string(name.text()) + " ends before entry " + std::to_string(offset));
+                          "the copy failed verification: " + std::string(name.text()) + " ends before entry " +
+                              std::to_string(offset));
   }
   return report;
 }
@@ -131,7 +134,7 @@ std::string note_of(const Committed& committed) {
 Committed committed_in(const std::string& note) {
   const json::value parsed = parse_json_text(note);
   if (parsed.at("format").to_number<int>() != format)
-    throw CommandFailed(exit_differs, "the backup is of a format that this program does not know");
+    throw CommandFailed(exit_differs, "this version cannot read the backup's format. Use the version that created it.");
   Committed committed;
   for (const auto& [shard, offset] : parsed.at("committed").as_object()) committed[Symbol(shard)] = offset.to_number<Offset>();
   return committed;
@@ -140,7 +143,7 @@ Committed committed_in(const std::string& note) {
 }  // namespace
 
 BackupReport make_backup(const DataDirectory& data, const fs::path& to) {
-  if (!data.has_journal()) throw CommandFailed(exit_not_found, "no journal in " + data.path.string());
+  if (!data.has_journal()) throw CommandFailed(exit_not_found, "no journal in " + data.path.string() + ". Check --data.");
   return refused_where_full([&] {
     const OpenFile only = only_backup(data);
     StagedDirectory staged(to);
@@ -177,7 +180,7 @@ BackupReport restore_backup(const fs::path& from, const DataDirectory& data) {
       const fs::path part(name);
       const fs::path place = *part.begin() == log_name ? "journal" / part.lexically_relative(log_name) : part;
       if (files.copy(from / part, staged.path(), place) != sum)
-        throw CommandFailed(exit_differs, from.string() + " is damaged: " + name + " is not what was written");
+        throw CommandFailed(exit_differs, from.string() + " is damaged: " + name + " does not match its checksum");
     }
     const fs::path note = staged.path() / note_name;
     const Committed committed = committed_in(read_file(note));

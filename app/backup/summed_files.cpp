@@ -54,7 +54,8 @@ void SummedFiles::write_list(const fs::path& directory) const {
 std::map<std::string, std::string> listed_sums(const fs::path& directory) {
   const fs::path list = directory / SummedFiles::list_name;
   if (!fs::exists(list))
-    throw CommandFailed(exit_not_found, "no finished backup in " + directory.string() + ": it has no " + SummedFiles::list_name);
+    throw CommandFailed(exit_not_found,
+                        "no complete backup in " + directory.string() + ": " + SummedFiles::list_name + " is missing");
   std::map<std::string, std::string> sums;
   std::istringstream lines(read_file(list));
   for (std::string line; std::getline(lines, line);) {
@@ -69,7 +70,7 @@ std::map<std::string, std::string> listed_sums(const fs::path& directory) {
   };
   for (const auto& [name, sum] : sums)
     if (there.erase(name) == 0) throw damaged(name + " is missing");
-  if (!there.empty()) throw damaged(*there.begin() + " is not on its list");
+  if (!there.empty()) throw damaged(*there.begin() + " is not in the checksum list");
   return sums;
 }
 

@@ -29,7 +29,7 @@ std::unique_ptr<BrokerAdapter> make_binance_spot(const BrokerConfig& config, con
 
 const std::vector<BrokerKind>& broker_kinds() {
   static const std::vector<BrokerKind> all{
-      {"fix", "A broker or exchange that speaks FIX 4.4", make_fix, repair_fix},
+      {"fix", "Broker or exchange with a FIX 4.4 interface", make_fix, repair_fix},
       {"binance", "Binance spot", make_binance_spot},
   };
   return all;
@@ -42,8 +42,7 @@ const BrokerKind& broker_kind(const std::string& name) {
     names.push_back(kind.name);
   }
   const std::string like(nearest_name(name, names));
-  throw ProfileError("this program has no adapter for the broker '" + name + "'" +
-                     (like.empty() ? "" : "; did you mean " + like + "?"));
+  throw ProfileError("unknown broker adapter '" + name + "'" + (like.empty() ? "" : "; did you mean " + like + "?"));
 }
 
 std::unique_ptr<BrokerAdapter> make_adapter(const BrokerConfig& config, const std::filesystem::path& directory) {

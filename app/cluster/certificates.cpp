@@ -70,8 +70,8 @@ std::optional<fs::path> common_authority(const std::vector<Neighbour>& nodes) {
   if (found.size() > 1)
     throw CommandFailed(
         exit_usage,
-        "several clusters of this name are here: name the --authority, which is in the data directory of a node of "
-        "the one that is meant");
+        "several clusters on this machine have this name. Pass --authority with the certificate authority from the data "
+        "directory of a node in the cluster that you want to join.");
   return found.empty() ? std::nullopt : std::optional(found.begin()->second);
 }
 
@@ -104,8 +104,8 @@ bool certify_as_others(ClusterSettings& settings, const DataDirectory& data) {
   if (!authority)
     throw CommandFailed(
         exit_usage,
-        "this node needs a certificate of the cluster: name the --authority, which is in the data directory of the "
-        "node that founded it, or --certificates that were made for this one (tally certs)");
+        "this node needs a cluster certificate. Pass --authority with the certificate authority from the first node's data "
+        "directory, or --certificates with certificates issued for this node (see `tally certs`).");
   with_certificates([&] {
     make_certificate(settings, data, *authority);
     keep_authority(data, *authority);

@@ -26,7 +26,7 @@ struct DrillAsked {
 std::filesystem::path drill_directory(const CommandLine& line) { return line.where.data.value_or(default_directory); }
 
 void list_drills(const CommandLine& line) {
-  Table table({{"DRILL"}, {"NODES", true}, {"HERE"}, {"WHAT"}});
+  Table table({{"DRILL"}, {"NODES", true}, {"AVAILABLE"}, {"DESCRIPTION"}});
   json::array out;
   std::map<std::string, std::string> not_here;   // by what is missing
   for (const drill::Fault& fault : drill::faults()) {
@@ -37,14 +37,14 @@ void list_drills(const CommandLine& line) {
   }
   print(line, out, table);
   if (line.json) return;
-  for (const auto& [missing, drills] : not_here) std::cout << "\nNot here: " << missing << "\n  " << drills << '\n';
+  for (const auto& [missing, drills] : not_here) std::cout << "\nUnavailable: " << missing << "\n  " << drills << '\n';
 }
 
 std::vector<const drill::Fault*> named_faults(const std::string& name) {
   std::vector<const drill::Fault*> named;
   for (const drill::Fault& fault : drill::faults())
     if (name == "all" || name == fault.name) named.push_back(&fault);
-  if (named.empty()) throw CommandFailed(exit_not_found, "there is no drill '" + name + "'; see tally drill list");
+  if (named.empty()) throw CommandFailed(exit_not_found, "unknown drill '" + name + "'. Run `tally drill list` for the names.");
   return named;
 }
 
@@ -82,14 +82,15 @@ void run(CommandLine& line, const DrillAsked& asked) {
     say(line, report);
     ++(!report.skipped.empty() ? skipped : drill::all_held(report) ? held : broken);
   }
-  if (!line.json) std::cout << held << " drills held, " << broken << " broke an invariant, " << skipped << " skipped\n";
+  if (!line.json) std::cout << "Drills: " << held << " passed, " << broken << " failed, " << skipped << " skipped\n";
   if (broken > 0) line.exit_code = exit_differs;
 }
 
 void report(CommandLine& line) {
   const auto file = drill_directory(line) / "report.json";
   if (!std::filesystem::exists(file))
-    throw CommandFailed(exit_not_found, "no drill was held in " + drill_directory(line).string());
+    throw CommandFailed(exit_not_found,
+                        "no drill report in " + drill_directory(line).string() + ". Run `tally drill run` first.");
   const drill::DrillReport last = drill::report_of(read_file(file));
   if (line.json) std::cout << drill::report_json(last) << '\n';
   else std::cout << drill::report_text(last);
@@ -100,24 +101,30 @@ void report(CommandLine& line) {
 
 void add_drill_commands(Command app, CommandLine& line) {
   Command group =
-      add_group(app, "drill", "Faults against real processes under load, judged by the venue and by what was acknowledged");
+      add_group(app, "drill", "Inject faults into a test cluster under load and check its safety invariants");
+  group.example("tally drill run leader-killed --nodes 3");
   const auto asked = std::make_shared<DrillAsked>();
   asked->settings.nodes = 1;
-  add_command(group, "list", "The drills, and which of them cannot be held here", line).callback([&line] { list_drills(line); });
+  add_command(group, "list", "List the drills and show which ones can run on this machine", line)
+      .example("tally drill list")
+      .callback([&line] { list_drills(line); });
 
   Command held = add_command(
-      group, "run", "Start a venue and nodes in a directory of their own, put them under load, inject one fault, heal, judge",
+      group, "run", "Start test nodes and a simulated venue, inject a fault under load, recover, and check the invariants",
       line);
-  held.add_option("NAME", asked->name, "A drill's name, or all").required();
-  held.add_option("--nodes", asked->settings.nodes, "How many nodes").within(1, 9).shows_default();
+  held.example("tally drill run leader-killed --nodes 3").example("tally drill run all --nodes 3 --faults 20");
+  held.add_option("NAME", asked->name, "Drill name (see `tally drill list`), or all").required();
+  held.add_option("--nodes", asked->settings.nodes, "Number of nodes").within(1, 9).shows_default();
   held.add_option("--faults", asked->faults,
-                  "So many in a row on one cluster, one verdict; with all: drawn by the seed from those that leave no damage")
+                  "Inject this many faults in a row into one cluster. With NAME all, repeatable faults are picked at random.")
       .within(1, 10'000);
-  held.add_option("--old-tallyd", asked->settings.means.old_tallyd, "A tallyd of an earlier version, for mixed-versions");
-  held.add_option("--seed", asked->settings.seed, "Of the bars, and of when the fault falls").shows_default();
+  held.add_option("--old-tallyd", asked->settings.means.old_tallyd, "Path of an older tallyd, for the mixed-versions drill");
+  held.add_option("--seed", asked->settings.seed, "Random seed for the bars and for the timing of the fault").shows_default();
   held.callback([asked, &line] { run(line, *asked); });
 
-  add_command(group, "report", "What the last drill in a directory found", line).callback([&line] { report(line); });
+  add_command(group, "report", "Print the report of the last drill in a directory", line)
+      .example("tally drill report --data drill")
+      .callback([&line] { report(line); });
 }
 
 }  // namespace tally

@@ -41,9 +41,9 @@ void make_unhostable(Scene& scene, FaultSeen& seen) {
   const std::size_t before = leaderships;
   scene.watch(3'000);
   look();
-  if (!was_parked) seen.unmet = "nobody parked the account within 15 s, though two nodes failed alike";
-  else if (leaderships > before) seen.unmet = "leadership went on after the account was parked";
-  seen.what += was_parked ? "; the second node that failed parked it" : "";
+  if (!was_parked) seen.unmet = "the account was not parked within 15 s, although two nodes failed with the same error";
+  else if (leaderships > before) seen.unmet = "leadership kept moving after the account was parked";
+  seen.what += was_parked ? "; the second node to fail parked the account" : "";
   for (DrillNode& node : scene.world.nodes()) {
     if (node.process->running()) node.process->stop(10'000);
     write_file_atomically(node.data.account_profile(account), profiles.at(node.name));
@@ -56,7 +56,8 @@ void make_unhostable(Scene& scene, FaultSeen& seen) {
 
 void add_account_faults(std::vector<Fault>& all) {
   all.push_back(
-      {"unhostable", "an account that no node can host: the failure does not go round", 3, can_always, make_unhostable});
+      {"unhostable", "no node can host an account, which must be parked instead of failing over forever", 3, can_always,
+       make_unhostable});
 }
 
 }  // namespace tally::drill

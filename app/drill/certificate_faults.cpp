@@ -29,12 +29,12 @@ void start_with_another(Scene& scene, FaultSeen& seen, DrillNode& node, const st
   const auto note = [&seen](std::string why) {  // the first that goes wrong is the one to look at
     if (seen.unmet.empty()) seen.unmet = std::move(why);
   };
-  if (heard) note(node.name + " was heard, though its certificate is worth nothing");
+  if (heard) note(node.name + " was accepted despite its invalid certificate");
   std::string said = log_of(scene, node);
   for (const DrillNode& other : scene.world.nodes()) said += log_of(scene, other);
   if (said.find("no TLS with") == std::string::npos && said.find("ertificate") == std::string::npos)
-    note("nobody says that a certificate is not accepted");
-  seen.what += node.process->running() ? "; nobody heard it" : "; it did not start (" + node.process->ended() + ")";
+    note("no node logged a rejected certificate");
+  seen.what += node.process->running() ? "; no peer accepted it" : "; it did not start (" + node.process->ended() + ")";
   node.process->stop(10'000);
   fs::remove_all(own);
   fs::rename(kept, own);
@@ -44,12 +44,12 @@ void start_with_another(Scene& scene, FaultSeen& seen, DrillNode& node, const st
   if (!watch_until(scene, 10'000, [&] {
         return scene.world.sight_of(scene.leading()).value_or(ShardSight{}).reachable == scene.world.nodes().size();
       }))
-    note(node.name + " is not heard again, though it has its own certificate back");
+    note(node.name + " did not reconnect after its own certificate was restored");
 }
 
 void other_authority(Scene& scene, FaultSeen& seen) {
   DrillNode& node = scene.following();
-  seen.what = node.name + " comes with a certificate of another authority for 4 s";
+  seen.what = node.name + " presents a certificate from another authority for 4 s";
   start_with_another(scene, seen, node, [&](const fs::path& to) {
     const fs::path strangers = scene.world.directory() / "other-authority";
     create_authority(strangers, "drill", valid_for(2));
@@ -62,7 +62,7 @@ void other_authority(Scene& scene, FaultSeen& seen) {
 
 void somebody_elses(Scene& scene, FaultSeen& seen) {
   DrillNode& node = scene.following();
-  seen.what = node.name + " comes with a good certificate that is another node's, for 4 s";
+  seen.what = node.name + " presents another node's valid certificate for 4 s";
   start_with_another(scene, seen, node, [&](const fs::path& to) {
     issue_certificate(scene.world.authority(), replication::fresh_number(), to, valid_for(1));
   });
@@ -70,7 +70,7 @@ void somebody_elses(Scene& scene, FaultSeen& seen) {
 
 void expired(Scene& scene, FaultSeen& seen) {
   DrillNode& node = scene.following();
-  seen.what = node.name + " comes with its certificate of yesterday for 4 s";
+  seen.what = node.name + " presents an expired certificate for 4 s";
   start_with_another(scene, seen, node, [&](const fs::path& to) {
     const std::int64_t now_s = std::time(nullptr);
     issue_certificate(scene.world.authority(), replication::node_identity(node.data.journal()), to, {now_s - 3'000, now_s - 60});
@@ -81,10 +81,10 @@ void expired(Scene& scene, FaultSeen& seen) {
 
 void add_certificate_faults(std::vector<Fault>& all) {
   all.push_back(
-      {"certificate-of-strangers", "a node comes with a certificate of another authority", 3, can_always, other_authority});
+      {"certificate-of-strangers", "a node presents a certificate from another authority", 3, can_always, other_authority});
   all.push_back(
-      {"certificate-of-another", "a node comes with a good certificate that is another node's", 3, can_always, somebody_elses});
-  all.push_back({"certificate-expired", "a node comes with a certificate that is over", 3, can_always, expired});
+      {"certificate-of-another", "a node presents another node's valid certificate", 3, can_always, somebody_elses});
+  all.push_back({"certificate-expired", "a node presents an expired certificate", 3, can_always, expired});
 }
 
 }  // namespace tally::drill

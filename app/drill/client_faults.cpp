@@ -16,7 +16,7 @@ void poison(Scene& scene, FaultSeen& seen) {
   const ProductId product = scene.world.profile().products.front().product;
   const std::uint32_t tries = scene.world.profile().supervision.attempts_max;
   const std::string entity = "subscription/" + drill_source(product);
-  seen.what = entity + " fails at its next " + std::to_string(tries) + " tries; after 3 s an operator lets it go on";
+  seen.what = entity + " fails on its next " + std::to_string(tries) + " attempts; an operator resumes it after 3 s";
   seen.stops = entity;
   scene.world.ask(node, {{"op", "fail"}, {"entity", entity}, {"times", tries}, {"cause", "drill: poison"}}, 5);
   seen.at = seen.service_from = scene.now();
@@ -32,11 +32,11 @@ void poison(Scene& scene, FaultSeen& seen) {
 // Ten connections that ask for entries and never read an answer.
 void slow_readers(Scene& scene, FaultSeen& seen) {
   const DrillNode& node = scene.leading();
-  seen.what = "ten readers of " + node.name + " ask for its entries and take nothing for 5 s";
+  seen.what = "ten clients of " + node.name + " request journal entries and read nothing for 5 s";
   const std::string question = json::serialize(
       json::object{{"op", "entries"}, {"shard", scene.world.profile().account.account.text()}, {"from", 1}, {"count", 1'024}});
   std::vector<LineSocket> readers;
-  seen.missed = node.name + " let nobody ask";
+  seen.missed = node.name + " accepted no client connection";
   for (int n = 0; n < 10; ++n) {
     auto reader = LineSocket::connect(node.data.socket());
     if (!reader) continue;
@@ -58,8 +58,8 @@ void slow_readers(Scene& scene, FaultSeen& seen) {
 
 void add_client_faults(std::vector<Fault>& all) {
   all.push_back(
-      {"poison", "a command on which an entity fails every time: it stops, the account goes on", 1, can_always, poison});
-  all.push_back({"slow-readers", "readers that ask and take nothing", 1, can_always, slow_readers});
+      {"poison", "one command always crashes an entity, which stops while the account keeps running", 1, can_always, poison});
+  all.push_back({"slow-readers", "clients request data and never read it", 1, can_always, slow_readers});
 }
 
 }  // namespace tally::drill

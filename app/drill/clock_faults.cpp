@@ -11,16 +11,16 @@ namespace tally::drill {
 namespace {
 
 std::string time_namespace_missing(const Means&) {
-  if (::geteuid() != 0) return "a time namespace needs root";
+  if (::geteuid() != 0) return "creating a time namespace requires root";
   static const bool there = ::system("unshare --fork --time --boottime 1000 true > /dev/null 2>&1") == 0;
-  return there ? "" : "unshare --time is not there, or this kernel has no time namespaces";
+  return there ? "" : "`unshare --time` is not available, or the kernel does not support time namespaces";
 }
 
 // As if its machine had been up, and asleep, for days: boottime and monotonic time are far from the others', and far apart.
 void shift_boot_clock(Scene& scene, FaultSeen& seen) {
   DrillNode& node = scene.leading();
   seen.what = "the leader, " + node.name +
-              ", is killed and comes back with a boot clock 11 days ahead, its monotonic clock one day, and leads";
+              ", is killed and leads again with its boot clock 11 days ahead and its monotonic clock 1 day ahead";
   seen.takes_leader = true;
   seen.at = scene.now();
   kill_node(node, seen);
@@ -37,9 +37,9 @@ void shift_boot_clock(Scene& scene, FaultSeen& seen) {
   scene.watch(3'000);
   std::ifstream offsets("/proc/" + std::to_string(node.process->pid()) + "/timens_offsets");
   const std::string clocks{std::istreambuf_iterator<char>(offsets), {}};
-  if (clocks.find("1000000") == std::string::npos) seen.missed = "the clocks of " + node.name + " are the machine's";
+  if (clocks.find("1000000") == std::string::npos) seen.missed = "the clocks of " + node.name + " were not shifted";
   if (const auto leader = scene.world.leader(); !leader || leader->node != node.name)
-    seen.unmet = node.name + " does not lead, though asked to";
+    seen.unmet = node.name + " did not become the leader on request";
   node.process->kill();   // what stands between hands on no signal but this
   scene.watch(500);
   scene.world.start_node(node);
@@ -50,15 +50,15 @@ void shift_boot_clock(Scene& scene, FaultSeen& seen) {
 }  // namespace
 
 void add_clock_faults(std::vector<Fault>& all) {
-  all.push_back({"boot-clock-shifted", "a leader whose boot and monotonic clocks are days from the others'", 1,
+  all.push_back({"boot-clock-shifted", "the leader's boot and monotonic clocks are days ahead of the other nodes", 1,
                  time_namespace_missing, shift_boot_clock});
   all.push_back(
       {"wall-clock-jumps", "the wall clock of a running node jumps by an hour", 1,
-       cannot("it is one clock for the whole machine, and a node reads it from the kernel alone; tests/live_host moves the clock "
-              "that a node is given, tests/simulation those of whole clusters"),
+       cannot("the wall clock cannot be changed for one process. tests/live_host and tests/simulation cover this fault."),
        never});
-  all.push_back({"machine-sleeps", "the machine sleeps and wakes: boottime runs on, monotonic time does not", 1,
-                 cannot("a machine that sleeps holds no drill; tests/consensus and tests/simulation let clocks move apart"),
+  all.push_back({"machine-sleeps",
+                 "the machine suspends and resumes, so the boot clock advances and the monotonic clock does not", 1,
+                 cannot("a drill cannot run on a suspended machine. tests/consensus and tests/simulation cover clock drift."),
                  never});
 }
 

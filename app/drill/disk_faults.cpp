@@ -36,7 +36,7 @@ void copy_kept(const DataDirectory& from, const fs::path& to) {
 void wipe(Scene& scene, FaultSeen& seen) {
   DrillNode& node = scene.following();
   const DrillNode& leader = scene.leading();
-  seen.what = "the disk of a follower, " + node.name + ", is wiped; it joins anew under another id";
+  seen.what = "the disk of a follower, " + node.name + ", is wiped; the node rejoins with a new id";
   seen.node = node.name;
   kill_node(node, seen);
   seen.at = scene.now();
@@ -53,7 +53,7 @@ void wipe(Scene& scene, FaultSeen& seen) {
 // An old copy of a follower's directory is put back, as a restored backup would be.
 void roll_back(Scene& scene, FaultSeen& seen) {
   DrillNode& node = scene.following();
-  seen.what = "the disk of a follower, " + node.name + ", is put back to what it was some seconds before";
+  seen.what = "the disk of a follower, " + node.name + ", is rolled back by a few seconds";
   const fs::path copy = scene.world.directory() / "old-copy";
   const auto has = [&] { return scene.world.sight_of(node).value_or(ShardSight{}).committed; };
   const std::uint64_t before = has();
@@ -61,7 +61,7 @@ void roll_back(Scene& scene, FaultSeen& seen) {
   copy_kept(node.data, copy);
   scene.world.start_node(node);
   scene.watch(3'000);
-  if (has() <= before) seen.missed = node.name + " recorded nothing that the older disk lacks";
+  if (has() <= before) seen.missed = node.name + " wrote no entries after the disk was copied";
   kill_node(node, seen);
   seen.at = scene.now();
   fs::remove_all(node.data.path);
@@ -96,7 +96,7 @@ void damage(Scene& scene, FaultSeen& seen) {
   seen.at = scene.now();
   const fs::path file = largest_file(node.data.journal() / "data");
   flip_bit(file);
-  if (verify(node.data.journal()).sound()) seen.missed = "the bit that flipped belongs to nothing that " + node.name + " keeps";
+  if (verify(node.data.journal()).sound()) seen.missed = "the flipped bit is not in any data used by " + node.name;
   seen.what = "one bit flips in " + file.filename().string() + " of a follower, " + node.name;
   scene.world.start_node(node);
   seen.healed = scene.now();
@@ -104,14 +104,14 @@ void damage(Scene& scene, FaultSeen& seen) {
   scene.watch(3'000);
   const bool says = log_of(scene, node).find("damaged") != std::string::npos;
   if (!says && !watch_until(scene, taken_back_ms, [&] { return scene.world.sight_of(node).has_value(); }))
-    seen.unmet = node.name + " neither takes part again nor says that its log is damaged";
+    seen.unmet = node.name + " neither rejoined nor reported a damaged log";
 }
 
 // ---- strace stands between a process and its disk ----
 
 std::string strace_missing(const Means&) {
   static const bool there = ::system("strace -e trace=none true > /dev/null 2>&1") == 0;
-  return there ? "" : "strace is not installed, or may not trace here";
+  return there ? "" : "strace is not installed or is not permitted to trace processes";
 }
 
 // Attached to a node until it is ended or destroyed. What it did to each call stands in a file.
@@ -130,7 +130,7 @@ class Injection {
     strace_.stop(2'000);
     const std::string calls = fs::exists(calls_) ? read_file(calls_) : "";
     if (calls.find("(INJECTED)") == std::string::npos && calls.find("(DELAYED)") == std::string::npos)
-      seen.missed = "no fsync was reached: " + seen.node + " made none, or strace could not attach";
+      seen.missed = "no fsync was intercepted: " + seen.node + " did not call it, or strace could not attach";
   }
 
  private:
@@ -146,8 +146,8 @@ void fail_sync(Scene& scene, FaultSeen& seen) {
   seen.at = scene.now();
   const bool ended = watch_until(scene, 5'000, [&] { return !node.process->running(); });
   injection.end(seen);
-  seen.what += ended ? "; it ended with " + node.process->ended() : "; it went on";
-  if (!ended) seen.unmet = node.name + " went on though its disk had failed to keep what it wrote";
+  seen.what += ended ? "; it terminated with " + node.process->ended() : "; it kept running";
+  if (!ended) seen.unmet = node.name + " kept running after fsync failed";
   node.process->kill();
   scene.watch(1'500);
   seen.healed = scene.now();
@@ -170,7 +170,7 @@ void hang_disk(Scene& scene, FaultSeen& seen) {
 
 // ---- a small disk of its own ----
 
-std::string mount_missing(const Means&) { return ::geteuid() == 0 ? "" : "a small disk of its own needs root"; }
+std::string mount_missing(const Means&) { return ::geteuid() == 0 ? "" : "mounting a small test disk requires root"; }
 
 constexpr const char* small_disk = "size=1g";   // twice what a profile keeps free if it says nothing
 
@@ -178,7 +178,7 @@ class SmallDisk {
  public:
   explicit SmallDisk(const fs::path& at) : at_(at) {
     if (::mount("tally-drill", at.c_str(), "tmpfs", MS_NOSUID | MS_NODEV | MS_NOEXEC, small_disk) != 0)
-      throw CommandFailed(exit_failed, "a small disk could not be mounted at " + at.string());
+      throw CommandFailed(exit_failed, "cannot mount a test disk at " + at.string());
   }
   ~SmallDisk() { ::umount2(at_.c_str(), MNT_DETACH); }
   SmallDisk(const SmallDisk&) = delete;
@@ -210,20 +210,20 @@ void want_handed_over(Scene& scene, DrillNode& node, FaultSeen& seen) {
   };
   const bool moved = watch_until(scene, full_ms, given);
   if (!node.process->running()) {
-    seen.what += "; it ended with " + node.process->ended();
-    seen.unmet = node.name + " ended on a full disk, and had not handed its account over before";
+    seen.what += "; it terminated with " + node.process->ended();
+    seen.unmet = node.name + " terminated on a full disk without transferring leadership";
   } else if (!moved) {
-    seen.what += "; it kept its account";
-    seen.unmet = node.name + " kept its account though its disk had no byte left";
+    seen.what += "; it remained the leader";
+    seen.unmet = node.name + " remained the leader although its disk was full";
   } else {
-    seen.what += "; it handed its account over";
+    seen.what += "; it transferred leadership";
   }
 }
 
 // A node's directory moves to a small disk, which then fills up and is given room again. Its files move back in the end.
 void fill_disk(Scene& scene, FaultSeen& seen) {
   DrillNode& node = scene.following();
-  seen.what = "the disk of " + node.name + " is full for 4 s, while it leads";
+  seen.what = "the disk of " + node.name + " is full for 4 s while it is the leader";
   seen.node = node.name;
   const fs::path kept = scene.world.directory() / "beside";
   node.process->stop(stop_ms);
@@ -236,7 +236,7 @@ void fill_disk(Scene& scene, FaultSeen& seen) {
     scene.watch(2'500);
     scene.world.ask(scene.leading(), {{"op", "cluster_transfer"}, {"to", node.name}}, 10);
     scene.watch(1'500);
-    if (scene.leading().name != node.name) seen.missed = node.name + " did not come to lead before its disk was full";
+    if (scene.leading().name != node.name) seen.missed = node.name + " did not become the leader before its disk was full";
     const bool full = fill(node.data.path / "ballast");
     seen.at = scene.now();
     if (!full) seen.missed = "the disk of " + node.name + " could not be filled";
@@ -260,13 +260,13 @@ void fill_disk(Scene& scene, FaultSeen& seen) {
 
 void add_disk_faults(std::vector<Fault>& all) {
   all.push_back(
-      {"disk-wiped", "a follower's disk is gone; it joins anew, learns, and votes when it has caught up", 3, can_always, wipe});
+      {"disk-wiped", "a follower loses its disk, rejoins as a learner, and votes after catching up", 3, can_always, wipe});
   all.push_back(
-      {"disk-rolled-back", "a follower's disk is put back to an older state, as a restored backup", 3, can_always, roll_back});
+      {"disk-rolled-back", "a follower's disk is rolled back, as if restored from a backup", 3, can_always, roll_back});
   all.push_back({"bit-flipped", "one bit of a follower's log flips while it is down", 2, can_always, damage});
   all.push_back({"sync-fails", "fsync of the leader fails (strace)", 1, strace_missing, fail_sync});
   all.push_back({"disk-hangs", "fsync of the leader takes five seconds (strace)", 3, strace_missing, hang_disk});
-  all.push_back({"disk-full", "the leader's disk has no byte left for four seconds", 3, mount_missing, fill_disk});
+  all.push_back({"disk-full", "the leader's disk is full for four seconds", 3, mount_missing, fill_disk});
 }
 
 }  // namespace tally::drill

@@ -26,10 +26,10 @@ void leader_killed_follower_frozen(Scene& scene, FaultSeen& seen) {
 void killed_during_hand_over(Scene& scene, FaultSeen& seen) {
   DrillNode& leader = scene.leading();
   const DrillNode& next = scene.following();
-  seen.what = "kill -9 of the leader, " + leader.name + ", while it hands over to " + next.name;
+  seen.what = "kill -9 of the leader, " + leader.name + ", while it transfers leadership to " + next.name;
   seen.takes_leader = true;
   std::optional<LineSocket> asked = LineSocket::connect(leader.data.socket());
-  if (!asked) seen.missed = leader.name + " could not be asked to hand over";
+  if (!asked) seen.missed = leader.name + " was unreachable for the leadership transfer";
   else asked->write_line("{\"op\":\"cluster_transfer\",\"to\":\"" + next.name + "\"}");
   scene.watch(20);
   kill_and_restart(scene, leader, seen);
@@ -48,10 +48,11 @@ void successor_killed_behind_a_partition(Scene& scene, FaultSeen& seen) {
         if (leader && leader->node != first.name) successor = leader->node;
         return !successor.empty();
       }))
-    throw CommandFailed(exit_failed, "nobody came to lead within 10 s: there is no successor to kill");
+    throw CommandFailed(exit_failed, "cannot kill the successor: no new leader was elected within 10 s");
   DrillNode& second = scene.world.node(successor);
   kill_node(second, seen);
-  seen.what = "the leader, " + first.name + ", is cut off, and its successor, " + second.name + ", killed as soon as it led";
+  seen.what = "the leader, " + first.name + ", is cut off, and its successor, " + second.name +
+              ", is killed as soon as it is elected";
   scene.watch(1'500);
   want_struck(scene, seen);
   scene.world.mesh()->heal();   // the one that was cut off and the third: a majority
@@ -63,11 +64,14 @@ void successor_killed_behind_a_partition(Scene& scene, FaultSeen& seen) {
 }  // namespace
 
 void add_double_faults(std::vector<Fault>& all) {
-  all.push_back({"leader-killed-follower-frozen", "two at once: no majority is left, and nothing may be acknowledged", 3,
+  all.push_back({"leader-killed-follower-frozen",
+                 "the leader is killed while a follower is frozen; without a majority, nothing may be acknowledged", 3,
                  can_always, leader_killed_follower_frozen, true});
   all.push_back(
-      {"killed-during-hand-over", "the leader is killed while it hands over", 3, can_always, killed_during_hand_over, true});
-  all.push_back({"successor-killed-behind-a-partition", "the leader is cut off, its successor killed, then the network heals", 3,
+      {"killed-during-hand-over", "the leader is killed during a leadership transfer", 3, can_always, killed_during_hand_over,
+       true});
+  all.push_back({"successor-killed-behind-a-partition",
+                 "the leader is cut off, its successor is killed, then the partition heals", 3,
                  can_always, successor_killed_behind_a_partition});
 }
 

@@ -72,18 +72,21 @@ Verdict no_acknowledged_command_lost(const Evidence& evidence) {
     const auto it = recorded.find(command.key);
     if (it == recorded.end())
       return broken(id, claim,
-                    command.what + ' ' + command.key + " was acknowledged by " + command.node + " and is in no journal");
+                    command.what + ' ' + command.key + " was acknowledged by " + command.node +
+                        " but is missing from the journal");
     if (command.offset != 0 && !it->second.contains(command.offset))
-      return broken(id, claim, command.what + ' ' + command.key + " was acknowledged at " + std::to_string(command.offset) +
-                                   " and stands at " + std::to_string(*it->second.begin()));
+      return broken(id, claim,
+                    command.what + ' ' + command.key + " was acknowledged at offset " + std::to_string(command.offset) +
+                        " but is stored at offset " + std::to_string(*it->second.begin()));
   }
   if (acknowledged == 0) return not_judged(id, claim, "no command was acknowledged");
   return held(id, claim,
-              count_of(acknowledged, "acknowledged commands, all on a majority of disks, as on ") + journal.node->name);
+              count_of(acknowledged, "acknowledged commands, all stored on a majority of nodes, checked against ") +
+                  journal.node->name);
 }
 
 Verdict journals_agree(const Evidence& evidence) {
-  constexpr auto id = "I2", claim = "journals are equal at equal offsets";
+  constexpr auto id = "I2", claim = "journals are identical at the same offset";
   const Standing reference = standing(evidence);
   std::size_t compared = 0, nodes = 0;
   for (const NodeSeen& node : evidence.nodes) {
@@ -94,19 +97,19 @@ Verdict journals_agree(const Evidence& evidence) {
       const EntrySeen* other = entry_at(reference, entry.offset);
       if (!other)
         return broken(id, claim,
-                      node.name + " calls an entry at " + std::to_string(entry.offset) + " committed that no majority has");
+                      node.name + " reports offset " + std::to_string(entry.offset) + " as committed, but no majority has it");
       if (other->hash != entry.hash)
         return broken(id, claim,
                       node.name + " and " + reference.node->name + " differ at offset " + std::to_string(entry.offset));
       ++compared;
     }
   }
-  if (nodes == 0) return not_judged(id, claim, "there is one journal only");
-  return held(id, claim, count_of(compared, "entries of ") + count_of(nodes, "nodes equal those of ") + reference.node->name);
+  if (nodes == 0) return not_judged(id, claim, "there is only one journal");
+  return held(id, claim, count_of(compared, "entries on ") + count_of(nodes, "nodes match ") + reference.node->name);
 }
 
 Verdict one_actor_at_a_time(const Evidence& evidence) {
-  constexpr auto id = "I3", claim = "one leader a term, one node that acts";
+  constexpr auto id = "I3", claim = "one leader per term, and only the leader sends orders";
   std::map<std::uint64_t, std::string> leader_of;
   const auto contradicts = [&](std::uint64_t term, const std::string& node) {
     if (term == 0) return false;  // nobody counts terms
@@ -124,27 +127,28 @@ Verdict one_actor_at_a_time(const Evidence& evidence) {
     if (line.what == VenueSight::login) speaks = {line.node, line.term};
     if (line.what == VenueSight::login && contradicts(line.term, line.node))
       return broken(id, claim,
-                    "in term " + std::to_string(line.term) + " the venue heard " + leader_of[line.term] + " and " + line.node);
+                    "in term " + std::to_string(line.term) + " the venue received messages from both " + leader_of[line.term] +
+                        " and " + line.node);
     if (line.what != VenueSight::order && line.what != VenueSight::cancel) continue;
     ++acts;
     // What a node said on a connection that it gave up itself, and a venue that was frozen reads later, is nobody else's.
     if (line.fenced && speaks == std::pair{line.node, line.term}) continue;
-    if (line.fenced) return broken(id, claim, line.node + " sent order " + line.order + " after another had logged in");
+    if (line.fenced) return broken(id, claim, line.node + " sent order " + line.order + " after another node had logged in");
     if (line.term < term)
       return broken(id, claim,
-                    line.node + " sent order " + line.order + " in term " + std::to_string(line.term) + ", after one of term " +
-                        std::to_string(term));
+                    line.node + " sent order " + line.order + " in term " + std::to_string(line.term) +
+                        ", after an order from term " + std::to_string(term));
     term = line.term;
     for (const FaultSeen& fault : evidence.faults)
       if (const Ms at = ms_of(evidence, line);
           fault.silences && fault.node == line.node && at > fault.at + evidence.goals.on_its_way && at < fault.healed)
-        return broken(id, claim, line.node + " sent order " + line.order + " while it was silenced by: " + fault.what);
+        return broken(id, claim, line.node + " sent order " + line.order + " while it should have been inactive: " + fault.what);
   }
-  return held(id, claim, count_of(leader_of.size(), "terms, ") + count_of(acts, "orders, none by a node that might not act"));
+  return held(id, claim, count_of(leader_of.size(), "terms, ") + count_of(acts, "orders, all sent by the leader"));
 }
 
 Verdict no_order_twice(const Evidence& evidence) {
-  constexpr auto id = "I4", claim = "the venue sees no order twice";
+  constexpr auto id = "I4", claim = "the venue receives no order twice";
   if (!evidence.venue.arrived_again.empty())
     return broken(id, claim,
                   "order " + std::string(evidence.venue.arrived_again.front().text()) + " arrived more than once as new");
@@ -153,7 +157,7 @@ Verdict no_order_twice(const Evidence& evidence) {
 }
 
 Verdict every_order_commanded(const Evidence& evidence) {
-  constexpr auto id = "I5", claim = "every order at the venue was commanded in the journal";
+  constexpr auto id = "I5", claim = "every order at the venue is in the journal";
   const Standing journal = standing(evidence);
   if (!journal.node) return broken(id, claim, "no node's journal could be read");
   if (evidence.venue.orders.empty()) return not_judged(id, claim, "no order reached the venue");
@@ -165,12 +169,12 @@ Verdict every_order_commanded(const Evidence& evidence) {
   }
   for (const AuditedOrder& order : evidence.venue.orders)
     if (!known.contains(std::string(order.order.text())))
-      return broken(id, claim, "the venue has order " + std::string(order.order.text()) + ", which no journal commanded");
-  return held(id, claim, count_of(evidence.venue.orders.size(), "orders, all of them commanded"));
+      return broken(id, claim, "the venue has order " + std::string(order.order.text()) + ", which is not in the journal");
+  return held(id, claim, count_of(evidence.venue.orders.size(), "orders, all in the journal"));
 }
 
 Verdict positions_agree(const Evidence& evidence) {
-  constexpr auto id = "I6", claim = "positions are the unique executions, and the venue's";
+  constexpr auto id = "I6", claim = "positions match the executions and the venue";
   const Standing journal = standing(evidence);
   if (!journal.node) return broken(id, claim, "no node's journal could be read");
   std::map<std::string, Quantity> ours, theirs;
@@ -194,16 +198,16 @@ Verdict positions_agree(const Evidence& evidence) {
 }
 
 Verdict nothing_uncommitted_shown(const Evidence& evidence) {
-  constexpr auto id = "I7", claim = "nothing is shown that is not committed";
+  constexpr auto id = "I7", claim = "clients see only committed entries";
   const Standing journal = standing(evidence);
-  if (!journal.node || evidence.consumed.empty()) return not_judged(id, claim, "nobody read while it went on");
+  if (!journal.node || evidence.consumed.empty()) return not_judged(id, claim, "no client read during the drill");
   for (const ConsumedSeen& got : evidence.consumed) {
     const EntrySeen* entry = entry_at(journal, got.offset);
     if (!entry || entry->hash != got.hash)
       return broken(id, claim,
-                    "a reader was given an entry at " + std::to_string(got.offset) + " that is not in the journal in the end");
+                    "a client received an entry at offset " + std::to_string(got.offset) + " that is not in the final journal");
   }
-  return held(id, claim, count_of(evidence.consumed.size(), "entries read, all of them stand"));
+  return held(id, claim, count_of(evidence.consumed.size(), "entries read, all in the final journal"));
 }
 
 Verdict limits_kept(const Evidence& evidence) {
@@ -227,13 +231,14 @@ Verdict limits_kept(const Evidence& evidence) {
 }
 
 Verdict consumer_skipped_nothing(const Evidence& evidence) {
-  constexpr auto id = "I9", claim = "a consumer's cursor skips nothing";
+  constexpr auto id = "I9", claim = "a consumer misses no entries";
   if (evidence.consumed.empty()) return not_judged(id, claim, "nobody consumed");
   for (std::size_t i = 1; i < evidence.consumed.size(); ++i)
     if (evidence.consumed[i].offset != evidence.consumed[i - 1].offset + 1)
       return broken(
           id, claim,
-          "after " + std::to_string(evidence.consumed[i - 1].offset) + " came " + std::to_string(evidence.consumed[i].offset));
+          "offset " + std::to_string(evidence.consumed[i - 1].offset) + " was followed by " +
+              std::to_string(evidence.consumed[i].offset));
   return held(id, claim,
               "offsets " + std::to_string(evidence.consumed.front().offset) + " to " +
                   std::to_string(evidence.consumed.back().offset) + " without a gap");
@@ -251,20 +256,20 @@ Verdict available_again(const Evidence& evidence) {
     if (first < 0) return broken(id, claim, "nothing was acknowledged after: " + fault.what);
     worst = std::max(worst, first - fault.service_from);
   }
-  const std::string why = std::to_string(worst) + " ms after they should have been, the goal is " +
+  const std::string why = std::to_string(worst) + " ms to recover; the goal is " +
                           std::to_string(evidence.goals.available_again) + " ms";
   return worst > evidence.goals.available_again ? broken(id, claim, why) : held(id, claim, why);
 }
 
 Verdict bounded(const Evidence& evidence) {
   constexpr auto id = "I11", claim = "memory and disk stay within their bounds";
-  if (evidence.nodes.empty()) return not_judged(id, claim, "no node was watched");
+  if (evidence.nodes.empty()) return not_judged(id, claim, "no node was monitored");
   std::uint64_t memory = 0, disk = 0;
   for (const NodeSeen& node : evidence.nodes) {
     memory = std::max(memory, node.resident_max);
     disk = std::max(disk, node.disk_bytes);
   }
-  const std::string why = std::to_string(memory >> 20) + " MiB of memory, " + std::to_string(disk >> 20) + " MiB of disk at most";
+  const std::string why = std::to_string(memory >> 20) + " MiB of memory, " + std::to_string(disk >> 20) + " MiB of disk at peak";
   return memory > evidence.goals.resident_max || disk > evidence.goals.disk_max ? broken(id, claim, why) : held(id, claim, why);
 }
 
@@ -276,11 +281,11 @@ std::string not_stopped(const Evidence& evidence, const FaultSeen& fault) {
   for (const EntrySeen& entry : journal.node->entries)
     if (entry.offset <= journal.end && std::find(entry.stopped.begin(), entry.stopped.end(), *fault.stops) != entry.stopped.end())
       return {};
-  return *fault.stops + " failed every time, and no journal says that it was stopped";
+  return *fault.stops + " failed on every attempt, but no journal records that it was stopped";
 }
 
 Verdict no_silent_damage(const Evidence& evidence) {
-  constexpr auto id = "I12", claim = "no damage goes unsaid";
+  constexpr auto id = "I12", claim = "all damage is detected and reported";
   if (evidence.nodes.empty()) return not_judged(id, claim, "no journal was verified");
   for (const FaultSeen& fault : evidence.faults)
     if (const std::string why = fault.unmet.empty() ? not_stopped(evidence, fault) : fault.unmet; !why.empty())
@@ -291,7 +296,7 @@ Verdict no_silent_damage(const Evidence& evidence) {
     const bool ours = std::any_of(evidence.faults.begin(), evidence.faults.end(),
                                   [&](const FaultSeen& fault) { return fault.corrupts && fault.node == node.name; });
     if (!ours) return broken(id, claim, node.name + ": " + node.damage);
-    said += "; " + node.name + " says: " + node.damage;
+    said += "; " + node.name + " reports: " + node.damage;
   }
   return held(id, claim, count_of(evidence.nodes.size(), "journals verified") + said);
 }

@@ -12,7 +12,7 @@ namespace {
 // Nothing more is given to it than it has: the next page that it asks for is refused, also of what it has reserved and not used.
 void limit_memory(Scene& scene, FaultSeen& seen) {
   DrillNode& node = scene.leading();
-  seen.what = "the leader, " + node.name + ", gets no more memory than it has";
+  seen.what = "the leader, " + node.name + ", cannot allocate more memory";
   seen.node = node.name;
   seen.takes_leader = true;
   const rlimit nothing_more{1, 1};
@@ -31,9 +31,9 @@ void limit_memory(Scene& scene, FaultSeen& seen) {
   };
   const bool ended = watch_until(scene, 15'000, greedy);
   const bool said = log_of(scene, node).find("out of memory") != std::string::npos;
-  seen.what += ended ? "; it ended with " + node.process->ended() : "; it went on with what it had";
-  if (!ended) seen.missed = node.name + " never wanted more memory than it had";
-  else if (!said) seen.unmet = node.name + " ended without a word about memory";
+  seen.what += ended ? "; it terminated with " + node.process->ended() : "; it kept running";
+  if (!ended) seen.missed = node.name + " never needed more memory";
+  else if (!said) seen.unmet = node.name + " terminated without logging an out-of-memory error";
   node.process->kill();
   scene.watch(500);
   seen.healed = scene.now();
@@ -76,8 +76,8 @@ void overload(Scene& scene, FaultSeen& seen) {
     else ++refused[code_of(command.said)];
   }
   if (refused.empty())
-    seen.missed = "all " + std::to_string(acknowledged) + " commands of the crowd were carried: that was no overload";
-  seen.what = std::to_string(crowd) + " senders without a pause for " + std::to_string(crowd_ms / 1'000) + " s: " +
+    seen.missed = "all " + std::to_string(acknowledged) + " commands were accepted, so the node was not overloaded";
+  seen.what = std::to_string(crowd) + " clients send continuously for " + std::to_string(crowd_ms / 1'000) + " s: " +
               std::to_string(acknowledged) + " acknowledged";
   for (const auto& [code, count] : refused) {
     seen.what += ", " + std::to_string(count) + ' ' + (code.empty() ? "without a code" : code);
@@ -93,8 +93,8 @@ constexpr std::size_t pieces = 112,
 // A follower is away while more is recorded than memory keeps, and is killed while it fetches.
 void install_history(Scene& scene, FaultSeen& seen) {
   DrillNode& node = scene.following();
-  seen.what = node.name + " is away while " + std::to_string(pieces * piece_bytes >> 20) +
-              " MiB are recorded, and killed again while it fetches them";
+  seen.what = node.name + " is down while " + std::to_string(pieces * piece_bytes >> 20) +
+              " MiB are written, and is killed again while it catches up";
   seen.at = seen.service_from = scene.now();
   kill_node(node, seen);
   const std::string bulk(piece_bytes, 'x');
@@ -106,22 +106,22 @@ void install_history(Scene& scene, FaultSeen& seen) {
   scene.world.start_node(node);
   scene.watch(700);
   if (const auto sight = scene.world.sight_of(node); sight && sight->committed >= wanted)
-    seen.missed = node.name + " had fetched everything before it could be killed";
+    seen.missed = node.name + " caught up before it could be killed";
   kill_node(node, seen);
   scene.world.start_node(node);
   const auto has = [&] { return scene.world.sight_of(node).value_or(ShardSight{}).committed; };
   if (!watch_until(scene, 30'000, [&] { return has() >= wanted; }))
     seen.unmet = node.name + " has " + std::to_string(has()) + " of " + std::to_string(wanted) + " entries after 30 s";
   seen.healed = scene.now();
-  seen.what += "; it had all of it " + std::to_string(seen.healed - seen.at) + " ms after it went";
+  seen.what += "; it caught up " + std::to_string(seen.healed - seen.at) + " ms after it went down";
 }
 
 }  // namespace
 
 void add_limit_faults(std::vector<Fault>& all) {
-  all.push_back({"memory-limit", "the leader gets no memory any more", 1, can_always, limit_memory});
-  all.push_back({"overload", "far more commands than can be carried", 1, can_always, overload});
-  all.push_back({"history-install", "a follower fetches more history than memory keeps, under load, and is killed while it does",
+  all.push_back({"memory-limit", "the leader runs out of memory", 1, can_always, limit_memory});
+  all.push_back({"overload", "clients send far more commands than the node can process", 1, can_always, overload});
+  all.push_back({"history-install", "a follower is killed under load while it catches up on a long history",
                  3, can_always, install_history});
 }
 

@@ -116,7 +116,7 @@ void Load::prepare() {
   const auto must = [&](const Message& message, const std::string& key, const char* what) {
     CommandSeen seen = see_through(message, key, what, target);
     if (seen.fate != Fate::acknowledged)
-      throw CommandFailed(exit_failed, std::string("the cluster did not take the drill's ") + what + ": " + seen.said);
+      throw CommandFailed(exit_failed, std::string("the cluster did not accept the drill's ") + what + ": " + seen.said);
     std::lock_guard lock(mutex_);
     commands_.push_back(std::move(seen));
   };

@@ -31,18 +31,18 @@ void cut_off(Scene& scene, const DrillNode& node, FaultSeen& seen) {
 
 void cut_off_leader(Scene& scene, FaultSeen& seen) {
   const DrillNode& node = scene.leading();
-  seen.what = "the leader, " + node.name + ", hears and reaches no other node for 5 s";
+  seen.what = "the leader, " + node.name + ", is cut off from all other nodes for 5 s";
   cut_off(scene, node, seen);
 }
 
 void cut_off_follower(Scene& scene, FaultSeen& seen) {
   const DrillNode& node = scene.following();
-  seen.what = "a follower, " + node.name + ", hears and reaches no other node for 5 s";
+  seen.what = "a follower, " + node.name + ", is cut off from all other nodes for 5 s";
   cut_off(scene, node, seen);
 }
 
 void all_apart(Scene& scene, FaultSeen& seen) {
-  seen.what = "no node hears any other for 5 s";
+  seen.what = "all nodes are cut off from each other for 5 s";
   seen.at = scene.now();
   for (const DrillNode& node : scene.world.nodes())
     for (const std::string& other : others(scene, node)) scene.world.mesh()->set(node.name, other, Passage::hold);
@@ -53,7 +53,7 @@ void all_apart(Scene& scene, FaultSeen& seen) {
 // The leader's words do not get through; it hears everything.
 void leader_unheard(Scene& scene, FaultSeen& seen) {
   const DrillNode& node = scene.leading();
-  seen.what = "nobody hears the leader, " + node.name + ", for 5 s; it hears all";
+  seen.what = "messages from the leader, " + node.name + ", are dropped for 5 s";
   seen.at = seen.service_from = scene.now();
   for (const std::string& other : others(scene, node)) scene.world.mesh()->set(node.name, other, Passage::hold);
   heal(scene, seen);
@@ -61,7 +61,7 @@ void leader_unheard(Scene& scene, FaultSeen& seen) {
 
 void leader_deaf(Scene& scene, FaultSeen& seen) {
   const DrillNode& node = scene.leading();
-  seen.what = "the leader, " + node.name + ", hears nobody for 5 s; all hear it";
+  seen.what = "messages to the leader, " + node.name + ", are dropped for 5 s";
   seen.at = seen.service_from = scene.now();
   for (const std::string& other : others(scene, node)) scene.world.mesh()->set(other, node.name, Passage::hold);
   heal(scene, seen);
@@ -70,7 +70,7 @@ void leader_deaf(Scene& scene, FaultSeen& seen) {
 void partial_mesh(Scene& scene, FaultSeen& seen) {
   const DrillNode& leader = scene.leading();
   const DrillNode& other = scene.following();
-  seen.what = leader.name + " (leader) and " + other.name + " do not hear each other for 5 s; the third hears both";
+  seen.what = leader.name + " (leader) and " + other.name + " cannot reach each other for 5 s; the third node reaches both";
   seen.at = seen.service_from = scene.now();
   scene.world.mesh()->set_between(leader.name, other.name, Passage::hold);
   heal(scene, seen);
@@ -84,7 +84,7 @@ void slow_network(Scene& scene, FaultSeen& seen) {
 }
 
 void jittery_network(Scene& scene, FaultSeen& seen) {
-  seen.what = "every message between nodes takes 0 to 150 ms by chance for 5 s, each way and connection by itself";
+  seen.what = "every message between nodes is delayed by a random 0 to 150 ms for 5 s";
   seen.at = seen.service_from = scene.now();
   scene.world.mesh()->set_delay(0, 150);
   heal(scene, seen);
@@ -92,7 +92,7 @@ void jittery_network(Scene& scene, FaultSeen& seen) {
 
 // As after a router forgot its connections: one end starts anew while the other still believes in the old one.
 void half_open(Scene& scene, FaultSeen& seen) {
-  seen.what = "three times in 5 s one end of every connection between nodes is told that it is gone, the other end is not";
+  seen.what = "every connection between nodes is closed at one end only, three times in 5 s";
   seen.at = scene.now();
   for (int round = 0; round < 3; ++round) {
     scene.world.mesh()->halve_connections();
@@ -118,27 +118,27 @@ void flaky_network(Scene& scene, FaultSeen& seen) {
 }  // namespace
 
 void want_struck(Scene& scene, FaultSeen& seen) {
-  if (!scene.world.mesh()->struck()) seen.missed = "nothing went between the nodes that could have been kept from them";
+  if (!scene.world.mesh()->struck()) seen.missed = "the fault affected no traffic between the nodes";
 }
 
 void add_network_faults(std::vector<Fault>& all) {
-  all.push_back({"leader-cut-off", "partition: the leader alone, the others together", 3, can_always, cut_off_leader});
-  all.push_back({"follower-cut-off", "partition: a follower alone, the others together", 3, can_always, cut_off_follower});
-  all.push_back({"all-apart", "partition: every node alone", 2, can_always, all_apart});
+  all.push_back({"leader-cut-off", "partition: the leader is isolated", 3, can_always, cut_off_leader});
+  all.push_back({"follower-cut-off", "partition: one follower is isolated", 3, can_always, cut_off_follower});
+  all.push_back({"all-apart", "partition: every node is isolated", 2, can_always, all_apart});
   all.push_back(
-      {"leader-unheard", "one-way: what the leader says is lost, what it is told arrives", 3, can_always, leader_unheard});
-  all.push_back({"leader-deaf", "one-way: what the leader is told is lost, what it says arrives", 3, can_always, leader_deaf});
+      {"leader-unheard", "one-way partition: messages from the leader are dropped", 3, can_always, leader_unheard});
+  all.push_back({"leader-deaf", "one-way partition: messages to the leader are dropped", 3, can_always, leader_deaf});
   all.push_back(
-      {"partial-mesh", "the leader and one follower cannot hear each other, the third hears both", 3, can_always, partial_mesh});
+      {"partial-mesh", "the leader and one follower cannot reach each other; the third node reaches both", 3, can_always,
+       partial_mesh});
   all.push_back({"slow-network", "delay: every message between nodes takes 60 ms", 2, can_always, slow_network});
-  all.push_back({"jittery-network", "delay that changes: messages of different connections overtake each other", 2, can_always,
+  all.push_back({"jittery-network", "jitter: messages on different connections overtake each other", 2, can_always,
                  jittery_network});
-  all.push_back({"half-open", "connections of which one end only knows that they are gone", 2, can_always, half_open});
-  all.push_back({"packets-reordered", "packets of one connection arrive in another order, or twice", 2,
-                 cannot("TCP gives bytes in order and once: whoever stands between can only delay them or end the connection "
-                        "(jittery-network, half-open, flaky-network); tests/session does it to packets over a virtual network"),
+  all.push_back({"half-open", "connections are closed at one end only", 2, can_always, half_open});
+  all.push_back({"packets-reordered", "packets on one connection are reordered or duplicated", 2,
+                 cannot("TCP hides reordered and duplicate packets from a proxy. tests/session covers this fault."),
                  never});
-  all.push_back({"flaky-network", "loss: connections between nodes are cut again and again", 2, can_always, flaky_network});
+  all.push_back({"flaky-network", "loss: connections between nodes are cut repeatedly", 2, can_always, flaky_network});
 }
 
 }  // namespace tally::drill

@@ -30,10 +30,10 @@ void kill_successor_too(Scene& scene, FaultSeen& seen) {
   kill_node(first, seen);
   std::optional<LeaderSeen> next;
   for (const Ms until = scene.now() + 15'000; !next && scene.now() < until; next = scene.world.leader()) scene.watch(20);
-  if (!next) throw CommandFailed(exit_failed, "nobody came to lead within 15 s: there is no successor to kill");
+  if (!next) throw CommandFailed(exit_failed, "cannot kill the successor: no new leader was elected within 15 s");
   DrillNode& second = scene.world.node(next->node);
   kill_node(second, seen);
-  seen.what = "kill -9 of the leader, " + first.name + ", and of its successor, " + second.name + ", as soon as it led";
+  seen.what = "kill -9 of the leader, " + first.name + ", and of its successor, " + second.name + ", as soon as it is elected";
   scene.watch(scene.pace.dead_ms / 2);
   seen.healed = seen.service_from = scene.now();
   scene.world.start_node(second);
@@ -43,12 +43,12 @@ void kill_successor_too(Scene& scene, FaultSeen& seen) {
 void hand_over(Scene& scene, FaultSeen& seen) {
   const DrillNode& leader = scene.leading();
   const DrillNode& next = scene.following();
-  seen.what = "planned hand-over from " + leader.name + " to " + next.name;
+  seen.what = "planned leadership transfer from " + leader.name + " to " + next.name;
   seen.takes_leader = true;
   seen.at = seen.service_from = scene.now();
   scene.world.ask(leader, {{"op", "cluster_transfer"}, {"to", next.name}}, 10);
   const auto moved = [&] { return scene.world.leader().value_or(LeaderSeen{}).node == next.name; };
-  if (!watch_until(scene, hand_over_ms, moved)) seen.missed = next.name + " did not come to lead";
+  if (!watch_until(scene, hand_over_ms, moved)) seen.missed = next.name + " did not become the leader";
   scene.watch(500);
   seen.healed = scene.now();
 }
@@ -80,7 +80,7 @@ void stop_leader(Scene& scene, FaultSeen& seen) {
 
 void kill_venue(Scene& scene, FaultSeen& seen) {
   seen.what = "kill -9 of the venue";
-  if (scene.world.venue().kill() != "signal 9") seen.unmet = "the venue had ended by itself: " + scene.world.venue().ended();
+  if (scene.world.venue().kill() != "signal 9") seen.unmet = "the venue had already terminated: " + scene.world.venue().ended();
   seen.at = seen.service_from = scene.now();  // an account takes commands without a venue
   scene.watch(500);
   seen.healed = scene.now();
@@ -88,7 +88,7 @@ void kill_venue(Scene& scene, FaultSeen& seen) {
 }
 
 void stop_venue(Scene& scene, FaultSeen& seen) {
-  seen.what = "SIGSTOP of the venue for 7 s: it is silent, and its connections stay";
+  seen.what = "SIGSTOP of the venue for 7 s, with its connections left open";
   if (!scene.world.venue().freeze()) seen.missed = "the venue did not freeze";
   seen.at = seen.service_from = scene.now();
   scene.watch(7'000);
@@ -100,7 +100,7 @@ void stop_venue(Scene& scene, FaultSeen& seen) {
 
 void kill_node(DrillNode& node, FaultSeen& seen) {
   if (const std::string ended = node.process->kill(); ended != "signal 9")
-    seen.unmet = node.name + " had ended by itself before it was killed: " + ended;
+    seen.unmet = node.name + " had already terminated before it was killed: " + ended;
 }
 
 void freeze_node(DrillNode& node, FaultSeen& seen) {
@@ -125,20 +125,21 @@ void kill_and_restart(Scene& scene, DrillNode& node, FaultSeen& seen) {
 }
 
 void add_process_faults(std::vector<Fault>& all) {
-  all.push_back({"leader-killed", "the leader's process is killed (kill -9) and comes back after two seconds", 1, can_always,
+  all.push_back({"leader-killed", "the leader is killed (kill -9) and restarted after two seconds", 1, can_always,
                  kill_leader, true});
   all.push_back(
-      {"follower-killed", "a follower's process is killed and comes back after two seconds", 2, can_always, kill_follower, true});
-  all.push_back({"all-killed", "every node is killed at once and started again in another order", 1, can_always, kill_all, true});
-  all.push_back({"leader-stopped", "the leader is frozen (SIGSTOP) for longer than its lease, then wakes", 1, can_always,
+      {"follower-killed", "a follower is killed and restarted after two seconds", 2, can_always, kill_follower, true});
+  all.push_back({"all-killed", "all nodes are killed at once and restarted in a different order", 1, can_always, kill_all, true});
+  all.push_back({"leader-stopped", "the leader is frozen (SIGSTOP) for longer than its lease, then resumed", 1, can_always,
                  stop_leader, true});
-  all.push_back({"hand-over", "leadership is handed to another node, as before going to sleep", 2, can_always, hand_over, true});
-  all.push_back({"successor-killed", "the leader is killed, and who comes to lead is killed, too", 3, can_always,
+  all.push_back({"hand-over", "leadership is transferred to another node, as before maintenance", 2, can_always, hand_over,
+                 true});
+  all.push_back({"successor-killed", "the leader is killed, then its successor is killed", 3, can_always,
                  kill_successor_too, true});
   all.push_back(
-      {"venue-killed", "the venue is killed with orders on their way, and comes back", 1, can_always, kill_venue, true});
+      {"venue-killed", "the venue is killed with orders in flight, then restarted", 1, can_always, kill_venue, true});
   all.push_back(
-      {"venue-silent", "the venue freezes: connections stay, nothing answers; then it wakes", 1, can_always, stop_venue});
+      {"venue-silent", "the venue is frozen with its connections open, then resumed", 1, can_always, stop_venue});
 }
 
 }  // namespace tally::drill

@@ -23,7 +23,7 @@ const char* word_of(Finding finding) {
     case Finding::broken: return "BROKEN";
     case Finding::not_judged: break;
   }
-  return "not judged";
+  return "not checked";
 }
 
 std::string faults_by_name(const std::vector<FaultSeen>& faults) {
@@ -33,7 +33,7 @@ std::string faults_by_name(const std::vector<FaultSeen>& faults) {
   std::string text = "  " + std::to_string(faults.size()) + " faults:";
   for (const auto& [name, count] : counts) text += ' ' + name + ' ' + std::to_string(count) + ',';
   text.back() = '\n';
-  if (missed > 0) text += "  " + std::to_string(missed) + " of them did not strike, as far as was seen\n";
+  if (missed > 0) text += "  " + std::to_string(missed) + " of them had no observed effect\n";
   return text;
 }
 
@@ -47,7 +47,7 @@ Pauses ranked(std::vector<Ms> pauses) {
 std::string pauses_text(const char* what, const Pauses& pauses) {
   if (pauses.count < 2) return "";
   return std::string("  ") + what + ": p50 " + ms_text(pauses.p50) + ", p99 " + ms_text(pauses.p99) + ", longest " +
-         ms_text(pauses.longest) + ", of " + std::to_string(pauses.count) + " faults that took the leader\n";
+         ms_text(pauses.longest) + ", over " + std::to_string(pauses.count) + " faults that hit the leader\n";
 }
 
 }  // namespace
@@ -138,7 +138,7 @@ std::string verdict_line(const DrillReport& report) {
   if (!report.skipped.empty()) return "skipped: " + report.skipped;
   std::string text;
   for (const auto& [finding, word] :
-       {std::pair(Finding::held, "held:"), {Finding::broken, "; broken:"}, {Finding::not_judged, "; not judged:"}}) {
+       {std::pair(Finding::held, "held:"), {Finding::broken, "; broken:"}, {Finding::not_judged, "; not checked:"}}) {
     text += word;
     bool any = false;
     for (const Verdict& verdict : report.verdicts)
@@ -172,20 +172,20 @@ std::string report_text(const DrillReport& report) {
   constexpr std::size_t faults_told = 5;
   if (report.faults.size() > faults_told) text += faults_by_name(report.faults);
   else for (const FaultSeen& fault : report.faults)
-    text += "  at " + ms_text(fault.at) + ": " + fault.what + "; healed at " + ms_text(fault.healed) + '\n';
+    text += "  at " + ms_text(fault.at) + ": " + fault.what + "; fault removed at " + ms_text(fault.healed) + '\n';
   const Timings& timings = report.timings;
-  text += "  after the fault: noticed " + ms_text(timings.detection) + ", elected " + ms_text(timings.election) +
-          ", account hosted " + ms_text(timings.hosted) + " (replay and the venue's answer " + ms_text(timings.replay) +
+  text += "  time after the fault: detected " + ms_text(timings.detection) + ", leader elected " + ms_text(timings.election) +
+          ", account hosted " + ms_text(timings.hosted) + " (replay and reconciliation " + ms_text(timings.replay) +
           "), command acknowledged " + ms_text(timings.acknowledged) + ", order at the venue " + ms_text(timings.first_effect) +
           '\n';
-  text += pauses_text("nothing was acknowledged for", report.outages);
-  text += pauses_text("until the next leader was at the venue", report.takeovers);
+  text += pauses_text("time without acknowledgements", report.outages);
+  text += pauses_text("time until the new leader reached the venue", report.takeovers);
   const Counts& counts = report.counts;
   text += "  commands: " + std::to_string(counts.acknowledged) + " acknowledged (" + std::to_string(counts.retried) +
           " after retries), " + std::to_string(counts.refused) + " refused, " + std::to_string(counts.unknown) +
-          " of unknown fate; " + std::to_string(counts.orders) + " orders (" + std::to_string(counts.in_doubt) +
+          " with unknown outcome; " + std::to_string(counts.orders) + " orders (" + std::to_string(counts.in_doubt) +
           " were in doubt), " + std::to_string(counts.executions) + " executions, " + std::to_string(counts.entries) +
-          " entries\n";
+          " journal entries\n";
   for (const Verdict& verdict : report.verdicts)
     text += "  " + padded(verdict.invariant, 5) + padded(word_of(verdict.finding), 12) + padded(verdict.claim, 56) + verdict.why +
             '\n';

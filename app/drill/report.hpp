@@ -66,7 +66,7 @@ Timings timings_of(const Evidence& evidence);
 Pauses outages_of(const Evidence& evidence);
 // From the fault until a node of a newer term came to the venue: from then on orders may leave.
 Pauses takeovers_of(const Evidence& evidence);
-std::string verdict_line(const DrillReport& report);   // "held: I1 I2 ...; broken: none; not judged: I7"
+std::string verdict_line(const DrillReport& report);   // "held: I1 I2 ...; broken: none; not checked: I7"
 Counts counts_of(const Evidence& evidence);
 
 std::string report_text(const DrillReport& report);

@@ -117,7 +117,7 @@ void Drill::watch(int ms) {
     leader->at = now();
     if (!leaders_.empty() && leaders_.back().node == leader->node && leaders_.back().term == leader->term) continue;
     leaders_.push_back(*leader);
-    if (world_.clustered()) tell(leader->node + " leads in term " + std::to_string(leader->term));
+    if (world_.clustered()) tell(leader->node + " is the leader in term " + std::to_string(leader->term));
   }
 }
 
@@ -144,7 +144,7 @@ void Drill::recover(const Load& load, const FaultSeen& fault) {
     watch(50);
   if (const Ms first = load.acknowledged_after(fault.service_from); first >= 0)
     tell("commands are acknowledged again " + std::to_string(first - fault.at) + " ms after the fault");
-  else tell("no command is acknowledged " + std::to_string(settings_.patience.recovery / 1'000) + " s after the fault");
+  else tell("no command was acknowledged within " + std::to_string(settings_.patience.recovery / 1'000) + " s after the fault");
   if (!plan_.in_a_row) watch(settings_.tail_ms);
 }
 
@@ -154,7 +154,7 @@ void Drill::want_whole(FaultSeen& fault) {
   try {
     world_.wait_until_ready(settings_.patience.whole);
   } catch (const Failure& away) {
-    fault.unmet = std::string("not every node is back: ") + away.what();
+    fault.unmet = std::string("not all nodes recovered: ") + away.what();
   }
 }
 
@@ -223,7 +223,7 @@ void Drill::record_verdict(const DrillReport& report) {
     for (const Ms until = now() + settings_.patience.level; now() < until && !world_.is_level(); sleep_ms(20)) {
     }
   } catch (const Failure& failed) {
-    tell(std::string("the verdict is not on record: ") + failed.what());
+    tell(std::string("cannot record the result in the cluster's log: ") + failed.what());
   }
   world_.stop_all();
 }
@@ -234,7 +234,7 @@ DrillReport Drill::hold() {
   report.what = plan_.what;
   report.nodes = settings_.nodes;
   report.began_at_ns = std::chrono::system_clock::now().time_since_epoch().count();
-  tell(std::to_string(settings_.nodes) + (settings_.nodes == 1 ? " node" : " nodes") + " and a venue run in " +
+  tell(std::to_string(settings_.nodes) + (settings_.nodes == 1 ? " node" : " nodes") + " and a simulated venue started in " +
        world_.directory().string());
   auto bars =
       std::make_unique<BarFeed>(world_.venue_address(), moments_for(world_.profile(), settings_.seed, plan_.bars), bar_pace_ms);
@@ -245,7 +245,7 @@ DrillReport Drill::hold() {
   load.start();
   std::minstd_rand random(static_cast<std::uint32_t>(settings_.seed));
   watch(settings_.lead_in_ms + static_cast<int>(random() % 1'000));
-  tell(std::to_string(load.acknowledged()) + " commands were acknowledged so far");
+  tell(std::to_string(load.acknowledged()) + " commands acknowledged so far");
   hold_all(load, random);
   load.stop();
   watch(settings_.tail_ms);  // bars go on: what was in doubt is settled as time passes
@@ -273,7 +273,7 @@ DrillReport run_drill(const Fault& fault, const DrillSettings& settings) {
   skipped.name = fault.name;
   skipped.what = fault.what;
   skipped.nodes = settings.nodes;
-  if (settings.nodes < fault.nodes) skipped.skipped = "it needs " + std::to_string(fault.nodes) + " nodes";
+  if (settings.nodes < fault.nodes) skipped.skipped = "requires at least " + std::to_string(fault.nodes) + " nodes";
   else skipped.skipped = fault.missing(settings.means);
   if (!skipped.skipped.empty()) return skipped;
   return Drill({fault.name, fault.what, {&fault}, {}}, settings).hold();
@@ -286,7 +286,8 @@ DrillReport run_in_a_row(const std::string& name, std::size_t count, const Drill
         fault.missing(settings.means).empty())
       able.push_back(&fault);
   if (able.empty())
-    throw CommandFailed(exit_usage, "'" + name + "' cannot be held again and again on one cluster of so many nodes");
+    throw CommandFailed(exit_usage,
+                        "'" + name + "' cannot be repeated on a cluster of this size. Omit --faults or raise --nodes.");
   std::minstd_rand random(static_cast<std::uint32_t>(settings.seed));
   Plan plan{"in-a-row", std::to_string(count) + " faults in a row on one cluster", {}, quick, light_pause_ms,
             bars_of_one + count * bars_a_fault, true};

@@ -16,22 +16,22 @@ bool same_content(const std::filesystem::path& one, const std::filesystem::path&
 }
 
 std::string old_tallyd_missing(const Means& means) {
-  if (means.old_tallyd.empty()) return "it needs the tallyd of an earlier version: --old-tallyd PATH";
+  if (means.old_tallyd.empty()) return "requires an older tallyd (pass --old-tallyd PATH)";
   const std::string old = means.old_tallyd.string();
-  if (!std::filesystem::exists(old)) return "there is no " + old;
-  return same_content(old, program_directory() / "tallyd") ? old + " is this very version" : "";
+  if (!std::filesystem::exists(old)) return "cannot find " + old;
+  return same_content(old, program_directory() / "tallyd") ? old + " is the same version as this program" : "";
 }
 
 void restart_with(Scene& scene, DrillNode& node, const std::filesystem::path& program, FaultSeen& seen) {
   node.process->stop(10'000);
   scene.world.start_node(node, {program.string()});
   if (!watch_until(scene, 15'000, [&] { return scene.world.leader().has_value() && scene.world.sight_of(node).has_value(); }))
-    seen.unmet = node.name + " does not take part again with " + program.string() + ' ' + node.process->ended();
+    seen.unmet = node.name + " did not rejoin with " + program.string() + ' ' + node.process->ended();
   scene.watch(1'000);
 }
 
 void mix_versions(Scene& scene, FaultSeen& seen) {
-  seen.what = "a follower, then the leader, goes on with an older program, and then both with this one again";
+  seen.what = "a follower and then the leader are downgraded, then both are upgraded again";
   const std::filesystem::path present = scene.world.programs() / "tallyd";
   DrillNode& follower = scene.following();
   seen.at = seen.service_from = scene.now();
@@ -46,7 +46,7 @@ void mix_versions(Scene& scene, FaultSeen& seen) {
 }  // namespace
 
 void add_version_faults(std::vector<Fault>& all) {
-  all.push_back({"mixed-versions", "nodes of two versions in one cluster", 3, old_tallyd_missing, mix_versions});
+  all.push_back({"mixed-versions", "the cluster runs two versions at the same time", 3, old_tallyd_missing, mix_versions});
 }
 
 }  // namespace tally::drill

@@ -43,11 +43,11 @@ bool within(int patience_ms, Is is) {
 void make_drill_directory(const fs::path& directory) {
   if (fs::exists(directory) && !fs::is_empty(directory) && !fs::exists(directory / "DRILL"))
     throw CommandFailed(exit_usage,
-                        directory.string() + " holds something that is no drill: name an empty directory with --data");
+                        directory.string() + " holds data that is not from a drill. Pass an empty directory with --data.");
   fs::remove_all(directory);
   fs::create_directories(directory);
   fs::permissions(directory, fs::perms::owner_all, fs::perm_options::replace);
-  std::ofstream(directory / "DRILL") << "made by tally drill; made anew by the next one\n";
+  std::ofstream(directory / "DRILL") << "Created by `tally drill`. The next drill deletes this directory.\n";
 }
 
 // The interlock: faults are injected into accounts of this drill's own simulated venue, and into no others.
@@ -56,14 +56,14 @@ void refuse_real_venues(const Profile& profile) {
     throw CommandFailed(
         exit_usage,
         "the profile's account trades at " + profile.venue_reach.address +
-            ": a drill injects faults only where the venue is its own simulated one; name a profile without venue.address");
+            ". Drills run only against their own simulated venue. Use a profile without venue.address.");
 }
 
 // The same profile with the drill's venue in it.
 std::string with_address(const std::string& profile, const std::string& address) {
   const auto section = profile.find("\nvenue:");
   const auto end = section == std::string::npos ? section : profile.find('\n', section + 1);
-  if (end == std::string::npos) throw CommandFailed(exit_usage, "the profile has no section 'venue:' at the beginning of a line");
+  if (end == std::string::npos) throw CommandFailed(exit_usage, "the profile needs a 'venue:' section at the start of a line");
   return profile.substr(0, end + 1) + "  address: " + address + '\n' + profile.substr(end + 1);
 }
 
@@ -119,14 +119,14 @@ void World::join(DrillNode& node) {
 // Whoever dials goes by way of a proxy, so that the drill may stand between any two.
 void World::settle_links(const DrillNode& node) {
   auto settings = read_cluster_settings(node.data);
-  if (!settings) throw CommandFailed(exit_failed, node.name + " was not made a node");
+  if (!settings) throw CommandFailed(exit_failed, node.name + " was not initialized as a cluster node");
   for (const DrillNode& other : nodes_)
     if (&other != &node) settings->reach[other.name] = mesh_->address(node.name, other.name);
   write_cluster_settings(node.data, *settings);
 }
 
 void World::record(const std::string& what, const std::string& drill, const std::string& text) {
-  std::string why = "nobody answers";
+  std::string why = "no node responded";
   const auto recorded = [&] {
     for (const DrillNode& node : nodes_) {
       if (!node.process || node.stopped) continue;
@@ -139,12 +139,13 @@ void World::record(const std::string& what, const std::string& drill, const std:
     }
     return false;
   };
-  if (!within(record_patience_ms, recorded)) throw CommandFailed(exit_failed, "the drill could not be put on record: " + why);
+  if (!within(record_patience_ms, recorded))
+    throw CommandFailed(exit_failed, "cannot record the drill in the cluster's log: " + why);
 }
 
 json::object World::ask(const DrillNode& node, const json::object& request, int patience_seconds) {
   auto client = ControlClient::connect(node.data.socket(), patience_seconds);
-  if (!client) throw CommandFailed(exit_not_found, node.name + " does not answer");
+  if (!client) throw CommandFailed(exit_not_found, node.name + " is not responding");
   return client->ask(request);
 }
 
@@ -249,7 +250,7 @@ void World::wait_until_ready(int patience_ms) {
   const bool ready = within(patience_ms, [&] {
     for (DrillNode& node : nodes_)
       if (node.process && !node.process->running())
-        throw CommandFailed(exit_failed, node.name + " ended by itself (" + node.process->ended() + "); see " +
+        throw CommandFailed(exit_failed, node.name + " terminated unexpectedly (" + node.process->ended() + "); see " +
                                              (directory_ / (node.name + ".out")).string());
     const auto sees_all = [&](const DrillNode& one) { return sight_of(one).value_or(ShardSight{}).reachable == nodes_.size(); };
     const auto seen = leader();

@@ -20,7 +20,7 @@ std::optional<std::uint64_t> whole_number(const std::string& text) {
 
 std::uint64_t number_needed(const std::string& word, const std::string& text) {
   const auto number = whole_number(text);
-  if (!number) throw std::invalid_argument(word + ": '" + text + "' is no whole number");
+  if (!number) throw std::invalid_argument(word + ": '" + text + "' is not a whole number");
   return *number;
 }
 
@@ -31,10 +31,10 @@ ReplayOrder replay_order_of(std::string_view line) {
   std::istringstream words{std::string(line)};
   std::string word, argument, more;
   words >> word >> argument >> more;
-  if (!more.empty()) throw std::invalid_argument("'" + more + "' is one word too many");
+  if (!more.empty()) throw std::invalid_argument("unexpected argument '" + more + "'");
   ReplayOrder order;
   const auto alone = [&](What what) {
-    if (!argument.empty()) throw std::invalid_argument(word + " takes nothing");
+    if (!argument.empty()) throw std::invalid_argument(word + " takes no argument");
     order.what = what;
     return order;
   };
@@ -50,7 +50,7 @@ ReplayOrder replay_order_of(std::string_view line) {
     order.what = What::speed;
     order.number = number_needed(word, argument);
   } else if (word == "state") {
-    if (argument.empty()) throw std::invalid_argument("state: which entity, e.g. state risk_authority/demo");
+    if (argument.empty()) throw std::invalid_argument("state needs an entity, e.g. state risk_authority/demo");
     order.what = What::state;
     order.entity = argument;
   } else if (word == "seek") {
@@ -63,10 +63,11 @@ ReplayOrder replay_order_of(std::string_view line) {
     try {
       order.time = time_of_iso(argument);
     } catch (const TimeError& error) {
-      throw std::invalid_argument("seek: '" + argument + "' is no offset, and as a time: " + error.what());
+      throw std::invalid_argument("seek: '" + argument + "' is neither an offset nor a valid time: " + error.what());
     }
   } else {
-    throw std::invalid_argument("'" + word + "' is none of pause, resume, step, seek, speed, state, where, quit");
+    throw std::invalid_argument("unknown command '" + word +
+                                "'. Use one of: pause, resume, step, seek, speed, state, where, quit");
   }
   return order;
 }

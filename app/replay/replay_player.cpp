@@ -66,7 +66,7 @@ bool ReplayPlayer::obey(const std::string& line) {
 }
 
 void ReplayPlayer::seek(Offset offset) {
-  if (offset > upto_ + 1) throw std::invalid_argument("seek: the record ends with " + std::to_string(upto_));
+  if (offset > upto_ + 1) throw std::invalid_argument("seek: the journal ends at offset " + std::to_string(upto_));
   session_.seek(offset);
   pace_.jump();
 }
@@ -74,8 +74,8 @@ void ReplayPlayer::seek(Offset offset) {
 std::string ReplayPlayer::where() const {
   return "at " + std::to_string(session_.checked()) + " of " + std::to_string(upto_) + ", " + exact_iso_time(session_.now()) +
          (pace_.paused()       ? ", paused"
-          : pace_.speed() == 0 ? ", as fast as it goes"
-                               : ", " + std::to_string(pace_.speed()) + " times as fast");
+          : pace_.speed() == 0 ? ", full speed"
+                               : ", " + std::to_string(pace_.speed()) + "x speed");
 }
 
 }  // namespace tally
