@@ -80,7 +80,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: "a:9464", peer: b}
             exp_annotations:
-              summary: "a:9464 does not reach b"
+              summary: "a:9464 cannot reach b"
       - eval_time: 5m
         alertname: LinkSlow
         exp_alerts: []
@@ -89,7 +89,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: "a:9464", peer: c}
             exp_annotations:
-              summary: "c answers a:9464 after 0.25 s: elections are near"
+              summary: "Slow link from a:9464 to c: 0.25 s round trip"
       - eval_time: 5m
         alertname: NoLeader
         exp_alerts: []
@@ -98,7 +98,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, shard: acme}
             exp_annotations:
-              summary: "Nobody leads acme: nothing is decided, no order leaves"
+              summary: "acme has no leader. No commands are processed and no orders are sent."
       - eval_time: 5m
         alertname: NotHosted
         exp_alerts: []
@@ -107,7 +107,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, shard: calm}
             exp_annotations:
-              summary: "calm is led and not run: see tally cluster status"
+              summary: "calm has a leader but is not running. Run `tally cluster status`."
       - eval_time: 5m
         alertname: FollowerBehind
         exp_alerts: []
@@ -116,13 +116,13 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: "b:9464", shard: calm, member: a}
             exp_annotations:
-              summary: "a lacks 4000 entries of calm"
+              summary: "a is 4000 entries behind on calm"
       - eval_time: 10m
         alertname: LinkFlaps
         exp_alerts:
           - exp_labels: {severity: warning, instance: "a:9464", peer: c}
             exp_annotations:
-              summary: "The link of a:9464 to c changed 10 times within ten minutes"
+              summary: "The link from a:9464 to c changed state 10 times in ten minutes"
       - eval_time: 5m
         alertname: FeedBehind
         exp_alerts: []
@@ -130,7 +130,7 @@ tests:
         alertname: FeedBehind
         exp_alerts:
           - exp_labels: {severity: warning, feed: binance}
-            exp_annotations: {summary: "Feed binance is not at its tape's live end"}
+            exp_annotations: {summary: "Feed binance has not caught up with live data"}
       - eval_time: 5m
         alertname: FinalBarsLate
         exp_alerts: []
@@ -138,7 +138,7 @@ tests:
         alertname: FinalBarsLate
         exp_alerts:
           - exp_labels: {severity: warning, feed: binance, symbol: BTC-USD}
-            exp_annotations: {summary: "Final bars of BTC-USD come late"}
+            exp_annotations: {summary: "Final bars of BTC-USD are arriving late"}
       - eval_time: 4m
         alertname: StalePrices
         exp_alerts: []
@@ -146,32 +146,32 @@ tests:
         alertname: StalePrices
         exp_alerts:
           - exp_labels: {severity: warning, symbol: BTC-USD}
-            exp_annotations: {summary: "No bar of BTC-USD for 121 s: openings on an old price are denied"}
+            exp_annotations: {summary: "No bar for BTC-USD for 121 s. Entries on stale prices are denied."}
       - eval_time: 10m
         alertname: StalePositions
         exp_alerts:
           - exp_labels: {severity: warning, symbol: BTC-USD}
-            exp_annotations: {summary: "A position in BTC-USD was last valued 121 s ago"}
+            exp_annotations: {summary: "The position in BTC-USD was last marked to market 121 s ago"}
       - eval_time: 10m
         alertname: UnrealizedDrawdown
         exp_alerts:
           - exp_labels: {severity: critical, account: acme}
-            exp_annotations: {summary: "Open positions of acme have lost 55000 from their best of the day"}
+            exp_annotations: {summary: "P&L of acme is 55000 below its 24-hour high"}
       - eval_time: 10m
         alertname: FrequentRejects
         exp_alerts:
           - exp_labels: {severity: warning, code: OPEN_LIMIT_EXCEEDED}
-            exp_annotations: {summary: "25 openings denied within five minutes by OPEN_LIMIT_EXCEEDED"}
+            exp_annotations: {summary: "25 entries were denied in five minutes by rule OPEN_LIMIT_EXCEEDED"}
       - eval_time: 10m
         alertname: CommitLag
         exp_alerts:
           - exp_labels: {severity: critical, shard: acme}
-            exp_annotations: {summary: "2000 entries of acme wait for the disk"}
+            exp_annotations: {summary: "2000 journal entries of acme are waiting to be written to disk"}
       - eval_time: 10m
         alertname: CommandsRefused
         exp_alerts:
           - exp_labels: {severity: critical}
-            exp_annotations: {summary: "The disk is below its reserve: new commands are refused"}
+            exp_annotations: {summary: "Free disk space is below the reserve, so new commands are refused"}
       - eval_time: 5m
         alertname: LogDamaged
         exp_alerts: []
@@ -180,4 +180,4 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, shard: acme}
             exp_annotations:
-              summary: "Stored entries of acme are damaged: see tally journal verify"
+              summary: "The journal of acme is damaged. Run `tally journal verify`."

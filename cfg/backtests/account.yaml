@@ -1,26 +1,26 @@
-# The account of the example backtest: as cfg/default.yaml, but the simulated venue's records are compared once, at the start. A
-# comparison sends everything that the venue did in eight days; every hour of a long run that is most of its journal.
+# Profile of the example backtests. Like cfg/default.yaml, but it reconciles only once, at the start.
+# Each reconciliation records eight days of venue activity, so hourly ones would make up most of a long run's journal.
 
 account:
-  account: demo                # the shard's name, too: one account is one replicated log
+  account: demo                # also the shard's name: each account has its own replicated log
   currency: USD
-  minimumUnit: 0.01            # smallest amount that can be paid out; what is below stays in the investor's own buffer
-  reconcileEveryMs: 0          # compare with the venue's records this often; 0: only on start, reconnect and request
+  minimumUnit: 0.01            # smallest amount that can be paid out; fractions stay in the investor's buffer
+  reconcileEveryMs: 0          # reconciliation interval; 0: only on start, on reconnect and on request
 
-clock: bars                    # bars: time is what the bars say. live: the machine's clock
+clock: bars                    # bars: time follows the bars. live: time follows the system clock
 
-venue:                         # the simulated exchange; a pure, seeded entity in a shard of its own
+venue:                         # the simulated exchange; deterministic for a given seed
   venue: paper
   seed: 1
-  fills: next_open             # market orders trade at next_open, same_close, next_close or on the high_low_path
+  fills: next_open             # fill price of market orders: next_open, same_close, next_close or high_low_path
   latencyMs: 0
-  halfSpreadTicks: 1           # of the book's top around the last price; 0 is a locked book, which prices no cross
+  halfSpreadTicks: 1           # half the bid-ask spread; with 0, investors' opposite orders cannot be crossed
   slippageTicks: 0
-  slippage: 0                  # share of the price, rounded up to whole ticks
-  participation: 0             # of a bar's volume that one order may take; 0: all it asks for
+  slippage: 0                  # fraction of the price, rounded up to whole ticks
+  participation: 0             # largest fraction of a bar's volume that one order can fill; 0: unlimited
   rejectProbability: 0
   duplicateProbability: 0
-  takerFee: 0.0004             # of the notional
+  takerFee: 0.0004             # fraction of the notional
   makerFee: 0.0002
 
 products:
@@ -38,26 +38,26 @@ products:
     multiplier: 1
 
 netting:
-  windowMs: 0                  # intents that arrive within it are netted; 0 nets what one entry brings
-  midWaitMs: 5000              # a cross without a usable mid waits this long
-  midAgeMsMax: 60000           # an older mid is stale
+  windowMs: 0                  # intents within this window are netted; 0: only those from the same input
+  midWaitMs: 5000              # how long an internal cross waits for a usable mid price
+  midAgeMsMax: 60000           # an older mid price is stale
 
 tradepicker:
   maxOpenPositions: 3
-  sellRequiresLong: false      # true: a SELL needs net > 0
-  allowShort: true             # an opening SELL is counted, reserved and limited like an opening BUY
+  sellRequiresLong: false      # true: a SELL requires a net long position
+  allowShort: true             # short entries are counted, reserved and limited like long entries
   reserveOnOpen: true
-  reservationTtlMs: 300000     # of an approval whose order was never submitted
+  reservationTtlMs: 300000     # how long an approval stays reserved if its order is never submitted
 
-limits:                        # of the whole account
+limits:                        # risk limits for the whole account
   positionMax: 1000000         # |net position| per product
   orderQuantityMax: 1000000
   orderNotionalMax: 20000000
   grossNotionalMax: 50000000   # sum over products of |position| x mark
   leverageMax: 5               # gross notional / equity
-  drawdownMax: 0.5             # of the highest equity, deposits taken out
-  dailyLossMax: 1000000        # realized and unrealized, per UTC day
-  markAgeMsMax: 120000         # an opening on an older mark is denied
+  drawdownMax: 0.5             # fraction of peak equity, adjusted for deposits
+  dailyLossMax: 1000000        # realized plus unrealized loss per UTC day
+  markAgeMsMax: 120000         # entries are denied if the mark price is older than this
   rejectAlertCount: 10
   rejectAlertWindowMs: 60000
 
@@ -65,14 +65,14 @@ dedupe:
   ttlDays: 7
 
 supervision:
-  attemptsMax: 3               # of an entity on one input, then it stops and its inputs wait
-  backoffMs: 10                # doubles, with jitter
+  attemptsMax: 3               # attempts per input; then the entity stops and its inputs are queued
+  backoffMs: 10                # doubles on each attempt, with jitter
   backoffMsMax: 1000
-  restartsMax: 20              # of a kind's entities within windowMs, then the shard starts anew
+  restartsMax: 20              # restarts per entity kind within windowMs; then the whole shard restarts
   windowMs: 60000
-  passivateAfterMs: 60000      # an idle entity keeps its state and gives up its actor
+  passivateAfterMs: 60000      # an entity that is idle this long releases its actor and keeps its state
 
 storage:
   dataDirectory: data
   diskReserveMb: 512
-  snapshotEvery: 4096          # entries
+  snapshotEvery: 4096          # journal entries between snapshots

@@ -1,7 +1,7 @@
-# As crossing.yaml, but BTC-USD trades in a book of orders, with latencies that vary, and SPY in bars where a large order moves the
-# price and the venue halts for ten minutes. The book is generated from the bars, so that this needs no data and no network:
+# Like crossing.yaml, but BTC-USD trades against an order book with variable latency. SPY trades on bars, with market impact
+# and a ten-minute halt. The order book is generated from the bars, so you need no data and no network:
 #   tally backtest --config cfg/backtests/book.yaml
-# A recorded one: `depth: FILE` instead of `generate`. Reference: docs/backtesting.md.
+# To use a recorded order book, replace `generate` with `depth: FILE`. See docs/backtesting.md.
 
 backtest: book
 profile: account.yaml
@@ -23,18 +23,18 @@ bars:
   - product: SPY
     generate: {count: 2880}
 
-books:                            # products that trade in a book; bars are for strategies and marks
+books:                            # products that fill against an order book; their bars still drive strategies and marks
   - product: BTC-USD
     generate: {}
 
-models:                           # instead of what the profile's `venue` says of them
-  impact: square_root             # of orders in bars: price x coefficient x sqrt(share of the bar's volume)
+models:                           # overrides the models in the profile's `venue` section
+  impact: square_root             # for fills on bars: price x coefficient x sqrt(fraction of the bar's volume)
   impactCoefficient: 0.02
-  latency: uniform                # 0 to the spread on top of the profile's latencyMs
+  latency: uniform                # adds 0 to latencySpreadMs to the profile's latencyMs
   latencySpreadMs: 250
   halts:
     - {product: SPY, from: "2024-01-02T18:00:00Z", until: "2024-01-02T18:10:00Z", orders: held}
-  queue: probability              # of limit orders in a book
+  queue: probability              # queue position model for limit orders in an order book
   queuePower: 2
 
 investors:

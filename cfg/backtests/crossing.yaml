@@ -1,20 +1,20 @@
-# A first backtest: one strategy, two products of generated bars, two investors. It needs no data and no network:
+# A first backtest: one strategy, two products with synthetic bars, and two investors. You need no data and no network:
 #   tally backtest --config cfg/backtests/crossing.yaml
-# No rule earns on generated bars but by luck, and costs are certain.
-# Reference: docs/backtesting.md. Files are found from where this one lies.
+# Synthetic bars are a random walk, so expect to lose the trading costs on average.
+# Paths are relative to this file. See docs/backtesting.md.
 
 backtest: crossing
 profile: account.yaml             # products, venue, risk limits
-timeframe: 1m                     # of all bars, and the anchor of every strategy
+timeframe: 1m                     # the timeframe of all bars and the anchor of every strategy
 mode: full                        # or matches-only
-seed: 7                           # of the venue's draws and of generated bars
+seed: 7                           # random seed for the simulated exchange and for synthetic bars
 
 strategies:
   - file: ../strategies/crossing.yaml
     bind: {main: BTC-USD}
     parameters: {fast: 45, slow: 240, stop: 0.02}
   - file: ../strategies/crossing.yaml
-    name: crossing-spy            # the same rules again, under another name
+    name: crossing-spy            # the same strategy under another name
     bind: {main: SPY}
     parameters: {fast: 60, slow: 300, stop: 0.01}
 
@@ -34,7 +34,7 @@ subscriptions:
     source: crossing
     product: BTC-USD
     capital: 60000
-    riskFraction: 0.002           # of its capital, lost where a stop is met
+    riskFraction: 0.002           # notional = capital x riskFraction / stop ratio; no stop order is placed
     leverageMax: 1
     lossMax: none
     notionalMax: none

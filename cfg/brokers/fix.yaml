@@ -1,44 +1,44 @@
-# A broker that speaks FIX 4.4. docs/live-trading.md explains what is asked of it, and how to encrypt the way there.
+# A FIX 4.4 broker connection. See docs/live-trading.md for the broker requirements and the TLS setup.
 broker: fix
-venue: fix                 # as the profile's section `venue` calls it
+venue: fix                 # must match venue.venue in the profile
 account: demo
-listen: 127.0.0.1:4720     # for the account's node
-dataDirectory: broker-fix  # its record, relative to this file
+listen: 127.0.0.1:4720     # the account's node connects here
+dataDirectory: broker-fix  # the adapter's data, relative to this file
 products:
-  - product: SPY           # as the account calls it
-    symbol: SPY            # as the broker does (tag 55)
+  - product: SPY           # the name in the profile
+    symbol: SPY            # the broker's symbol (tag 55)
     lot: 1
     tick: 0.01
     multiplier: 1
 
 fix:
   orders:
-    host: 127.0.0.1        # stunnel4 stands here
+    host: 127.0.0.1        # the local stunnel4 endpoint
     port: 9443
-    sender: YOURS          # SenderCompID and TargetCompID, as the broker has given them
+    sender: YOURS          # SenderCompID and TargetCompID, as assigned by the broker
     target: BROKER
     username: ""
-    passwordFile: ""       # its first line is the password; only its owner may read it (chmod 600)
-    fields: []             # "TAG=VALUE": those of the header go into every message (50=DESK1), others into the logon
+    passwordFile: ""       # the first line is the password; must be readable only by its owner (chmod 600)
+    fields: []             # "TAG=VALUE": header tags (50=DESK1) go into every message, other tags into the Logon
     heartbeatS: 30
     reconnectS: 10
-    startTime: "22:05:00"  # UTC. Numbers begin anew between endTime and startTime: take the broker's own times
+    startTime: "22:05:00"  # UTC. Sequence numbers reset between endTime and startTime. Use the broker's schedule
     endTime: "22:00:00"
-    startDay: ""           # sunday and friday, say, for a session that lasts a week
+    startDay: ""           # for a weekly session, e.g. sunday and friday
     endDay: ""
-  # A second session that tells every trade once more, with the same keys as `orders`. Leave it out where the broker has none.
+  # Optional drop copy session, which repeats every execution. It takes the same keys as `orders`.
   # dropCopy:
-  # A third one for prices, again with the same keys: bars are built of them and go to the account. Leave it out to take prices from
-  # a feed.
+  # Optional market data session, with the same keys. Its prices are aggregated into bars for the account.
+  # Omit it to take prices from a feed.
   # marketData:
-  barS: 60                 # seconds of a bar
-  barsFrom: trades         # or quotes: the middles between bid and offer, without volume
-  account: ""              # tag 1, where the broker wants one
-  currency: USD            # fees in another are told as such
-  orderFields: ["21=1"]    # in every order and change
-  products:                # those that need more than their symbol
+  barS: 60                 # bar length in seconds
+  barsFrom: trades         # or quotes: bars of mid prices, without volume
+  account: ""              # tag 1, if the broker requires it
+  currency: USD            # fees in another currency are reported in that currency
+  orderFields: ["21=1"]    # added to every new order and replace request
+  products:                # products that need more tags than the symbol
     - product: SPY
       fields: ["167=CS"]
-  dailyExecutionIds: false # true where the broker's ExecIDs (17) begin anew each day
-  tradeCapture: false      # true where it tells missed trades on request (AD)
-  answerMs: 5000           # how long an answer to a question may take
+  dailyExecutionIds: false # true if the broker's ExecIDs (tag 17) restart each day
+  tradeCapture: false      # true if the broker supports TradeCaptureReportRequest (AD) for missed trades
+  answerMs: 5000           # response timeout for requests

@@ -1,23 +1,23 @@
-# A live feed of market data, recorded on a tape: tally feed run --config cfg/feeds/binance.yaml
-# Every key must be there, and no other. Only public data is read: there is no key and no account. docs/reference/market-data.md says what
-# each rule does.
+# A live market data feed, recorded to a tape. Start it with: tally feed run --config cfg/feeds/binance.yaml
+# It reads only public data, so you need no API key and no account.
+# All keys are required, and unknown keys are an error. See docs/reference/market-data.md.
 
 venue: binance
 
-endpoints:                       # TLS; the certificate's chain and its host name are checked
-  streamHost: data-stream.binance.vision   # market data alone, apart from the hosts that trade
+endpoints:                       # TLS; the certificate chain and the host name are verified
+  streamHost: data-stream.binance.vision   # serves market data only, separately from the trading hosts
   streamPort: 443
   restHost: data-api.binance.vision
   restPort: 443
-  caFile: ""                     # PEM of the authorities to trust; empty: the system's
+  caFile: ""                     # trusted certificate authorities (PEM); empty: the system's
 
 products:
-  - product: BTC-USDT            # ours
-    symbol: BTCUSDT              # the venue's
+  - product: BTC-USDT            # the name in the profile
+    symbol: BTCUSDT              # Binance's name
     trades: true
     quotes: true                 # best bid and ask
-    depth: true                  # the book, every 100 ms
-    bars: 1m                     # an interval of the venue's, or ""
+    depth: true                  # order book updates every 100 ms
+    bars: 1m                     # a Binance kline interval, or "" for no bars
   - product: ETH-USDT
     symbol: ETHUSDT
     trades: true
@@ -26,28 +26,28 @@ products:
     bars: ""
 
 rules:
-  backoffMs: 500                 # before connecting again: doubled each time, of which half to all is waited ...
-  backoffMsMax: 30000            # ... up to this
-  stableAfterMs: 60000           # a connection that lived so long makes the next wait short again
+  backoffMs: 500                 # first reconnect delay; doubles on each attempt, with jitter (50 to 100 %)
+  backoffMsMax: 30000            # longest reconnect delay
+  stableAfterMs: 60000           # a connection that lasts this long resets the reconnect delay
   connectWithinMs: 10000
-  pingAfterMs: 15000             # of silence
-  pongWithinMs: 10000            # else the connection is given up
-  connectionAgeMsMax: 85800000   # 23 h 50 min; the venue ends a connection after 24 h
-  depthStaleMs: 5000             # a book that is silent for longer is compared with the venue's; one that differs raises the alarm
-  tickStaleMs: 60000             # trades, quotes and bars that are silent for longer do
-  snapshotLevels: 1000           # a side
-  snapshotsPerMinute: 20         # of all products; one with 1000 levels weighs 50 of the venue's 6000 a minute
+  pingAfterMs: 15000             # send a ping after this long without data
+  pongWithinMs: 10000            # reconnect if no pong arrives within this time
+  connectionAgeMsMax: 85800000   # reconnect after 23 h 50 min, because Binance closes connections after 24 h
+  depthStaleMs: 5000             # a book without updates for this long is checked against a snapshot; a mismatch alerts
+  tickStaleMs: 60000             # alert if no trade, quote or bar arrives for this long
+  snapshotLevels: 1000           # per side
+  snapshotsPerMinute: 20         # over all products; a 1000-level snapshot uses 50 of Binance's 6000 weight per minute
   snapshotWithinMs: 10000
-  snapshotEveryMs: 900000        # of a book that is whole, too: who begins to read the tape has none
-  malformedMax: 10               # in a row: then the connection is given up
+  snapshotEveryMs: 900000        # periodic snapshot, so that a reader who starts mid-tape can build the book
+  malformedMax: 10               # reconnect after this many malformed messages in a row
   frameBytesMax: 1048576
   snapshotBytesMax: 8388608
 
 tape:
   directory: tape/binance
-  syncMs: 10                     # the most that a power cut may take
+  syncMs: 10                     # fsync interval: the most data that a power failure can lose
   segmentMb: 64
-  diskReserveMb: 512             # below this, nothing is recorded but how much was not
-  compressAfterHours: 1          # of sealed segments; none: never
-  keepDays: 30                   # none: for ever
-  keepMb: none                   # of all segments together
+  diskReserveMb: 512             # below this free space, data is dropped and only the amount dropped is recorded
+  compressAfterHours: 1          # age at which sealed segments are compressed; none: never
+  keepDays: 30                   # none: keep forever
+  keepMb: none                   # total size of all segments

@@ -1,4 +1,4 @@
-# One role follows another: what leads is read, what follows is traded. An example, not advice.
+# Trades one product (follower) on breakouts of another (leader). This is an example, not investment advice.
 strategy: leader
 universe: [follower, leader]
 

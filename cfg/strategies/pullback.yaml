@@ -1,4 +1,4 @@
-# Buys weakness in an hourly rise, with a stop as wide as the market moves. An example, not advice.
+# Buys pullbacks in an hourly uptrend and sizes positions by volatility (ATR). This is an example, not investment advice.
 strategy: pullback
 description: RSI pullback along the trend of a coarser timeframe
 universe: [main]
