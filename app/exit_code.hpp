@@ -1,4 +1,4 @@
-// How the programs end. Scripts may rely on these numbers; docs/reference/command-line.md and --help name the same ones.
+// Exit codes of tally and tallyd. Scripts may rely on these numbers. Keep docs/reference/command-line.md and --help in step.
 #pragma once
 
 #include "node/core/failure.hpp"
@@ -7,14 +7,14 @@ namespace tally {
 
 enum ExitCode : int {
   exit_done = 0,
-  exit_failed = 1,       // it could not be done; stderr says why in one line. UNKNOWN: it may have been done
+  exit_failed = 1,       // the reason is on stderr. If it starts with UNKNOWN, the command may have taken effect
   exit_usage = 2,        // unknown command, missing or malformed argument, bad profile
-  exit_denied = 3,       // understood and refused by an entity; recorded as CommandDenied
-  exit_refused = 4,      // refused at the inlet (full, disk reserve, stopping); nothing was recorded
+  exit_denied = 3,       // valid, but denied by an entity; recorded as CommandDenied
+  exit_refused = 4,      // refused by the command queue (full, low disk space, shutdown); nothing was recorded
   exit_not_found = 5,    // no such intent, investor, entity ...
   exit_differs = 6,      // a check ran and found a difference (replay --verify, journal verify, conservation)
-  exit_busy = 7,         // the data directory is held by a process that does not answer
-  exit_interrupted = 8,  // a backtest was stopped by a signal; what it had is written, marked incomplete
+  exit_busy = 7,         // the data directory is locked by a process that does not respond
+  exit_interrupted = 8,  // a backtest was stopped by a signal; its output is marked incomplete
 };
 
 // Ends a command with one line on stderr.
@@ -23,7 +23,7 @@ struct CommandFailed : Failure {
   ExitCode code;
 };
 
-// How a program ends that `error` ends.
+// The exit code for a program that ends with `error`.
 ExitCode exit_code_of(const std::exception& error);
 
 }  // namespace tally

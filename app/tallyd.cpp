@@ -112,10 +112,10 @@ int run_in_cluster(ClusterSettings settings, const DataDirectory& data, const st
   turn.reset();
   std::optional<SleepNotice> sleep;
   sleep.emplace(SleepNotice::Calls{[&node] { node.step_aside(); }, [&node] { node.step_back(); }});
-  spdlog::info("a node of a cluster runs in {}, socket {}", data.path.string(), data.socket().string());
+  spdlog::info("cluster node runs in {}, socket {}", data.path.string(), data.socket().string());
   int signal = 0;
   sigwait(&signals, &signal);
-  spdlog::info("stopping on {}", strsignal(signal));
+  spdlog::info("stopping on signal: {}", strsignal(signal));
   sleep.reset();   // it would have the node step back
   node.step_aside();
   return exit_done;
@@ -125,8 +125,9 @@ int run_in_cluster(ClusterSettings settings, const DataDirectory& data, const st
 void want_existing(const DataDirectory& data) {
   if (data.has_journal()) return;
   throw CommandFailed(exit_not_found,
-                      data.path.string() + " holds no journal: is its disk mounted? Where this is to be a new account, start it "
-                                           "once without --existing");
+                      data.path.string() +
+                      " contains no journal. Check that its disk is mounted. To create a new account, start tallyd once without"
+                      " --existing.");
 }
 
 int run(const Where& where, const std::optional<std::string>& metrics_address, const std::string& console_address, bool existing) {
@@ -138,13 +139,14 @@ int run(const Where& where, const std::optional<std::string>& metrics_address, c
   if (auto cluster = read_cluster_settings(data)) {
     if (where.profile)
       throw CommandFailed(exit_usage,
-                          "a node of a cluster takes its accounts from there: add one with tally cluster account add");
+                          "--profile cannot be used on a cluster node. Add the account with `tally cluster account add`.");
     return run_in_cluster(std::move(*cluster), data, metrics_address, console_address, turn);
   }
   if (metrics_address)
-    throw CommandFailed(exit_usage, "a node alone serves metrics where its profile says so (monitoring.listen)");
+    throw CommandFailed(exit_usage,
+                        "--metrics is only for cluster nodes. On a single node, set monitoring.listen in the profile.");
   if (!console_address.empty())
-    throw CommandFailed(exit_usage, "a node alone starts a console where its profile says so (console.listen)");
+    throw CommandFailed(exit_usage, "--console is only for cluster nodes. On a single node, set console.listen in the profile.");
   log_to(data.log());
   const sigset_t signals = block_signals();
   const auto node = start_node_in_turn(where, "tallyd");
@@ -166,14 +168,14 @@ int run(const Where& where, const std::optional<std::string>& metrics_address, c
                data.socket().string());
   int signal = 0;
   sigwait(&signals, &signal);
-  spdlog::info("stopping on {}", strsignal(signal));
+  spdlog::info("stopping on signal: {}", strsignal(signal));
   return exit_done;
 }
 
 // A node that goes on after it was refused memory would go on with half of something. Whoever runs it starts it again.
 [[noreturn]] void out_of_memory() {
   constexpr std::string_view line =
-      "tallyd: out of memory: this process ends; the journal has everything that was acknowledged\n";
+      "tallyd: out of memory, exiting. Every acknowledged command is in the journal. Restart the node.\n";
   [[maybe_unused]] const auto written = ::write(STDERR_FILENO, line.data(), line.size());
   std::_Exit(exit_out_of_memory);
 }
@@ -183,9 +185,9 @@ int run(const Where& where, const std::optional<std::string>& metrics_address, c
   try {
     if (const std::exception_ptr thrown = std::current_exception()) std::rethrow_exception(thrown);
   } catch (const std::exception& error) {
-    spdlog::critical("this process ends: {}", error.what());
+    spdlog::critical("terminating after an uncaught exception: {}", error.what());
   } catch (...) {
-    spdlog::critical("this process ends: something unknown was thrown");
+    spdlog::critical("terminating after an uncaught exception of unknown type");
   }
   std::abort();
 }
@@ -196,17 +198,23 @@ int main(int argc, char** argv) {
   std::set_new_handler(out_of_memory);
   std::set_terminate(out_of_luck);
   std::signal(SIGPIPE, SIG_IGN);   // its log may go through a pipe whose reader ends: the account does not end with it
-  ArgumentParser parser("Runs one node: an account, its venue, their journal, and the socket that tally talks to.", "tallyd");
+  ArgumentParser parser("Run a Tallystick trading node. The node hosts an account, connects to its venue, writes the "
+                        "journal and accepts commands from tally on a local socket.", "tallyd");
   Where where;
   std::optional<std::string> metrics_address;
   std::string console_address;
   bool existing = false;
+  parser.add_section("Notes", "Stop the node with SIGTERM or Ctrl-C. Run `tally --help` for the list of exit codes.");
   Command app = parser.root();
-  app.add_option("--data", where.data, "The node's data directory (default: the profile's)");
-  app.add_option("--profile", where.profile, "The profile (default: the one kept in the data directory, else cfg/default.yaml)");
-  app.add_option("--metrics", metrics_address, "HOST:PORT where a node of a cluster serves /metrics (default: nowhere)");
-  app.add_option("--console", console_address, "HOST:PORT where a node of a cluster starts a console (default: none)");
-  app.add_flag("--existing", existing, "Refuse a data directory that holds no journal, such as that of a disk that is not mounted");
+  app.example("tallyd --data data --profile profile.yaml").example("tallyd --data /var/lib/tallystick --existing");
+  app.add_option("--data", where.data, "Data directory of the node (default: the one set in the profile)");
+  app.add_option("--profile", where.profile,
+                 "Profile, a YAML configuration file (default: the copy in the data directory, or else cfg/default.yaml)");
+  app.add_option("--metrics", metrics_address,
+                 "HOST:PORT on which a cluster node serves Prometheus metrics at /metrics (default: off)");
+  app.add_option("--console", console_address, "HOST:PORT on which a cluster node serves the web console (default: off)");
+  app.add_flag("--existing", existing,
+               "Refuse to start if the data directory has no journal, for example because its disk is not mounted");
   try {
     if (!parser.parse(argc, argv)) return exit_done;
     const int code = run(where, metrics_address, console_address, existing);

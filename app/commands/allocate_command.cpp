@@ -8,7 +8,9 @@
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/subscription/subscription.hpp"
+#include "app/commands/currency_unit.hpp"
 #include "app/commands/submit.hpp"
+#include "messages/money_text.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/paper/allocation.hpp"
@@ -39,10 +41,16 @@ std::map<SignalSourceId, Ratio> weights_now(const CommandLine& line, const Opene
 }
 
 CommandFailed no_weight_yet(const std::string& which) {
-  return CommandFailed(exit_not_found, "no strategy " + which + ": the scoreboard needs a whole day of its signals");
+  return CommandFailed(exit_not_found,
+                       "no " + which + " has a weight yet. The scoreboard needs a full day of signals to assign one.");
 }
 
-std::vector<AllocationRow> planned(const CommandLine& line, InvestorId investor) {
+struct CapitalPlan {
+  std::vector<AllocationRow> rows;
+  Money unit;
+};
+
+CapitalPlan planned(const CommandLine& line, InvestorId investor) {
   const OpenedJournal opened = open_journal(line.where);
   const AccountStatement statement = present_statement(opened, line.where);
   const auto theirs = std::ranges::find(statement.investors, investor, &InvestorStatement::investor);
@@ -55,13 +63,14 @@ std::vector<AllocationRow> planned(const CommandLine& line, InvestorId investor)
       subscriptions.push_back({one.subscription, one.source, one.virtual_capital, free_cash(state)});
     }
   if (subscriptions.empty())
-    throw CommandFailed(exit_not_found, "the investor '" + std::string(investor.text()) + "' has no subscription");
+    throw CommandFailed(exit_not_found, "investor '" + std::string(investor.text()) +
+                                            "' has no subscriptions. Add one with `tally subscription add`.");
   const auto weights = weights_now(line, opened);
   const Money unit = account_books(*opened.journal, opened.account, {}).account.minimum_unit;
   std::vector<AllocationRow> rows = allocation_of(subscriptions, weights, unit);
   if (rows.empty())
-    throw no_weight_yet("that is followed has a weight yet");
-  return rows;
+    throw no_weight_yet("strategy that this investor follows");
+  return {std::move(rows), unit};
 }
 
 template <class Move>
@@ -90,16 +99,17 @@ struct BudgetRow {
 struct BudgetPlan {
   std::vector<BudgetRow> rows;
   bool on = false;
+  Money unit;
 };
 
 // Reads the journal and lets go of it.
 BudgetPlan planned_budgets(const CommandLine& line) {
   const OpenedJournal opened = open_journal(line.where);
   const auto weights = weights_now(line, opened);
-  if (weights.empty()) throw no_weight_yet("has a weight yet");
+  if (weights.empty()) throw no_weight_yet("strategy");
   ShardReading reading(*opened.journal, opened.account);
   const RiskState& state = reading.state<RiskAuthority>(opened.account);
-  BudgetPlan plan{{}, state.budgets_on};
+  BudgetPlan plan{{}, state.budgets_on, currency_unit(opened)};
   for (const auto& [source, weight] : weights) {
     BudgetRow row{source, {}, weight, {}, {}};
     if (const auto before = state.budgets.find(source); before != state.budgets.end()) row.was = before->second;
@@ -112,16 +122,18 @@ BudgetPlan planned_budgets(const CommandLine& line) {
 
 // Every strategy's weight as its source's budget. Budgets of sources without a weight stay as they are.
 void allocate_budgets(const CommandLine& line, const AllocateAsked& asked) {
-  if (!asked.investor.empty()) throw CommandFailed(exit_usage, "--budgets are the account's: name no INVESTOR");
+  if (!asked.investor.empty()) throw CommandFailed(exit_usage, "--budgets applies to the whole account. Omit INVESTOR.");
   const BudgetPlan plan = planned_budgets(line);
   const auto text = [](const auto& value) { return value ? value->text() : std::string("none"); };
   ChangeBudgets command{fresh_key(), parsed<OperatorId>(line.by, "--by")};
-  Table table({{"SOURCE"}, {"BUDGET WAS", true}, {"WEIGHT", true}, {"BUDGET", true}, {"NOTIONAL", true}});
+  Table table({{"SOURCE"}, {"OLD WEIGHT", true}, {"WEIGHT", true}, {"BUDGET", true}, {"NOTIONAL", true}});
   json::array out;
   for (const BudgetRow& row : plan.rows) {
     if (row.was != row.weight) command.budgets.push_back({row.source, row.weight});
     const std::string exposed = row.exposed ? row.exposed->text() : "-";
-    table.row({std::string(row.source.text()), text(row.was), row.weight.text(), text(row.budget), exposed});
+    table.row({std::string(row.source.text()), text(row.was), row.weight.text(),
+               row.budget ? money_text(*row.budget, plan.unit) : "none",
+               row.exposed ? money_text(*row.exposed, plan.unit) : "-"});
     out.push_back(json::object{{"source", row.source.text()},
                                {"was", text(row.was)},
                                {"weight", row.weight.text()},
@@ -129,7 +141,7 @@ void allocate_budgets(const CommandLine& line, const AllocateAsked& asked) {
                                {"notional", exposed}});
   }
   print(line, json::object{{"on", plan.on}, {"apply", asked.apply}, {"rows", std::move(out)}}, table);
-  if (!line.json && !plan.on) std::cout << "Budgets are off; they bind with: tally risk budget --on\n";
+  if (!line.json && !plan.on) std::cout << "Budgets are not enforced. To enforce them, run: tally risk budget --on\n";
   if (!asked.apply || command.budgets.empty()) return;
   const auto node = open_account(line.where);
   require_booked(node->submit(command, line.producer()), command);
@@ -137,15 +149,17 @@ void allocate_budgets(const CommandLine& line, const AllocateAsked& asked) {
 
 void allocate(const CommandLine& line, const AllocateAsked& asked) {
   if (asked.budgets) return allocate_budgets(line, asked);
-  if (asked.investor.empty()) throw CommandFailed(exit_usage, "name an INVESTOR, or --budgets");
+  if (asked.investor.empty()) throw CommandFailed(exit_usage, "nothing to allocate. Specify an INVESTOR or --budgets.");
   const auto investor = parsed<InvestorId>(asked.investor, "INVESTOR");
-  const std::vector<AllocationRow> rows = planned(line, investor);
+  const CapitalPlan plan = planned(line, investor);
+  const std::vector<AllocationRow>& rows = plan.rows;
   Table table(
       {{"SUBSCRIPTION"}, {"SOURCE"}, {"WEIGHT", true}, {"CAPITAL", true}, {"TARGET", true}, {"RELEASE", true}, {"ALLOT", true}});
   json::array out;
   for (const AllocationRow& row : rows) {
-    table.row({std::string(row.subscription.text()), std::string(row.source.text()), row.weight.text(), row.capital.text(),
-               row.target.text(), row.release.text(), row.allot.text()});
+    table.row({std::string(row.subscription.text()), std::string(row.source.text()), row.weight.text(),
+               money_text(row.capital, plan.unit), money_text(row.target, plan.unit), money_text(row.release, plan.unit),
+               money_text(row.allot, plan.unit)});
     out.push_back(json::object{{"subscription", row.subscription.text()},
                                {"source", row.source.text()},
                                {"weight", row.weight.text()},
@@ -165,17 +179,19 @@ void allocate(const CommandLine& line, const AllocateAsked& asked) {
 
 void add_allocate_command(Command app, CommandLine& line) {
   Command command = add_account_command(app, "allocate",
-                                        "By the scoreboard's weights: an investor's capital over the strategies that they "
-                                        "follow, or the strategies' budgets in the account. "
-                                        "Shows what would change; with --apply changes it",
+                                        "Rebalance capital or risk budgets by the scoreboard's weights. With INVESTOR, it "
+                                        "spreads that investor's capital over the strategies they follow. It only prints the "
+                                        "plan unless you pass --apply.",
                                         line);
+  command.example("tally allocate ann")
+      .example("tally allocate --budgets --apply");
   const auto asked = std::make_shared<AllocateAsked>();
-  command.add_option("INVESTOR", asked->investor, "Whose capital");
+  command.add_option("INVESTOR", asked->investor, "Investor whose capital is rebalanced");
   command.add_flag(
       "--budgets", asked->budgets,
-      "Instead: the weights as budgets of the sources in the whole account, shares of grossNotionalMax (tally risk budget)");
+      "Use the weights as the account's budgets per signal source, as fractions of grossNotionalMax (see `tally risk budget`)");
   command.add_flag("--apply", asked->apply,
-                   "Do it: releases first, then allotments, each a command on record; or the budgets, in one");
+                   "Apply the plan. Capital is first released from subscriptions and then added to others.");
   command.callback([asked, &line] { allocate(line, *asked); });
 }
 

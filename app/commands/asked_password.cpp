@@ -17,7 +17,7 @@ class SilentTerminal {
  public:
   SilentTerminal() {
     if (::tcgetattr(STDIN_FILENO, &before_) != 0)
-      throw CommandFailed(exit_usage, "there is no terminal to ask for the password on: name a --password-file");
+      throw CommandFailed(exit_usage, "cannot prompt for a password: stdin is not a terminal. Pass --password-file.");
     termios silent = before_;
     silent.c_lflag &= ~static_cast<tcflag_t>(ECHO | ICANON | ISIG);
     silent.c_cc[VMIN] = 1;
@@ -55,15 +55,16 @@ std::string typed(const std::string& question) {
     else
       text += key;
   }
-  throw CommandFailed(exit_failed, "no password was given: nothing was changed");
+  throw CommandFailed(exit_failed, "password entry was cancelled. Nothing was changed.");
 }
 
 }  // namespace
 
 std::string asked_password(const std::string& whose, const std::optional<std::filesystem::path>& file) {
   if (!file) {
-    std::string password = typed("Password of " + whose);
-    if (typed("The same once more") != password) throw CommandFailed(exit_usage, "these were two different passwords");
+    std::string password = typed("Password for " + whose);
+    if (typed("Repeat the password") != password)
+      throw CommandFailed(exit_usage, "the passwords do not match. Nothing was changed.");
     return password;
   }
   try {

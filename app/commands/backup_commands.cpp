@@ -32,24 +32,28 @@ void print_report(const CommandLine& line, const BackupReport& report, const std
 void add_backup_commands(Command app, CommandLine& line) {
   const auto place = std::make_shared<std::string>();
   Command backup = add_command(
-      app, "backup", "Copy a data directory to another place, beside its running node or at rest, and verify the copy", line);
-  backup.add_option("--to", *place, "Directory of the backup; must not exist, or be empty").required();
+      app, "backup", "Back up a data directory and verify the copy. The node may be running or stopped.", line);
+  backup.example("tally backup --data data --to /mnt/backups/2026-01-05");
+  backup.add_option("--to", *place, "Destination directory. It must be empty or not exist yet.").required();
   backup.callback([place, current = add_current(backup), &line] {
     await_current(*current, line.where, true);
     print_report(line, make_backup(data_directory(line.where), *place), *place, "");
   });
   Command restore = add_command(
-      app, "restore", "Make a data directory of a backup: a new node, which has no part in the cluster of the old one", line);
-  restore.add_option("--from", *place, "Directory of the backup").required();
+      app, "restore",
+      "Restore a backup into a new data directory. The restored node does not belong to the original node's cluster.", line);
+  restore.example("tally restore --from /mnt/backups/2026-01-05 --data restored");
+  restore.add_option("--from", *place, "Directory that contains the backup").required();
   restore.callback([place, &line] {
-    if (!line.where.data) throw CommandFailed(exit_usage, "name the new --data directory");
+    if (!line.where.data) throw CommandFailed(exit_usage, "--data is required. Specify the new data directory to restore into.");
     const DataDirectory data{*line.where.data};
     const BackupReport report = restore_backup(*place, data);
     const auto accounts =
         std::count_if(report.shards.begin(), report.shards.end(), [](const auto& shard) { return is_account_shard(shard.name); });
     const std::string next =
-        accounts > 1 ? "next: tally cluster init --data " + data.path.string() + " ...: only a cluster has several accounts\n"
-                     : "next: tallyd --data " + data.path.string() + "\n";
+        accounts > 1 ? "The backup has several accounts, which need a cluster. Next: tally cluster init --data " +
+                           data.path.string() + " --name NAME --listen HOST:PORT\n"
+                     : "Next: tallyd --data " + data.path.string() + "\n";
     print_report(line, report, data.path.string(), next);
   });
 }

@@ -47,7 +47,10 @@ std::unique_ptr<BrokerAdapter> adapter_of(const BrokerConfig& config, const Data
 
 DataDirectory broker_directory(const CommandLine& line, const std::filesystem::path& configured = {}) {
   if (line.where.data) return {*line.where.data};
-  if (configured.empty()) throw CommandFailed(exit_usage, "--data DIR: a broker has a data directory of its own");
+  if (configured.empty())
+    throw CommandFailed(exit_usage,
+                        "--data is required. The broker adapter needs its own data directory, separate "
+                        "from the node's.");
   return {configured};
 }
 
@@ -63,9 +66,10 @@ void run_broker(const CommandLine& line, const std::string& broker, const Broker
   const BrokerConfig config = configuration(asked);
   const DataDirectory data = broker_directory(line, config.data_directory);
   if (config.broker != broker)
-    throw CommandFailed(exit_usage, asked.config + " is of the broker '" + config.broker + "': tally broker " + config.broker);
+    throw CommandFailed(
+        exit_usage, asked.config + " configures the broker '" + config.broker + "'. Run it with: tally broker " + config.broker);
   if (!asked.live && (!asked.by.empty() || !asked.reason.empty()))
-    throw CommandFailed(exit_usage, "--by and --reason are the word that orders may leave: they go with --live");
+    throw CommandFailed(exit_usage, "--by and --reason record who approved live trading. Use them together with --live.");
   std::signal(SIGPIPE, SIG_IGN);  // its log may go through a pipe whose reader ends
   spdlog::set_level(spdlog::level::info);
   const StopSignal stop;
@@ -80,7 +84,7 @@ void run_broker(const CommandLine& line, const std::string& broker, const Broker
                             {"pid", ::getpid()}});
   else
     std::cout << config.venue.text() << " listens on " << process.address() << " for account " << config.account.text()
-              << (asked.live ? "; LIVE: orders leave\n" : "; a dry run: nothing leaves\n");
+              << (asked.live ? ". LIVE: orders are sent to the broker.\n" : ". Dry run: no orders are sent.\n");
   std::cout.flush();
   while (!stop.asked()) ::poll(nullptr, 0, 500);
 }
@@ -96,11 +100,11 @@ void check_broker(const CommandLine& line, const BrokerOptions& asked) {
   const auto adapter = adapter_of(config, {config.data_directory});
   if (config.data_directory.empty() && broker_kind(config.broker).repair)  // a session's numbers lie there
     checks.push_back(
-        {"the broker's directory", BrokerCheck::Verdict::missing, "say in the file where it is: dataDirectory: DIR"});
+        {"broker data directory", BrokerCheck::Verdict::missing, "set dataDirectory in the broker's configuration file"});
   else
     for (BrokerCheck& one : adapter->check()) checks.push_back(std::move(one));
   static constexpr const char* words[] = {"good", "warning", "MISSING"};
-  Table table({{"WHAT"}, {"VERDICT"}, {"FOUND"}});
+  Table table({{"CHECK"}, {"RESULT"}, {"DETAILS"}});
   json::array rows;
   std::size_t missing = 0;
   for (const auto& [what, verdict, text] : checks) {
@@ -111,7 +115,9 @@ void check_broker(const CommandLine& line, const BrokerOptions& asked) {
     missing += verdict == BrokerCheck::Verdict::missing;
   }
   print(line, rows, table);
-  if (missing > 0) throw CommandFailed(exit_differs, std::to_string(missing) + " things are missing");
+  if (missing > 0)
+    throw CommandFailed(exit_differs, "the broker is not ready for live trading: " + std::to_string(missing) + " of " +
+                                          std::to_string(checks.size()) + " checks failed. Fix the items marked MISSING.");
 }
 
 // The numbers of a session belong to its process: it must not run.
@@ -120,7 +126,8 @@ void repair_session(const CommandLine& line, const BrokerOptions& asked) {
   const DataDirectory data = broker_directory(line, config.data_directory);
   const auto adapter = adapter_of(config, data);
   const BrokerKind& kind = broker_kind(config.broker);
-  if (!kind.repair) throw CommandFailed(exit_usage, "sessions with " + kind.name + " have no numbers to repair");
+  if (!kind.repair)
+    throw CommandFailed(exit_usage, "nothing to repair: sessions with " + kind.name + " have no sequence numbers");
   const auto number = [](const std::optional<std::int64_t>& said) {
     return said ? std::optional(static_cast<int>(*said)) : std::nullopt;
   };
@@ -131,7 +138,7 @@ void repair_session(const CommandLine& line, const BrokerOptions& asked) {
   if (line.json)
     print_json(json::object{{"repaired", true}});
   else
-    std::cout << "The session goes on with these numbers when the broker is started.\n";
+    std::cout << "Sequence numbers saved. The session will use them when the broker adapter starts.\n";
 }
 
 struct TradeOptions {
@@ -161,11 +168,11 @@ void enter_trade(const CommandLine& line, const BrokerOptions& asked, const Trad
   if (line.json)
     print_json(json::object{{"entered", said.execution}});
   else
-    std::cout << "On record. The account hears of it when the broker is started.\n";
+    std::cout << "Trade recorded. The account will receive it when the broker adapter starts.\n";
 }
 
 std::string connection_of(const BrokerStatus& standing) {
-  if (!standing.running) return "does not run";
+  if (!standing.running) return "not running";
   const std::string since = " since " + iso_time(standing.since);
   return standing.connected ? "connected" + since : "NOT connected" + since + ": " + standing.why;
 }
@@ -176,25 +183,25 @@ void show_standing(const CommandLine& line) {
   Table state({{"BROKER"}, {standing.venue}});
   state.row({"account", std::string(standing.account.text())});
   state.row({"state", connection_of(standing)});
-  if (standing.running) state.row({"orders", standing.live ? "LIVE: they leave" : "a dry run: none leaves"});
+  if (standing.running) state.row({"orders", standing.live ? "LIVE (sent to the broker)" : "dry run (not sent)"});
   state.row({"last report", standing.last_report == Time{} ? "none" : iso_time(standing.last_report)});
   state.print(std::cout, on_terminal());
   Table orders(
-      {{"OPEN ORDER"}, {"AT THE BROKER"}, {"PRODUCT"}, {"SIDE"}, {"TYPE"}, {"QUANTITY", true}, {"FILLED", true}, {"SINCE"}});
+      {{"OPEN ORDER"}, {"BROKER ORDER ID"}, {"PRODUCT"}, {"SIDE"}, {"TYPE"}, {"QUANTITY", true}, {"FILLED", true}, {"SINCE"}});
   for (const StandingOrder& order : standing.orders)
     orders.row({std::string(order.order.text()),
-                order.venue_order.empty() ? "not answered" : std::string(order.venue_order.text()),
+                order.venue_order.empty() ? "not acknowledged" : std::string(order.venue_order.text()),
                 std::string(order.product.text()), std::string(shape::enumerator_name(order.side)),
                 std::string(shape::enumerator_name(order.type)), order.quantity.text(), order.filled.text(),
                 iso_time(order.commanded_at)});
   std::cout << '\n';
   orders.print(std::cout, on_terminal());
-  Table positions({{"PRODUCT"}, {"TRADED HERE", true}});
+  Table positions({{"PRODUCT"}, {"NET TRADED", true}});
   for (const VenuePosition& position : standing.positions)
     positions.row({std::string(position.product.text()), position.quantity.text()});
   std::cout << '\n';
   positions.print(std::cout, on_terminal());
-  Table notes({{"AT"}, {"NOTE"}, {"OF"}, {"TEXT"}});
+  Table notes({{"TIME"}, {"ALERT"}, {"SUBJECT"}, {"TEXT"}});
   for (const AlertTriggered& note : standing.notes)
     notes.row({iso_time(note.at), std::string(note.rule.text()), note.subject, note.text});
   std::cout << '\n';
@@ -204,46 +211,71 @@ void show_standing(const CommandLine& line) {
 }  // namespace
 
 void add_broker_commands(Command app, CommandLine& line) {
-  Command group = add_group(app, "broker", "A real broker, in a process of its own, which an account reaches as it does a venue");
+  Command group = add_group(app, "broker",
+                            "Run and manage broker adapters. An adapter is a separate process that connects an account to a "
+                            "real broker.");
+  group.example("tally broker check --config fix.yaml --data data").example("tally broker fix --config fix.yaml --data broker");
   const auto asked = std::make_shared<BrokerOptions>();
   for (const BrokerKind& kind : broker_kinds()) {
     Command running =
-        add_command(group, kind.name, kind.what + ", until SIGTERM or Ctrl-C. A dry run, unless --live is said", line);
-    running.add_option("--config", asked->config, "YAML file: see docs/live-trading.md").required();
-    running.add_option("--listen", asked->listen, "HOST:PORT of this machine (default: as the file says)");
-    running.add_flag("--live", asked->live, "Orders leave. Left out, what would be sent is printed, and every order refused");
-    running.add_option("--by", asked->by, "Who says that orders may leave; needed once a data directory");
-    running.add_option("--reason", asked->reason, "Why; with --by");
+        add_command(group, kind.name,
+                    kind.what + ". Runs the adapter until SIGTERM or Ctrl-C. No orders are sent unless you pass --live.", line);
+    const std::string start = "tally broker " + kind.name + " --config " + kind.name + ".yaml --data broker";
+    running.example(start).example(start + " --live --by ada --reason 'checks passed'");
+    running.add_option("--config", asked->config, "Broker configuration file (YAML); see docs/live-trading.md").required();
+    running.add_option("--listen", asked->listen,
+                       "Local HOST:PORT that the node connects to (default: from the configuration file)");
+    running.add_flag("--live", asked->live,
+                     "Send orders to the broker. Without this flag, each order is printed and then rejected.");
+    running.add_option("--by", asked->by,
+                       "Name of the person who approves live trading. Required the first time a data directory goes live.");
+    running.add_option("--reason", asked->reason, "Reason for the approval, recorded together with --by");
     running.callback([asked, &line, name = kind.name] { run_broker(line, name, *asked); });
   }
   Command checked =
-      add_command(group, "check", "What is missing before orders may leave; --data is the directory of the account's node", line);
-  checked.add_option("--config", asked->config, "YAML file of the broker").required();
+      add_command(group, "check",
+                  "Check whether everything is ready for live trading. Here --data is the data directory of the account's"
+                  " node. Exits with code 6 if a check fails.",
+                  line);
+  checked.example("tally broker check --config fix.yaml --data data");
+  checked.add_option("--config", asked->config, "Broker configuration file (YAML)").required();
   checked.callback([asked, &line] { check_broker(line, *asked); });
   Command repaired = add_command(
-      group, "repair", "Set the numbers of a session that the other side refuses, on record; the broker must not run", line);
-  repaired.add_option("--config", asked->config, "YAML file of the broker").required();
-  repaired.add_option("--next-in", asked->next_in, "The broker's next number (default: it stays)").within(1, 2'000'000'000);
-  repaired.add_option("--next-out", asked->next_out, "Our next number (default: it stays)").within(1, 2'000'000'000);
-  repaired.add_flag("--drop-copy", asked->drop_copy, "Of the session that only listens");
-  repaired.add_option("--by", asked->by, "Who says so").required();
-  repaired.add_option("--reason", asked->reason, "Why").required();
+      group, "repair",
+      "Set the sequence numbers of a FIX session. Use it if the broker refuses the logon because of a sequence mismatch. "
+      "Stop the broker adapter first.",
+      line);
+  repaired.example("tally broker repair --config fix.yaml --next-in 1 --next-out 1 --by ada --reason 'broker reset the session'");
+  repaired.add_option("--config", asked->config, "Broker configuration file (YAML)").required();
+  repaired.add_option("--next-in", asked->next_in, "Next sequence number expected from the broker (default: unchanged)")
+      .within(1, 2'000'000'000);
+  repaired.add_option("--next-out", asked->next_out, "Next sequence number to send (default: unchanged)")
+      .within(1, 2'000'000'000);
+  repaired.add_flag("--drop-copy", asked->drop_copy, "Repair the drop copy session instead of the order session");
+  repaired.add_option("--by", asked->by, "Name to record as the author of the change").required();
+  repaired.add_option("--reason", asked->reason, "Reason to record with the change").required();
   repaired.callback([asked, &line] { repair_session(line, *asked); });
   Command traded = add_command(
-      group, "trade", "Enter a trade that the broker made and does not tell, from its statement; the broker must not run", line);
+      group, "trade",
+      "Enter a fill that the broker executed but never reported. Take the details from the broker's statement. Stop the "
+      "broker adapter first.",
+      line);
+  traded.example(
+      "tally broker trade ORDER_ID E1042 0.5 42013.5 --at 2026-01-05T14:30:00Z --config fix.yaml --by ada "
+      "--reason 'on the statement'");
   const auto said = std::make_shared<TradeOptions>();
-  traded.add_option("ORDER", said->order, "The order, by its own id or the broker's name for it").required();
-  traded.add_option("EXECUTION", said->execution, "The broker's id of the trade").required();
-  traded.add_option("QUANTITY", said->quantity, "How much was traded").required();
-  traded.add_option("PRICE", said->price, "At which price").required();
-  traded.add_option("--at", said->at, "When, e.g. 2026-01-05T14:30:00Z").required();
-  traded.add_option("--fee", said->fee, "What it cost, in the account's currency (default: nothing)");
-  traded.add_option("--config", asked->config, "YAML file of the broker").required();
-  traded.add_option("--by", asked->by, "Who says so").required();
-  traded.add_option("--reason", asked->reason, "Why").required();
+  traded.add_option("ORDER", said->order, "Our order id or the broker's order id").required();
+  traded.add_option("EXECUTION", said->execution, "The broker's execution id").required();
+  traded.add_option("QUANTITY", said->quantity, "Filled quantity").required();
+  traded.add_option("PRICE", said->price, "Fill price").required();
+  traded.add_option("--at", said->at, "Time of the fill, e.g. 2026-01-05T14:30:00Z").required();
+  traded.add_option("--fee", said->fee, "Fee in the account's currency (default: 0)");
+  traded.add_option("--config", asked->config, "Broker configuration file (YAML)").required();
+  traded.add_option("--by", asked->by, "Name to record as the author of the change").required();
+  traded.add_option("--reason", asked->reason, "Reason to record with the change").required();
   traded.callback([asked, said, &line] { enter_trade(line, *asked, *said); });
-  Command shown =
-      add_command(group, "status", "Connected since when, orders that are open, the last report, the newest notes", line);
+  Command shown = add_command(group, "status", "Show an adapter's connection state, open orders and recent alerts", line);
+  shown.example("tally broker status --data broker");
   shown.callback([&line] { show_standing(line); });
 }
 

@@ -26,7 +26,7 @@ struct CertsAsked {
 cluster::NodeId node_option(const std::string& text) {
   const auto node = cluster::parsed_node(text);
   if (!node || *node == 0)
-    throw CommandFailed(exit_usage, "--node: 16 lower-case hexadecimal digits, and not all 0, e.g. 00c0ffee00c0ffee");
+    throw CommandFailed(exit_usage, "--node must be 16 lower-case hexadecimal digits and not all zeros, e.g. 00c0ffee00c0ffee");
   return *node;
 }
 
@@ -44,7 +44,9 @@ std::string verdict_on(const cluster::CertificateFacts& facts, std::int64_t now_
 void show(const CommandLine& line, const fs::path& directory) {
   const std::int64_t now_s = std::time(nullptr);
   const auto rows = certificates_in(directory);
-  if (rows.empty()) throw CommandFailed(exit_not_found, directory.string() + ": holds no certificates (*.pem)");
+  if (rows.empty())
+    throw CommandFailed(exit_not_found,
+                        directory.string() + " contains no certificates (*.pem). Create them with `tally certs issue`.");
   Table table({{"FILE"}, {"KIND"}, {"CLUSTER"}, {"NODE"}, {"FROM"}, {"UNTIL"}, {"DAYS LEFT", true}, {""}});
   json::array out;
   for (const auto& [file, facts] : rows) {
@@ -71,34 +73,42 @@ void show(const CommandLine& line, const fs::path& directory) {
 
 void days_option(Command command, CertsAsked& asked, std::int64_t usual) {
   asked.days = usual;
-  command.add_option("--days", asked.days, "How long it is valid from now").within(1, days_max).shows_default();
+  command.add_option("--days", asked.days, "Validity period in days, from now").within(1, days_max).shows_default();
 }
 
 // An --authority and an --out, for issue and rotate.
 Command node_command(Command group, const char* name, const char* what, CommandLine& line,
                      const std::shared_ptr<CertsAsked>& asked) {
   Command command = group.add_subcommand(name, what);
-  command.add_option("--authority", asked->authority, "The directory that `tally certs init` made").shows_default();
-  command.add_option("--out", asked->out, "The node's certificate directory: ca.pem, and node.pem with certificate and key")
+  command.add_option("--authority,--ca", asked->authority,
+                     "Directory of the certificate authority, created by `tally certs init`").shows_default();
+  command.add_option("--out", asked->out,
+                     "The node's certificate directory. It holds ca.pem and node.pem (certificate and private key).")
       .required();
   days_option(command, *asked, 365);
-  command.add_flag("--json", line.json, "Print JSON instead of a table");
+  command.add_flag("--json", line.json, "Print JSON instead of text");
   return command;
 }
 
 }  // namespace
 
 void add_certs_commands(Command app, CommandLine& line) {
-  Command group = add_group(app, "certs", "Certificates of a cluster: its authority, and one for each node");
+  Command group = add_group(app, "certs", "Manage a cluster's certificate authority and node certificates");
+  group.example("tally certs init --cluster tallystick")
+      .example("tally certs show ca");
 
   const auto init = std::make_shared<CertsAsked>();
   Command making =
-      group.add_subcommand("init", "Makes a cluster's authority (EC P-256): ca.pem, and ca.key, which belongs on no node");
-  making.add_option("--authority", init->authority, "Where it is kept; an authority that is there is not replaced")
+      group.add_subcommand("init",
+                           "Create the cluster's certificate authority (EC P-256). It writes ca.pem and the private key ca.key."
+                           " Keep ca.key off the nodes.");
+  making.example("tally certs init --cluster tallystick");
+  making.add_option("--authority,--ca", init->authority,
+                    "Directory for the certificate authority. An existing authority is never overwritten.")
       .shows_default();
-  making.add_option("--cluster", init->cluster, "The cluster's id; it stands in every certificate").required();
+  making.add_option("--cluster", init->cluster, "Cluster name, which is written into every certificate").required();
   days_option(making, *init, 3'650);
-  making.add_flag("--json", line.json, "Print JSON instead of a table");
+  making.add_flag("--json", line.json, "Print JSON instead of text");
   making.callback([init, &line] {
     with_certificates([&] {
       create_authority(init->authority, init->cluster, valid_for(static_cast<int>(init->days)));
@@ -107,8 +117,9 @@ void add_certs_commands(Command app, CommandLine& line) {
   });
 
   const auto issue = std::make_shared<CertsAsked>();
-  Command issuing = node_command(group, "issue", "Makes a node's key and certificate", line, issue);
-  issuing.add_option("--node", issue->node, "The node's id: 16 hexadecimal digits").required();
+  Command issuing = node_command(group, "issue", "Issue a private key and a certificate for a node", line, issue);
+  issuing.example("tally certs issue --node 00c0ffee00c0ffee --out node-a");
+  issuing.add_option("--node", issue->node, "Node id: 16 hexadecimal digits").required();
   issuing.callback([issue, &line] {
     const cluster::NodeId node = node_option(issue->node);
     with_certificates([&] {
@@ -119,7 +130,9 @@ void add_certs_commands(Command app, CommandLine& line) {
 
   const auto rotate = std::make_shared<CertsAsked>();
   Command rotating = node_command(group, "rotate",
-                                  "Replaces a node's key and certificate; the old one is kept as node.SERIAL.pem", line, rotate);
+                                  "Replace a node's private key and certificate. The old file is kept as node.SERIAL.pem.",
+                                  line, rotate);
+  rotating.example("tally certs rotate --out node-a");
   rotating.callback([rotate, &line] {
     with_certificates([&] {
       rotate_certificate(rotate->authority, rotate->out, valid_for(static_cast<int>(rotate->days)));
@@ -128,9 +141,10 @@ void add_certs_commands(Command app, CommandLine& line) {
   });
 
   const auto asked = std::make_shared<CertsAsked>();
-  Command showing = group.add_subcommand("show", "Every certificate in a directory, and when it expires");
-  showing.add_option("DIRECTORY", asked->out, "An authority's or a node's").required();
-  showing.add_flag("--json", line.json, "Print JSON instead of a table");
+  Command showing = group.add_subcommand("show", "List the certificates in a directory with their expiry dates");
+  showing.example("tally certs show node-a");
+  showing.add_option("DIRECTORY", asked->out, "Directory of a certificate authority or of a node's certificate").required();
+  showing.add_flag("--json", line.json, "Print JSON instead of text");
   showing.callback([asked, &line] { with_certificates([&] { show(line, asked->out); }); });
 }
 

@@ -22,7 +22,8 @@ namespace {
 namespace json = boost::json;
 
 constexpr const char* without_certificates =
-    "this cluster has no certificates: any user of this machine can join it and give orders; see tally cluster certify\n";
+    "this cluster has no certificates, so any user of this machine can join it and send orders. To add them, run "
+    "`tally cluster certify`.\n";
 
 struct ClusterArguments {
   std::string cluster = "tallystick";
@@ -40,22 +41,22 @@ struct ClusterArguments {
 };
 
 DataDirectory named_directory(const CommandLine& line) {
-  if (!line.where.data) throw CommandFailed(exit_usage, "name the node's --data directory");
+  if (!line.where.data) throw CommandFailed(exit_usage, "--data is required. Specify the node's data directory.");
   return {*line.where.data};
 }
 
 ControlClient running_node(const CommandLine& line) {
   const DataDirectory data = named_directory(line);
   if (!read_cluster_settings(data))
-    throw CommandFailed(exit_not_found, data.path.string() + " is in no cluster: tally cluster init begins one");
+    throw CommandFailed(exit_not_found, data.path.string() + " is not part of a cluster. Create one with `tally cluster init`.");
   return running_node(data, "start one with tallyd --data " + data.path.string());
 }
 
 ClusterSettings first_settings(const DataDirectory& data, const ClusterArguments& arguments) {
   if (read_cluster_settings(data))
-    throw CommandFailed(exit_refused, data.path.string() + " belongs to a cluster already: see tally cluster status");
+    throw CommandFailed(exit_refused, data.path.string() + " is already part of a cluster. See `tally cluster status`.");
   if (ControlClient::connect(data.socket()))
-    throw CommandFailed(exit_busy, "a node runs on " + data.path.string() + ": stop it first");
+    throw CommandFailed(exit_busy, "a node is running on " + data.path.string() + ". Stop it first.");
   make_directory(data);
   ClusterSettings settings;
   settings.cluster = arguments.cluster;
@@ -72,7 +73,7 @@ void say_what_is_next(const CommandLine& line, const ClusterSettings& settings, 
         json::object{{"cluster", settings.cluster}, {"name", settings.name}, {"id", id}, {"listen", settings.listen}});
   std::cout << "node " << settings.name << " of cluster " << settings.cluster << ", id " << id << ", listens on "
             << settings.listen << '\n'
-            << "next: tallyd --data " << data.path.string() << '\n';
+            << "Next: tallyd --data " << data.path.string() << '\n';
 }
 
 // Throws CommandFailed where one of them cannot be an account of a cluster.
@@ -80,14 +81,14 @@ std::string profile_for_cluster(const std::filesystem::path& file) {
   try {
     const Profile profile = read_profile(file);
     if (profile.venue_reach.address.empty())
-      throw CommandFailed(exit_usage, file.string() + ": the venue of a cluster's account is outside of it: name venue.address");
+      throw CommandFailed(exit_usage, file.string() + ": an account in a cluster needs an external venue. Set venue.address.");
   } catch (const ProfileError& error) {
     throw CommandFailed(exit_usage, error.what());
   }
   std::string text = read_file(file);
   if (text.size() > AccountDirectory::profile_bytes_max)
-    throw CommandFailed(exit_refused,
-                        file.string() + " is larger than " + std::to_string(AccountDirectory::profile_bytes_max >> 10) + " KiB");
+    throw CommandFailed(exit_refused, file.string() + " exceeds the profile size limit of " +
+                                          std::to_string(AccountDirectory::profile_bytes_max >> 10) + " KiB");
   return text;
 }
 
@@ -103,12 +104,14 @@ std::vector<std::string> first_profiles(const DataDirectory& data, const std::ve
       files.push_back(data.account_profile(account).string());  // restored from a backup
   if (files.empty()) files.push_back(profile_file(std::nullopt, data.path).string());
   if (files.size() > AccountDirectory::accounts_max)
-    throw CommandFailed(exit_refused, "a cluster has " + std::to_string(AccountDirectory::accounts_max) + " accounts at most");
+    throw CommandFailed(exit_refused, "too many profiles: a cluster can host at most " +
+                                          std::to_string(AccountDirectory::accounts_max) + " accounts");
   for (const std::string& file : files) {
     texts.push_back(profile_for_cluster(file));
     const Symbol account = account_of(texts.back());
     if (!accounts.insert(account).second)
-      throw CommandFailed(exit_usage, "two profiles are of the account '" + std::string(account.text()) + "'");
+      throw CommandFailed(exit_usage,
+                          "two profiles define account '" + std::string(account.text()) + "'. Pass only one of them.");
   }
   return texts;
 }
@@ -119,8 +122,8 @@ void refuse_accounts_left_out(const DataDirectory& data, const std::vector<std::
   const OpenedJournal opened = open_whole_journal({data.path, {}});
   for (const Symbol account : accounts_in(*opened.journal))
     if (std::none_of(profiles.begin(), profiles.end(), [&](const std::string& text) { return account_of(text) == account; }))
-      throw CommandFailed(exit_refused, "the journal in " + data.path.string() + " is of the account '" +
-                                            std::string(account.text()) + "': name its --profile, too");
+      throw CommandFailed(exit_refused, "the journal in " + data.path.string() + " contains account '" +
+                                            std::string(account.text()) + "'. Pass its profile with --profile as well.");
 }
 
 void init(const CommandLine& line, const ClusterArguments& arguments) {
@@ -140,7 +143,7 @@ void join(const CommandLine& line, const ClusterArguments& arguments) {
   const DataDirectory data = named_directory(line);
   ClusterSettings settings = first_settings(data, arguments);
   if (data.has_journal())
-    throw CommandFailed(exit_refused, data.path.string() + " holds a journal of its own: a node joins with an empty directory");
+    throw CommandFailed(exit_refused, data.path.string() + " already contains a journal. Join with an empty data directory.");
   settings.via = {arguments.via};
   if (!arguments.authority.empty()) certify(settings, data, arguments.authority);
   else if (settings.certificates.empty() && !certify_as_others(settings, data)) std::cerr << "tally: " << without_certificates;
@@ -154,16 +157,17 @@ void join(const CommandLine& line, const ClusterArguments& arguments) {
 void certify(const CommandLine& line, const ClusterArguments& arguments) {
   const DataDirectory data = named_directory(line);
   auto settings = read_cluster_settings(data);
-  if (!settings) throw CommandFailed(exit_not_found, data.path.string() + " is in no cluster: tally cluster init begins one");
+  if (!settings)
+    throw CommandFailed(exit_not_found, data.path.string() + " is not part of a cluster. Create one with `tally cluster init`.");
   if (ControlClient::connect(data.socket()))
-    throw CommandFailed(exit_busy, "a node runs on " + data.path.string() + ": stop all nodes of the cluster first");
+    throw CommandFailed(exit_busy, "a node is running on " + data.path.string() + ". Stop all nodes of the cluster first.");
   if (!settings->certificates.empty())
-    throw CommandFailed(exit_refused, settings->name + " has certificates already, in " + settings->certificates);
+    throw CommandFailed(exit_refused, settings->name + " already has certificates in " + settings->certificates);
   if (arguments.authority.empty()) certify_late(*settings, data);
   else certify(*settings, data, arguments.authority);
   write_cluster_settings(data, *settings);
   if (line.json) return print_json(json::object{{"name", settings->name}, {"certificates", settings->certificates}});
-  std::cout << settings->name << " has a certificate: start it when every node of " << settings->cluster << " has one\n";
+  std::cout << settings->name << " now has a certificate. Start it when every node of " << settings->cluster << " has one.\n";
 }
 
 std::string text_at(const json::object& row, const char* key) { return std::string(row.at(key).as_string()); }
@@ -180,7 +184,7 @@ std::string members_text(const json::object& group) {
     std::string notes = text_at(member, "duty") == "voter" ? "" : text_at(member, "duty");
     const auto note = [&](const std::string& what) { notes += (notes.empty() ? "" : ", ") + what; };
     if (known && has < committed) note(std::to_string(committed - has) + " behind");
-    if (member.at("suspect").as_bool()) note("in doubt");
+    if (member.at("suspect").as_bool()) note("suspected down");
     text += (text.empty() ? "" : ", ") + text_at(member, "name") + (notes.empty() ? "" : " (" + notes + ")");
   }
   return text;
@@ -189,25 +193,28 @@ std::string members_text(const json::object& group) {
 // What is not as it is in a cluster where all is well.
 void print_remarks(const json::object& said) {
   if (const auto written = said.at("format").to_number<int>(), known = said.at("knows").to_number<int>(); written < known)
-    std::cout << "\nformat " << written << " is written: " << known << " once every node is here and knows it\n";
+    std::cout << "\nJournal format " << written << " is in use. The cluster switches to format " << known
+              << " when every node is reachable and supports it.\n";
   if (const json::value* certified = said.if_contains("certified"); certified && !certified->as_bool())
     std::cout << '\n' << without_certificates;
   std::string stays;
   for (const json::value& value : said.at("nodes").as_array())
     if (const json::object& row = value.as_object(); !row.at("spreads").as_bool() && !row.at("gone").as_bool())
       stays += (stays.empty() ? "" : ", ") + text_at(row, "name");
-  if (!stays.empty()) std::cout << "\naccounts do not move by themselves to and from " << stays << '\n';
+  if (!stays.empty()) std::cout << "\nAutomatic rebalancing of accounts is off for " << stays << '\n';
   if (const std::string unfit = text_at(said, "unfit"); !unfit.empty())
-    std::cout << '\n' << unfit << ": this node leads only what no other can\n";
+    std::cout << '\n' << unfit << ". This node becomes leader only if no other node can.\n";
   std::string stopped;
   for (const json::value& value : said.at("groups").as_array())
     if (const json::object& group = value.as_object(); text_at(group, "role") == "stopped")
       stopped += (stopped.empty() ? "" : ", ") + text_at(group, "shard");
-  if (!stopped.empty()) std::cout << "\nthis node takes no part any more in " << stopped << ": its log (log/node.log) says why\n";
+  if (!stopped.empty())
+    std::cout << "\nThis node has stopped replicating " << stopped << ". See log/node.log for the reason.\n";
   for (const json::value& value : said.at("groups").as_array())
     if (const std::string parked = text_at(value.as_object(), "parked"); !parked.empty())
       std::cout << '\n'
-                << text_at(value.as_object(), "shard") << " is parked, because nodes fail to host it alike: " << parked << '\n';
+                << text_at(value.as_object(), "shard")
+                << " is parked (not hosted) because it failed in the same way on several nodes: " << parked << '\n';
 }
 
 // Who left is of interest as long as it still votes somewhere.
@@ -222,14 +229,14 @@ void status(const CommandLine& line) {
   json::object said = running_node(line).ask({{"op", "cluster_status"}});
   said.erase("ok");
   if (line.json) return print_json(said);
-  Table nodes({{"NODE"}, {"ID"}, {"ADDRESS"}, {"DUTY"}, {"REACHABLE"}, {"ROUND TRIP", true}});
+  Table nodes({{"NODE"}, {"ID"}, {"ADDRESS"}, {"ROLE"}, {"REACHABLE"}, {"ROUND TRIP", true}});
   for (const json::value& value : said.at("nodes").as_array()) {
     const json::object& row = value.as_object();
     const bool leaves = row.at("gone").as_bool();
     if (leaves && !is_member(said, text_at(row, "id"))) continue;
     const json::value* trip = row.at("reachable").as_bool() ? row.if_contains("round_trip_us") : nullptr;
-    nodes.row({text_at(row, "name") + (row.at("self").as_bool() ? " (this one)" : ""), text_at(row, "id"),
-               text_at(row, "address"), leaves ? "leaves" : text_at(row, "duty"),
+    nodes.row({text_at(row, "name") + (row.at("self").as_bool() ? " (this node)" : ""), text_at(row, "id"),
+               text_at(row, "address"), leaves ? "leaving" : text_at(row, "duty"),
                row.at("reachable").as_bool() ? "yes" : "no",
                trip ? std::to_string(trip->to_number<std::int64_t>()) + " us" : ""});
   }
@@ -258,13 +265,13 @@ void forget_others(const DataDirectory& data, consensus::NodeId self) {
 void recover(const CommandLine& line, bool sure) {
   const DataDirectory data = named_directory(line);
   if (!sure)
-    throw CommandFailed(
-        exit_usage,
-        "this gives up what only the other nodes have, and their right to vote, for good: say --yes if no majority comes back");
+    throw CommandFailed(exit_usage,
+                        "recovery permanently discards entries that only the other nodes have and removes those nodes as "
+                        "voters. Pass --yes only if a majority of the nodes will never return.");
   if (ControlClient::connect(data.socket()))
-    throw CommandFailed(exit_busy, "a node runs on " + data.path.string() + ": stop it first");
+    throw CommandFailed(exit_busy, "a node is running on " + data.path.string() + ". Stop it first.");
   json::array rows;
-  Table table({{"SHARD"}, {"KEPT", true}, {"COMMITTED FOR CERTAIN", true}, {"GENERATION", true}});
+  Table table({{"SHARD"}, {"KEPT", true}, {"KNOWN COMMITTED", true}, {"GENERATION", true}});
   for (const replication::RecoveredShard& shard : replication::recover_alone(data.journal())) {
     rows.push_back(json::object{
         {"shard", shard.shard.text()}, {"end", shard.end}, {"committed", shard.committed}, {"generation", shard.generation}});
@@ -276,14 +283,13 @@ void recover(const CommandLine& line, bool sure) {
 }
 
 void add_account(const CommandLine& line) {
-  if (!line.where.profile) throw CommandFailed(exit_usage, "name the account's --profile");
+  if (!line.where.profile) throw CommandFailed(exit_usage, "--profile is required. Specify the profile of the account to add.");
   const std::string text = profile_for_cluster(*line.where.profile);
   const json::object said = running_node(line).ask({{"op", "account_add"}, {"profile", text}});
   const std::string name = text_at(said, "account");
   const bool added = said.at("added").as_bool();
   if (line.json) return print_json(json::object{{"account", name}, {"added", added}});
-  std::cout << name << (added ? " is an account of this cluster" : " was an account of this cluster already, with this profile")
-            << '\n';
+  std::cout << "account " << name << (added ? " was added to the cluster\n" : " is already in the cluster with this profile\n");
 }
 
 void list_accounts(const CommandLine& line) {
@@ -298,105 +304,134 @@ void list_accounts(const CommandLine& line) {
 
 void transfer(const CommandLine& line, const ClusterArguments& arguments) {
   if (arguments.all && line.where.account)
-    throw CommandFailed(exit_usage, "--account names one, --all means all of them: say one of the two");
+    throw CommandFailed(exit_usage, "--account and --all cannot be used together");
   ControlClient node = running_node(line);
   node.about(line.where.account);
   node.ask({{"op", "cluster_transfer"}, {"to", arguments.node}, {"all", arguments.all}});
-  const std::string done = arguments.node + " is asked to lead" +
-                           (arguments.all        ? " all accounts"
-                            : line.where.account ? " " + *line.where.account
+  const std::string done = "requested transfer of leadership to " + arguments.node +
+                           (arguments.all        ? " for all accounts"
+                            : line.where.account ? " for account " + *line.where.account
                                                  : "");
   if (line.json) print_json(json::object{{"done", done}});
   else std::cout << done << '\n';
 }
 
-void ask(const CommandLine& line, json::object request, const std::string& done) {
+// `sentence` replaces `done` in text output.
+void ask(const CommandLine& line, json::object request, const std::string& done, const std::string& sentence = "") {
   running_node(line).ask(request);
   if (line.json) print_json(json::object{{"done", done}});
-  else std::cout << done << '\n';
+  else std::cout << (sentence.empty() ? done : sentence) << '\n';
 }
 
 }  // namespace
 
 void add_cluster_commands(Command& app, CommandLine& line) {
-  Command group = add_group(app, "cluster", "A cluster of laptops: make one, join it, look at it, hand leadership on");
+  Command group = add_group(app, "cluster", "Create and manage a replicated cluster of nodes");
+  group.example("tally cluster init --data a --name a --listen 127.0.0.1:7471 --profile profile.yaml")
+      .example("tally cluster status --data a");
   const auto arguments = std::make_shared<ClusterArguments>();
   const auto add_node = [&](Command& command) {
-    command.add_option("--name", arguments->name, "What people call this node").required();
-    command.add_option("--listen", arguments->listen, "HOST:PORT that the other nodes reach it by").required();
-    command.add_option("--cluster", arguments->cluster, "The cluster's name; nodes of others are not heard").shows_default();
+    command.add_option("--name", arguments->name, "Name of this node").required();
+    command.add_option("--listen", arguments->listen, "HOST:PORT at which the other nodes reach this node").required();
+    command.add_option("--cluster", arguments->cluster, "Cluster name. Nodes of other clusters are refused.").shows_default();
     command.add_option("--certificates", arguments->certificates,
-                       "Directory of this node's certificate (tally certs; default: one is made)");
+                       "Directory of this node's certificate, from `tally certs issue` (default: generate one)");
   };
-  Command init_command = group.add_subcommand("init", "Found a cluster: this data directory is its first node");
-  init_command.add_option("--data", line.where.data, "The node's data directory");
+  Command init_command = group.add_subcommand("init", "Create a cluster with this data directory as its first node");
+  init_command.example("tally cluster init --data a --name a --listen 127.0.0.1:7471 --profile profile.yaml");
+  init_command.add_option("--data", line.where.data, "Data directory of the node");
   init_command.add_option("--profile", arguments->profiles,
-                          "An account's profile; may be repeated, one an account (default: the one kept in the data directory, "
-                          "else cfg/default.yaml)");
-  init_command.add_flag("--json", line.json, "Print JSON instead of a table");
+                          "Profile of an account to host. Repeat it for each account (default: the copy in the data directory, "
+                          "or else cfg/default.yaml)");
+  init_command.add_flag("--json", line.json, "Print JSON instead of text");
   add_node(init_command);
   init_command.callback([&line, arguments] { init(line, *arguments); });
 
   Command join_command =
-      add_command(group, "join", "Make an empty data directory a node of a cluster; the node votes once it has caught up", line);
+      add_command(group, "join",
+                  "Add a new node to a cluster. Its data directory must be empty. The node becomes a voter when it has "
+                  "caught up.", line);
+  join_command.example("tally cluster join --data b --name b --listen 127.0.0.1:7472 --via 127.0.0.1:7471");
   add_node(join_command);
-  join_command.add_option("--via", arguments->via, "HOST:PORT of a node of the cluster").required();
-  join_command.add_option("--authority", arguments->authority,
-                          "The cluster's authority, from which this node gets a certificate (default: that of a node whose "
-                          "directory stands beside this one)");
-  join_command.add_flag("--witness", arguments->witness, "It votes and keeps the log, and hosts nothing");
+  join_command.add_option("--via", arguments->via, "HOST:PORT of an existing node of the cluster").required();
+  join_command.add_option("--authority,--ca", arguments->authority,
+                          "Directory of the certificate authority that issues this node's certificate (default: the authority "
+                          "found in a sibling data directory)");
+  join_command.add_flag("--witness", arguments->witness,
+                        "Join as a witness, which votes and stores the log but hosts no accounts");
   join_command.callback([&line, arguments] { join(line, *arguments); });
 
   Command certify_command = add_command(
-      group, "certify", "Give a node of a cluster that has no certificates one, while all its nodes are stopped", line);
-  certify_command.add_option("--authority", arguments->authority,
-                             "The cluster's authority (default: that of a node beside this one; else a new one)");
+      group, "certify", "Issue a certificate to a node of a cluster that has none yet. Stop all nodes first.", line);
+  certify_command.example("tally cluster certify --data a");
+  certify_command.add_option("--authority,--ca", arguments->authority,
+                             "Directory of the certificate authority (default: the one found in a sibling data directory, or "
+                             "else a new one)");
   certify_command.callback([&line, arguments] { certify(line, *arguments); });
 
-  Command status_command = add_command(group, "status", "Nodes and shards, as the node on --data sees them", line);
+  Command status_command = add_command(group, "status", "Show the nodes, shards and leaders as this node sees them", line);
+  status_command.example("tally cluster status --data a");
   status_command.callback([&line] { status(line); });
 
   Command transfer_command =
-      add_account_command(group, "transfer", "Hand leadership to another node, without an order in doubt", line);
-  transfer_command.add_option("--to", arguments->node, "Name or id of the node").required();
-  transfer_command.add_flag("--all", arguments->all, "Of all accounts, one after the other");
+      add_account_command(group, "transfer",
+                          "Transfer leadership to another node. The handover is orderly, so no order is left in an "
+                          "unknown state.", line);
+  transfer_command.example("tally cluster transfer --data a --all --to b");
+  transfer_command.add_option("--to", arguments->node, "Node name or id").required();
+  transfer_command.add_flag("--all", arguments->all, "Transfer all accounts, one at a time");
   transfer_command.callback([&line, arguments] { transfer(line, *arguments); });
 
-  Command account_group = add_group(group, "account", "The accounts that a cluster hosts");
-  add_command(account_group, "add", "Add the account of --profile, to all nodes; again with the same profile changes nothing",
+  Command account_group = add_group(group, "account", "Add and list the accounts of a cluster");
+  account_group.example("tally cluster account list --data a");
+  add_command(account_group, "add",
+              "Add the account defined by --profile to the cluster. Repeating it with the same profile changes nothing.",
               line)
+      .example("tally cluster account add --data a --profile trend.yaml")
       .callback([&line] { add_account(line); });
-  add_command(account_group, "list", "The accounts, who leads each, and how far it is", line).callback([&line] {
-    list_accounts(line);
-  });
+  add_command(account_group, "list", "List the accounts with their leaders and committed offsets", line)
+      .example("tally cluster account list --data a")
+      .callback([&line] { list_accounts(line); });
 
-  Command spread_command = add_command(group, "spread", "Whether accounts move by themselves to nodes that lead fewer", line);
-  spread_command.add_option("SWITCH", arguments->spread, "on or off").required().one_of({"on", "off"});
-  spread_command.add_option("--node", arguments->node, "Name or id of one node that they come to and leave (default: all)");
+  Command spread_command = add_command(group, "spread",
+                                       "Turn automatic rebalancing of accounts on or off. When it is on, accounts move to"
+                                       " nodes that lead fewer of them.", line);
+  spread_command.example("tally cluster spread off --node b --data a");
+  spread_command.alias("rebalance");
+  spread_command.add_option("SWITCH", arguments->spread, "New setting").required().one_of({"on", "off"});
+  spread_command.add_option("--node", arguments->node, "Apply the setting only to this node, by name or id (default: all nodes)");
   spread_command.callback([&line, arguments] {
     json::object request{{"op", "cluster_spread"}, {"on", arguments->spread == "on"}};
     if (!arguments->node.empty()) request["node"] = arguments->node;
     ask(line, std::move(request),
-        "accounts " + std::string(arguments->spread == "on" ? "move" : "move no more") + " by themselves" +
-            (arguments->node.empty() ? "" : ", to and from " + arguments->node));
+        "automatic rebalancing of accounts is " + arguments->spread +
+            (arguments->node.empty() ? "" : " for node " + arguments->node));
   });
 
   const auto sure = std::make_shared<bool>(false);
   Command recover_command =
-      add_command(group, "recover", "Go on alone from this disk, where a majority is gone for good (node stopped)", line);
-  recover_command.add_flag("--yes", *sure, "No majority comes back, and what only they had is given up");
+      add_command(group, "recover",
+                  "Force recovery from this node alone after a majority is permanently lost. Entries that only the lost "
+                  "nodes had are discarded. Stop the node first.", line);
+  recover_command.example("tally cluster recover --data a --yes");
+  recover_command.add_flag("--yes", *sure, "Confirm that the majority will not return and accept the possible loss of data");
   recover_command.callback([&line, sure] { recover(line, *sure); });
 
-  Command leave_command = add_command(group, "leave", "Take a node out of the cluster for good", line);
-  leave_command.add_option("NODE", arguments->node, "Name or id of the node").required();
+  Command leave_command = add_command(group, "leave", "Remove a node from the cluster permanently", line);
+  leave_command.example("tally cluster leave c --data a");
+  leave_command.alias("remove");
+  leave_command.add_option("NODE", arguments->node, "Node name or id").required();
   leave_command.callback([&line, arguments] {
-    ask(line, {{"op", "cluster_leave"}, {"node", arguments->node}}, arguments->node + " leaves");
+    ask(line, {{"op", "cluster_leave"}, {"node", arguments->node}}, arguments->node + " leaves",
+        "node " + arguments->node + " is being removed from the cluster");
   });
 
   Command promote_command =
-      add_command(group, "promote", "Say what a node is for: a voter hosts shards, a witness only votes and keeps the log", line);
-  promote_command.add_option("NODE", arguments->node, "Name or id of the node").required();
-  promote_command.add_option("--to", arguments->duty, "voter or witness").one_of({"voter", "witness"}).shows_default();
+      add_command(group, "promote",
+                  "Change a node's role. A voter can host accounts. A witness only votes and stores the log.", line);
+  promote_command.example("tally cluster promote c --to voter --data a");
+  promote_command.add_option("NODE", arguments->node, "Node name or id").required();
+  promote_command.add_option("--to", arguments->duty, "New role").one_of({"voter", "witness"}).shows_default();
   promote_command.callback([&line, arguments] {
     ask(line, {{"op", "cluster_promote"}, {"node", arguments->node}, {"duty", arguments->duty}},
         arguments->node + " will be a " + arguments->duty);

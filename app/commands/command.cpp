@@ -170,7 +170,9 @@ std::string option_error(const OptionText& option, const std::string& error) {
     const std::string purpose = " (" + first_sentence(option.what) + ')';
     if (error == name + " is required") return error + purpose;
     if (const std::string prefix = "Could not convert: " + name + " = "; error.starts_with(prefix)) {
-      const char* const kind = option.value == "UINT" ? "a non-negative integer" : option.value == "INT" ? "an integer" : "a number";
+      const char* const kind = option.value == "UINT"  ? "a non-negative integer"
+                               : option.value == "INT" ? "an integer"
+                                                       : "a number";
       return name + " must be " + kind + ", not '" + error.substr(prefix.size()) + '\'';
     }
     if (!error.starts_with(name + ": ")) continue;

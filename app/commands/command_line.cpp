@@ -17,23 +17,24 @@ Command add_group(Command parent, const std::string& name, const std::string& wh
 
 Command add_command(Command parent, const std::string& name, const std::string& what, CommandLine& line) {
   Command command = parent.add_subcommand(name, what);
-  command.add_option("--data", line.where.data, "The node's data directory (default: the profile's)");
+  command.add_option("--data", line.where.data, "Data directory of the node (default: the one set in the profile)");
   command.add_option("--profile", line.where.profile,
-                     "The profile (default: the one kept in the data directory, else cfg/default.yaml)");
-  command.add_flag("--json", line.json, "Print JSON instead of a table");
+                     "Profile, a YAML configuration file (default: the copy in the data directory, or else cfg/default.yaml)");
+  command.add_flag("--json", line.json, "Print JSON instead of text");
   return command;
 }
 
 Command add_account_command(Command parent, const std::string& name, const std::string& what, CommandLine& line) {
   Command command = add_command(parent, name, what, line);
-  command.add_option("--account", line.where.account, "Which account, where the node has several");
+  command.add_option("--account", line.where.account, "Account to use, if the node hosts several");
   return command;
 }
 
 void add_key(Command command, CommandLine& line, std::string& key) {
   command.add_option("--key", key,
-                     "Idempotency key: a retry with the same key changes nothing and prints the first answer (default: made)");
-  command.add_option("--by", line.by, "Who asks (default: $USER)");
+                     "Idempotency key. A retry with the same key changes nothing and prints the original result (default: a new"
+                     " random key)");
+  command.add_option("--by", line.by, "Name to record as the sender of the command (default: $USER)");
 }
 
 void print_json(const json::value& value) { std::cout << json::serialize(value) << '\n'; }

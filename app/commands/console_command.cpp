@@ -20,10 +20,10 @@ struct ConsoleOptions {
 
 void run(const CommandLine& line, ConsoleOptions asked) {
   if (asked.certificate.empty() != asked.key.empty())
-    throw CommandFailed(exit_usage, "--certificate and --certificate-key belong together");
+    throw CommandFailed(exit_usage, "--certificate and --certificate-key must be used together");
   for (const auto& folder : asked.settings.data_files)
-    if (!std::filesystem::is_directory(folder))
-      throw CommandFailed(exit_usage, "--data-files: there is no folder " + folder.string());
+    if (std::error_code error; !std::filesystem::is_directory(folder, error))
+      throw CommandFailed(exit_usage, "--data-files: " + folder.string() + " is not an accessible directory");
   asked.settings.certificate = asked.certificate;
   asked.settings.key = asked.key;
   const DataDirectory data = data_directory(line.where);
@@ -31,9 +31,10 @@ void run(const CommandLine& line, ConsoleOptions asked) {
   [[maybe_unused]] const int less = ::nice(5);  // whoever trades goes first
   const StopSignal stop;
   const Console console(data, asked.settings);
-  std::cout << "The console of " << data.path.string() << ": " << console.url() << '\n';
+  std::cout << "Console for " << data.path.string() << ": " << console.url() << '\n';
   if (const std::string first = console.first_url(); !first.empty())
-    std::cout << "Nobody gets in yet. Make the first operator there, once, on this machine:\n  " << first << '\n';
+    std::cout << "There are no users yet. Open this one-time link on this machine to create the first operator:\n  " << first
+              << '\n';
   std::cout << std::flush;
   while (!stop.asked()) ::poll(nullptr, 0, 200);
 }
@@ -41,16 +42,17 @@ void run(const CommandLine& line, ConsoleOptions asked) {
 }  // namespace
 
 void add_console_command(Command app, CommandLine& line) {
-  Command command =
-      add_command(app, "console", "See and steer the accounts of a running node from a browser, or by programs", line);
+  Command command = add_command(app, "console", "Serve the web console and the HTTP API for a running node", line);
+  command.example("tally console --data data").example("tally console --data data --data-files /srv/prices");
   const auto asked = std::make_shared<ConsoleOptions>();
-  command.add_option("--listen", asked->settings.listen, "HOST:PORT; beyond this machine it speaks TLS").shows_default();
+  command.add_option("--listen", asked->settings.listen, "HOST:PORT to listen on. Addresses other than loopback use TLS.")
+      .shows_default();
   command.add_option("--name", asked->settings.names,
-                     "By which browsers call this machine, beside its own names; may be repeated");
-  command.add_option("--certificate", asked->certificate, "Your own certificate, as PEM (default: one is made)");
-  command.add_option("--certificate-key", asked->key, "Its key");
+                     "Additional host name that browsers may use for this machine. May be repeated.");
+  command.add_option("--certificate", asked->certificate, "TLS certificate in PEM format (default: generate one)");
+  command.add_option("--certificate-key", asked->key, "Private key for --certificate");
   command.add_option("--data-files", asked->settings.data_files,
-                     "A folder whose files backtests that are started there may read; may be repeated");
+                     "Directory of data files that backtests started from the console may read. May be repeated.");
   command.callback([asked, &line] { run(line, *asked); });
 }
 

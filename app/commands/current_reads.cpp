@@ -12,7 +12,7 @@ std::shared_ptr<const bool> add_current(Command command) {
   const auto wanted = std::make_shared<bool>(false);
   command.add_flag(
       "--current", *wanted,
-      "In a cluster: wait until this node has all that was committed anywhere when it was asked, as a majority confirms");
+      "In a cluster, first wait until this node has every entry committed so far (a linearizable read)");
   return wanted;
 }
 
@@ -23,8 +23,8 @@ void await_current(bool wanted, const Where& where, bool all_accounts) {
     if (!all_accounts) node->about(where.account);
     node->ask({{"op", "current"}, {"all", all_accounts}});
   } else if (std::filesystem::exists(cluster_file(data))) {
-    throw OutcomeUnknown("no node runs on " + data.path.string() +
-                         ": what the others have committed meanwhile is not known here");
+    throw OutcomeUnknown("--current needs a running node, but none is running on " + data.path.string() +
+                         ". Start tallyd, or omit --current to read data that may be stale.");
   }
 }
 

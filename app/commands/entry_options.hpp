@@ -1,4 +1,4 @@
-// How a subscription's openings enter the market, as options of its commands.
+// Command-line options for the order type and timeout of a subscription's entries.
 #pragma once
 
 #include <optional>
@@ -15,10 +15,10 @@ struct EntryOptions {
 
 void add_entry_options(Command command, EntryOptions& entry);
 
-// What is not named stays as `before` has it; none: at the market. Throws CommandFailed.
+// Options that are omitted keep their values from `before`. No result means market orders. Throws CommandFailed.
 std::optional<EntryTerms> changed(std::optional<EntryTerms> before, const EntryOptions& asked);
 
-// "limit at the mark + 2 ticks for 30 s, then at the market".
+// "limit at mark +2 ticks for 30 s, then market".
 std::string text_of(const std::optional<EntryTerms>& entry);
 
 }  // namespace tally

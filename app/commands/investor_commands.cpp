@@ -41,25 +41,30 @@ void statement(const CommandLine& line, const std::string& name, bool ledger) {
   AccountStatement all = present_statement(opened, line.where);
   if (only) {
     std::erase_if(all.investors, [&](const InvestorStatement& i) { return i.investor != *only; });
-    if (all.investors.empty()) throw CommandFailed(exit_not_found, "there is no investor '" + name + "'");
+    if (all.investors.empty())
+      throw CommandFailed(exit_not_found, "there is no investor '" + name + "'. `tally statement` lists all investors.");
   }
   if (ledger) std::cout << ledger_export(*opened.journal, opened.account, only);
   else if (line.json) print_json(state_json(all));
   else print_statement(std::cout, all, only, on_terminal());
   if (!all.conservation.holds)
-    throw CommandFailed(exit_differs, "conservation is broken by " + all.conservation.difference.text());
+    throw CommandFailed(exit_differs, "conservation check failed: the books differ from the account's equity by " +
+                                          all.conservation.difference.text() +
+                                          ". Run `tally journal verify` and `tally replay` to find the cause.");
 }
 
-void add_statement(Command parent, CommandLine& line) {
+void add_statement(Command parent, const std::string& name, CommandLine& line) {
   Command command = add_account_command(parent, "statement",
-                                        "What each investor has, where it lies, and the check that nothing is missing", line);
+                                        "Show each investor's equity, cash, positions and P&L. It also checks that the "
+                                        "books add up to the account's equity, and exits with code 6 if they do not.", line);
   struct Asked {
     std::string investor;
     bool ledger = false;
   };
+  command.example(name).example(name + " ann --json");
   const auto asked = std::make_shared<Asked>();
-  command.add_option("INVESTOR", asked->investor, "Only this one (default: all)");
-  command.add_flag("--ledger", asked->ledger, "As a plain-text-accounting journal, for ledger and hledger");
+  command.add_option("INVESTOR", asked->investor, "Show only this investor (default: all)");
+  command.add_flag("--ledger", asked->ledger, "Print a plain-text accounting journal for ledger or hledger");
   command.callback([asked, current = add_current(command), &line] {
     await_current(*current, line.where);
     statement(line, asked->investor, asked->ledger);
@@ -69,25 +74,35 @@ void add_statement(Command parent, CommandLine& line) {
 }  // namespace
 
 void add_investor_commands(Command app, CommandLine& line) {
-  Command group = add_group(app, "investor", "Deposits, withdrawals and statements");
-  Command in = add_account_command(group, "deposit", "Record that an investor paid in", line);
+  Command group = add_group(app, "investor", "Record deposits and withdrawals, and print statements");
+  group.example("tally investor deposit ann 10000")
+      .example("tally investor statement ann");
+  Command in = add_account_command(group, "deposit", "Record a deposit. The first deposit creates the investor.", line);
+  in.example("tally investor deposit ann 10000");
   const auto paid = std::make_shared<FundsAsked>();
-  in.add_option("INVESTOR", paid->investor, "Who").required();
-  in.add_option("AMOUNT", paid->amount, "How much, in whole minimum units").required();
+  in.add_option("INVESTOR", paid->investor, "Investor name").required();
+  in.add_option("AMOUNT", paid->amount,
+                "Amount in the account's currency, e.g. 2500.50. It must be a multiple of the currency's smallest "
+                "unit.").required();
   add_key(in, line, paid->key);
   in.callback([paid, &line] { deposit(line, *paid); });
 
   Command out = add_account_command(group, "withdraw",
-                                    "Pay out; --immediate may reduce the investor's own positions, at their own cost", line);
+                                    "Record a withdrawal", line);
+  out.example("tally investor withdraw ann 2500")
+      .example("tally investor withdraw ann 8000 --immediate");
   const auto taken = std::make_shared<FundsAsked>();
-  out.add_option("INVESTOR", taken->investor, "Who").required();
-  out.add_option("AMOUNT", taken->amount, "How much, in whole minimum units").required();
-  out.add_flag("--immediate", taken->immediate, "Reduce this investor's own subscriptions where free cash falls short");
+  out.add_option("INVESTOR", taken->investor, "Investor name").required();
+  out.add_option("AMOUNT", taken->amount,
+                 "Amount in the account's currency, e.g. 2500.50. It must be a multiple of the currency's smallest "
+                 "unit.").required();
+  out.add_flag("--immediate", taken->immediate,
+               "If free cash is not enough, reduce this investor's positions. The investor bears the trading costs.");
   add_key(out, line, taken->key);
   out.callback([taken, &line] { withdraw(line, *taken); });
 
-  add_statement(group, line);
-  add_statement(app, line);
+  add_statement(group, "tally investor statement", line);
+  add_statement(app, "tally statement", line);
 }
 
 }  // namespace tally

@@ -22,7 +22,8 @@ namespace json = boost::json;
 
 DataDirectory existing(const CommandLine& line) {
   const DataDirectory data = data_directory(line.where);
-  if (!data.has_journal()) throw CommandFailed(exit_not_found, "no journal in " + data.path.string());
+  if (!data.has_journal())
+    throw CommandFailed(exit_not_found, "no journal in " + data.path.string() + ". Check --data.");
   return data;
 }
 
@@ -35,11 +36,11 @@ void verify_journal(const CommandLine& line) {
                {"LINKS", true},
                {"CHAINED TO", true},
                {"HEAD"},
-               {"VERDICT"}});
+               {"RESULT"}});
   json::array shards;
   for (const ShardReport& shard : report.shards) {
     const std::string head = to_hex(std::as_bytes(std::span(shard.head)));
-    const std::string verdict = shard.first_bad ? "DAMAGED at " + std::to_string(*shard.first_bad) + ": " + shard.why : "sound";
+    const std::string verdict = shard.first_bad ? "DAMAGED at " + std::to_string(*shard.first_bad) + ": " + shard.why : "valid";
     table.row({std::string(shard.name.text()), std::to_string(shard.end), std::to_string(shard.events),
                std::to_string(shard.bytes), std::to_string(shard.groups), std::to_string(shard.chained), head.substr(0, 16),
                verdict});
@@ -96,7 +97,7 @@ void stat(const CommandLine& line) {
 }
 
 void print_export(const CommandLine& line, const ExportReport& report, const std::string& where) {
-  Table table({{"SHARDS", true}, {"ENTRIES", true}, {"EVENTS", true}, {"FILES", true}, {"WHERE"}});
+  Table table({{"SHARDS", true}, {"ENTRIES", true}, {"EVENTS", true}, {"FILES", true}, {"DIRECTORY"}});
   table.row({std::to_string(report.shards), std::to_string(report.entries), std::to_string(report.events),
              std::to_string(report.files), where});
   print(line,
@@ -153,7 +154,8 @@ void tail(const CommandLine& line, const TailAsked& asked) {
   const Offset end = opened.journal->committed(shard);
   Offset next = print_entries(line, *opened.journal, shard, end > asked.count ? end - asked.count + 1 : 1);
   if (asked.follow && !opened.running)
-    throw CommandFailed(exit_not_found, "no node runs on this data directory: there is nothing to follow");
+    throw CommandFailed(exit_not_found,
+                        "--follow needs a running node, but none is running on this data directory. Start tallyd.");
   while (asked.follow && std::cout) {
     std::this_thread::sleep_for(std::chrono::milliseconds(200));
     opened = open();
@@ -165,35 +167,48 @@ void tail(const CommandLine& line, const TailAsked& asked) {
 }  // namespace
 
 void add_journal_commands(Command app, CommandLine& line) {
-  Command group = add_group(app, "journal", "The log: check it, look at it, take it out and in");
+  Command group = add_group(app, "journal", "Verify, inspect, export and import the event journal");
+  group.example("tally journal verify")
+      .example("tally journal tail --count 5");
   add_command(group, "verify",
-              "Check every entry and every link of the hash chain; exit 0 sound, 6 damaged (names the first bad offset)", line)
+              "Verify every entry and the hash chain. If the journal is damaged, it prints the first bad offset and exits "
+              "with code 6.", line)
+      .example("tally journal verify --data data")
       .callback([&line] { verify_journal(line); });
-  Command stat_command = add_command(group, "stat", "What is in it", line);
+  Command stat_command = add_command(group, "stat", "Count the journal's entries and events, by shard and by event type", line);
+  stat_command.example("tally journal stat");
+  stat_command.alias("stats");
   stat_command.callback([current = add_current(stat_command), &line] {
     await_current(*current, line.where, true);
     stat(line);
   });
 
-  Command out = add_command(group, "export", "Write it as JSON lines: every entry, and every event by topic and date", line);
+  Command out = add_command(group, "export",
+                            "Export the journal as JSON Lines. The export contains every entry, and every event grouped "
+                            "by topic and date.", line);
+  out.example("tally journal export journal-export --zstd");
   struct Files {
     std::string path;
     bool zstd = false;
   };
   const auto files = std::make_shared<Files>();
-  out.add_option("DIRECTORY", files->path, "Where to; must not exist").required();
-  out.add_flag("--zstd", files->zstd, "Compress each file");
+  out.add_option("DIRECTORY", files->path, "Destination directory. It must not exist yet.").required();
+  out.add_flag("--zstd", files->zstd, "Compress each file with zstd");
   out.callback([files, &line] { export_to(line, files->path, files->zstd); });
   Command in =
-      add_command(group, "import", "Read an export into an empty data directory; the entries are the same, byte for byte", line);
-  in.add_option("DIRECTORY", files->path, "An export, or the journal/ of a backtest").required();
+      add_command(group, "import",
+                  "Import an export into an empty data directory. The imported entries are byte-identical to the "
+                  "originals.", line);
+  in.example("tally journal import journal-export --data imported");
+  in.add_option("DIRECTORY", files->path, "Directory of an export, or the journal/ directory of a backtest").required();
   in.callback([files, &line] { import_from(line, files->path); });
 
-  Command last = add_account_command(group, "tail", "The newest entries", line);
+  Command last = add_account_command(group, "tail", "Print the latest journal entries", line);
+  last.example("tally journal tail --count 50 --follow");
   const auto asked = std::make_shared<TailAsked>();
-  last.add_option("--count", asked->count, "How many (default 20)");
-  last.add_option("--shard", asked->shard, "Of which shard (default: the account's)");
-  last.add_flag("--follow", asked->follow, "Go on while a node runs");
+  last.add_option("--count", asked->count, "Number of entries (default: 20)");
+  last.add_option("--shard", asked->shard, "Shard to read (default: the account's shard)");
+  last.add_flag("--follow", asked->follow, "Keep printing new entries while the node is running");
   last.callback([asked, &line] { tail(line, *asked); });
 }
 

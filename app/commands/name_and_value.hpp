@@ -12,7 +12,7 @@ namespace tally {
 inline std::pair<std::string, std::string> pair_of(const std::string& text, const char* option) {
   const auto equals = text.find('=');
   if (equals == 0 || equals == std::string::npos || equals + 1 == text.size())
-    throw CommandFailed(exit_usage, std::string(option) + ": '" + text + "' is not of the form NAME=VALUE");
+    throw CommandFailed(exit_usage, std::string(option) + ": '" + text + "' must have the form NAME=VALUE");
   return {text.substr(0, equals), text.substr(equals + 1)};
 }
 

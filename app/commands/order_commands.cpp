@@ -1,11 +1,13 @@
 #include <boost/json.hpp>
 #include <iostream>
 
+#include "app/commands/currency_unit.hpp"
 #include "app/commands/current_reads.hpp"
 #include "app/commands/listing.hpp"
 #include "app/commands/submit.hpp"
 #include "files/staged_file.hpp"
 #include "files/time_text.hpp"
+#include "messages/money_text.hpp"
 #include "node/operations/entity_history.hpp"
 #include "node/views/intent_place.hpp"
 #include "node/views/orders.hpp"
@@ -23,18 +25,19 @@ void list_orders(const CommandLine& line, bool open_only) {
                          {"PRODUCT"},
                          {"SIDE"},
                          {"QUANTITY", true},
-                         {"CUMULATIVE", true},
-                         {"LEAVES", true},
-                         {"AVERAGE", true},
+                         {"FILLED", true},
+                         {"REMAINING", true},
+                         {"AVG PRICE", true},
                          {"FEES", true},
                          {"STATUS"},
                          {"REASON"}});
-  const auto cells_of = [](const OrderView& order) {
+  const Money unit = currency_unit(opened);
+  const auto cells_of = [unit](const OrderView& order) {
     return std::vector<std::string>{
         std::string(order.order.text()), iso_time(order.commanded_at), std::string(order.batch.product.text()),
         std::string(shape::enumerator_name(order.side)), order.quantity.text(), order.cumulative.text(),
-        order.leaves.text(), order.average_price ? order.average_price->text() : "-", order.fees.text(), order.status,
-        order.reason};
+        order.leaves.text(), order.average_price ? order.average_price->text() : "-", money_text(order.fees, unit),
+        order.status, order.reason};
   };
   for (const OrderView& order : open_only ? open_orders(*opened.journal, opened.account)
                                           : orders(*opened.journal, opened.account, data_directory(line.where).journal()))
@@ -69,7 +72,7 @@ void print_trace(const IntentTrace& trace) {
 
 void print_overview(const CommandLine& line, const std::vector<IntentTrace>& found) {
   Table table(
-      {{"INTENT"}, {"PRODUCT"}, {"TARGET", true}, {"FILLED", true}, {"RESIDUAL", true}, {"RISK"}, {"PROVIDER"}, {"OPERATOR"}});
+      {{"INTENT"}, {"PRODUCT"}, {"TARGET", true}, {"FILLED", true}, {"RESIDUAL", true}, {"RISK"}, {"BROKER"}, {"STATUS"}});
   json::array rows;
   for (const IntentTrace& trace : found) {
     rows.push_back(state_json(trace));
@@ -86,12 +89,13 @@ std::vector<IntentTrace> one_trace(const CommandLine& line, const OpenedJournal&
 }
 
 void trace(const CommandLine& line, const TraceAsked& asked) {
-  if (asked.all == !asked.intent.empty()) throw CommandFailed(exit_usage, "name one INTENT, or say --all");
+  if (asked.all == !asked.intent.empty()) throw CommandFailed(exit_usage, "specify either one INTENT or --all");
   std::optional<IntentId> only;
   if (!asked.all) only = parsed<IntentId>(asked.intent, "INTENT");
   const OpenedJournal opened = open_journal(line.where);
   const std::vector<IntentTrace> found = only ? one_trace(line, opened, *only) : traces(*opened.journal, opened.account, only);
-  if (only && found.empty()) throw CommandFailed(exit_not_found, "there is no intent '" + asked.intent + "'");
+  if (only && found.empty())
+    throw CommandFailed(exit_not_found, "there is no intent '" + asked.intent + "'. `tally trace --all` lists all intents.");
   if (!asked.file.empty()) return export_traces(found, asked.file);
   if (asked.all) return print_overview(line, found);
   if (line.json) return print_json(state_json(found.front()));
@@ -115,10 +119,10 @@ void correct(const CommandLine& line, const CorrectionAsked& asked) {
 
 std::shared_ptr<CorrectionAsked> add_correction(Command one, CommandLine& line) {
   const auto asked = std::make_shared<CorrectionAsked>();
-  one.add_option("ORDER", asked->order, "Our id of the order").required();
-  one.add_option("EXECUTION", asked->execution, "The fill's execution id, as tally table exec_report_history shows it")
+  one.add_option("ORDER", asked->order, "Order id, as shown by `tally order list`").required();
+  one.add_option("EXECUTION", asked->execution, "Execution id of the fill, as shown by `tally table exec_report_history`")
       .required();
-  one.add_option("--reason", asked->reason, "The venue's notice").required();
+  one.add_option("--reason", asked->reason, "Reason to record, such as the reference of the venue's notice").required();
   add_key(one, line, asked->key);
   one.callback([asked, &line] { correct(line, *asked); });
   return asked;
@@ -127,28 +131,38 @@ std::shared_ptr<CorrectionAsked> add_correction(Command one, CommandLine& line) 
 }  // namespace
 
 void add_order_commands(Command app, CommandLine& line) {
-  Command group = add_group(app, "order", "Net orders as the venue knows them");
-  Command list = add_account_command(group, "list", "Orders, oldest first: status, cumulative and leaves quantity", line);
+  Command group = add_group(app, "order", "List the netted orders sent to the venue, and bust or correct fills");
+  group.example("tally order list --open");
+  Command list = add_account_command(group, "list", "List orders with their status and filled quantity, oldest first", line);
+  list.example("tally order list")
+      .example("tally order list --open --json");
   const auto open_only = std::make_shared<bool>(false);
-  list.add_flag("--open", *open_only, "Only those that still work");
+  list.add_flag("--open", *open_only, "List only open orders");
   list.callback([open_only, current = add_current(list), &line] {
     await_current(*current, line.where);
     list_orders(line, *open_only);
   });
 
-  add_correction(
-      add_account_command(group, "bust", "The venue cancelled a trade: take it back from everybody who had a part of it", line),
-      line);
+  Command bust = add_account_command(
+      group, "bust", "Reverse a fill that the venue cancelled. Every subscription that shared the fill is adjusted.", line);
+  bust.example("tally order bust ORDER_ID EXECUTION_ID --reason 'notice 4711'");
+  add_correction(bust, line);
   Command price = add_account_command(
-      group, "correct", "The venue corrected a trade's price: book it right for everybody who had a part of it", line);
-  price.add_option("--price", add_correction(price, line)->price, "The right one").required();
+      group, "correct",
+      "Book the venue's correction of a fill price. Every subscription that shared the fill is adjusted.", line);
+  price.example("tally order correct ORDER_ID EXECUTION_ID --price 42013.5 --reason 'notice 4712'");
+  price.add_option("--price", add_correction(price, line)->price, "Corrected price").required();
 
-  Command one = add_account_command(app, "trace", "An intent from S01 execution intent to S07 operator view", line);
+  Command one = add_account_command(app, "trace",
+                                    "Trace an intent through netting, risk checks, execution and allocation. An intent is"
+                                    " the position change that a signal requests for one subscription.", line);
+  one.example("tally trace 'ann-btc#1'")
+      .example("tally trace --all --export traces.html");
   const auto asked = std::make_shared<TraceAsked>();
-  one.add_option("INTENT", asked->intent, "e.g. sub-7#12");
-  one.add_flag("--all", asked->all, "Every intent, one line each");
+  one.add_option("INTENT", asked->intent, "Intent id in the form SUBSCRIPTION#NUMBER, e.g. ann-btc#12");
+  one.add_flag("--all", asked->all, "List all intents, one per line");
   one.add_option("--export", asked->file,
-                 "Write a static anonymised copy: FILE.html or FILE.json, without live symbols, venues or accounts");
+                 "Write an anonymized copy to FILE.html or FILE.json. It omits real symbols, venues and accounts.");
   one.callback([asked, &line] { trace(line, *asked); });
 }
 

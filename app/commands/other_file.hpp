@@ -12,8 +12,8 @@ namespace tally {
 inline void require_other_file(const char* option, const std::string& written, const std::string& read) {
   std::error_code none;
   if (written.empty() || read.empty() || !std::filesystem::equivalent(written, read, none)) return;
-  throw CommandFailed(exit_usage,
-                      std::string(option) + ": " + written + " is read by this command and would be replaced; name another file");
+  throw CommandFailed(exit_usage, std::string(option) + ": " + written +
+                                      " is also an input of this command and would be overwritten. Specify another file.");
 }
 
 }  // namespace tally

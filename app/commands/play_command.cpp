@@ -38,13 +38,13 @@ void play(const CommandLine& line, const PlayAsked& asked) {
   node.about(line.where.account);
   const Profile profile = read_profile(profile_file(line.where.profile, data_directory(line.where).path, line.where.account));
   if (profile.clock != ClockChoice::bars)
-    throw CommandFailed(exit_usage, "the node's clock is the machine's: bars are played to clock: bars");
+    throw CommandFailed(exit_usage, "cannot play bars to a node that uses the system clock. Set `clock: bars` in its profile.");
   const Time now{node.ask({{"op", "ping"}}).at("now").to_number<std::int64_t>()};
   const auto moments = job::moments_of(profile.products, asked.bars, asked.count, asked.words);
   const auto first =
       std::find_if(moments.begin(), moments.end(), [&](const auto& moment) { return moment.front().closed_at > now; });
   std::signal(SIGINT, [](int) { interrupted = 1; });
-  job::Progress progress(stderr, on_terminal(), static_cast<std::size_t>(moments.end() - first), "moments");
+  job::Progress progress(stderr, on_terminal(), static_cast<std::size_t>(moments.end() - first), "timestamps");
   std::size_t shown = 0, bars = 0;
   Time last = now;
   for (auto moment = first; moment != moments.end() && !interrupted; ++moment) {
@@ -58,9 +58,9 @@ void play(const CommandLine& line, const PlayAsked& asked) {
   progress.finish();
   const auto skipped = static_cast<std::size_t>(first - moments.begin());
   Table table({{"PLAYED"}, {"", true}});
-  table.row({"moments", std::to_string(shown)});
+  table.row({"timestamps", std::to_string(shown)});
   table.row({"bars", std::to_string(bars)});
-  table.row({"moments before the node's time, left out", std::to_string(skipped)});
+  table.row({"timestamps skipped (before the node's time)", std::to_string(skipped)});
   print(line, json::object{{"moments", shown}, {"bars", bars}, {"skipped", skipped}, {"interrupted", interrupted != 0}}, table);
 }
 
@@ -68,16 +68,23 @@ void play(const CommandLine& line, const PlayAsked& asked) {
 
 void add_play_command(Command app, CommandLine& line) {
   Command command = add_account_command(
-      app, "play", "Play bars to a running node as a feed would bring them: the venue trades on them, strategies judge them",
+      app, "play",
+      "Play recorded or synthetic bars to a running node. The node treats them as a live feed: strategies evaluate them and the "
+      "simulated venue fills orders against them.",
       line);
+  command.example("tally play --bars BTC-USD=btc.csv --speed 60")
+      .example("tally play --bars BTC-USD=generate:2000:5");
   const auto asked = std::make_shared<PlayAsked>();
-  command.add_option("--bars", asked->bars, "PRODUCT=FILE (CSV, plain or gzip) or PRODUCT=generate:COUNT:SEED; may be repeated")
+  command.add_option("--bars", asked->bars,
+                     "Bars to send: PRODUCT=FILE (CSV, optionally gzipped) or PRODUCT=generate:COUNT:SEED for synthetic bars. "
+                     "May be repeated.")
       .required();
   command
       .add_option("--speed", asked->speed,
-                  "Seconds of the bars a second: 60 shows a minute bar a second (default: as fast as the node takes them)")
+                  "Playback speed as a multiple of real time. At 60, one-minute bars arrive once per second (default: as fast as"
+                  " possible)")
       .not_negative();
-  command.add_option("--count", asked->count, "At most so many bars of each product");
+  command.add_option("--count", asked->count, "Maximum number of bars per product");
   add_table_options(command, asked->words);
   command.callback([asked, &line] { play(line, *asked); });
 }

@@ -42,7 +42,7 @@ void print_drifts(const CommandLine& line, const Drifts& drifts) {
                {"KIND"},
                {"PRODUCT"},
                {"EXPECTED", true},
-               {"PROVIDER", true},
+               {"BROKER", true},
                {"DIFFERENCE", true},
                {"FIRST SEEN"},
                {"CAUSE"},
@@ -70,7 +70,8 @@ void reconcile(const CommandLine& line, const std::string& key) {
     completed = completed_after(*node->journal(), node->account(), answer.cascade.front()->offset);
     if (completed) break;
     if (std::chrono::steady_clock::now() > until)
-      throw CommandFailed(exit_failed, "the venue has not answered within 15 s; the request stands, see tally drift list");
+      throw CommandFailed(exit_failed,
+                          "the venue did not respond within 15 s. The request is still pending. Check `tally drift list` later.");
     std::this_thread::sleep_for(std::chrono::milliseconds(50));
   }
   const Drifts drifts = drifts_of(*node->journal(), node->account(), false);
@@ -80,11 +81,12 @@ void reconcile(const CommandLine& line, const std::string& key) {
     print_json(json::object{
         {"request", completed->request}, {"clean", completed->clean}, {"differences", completed->differences}, {"drifts", rows}});
   } else {
-    std::cout << (completed->clean ? "Clean: the provider's positions agree with the books.\n"
-                                   : std::to_string(completed->differences) + " differences with the provider:\n");
+    std::cout << (completed->clean ? "Reconciliation is clean: the broker's positions match the books.\n"
+                                   : "Reconciliation breaks found: " + std::to_string(completed->differences) + "\n");
     if (!drifts.rows.empty()) print_drifts(line, drifts);
   }
-  if (!completed->clean) throw CommandFailed(exit_differs, "the provider's records differ from the books");
+  if (!completed->clean)
+    throw CommandFailed(exit_differs, "the broker's records differ from the books. Review the breaks with `tally drift list`.");
 }
 
 struct DriftAsked {
@@ -119,7 +121,8 @@ void resolve(const CommandLine& line, const DriftAsked& asked) {
   command.investor = parsed_if<InvestorId>(asked.investor, "--investor");
   command.price = parsed_if<Price>(asked.price, "--price");
   command.pro_rata = asked.pro_rata;
-  if (asked.pro_rata && !asked.shares.empty()) throw CommandFailed(exit_usage, "--pro-rata finds the shares itself: leave --share out");
+  if (asked.pro_rata && !asked.shares.empty())
+    throw CommandFailed(exit_usage, "--pro-rata and --share cannot be used together");
   const auto node = open_account(line.where);
   if (!asked.shares.empty()) command.shares = shares_in(asked, *node);
   submit_and_print(line, *node, command);
@@ -128,29 +131,42 @@ void resolve(const CommandLine& line, const DriftAsked& asked) {
 }  // namespace
 
 void add_reconciliation_commands(Command app, CommandLine& line) {
-  Command now = add_account_command(app, "reconcile", "Compare the books with the provider's records now", line);
+  Command now = add_account_command(app, "reconcile",
+                                    "Reconcile the books with the broker's records now. Exits with code 6 if they differ.", line);
+  now.example("tally reconcile");
   const auto key = std::make_shared<std::string>();
   add_key(now, line, *key);
   now.callback([key, &line] { reconcile(line, *key); });
 
-  Command group = add_group(app, "drift", "Differences with the provider: on the account's own line, never on an investor");
-  Command list = add_account_command(group, "list", "Open drift with size, first seen and next step", line);
+  Command group = add_group(app, "drift",
+                            "List and resolve reconciliation breaks (drift). A break is held in a suspense account until you "
+                            "assign it.");
+  group.example("tally drift list");
+  Command list = add_account_command(group, "list", "List open breaks with their size, age and suggested next step", line);
+  list.example("tally drift list --all");
   const auto all = std::make_shared<bool>(false);
-  list.add_flag("--all", *all, "Resolved ones, too");
+  list.add_flag("--all", *all, "Include resolved breaks");
   list.callback([all, &line] {
     const OpenedJournal opened = open_journal(line.where);
     print_drifts(line, drifts_of(*opened.journal, opened.account, *all));
   });
 
-  Command one = add_account_command(group, "resolve", "Give a drift to who has to carry it, or set a residual aside", line);
+  Command one = add_account_command(group, "resolve",
+                                    "Assign a break to subscriptions or to an investor, or dismiss a residual", line);
+  one.example("tally drift resolve 1 --pro-rata --price 80 --reason 'liquidated by the broker'")
+      .example("tally drift resolve 2 --share ann-btc=-7.50 --share bob-btc=-2.50 --reason funding");
   const auto asked = std::make_shared<DriftAsked>();
-  one.add_option("DRIFT", asked->drift, "Its number").required();
-  one.add_option("--reason", asked->reason, "Why").required();
-  one.add_option("--assign", asked->subscription, "The subscription that takes the quantity, or the cash");
-  one.add_option("--investor", asked->investor, "The investor that takes a cash drift");
-  one.add_flag("--pro-rata", asked->pro_rata, "All who hold the product take it, each by what they hold");
-  one.add_option("--share", asked->shares, "SUBSCRIPTION=SIZE, signed as the drift is, for each who takes a part");
-  one.add_option("--price", asked->price, "At which price; of cash in another currency: what one unit of it is worth");
+  one.add_option("DRIFT", asked->drift, "Number of the break, as shown by `tally drift list`").required();
+  one.add_option("--reason", asked->reason, "Reason to record in the journal").required();
+  one.add_option("--assign", asked->subscription, "Subscription that receives the whole quantity or cash amount");
+  one.add_option("--investor", asked->investor, "Investor who receives a cash break");
+  one.add_flag("--pro-rata", asked->pro_rata,
+               "Allocate the break to all holders of the product, in proportion to their positions");
+  one.add_option("--share", asked->shares,
+                 "SUBSCRIPTION=SIZE, with the same sign as the break. Repeat it for each subscription that takes a part.");
+  one.add_option("--price", asked->price,
+                 "Price at which to book the quantity. For cash in another currency, the exchange rate to the account's "
+                 "currency.");
   add_key(one, line, asked->key);
   one.callback([asked, &line] { resolve(line, *asked); });
 }

@@ -1,5 +1,5 @@
-// An account as a command reaches it over hours, by questions with keys: a node that is started anew meanwhile is waited for, and
-// asked again with the same key.
+// A connection to an account for long-running commands. If the node restarts, it waits for the node and sends the request again.
+// Requests must therefore carry an idempotency key.
 #pragma once
 
 #include <chrono>
@@ -18,10 +18,10 @@ class ReconnectingAccess {
 
   explicit ReconnectingAccess(const Where& where) : where_(where), node_(open_node(where)), account_(node_->account().text()) {}
 
-  // Until the next question: where no node runs, one can start.
+  // Releases the data directory until the next request, so that a node can start on it.
   void let_go() { node_.reset(); }
 
-  // Throws what `question(NodeAccess&)` throws; Unreachable and OutcomeUnknown where no node came back in time.
+  // Calls question(NodeAccess&) and passes on its exceptions. Unreachable and OutcomeUnknown are retried for `restart_wait`.
   template <class Question>
   auto ask(Question question) {
     const auto until = std::chrono::steady_clock::now() + restart_wait;
@@ -41,7 +41,7 @@ class ReconnectingAccess {
   const Where where_;
   std::unique_ptr<NodeAccess> node_;
   const std::string account_;
-  bool gone_ = false;  // the node that ran: another one will
+  bool gone_ = false;  // the node went down, so wait for it instead of opening the directory
 };
 
 }  // namespace tally

@@ -39,20 +39,21 @@ const Program& program_of(Symbol shard) { return is_venue_shard(shard) ? venue_p
 
 std::string difference_text(Symbol shard, const ReplayDifference& first) {
   return std::string(shard.text()) + " differs at offset " + std::to_string(first.offset) + ", " + first.what + ": recorded [" +
-         first.recorded + "], decided [" + first.decided + "]";
+         first.recorded + "], replayed [" + first.decided + "]";
 }
 
 std::string verdict_of(const ReplayReport& report) {
   if (!report.equal()) return "DIFFERS at " + std::to_string(report.first->offset);
   if (report.folded == 0) return "equal";
-  const std::string folded = std::to_string(report.folded) + " inputs by the rules of an earlier version, folded as they stand";
+  const std::string folded =
+      std::to_string(report.folded) + " inputs recorded under older rules were applied without being replayed";
   return report.inputs == 0 ? folded : "equal; " + folded;
 }
 
 void verify_all(const CommandLine& line, Offset upto) {
   const OpenedJournal opened = open_whole_journal(line.where);
   if (line.where.account) chosen_account(accounts_in(*opened.journal), line.where.account);
-  Table table({{"SHARD"}, {"CHECKED", true}, {"INPUTS", true}, {"DECISIONS", true}, {"VERDICT"}});
+  Table table({{"SHARD"}, {"CHECKED", true}, {"INPUTS", true}, {"DECISIONS", true}, {"RESULT"}});
   json::array out;
   std::string difference;
   for (const Symbol shard : opened.journal->shards()) {
@@ -96,7 +97,7 @@ class OrderLines {
     if (count > 0) text_.append(bytes, static_cast<std::size_t>(count));
     else ended_ = true;
     if (text_.size() > line_max && text_.find('\n') == std::string::npos)
-      throw CommandFailed(exit_usage, "an order is longer than 4096 bytes");
+      throw CommandFailed(exit_usage, "a playback command on standard input is longer than 4096 bytes");
     return take();
   }
   bool ended() const { return ended_ && text_.empty(); }
@@ -124,7 +125,7 @@ Offset first_offset(const ReplayAsked& asked, const Journal& journal, Symbol sha
   try {
     return offset_of_moment(journal, shard, end, time_of_iso(asked.from));
   } catch (const TimeError& wrong) {
-    throw CommandFailed(exit_usage, "--from: '" + asked.from + "' is no offset, and as a time: " + wrong.what());
+    throw CommandFailed(exit_usage, "--from: '" + asked.from + "' is neither an offset nor a valid time: " + wrong.what());
   }
 }
 
@@ -133,11 +134,13 @@ void play_record(const CommandLine& line, const ReplayAsked& asked) {
   const Symbol shard = asked.shard.empty() ? opened.account : parsed<Symbol>(asked.shard, "--shard");
   const auto shards = opened.journal->shards();
   if (std::find(shards.begin(), shards.end(), shard) == shards.end() || !is_decided_shard(shard))
-    throw CommandFailed(exit_not_found, "no shard '" + std::string(shard.text()) + "' that could be decided again");
+    throw CommandFailed(exit_not_found,
+                        "there is no replayable shard '" + std::string(shard.text()) + "'. `tally replay` lists the shards.");
   const Offset committed = opened.journal->committed(shard);
   const Offset end = asked.upto == 0 ? committed : std::min(asked.upto, committed);
   const Offset first = first_offset(asked, *opened.journal, shard, end);
-  if (first > end + 1) throw CommandFailed(exit_not_found, "--from: the record ends with " + std::to_string(end));
+  if (first > end + 1) throw CommandFailed(exit_not_found,
+                                           "--from is past the end of the journal. The last offset is " + std::to_string(end));
 
   const StopSignal stop;
   OrderLines orders;
@@ -168,22 +171,26 @@ void play_record(const CommandLine& line, const ReplayAsked& asked) {
 void add_replay_command(Command app, CommandLine& line) {
   Command command = add_account_command(
       app, "replay",
-      "Decide every recorded input again and compare, byte for byte; exit 0 equal, 6 differs (names the first difference)", line);
+      "Replay the journal and verify that every decision is reproduced exactly. If one differs, it prints the first "
+      "difference and exits with code 6.", line);
+  command.example("tally replay --verify")
+      .example("tally replay --play --speed 60 --from 2024-01-02T00:00:00Z");
   const auto asked = std::make_shared<ReplayAsked>();
-  command.add_flag("--verify", asked->verify, "Compare with what was recorded (what replay does)");
-  command.add_option("--upto", asked->upto, "Up to this entry (default: all)");
+  command.add_flag("--verify", asked->verify, "Compare the replayed events with the recorded ones (the default)");
+  command.add_option("--upto", asked->upto, "Stop after the entry at this offset (default: the end of the journal)");
   command.add_flag(
       "--play", asked->play,
-      "Print entries as they are decided again, and obey standard input: pause, resume, step N, seek OFFSET or TIME, speed N, "
-      "state ENTITY, where, quit");
-  command.add_option("--shard", asked->shard, "Of --play: which one (default: the account's)");
-  command.add_option("--from", asked->from, "Of --play: begin at this offset or time");
-  command.add_option("--speed", asked->speed, "Of --play: seconds of the record a second (default: 0, as fast as it goes)")
+      "Print entries as they are replayed. Control the playback on standard input with: pause, resume, step N, seek OFFSET or "
+      "TIME, speed N, state ENTITY, where, quit");
+  command.add_option("--shard", asked->shard, "With --play, the shard to replay (default: the account's shard)");
+  command.add_option("--from", asked->from, "With --play, the offset or time to start from");
+  command.add_option("--speed", asked->speed,
+                     "With --play, the speed as a multiple of real time (default: 0, as fast as possible)")
       .not_negative();
-  command.add_flag("--paused", asked->paused, "Of --play: begin paused");
+  command.add_flag("--paused", asked->paused, "With --play, start paused");
   command.callback([asked, &line] {
     const bool playing = !asked->shard.empty() || !asked->from.empty() || asked->speed > 0 || asked->paused;
-    if (playing && !asked->play) throw CommandFailed(exit_usage, "--shard, --from, --speed and --paused go with --play");
+    if (playing && !asked->play) throw CommandFailed(exit_usage, "--shard, --from, --speed and --paused require --play");
     if (asked->play) play_record(line, *asked);
     else verify_all(line, asked->upto);
   });

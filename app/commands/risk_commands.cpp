@@ -6,10 +6,12 @@
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/scopes.hpp"
+#include "app/commands/currency_unit.hpp"
 #include "app/commands/current_reads.hpp"
 #include "app/commands/scope_options.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
+#include "messages/money_text.hpp"
 #include "node/core/risk_text.hpp"
 #include "node/views/present_prices.hpp"
 #include "node/storage/shard_reading.hpp"
@@ -22,22 +24,22 @@ namespace json = boost::json;
 OperatorId operator_of(const CommandLine& line) { return parsed<OperatorId>(line.by, "--by"); }
 
 // Sources that have a budget or something open, with what they have of it.
-void print_budgets(const RiskState& state) {
+void print_budgets(const RiskState& state, Money unit) {
   std::set<SignalSourceId> sources;
   for (const auto& [source, weight] : state.budgets) sources.insert(source);
   for (const auto& [source, totals] : state.sources)
     if (totals.exposed != Money{} || totals.open + totals.pending > 0) sources.insert(source);
   Table budgets({{std::string("SOURCE, budgets ") + (state.budgets_on ? "on" : "off")}, {"OPEN", true}, {"PENDING", true},
-                 {"NOTIONAL", true}, {"WEIGHT", true}, {"BUDGET", true}, {"LEFT", true}});
+                 {"NOTIONAL", true}, {"WEIGHT", true}, {"BUDGET", true}, {"REMAINING", true}});
   for (const SignalSourceId source : sources) {
     const auto totals = state.sources.find(source);
     const auto weight = state.budgets.find(source);
     const Money exposed = exposed_of(state, source);
     const auto budget = budget_of(state, source);
     budgets.row({std::string(source.text()), std::to_string(totals == state.sources.end() ? 0 : totals->second.open),
-                 std::to_string(totals == state.sources.end() ? 0 : totals->second.pending), exposed.text(),
-                 weight == state.budgets.end() ? "none" : weight->second.text(), budget ? budget->text() : "none",
-                 budget ? std::max(*budget - exposed, Money{}).text() : "none"});
+                 std::to_string(totals == state.sources.end() ? 0 : totals->second.pending), money_text(exposed, unit),
+                 weight == state.budgets.end() ? "none" : weight->second.text(), budget ? money_text(*budget, unit) : "none",
+                 budget ? money_text(std::max(*budget - exposed, Money{}), unit) : "none"});
   }
   budgets.print(std::cout, on_terminal());
 }
@@ -57,11 +59,12 @@ void show(const CommandLine& line) {
   ShardReading reading(*opened.journal, opened.account);
   const RiskState state = at_present_prices(reading.state<RiskAuthority>(opened.account), opened, line.where);
   if (line.json) return print_json(state_json(state));
-  Table standing({{"STANDING"}, {""}});
-  standing.row({"openings", !state.halts.empty()                         ? "halted"
-                            : state.armed && !state.scoped_halts.empty() ? "armed, but for"
-                            : state.armed                                ? "armed"
-                                          : "disarmed until the first clean comparison with the venue"});
+  const Money unit = currency_unit(opened);
+  Table standing({{"RISK STATUS"}, {""}});
+  standing.row({"new entries", !state.halts.empty()                         ? "halted"
+                            : state.armed && !state.scoped_halts.empty() ? "allowed, except as listed"
+                            : state.armed                                ? "allowed"
+                                          : "blocked until the first clean reconciliation"});
   for (const auto& [rule, halt] : state.halts)
     standing.row({"  halted by", std::string(rule.text()) + ": " + halt.reason +
                                      (halt.by.empty() ? "" : " (" + std::string(halt.by.text()) + ")")});
@@ -69,11 +72,12 @@ void show(const CommandLine& line) {
     standing.row({"  halted: " + text_of(scope), halt.reason + " (" + std::string(halt.by.text()) + ")"});
   for (const SignalSourceId strategy : state.switched_off)
     standing.row({"  switched off", "strategy " + std::string(strategy.text())});
-  if (state.rearm_pending) standing.row({"  rearm waits", "tally risk rearm --confirm " + std::to_string(state.rearm_count)});
-  standing.row({"cash", state.cash.text()});
-  standing.row({"equity", (state.cash + state.totals.marked).text()});
-  standing.row({"highest equity", state.peak.text()});
-  standing.row({"equity at day's start", state.day_start.text()});
+  if (state.rearm_pending)
+    standing.row({"  resume pending", "tally risk resume --confirm " + std::to_string(state.rearm_count)});
+  standing.row({"cash", money_text(state.cash, unit)});
+  standing.row({"equity", money_text(state.cash + state.totals.marked, unit)});
+  standing.row({"peak equity", money_text(state.peak, unit)});
+  standing.row({"equity at start of day", money_text(state.day_start, unit)});
   standing.row(
       {"open positions", std::to_string(state.totals.open) + " and " + std::to_string(state.totals.pending) + " pending"});
   standing.print(std::cout, on_terminal());
@@ -83,7 +87,7 @@ void show(const CommandLine& line) {
   limits.print(std::cout, on_terminal());
   std::cout << '\n';
   if (asks_by_source(state)) {
-    print_budgets(state);
+    print_budgets(state, unit);
     std::cout << '\n';
   }
   Table products({{"PRODUCT"}, {"POSITION", true}, {"MARK", true}, {"MARKED AT"}, {"RESERVATIONS", true}});
@@ -122,7 +126,7 @@ void budget(const CommandLine& line, const BudgetAsked& asked) {
     throw CommandFailed(exit_usage, error.what());
   }
   if (!command.on && !command.others_none && command.budgets.empty())
-    throw CommandFailed(exit_usage, "nothing to change: name SOURCE=WEIGHT, --on, --off or --others-none");
+    throw CommandFailed(exit_usage, "nothing to change. Specify SOURCE=WEIGHT, --on, --off or --others-none.");
   submit_and_print(line, command);
 }
 
@@ -134,14 +138,17 @@ void rearm(const CommandLine& line, const std::string& reason, const TradingScop
   ShardReading reading(*node->journal(), node->account());
   const RiskState& state = reading.state<RiskAuthority>(node->account());
   if (!line.json && state.rearm_pending)
-    std::cout << "Openings stay halted until it is confirmed: tally risk rearm --confirm " << state.rearm_count << '\n';
+    std::cout << "New entries stay halted until you confirm: tally risk resume --confirm " << state.rearm_count << '\n';
 }
 
 }  // namespace
 
 void add_risk_commands(Command app, CommandLine& line) {
-  Command group = add_group(app, "risk", "Limits, the halt of openings, and how the account stands against them");
-  Command show_command = add_account_command(group, "show", "Standing, limits and positions", line);
+  Command group = add_group(app, "risk", "Show and change risk limits, and halt or resume trading");
+  group.example("tally risk show")
+      .example("tally risk set maxOpenPositions=3");
+  Command show_command = add_account_command(group, "show", "Show halts, equity, risk limits and positions", line);
+  show_command.example("tally risk show");
   show_command.callback([current = add_current(show_command), &line] {
     await_current(*current, line.where);
     show(line);
@@ -154,33 +161,42 @@ void add_risk_commands(Command app, CommandLine& line) {
   };
   const auto asked = std::make_shared<Asked>();
   Command set_command =
-      add_account_command(group, "set", "Change limits; those not named stay. A limit set to none denies every opening", line);
+      add_account_command(group, "set",
+                          "Change risk limits. Limits that you omit keep their values. Setting a limit to none denies all"
+                          " new entries.", line);
+  set_command.example("tally risk set positionMax=10 maxOpenPositions=3");
   set_command
       .add_option("LIMIT=VALUE", asked->assignments,
-                  "e.g. positionMax=10 maxOpenPositions=3 leverageMax=none tradepickerKey=account_and_source")
+                  "Limits to change, e.g. positionMax=10 maxOpenPositions=3 tradepickerKey=account_and_source")
       .required();
   add_key(set_command, line, asked->key);
   set_command.callback([asked, &line] { set(line, asked->assignments, asked->key); });
 
   Command budget_command = add_account_command(group, "budget",
-                                               "What signal sources may have open in the account, each a share of "
-                                               "grossNotionalMax; those not named keep theirs. While budgets are "
-                                               "on, a source without one opens nothing; closings always pass",
+                                               "Set an exposure budget for each signal source. A budget is a fraction of "
+                                               "grossNotionalMax. Sources that you omit keep their budgets. While budgets are "
+                                               "on, a source without a budget cannot enter positions. Exits are always allowed.",
                                                line);
+  budget_command.example("tally risk budget crossing=0.4 breakout=0.3 --on");
   const auto budgets = std::make_shared<BudgetAsked>();
-  budget_command.add_option("SOURCE=WEIGHT", budgets->assignments, "e.g. crossing=0.4 breakout=0.3; none takes the budget away");
-  budget_command.add_flag("--on", budgets->on, "Budgets bind from now on");
-  budget_command.add_flag("--off", budgets->off, "They bind nobody, and are kept");
-  budget_command.add_flag("--others-none", budgets->others_none, "Sources that are not named have none any more");
+  budget_command.add_option("SOURCE=WEIGHT", budgets->assignments,
+                            "Budgets to set, e.g. crossing=0.4 breakout=0.3. The value none removes a budget.");
+  budget_command.add_flag("--on", budgets->on, "Start enforcing budgets");
+  budget_command.add_flag("--off", budgets->off, "Stop enforcing budgets, but keep their values");
+  budget_command.add_flag("--others-none", budgets->others_none, "Remove the budgets of all sources that you do not list");
   add_key(budget_command, line, budgets->key);
   budget_command.callback([budgets, &line] {
-    if (budgets->on && budgets->off) throw CommandFailed(exit_usage, "--on and --off exclude each other");
+    if (budgets->on && budgets->off) throw CommandFailed(exit_usage, "--on and --off cannot be used together");
     budget(line, *budgets);
   });
 
   Command halt = add_account_command(
-      group, "halt", "Stop every opening at once and cancel those that work; closings go on (see tally stop)", line);
-  halt.add_option("--reason", asked->reason, "Why").required();
+      group, "halt",
+      "Halt new entries and cancel open entry orders. Exits are still allowed. Unlike `tally halt`, this command does not"
+      " wait for the cancellations.", line);
+  halt.example("tally risk halt --reason 'bad market data'")
+      .example("tally risk halt --investor ann --reason 'requested by the investor'");
+  halt.add_option("--reason", asked->reason, "Reason to record in the journal").required();
   add_key(halt, line, asked->key);
   const auto halted = add_scope(halt);
   halt.callback([asked, halted, &line] {
@@ -188,9 +204,14 @@ void add_risk_commands(Command app, CommandLine& line) {
   });
 
   Command rearm_command = add_account_command(
-      group, "rearm", "Let openings pass again, in two steps: ask, then confirm with the number it answers", line);
-  rearm_command.add_option("--reason", asked->reason, "Why");
-  rearm_command.add_option("--confirm", asked->confirm, "The number of the request");
+      group, "resume",
+      "Resume trading after a halt. This takes two steps: request the resume, then confirm it with the number that is "
+      "printed. Use the same scope option as for the halt.", line);
+  rearm_command.example("tally risk resume --reason 'market data is back'")
+      .example("tally risk resume --confirm 1");
+  rearm_command.alias("rearm");
+  rearm_command.add_option("--reason", asked->reason, "Reason to record in the journal");
+  rearm_command.add_option("--confirm", asked->confirm, "Number of the resume request to confirm");
   const auto rearmed = add_scope(rearm_command);
   add_key(rearm_command, line, asked->key);
   rearm_command.callback([asked, rearmed, &line] { rearm(line, asked->reason, scope_of(*rearmed), asked->confirm, asked->key); });

@@ -13,7 +13,7 @@ namespace {
 namespace json = boost::json;
 
 json::object ask(const CommandLine& line, const json::object& request) {
-  ControlClient node = running_node(data_directory(line.where), "strategies run in tallyd");
+  ControlClient node = running_node(data_directory(line.where), "start tallyd to run strategies");
   node.about(line.where.account);
   return node.ask(request);
 }
@@ -27,9 +27,9 @@ void show(const CommandLine& line, const json::object& said, bool done = false) 
                {"SWITCH"},
                {"ROLE"},
                {"PRODUCT"},
-               {"WANTS"},
-               {"JUDGED TO"},
-               {"WITHHELD", true},
+               {"TARGET"},
+               {"LAST BAR"},
+               {"SUPPRESSED", true},
                {"FILE"}});
   std::vector<std::string> mistakes;
   for (const json::value& value : said.at("strategies").as_array()) {
@@ -54,10 +54,11 @@ void show(const CommandLine& line, const json::object& said, bool done = false) 
   }
   print(line, said.at("strategies"), table);
   if (const std::string trouble(said.at("trouble").as_string()); !trouble.empty()) {
-    if (done) std::cerr << "note: no bar is judged now: " << trouble << '\n';
-    else throw CommandFailed(exit_busy, "no bar is judged now: " + trouble);
+    if (done) std::cerr << "note: strategies are not evaluating bars: " << trouble << '\n';
+    else throw CommandFailed(exit_busy, "strategies are not evaluating bars: " + trouble);
   }
-  if (!mistakes.empty()) throw CommandFailed(exit_failed, "the version before goes on: " + mistakes.front());
+  if (!mistakes.empty())
+    throw CommandFailed(exit_failed, "a strategy file is invalid, so its previous version keeps running: " + mistakes.front());
 }
 
 struct SwitchAsked {
@@ -73,22 +74,25 @@ void switch_strategy(const CommandLine& line, const SwitchAsked& asked) {
 }  // namespace
 
 void add_running_strategy_commands(Command group, CommandLine& line) {
-  add_account_command(group, "list", "What a node runs: version, switch, what each role wants, what was withheld", line)
-      .callback([&line] {
-        show(line, ask(line, {{"op", "strategies"}}));
-      });
+  add_account_command(group, "list",
+                      "List a node's strategies with their versions, target directions and suppressed signals", line)
+      .example("tally strategy list")
+      .callback([&line] { show(line, ask(line, {{"op", "strategies"}})); });
   const auto asked = std::make_shared<SwitchAsked>();
   Command to = add_account_command(
-      group, "switch", "The kill switch: off opens nothing from the next bar on and still leaves what it wanted", line);
-  to.add_option("NAME", asked->strategy, "Which one").required();
-  to.add_option("TO", asked->to, "on or off").required().one_of({"on", "off"});
+      group, "switch",
+      "Switch a running strategy on or off. When it is off, it sends no entry signals from the next bar on, but still "
+      "sends exit signals.", line);
+  to.example("tally strategy switch crossing off");
+  to.add_option("NAME", asked->strategy, "Strategy name").required();
+  to.add_option("TO", asked->to, "New state").required().one_of({"on", "off"});
   add_key(to, line, asked->key);
   to.callback([asked, &line] { switch_strategy(line, *asked); });
   add_account_command(group, "reload",
-                      "Look at the files now; a changed one is a new version between two bars, a wrong one changes nothing", line)
-      .callback([&line] {
-        show(line, ask(line, {{"op", "strategy_reload"}}));
-      });
+                      "Reload the strategy files now. A changed file takes effect as a new version at the next bar. An "
+                      "invalid file is reported and changes nothing.", line)
+      .example("tally strategy reload")
+      .callback([&line] { show(line, ask(line, {{"op", "strategy_reload"}})); });
 }
 
 }  // namespace tally

@@ -22,7 +22,7 @@ void schema(const CommandLine& line, const std::string& name, bool reference) {
     return;
   }
   if (!name.empty() && !find_type(name))
-    throw CommandFailed(exit_not_found, "there is no message '" + name + "'; tally schema --list names them");
+    throw CommandFailed(exit_not_found, "there is no message '" + name + "'. `tally schema --list` lists all messages.");
   if (line.json || !name.empty()) return print_json(json_schema(name));
   Table table({{"NUMBER", true}, {"MESSAGE"}, {"VERSION", true}, {"LAYER"}, {"TOPIC"}, {"KEY"}});
   for (const CatalogRow& row : catalog())
@@ -34,7 +34,9 @@ void schema(const CommandLine& line, const std::string& name, bool reference) {
 }  // namespace
 
 void add_schema_commands(Command app, CommandLine& line) {
-  Command command = app.add_subcommand("schema", "JSON Schema of one message, or a table of all (--json: the schemas of all)");
+  Command command = app.add_subcommand("schema", "List the message types or print their JSON Schema");
+  command.example("tally schema OrderFilled")
+      .example("tally schema --api openapi");
   struct Asked {
     std::string name;
     std::string api;
@@ -42,11 +44,12 @@ void add_schema_commands(Command app, CommandLine& line) {
     bool list = true;
   };
   const auto asked = std::make_shared<Asked>();
-  command.add_option("NAME", asked->name, "e.g. OrderFilled");
-  command.add_flag("--reference", asked->reference, "The message reference as a Markdown page");
-  command.add_option("--api", asked->api, "The console's API instead").one_of({"openapi", "typescript", "markdown"});
-  command.add_flag("--list", asked->list, "A table of all messages (the default)");
-  command.add_flag("--json", line.json, "JSON instead of a table");
+  command.add_option("NAME", asked->name, "Message type whose schema is printed, e.g. OrderFilled");
+  command.add_flag("--reference", asked->reference, "Print the message reference as Markdown");
+  command.add_option("--api", asked->api,
+                     "Print the description of the HTTP API in this format").one_of({"openapi", "typescript", "markdown"});
+  command.add_flag("--list", asked->list, "List all message types (the default)");
+  command.add_flag("--json", line.json, "Print the schemas of all messages as JSON");
   command.callback([asked, &line] {
     if (!asked->api.empty()) return describe_api(asked->api);
     schema(line, asked->name, asked->reference);

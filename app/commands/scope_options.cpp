@@ -8,10 +8,10 @@ namespace tally {
 
 std::shared_ptr<ScopeOptions> add_scope(Command command) {
   auto asked = std::make_shared<ScopeOptions>();
-  command.add_option("--strategy", asked->strategy, "Only of this strategy");
-  command.add_option("--source", asked->source, "Only of this source of signals");
-  command.add_option("--investor", asked->investor, "Only of this investor");
-  command.add_option("--subscription", asked->subscription, "Only of this subscription");
+  command.add_option("--strategy", asked->strategy, "Apply only to this strategy");
+  command.add_option("--source", asked->source, "Apply only to this signal source");
+  command.add_option("--investor", asked->investor, "Apply only to this investor");
+  command.add_option("--subscription", asked->subscription, "Apply only to this subscription");
   return asked;
 }
 
@@ -23,7 +23,8 @@ TradingScope scope_of(const ScopeOptions& asked) {
   if (!asked.investor.empty()) named.push_back({ScopeKind::investor, parsed<InvestorId>(asked.investor, "--investor").symbol()});
   if (!asked.subscription.empty())
     named.push_back({ScopeKind::subscription, parsed<SubscriptionId>(asked.subscription, "--subscription").symbol()});
-  if (named.size() > 1) throw CommandFailed(exit_usage, "name one of --strategy, --source, --investor and --subscription");
+  if (named.size() > 1)
+    throw CommandFailed(exit_usage, "specify only one of --strategy, --source, --investor and --subscription");
   return named.empty() ? TradingScope{} : named.front();
 }
 

@@ -5,7 +5,9 @@
 #include <map>
 
 #include "actors/tables/row_text.hpp"
+#include "app/commands/currency_unit.hpp"
 #include "files/time_text.hpp"
+#include "messages/money_text.hpp"
 #include "node/views/table_source.hpp"
 
 namespace tally {
@@ -26,8 +28,10 @@ std::string figure_text(const std::optional<Ratio>& value) {
 
 void show_scoreboard(const CommandLine& line) {
   std::map<SignalSourceId, ScoreboardRow> rows;
+  const OpenedJournal opened = open_journal(line.where);
+  const Money unit = currency_unit(opened);
   table_source(tables::Row(tables::StrategyPerfLatest{}).index(), line.where)
-      ->catch_up(open_journal(line.where), [&](const tables::Change& change) {
+      ->catch_up(opened, [&](const tables::Change& change) {
         if (const auto* perf = std::get_if<tables::StrategyPerfLatest>(&change.row)) rows[perf->strategyId].perf = *perf;
         if (const auto* weight = std::get_if<tables::StrategyWeightsLatest>(&change.row))
           rows[weight->strategyId].weight = *weight;
@@ -36,22 +40,23 @@ void show_scoreboard(const CommandLine& line) {
                {"ACCOUNT"},
                {"DAYS", true},
                {"CAPITAL", true},
-               {"P&L NET", true},
+               {"NET P&L", true},
                {"FEES", true},
                {"FILLS", true},
                {"RETURN", true},
                {"DRAWDOWN", true},
                {"SHARPE", true},
-               {"SHRUNK", true},
-               {"T", true},
+               {"SHRUNK SHARPE", true},
+               {"T-STAT", true},
                {"WEIGHT", true},
-               {"BEFORE", true},
+               {"OLD WEIGHT", true},
                {"AS OF"}});
   json::array out;
   for (const auto& [strategy, row] : rows) {
     const tables::StrategyPerfLatest& perf = row.perf;
-    table.row({std::string(strategy.text()), std::string(perf.accountId.text()), std::to_string(perf.days), perf.capital.text(),
-               perf.pnlNet.text(), perf.fees.text(), std::to_string(perf.fills), figure_text(perf.totalReturn),
+    table.row({std::string(strategy.text()), std::string(perf.accountId.text()), std::to_string(perf.days),
+               money_text(perf.capital, unit), money_text(perf.pnlNet, unit), money_text(perf.fees, unit),
+               std::to_string(perf.fills), figure_text(perf.totalReturn),
                figure_text(perf.maxDrawdown), figure_text(perf.sharpe), figure_text(perf.shrunkSharpe), figure_text(perf.tStat),
                figure_text(row.weight.weight), figure_text(row.weight.previousWeight), iso_date(perf.ts)});
     json::object one = tables::json_of(perf);
@@ -66,7 +71,9 @@ void show_scoreboard(const CommandLine& line) {
 
 void add_scoreboard_command(Command app, CommandLine& line) {
   add_account_command(app, "scoreboard",
-              "What each strategy did on paper, net of fees, day by day, and the weight that follows (docs/reference/scoreboard.md)", line)
+                      "Show each strategy's paper-trading performance and weight. Results are net of fees and are updated "
+                      "once a day. See docs/reference/scoreboard.md.", line)
+      .example("tally scoreboard")
       .callback([&line] { show_scoreboard(line); });
 }
 

@@ -16,7 +16,7 @@ void list_signals(const CommandLine& line) {
                {"SOURCE"},
                {"PRODUCT"},
                {"DIRECTION", true},
-               {"STOP", true},
+               {"STOP RATIO", true},
                {"MARK", true},
                {"SUBSCRIPTIONS", true},
                {"KEY"}});
@@ -39,27 +39,40 @@ void list_signals(const CommandLine& line) {
 }  // namespace
 
 void add_signal_commands(Command app, CommandLine& line) {
-  Command group = add_group(app, "signal", "Send signals and list what was received");
-  Command send_command = add_account_command(group, "send", "Send one signal: a direction on a product, with no size", line);
+  Command group = add_group(app, "signal", "Send trading signals and list received signals");
+  group.example("tally signal send --source crossing --product BTC-USD --direction long --stop 0.02")
+      .example("tally signal list");
+  Command send_command = add_account_command(group, "send",
+                                             "Send one signal. A signal gives a direction for a product. Each "
+                                             "subscription sizes its own position.", line);
+  send_command.example("tally signal send --source crossing --product BTC-USD --direction long --stop 0.02")
+      .example("tally signal send --source crossing --product BTC-USD --direction flat");
   const auto asked = std::make_shared<SignalOptions>();
-  send_command.add_option("--source", asked->source, "The strategy or provider it comes from").required();
-  send_command.add_option("--product", asked->product, "The product").required();
-  send_command.add_option("--direction", asked->direction, "long, flat or short (1, 0, -1)")
+  send_command.add_option("--source", asked->source, "Signal source: the name of a strategy or a signal provider").required();
+  send_command.add_option("--product,--symbol", asked->product, "Product (instrument symbol), e.g. BTC-USD").required();
+  send_command.add_option("--direction", asked->direction, "Target direction: long, flat or short (or 1, 0, -1)")
       .required()
-      .one_of({"long", "flat", "short", "1", "0", "-1"});
-  send_command.add_option("--stop", asked->stop, "Stop-loss ratio: the distance of the stop as a share of the price, e.g. 0.02");
+      .one_of({"long", "flat", "short"}, {"1", "0", "-1"});
+  send_command.add_option("--stop", asked->stop,
+                          "Stop distance as a fraction of the price, e.g. 0.02. It only sizes the position. No stop order is "
+                          "placed.");
   add_key(send_command, line, asked->key);
   send_command.callback([asked, &line] { submit_and_print(line, signal_of(*asked)); });
 
   Command queue =
-      add_account_command(group, "queue", "Send signals as they come, one JSON object a line, and answer each with a line", line);
+      add_account_command(group, "queue",
+                          "Send a stream of signals, one JSON object per line. One line of JSON is printed in response to"
+                          " each.", line);
+  queue.example("tally signal queue --source desk < signals.jsonl");
   const auto file = std::make_shared<std::string>();
   const auto source = std::make_shared<std::string>();
-  queue.add_option("FILE", *file, "Where the lines are (default: standard input, as long as it is open)");
-  queue.add_option("--source", *source, "Whose they are, where a line does not say so");
-  queue.add_option("--by", line.by, "Who asks (default: $USER)");
+  queue.add_option("FILE", *file, "File to read (default: standard input, until it is closed)");
+  queue.add_option("--source", *source, "Signal source for lines that have no source field");
+  queue.add_option("--by", line.by, "Name to record as the sender of the signals (default: $USER)");
   queue.callback([file, source, &line] { send_signal_lines(line, *file, *source); });
-  add_account_command(group, "list", "Signals received, oldest first", line).callback([&line] { list_signals(line); });
+  add_account_command(group, "list", "List received signals, oldest first", line)
+      .example("tally signal list")
+      .callback([&line] { list_signals(line); });
 }
 
 }  // namespace tally

@@ -24,7 +24,7 @@ Direction direction_of(const std::string& text) {
   if (text == "long" || text == "1") return {1};
   if (text == "flat" || text == "0") return {0};
   if (text == "short" || text == "-1") return {-1};
-  throw CommandFailed(exit_usage, "'" + text + "' is no direction: long, flat or short (1, 0, -1)");
+  throw CommandFailed(exit_usage, "'" + text + "' is not a valid direction. Use long, flat or short (or 1, 0, -1).");
 }
 
 // A number as it was meant: 0.02, not 2E-2.
@@ -73,7 +73,7 @@ SendSignal signal_of(const SignalOptions& asked) {
 
 SendSignal signal_of_line(const std::string& line, const std::string& source) {
   const json::value value = parse_json_text(line);
-  if (!value.is_object()) throw BadRequest("a signal is an object");
+  if (!value.is_object()) throw BadRequest("a signal must be a JSON object");
   SignalOptions asked;
   asked.source = source;
   for (const auto& field : value.get_object()) {
@@ -85,10 +85,11 @@ SendSignal signal_of_line(const std::string& line, const std::string& source) {
                                 : name == "key"                               ? &asked.key
                                                                               : nullptr;
     if (!wanted)
-      throw BadRequest("'" + std::string(name) + "' is no field of a signal: it has no size, and its time is when it comes");
+      throw BadRequest("'" + std::string(name) +
+                       "' is not a signal field. The fields are product_id, direction, stop_loss_ratio, source and key.");
     if (field.value().is_null()) continue;
     *wanted = plain_text(field.value());
-    if (wanted->empty()) throw BadRequest(std::string(name) + " is empty");
+    if (wanted->empty()) throw BadRequest(std::string(name) + " must not be empty");
   }
   for (const auto& [what, text] :
        {std::pair{"product_id", &asked.product}, {"direction", &asked.direction}, {"source", &asked.source}})
@@ -100,7 +101,7 @@ void send_signal_lines(const CommandLine& line, const std::string& file, const s
   const bool standard = file.empty() || file == "-";
   std::ifstream opened;
   if (!standard) opened.open(file);
-  if (!standard && !opened) throw CommandFailed(exit_usage, file + ": cannot be read");
+  if (!standard && !opened) throw CommandFailed(exit_usage, "cannot read " + file + ". Check the path and its permissions.");
   __gnu_cxx::stdio_filebuf<char> buffer(STDIN_FILENO, std::ios::in);  // unlike std::cin it tells what it holds already
   std::istream lines(&buffer);
   std::istream& in = standard ? lines : opened;
@@ -121,7 +122,7 @@ void send_signal_lines(const CommandLine& line, const std::string& file, const s
       for (const auto& field : answer) said[field.key()] = field.value();
     } catch (const Unreachable& gone) {  // nobody is left to send to
       throw CommandFailed(exit_code_of(gone),
-                          std::string(gone.what()) + ": line " + std::to_string(number) + " and what is behind it were not sent");
+                          std::string(gone.what()) + ". Line " + std::to_string(number) + " and all later lines were not sent.");
     } catch (const std::exception& error) {
       const ExitCode ended = dynamic_cast<const JsonError*>(&error) ? exit_usage : exit_code_of(error);
       code = refused++ == 0 || code == ended ? ended : exit_failed;
@@ -135,8 +136,10 @@ void send_signal_lines(const CommandLine& line, const std::string& file, const s
   }
   if (in.bad())
     throw CommandFailed(exit_failed, (standard ? "standard input" : file) + " cannot be read after line " +
-                                         std::to_string(number) + ": nothing behind it was sent");
-  if (refused > 0) throw CommandFailed(code, std::to_string(refused) + " of " + std::to_string(number) + " lines were not taken");
+                                         std::to_string(number) + ". Later lines were not sent.");
+  if (refused > 0)
+    throw CommandFailed(code, std::to_string(refused) + " of " + std::to_string(number) +
+                                  " lines failed. See the error field in their responses.");
 }
 
 }  // namespace tally

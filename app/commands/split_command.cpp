@@ -57,13 +57,14 @@ void split(const CommandLine& line, const SplitAsked& asked) {
 
 void add_split_command(Command app, CommandLine& line) {
   Command command =
-      app.add_subcommand("split", "The allocation alone: divides a quantity over weights exactly as a fill is divided");
+      app.add_subcommand("split", "Allocate a quantity by weights, using the same algorithm as for fills");
+  command.example("tally split --quantity 11 --step 1 --weights weights.csv --fill-id f1");
   const auto asked = std::make_shared<SplitAsked>();
-  command.add_option("--quantity", asked->quantity, "What is divided; negative for a sale").required();
-  command.add_option("--step", asked->step, "The lot: every allocation is a multiple of it").required();
-  command.add_option("--weights", asked->weights, "A CSV file with the columns subscription,weight").required();
-  command.add_option("--fill-id", asked->fill_id, "What ties are drawn for").required();
-  command.add_flag("--json", line.json, "Print JSON instead of a table");
+  command.add_option("--quantity", asked->quantity, "Quantity to allocate. Use a negative value for a sale.").required();
+  command.add_option("--step", asked->step, "Lot size. Every allocation is a multiple of it.").required();
+  command.add_option("--weights", asked->weights, "CSV file with the columns subscription,weight").required();
+  command.add_option("--fill-id", asked->fill_id, "Fill id, which seeds the tie-break").required();
+  command.add_flag("--json", line.json, "Print JSON instead of text");
   add_table_options(command, asked->words);
   command.callback([asked, &line] { split(line, *asked); });
 }

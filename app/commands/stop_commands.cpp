@@ -1,4 +1,4 @@
-// Stop, and close everything: what an operator reaches for first.
+// The emergency commands: tally halt and tally flatten.
 #include <unistd.h>
 
 #include <boost/json.hpp>
@@ -38,19 +38,20 @@ void print_remarks(const std::vector<std::string>& remarks) {
 // What becomes of the rest, now that the command ends.
 std::string who_goes_on(const CommandLine& line, const char* doing, bool waits) {
   if (!LineSocket::connect(data_directory(line.where).socket()))
-    return std::string("no node runs that would go on ") + doing + ": start tallyd";
-  return std::string("the node goes on ") + doing + (waits ? " once what has stopped is resumed" : "");
+    return std::string("No node is running. Start tallyd to continue ") + doing + '.';
+  return std::string("The node will continue ") + doing +
+         (waits ? " after you resume the stopped entity (see `tally tree`)." : ".");
 }
 
 void print_orders(const CommandLine& line, const HaltTrading& halt, const Stopped& stopped) {
-  Table table({{"ORDER"}, {"PRODUCT"}, {"SIDE"}, {"QUANTITY", true}, {"FILLED", true}, {"NOW"}});
+  Table table({{"ORDER"}, {"PRODUCT"}, {"SIDE"}, {"QUANTITY", true}, {"FILLED", true}, {"STATUS"}});
   json::array rows;
   std::size_t working = 0;
   for (const auto& [id, order] : stopped.orders) {
     const std::string now = order.outcome.empty() ? "still works" : order.outcome;
     if (order.outcome.empty()) ++working;
     table.row({std::string(id.text()), std::string(order.product.text()), std::string(shape::enumerator_name(order.side)),
-               order.quantity.text(), order.filled.text(), now});
+               order.quantity.text(), order.filled.text(), order.outcome.empty() ? "open" : now});
     rows.push_back(json::object{{"order", id.text()},
                                 {"product", order.product.text()},
                                 {"side", shape::enumerator_name(order.side)},
@@ -65,19 +66,19 @@ void print_orders(const CommandLine& line, const HaltTrading& halt, const Stoppe
                                    {"working", working},
                                    {"orders", std::move(rows)},
                                    {"remarks", remarks_json(stopped.remarks)}});
-  std::cout << "Openings of " << text_of(halt.scope) << " are halted; what closes goes on.\n";
+  std::cout << "New entries are halted for " << text_of(halt.scope) << ". Exits are still allowed.\n";
   if (!stopped.note.empty()) std::cout << stopped.note << '\n';
   if (stopped.orders.empty())
-    std::cout << "No opening order was working.\n";
+    std::cout << "There were no open entry orders.\n";
   else
     table.print(std::cout, on_terminal());
   print_remarks(stopped.remarks);
-  std::cout << "To open again: tally risk rearm"
+  std::cout << "To resume: tally risk resume"
             << (halt.scope.kind == ScopeKind::account
                     ? std::string()
                     : " --" + std::string(boost::describe::enum_to_string(halt.scope.kind, "?")) + " " +
                           std::string(halt.scope.name.text()))
-            << " --reason WHY\n";
+            << " --reason TEXT\n";
 }
 
 void stop(const CommandLine& line, const StopOptions& asked) {
@@ -86,12 +87,13 @@ void stop(const CommandLine& line, const StopOptions& asked) {
   const Stopped stopped = stop_trading(*node, halt, line.producer(), patience(asked));
   print_orders(line, halt, stopped);
   if (!stopped.all)
-    throw CommandFailed(exit_failed, "openings are halted, but orders still work: " +
-                                         who_goes_on(line, "cancelling them", stopped.waits) + "; see tally order list --open");
+    throw CommandFailed(exit_failed, "new entries are halted, but some entry orders are still open. " +
+                                         who_goes_on(line, "cancelling them", stopped.waits) +
+                                         " Check with `tally order list --open`.");
 }
 
 void print_positions(const CommandLine& line, const FlattenPositions& command, const Flattened& flattened) {
-  Table table({{"SUBSCRIPTION"}, {"PRODUCT"}, {"HELD", true}, {"LEFT", true}});
+  Table table({{"SUBSCRIPTION"}, {"PRODUCT"}, {"POSITION", true}, {"REMAINING", true}});
   json::array rows;
   for (const auto& [id, position] : flattened.positions) {
     table.row({std::string(id.text()), std::string(position.product.text()), position.held.text(), position.left.text()});
@@ -106,7 +108,7 @@ void print_positions(const CommandLine& line, const FlattenPositions& command, c
                                    {"positions", std::move(rows)},
                                    {"remarks", remarks_json(flattened.remarks)}});
   if (flattened.positions.empty())
-    std::cout << "Nothing was held.\n";
+    std::cout << "There were no open positions.\n";
   else
     table.print(std::cout, on_terminal());
   print_remarks(flattened.remarks);
@@ -115,7 +117,7 @@ void print_positions(const CommandLine& line, const FlattenPositions& command, c
 bool confirmed(const TradingScope& scope, const ClosedPositions& positions) {
   for (const auto& [id, position] : positions)
     std::cerr << "  " << id.text() << " holds " << position.held.text() << ' ' << position.product.text() << '\n';
-  std::cerr << "Close all of " << text_of(scope) << " at the market now? Type yes: ";
+  std::cerr << "Close all positions of " << text_of(scope) << " at market now? Type yes to confirm: ";
   std::string answer;
   std::getline(std::cin, answer);
   return answer == "yes";
@@ -125,27 +127,30 @@ void flatten(const CommandLine& line, const StopOptions& asked) {
   const FlattenPositions command{key_or_fresh(asked.key), parsed<OperatorId>(line.by, "--by"), asked.reason,
                                  scope_of(*asked.scope)};
   if (!asked.yes && ::isatty(STDIN_FILENO) == 0)
-    throw CommandFailed(exit_usage, "flatten closes positions at the market and nobody can be asked here: say --yes");
+    throw CommandFailed(exit_usage,
+                        "cannot ask for confirmation: stdin is not a terminal. Pass --yes to close the positions at market.");
   auto node = open_account(line.where);
   const ClosedPositions held = positions_held(*node, command.scope);
   if (!asked.yes) {
     node.reset();  // a question can stand for long, and a node may want to start
-    if (!confirmed(command.scope, held)) throw CommandFailed(exit_failed, "nothing was closed");
+    if (!confirmed(command.scope, held)) throw CommandFailed(exit_failed, "not confirmed. No positions were closed.");
     node = open_account(line.where);
   }
   const Flattened flattened = flatten_positions(*node, command, held, line.producer(), patience(asked));
   print_positions(line, command, flattened);
   if (!flattened.all)
-    throw CommandFailed(exit_failed,
-                        "not all is closed yet: " + who_goes_on(line, "closing them", flattened.waits) + "; see tally statement");
+    throw CommandFailed(exit_failed, "some positions are still open. " + who_goes_on(line, "closing them", flattened.waits) +
+                                         " Check with `tally statement`.");
 }
 
 std::shared_ptr<StopOptions> add_options(Command command, CommandLine& line, const char* reason) {
   auto asked = std::make_shared<StopOptions>();
   asked->scope = add_scope(command);
   asked->reason = reason;
-  command.add_option("--reason", asked->reason, "Why; it stands on record").shows_default();
-  command.add_option("--wait", asked->wait_s, "Seconds to wait for the venue before it says what is left")
+  command.add_option("--reason", asked->reason, "Reason to record in the journal").shows_default();
+  command
+      .add_option("--timeout,--wait", asked->wait_s,
+                  "Seconds to wait for the venue before reporting the orders or positions that remain open")
       .within(0, 86'400)
       .shows_default();
   add_key(command, line, asked->key);
@@ -157,13 +162,17 @@ std::shared_ptr<StopOptions> add_options(Command command, CommandLine& line, con
 void add_stop_commands(Command app, CommandLine& line) {
   Command halt = add_account_command(
       app, "halt", "Halt new entries and cancel open entry orders. Positions are kept; use `tally flatten` to close them.", line);
-  halt.alias("stop");
+  halt.alias("stop").example("tally halt").example("tally halt --strategy crossing --reason 'bad market data'");
   const auto stopped = add_options(halt, line, "stop");
   halt.callback([stopped, &line] { stop(line, *stopped); });
 
-  Command close = add_account_command(app, "flatten", "Close positions at the market, all or those of one; asks first", line);
+  Command close = add_account_command(app, "flatten",
+                                      "Close positions with market orders. It applies to the whole account unless you "
+                                      "specify a scope, and asks for confirmation first.",
+                                      line);
+  close.example("tally flatten").example("tally flatten --investor ann --yes");
   const auto closed = add_options(close, line, "flatten");
-  close.add_flag("--yes", closed->yes, "Do not ask; for scripts");
+  close.add_flag("--yes", closed->yes, "Do not ask for confirmation");
   close.callback([closed, &line] { flatten(line, *closed); });
 }
 

@@ -92,7 +92,8 @@ ProgramPtr load(const RunAsked& asked) {
 std::uint32_t role_named(const strategy::Program& program, const std::string& name, const char* option) {
   const auto& roles = program.definition.roles;
   const auto found = std::find(roles.begin(), roles.end(), name);
-  if (found == roles.end()) throw CommandFailed(exit_usage, std::string(option) + ": the universe has no role '" + name + "'");
+  if (found == roles.end())
+    throw CommandFailed(exit_usage, std::string(option) + ": the strategy's universe has no role '" + name + "'");
   return static_cast<std::uint32_t>(found - roles.begin());
 }
 
@@ -106,14 +107,15 @@ AnchorFeed feed_of(const RunAsked& asked, const strategy::Program& program) {
     const auto [name, source] = pair_of(text, "--bars");
     require_other_file("--out", asked.out, source);
     const std::uint32_t role = role_named(program, name, "--bars");
-    if (fed[role]) throw CommandFailed(exit_usage, "--bars: role " + name + " has its bars already");
+    if (fed[role]) throw CommandFailed(exit_usage, "--bars: role " + name + " is given twice");
     fed[role] = true;
     add_bar_source(feed, role, source, program.definition.anchor, stamp);
   }
   for (std::size_t role = 0; role < fed.size(); ++role)
     if (!fed[role])
       throw CommandFailed(exit_usage,
-                          "--bars " + program.definition.roles[role] + "=FILE is missing; the strategy's roles all need bars");
+                          "--bars " + program.definition.roles[role] +
+                          "=FILE is missing. Every role of the strategy needs bars.");
   return feed;
 }
 
@@ -168,9 +170,9 @@ void summarize(const CommandLine& line, const Strategy& ran, const AnchorFeed& f
                {"PARAMS HASH"},
                {"BARS", true},
                {"INTENTS", true},
-               {"OPENINGS", true},
-               {"OVER THE LIMIT", true},
-               {"STOP UNUSABLE", true},
+               {"ENTRIES", true},
+               {"RATE LIMITED", true},
+               {"INVALID STOP", true},
                {"LATE BARS", true},
                {"WITHOUT PRICE", true}});
   table.row({name, std::to_string(ran.version()), hash, std::to_string(told.bars), std::to_string(told.intents),
@@ -225,34 +227,46 @@ void run(const CommandLine& line, const RunAsked& asked) {
 
 void add_strategy_commands(Command app, CommandLine& line) {
   Command group =
-      add_group(app, "strategy", "Strategies: check files, run one over bars, and those that a node runs (docs/strategies.md)");
+      add_group(app, "strategy", "Validate, test and control strategies. See docs/strategies.md.");
+  group.example("tally strategy check my-strategy.yaml")
+      .example("tally strategy list");
 
   Command checked =
-      group.add_subcommand("check", "Every mistake with file, line and column, one a line; exit code 2 where there is one");
+      group.add_subcommand("check",
+                           "Validate strategy files. Each error is printed with its file, line and column. Exits with code 2 if"
+                           " there are errors.");
+  checked.example("tally strategy check my-strategy.yaml --param fast=10");
   struct CheckAsked {
     std::vector<std::string> files, params;
   };
   const auto to_check = std::make_shared<CheckAsked>();
-  checked.add_option("FILE", to_check->files, "Strategy files, YAML or JSON").required();
-  checked.add_option("--param", to_check->params, "NAME=VALUE instead of a parameter's default; may be given several times");
-  checked.add_flag("--json", line.json, "Print JSON instead of a table");
+  checked.add_option("FILE", to_check->files, "Strategy files (YAML or JSON)").required();
+  checked.add_option("--param", to_check->params, "Override a parameter, as NAME=VALUE. May be repeated.");
+  checked.add_flag("--json", line.json, "Print JSON instead of text");
   checked.callback([to_check, &line] { check(line, to_check->files, to_check->params); });
 
-  group.add_subcommand("schema", "JSON Schema of a strategy file").callback([] { std::cout << strategy_schema() << '\n'; });
+  group.add_subcommand("schema", "Print the JSON Schema for strategy files")
+      .example("tally strategy schema > strategy.schema.json")
+      .callback([] { std::cout << strategy_schema() << '\n'; });
 
-  Command ran = group.add_subcommand("run", "The intents of a strategy over recorded or generated bars");
+  Command ran = group.add_subcommand("run",
+                                     "Run a strategy over bars and print its intents. No orders are simulated; use `tally "
+                                     "backtest` for that.");
+  ran.example("tally strategy run my-strategy.yaml --bars main=btc.csv --out intents.csv")
+      .example("tally strategy run my-strategy.yaml --bars main=generate:BTC-USD:5000:1");
   const auto to_run = std::make_shared<RunAsked>();
-  ran.add_option("FILE", to_run->file, "A strategy file").required();
+  ran.add_option("FILE", to_run->file, "Strategy file (YAML or JSON)").required();
   ran.add_option("--bars", to_run->bars,
-                 "ROLE=FILE, bars of the anchor (as for tally indicators), or ROLE=generate:PRODUCT:COUNT:SEED");
-  ran.add_option("--product", to_run->products, "ROLE=PRODUCT that the role is bound to (default: the role's name)");
-  ran.add_option("--param", to_run->params, "NAME=VALUE instead of a parameter's default; may be given several times");
-  ran.add_option("--side", to_run->side, "Of quotes: bid, ask or mid (the default)").one_of({"bid", "ask", "mid"});
-  ran.add_option("--stamp", to_run->stamp, "Whether a bar is stamped with its open (the default) or its end")
+                 "Bars for each role, in the strategy's anchor timeframe: ROLE=FILE, or ROLE=generate:PRODUCT:COUNT:SEED for "
+                 "synthetic bars");
+  ran.add_option("--product", to_run->products, "Product that a role trades, as ROLE=PRODUCT (default: the role's name)");
+  ran.add_option("--param", to_run->params, "Override a parameter, as NAME=VALUE. May be repeated.");
+  ran.add_option("--side", to_run->side, "Price to use if the file contains quotes (default: mid)").one_of({"bid", "ask", "mid"});
+  ran.add_option("--stamp", to_run->stamp, "Whether timestamps mark the open or the end of a bar (default: open)")
       .one_of({"open", "end"});
-  ran.add_option("--run-id", to_run->run_id, "Tags the intents");
-  ran.add_option("--out", to_run->out, "The CSV file to write (default: standard output)");
-  ran.add_flag("--json", line.json, "JSON: the summary with --out, the intents without");
+  ran.add_option("--run-id", to_run->run_id, "Run id to tag the intents with");
+  ran.add_option("--out", to_run->out, "CSV file to write (default: standard output)");
+  ran.add_flag("--json", line.json, "Print the intents as JSON. With --out, print the summary as JSON.");
   add_table_options(ran, to_run->words);
   ran.callback([to_run, &line] { run(line, *to_run); });
 

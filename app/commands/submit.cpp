@@ -32,7 +32,7 @@ void print_answer(const CommandAnswer& answer, NodeAccess& node, const Message& 
     for (const std::string& line : state_after(message, answer, node)) std::cout << line << '\n';
   for (const std::string& remark : remarks_on(answer)) std::cout << remark << '\n';
   const std::string key(key_of(message).text());
-  if (!key.empty()) std::cout << "key " << key << (repeated ? " was answered before: nothing was done again" : "") << '\n';
+  if (!key.empty()) std::cout << "key " << key << (repeated ? " was already processed. Nothing was changed." : "") << '\n';
 }
 
 // What an account can begin with.
@@ -62,8 +62,9 @@ void submit_and_print(const CommandLine& line, NodeAccess& node, const Message& 
 
 void require_told(const IdempotencyKey& key) {
   if (std::cout.flush()) return;
-  throw CommandFailed(exit_failed, "it was recorded, but what came of it could not be written to standard output; asked again with --key " +
-                                       std::string(key.text()) + " nothing is done twice");
+  throw CommandFailed(exit_failed,
+                      "the command was recorded, but its result could not be written to standard output. Repeat it with --key " +
+                          std::string(key.text()) + " to see the result without executing it again.");
 }
 
 }  // namespace tally

@@ -1,8 +1,10 @@
 #include <boost/json.hpp>
 
 #include "actors/subscription/subscription.hpp"
+#include "app/commands/currency_unit.hpp"
 #include "app/commands/entry_options.hpp"
 #include "app/commands/submit.hpp"
+#include "messages/money_text.hpp"
 #include "node/views/statement.hpp"
 #include "node/storage/shard_reading.hpp"
 
@@ -23,15 +25,20 @@ struct SubscriptionAsked {
 
 void add_terms(Command command, SubscriptionAsked& asked, bool adding) {
   TermsAsked& terms = asked.terms;
-  Option risk = command.add_option("--risk", terms.risk, "Capital at risk per trade, as a share of virtual capital, e.g. 0.02");
-  Option leverage = command.add_option("--leverage", terms.leverage, "The most notional per unit of virtual capital, e.g. 2");
+  Option risk = command.add_option("--risk", terms.risk,
+                                   "Risk fraction for position sizing, e.g. 0.02: notional = capital * risk / stop ratio. It "
+                                   "does not limit the loss, because no stop order is placed.");
+  Option leverage = command.add_option("--leverage", terms.leverage,
+                                       "Maximum leverage: the position's notional divided by the subscription's capital, e.g. 2");
   if (adding) risk.required();
   if (adding) leverage.required();
-  command.add_option("--loss-max", terms.loss, "The most capital at risk per trade, as an amount; none: no cap");
-  command.add_option("--notional-max", terms.notional_cap, "The most notional of the position; none: no cap");
-  command.add_option("--stop-required", terms.stop_required, "Whether an opening needs a stop-loss ratio")
+  command.add_option("--loss-max", terms.loss,
+                     "Cap on capital * risk in the sizing formula, as an amount, or none. It does not limit the actual loss.");
+  command.add_option("--notional-max", terms.notional_cap, "Maximum notional of the position, or none");
+  command.add_option("--stop-required", terms.stop_required, "Whether entry signals must have a stop ratio")
       .one_of({"true", "false"});
-  command.add_option("--active", terms.active, "false: openings are released, closings honoured").one_of({"true", "false"});
+  command.add_option("--active", terms.active,
+                     "Whether to follow entry signals. Exit signals are always followed.").one_of({"true", "false"});
   add_entry_options(command, asked.entry);
 }
 
@@ -64,6 +71,10 @@ void add(const CommandLine& line, const SubscriptionAsked& asked) {
   submit_and_print(line, command);
 }
 
+CommandFailed unknown_subscription(const std::string& name) {
+  return CommandFailed(exit_not_found, "there is no subscription '" + name + "'. `tally subscription list` lists them.");
+}
+
 // What is not named stays as it is.
 void change(const CommandLine& line, const SubscriptionAsked& asked) {
   const auto node = open_account(line.where);
@@ -72,7 +83,7 @@ void change(const CommandLine& line, const SubscriptionAsked& asked) {
   command.subscription = parsed<SubscriptionId>(asked.subscription, "NAME");
   ShardReading reading(*node->journal(), node->account());
   const Subscription::State& state = reading.state<Subscription>(command.subscription.symbol());
-  if (state.investor.empty()) throw CommandFailed(exit_not_found, "there is no subscription '" + asked.subscription + "'");
+  if (state.investor.empty()) throw unknown_subscription(asked.subscription);
   command.investor = state.investor;
   command.terms = changed(state.terms, asked.terms);
   command.entry = changed(state.entry, asked.entry);
@@ -91,9 +102,10 @@ void list_subscriptions(const CommandLine& line) {
                {"CASH", true},
                {"RISK", true},
                {"LEVERAGE", true},
-               {"STOP"},
-               {"ENTERS"},
+               {"STOP RATIO"},
+               {"ENTRY ORDER"},
                {"VERSION", true}});
+  const Money unit = currency_unit(opened);
   json::array rows;
   reading.for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
     if (state.investor.empty()) return;
@@ -107,8 +119,8 @@ void list_subscriptions(const CommandLine& line) {
                                 {"terms", state_json(state.terms)},
                                 {"entry", state_json(state.entry)}});
     table.row({std::string(key.text()), std::string(state.investor.text()), std::string(state.source.text()),
-               std::string(state.product.text()), state.terms.active ? "yes" : "no", state.position.text(), state.cash.text(),
-               state.terms.risk_fraction.text(), state.terms.leverage_max.text(),
+               std::string(state.product.text()), state.terms.active ? "yes" : "no", state.position.text(),
+               money_text(state.cash, unit), state.terms.risk_fraction.text(), state.terms.leverage_max.text(),
                state.terms.stop_required ? "required" : "optional", text_of(state.entry), std::to_string(state.version)});
   });
   print(line, rows, table);
@@ -127,16 +139,19 @@ void move_capital(const CommandLine& line, const CapitalAsked& asked) {
   command.amount = parsed<Money>(asked.amount, "AMOUNT");
   ShardReading reading(*node->journal(), node->account());
   command.investor = reading.state<Subscription>(command.subscription.symbol()).investor;
-  if (command.investor.empty()) throw CommandFailed(exit_not_found, "there is no subscription '" + asked.subscription + "'");
+  if (command.investor.empty()) throw unknown_subscription(asked.subscription);
   submit_and_print(line, *node, command);
 }
 
 template <class Move>
 void add_capital_command(Command group, const char* name, const char* what, CommandLine& line) {
   Command command = add_account_command(group, name, what, line);
+  command.example(std::string("tally subscription ") + name + " ann-btc 2500");
   const auto asked = std::make_shared<CapitalAsked>();
-  command.add_option("NAME", asked->subscription, "The subscription").required();
-  command.add_option("AMOUNT", asked->amount, "How much, in whole minimum units").required();
+  command.add_option("NAME", asked->subscription, "Subscription name").required();
+  command.add_option("AMOUNT", asked->amount,
+                     "Amount in the account's currency, e.g. 2500.50. It must be a multiple of the currency's "
+                     "smallest unit.").required();
   add_key(command, line, asked->key);
   command.callback([asked, &line] { move_capital<Move>(line, *asked); });
 }
@@ -144,31 +159,40 @@ void add_capital_command(Command group, const char* name, const char* what, Comm
 }  // namespace
 
 void add_subscription_commands(Command app, CommandLine& line) {
-  Command group = add_group(app, "subscription", "Subscriptions of investors to signals: the unit of splitting");
-  Command add_one = add_account_command(group, "add", "Subscribe an investor to a source's signals on one product", line);
+  Command group = add_group(app, "subscription",
+                            "Manage subscriptions. A subscription lets one investor follow one signal source on one product, "
+                            "with its own capital and position.");
+  group.example("tally subscription list");
+  Command add_one = add_account_command(group, "add", "Subscribe an investor to a source's signals for one product", line);
+  add_one.example("tally subscription add ann-btc --investor ann --source crossing --product BTC-USD --capital 5000 "
+               "--risk 0.02 --leverage 2");
   const auto adding = std::make_shared<SubscriptionAsked>();
-  add_one.add_option("NAME", adding->subscription, "The subscription's name").required();
-  add_one.add_option("--investor", adding->investor, "Whose it is").required();
-  add_one.add_option("--source", adding->source, "Whose signals it follows").required();
-  add_one.add_option("--product", adding->product, "On which product").required();
-  add_one.add_option("--capital", adding->capital, "Allotted from the investor's cash").required();
+  add_one.add_option("NAME", adding->subscription, "Name of the new subscription").required();
+  add_one.add_option("--investor", adding->investor, "Investor who owns the subscription").required();
+  add_one.add_option("--source", adding->source, "Signal source to follow").required();
+  add_one.add_option("--product,--symbol", adding->product, "Product (instrument symbol) to trade").required();
+  add_one.add_option("--capital", adding->capital, "Capital to move from the investor's cash into the subscription").required();
   add_terms(add_one, *adding, true);
   add_key(add_one, line, adding->key);
   add_one.callback([adding, &line] { add(line, *adding); });
 
   Command change_one =
-      add_account_command(group, "change", "Change its terms from the next opening trade on; what is not named stays", line);
+      add_account_command(group, "change",
+                          "Change a subscription's settings. Changes apply from the next entry. Settings that you omit "
+                          "keep their values.", line);
+  change_one.example("tally subscription change ann-btc --risk 0.01")
+      .example("tally subscription change ann-btc --order-type limit --enter-ticks 2 --timeout 30 --time-in-force gtc");
   const auto changing = std::make_shared<SubscriptionAsked>();
-  change_one.add_option("NAME", changing->subscription, "The subscription").required();
+  change_one.add_option("NAME", changing->subscription, "Subscription name").required();
   add_terms(change_one, *changing, false);
   add_key(change_one, line, changing->key);
   change_one.callback([changing, &line] { change(line, *changing); });
 
-  add_capital_command<AllotCapital>(group, "allot", "Move cash of its investor into a subscription", line);
-  add_capital_command<ReleaseCapital>(group, "release", "Move a subscription's free cash back to its investor", line);
-  add_account_command(group, "list", "All subscriptions with position, cash and terms", line).callback([&line] {
-    list_subscriptions(line);
-  });
+  add_capital_command<AllotCapital>(group, "allot", "Move cash from the investor into a subscription", line);
+  add_capital_command<ReleaseCapital>(group, "release", "Move free cash from a subscription back to the investor", line);
+  add_account_command(group, "list", "List subscriptions with their positions, cash and settings", line)
+      .example("tally subscription list")
+      .callback([&line] { list_subscriptions(line); });
 }
 
 }  // namespace tally

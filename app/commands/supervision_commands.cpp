@@ -29,7 +29,7 @@ void tree(const CommandLine& line) {
     for (const Symbol shard : shards_of(opened.account, opened.venue))
       for (TreeRow& row : resting_tree(*opened.journal, shard)) rows.push_back(std::move(row));
   }
-  Table table({{"ENTITY"}, {"STATE"}, {"RESTARTS", true}, {"VERSION", true}, {"WAITING", true}, {"LAST INPUT", true}});
+  Table table({{"ENTITY"}, {"STATE"}, {"RESTARTS", true}, {"VERSION", true}, {"QUEUED", true}, {"LAST INPUT", true}});
   json::array out;
   for (const TreeRow& row : rows) {
     table.row({row.path, row.state, std::to_string(row.restarts), std::to_string(row.stream_version), std::to_string(row.mailbox),
@@ -42,7 +42,8 @@ void tree(const CommandLine& line) {
                                {"last_input", row.last_input}});
   }
   print(line, json::object{{"running", opened.running}, {"rows", std::move(out)}}, table);
-  if (!line.json && !opened.running) std::cout << "No node runs on this data directory; this is what its journal says.\n";
+  if (!line.json && !opened.running)
+    std::cout << "No node is running on this data directory. The state shown was read from the journal.\n";
 }
 
 void print_state(std::ostream& out, const json::value& value, const std::string& indent) {
@@ -65,7 +66,7 @@ void show(const CommandLine& line, const std::string& name) {
   const json::value state = reading.state_json_of(entity);
   if (state.is_null())
     throw CommandFailed(exit_not_found,
-                        "there is no entity '" + name + "' (they are written kind/key, as tally tree shows them)");
+                        "there is no entity '" + name + "'. Use the form kind/key, as shown by `tally tree`.");
   if (line.json) return print_json(state);
   print_state(std::cout, state, "");
 }
@@ -77,7 +78,8 @@ void history(const CommandLine& line, const std::string& name, std::size_t count
   const Symbol shard = entity.kind == EntityKind::simulated_exchange ? opened.venue : opened.account;
   const std::vector<Offset> offsets = newest_entries(opened, line.where, shard, entity, count);
   if (offsets.empty())
-    throw CommandFailed(exit_not_found, "nothing concerns '" + name + "' (they are written kind/key, as tally tree shows them)");
+    throw CommandFailed(exit_not_found,
+                        "no journal entries involve '" + name + "'. Use the form kind/key, as shown by `tally tree`.");
   for (const Offset offset : offsets)
     for (const EntryPtr& entry : opened.journal->read(shard, offset, 1)) print_entry(line, *entry, shard);
 }
@@ -95,21 +97,23 @@ EntityRef known_entity(NodeAccess& node, const std::string& text) {
   if (std::ranges::any_of(resting_tree(*node.journal(), node.account()), is_it) ||
       std::ranges::any_of(node.tree(node.account()), is_it))
     return entity;
-  throw CommandFailed(exit_not_found, "there is no entity '" + text + "' (they are written kind/key, as tally tree shows them)");
+  throw CommandFailed(exit_not_found, "there is no entity '" + text + "'. Use the form kind/key, as shown by `tally tree`.");
 }
 
 void refuse_unless_waiting(NodeAccess& node, const EntityRef& entity, Offset input) {
   ShardReading reading(*node.journal(), node.account());
   const auto& stopped = reading.core().stopped;
   const auto it = stopped.find(entity);
-  if (it == stopped.end()) throw CommandFailed(exit_not_found, text_of(entity) + " is not stopped: nothing waits for it");
+  if (it == stopped.end())
+    throw CommandFailed(exit_not_found, text_of(entity) + " is not stopped, so it has no queued input to quarantine");
   std::string waiting;
   for (const Offset offset : it->second) {
     if (offset == input) return;
     waiting += (waiting.empty() ? "" : ", ") + std::to_string(offset);
   }
   throw CommandFailed(exit_not_found,
-                      "entry " + std::to_string(input) + " does not wait for " + text_of(entity) + "; these do: " + waiting);
+                      "entry " + std::to_string(input) + " is not queued for " + text_of(entity) +
+                      ". Queued entries: " + waiting);
 }
 
 void resume(const CommandLine& line, const EntityAsked& asked) {
@@ -131,7 +135,8 @@ void fail(const CommandLine& line, const EntityAsked& asked) {
   const EntityRef entity = known_entity(*node, asked.entity);
   node->fail(entity, asked.times, asked.cause);
   const std::string text =
-      text_of(entity) + " will throw at its next " + std::to_string(asked.times) + " tries; watch tally tree";
+      text_of(entity) + " will fail on its next " + std::to_string(asked.times) +
+          " attempts to process an input. Watch it with `tally tree`.";
   if (line.json) print_json(json::object{{"entity", text_of(entity)}, {"times", asked.times}, {"cause", asked.cause}});
   else std::cout << text << '\n';
 }
@@ -139,39 +144,49 @@ void fail(const CommandLine& line, const EntityAsked& asked) {
 }  // namespace
 
 void add_supervision_commands(Command app, CommandLine& line) {
-  add_account_command(app, "tree", "The supervision tree: state, restarts, stream version, what waits, last input", line)
+  add_account_command(app, "tree",
+                      "Show the supervision tree. It lists each entity (actor) with its state, restarts and queued inputs.", line)
+      .example("tally tree")
       .callback([&line] { tree(line); });
 
-  Command group = add_group(app, "entity", "One entity: its state, an operator's word on it when it stopped, a drill");
-  Command one = add_account_command(group, "show", "Its whole state, as the journal says it is", line);
+  Command group = add_group(app, "entity", "Inspect, resume or test one entity (actor) of the account");
+  group.example("tally entity show subscription/ann-btc");
+  Command one = add_account_command(group, "show", "Print an entity's full state from the journal", line);
+  one.example("tally entity show subscription/ann-btc");
   const auto shown = std::make_shared<std::string>();
-  one.add_option("ENTITY", *shown, "e.g. subscription/sub-7").required();
+  one.add_option("ENTITY", *shown, "Entity as kind/key, e.g. subscription/ann-btc").required();
   one.callback([shown, &line] { show(line, *shown); });
 
-  Command past = add_account_command(group, "history", "The newest entries that it heard or said something in", line);
+  Command past = add_account_command(group, "history", "Print the latest journal entries that involve an entity", line);
+  past.example("tally entity history subscription/ann-btc --count 5");
   const auto count = std::make_shared<std::uint64_t>(20);
-  past.add_option("ENTITY", *shown, "e.g. subscription/sub-7").required();
-  past.add_option("--count", *count, "How many").shows_default();
+  past.add_option("ENTITY", *shown, "Entity as kind/key, e.g. subscription/ann-btc").required();
+  past.add_option("--count", *count, "Number of entries").shows_default();
   past.callback([shown, count, &line] { history(line, *shown, *count); });
 
-  Command go_on = add_account_command(group, "resume", "Let it take what waited; late openings are denied STALE", line);
+  Command go_on = add_account_command(group, "resume",
+                                      "Resume a stopped entity and process its queued inputs. Entry signals that are too "
+                                      "old are denied as STALE.", line);
+  go_on.example("tally entity resume subscription/ann-btc");
   const auto asked = std::make_shared<EntityAsked>();
-  go_on.add_option("ENTITY", asked->entity, "e.g. subscription/sub-7").required();
+  go_on.add_option("ENTITY", asked->entity, "Entity as kind/key, e.g. subscription/ann-btc").required();
   add_key(go_on, line, asked->key);
   go_on.callback([asked, &line] { resume(line, *asked); });
 
   Command drill = add_account_command(
-      group, "fail", "A drill: let a running node's entity throw at its next inputs and watch it come back", line);
-  drill.add_option("ENTITY", asked->entity, "e.g. subscription/sub-7").required();
-  drill.add_option("--times", asked->times, "How often; 3 stop it").shows_default();
+      group, "fail", "Inject failures into an entity of a running node to test its recovery", line);
+  drill.example("tally entity fail subscription/ann-btc --times 1");
+  drill.add_option("ENTITY", asked->entity, "Entity as kind/key, e.g. subscription/ann-btc").required();
+  drill.add_option("--times", asked->times, "Number of failures. Three in a row stop the entity.").shows_default();
   asked->cause = "drill";
-  drill.add_option("--cause", asked->cause, "What it throws");
+  drill.add_option("--cause", asked->cause, "Error message of the injected failure (default: drill)");
   drill.callback([asked, &line] { fail(line, *asked); });
 
-  Command aside = add_account_command(group, "quarantine", "Set the input aside that it fails on; it will never see it", line);
-  aside.add_option("ENTITY", asked->entity, "e.g. subscription/sub-7").required();
-  aside.add_option("INPUT", asked->input, "The entry's offset").required();
-  aside.add_option("--cause", asked->cause, "Why").required();
+  Command aside = add_account_command(group, "quarantine", "Permanently skip an input that makes a stopped entity fail", line);
+  aside.example("tally entity quarantine subscription/ann-btc 1042 --cause 'crashes on this signal'");
+  aside.add_option("ENTITY", asked->entity, "Entity as kind/key, e.g. subscription/ann-btc").required();
+  aside.add_option("INPUT", asked->input, "Journal offset of the input").required();
+  aside.add_option("--cause", asked->cause, "Reason to record in the journal").required();
   add_key(aside, line, asked->key);
   aside.callback([asked, &line] { quarantine(line, *asked); });
 }

@@ -48,10 +48,11 @@ Wanted wanted(const TableAsked& asked) {
   const auto& all = tables::all_tables();
   while (found.index < all.size() && all[found.index].about.name != asked.name) ++found.index;
   if (found.index == all.size())
-    throw CommandFailed(exit_not_found, "there is no table '" + asked.name + "'; tally table lists them");
+    throw CommandFailed(exit_not_found, "there is no table '" + asked.name + "'. `tally table` lists all tables.");
   const std::size_t columns = found.table().about.keys ? found.table().about.keys : found.table().columns.size();
   if (found.key.size() > columns)
-    throw CommandFailed(exit_usage, "--key: " + asked.name + " has " + std::to_string(columns) + " columns to go by");
+    throw CommandFailed(exit_usage,
+                        "--key has too many values: table " + asked.name + " accepts at most " + std::to_string(columns));
   return found;
 }
 
@@ -104,7 +105,9 @@ void print_change(const CommandLine& line, const Change& change) {
 }
 
 void follow(const CommandLine& line, Reading& reading, OpenedJournal opened) {
-  if (!opened.running) throw CommandFailed(exit_not_found, "no node runs on this data directory: there is nothing to follow");
+  if (!opened.running)
+    throw CommandFailed(exit_not_found,
+                        "--follow needs a running node, but none is running on this data directory. Start tallyd.");
   for (const Change& row : rows_now(reading, opened)) print_change(line, row);
   while (std::cout.flush() && opened.running) {
     std::this_thread::sleep_for(poll_every);
@@ -115,7 +118,7 @@ void follow(const CommandLine& line, Reading& reading, OpenedJournal opened) {
 
 void list_tables(const CommandLine& line) {
   json::array out;
-  Table table({{"TABLE"}, {"KEY"}, {"WHAT"}});
+  Table table({{"TABLE"}, {"KEY"}, {"DESCRIPTION"}});
   for (const tables::TableAbout& each : tables::all_tables()) {
     std::string key;
     for (std::size_t i = 0; i < each.about.keys; ++i) key += (i ? "," : "") + each.columns[i];
@@ -144,11 +147,14 @@ void show(const CommandLine& line, const TableAsked& asked) {
 
 void add_table_command(Command app, CommandLine& line) {
   Command command = add_account_command(
-      app, "table", "Tables of positions, lots, matches, profit and signals, by key, and their changes", line);
+      app, "table", "Query tables of positions, lots, trades, P&L and signals", line);
+  command.example("tally table open_positions_rollup")
+      .example("tally table realized_pnl_latest --follow --json");
   const auto asked = std::make_shared<TableAsked>();
-  command.add_option("NAME", asked->name, "Which one (default: a list of all)");
-  command.add_option("--key", asked->key, "Values of the first columns, joined by commas: only rows with those");
-  command.add_flag("--follow", asked->follow, "The rows, then every change while the node runs: append, upsert and delete");
+  command.add_option("NAME", asked->name, "Table to print (default: list all tables)");
+  command.add_option("--key", asked->key, "Print only the rows whose first columns have these comma-separated values");
+  command.add_flag("--follow", asked->follow,
+                   "Print the current rows, then stream each append, upsert and delete while the node is running");
   command.callback([asked, &line] { show(line, *asked); });
 }
 

@@ -8,12 +8,13 @@
 namespace tally {
 
 void add_table_options(Command command, TableOptions& words) {
-  Command of = command.add_option_group("What a file leaves open");
+  Command of = command.add_option_group("Input file options");
   of.add_option("--columns", words.columns,
-                "Which column is what, e.g. close=Last,time=Date+Time; without a header: time,open,high,low,close");
-  of.add_option("--time", words.time, "What comes first in a date such as 02/01/2024").one_of({"day-first", "month-first"});
-  of.add_option("--file-zone", words.file_zone, "Whose clock times without a zone are of, e.g. America/New_York (default: UTC)");
-  of.add_option("--symbol", words.symbol, "Which rows are read of a file with several symbols");
+                "Column mapping, e.g. close=Last,time=Date+Time. For a file without a header, list the columns in order: "
+                "time,open,high,low,close");
+  of.add_option("--time", words.time, "Order of day and month in dates such as 02/01/2024").one_of({"day-first", "month-first"});
+  of.add_option("--file-zone", words.file_zone, "Time zone of timestamps that have none, e.g. America/New_York (default: UTC)");
+  of.add_option("--symbol", words.symbol, "Symbol to read from a file that contains several");
   // Once, however often the file is read: a sweep does so on several threads.
   const auto said = std::make_shared<std::set<std::string>>();
   const auto guard = std::make_shared<std::mutex>();

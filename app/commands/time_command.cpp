@@ -34,12 +34,13 @@ void time(const CommandLine& line) {
   Table table({{"TIME"}, {""}});
   table.row({"mode", std::string(said.at("mode").as_string())});
   table.row({"now", exact_iso_time(now)});
-  table.row({"offset to the system's clock", seconds_text(said.at("offset_ns").to_number<std::int64_t>())});
+  table.row({"offset from the system clock", seconds_text(said.at("offset_ns").to_number<std::int64_t>())});
   for (const auto& [key, name] :
-       {std::pair{"sleeps", "sleeps noticed"}, {"steps_forward", "clock set forward"}, {"steps_back", "clock set back"}})
+       {std::pair{"sleeps",
+           "system suspends detected"}, {"steps_forward", "clock set forward"}, {"steps_back", "clock set back"}})
     if (const json::value* count = said.if_contains(key)) table.row({name, json::serialize(*count)});
   if (const json::value* slept = said.if_contains("slept_ns"))
-    table.row({"asleep in all", seconds_text(slept->to_number<std::int64_t>())});
+    table.row({"total time suspended", seconds_text(slept->to_number<std::int64_t>())});
   print(line, said, table);
 }
 
@@ -47,7 +48,8 @@ void time(const CommandLine& line) {
 
 void add_time_command(Command app, CommandLine& line) {
   Command command =
-      add_account_command(app, "time", "The time authority: mode, now, and how far that is from the system's clock", line);
+      add_account_command(app, "time", "Show the node's clock mode, current time and offset from the system clock", line);
+  command.example("tally time");
   command.callback([&line] { time(line); });
 }
 

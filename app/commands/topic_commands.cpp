@@ -66,24 +66,26 @@ std::string joined(const std::vector<std::string>& patterns) {
 }
 
 std::string go_on_hint(const TopicWanted& wanted, const std::map<Symbol, Offset>& done) {
-  if (!wanted.cursor.empty()) return "go on with --cursor " + wanted.cursor + ", here or at another node";
+  if (!wanted.cursor.empty()) return "Continue with --cursor " + wanted.cursor + " on this or another node.";
   std::string text;
   for (const auto& [shard, offset] : done)
-    text += (text.empty() ? "go on with " : " and ") + ("--shard " + std::string(shard.text())) + " --from " +
+    text += (text.empty() ? "Continue with " : " and ") + ("--shard " + std::string(shard.text())) + " --from " +
             std::to_string(offset + 1);
-  return text + ", here or at another node";
+  return text + " on this or another node.";
 }
 
 void end_with(TopicEnd end, const TopicWanted& wanted, const std::map<Symbol, Offset>& done) {
   if (end == TopicEnd::cut_off)
     throw CommandFailed(exit_failed,
-                        "cut off, because nothing was taken for too long; nothing is lost: " + go_on_hint(wanted, done));
+                        "the node disconnected this reader because it was too slow. No events were lost. " +
+                        go_on_hint(wanted, done));
   if (end == TopicEnd::other_history)
     throw CommandFailed(
         exit_differs,
-        "what was read before is not in this log: it was given up by a forced recovery; rebuild what was made of it, and " +
-            std::string(wanted.cursor.empty() ? "begin anew" : "move the cursor (tally topic move)"));
-  if (end == TopicEnd::went_away) throw CommandFailed(exit_busy, "the node went away: " + go_on_hint(wanted, done));
+        "events that you already read were discarded by a forced recovery. Rebuild any data derived from them, then " +
+            std::string(wanted.cursor.empty() ? "read from the start." : "reset the cursor with `tally topic move`."));
+  if (end == TopicEnd::went_away)
+    throw CommandFailed(exit_busy, "the connection to the node was lost. " + go_on_hint(wanted, done));
 }
 
 void read(const CommandLine& line, TopicAsked& asked) {
@@ -104,7 +106,10 @@ TopicStart go_on(TopicStart start, const std::map<Symbol, Offset>& done) {
 
 std::unique_ptr<TopicAccess> running(const CommandLine& line) {
   auto access = open_topics(line.where);
-  if (!access->running()) throw CommandFailed(exit_not_found, "no node runs on this data directory: there is nothing to follow");
+  if (!access->running())
+    throw CommandFailed(exit_not_found,
+                        "cannot follow topics: no node is running on this data directory. Start tallyd, or use `tally topic "
+                        "read`.");
   return access;
 }
 
@@ -119,7 +124,7 @@ void follow(const CommandLine& line, TopicAsked& asked) {
     const TopicEnd end = read_topics(*access, asked.wanted, start, sink_of(line, asked.count, shown), done);
     if (end == TopicEnd::enough) return;
     if (end != TopicEnd::went_away || !asked.reconnect) return end_with(end, asked.wanted, done);
-    std::cerr << "tally: the node went away; waiting for it\n";
+    std::cerr << "tally: the connection to the node was lost. Waiting to reconnect.\n";
     for (access = nullptr; !access;) {
       std::this_thread::sleep_for(before_the_next_try);
       try {
@@ -150,7 +155,7 @@ json::array cursor_rows(TopicAccess& access) { return access.ask({{"op", "topic_
 
 void cursors(const CommandLine& line) {
   const json::array rows = cursor_rows(*open_topics(line.where));
-  Table table({{"CURSOR"}, {"SHARD"}, {"TOPICS"}, {"OFFSET", true}, {"BEHIND", true}, {"CHANGED"}});
+  Table table({{"CURSOR"}, {"SHARD"}, {"TOPICS"}, {"OFFSET", true}, {"LAG", true}, {"UPDATED"}});
   for (const json::value& value : rows) {
     const json::object& row = value.as_object();
     table.row({text_in(row, "name"), text_in(row, "shard"), text_in(row, "topics"),
@@ -169,7 +174,7 @@ std::vector<Symbol> shards_of_cursor(TopicAccess& access, const TopicAsked& aske
       shards.emplace_back(text_in(row, "shard"));
   }
   if (shards.empty())
-    throw CommandFailed(exit_not_found, "there is no cursor '" + asked.name + "'; tally topic cursors lists them");
+    throw CommandFailed(exit_not_found, "there is no cursor '" + asked.name + "'. `tally topic cursors` lists all cursors.");
   return shards;
 }
 
@@ -187,53 +192,66 @@ void drop(const CommandLine& line, const TopicAsked& asked) {
   const auto access = open_topics(line.where);
   for (const Symbol shard : shards_of_cursor(*access, asked))
     access->ask({{"op", "topic_drop"}, {"name", asked.name}, {"shard", shard.text()}});
-  if (line.json) print_json(json::object{{"done", asked.name + " is dropped"}});
-  else std::cout << asked.name << " is dropped\n";
+  if (line.json) print_json(json::object{{"done", "cursor " + asked.name + " was deleted"}});
+  else std::cout << "cursor " << asked.name << " was deleted\n";
 }
 
 void add_reading(Command& command, TopicAsked& asked, const char* from) {
-  command.add_option("TOPIC", asked.patterns, "Topics, or patterns such as 'order.*': * stands for anything").required();
+  command.add_option("TOPIC", asked.patterns, "Topic names or wildcard patterns such as 'order.*'").required();
   command.add_option("--from", asked.wanted.from, from);
   command.add_option("--cursor", asked.wanted.cursor,
-                     "Go on where this cursor stands, on any node, and move it along; made where there is none");
-  command.add_option("--shard", asked.wanted.shard, "Of one log only (default: the account's, its venue's, the cluster's own)");
-  command.add_option("--count", asked.count, "Stop after the entry in which so many events are reached (default: never)");
+                     "Named cursor to resume from and advance. It is created if it does not exist and works on any node.");
+  command.add_option("--shard", asked.wanted.shard,
+                     "Read only this shard (default: the shards of the account, its venue and the cluster)");
+  command.add_option("--count", asked.count, "Stop after this many events, at the end of a journal entry (default: no limit)");
 }
 
 }  // namespace
 
 void add_topic_commands(Command app, CommandLine& line) {
   Command group =
-      add_group(app, "topic", "Events by topic, from any node: read them, follow them, with cursors that survive whoever reads");
+      add_group(app, "topic",
+                "Read or stream events by topic. Durable cursors let a consumer resume after a restart, on any node.");
+  group.example("tally topic list")
+      .example("tally topic follow 'order.*' --json");
   const auto asked = std::make_shared<TopicAsked>();
-  add_command(group, "list", "Every topic, and the messages that are published there", line).callback([&line] {
-    list_topics(line);
-  });
+  add_command(group, "list", "List the topics and the message types published on each", line)
+      .example("tally topic list")
+      .callback([&line] { list_topics(line); });
 
-  Command read_command = add_account_command(group, "read", "Committed events of topics up to now, oldest first", line);
-  add_reading(read_command, *asked, "start, end, an offset, or a time (default: where the cursor stands, else start)");
+  Command read_command = add_account_command(group, "read", "Print the committed events of topics, oldest first", line);
+  read_command.example("tally topic read 'order.*' 'risk.*'");
+  add_reading(read_command, *asked,
+              "Starting point: start, end, an offset or a time (default: the cursor's position, or else start)");
   read_command.callback([&line, asked, current = add_current(read_command)] {
     await_current(*current, line.where);
     read(line, *asked);
   });
 
   Command follow_command =
-      add_account_command(group, "follow", "Events of topics as they are committed; who takes none for 10 s is cut off", line);
-  add_reading(follow_command, *asked, "start, end, an offset, or a time (default: where the cursor stands, else end)");
-  follow_command.add_flag("--reconnect", asked->reconnect, "Where the node goes away, wait for it and go on");
+      add_account_command(group, "follow",
+                          "Stream events as they are committed. A consumer that stops reading for 10 s is disconnected.", line);
+  follow_command.example("tally topic follow 'order.*' --cursor books --json");
+  add_reading(follow_command, *asked,
+              "Starting point: start, end, an offset or a time (default: the cursor's position, or else end)");
+  follow_command.add_flag("--reconnect", asked->reconnect, "If the connection is lost, wait for the node and continue");
   follow_command.callback([&line, asked] { follow(line, *asked); });
 
-  add_account_command(group, "cursors", "The cursors that are kept, and how far behind each is", line).callback([&line] {
-    cursors(line);
-  });
-  Command move_command = add_account_command(group, "move", "Set a cursor; what was acknowledged before counts no more", line);
-  move_command.add_option("NAME", asked->name, "Which cursor").required();
-  move_command.add_option("--to", asked->to, "start, end, the offset to be read next, or a time").required();
-  move_command.add_option("--shard", asked->wanted.shard, "Of this log only");
+  add_account_command(group, "cursors", "List the cursors with their positions and lag", line)
+      .example("tally topic cursors")
+      .callback([&line] { cursors(line); });
+  Command move_command = add_account_command(group, "move", "Move a cursor. This overrides its earlier acknowledgements.", line);
+  move_command.example("tally topic move books --to start");
+  move_command.alias("seek");
+  move_command.add_option("NAME", asked->name, "Cursor name").required();
+  move_command.add_option("--to", asked->to, "New position: start, end, the next offset to read, or a time").required();
+  move_command.add_option("--shard", asked->wanted.shard, "Apply only to this shard");
   move_command.callback([&line, asked] { move(line, *asked); });
-  Command drop_command = add_account_command(group, "drop", "Forget a cursor", line);
-  drop_command.add_option("NAME", asked->name, "Which cursor").required();
-  drop_command.add_option("--shard", asked->wanted.shard, "Of this log only");
+  Command drop_command = add_account_command(group, "drop", "Delete a cursor", line);
+  drop_command.example("tally topic drop books");
+  drop_command.alias("delete");
+  drop_command.add_option("NAME", asked->name, "Cursor name").required();
+  drop_command.add_option("--shard", asked->wanted.shard, "Apply only to this shard");
   drop_command.callback([&line, asked] { drop(line, *asked); });
 }
 

@@ -48,7 +48,7 @@ void list_people(const CommandLine& line, People& people) {
     rows.push_back(person_json(person));
   }
   if (rows.empty() && !line.json)
-    std::cout << "Nobody gets in yet: tally user add NAME --role operator\n";
+    std::cout << "There are no users yet. Add one with: tally user add NAME --role operator\n";
   else
     print(line, json::object{{"people", std::move(rows)}}, table);
 }
@@ -56,7 +56,7 @@ void list_people(const CommandLine& line, People& people) {
 People::Person person_called(People& people, const std::string& name) {
   for (People::Person& person : people.list())
     if (person.name == name) return std::move(person);
-  throw CommandFailed(exit_not_found, "there is nobody called '" + name + "'");
+  throw CommandFailed(exit_not_found, "there is no user '" + name + "'. `tally user list` lists all users.");
 }
 
 // What is so now, after a change.
@@ -65,12 +65,13 @@ void say(const CommandLine& line, People& people, const std::string& name) {
   if (line.json)
     print_json(person_json(person));
   else
-    std::cout << name << " gets in as " << text_of(person.role, person.of)
-              << (person.password ? ", by password\n" : ", by token alone (tally user token " + name + ")\n");
+    std::cout << "User " << name << " has role " << text_of(person.role, person.of)
+              << (person.password ? " and logs in with a password.\n"
+                                  : " and needs an API token (see `tally user token --help`).\n");
 }
 
 void list_tokens(const CommandLine& line, const People::Person& person) {
-  Table table({{"ID"}, {"FOR"}, {"ROLE"}, {"UNTIL"}});
+  Table table({{"ID"}, {"DESCRIPTION"}, {"ROLE"}, {"EXPIRES"}});
   for (const People::Token& token : person.tokens)
     table.row({token.id, token.what, text_of(token.role, token.of), iso_date(token.expires)});
   print(line, person_json(person).at("tokens"), table);
@@ -87,9 +88,9 @@ void make_token(const CommandLine& line, People& people, const UserOptions& aske
     return print_json(row);
   }
   std::cout << made.secret << '\n' << std::flush;
-  std::cerr << "tally: it is shown this once, and lets whoever has it in as " << text_of(made.token.role, made.token.of)
-            << " until " << iso_date(made.token.expires) << "; to end it: tally user token " << asked.name << " --revoke "
-            << made.token.id << '\n';
+  std::cerr << "tally: store this token now, because it is not shown again. It grants the role "
+            << text_of(made.token.role, made.token.of) << " until " << iso_date(made.token.expires)
+            << ". To revoke it, run: tally user token " << asked.name << " --revoke " << made.token.id << '\n';
 }
 
 void user_token(const CommandLine& line, People& people, const UserOptions& asked) {
@@ -111,7 +112,7 @@ Command people_command(Command group, const char* name, const char* what, Comman
   return command;
 }
 
-void name_option(Command command, UserOptions& asked) { command.add_option("NAME", asked.name, "How they log in").required(); }
+void name_option(Command command, UserOptions& asked) { command.add_option("NAME", asked.name, "User name").required(); }
 
 // The first of them, since some commands need it.
 Option scope_options(Command command, UserOptions& asked, const char* role, const char* of) {
@@ -120,62 +121,73 @@ Option scope_options(Command command, UserOptions& asked, const char* role, cons
 }
 
 void password_option(Command command, UserOptions& asked) {
-  command.add_option("--password-file", asked.password_file, "Its first line is the password (default: it is asked for)");
+  command.add_option("--password-file", asked.password_file,
+                     "Read the password from the first line of this file (default: prompt for it)");
 }
 
 }  // namespace
 
 void add_user_commands(Command app, CommandLine& line) {
-  Command group = add_group(app, "user", "Who gets into the console, and as what");
+  Command group = add_group(app, "user", "Manage the users, roles and API tokens of the console");
+  group.example("tally user add ada --role operator").example("tally user list");
   const auto asked = std::make_shared<UserOptions>();
-  constexpr const char* of = "The investor that an investor is, the signal source that a provider sends for";
+  constexpr const char* of = "Investor name (for role investor) or signal source (for role provider) that the user is limited to";
 
-  Command add =
-      people_command(group, "add", "Let somebody in", line, asked, [](const auto& cli, People& people, const auto& who) {
-        std::optional<std::string> password;
-        if (!who.no_password) password = asked_password(who.name, who.password_file);
-        people.add(who.name, *role_of(who.role), who.of, password, cli.by);
-        say(cli, people, who.name);
-      });
+  Command add = people_command(group, "add", "Add a user", line, asked, [](const auto& cli, People& people, const auto& who) {
+    std::optional<std::string> password;
+    if (!who.no_password) password = asked_password(who.name, who.password_file);
+    people.add(who.name, *role_of(who.role), who.of, password, cli.by);
+    say(cli, people, who.name);
+  });
+  add.example("tally user add ada --role operator").example("tally user add charts --role provider --of tv-btc --no-password");
   name_option(add, *asked);
-  scope_options(add, *asked, "What they may do", of).required();
+  scope_options(add, *asked, "Role of the user", of).required();
   password_option(add, *asked);
-  add.add_flag("--no-password", asked->no_password, "Tokens alone let them in, as suits a program");
+  add.add_flag("--no-password", asked->no_password, "Create the user without a password, for programs that use API tokens");
 
-  people_command(group, "list", "Everybody who gets in", line, asked,
-                 [](const auto& cli, People& people, const auto&) { list_people(cli, people); });
+  people_command(group, "list", "List users and their roles", line, asked, [](const auto& cli, People& people, const auto&) {
+    list_people(cli, people);
+  }).example("tally user list");
 
-  Command remove = people_command(group, "remove", "End somebody's sessions and tokens, and let them in no more", line, asked,
+  Command remove = people_command(group, "remove", "Remove a user. Their sessions and tokens are revoked.", line, asked,
                                   [](const auto& cli, People& people, const auto& who) {
                                     people.remove(who.name, cli.by);
                                     list_people(cli, people);
                                   });
+  remove.example("tally user remove bob");
   name_option(remove, *asked);
 
-  Command role = people_command(group, "role", "Give somebody another role; their sessions and tokens end", line, asked,
+  Command role = people_command(group, "role", "Change a user's role. Their sessions and tokens are revoked.", line, asked,
                                 [](const auto& cli, People& people, const auto& who) {
                                   people.change_role(who.name, *role_of(who.role), who.of, cli.by);
                                   say(cli, people, who.name);
                                 });
+  role.example("tally user role bob --role auditor");
   name_option(role, *asked);
-  scope_options(role, *asked, "What they may do from now on", of).required();
+  scope_options(role, *asked, "New role", of).required();
 
-  Command password = people_command(group, "password", "Give somebody another password; their sessions end", line, asked,
+  Command password = people_command(group, "password", "Change a user's password. Their sessions are logged out.", line, asked,
                                     [](const auto& cli, People& people, const auto& who) {
                                       person_called(people, who.name);
                                       people.set_password(who.name, asked_password(who.name, who.password_file), cli.by);
                                       say(cli, people, who.name);
                                     });
+  password.example("tally user password ada");
   name_option(password, *asked);
   password_option(password, *asked);
 
-  Command token = people_command(group, "token", "Make a token for a program, or end one; without either, those there are", line,
-                                 asked, user_token);
+  Command token = people_command(group, "token",
+                                 "Create, revoke or list a user's API tokens. Without --description or --revoke, it lists "
+                                 "them.",
+                                 line, asked, user_token);
+  token.example("tally user token charts --description 'charting site alerts' --expires 90")
+      .example("tally user token charts --revoke a9ad086b4a67");
   name_option(token, *asked);
-  token.add_option("--what", asked->what, "Make one, for this; it is printed once");
-  token.add_option("--expires", asked->days, "How many days it lasts").within(1, People::days_max).shows_default();
-  scope_options(token, *asked, "An operator's token may reach less than they do", "Whose, for such a token");
-  token.add_option("--revoke", asked->revoke, "End the one with this id");
+  token.add_option("--description,--what", asked->what, "Create a token with this description. The token is printed only once.");
+  token.add_option("--expires", asked->days, "Lifetime of the new token in days").within(1, People::days_max).shows_default();
+  scope_options(token, *asked, "Restrict an operator's token to this role",
+                "Investor or signal source that the restricted token is limited to");
+  token.add_option("--revoke", asked->revoke, "Revoke the token with this id");
 }
 
 }  // namespace tally

@@ -35,7 +35,8 @@ struct VenueAsked {
 };
 
 DataDirectory venue_directory(const CommandLine& line) {
-  if (!line.where.data) throw CommandFailed(exit_usage, "--data DIR: a venue has a data directory of its own");
+  if (!line.where.data)
+    throw CommandFailed(exit_usage, "--data is required. The venue needs its own data directory, separate from the node's.");
   return {*line.where.data};
 }
 
@@ -71,7 +72,7 @@ std::string address_of(const CommandLine& line, const VenueAsked& asked) {
   if (!asked.to.empty()) return asked.to;
   const auto file = venue_address_file(venue_directory(line));
   if (!std::filesystem::exists(file))
-    throw CommandFailed(exit_not_found, "no venue runs on this data directory: start tally venue run");
+    throw CommandFailed(exit_not_found, "no venue is running on this data directory. Start one with `tally venue run`.");
   return read_file(file);
 }
 
@@ -79,7 +80,7 @@ void show_bars(const CommandLine& line, const VenueAsked& asked) {
   BarShower venue(address_of(line, asked));
   const auto moments = job::moments_of(venue_profile(line).products, asked.bars, asked.count, asked.words);
   const StopSignal stop;
-  job::Progress progress(stderr, on_terminal(), moments.size(), "moments");
+  job::Progress progress(stderr, on_terminal(), moments.size(), "timestamps");
   std::size_t shown = 0, count = 0;
   for (const job::Moment& moment : moments) {
     if (stop.asked()) break;
@@ -91,8 +92,8 @@ void show_bars(const CommandLine& line, const VenueAsked& asked) {
     progress.reached(++shown);
   }
   progress.finish();
-  Table table({{"SHOWN"}, {"", true}});
-  table.row({"moments", std::to_string(shown)});
+  Table table({{"SENT"}, {"", true}});
+  table.row({"timestamps", std::to_string(shown)});
   table.row({"bars", std::to_string(count)});
   print(line, json::object{{"moments", shown}, {"bars", count}, {"interrupted", shown < moments.size()}}, table);
 }
@@ -108,9 +109,9 @@ void audit(const CommandLine& line) {
                   {"SIDE"},
                   {"QUANTITY", true},
                   {"FILLED", true},
-                  {"AVERAGE", true},
-                  {"ANSWER"},
-                  {"ARRIVED", true},
+                  {"AVG PRICE", true},
+                  {"RESPONSE"},
+                  {"ARRIVALS", true},
                   {"FENCED", true}});
     std::map<ClientOrderId, Money> paid;
     for (const AuditedExecution& execution : audit.executions)
@@ -122,7 +123,7 @@ void audit(const CommandLine& line) {
     for (const AuditedOrder& order : audit.orders)
       orders.row({std::string(order.order.text()), std::string(order.account.text()), std::string(order.product.text()),
                   order.side == Side::buy ? "buy" : "sell", order.quantity.text(), order.filled.text(), average(order),
-                  order.answer.empty() ? "never taken" : order.answer, std::to_string(order.arrivals),
+                  order.answer.empty() ? "never accepted" : order.answer, std::to_string(order.arrivals),
                   std::to_string(order.fenced)});
     orders.print(std::cout, on_terminal());
     Table positions({{"ACCOUNT"}, {"PRODUCT"}, {"POSITION", true}});
@@ -132,40 +133,56 @@ void audit(const CommandLine& line) {
     positions.print(std::cout, on_terminal());
     std::cout << '\n'
               << audit.orders.size() << " orders, " << audit.executions.size() << " executions, " << audit.arrived_again.size()
-              << " orders that arrived more than once as new, " << audit.logins << " logins, " << audit.kicks
-              << " of them ended another's session\n";
+              << " duplicate orders, " << audit.logins << " logins (" << audit.kicks << " replaced an active session)\n";
   }
-  if (!audit.arrived_again.empty()) throw CommandFailed(exit_differs, "orders arrived more than once as new");
+  if (!audit.arrived_again.empty())
+    throw CommandFailed(exit_differs, "the venue received duplicate orders. See the ARRIVALS column.");
 }
 
 }  // namespace
 
 void add_venue_commands(Command app, CommandLine& line) {
-  Command group = add_group(app, "venue", "A simulated venue as a process of its own, which accounts reach over a socket");
+  Command group = add_group(app, "venue",
+                            "Run a simulated venue as a separate process. Accounts connect to it over TCP, as they would to a "
+                            "broker.");
+  group.example("tally venue run --data venue --listen 127.0.0.1:7470 --profile profile.yaml");
   const auto asked = std::make_shared<VenueAsked>();
 
   Command running =
-      add_command(group, "run", "Run the venue of a profile until SIGTERM or Ctrl-C; its data directory is its own", line);
-  running.add_option("--listen", asked->listen, "HOST:PORT; port 0 takes any, and <data>/address says which").shows_default();
+      add_command(group, "run",
+                  "Run the simulated venue defined in a profile, until SIGTERM or Ctrl-C. It needs its own data "
+                  "directory.", line);
+  running.example("tally venue run --data venue --listen 127.0.0.1:7470 --profile profile.yaml");
+  running.add_option("--listen", asked->listen,
+                     "HOST:PORT to listen on. Port 0 picks a free port, which is written to the file `address` in the data "
+                     "directory.").shows_default();
   running.add_flag("--unencrypted-simulated", asked->unencrypted,
-                   "Listen on an address that is not of this machine: in the clear, for whoever connects; simulated money only");
+                   "Allow listening on a non-loopback address, without encryption or authentication. Use it only with simulated"
+                   " money.");
   running.callback([asked, &line] { run(line, *asked); });
 
   Command shown =
-      add_command(group, "bars", "Show bars to a running venue: it trades on them and passes them on to the accounts", line);
-  shown.add_option("--bars", asked->bars, "PRODUCT=FILE (CSV, plain or gzip) or PRODUCT=generate:COUNT:SEED; may be repeated")
+      add_command(group, "bars",
+                  "Send bars to a running venue. It fills orders against them and forwards them to the accounts.", line);
+  shown.example("tally venue bars --data venue --bars BTC-USD=generate:2000:5 --speed 600");
+  shown.add_option("--bars", asked->bars,
+                   "Bars to send: PRODUCT=FILE (CSV, optionally gzipped) or PRODUCT=generate:COUNT:SEED for synthetic bars. May "
+                   "be repeated.")
       .required();
-  shown.add_option("--to", asked->to, "HOST:PORT of the venue (default: that of --data)");
+  shown.add_option("--to", asked->to, "HOST:PORT of the venue (default: the address stored in --data)");
   shown
       .add_option("--speed", asked->speed,
-                  "Seconds of the bars a second: 60 shows a minute bar a second (default: as fast as the venue takes them)")
+                  "Playback speed as a multiple of real time. At 60, one-minute bars arrive once per second (default: as fast as"
+                  " possible)")
       .not_negative();
-  shown.add_option("--count", asked->count, "At most so many bars of each product");
+  shown.add_option("--count", asked->count, "Maximum number of bars per product");
   add_table_options(shown, asked->words);
   shown.callback([asked, &line] { show_bars(line, *asked); });
 
   Command audited = add_command(
-      group, "audit", "What the venue knows by itself: orders, executions, positions, and what arrived more than once", line);
+      group, "audit",
+      "Print the venue's own record of orders and positions. Exits with code 6 if it received a duplicate order.", line);
+  audited.example("tally venue audit --data venue");
   audited.callback([&line] { audit(line); });
 }
 
