@@ -27,7 +27,7 @@ async function eventually(holds, what) {
 
 test('An investor sees what the statement says, to the last unit, after a hundred lost connections', { timeout: 120_000 }, async () => {
   const page = await world.page('ann');
-  await page.goto(page.url().split('#')[0] + '#/demo/investors/ann');
+  await page.goto(`${page.url().split('#')[0]}#/demo/investors/ann`);
   const playing = spawn(join(process.env.TALLY_BINARY_DIR, 'tally'), ['play', ...bars(900), '--speed', '3000', '--data', world.data], { stdio: 'ignore' });
   world.children.push(playing);
   for (let cut = 0; cut < 100; ++cut) {

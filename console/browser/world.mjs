@@ -16,7 +16,7 @@ export class World {
   async begin(minutes = '400') {
     this.folder = mkdtempSync(join(tmpdir(), 'tally-browser-'));
     this.data = join(this.folder, 'data');
-    writeFileSync(join(this.folder, 'password'), password + '\n');
+    writeFileSync(join(this.folder, 'password'), `${password}\n`);
     this.tally('demo', '--minutes', minutes);
     await this.start('tallyd', ['--data', this.data], /node\.sock/); // logged once the node accepts commands
     for (const [name, role, of] of [['ada', 'operator'], ['ann', 'investor', 'ann'], ['bob', 'investor', 'bob']])

@@ -120,13 +120,17 @@ export class Stream {
   private hear(frame: Frame): void {
     this.heard_at = Date.now();
     this.failures = 0;
-    if ('ping' in frame) return this.send({ pong: frame.ping });
-    if ('bye' in frame) return this.lost(frame.bye);
-    if ('node' in frame)
-      return this.say_link({
+    if ('ping' in frame) this.send({ pong: frame.ping });
+    else if ('bye' in frame) this.lost(frame.bye);
+    else if ('node' in frame)
+      this.say_link({
         ...this.link,
         node_gone: frame.node.connected ? undefined : (frame.node.why ?? 'the node is unreachable'),
       });
+    else this.update_watch(frame);
+  }
+
+  private update_watch(frame: Extract<Frame, { id: unknown }>): void {
     const watch = this.by_id.get(frame.id);
     if (!watch) return;
     const before = watch.held;

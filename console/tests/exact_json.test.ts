@@ -7,7 +7,7 @@ test('A number that JavaScript would round stays text, wherever it stands', () =
   assert.deepEqual(parse_exactly('{"hash":15423431836302480724,"list":[-9223372036854775808,7],"share":0.12345678901234567}'), {
     hash: '15423431836302480724',
     list: ['-9223372036854775808', 7],
-    share: 0.12345678901234567,
+    share: Number('0.12345678901234567'),
   });
 });
 

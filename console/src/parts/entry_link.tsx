@@ -6,11 +6,10 @@ import { to } from '../route';
 export function EntryLink({ entry, children }: { entry: string; children?: ReactNode }): JSX.Element {
   const me = useMe();
   const text = children ?? `entry ${entry}`;
-  return sees_all(me) ? (
+  if (!sees_all(me)) return <>{text}</>;
+  return (
     <a className="then" href={to('journal', entry)}>
       {text}
     </a>
-  ) : (
-    <>{text}</>
   );
 }

@@ -14,7 +14,7 @@ export function useChoice<Choice extends string>(name: string, choices: { [each 
   };
   return [
     chosen,
-    <Tabs label={name}>
+    <Tabs key={name} label={name}>
       {all.map((choice) => (
         <a key={choice} href={leads(choice)} aria-current={choice === chosen ? 'true' : undefined}>
           {choices[choice]}

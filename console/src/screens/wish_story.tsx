@@ -92,7 +92,7 @@ function Beginning({ wish }: { wish: IntentRow }): JSX.Element {
             )}
           </>
         ) : (
-          <>{triggers[wish.reason]}</>
+          triggers[wish.reason]
         )}{' '}
         changed the {wish.product} target position of{' '}
         <a className="link" href={to('investors', wish.investor, wish.subscription)}>
