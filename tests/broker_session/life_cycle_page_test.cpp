@@ -1,11 +1,9 @@
-// docs/reference/order-life-cycle.md is generated from the transition table. TALLY_WRITE_DOCS=1 writes it anew.
-#include <cstdlib>
-#include <fstream>
+// docs/reference/order-life-cycle.md is generated from the transition table. Run tools/regenerate to update it.
 #include <sstream>
 
 #include "actors/broker_session/order_status.hpp"
 #include "tests/catch.hpp"
-#include "tests/places.hpp"
+#include "tests/generated_page.hpp"
 
 using namespace tally;
 
@@ -26,19 +24,24 @@ void group(std::ostream& page, const char* title, bool (*belongs)(OrderStatus)) 
 
 std::string life_cycle_page() {
   std::ostringstream page;
-  page << "# The life cycle of an order\n\n"
-          "Generated from the table in `actors/broker_session/order_status.hpp` and checked against it by a test; write it anew\n"
-          "with `TALLY_WRITE_DOCS=1`. Any pair that is not listed is recorded as `ReportMismatched` `ILLEGAL_TRANSITION` and\n"
-          "changes nothing. `previous` is the status before the request that was pending; while one is pending, fills and\n"
-          "acknowledgements change only that.\n\n";
-  group(page, "Pending a request", is_pending);
+  page << "# Order life cycle\n\n"
+          "This page lists the order states and the transitions between them. It is generated from the broker session's\n"
+          "transition table, and a test checks that it is current.\n\n"
+          "If a report would cause a transition that is not listed, the order does not change. The report is recorded as\n"
+          "`ReportMismatched` with the rule code `ILLEGAL_TRANSITION`.\n\n"
+          "`commanded` means that the order is in the journal but is not yet known to have been sent. `unknown` means that\n"
+          "the broker may or may not have the order. `denied` means refused by our own checks, and `rejected` means refused\n"
+          "by the broker or confirmed never to have reached it.\n\n"
+          "`previous` is the state that the order returns to when an update completes, or when an update or cancel is refused.\n"
+          "While a request is pending, partial fills and acknowledgements update only `previous`.\n\n";
+  group(page, "Request pending", is_pending);
   group(page, "Closed", is_closed);
   page << "\n```mermaid\nstateDiagram-v2\n  [*] --> initialized\n";
   for (const OrderTransition& row : life_cycle::table)
     page << "  " << name_of(row.from) << " --> " << (row.to ? name_of(*row.to) : "previous") << " : " << name_of(row.on) << "\n";
   for (std::size_t s = 0; s < order_status_count; ++s)
     if (const auto status = static_cast<OrderStatus>(s); is_closed(status)) page << "  " << name_of(status) << " --> [*]\n";
-  page << "```\n\n| from | change | to |\n|---|---|---|\n";
+  page << "```\n\n| From | Trigger | To |\n|---|---|---|\n";
   for (const OrderTransition& row : life_cycle::table)
     page << "| " << name_of(row.from) << " | " << name_of(row.on) << " | " << (row.to ? name_of(*row.to) : "previous") << " |\n";
   return page.str();
@@ -47,9 +50,5 @@ std::string life_cycle_page() {
 }  // namespace
 
 TEST_CASE("The page on the order life cycle shows the transition table as it is") {
-  const std::string path = std::string(TALLY_SOURCE_DIR) + "/docs/reference/order-life-cycle.md";
-  if (const char* write = std::getenv("TALLY_WRITE_DOCS"); write && *write == '1') std::ofstream(path) << life_cycle_page();
-  std::ifstream file(path);
-  const std::string stored((std::istreambuf_iterator<char>(file)), {});
-  REQUIRE(stored == life_cycle_page());
+  check_generated_page("docs/reference/order-life-cycle.md", life_cycle_page());
 }

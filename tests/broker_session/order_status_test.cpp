@@ -22,11 +22,11 @@ struct Row {
 
 // From its working status; pending ones are entered from `accepted` and return there.
 const std::vector<Row> specified = {
-    {initialized, {{deny, denied}, {emulate, emulated}, {release, released}, {command, commanded}, {submit, submitted},
-                   {accept, accepted}, {reject, rejected}, {cancel, canceled}, {expire, expired}, {trigger, triggered}}},
+    {initialized, {{deny, denied}, {command, commanded}, {submit, submitted}, {accept, accepted}, {reject, rejected},
+                   {cancel, canceled}, {expire, expired}, {trigger, triggered}}},
     {denied, {}},
-    {emulated, {{release, released}, {cancel, canceled}, {expire, expired}}},
-    {released, {{deny, denied}, {command, commanded}, {submit, submitted}, {cancel, canceled}}},
+    {emulated, {}},
+    {released, {}},
     {commanded, {{submit, submitted}, {doubt, unknown}, {ask_cancel, pending_cancel}, {accept, accepted}, {reject, rejected},
                  {trigger, triggered}, {fill_part, partially_filled}, {fill_whole, filled},
                  {cancel, canceled}, {expire, expired}}},

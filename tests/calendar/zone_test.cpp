@@ -107,5 +107,5 @@ TEST_CASE("Dates read back as they were written, and what is no date or zone is 
   for (const char* text : {"", "2024-02-30", "2024-13-01", "2024-1-1", "24-01-01", "2024/01/01", "2024-01-0x", "2024-01-011"})
     CHECK_THROWS_AS(day_of(text), ZoneError);
   CHECK_THROWS_AS(Zone("Europe/Bergen"), ZoneError);
-  CHECK_THROWS_WITH(Zone(""), "'' is no time zone of tzdata, such as Europe/Oslo or UTC");
+  CHECK_THROWS_WITH(Zone(""), "'' is not a known time zone. Use an IANA name such as Europe/Oslo or UTC");
 }

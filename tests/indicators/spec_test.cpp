@@ -99,13 +99,13 @@ TEST_CASE("A mistake is told with its column, and with what may have been meant"
     const char* suggestion;
   };
   const Row rows[] = {
-      {"", 1, "the name of an indicator is missing", "ema(30)"},
-      {"emma(30)", 1, "'emma' is no indicator", "ema"},
-      {"EMA(30)", 1, "'EMA' is no indicator", "ema"},
-      {"bbands(20,2)", 1, "'bbands' is no indicator", "bb"},
-      {"supertrnd(10,3)", 1, "'supertrnd' is no indicator", "supertrend"},
-      {"  plus_id(14)", 3, "'plus_id' is no indicator", "plus_di"},
-      {"quux(14)", 1, "'quux' is no indicator", ""},
+      {"", 1, "the indicator name is missing", "ema(30)"},
+      {"emma(30)", 1, "'emma' is not a known indicator", "ema"},
+      {"EMA(30)", 1, "'EMA' is not a known indicator", "ema"},
+      {"bbands(20,2)", 1, "'bbands' is not a known indicator", "bb"},
+      {"supertrnd(10,3)", 1, "'supertrnd' is not a known indicator", "supertrend"},
+      {"  plus_id(14)", 3, "'plus_id' is not a known indicator", "plus_di"},
+      {"quux(14)", 1, "'quux' is not a known indicator", ""},
       {"ema(0)", 5, "period of ema must be a whole number from 2 to 100000, not '0'", "ema(30)"},
       {"ema(-3)", 5, "period of ema must be a whole number from 2 to 100000, not '-3'", "ema(30)"},
       {"ema(3.5)", 5, "period of ema must be a whole number from 2 to 100000, not '3.5'", "ema(30)"},
@@ -114,14 +114,14 @@ TEST_CASE("A mistake is told with its column, and with what may have been meant"
       {"ema(100001)", 5, "period of ema must be a whole number from 2 to 100000, not '100001'", "ema(30)"},
       {"ema(close)", 5, "period of ema must be a whole number from 2 to 100000, not 'close'", "ema(30)"},
       {"bb(20,0)", 7, "deviations of bb must be a number from 0.01 to 100, not '0'", "bb(5,2)"},
-      {"ema(30", 7, "',' or ')' expected", "ema(30)"},
-      {"ema(30 4)", 8, "',' or ')' expected", "ema(30)"},
-      {"ema(30,4)", 8, "ema(period) takes no more than 1 numbers", "ema(30)"},
-      {"obv(3)", 5, "obv() takes no more than 0 numbers", "obv()"},
-      {"macd(12,26)", 12, "macd(fast,slow,signal) takes 3 numbers, or none", "macd(12,26,9)"},
-      {"macd(26,12,9)", 9, "slow of macd must be greater than fast", "macd(12,26,9)"},
-      {"ema(30)x", 8, "nothing may follow the indicator", "ema(30)"},
-      {"ema 30", 5, "nothing may follow the indicator", "ema(30)"},
+      {"ema(30", 7, "expected ',' or ')'", "ema(30)"},
+      {"ema(30 4)", 8, "expected ',' or ')'", "ema(30)"},
+      {"ema(30,4)", 8, "ema(period) takes at most 1 parameters", "ema(30)"},
+      {"obv(3)", 5, "obv() takes at most 0 parameters", "obv()"},
+      {"macd(12,26)", 12, "macd(fast,slow,signal) takes 3 parameters, or none for the defaults", "macd(12,26,9)"},
+      {"macd(26,12,9)", 9, "the slow period of macd must be greater than the fast period", "macd(12,26,9)"},
+      {"ema(30)x", 8, "unexpected text after the indicator", "ema(30)"},
+      {"ema 30", 5, "unexpected text after the indicator", "ema(30)"},
       {"ema(,)", 5, "period of ema must be a whole number from 2 to 100000, not ''", "ema(30)"},
   };
   for (const Row& row : rows) {
@@ -135,7 +135,7 @@ TEST_CASE("A mistake is told with its column, and with what may have been meant"
       CHECK(error.suggestion == row.suggestion);
     }
   }
-  CHECK_THROWS_WITH(Spec::parse("emma(30)"), "column 1: 'emma' is no indicator; did you mean 'ema'?");
+  CHECK_THROWS_WITH(Spec::parse("emma(30)"), "column 1: 'emma' is not a known indicator. Did you mean 'ema'?");
 }
 
 TEST_CASE("The page of indicators has a row for each, with its standard spec, version, columns and first row") {

@@ -5,7 +5,7 @@
 #include <sstream>
 
 #include "tests/instrument_resolver/chains.hpp"
-#include "tests/places.hpp"
+#include "tests/generated_page.hpp"
 
 using namespace tally;
 using namespace tally::instruments;
@@ -48,7 +48,8 @@ TEST_CASE("A filter refuses the choice, and moves it only where farther ones are
   CHECK(answer(thin, rule("otm:1+")) == "ABC-2014-06-21-C-110");
   row_of(thin, june, Right::call, 110).ask = price("9");
   CHECK(answer(thin, rule("otm:1+")) == "NONE_PASSES");
-  CHECK(resolve(thin, rule("otm:1+")).reason.find("ABC-2014-06-21-C-105, open interest is 99, below 100") != std::string::npos);
+  CHECK_THAT(resolve(thin, rule("otm:1+")).reason,
+             ContainsSubstring("ABC-2014-06-21-C-105, open interest is 99, below the minimum of 100"));
   CHECK(answer(thin, rule("itm:1+")) == "ABC-2014-06-21-C-95");
   row_of(thin, june, Right::call, 95).bid.reset();
   CHECK(answer(thin, rule("itm:1+")) == "ABC-2014-06-21-C-90");
@@ -206,8 +207,5 @@ TEST_CASE("Ranks are written as they are read, and nothing else is read") {
 }
 
 TEST_CASE("The page of resolver rules is the table") {
-  std::ifstream file(TALLY_SOURCE_DIR "/docs/reference/instrument-resolver-rules.md");
-  std::stringstream page;
-  page << file.rdbuf();
-  CHECK(page.str() == rules_page());
+  check_generated_page("docs/reference/instrument-resolver-rules.md", rules_page());
 }

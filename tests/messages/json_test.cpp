@@ -94,14 +94,15 @@ TEST_CASE("What is wrong with a message is said with its path") {
       {R"({"message":1})", "$.message: must be a string"},
       {R"({"message":"Nonsense"})", "$.message: unknown message 'Nonsense'"},
       {signal(R"("schema_version":0,)" + signal_fields), "$.schema_version: must be at least 1"},
-      {signal(R"("schema_version":999,)" + signal_fields), "$.schema_version: is newer than version 1, the newest known here"},
+      {signal(R"("schema_version":999,)" + signal_fields),
+       "$.schema_version: is newer than version 1, the newest that this program supports"},
       {signal(R"("schema_version":1.0,)" + signal_fields), "$.schema_version: must be an integer"},
       {signal(R"("schema_version":70000,)" + signal_fields), "$.schema_version: integer out of range"},
       {signal(R"("key":"k","source":"s","product":"p")"), "$.direction: missing"},
       {signal(R"("source":"s","product":"p","direction":1)"), "$.key: missing"},
       {signal(signal_fields + R"(,"size":"1")"), "$.size: unknown field"},
-      {signal(signal_fields + R"(,"direction":0)"), "$.direction: stands twice"},
-      {signal(signal_fields + R"(,"dir\u0065ction":0)"), "$.direction: stands twice"},
+      {signal(signal_fields + R"(,"direction":0)"), "$.direction: duplicate key"},
+      {signal(signal_fields + R"(,"dir\u0065ction":0)"), "$.direction: duplicate key"},
       {signal(others + R"("direction":2)"), "$.direction: must be -1, 0 or 1"},
       {signal(others + R"("direction":1000)"), "$.direction: integer out of range"},
       {signal(others + R"("direction":"1")"), "$.direction: must be an integer"},
@@ -114,14 +115,14 @@ TEST_CASE("What is wrong with a message is said with its path") {
       {signal(signal_fields + R"(,"stop_loss_ratio":"1.2.3")"), "$.stop_loss_ratio: '1.2.3' is not a decimal number"},
       {signal(signal_fields + R"(,"stop_loss_ratio":"1e-2")"), "$.stop_loss_ratio: '1e-2' is not a decimal number"},
       {signal(signal_fields + R"(,"stop_loss_ratio":"0.0000000001")"),
-       "$.stop_loss_ratio: '0.0000000001' has more decimals than fit exactly"},
+       "$.stop_loss_ratio: '0.0000000001' has too many decimal places"},
       {signal(signal_fields + R"(,"stop_loss_ratio":"9223372037")"), "$.stop_loss_ratio: number out of range in parse"},
       {signal(R"("key":"k","source":"s","product":"BTC USD","direction":1)"),
-       "$.product: name with a character outside [A-Za-z0-9._:/@-]: 'BTC USD'"},
+       "$.product: the name contains a character outside [A-Za-z0-9._:/@-]: 'BTC USD'"},
       {signal(R"("key":"k k","source":"s","product":"p","direction":1)"),
-       "$.key: id with a space or a character that is not printable ASCII"},
+       "$.key: the id contains a space or a character that is not printable ASCII"},
       {signal(R"("key":")" + std::string(56, 'k') + R"(","source":"s","product":"p","direction":1)"),
-       "$.key: id longer than 55 characters"},
+       "$.key: the id is longer than 55 characters"},
       {message_text("WithdrawFunds", R"("key":"k","investor":"i","amount":"1","immediate":1)"),
        "$.immediate: must be true or false"},
       {message_text("ChangeLimits", R"("key":"k","by":"o","limits":[])"), "$.limits: must be an object"},
@@ -129,16 +130,16 @@ TEST_CASE("What is wrong with a message is said with its path") {
        "$.limits.position_max: 'x' is not a decimal number"},
       {message_text("ChangeLimits", R"("key":"k","by":"o","limits":{"positions":"1"})"), "$.limits.positions: unknown field"},
       {message_text("ChangeLimits", R"("key":"k","by":"o","limits":{"allow_short":true,"allow_short":false})"),
-       "$.limits.allow_short: stands twice"},
+       "$.limits.allow_short: duplicate key"},
       {message_text("RiskRejected", R"("batch":"p#1","rule":"R","reason":"r","intents":["s#1","s"])"),
-       "$.intents[1]: 's' is no intent id, like \"sub-7#12\""},
+       "$.intents[1]: 's' is not a valid intent id, such as \"sub-7#12\""},
       {message_text("RiskRejected", R"("batch":"p","rule":"R","reason":"r","intents":[])"),
-       "$.batch: 'p' is no batch id, like \"BTC-USD#12\" or \"BTC-USD#w3\""},
+       "$.batch: 'p' is not a valid batch id, such as \"BTC-USD#12\" or \"BTC-USD#w3\""},
       {message_text("RiskRejected", R"("batch":"p#1","rule":"R","reason":"r","intents":{})"), "$.intents: must be an array"},
       {message_text("VenueStateReported", request + R"("positions":[{"product":"p","quantity":"1"},{"product":"p"}])"),
        "$.positions[1].quantity: missing"},
       {message_text("DeadlineSet", R"("target":"trader/x","name":"n","at":1)"),
-       "$.target: 'trader/x' is no entity, like \"subscription/sub-7\""},
+       "$.target: 'trader/x' is not a valid entity name, such as \"subscription/sub-7\""},
       {message_text("DeadlineSet", R"("target":"signal/x","name":"n","at":9223372036854775808)"), "$.at: integer out of range"},
       {message_text("DeadlineSet", R"("target":"signal/x","name":"n","at":99999999999999999999)"), "$.at: must be an integer"},
       {message_text("RearmRequested", R"("key":"k","by":"o","request":-1,"reason":"")"), "$.request: integer out of range"},
@@ -158,14 +159,14 @@ TEST_CASE("What is wrong with a message is said with its path") {
 TEST_CASE("Text larger than 1 MiB or deeper than 32 levels is refused before it is built") {
   const std::string at_limit = "\"" + std::string(json_text_size_max - 2, 'x') + "\"";
   CHECK(refusal_of(at_limit) == "$: must be an object");
-  CHECK(refusal_of(at_limit + " ") == "$: JSON text larger than 1 MiB");
+  CHECK(refusal_of(at_limit + " ") == "$: the JSON text is larger than 1 MiB");
   const auto nested = [](std::size_t levels) { return std::string(levels, '[') + std::string(levels, ']'); };
   CHECK(refusal_of(nested(json_depth_max)) == "$: must be an object");
   CHECK(refusal_of(nested(json_depth_max + 1)) == "$: not valid JSON at byte 32: too deep");
 }
 
 TEST_CASE("A path names a deep duplicate exactly") {
-  CHECK(refusal_of(R"({"a":[1,{},{"b":[[],{"c":1,"d":2,"c":3}]}]})") == "$.a[2].b[1].c: stands twice");
+  CHECK(refusal_of(R"({"a":[1,{},{"b":[[],{"c":1,"d":2,"c":3}]}]})") == "$.a[2].b[1].c: duplicate key");
 }
 
 TEST_CASE("A venue's bytes that are no UTF-8 are shown as replacement characters, and the JSON stays valid") {

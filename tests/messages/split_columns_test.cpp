@@ -227,7 +227,7 @@ TEST_CASE("Fees are stored as numbers only where a bit each cannot say them") {
   bytes[form] = std::byte{5};
   bytes.back() = static_cast<std::byte>(2 * (bits & 1));
   bytes.push_back(static_cast<std::byte>(2 * (bits >> 1)));
-  CHECK_THROWS_WITH(read(bytes), "stored bytes: rows in a form that is not theirs");
+  CHECK_THROWS_WITH(read(bytes), "stored bytes: non-canonical row encoding");
 }
 
 TEST_CASE("Ten thousand rows take eight bytes each, whatever the thread stored before") {
@@ -252,7 +252,7 @@ TEST_CASE("More rows than the bytes can hold are refused before there is memory 
   test::RandomValues random(1);
   auto bytes = head_of(divided(random, {2, false}));
   for (const int byte : {1, 0xFF, 0xFF, 0xFF, 0xFF, 0x7F, 0, 0, 0, 0}) bytes.push_back(static_cast<std::byte>(byte));
-  CHECK_THROWS_WITH(read(bytes), "stored bytes: count beyond the bytes that are left");
+  CHECK_THROWS_WITH(read(bytes), "stored bytes: count exceeds the remaining bytes");
 }
 
 TEST_CASE("Thirty thousand damaged entries with rows in columns are refused or read as what they say") {

@@ -62,14 +62,14 @@ TEST_CASE("The order of the rows changes no allocation") {
 
 TEST_CASE("What cannot be split is refused in one line") {
   const auto rows = rows_of({{"ada", "6"}, {"bob", "6"}});
-  CHECK(error_of("1.5", "1", rows) == "quantity 1.5 is no multiple of step 1");
+  CHECK(error_of("1.5", "1", rows) == "quantity 1.5 is not a multiple of the step 1");
   CHECK(error_of("1", "0", rows) == "the step must be greater than zero");
   CHECK(error_of("1", "-1", rows) == "the step must be greater than zero");
   CHECK(error_of("1", "1", {}) == "there are no weights");
   CHECK(error_of("1", "1", rows_of({{"ada", "0"}, {"bob", "0"}})) == "the weights add up to zero");
   CHECK(error_of("1", "1", rows_of({{"ada", "2"}, {"bob", "-1"}})) == "subscription 'bob' has a negative weight");
   CHECK(error_of("1", "1", rows_of({{"ada", "2"}, {"bob", "1"}, {"ada", "2"}})) == "subscription 'ada' is listed twice");
-  CHECK(error_of("1", "1", rows_of({{"ada", "2"}, {"", "1"}})) == "row 2 names no subscription");
+  CHECK(error_of("1", "1", rows_of({{"ada", "2"}, {"", "1"}})) == "row 2 does not specify a subscription");
   const auto huge = rows_of({{"ada", "9223372036.854775807"}, {"bob", "1"}});
-  CHECK(error_of("1", "1", huge) == "the weights are too large to be added up");
+  CHECK(error_of("1", "1", huge) == "the weights are too large to sum");
 }

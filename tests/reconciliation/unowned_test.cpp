@@ -61,7 +61,7 @@ TEST_CASE("A trade that no book has is a drift at once, and grows and ends with 
   CHECK(drift.difference == Quantity::whole(3));
   CHECK(drift.reported == Quantity::whole(3));
   CHECK(drift.cause == "why");
-  CHECK(drift.playbook == "docs/runbooks/drift.md#position-drift");
+  CHECK(drift.playbook == "docs/operations.md#position-drift");
   const auto more = ours.mismatch("e2", -1);
   CHECK(only<DriftResolved>(more).resolution == DriftResolution::superseded);
   CHECK(only<DriftDetected>(more).difference == Quantity::whole(2));
@@ -157,13 +157,13 @@ TEST_CASE("A fee of nobody's trade is a cash drift, which a subscription or an i
   CHECK(drift.kind == DriftKind::cash);
   CHECK(drift.amount == Money::whole(-5));
   CHECK(drift.currency.empty());
-  CHECK(drift.playbook == "docs/runbooks/drift.md#cash-drift");
+  CHECK(drift.playbook == "docs/operations.md#cash-drift");
 
-  CHECK(refused(ours.resolve(drift.drift, {}, {})).find("name one") != std::string::npos);
-  CHECK(refused(ours.resolve(drift.drift, SubscriptionId("sub-1"), InvestorId("ann"))).find("one taker") != std::string::npos);
+  CHECK(refused(ours.resolve(drift.drift, {}, {})).find("Specify the subscription or investor") != std::string::npos);
+  CHECK(refused(ours.resolve(drift.drift, SubscriptionId("sub-1"), InvestorId("ann"))).find("not both") != std::string::npos);
   CHECK(refused(ours.resolve(drift.drift, {}, InvestorId("nobody"))) == "There is no investor of that name.");
   CHECK(refused(ours.resolve(drift.drift, SubscriptionId("nobody"), {})) == "There is no subscription of that name.");
-  CHECK(refused(ours.resolve(drift.drift, {}, InvestorId("ann"), Price::whole(1))).find("no price") != std::string::npos);
+  CHECK(refused(ours.resolve(drift.drift, {}, InvestorId("ann"), Price::whole(1))).find("Omit the price") != std::string::npos);
   const DriftResolved taken = only<DriftResolved>(ours.resolve(drift.drift, {}, InvestorId("ann")));
   CHECK(taken.resolution == DriftResolution::assigned);
   CHECK(taken.amount == Money::whole(-5));
@@ -181,7 +181,7 @@ TEST_CASE("Facts of the provider count once; those in one currency are one drift
   REQUIRE(ours.state().drifts.size() == 2);
   const std::uint64_t bnb = ours.state().drifts.begin()->first;
   CHECK(refused(ours.resolve(bnb, SubscriptionId("sub-1"), {})).find("price of one BNB") != std::string::npos);
-  CHECK(refused(ours.resolve(bnb, {}, InvestorId("ann"), Price::parse("600.01"))).find("minimum units") != std::string::npos);
+  CHECK(refused(ours.resolve(bnb, {}, InvestorId("ann"), Price::parse("600.01"))).find("minimum unit") != std::string::npos);
   CHECK(only<DriftResolved>(ours.resolve(bnb, SubscriptionId("sub-1"), {}, Price::parse("600.01"))).amount ==
         Money::parse("-450.0075"));
 }
@@ -223,16 +223,17 @@ TEST_CASE("No drift is given at a price at which it, or what is held, would be w
   ours.fill("o1", "BTC", 900'000'000'000'000);
   const std::uint64_t drift = only<DriftDetected>(ours.mismatch("e1", -5)).drift;
   const Price wrong = Price::whole(1'704'067'200);
-  CHECK(refused(ours.resolve(drift, SubscriptionId("sub-1"), {}, wrong)).find("more money") != std::string::npos);
+  CHECK(refused(ours.resolve(drift, SubscriptionId("sub-1"), {}, wrong)).find("largest supported") != std::string::npos);
   const std::uint64_t coins = only<DriftDetected>(ours.fact("f1", "900000000000000", "PEPE")).drift;
-  CHECK(refused(ours.resolve(coins, SubscriptionId("sub-1"), {}, wrong)).find("more money") != std::string::npos);
+  CHECK(refused(ours.resolve(coins, SubscriptionId("sub-1"), {}, wrong)).find("largest supported") != std::string::npos);
 }
 
 TEST_CASE("A position drift may have been done at exactly zero") {
   for (const std::uint16_t rules : {std::uint16_t{4}, newest_rules}) {
     Today ours(rules);
     const std::uint64_t drift = only<DriftDetected>(ours.mismatch("e1", -5)).drift;
-    CHECK(refused(ours.resolve(drift, SubscriptionId("sub-1"), {})).find("name both") != std::string::npos);
+    CHECK_THAT(refused(ours.resolve(drift, SubscriptionId("sub-1"), {})),
+               ContainsSubstring(rules == 4 ? "name both" : "Specify both a subscription and a price"));
     const auto decided = ours.resolve(drift, SubscriptionId("sub-1"), {}, Price{});
     CHECK(has<DriftResolved>(decided) == (rules == newest_rules));
   }
@@ -275,7 +276,7 @@ TEST_CASE("Shares are the whole drift, each of its sign and of somebody who trad
   };
   CHECK_THAT(refused(give({share("sub-1", -3), share("sub-2", -1)})), ContainsSubstring("leave -1"));
   CHECK_THAT(refused(give({share("sub-1", -3), share("sub-2", -3)})), ContainsSubstring("more than the drift"));
-  CHECK_THAT(refused(give({share("sub-1", 1), share("sub-2", -6)})), ContainsSubstring("its sign"));
+  CHECK_THAT(refused(give({share("sub-1", 1), share("sub-2", -6)})), ContainsSubstring("same sign"));
   CHECK_THAT(refused(give({share("sub-1", -3), share("sub-1", -2)})), ContainsSubstring("twice"));
   CHECK_THAT(refused(give({share("sub-1", -3), share("other", -2)})), ContainsSubstring("other: That subscription trades another"));
   CHECK_THAT(refused(give({{SubscriptionId("sub-1"), {}, Money::whole(-5)}})), ContainsSubstring("not an amount"));
@@ -283,7 +284,7 @@ TEST_CASE("Shares are the whole drift, each of its sign and of somebody who trad
   CHECK_THAT(refused(give({share("sub-2", -5)})), ContainsSubstring("not both"));
   command.subscription.reset();
   command.pro_rata = true;
-  CHECK_THAT(refused(give({})), ContainsSubstring("Nobody holds"));
+  CHECK_THAT(refused(give({})), ContainsSubstring("No subscription holds"));
   REQUIRE(ours.state().drifts.size() == 1);
 
   const Money before = ours.state().cash;

@@ -66,7 +66,7 @@ TEST_CASE("What drops a role that is not flat, or binds it elsewhere, is not ado
   elsewhere[1].product = ProductId("X");
   CHECK(strategy.objection_to(*strategy::compile(two), elsewhere) ==
         "role 'other' is not flat, and the new version binds it to another product");
-  CHECK(strategy.objection_to(*strategy::compile(two), {}) == "role 'main' is bound to no product");
+  CHECK(strategy.objection_to(*strategy::compile(two), {}) == "role 'main' is not bound to a product");
   StrategyDefinition renamed = two;
   renamed.strategy = SignalSourceId("else");
   CHECK(strategy.objection_to(*strategy::compile(renamed), bound(two)) == "the strategy is sample, not else");
