@@ -203,7 +203,7 @@ TEST_CASE("Stop and flatten name who has stopped, as the commands do, and close 
   for (int again = 0; again < 2; ++again) {
     const HttpReply flattened = console.ask("POST", "/v1/accounts/demo/flatten", ada, R"({"confirm":true})");
     REQUIRE(flattened.status == 200);
-    CHECK(remark(flattened).starts_with("subscription/ann-spy has stopped"));
+    CHECK(remark(flattened).starts_with("subscription/ann-spy is stopped"));
     REQUIRE(flattened.json().at("positions").as_array().size() == 1);
     CHECK(flattened.json().at("positions").at(0).at("subscription") == "ann-btc");
   }
@@ -211,7 +211,7 @@ TEST_CASE("Stop and flatten name who has stopped, as the commands do, and close 
   for (int again = 0; again < 2; ++again) {
     const HttpReply stopped = console.ask("POST", "/v1/accounts/demo/stop", ada, "{}");
     REQUIRE(stopped.status == 200);
-    CHECK(remark(stopped).starts_with("netting_book/SPY has stopped"));
+    CHECK(remark(stopped).starts_with("netting_book/SPY is stopped"));
   }
 }
 

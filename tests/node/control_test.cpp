@@ -58,7 +58,7 @@ TEST_CASE("Of a command whose answer never came nobody knows whether it was reco
     asked.ask(deposit);
     FAIL("nothing was thrown");
   } catch (const OutcomeUnknown& unknown) {
-    CHECK(std::string(unknown.what()).ends_with("ask again with the same key: d-1"));
+    CHECK(std::string(unknown.what()).ends_with("Retry with the same key: d-1"));
   }
   first.join();
   auto [reads, second] = client_of(1);
@@ -87,8 +87,9 @@ TEST_CASE("Where the answer to a change without a key is lost nobody knows wheth
       client->ask({{"op", operation}});
       FAIL("nothing was thrown");
     } catch (const OutcomeUnknown& unknown) {
-      CHECK(std::string(unknown.what()).starts_with("UNKNOWN: the node went away before it answered; tally "));
-      CHECK(std::string(unknown.what()).ends_with("asking again does no harm"));
+      CHECK(std::string(unknown.what())
+            .starts_with("UNKNOWN: lost the connection to the node before it responded. Check the result with tally "));
+      CHECK(std::string(unknown.what()).ends_with("It is safe to retry"));
     }
   }
 }
@@ -111,8 +112,8 @@ TEST_CASE("A command whose long answer breaks off is recorded, and the error nam
     access->submit(deposit, "test");
     FAIL("nothing was thrown");
   } catch (const OutcomeUnknown& unknown) {
-    CHECK(std::string(unknown.what()).starts_with("UNKNOWN: it is recorded"));
-    CHECK(std::string(unknown.what()).ends_with("ask again with the same key: d-1"));
+    CHECK(std::string(unknown.what()).starts_with("UNKNOWN: the command was recorded"));
+    CHECK(std::string(unknown.what()).ends_with("Retry with the same key: d-1"));
   }
 }
 
@@ -144,7 +145,7 @@ TEST_CASE("A line that is no JSON is answered with an error, a line beyond the b
   });
   const auto answer = socket->read_line(1'000);
   writer.join();
-  REQUIRE((!answer || json::parse(*answer).at("error").as_string() == "a line longer than 1048576 bytes"));
+  REQUIRE((!answer || json::parse(*answer).at("error").as_string() == "received a line longer than 1048576 bytes"));
   REQUIRE_FALSE(socket->read_line(1'000));
 }
 
@@ -155,7 +156,7 @@ TEST_CASE("One connection more than the bound is told so, and a place that was f
   std::vector<ControlClient> clients;
   for (std::size_t i = 0; i < ControlServer::connections_max; ++i) clients.push_back(std::move(*ControlClient::connect(path)));
   auto refused = LineSocket::connect(path);
-  REQUIRE(json::parse(*refused->read_line(1'000)).at("error").as_string() == "BUSY: too many connections at once");
+  REQUIRE(json::parse(*refused->read_line(1'000)).at("error").as_string() == "BUSY: too many concurrent connections. Try again");
   clients.pop_back();
   bool again = false;
   for (int i = 0; i < 200 && !again; ++i) {

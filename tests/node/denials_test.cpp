@@ -96,7 +96,7 @@ TEST_CASE("The log has each rule's first denial at once, and a flood of them as 
   CHECK(log.lines() == 2);
   denials.take(denied("OPEN_LIMIT_EXCEEDED", 1'002), now + DenialLog::between_lines);
   CHECK(log.lines() == 3);
-  CHECK(log.text().find("999 before it were not logged") != std::string::npos);
+  CHECK(log.text().find("999 earlier denials were not logged") != std::string::npos);
 }
 
 TEST_CASE("A command that only a slip can explain is refused at the door, and a doubtful one says so") {
@@ -113,10 +113,10 @@ TEST_CASE("A command that only a slip can explain is refused at the door, and a 
   const Offset before = story.journal().end(story.account());
   const Outcome unknown = story.say(add);
   CHECK_FALSE(unknown.accepted);
-  CHECK(unknown.refusal == "PRODUCT_UNKNOWN: this account has no product 'BTC'; it has BTC-USD, EUR-USD, SPY");
+  CHECK(unknown.refusal == "PRODUCT_UNKNOWN: this account has no product 'BTC'. Its products are BTC-USD, EUR-USD, SPY");
   HaltTrading halt;
   halt.reason = std::string(5'000, 'x');
-  CHECK(story.say(halt).refusal == "TEXT_TOO_LONG: reason has more than 4096 bytes");
+  CHECK(story.say(halt).refusal == "TEXT_TOO_LONG: reason is longer than 4096 bytes");
   CHECK(story.journal().end(story.account()) == before);
 
   story.signal("trend", "SPY", 1);
@@ -127,5 +127,5 @@ TEST_CASE("A command that only a slip can explain is refused at the door, and a 
   const Outcome doubtful = story.say(add);
   CHECK(doubtful.accepted);
   REQUIRE(doubtful.notes.size() == 1);
-  CHECK(doubtful.notes[0] == "no signal of 'trnd' was ever heard here; there were signals of trend");
+  CHECK(doubtful.notes[0] == "no signal has been received from source 'trnd' yet. Known sources: trend");
 }

@@ -49,10 +49,11 @@ TEST_CASE("A start is refused where the profile changes what is held, or which m
     for (int i = 0; i < 3; ++i) story.minute("42000", "475");
   }
   CHECK(refusal_of(journal, other_multiplier)
-            .starts_with("the profile has a multiplier of 100 for SPY, and it was 1: ada-spy holds "));
-  CHECK(refusal_of(journal, coarser_lot).starts_with("the profile has a lot of 1000000 for SPY, and it was 1: ada-spy holds "));
-  CHECK(refusal_of(journal, left_out).starts_with("the profile leaves out SPY: ada-spy holds "));
-  CHECK(refusal_of(journal, other_currency).starts_with("the profile's currency is EUR, and was USD: "));
+            .starts_with("the profile sets a multiplier of 100 for SPY (previously 1), but ada-spy holds "));
+  CHECK(refusal_of(journal, coarser_lot)
+        .starts_with("the profile sets a lot size of 1000000 for SPY (previously 1), but ada-spy holds "));
+  CHECK(refusal_of(journal, left_out).starts_with("the profile omits SPY, but ada-spy holds "));
+  CHECK(refusal_of(journal, other_currency).starts_with("the profile changes the account currency to EUR from USD, "));
   CHECK(refusal_of(journal, nothing) == "");
   {
     AccountStory story(journal);

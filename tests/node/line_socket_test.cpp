@@ -37,7 +37,7 @@ TEST_CASE("An address is told from a name without asking anybody") {
 }
 
 TEST_CASE("What is not encrypted does not leave this machine") {
-  CHECK_THROWS_WITH(LineSocket::connect_tcp("0.0.0.0:9", 1, true), ContainsSubstring("is not on this machine"));
+  CHECK_THROWS_WITH(LineSocket::connect_tcp("0.0.0.0:9", 1, true), ContainsSubstring("is not a loopback address"));
 }
 
 TEST_CASE("A socket is closed to others from the moment that it is there, whatever other threads make meanwhile") {

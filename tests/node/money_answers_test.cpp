@@ -45,14 +45,14 @@ std::string only_remark(const CommandResult& result) {
 
 TEST_CASE("A withdrawal that sells says that nothing is paid yet, and what was paid when it is asked again") {
   Invested invested;
-  CHECK(only_remark(invested.withdraw("9000")).starts_with("nothing is paid yet: 9000 "));
+  CHECK(only_remark(invested.withdraw("9000")).starts_with("payment is pending while 9,000.00 "));
   const CommandResult waiting = invested.withdraw("9000");
   CHECK(waiting.repeated);
-  CHECK(only_remark(waiting).starts_with("nothing is paid yet: 9000 "));
+  CHECK(only_remark(waiting).starts_with("payment is pending while 9,000.00 "));
   invested.minutes();
   const CommandResult paid = invested.withdraw("9000");
   CHECK(paid.repeated);
-  CHECK(only_remark(paid) == "paid 9000");
+  CHECK(only_remark(paid) == "paid 9,000.00");
 }
 
 TEST_CASE("A withdrawal of more than there is says what was paid and what is missing") {
@@ -61,9 +61,9 @@ TEST_CASE("A withdrawal of more than there is says what was paid and what is mis
   invested.minutes();
   const std::string said = only_remark(invested.withdraw("50000"));
   CAPTURE(said);
-  CHECK(said.starts_with("paid 99"));
-  CHECK(said.find(" of 50000 asked; 400") != std::string::npos);
-  CHECK(said.ends_with(" are missing: no more could be freed"));
+  CHECK(said.starts_with("paid 9,9"));
+  CHECK(said.find(" of 50,000.00 requested. The remaining 40,0") != std::string::npos);
+  CHECK(said.ends_with(" could not be released"));
 }
 
 TEST_CASE("A deposit that waited for a stopped investor is said to be booked once it is") {
@@ -86,7 +86,7 @@ TEST_CASE("A name that is nearly an investor's is remarked on, until there are t
     return story.say(DepositFunds{IdempotencyKey("d"), InvestorId(name), Money::whole(5), one_cent}).notes;
   };
   CHECK(notes("ada").empty());
-  CHECK(notes("adda") == std::vector<std::string>{"'adda' is new here; 'ada' was there before"});
+  CHECK(notes("adda") == std::vector<std::string>{"'adda' is a new investor. Did you mean 'ada'?"});
   for (std::size_t i = 0; i < KnownInvestors::names_max; ++i) notes("client-" + std::to_string(i));
   CHECK(notes("adaa").empty());
 }

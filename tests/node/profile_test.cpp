@@ -64,14 +64,14 @@ TEST_CASE("A profile with an error is refused with file, line and column, the ke
   };
   const Row rows[] = {
       {"misspelt key", "  windowMs: 0 ", "  windowsMs: 0 ",
-       "p.yaml:46:3: netting.windowsMs is not a known key; did you mean windowMs?"},
+       "p.yaml:46:3: netting.windowsMs is not a known key. Did you mean windowMs?"},
       {"a key of the trading system's document, misspelt", "maxOpenPositions", "maxOpenPosition",
-       "did you mean maxOpenPositions?"},
+       "Did you mean maxOpenPositions?"},
       {"unknown key", "clock: bars", "colour: red\nclock: bars", "p.yaml:13:1: colour is not a known key"},
       {"missing key", "  currency: USD\n", "", "p.yaml:7:3: account.currency is missing"},
       {"missing section", "dedupe:\n  ttlDays: 7\n", "", "dedupe is missing"},
       {"a key twice", "  currency: USD\n", "  currency: USD\n  currency: EUR\n",
-       "p.yaml:9:3: account.currency stands there twice"},
+       "p.yaml:9:3: account.currency is specified twice"},
       {"no decimal", "lot: 1000", "lot: a lot", "products[1].lot: 'a lot' is not a decimal number"},
       {"more digits than the scale holds", "lot: 1000", "lot: 0.0000000001", "products[1].lot: "},
       {"a lot of zero", "lot: 1000", "lot: 0", "products[1].lot: must be greater than zero"},
@@ -85,21 +85,21 @@ TEST_CASE("A profile with an error is refused with file, line and column, the ke
        "budgets.sources.my source: "},
       {"a section of budgets that says half of it", "  enforce: false", "", "budgets.enforce is missing"},
       {"neither true nor false", "allowShort: true", "allowShort: perhaps",
-       "tradepicker.allowShort: 'perhaps' is neither true nor false"},
+       "tradepicker.allowShort: 'perhaps' is not valid. Expected true or false"},
       {"a list where a value belongs", "currency: USD", "currency: [USD]", "account.currency must be text"},
       {"a product twice", "product: EUR-USD", "product: BTC-USD", "products[1].product: 'BTC-USD' is defined twice"},
       {"a window that this build does not have", "ttlDays: 7", "ttlDays: 8",
-       "dedupe.ttlDays: this build keeps keys hot for 7 days"},
+       "dedupe.ttlDays: must be 7 in this build"},
       {"a share above one", "rejectProbability: 0", "rejectProbability: 1.5", "venue.rejectProbability: must be between 0 and 1"},
       {"a limit below zero", "orderQuantityMax: 1000000", "orderQuantityMax: -5", "limits.orderQuantityMax: is below zero"},
-      {"a drawdown in per cent", "drawdownMax: 0.5", "drawdownMax: 50", "limits.drawdownMax: is a share of the highest equity"},
+      {"a drawdown in per cent", "drawdownMax: 0.5", "drawdownMax: 50", "limits.drawdownMax: is a fraction of peak equity"},
       {"a count below zero", "maxOpenPositions: 3", "maxOpenPositions: -3", "tradepicker.maxOpenPositions: is below zero"},
       {"negative milliseconds", "midWaitMs: 5000", "midWaitMs: -1", "netting.midWaitMs: must be at least 0"},
       {"milliseconds beyond all time", "midAgeMsMax: 60000", "midAgeMsMax: 9223372036854775",
-       "netting.midAgeMsMax: must be at most 3153600000000, a hundred years"},
+       "netting.midAgeMsMax: must be at most 3153600000000 (100 years)"},
       {"a comparison beyond all time", "reconcileEveryMs: 3600000", "reconcileEveryMs: 3153600000001",
        "account.reconcileEveryMs: must be at most 3153600000000"},
-      {"an account named like a venue's shard", "account: demo", "account: venue/demo", "account.account: must not hold a '/'"},
+      {"an account named like a venue's shard", "account: demo", "account: venue/demo", "account.account: must not contain '/'"},
       {"an account named like a cluster's list of accounts", "account: demo", "account: accounts",
        "account.account: must not be 'accounts'"},
       {"an account named like a cluster's log of itself", "account: demo", "account: system",
@@ -145,10 +145,10 @@ TEST_CASE("Every limit can be set by the name that risk show prints, and unknown
   REQUIRE(limits_as_text(change.limits, *change.picker_key) == shown);
   set_limit(change, "maxOpenPositions=none");
   REQUIRE_FALSE(change.limits.open_positions_max);
-  REQUIRE(refusal_of(change, "maxPositions=1").find("known are positionMax") != std::string::npos);
-  REQUIRE(refusal_of(change, "positionMax=-1") == "positionMax: '-1' is below zero");
-  REQUIRE(refusal_of(change, "drawdownMax=50").starts_with("drawdownMax: is a share of the highest equity"));
-  REQUIRE(refusal_of(change, "positionMax") == "'positionMax' is not name=value");
+  REQUIRE(refusal_of(change, "maxPositions=1").find("Valid limits: positionMax") != std::string::npos);
+  REQUIRE(refusal_of(change, "positionMax=-1") == "positionMax: '-1' must not be negative");
+  REQUIRE(refusal_of(change, "drawdownMax=50").starts_with("drawdownMax: is a fraction of peak equity"));
+  REQUIRE(refusal_of(change, "positionMax") == "'positionMax' is not of the form name=value");
   REQUIRE(refusal_of(change, "tradepickerKey=source") == "tradepickerKey: 'source' is not one of account, account_and_source");
 }
 
@@ -162,9 +162,9 @@ TEST_CASE("A budget is a source and a weight that is exact, or none") {
   REQUIRE(budget_change("crossing=0.123456789").weight == Ratio::parse("0.123456789"));
   REQUIRE(budget_change("crossing=none").source == SignalSourceId("crossing"));
   REQUIRE_FALSE(budget_change("crossing=none").weight);
-  for (const auto& [text, why] : {std::pair{"crossing", "'crossing' is not name=value"},
-                                  {"=1", "'=1' names no source"},
-                                  {"crossing=-1", "crossing: '-1' is below zero"},
+  for (const auto& [text, why] : {std::pair{"crossing", "'crossing' is not of the form name=value"},
+                                  {"=1", "'=1' does not specify a source"},
+                                  {"crossing=-1", "crossing: '-1' must not be negative"},
                                   {"crossing=much", "'much' is not a decimal number"}}) {
     CAPTURE(text);
     try {

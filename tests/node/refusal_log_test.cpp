@@ -22,7 +22,7 @@ TEST_CASE("The first of a rule is said at once, more of it at growing pauses wit
   for (std::int64_t n = 1; n <= 100; ++n)
     if (const auto alert = log.take(price, second(n), now)) {
       said.push_back(n);
-      CHECK(alert->text.ends_with("(" + std::to_string(n + 1) + " of the kind since the start)"));
+      CHECK(alert->text.ends_with("(" + std::to_string(n + 1) + " refusals of this kind since the node started)"));
     }
   CHECK(said == std::vector<std::int64_t>{10, 30, 70});
   CHECK(log.take(price, second(10'000), now));

@@ -92,8 +92,8 @@ TEST_CASE("The provider holds what it confirmed and what is drift") {
   statement.drifts = {drift};
   std::ostringstream out;
   print_statement(out, statement, std::nullopt, false);
-  CHECK(out.str().find("P: subscriptions 2, provider 10, of which 8 is drift\n") != std::string::npos);
-  CHECK(out.str().find("Q: subscriptions 0, provider 0\n") != std::string::npos);
+  CHECK(out.str().find("P: subscriptions 2, broker 10, of which 8 is drift\n") != std::string::npos);
+  CHECK(out.str().find("Q: subscriptions 0, broker 0\n") != std::string::npos);
 }
 
 TEST_CASE("ledger and hledger read the export, balance it, and agree with the entities' balances") {

@@ -56,7 +56,7 @@ TEST_CASE("Orders that nobody cancels since a part of the account has stopped ar
       CHECK(stopped.orders.size() == row.orders);
       CHECK(stopped.waits);
       REQUIRE(stopped.remarks.size() == 1);
-      CHECK(stopped.remarks[0].starts_with(text_of(row.stopped) + " has stopped"));
+      CHECK(stopped.remarks[0].starts_with(text_of(row.stopped) + " is stopped"));
     }
   }
 }
@@ -73,5 +73,5 @@ TEST_CASE("Who closes everything hears which subscription has stopped and closes
   CHECK_FALSE(flattened.all);
   CHECK(flattened.waits);
   REQUIRE(flattened.remarks.size() == 1);
-  CHECK(flattened.remarks[0].starts_with("subscription/ada-trend has stopped"));
+  CHECK(flattened.remarks[0].starts_with("subscription/ada-trend is stopped"));
 }

@@ -65,16 +65,16 @@ TEST_CASE("The documented feeds of a profile are read as they stand") {
   CHECK(feed.products[0].from == FeedBarsFrom::venue);
   for (const char* line : {"    tape:", "    begin:", "    latenessMs:", "        seenAs:", "        bars:", "        from:"})
     CHECK(section_error(without_line(text, line)).find("is missing") != std::string::npos);
-  CHECK(section_error(changed(text, "product: BTC-USD ", "product: XRP-USD ")).find("there is no product 'XRP-USD'") !=
+  CHECK(section_error(changed(text, "product: BTC-USD ", "product: XRP-USD ")).find("unknown product 'XRP-USD'") !=
         std::string::npos);
   CHECK(section_error(changed(text, "bars: 1m", "bars: 7m")).find("bars") != std::string::npos);
   CHECK(section_error(changed(text, "from: venue", "from: depth")).find("'depth' is not one of venue, trades, quotes") !=
         std::string::npos);
-  CHECK(section_error(changed(text, "feed: binance", "feed: b@d")).find("must be letters") != std::string::npos);
+  CHECK(section_error(changed(text, "feed: binance", "feed: b@d")).find("must be at most 63 letters") != std::string::npos);
   const std::string one = text.substr(text.find("  - feed"));
-  CHECK(section_error(text + one).find("has bars of a feed already") != std::string::npos);
+  CHECK(section_error(text + one).find("already receives bars from a feed") != std::string::npos);
   const std::string two = text + changed(changed(one, "feed: binance", "feed: other"), "product: BTC-USD ", "product: EUR-USD ");
-  CHECK(section_error(two).find("on clock: bars one tape says what time it is") != std::string::npos);
+  CHECK(section_error(two).find("must have only one entry with clock: bars") != std::string::npos);
 }
 
 TEST_CASE("The documented paper settings are those without the section, and each is held within its bounds") {
@@ -101,8 +101,8 @@ TEST_CASE("The documented indicators are read, and a wrong one is refused with i
   const Profile profile = with(text);
   REQUIRE(profile.indicators.size() == 1);
   CHECK(profile.indicators[0].specs == std::vector<std::string>{"ema(30)", "macd(12,26,9)"});
-  CHECK(section_error(changed(text, "ema(30)", "emma(30)")).find("did you mean 'ema'") != std::string::npos);
-  CHECK(section_error(changed(text, "\"macd(12,26,9)\"", "ema(30)")).find("column ema_30 is there twice") != std::string::npos);
+  CHECK(section_error(changed(text, "ema(30)", "emma(30)")).find("Did you mean 'ema'") != std::string::npos);
+  CHECK(section_error(changed(text, "\"macd(12,26,9)\"", "ema(30)")).find("column ema_30 is defined twice") != std::string::npos);
   CHECK(section_error(changed(text, "bars: 1m", "bars: soon")).find("indicators[0].bars") != std::string::npos);
 }
 

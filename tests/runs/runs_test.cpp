@@ -122,15 +122,15 @@ TEST_CASE("What cannot be run is refused before anything begins, and says what t
       return std::string(why.what());
     }
   };
-  CHECK(refusal({"shell", {}, {}, {}, {}, {}}) == "$.kind: backtest, drill, replay or journal");
-  CHECK(refusal({"backtest", {}, {}, {}, {}, {}}).starts_with("$.config: missing"));
+  CHECK(refusal({"shell", {}, {}, {}, {}, {}}) == "$.kind: must be backtest, drill, replay or journal");
+  CHECK(refusal({"backtest", {}, {}, {}, {}, {}}).starts_with("$.config: a backtest requires its configuration"));
   CHECK(refusal({"backtest", "a: [", {}, {}, {}, {}}).starts_with("$.config: line:1:"));
   CHECK(refusal({"backtest", "timeframe: 1m", {}, {}, {}, {}}).find("backtest") != std::string::npos);
-  CHECK(refusal({"backtest", std::string(config_bytes_max + 1, '#'), {}, {}, {}, {}}) == "$.config: at most 256 KiB");
-  CHECK(refusal({"drill", {}, "--help", {}, {}, {}}) == "there is no drill '--help'");
-  CHECK(refusal({"drill", {}, "leader-cut-off", 1, {}, {}}) == "$.nodes: leader-cut-off needs 3 to 9");
-  CHECK(refusal({"drill", {}, "machine-sleeps", {}, {}, {}}).starts_with("machine-sleeps cannot be held here"));
-  CHECK(refusal({"journal", {}, "leader-killed", {}, {}, {}}) == "$.drill says nothing to a journal");
+  CHECK(refusal({"backtest", std::string(config_bytes_max + 1, '#'), {}, {}, {}, {}}) == "$.config: must not exceed 256 KiB");
+  CHECK(refusal({"drill", {}, "--help", {}, {}, {}}) == "drill '--help' not found. Run tally drill list to see the drills");
+  CHECK(refusal({"drill", {}, "leader-cut-off", 1, {}, {}}) == "$.nodes: leader-cut-off needs 3 to 9 nodes");
+  CHECK(refusal({"drill", {}, "machine-sleeps", {}, {}, {}}).starts_with("drill machine-sleeps cannot run on this machine"));
+  CHECK(refusal({"journal", {}, "leader-killed", {}, {}, {}}) == "$.drill: does not apply to a run of kind journal");
   CHECK(console->all().empty());
 }
 
@@ -157,7 +157,7 @@ TEST_CASE("A configuration reads the files that were allowed, and no others by a
     CAPTURE(file);
     const Run refused = outcome(file);
     CHECK(refused.state == RunState::failed);
-    CHECK(refused.outcome.find("there is no file '" + file + "' below ") != std::string::npos);
+    CHECK(refused.outcome.find("cannot find file '" + file + "' in ") != std::string::npos);
   }
   const auto choices = console->choices();
   REQUIRE(choices.data_files.size() == 1);
@@ -245,14 +245,14 @@ TEST_CASE("How far a run is stands in its last line that tells it, and is none o
 TEST_CASE("An exit code and a result are told in words") {
   const auto told = [](RunKind kind, const RunEnd& end) { return outcome_of(kind, end); };
   CHECK(told(RunKind::replay, {0, false, R"([{"decisions":5},{"decisions":7}])", ""}).sentence ==
-        "12 decisions came out the same");
+        "12 replayed decisions match the journal");
   const RunOutcome differs = told(RunKind::replay, {6, false, R"([{"decisions":5}])", "tally: demo differs at offset 3\n"});
   CHECK(differs.state == RunState::found);
   CHECK(differs.sentence == "demo differs at offset 3");
   const RunOutcome broke = told(
       RunKind::drill, {6, false, R"({"verdicts":[{"finding":"broken","claim":"no command is lost"},{"finding":"held"}]})", ""});
   CHECK(broke.state == RunState::found);
-  CHECK(broke.sentence == "Broken: no command is lost");
+  CHECK(broke.sentence == "Invariants violated: no command is lost");
   CHECK(told(RunKind::drill, {0, false, R"({"skipped":"the fault did not strike","verdicts":[]})", ""}).state ==
         RunState::failed);
   CHECK(told(RunKind::backtest, {-9, false, "", ""}).sentence.find("signal 9") != std::string::npos);

@@ -35,7 +35,7 @@ TEST_CASE("check says what a right file is and where a wrong one is not") {
   const Ended none = here.tally("strategy check " + bad + " --json");
   CHECK(none.code == 2);
   CHECK(boost::json::parse(none.out).at(0).at("mistakes").at(0).at("line") == 6);
-  CHECK(here.tally("strategy check " + good + " --param level=21").err == good + ":4:14: 21 is outside 5 to 20\n");
+  CHECK(here.tally("strategy check " + good + " --param level=21").err == good + ":4:14: 21 is outside the range 5 to 20\n");
   CHECK(here.tally("strategy check " + examples + "*.yaml").code == 0);
 }
 
@@ -97,7 +97,7 @@ TEST_CASE("run takes what resample wrote, and one contract only") {
                                  "2024-01-02T00:00:00Z,M4,11,11,11,11,1\n");
   const Ended refused = here.tally("strategy run " + file + " --bars main=" + chain);
   CHECK(refused.code == 1);
-  CHECK(refused.err.find("line 3: M4 after H4; a role is one series, of one contract") != std::string::npos);
+  CHECK(refused.err.find("line 3: M4 follows H4, but the bars of a role must all belong to one contract") != std::string::npos);
 }
 
 TEST_CASE("Bars that are finer than the anchor are refused") {
@@ -106,7 +106,8 @@ TEST_CASE("Bars that are finer than the anchor are refused") {
                                                  "2024-01-02T00:00:01Z,9,9,9,9,1\n");
   const Ended refused = here.tally("strategy run " + here.file("a.yaml", text) + " --bars main=" + seconds);
   CHECK(refused.code == 1);
-  CHECK(refused.err.find("line 3: bars are closer together than the strategy's anchor is long") != std::string::npos);
+  CHECK(refused.err.find("line 3: the interval between bars is shorter than the strategy's anchor timeframe") !=
+        std::string::npos);
 }
 
 TEST_CASE("What run cannot do it says in one line") {
@@ -118,14 +119,15 @@ TEST_CASE("What run cannot do it says in one line") {
     CHECK(ended.out.empty());
     return ended.err;
   };
-  CHECK(refused(file) == "tally: --bars main=FILE is missing; the strategy's roles all need bars\n");
-  CHECK(refused(file + " --bars man=" + recorded) == "tally: --bars: the universe has no role 'man'\n");
-  CHECK(refused(file + " --bars " + recorded) == "tally: --bars: '" + recorded + "' is not of the form NAME=VALUE\n");
+  CHECK(refused(file) == "tally: --bars main=FILE is missing. Every role of the strategy needs bars.\n");
+  CHECK(refused(file + " --bars man=" + recorded) == "tally: --bars: the strategy's universe has no role 'man'\n");
+  CHECK(refused(file + " --bars " + recorded) == "tally: --bars: '" + recorded + "' must have the form NAME=VALUE\n");
   CHECK(refused(file + " --bars main=generate:GOLD").starts_with("tally: --bars: "));
-  CHECK(refused(file + " --bars main=generate:SPY:x") == "tally: --bars: 'x' is no whole number up to 10000000\n");
+  CHECK(refused(file + " --bars main=generate:SPY:x") == "tally: --bars: 'x' is not an integer from 0 to 10000000\n");
   CHECK(refused(file + " --bars main=" + recorded + " --bars main=" + recorded) ==
-        "tally: --bars: role main has its bars already\n");
-  CHECK(refused(file + " --bars main=" + recorded + " --param level=30") == "tally: " + file + ":4:14: 30 is outside 5 to 20\n");
+        "tally: --bars: role main is given twice\n");
+  CHECK(refused(file + " --bars main=" + recorded + " --param level=30") ==
+        "tally: " + file + ":4:14: 30 is outside the range 5 to 20\n");
   CHECK(refused("/nowhere/a.yaml") == "tally: /nowhere/a.yaml:1:1: cannot be read\n");
   const Ended missing = here.tally("strategy run " + file + " --bars main=/nowhere/bars.csv");
   CHECK(missing.code == 1);

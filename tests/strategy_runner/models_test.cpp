@@ -325,7 +325,7 @@ TEST_CASE("A model that does worse than none steps back by itself, on record, an
   REQUIRE(switched.size() == 1);
   CHECK(switched[0].by.empty());
   CHECK(switched[0].mode == ModelMode::shadow);
-  CHECK(switched[0].reason.find("worse than no model") != std::string::npos);
+  CHECK(switched[0].reason.find("worse than the base rate") != std::string::npos);
   CHECK(world.facts<AdviceGiven>().back().shadow);
   CHECK_THROWS_WITH(world.decide(StrategyRunner::ModelChange::switch_over, "live"), ContainsSubstring("DOUBTFUL"));
 }

@@ -241,7 +241,7 @@ TEST_CASE("Strategies judge nothing on a tape that has not the bar they said som
   if (!kept) stage.log.journal->cache().write({}, std::vector<std::string>{"app/strategies/demo/venue/paper"});
   auto runner = stage.runner();
   runner->settle();
-  CHECK(runner->trouble().find("records are others") != std::string::npos);
+  CHECK(runner->trouble().find("has changed") != std::string::npos);
   CHECK(stage.log.facts<StrategyIntent>().size() == said);
 }
 

@@ -37,7 +37,8 @@ TEST_CASE("A cursor that was made, acknowledged, moved or dropped is on the disk
   keeper.drop("a", "demo", Time{4});
   CHECK(on_disk().front().gone);
   CHECK_FALSE(keeper.find("a", "demo"));
-  CHECK_THROWS_WITH(keeper.drop("a", "demo", Time{4}), "there is no cursor 'a' of demo; tally topic cursors lists them");
+  CHECK_THROWS_WITH(keeper.drop("a", "demo", Time{4}),
+                    "no cursor 'a' exists for shard demo. List cursors with tally topic cursors");
 }
 
 TEST_CASE("What was acknowledged last is on the disk when the keeper has ended") {

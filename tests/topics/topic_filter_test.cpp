@@ -53,8 +53,8 @@ TEST_CASE("A filter takes what one of its patterns matches, and its text says wh
 }
 
 TEST_CASE("A filter that can take nothing is refused") {
-  CHECK_THROWS_WITH(topic_filter_of("ordr.*"), "no topic is called 'ordr.*'; tally topic list names them all");
-  CHECK_THROWS_WITH(topic_filter_of(""), "name a topic, or a pattern such as 'order.*'");
-  CHECK_THROWS_WITH(topic_filter_of("a,b,c,d,e,f,g,h,i"), "at most 8 patterns of topics");
+  CHECK_THROWS_WITH(topic_filter_of("ordr.*"), "unknown topic 'ordr.*'. Run `tally topic list` to see all topics");
+  CHECK_THROWS_WITH(topic_filter_of(""), "specify a topic, or a pattern such as 'order.*'");
+  CHECK_THROWS_WITH(topic_filter_of("a,b,c,d,e,f,g,h,i"), "at most 8 topic patterns are allowed");
   CHECK_THROWS(topic_filter_of(std::string(65, '*')));
 }

@@ -149,8 +149,8 @@ TEST_CASE("Whoever asks for what is not served is told why, in one line") {
   Serving serving;
   samples::append_up_to(serving.journal, demo, 3);
   CHECK(refusal(serving, R"({"topics":"ordr","places":[{"shard":"demo","offset":0,"mark":0}],"until_end":true})") ==
-        "no topic is called 'ordr'; tally topic list names them all");
-  CHECK(refusal(serving, R"({"topics":"*","places":[],"until_end":true})") == "name the shards to follow, 64 at most");
+        "unknown topic 'ordr'. Run `tally topic list` to see all topics");
+  CHECK(refusal(serving, R"({"topics":"*","places":[],"until_end":true})") == "specify between 1 and 64 shards to follow");
   CHECK_FALSE(refusal(serving, R"({"topics":"*","places":[{"shard":"demo"}],"until_end":true})").empty());
   CHECK_FALSE(refusal(serving, "nonsense").empty());
   CHECK_FALSE(refusal(serving, "[]").empty());
@@ -173,7 +173,7 @@ TEST_CASE("One follower too many is told so, and the place of one that went is f
     CHECK(events_up_to(followers.back(), 1) == 1);
   }
   LineSocket refused = serving.connect();
-  CHECK(line_of(refused).at("error").as_string() == "BUSY: too many followers of topics at once");
+  CHECK(line_of(refused).at("error").as_string() == "BUSY: too many topic consumers are connected. Try again");
   followers.pop_front();
   bool served = false;
   for (int tries = 0; tries < 1'000 && !served; ++tries) {
