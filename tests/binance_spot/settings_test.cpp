@@ -137,7 +137,7 @@ TEST_CASE("An adapter is made of its section, and its key lies beside the config
         "selfTradePreventionMode=EXPIRE_TAKER price=49000 timeInForce=GTC");
   CHECK(made()->place(order) == "NOT_CONNECTED");
   order.time_in_force = TimeInForce::day;
-  CHECK_THAT(*made()->place(order), ContainsSubstring("for a day"));
+  CHECK_THAT(*made()->place(order), ContainsSubstring("does not support day orders"));
   std::filesystem::permissions(key.file(), std::filesystem::perms::others_read, std::filesystem::perm_options::add);
   CHECK_THROWS_AS(made(), ProfileError);
 }

@@ -199,7 +199,7 @@ TEST_CASE("What of a trade is no whole lot is told when the trade is corrected, 
   broker.desk->node.say({revision});
   REQUIRE(eventually([&] { return !account.all<DriftResolved>().empty(); }));
   CHECK(account.all<DriftResolved>().back().resolution == DriftResolution::explained_by_fills);
-  CHECK(account.held(btc) == Quantity{});
+  CHECK(eventually([&] { return account.held(btc) == Quantity{}; }));
 }
 
 TEST_CASE("A broker serves its own account alone") {
@@ -210,5 +210,5 @@ TEST_CASE("A broker serves its own account alone") {
   other.say(login);
   const auto failed = other.next<venue_protocol::Failed>();
   REQUIRE(failed);
-  CHECK(failed->error == "this broker serves account 'demo' alone");
+  CHECK(failed->error == "this broker serves only account 'demo'");
 }

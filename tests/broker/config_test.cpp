@@ -56,7 +56,7 @@ TEST_CASE("A broker's configuration is read whole, and every mistake is named wi
   CHECK(read_broker_config_text(text + "dataDirectory: record\n", "dir/b.yaml").data_directory == "dir/record");
   CHECK(refusal_of(with("account: demo", "acount: demo")).find("account") != std::string::npos);
   CHECK(refusal_of(with("lot: 0.001", "lot: 0")).find("lot: must be greater than zero") != std::string::npos);
-  CHECK(refusal_of(with("127.0.0.1:7071", "192.0.2.1:7071")).find("must be of this machine") != std::string::npos);
+  CHECK(refusal_of(with("127.0.0.1:7071", "192.0.2.1:7071")).find("must be a loopback address") != std::string::npos);
   CHECK(refusal_of(with("binance: {}", "fix: {}")).find("binance") != std::string::npos);
   CHECK(refusal_of(text + "more: 1\n").find("more is not a known key") != std::string::npos);
   const std::string twice = "  - {product: BTC-USD, symbol: X, lot: 1, tick: 1, multiplier: 1}\nbinance: {}";
@@ -68,7 +68,7 @@ TEST_CASE("A broker without an adapter is named, with the nearest that there is"
       "broker: binanse\nvenue: x\naccount: demo\nlisten: 127.0.0.1:0\nbinanse: {}\nproducts:\n"
       "  - {product: SPY, symbol: SPY, lot: 1, tick: 0.01, multiplier: 1}\n",
       "b.yaml");
-  CHECK_THROWS_WITH(make_adapter(config, {}), "this program has no adapter for the broker 'binanse'; did you mean binance?");
+  CHECK_THROWS_WITH(make_adapter(config, {}), "unknown broker adapter 'binanse'; did you mean binance?");
 }
 
 TEST_CASE("The check finds what of the account's profile does not lead to this broker") {
@@ -83,10 +83,10 @@ TEST_CASE("The check finds what of the account's profile does not lead to this b
   const auto change = [&](const std::string& before, const std::string& after) {
     profile.replace(profile.find(before), before.size(), after);
   };
-  CHECK(verdict_on(checks(), "the profile's venue") == BrokerCheck::Verdict::missing);
+  CHECK(verdict_on(checks(), "profile venue") == BrokerCheck::Verdict::missing);
   change("venue: paper", "venue: binance\n  address: 127.0.0.1:7071");
   change("\nclock: bars", "\nclock: live");
-  CHECK(verdict_on(checks(), "the profile's venue") == BrokerCheck::Verdict::good);
+  CHECK(verdict_on(checks(), "profile venue") == BrokerCheck::Verdict::good);
   CHECK(verdict_on(checks(), "BTC-USD") == BrokerCheck::Verdict::good);
   CHECK(verdict_on(checks(), "limits") == BrokerCheck::Verdict::good);
   change("positionMax: 1000000", "positionMax: none");

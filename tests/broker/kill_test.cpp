@@ -6,7 +6,7 @@
 #include <iostream>
 #include <random>
 
-#include "app/drill/child_process.hpp"
+#include "node/core/child_process.hpp"
 #include "app/free_address.hpp"
 #include "examples/own_broker/line_adapter.hpp"
 #include "examples/own_broker/line_exchange.hpp"
@@ -21,7 +21,6 @@
 #include "tests/broker/account_of_broker.hpp"
 
 using namespace tally;
-using drill::ChildProcess;
 
 namespace {
 

@@ -2,7 +2,7 @@
 #include <boost/json.hpp>
 
 #include "strategy/advice/adviser.hpp"
-#include "app/drill/child_process.hpp"
+#include "node/core/child_process.hpp"
 #include "app/free_address.hpp"
 #include "files/bars/bar_generator.hpp"
 #include "persistence/atomic_file.hpp"
@@ -64,7 +64,7 @@ class Cluster {
     for (const char* name : {"b", "c"})
       tally(std::string("cluster join --data ") + name + " --name " + name + " --via " + first + " --listen " + free_address());
     for (const char* name : {"a", "b", "c"})
-      nodes_[name] = std::make_unique<drill::ChildProcess>(
+      nodes_[name] = std::make_unique<ChildProcess>(
           std::vector<std::string>{"/usr/bin/env", "--chdir=" + at_.string(), TALLY_BINARY_DIR "/tallyd", "--data", name},
           at_ / (std::string(name) + ".log"));
     REQUIRE(eventually([&] { return voters() == nodes_.size(); }));
@@ -138,7 +138,7 @@ class Cluster {
   TemporaryDirectory directory_;
   const std::filesystem::path at_ = directory_.path();
   VenueAtHome venue_;
-  std::map<std::string, std::unique_ptr<drill::ChildProcess>> nodes_;
+  std::map<std::string, std::unique_ptr<ChildProcess>> nodes_;
 };
 
 }  // namespace

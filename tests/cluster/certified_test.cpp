@@ -80,7 +80,7 @@ TEST_CASE("Who has no certificate and finds no authority does not join, and is t
   const Laptop laptop;
   const Ended refused = laptop.join("b", 7'001);
   CHECK(refused.code == 2);
-  CHECK(refused.err.find("needs a certificate") != std::string::npos);
+  CHECK(refused.err.find("needs a cluster certificate") != std::string::npos);
   CHECK_FALSE(fs::exists(laptop.at / "b" / "cluster.json"));
 }
 

@@ -24,8 +24,8 @@ TEST_CASE("An account is the only one or the one that is named; else the refusal
   CHECK(chosen_account({demo}, std::nullopt) == demo);
   CHECK(chosen_account({demo}, "demo") == demo);
   CHECK(chosen_account({demo, swing}, "swing") == swing);
-  CHECK(refusal<BadRequest>({demo, swing}, std::nullopt) == "several accounts are here, say which with --account: demo, swing");
-  CHECK(refusal<NotFound>({demo, swing}, "other") == "there is no account 'other' here; there is demo, swing");
-  CHECK(refusal<NotFound>({demo}, "other") == "there is no account 'other' here; there is demo");
-  CHECK(refusal<NotFound>({}, std::nullopt) == "there is no account here yet");
+  CHECK(refusal<BadRequest>({demo, swing}, std::nullopt) == "there are several accounts. Choose one with --account: demo, swing");
+  CHECK(refusal<NotFound>({demo, swing}, "other") == "unknown account 'other'. Available accounts: demo, swing");
+  CHECK(refusal<NotFound>({demo}, "other") == "unknown account 'other'. Available accounts: demo");
+  CHECK(refusal<NotFound>({}, std::nullopt) == "no account has been created yet");
 }

@@ -183,7 +183,7 @@ TEST_CASE("An account is added once, whoever leads and however often it is asked
   nodes.found_everywhere(AccountDirectory::shard());
   CHECK(nodes.add(Symbol("demo"), "profile of demo"));
   CHECK_FALSE(nodes.add(Symbol("demo"), "profile of demo"));
-  CHECK(refusal_of(nodes, Symbol("demo"), "another") == "the account 'demo' is in this cluster already, with another profile");
+  CHECK(refusal_of(nodes, Symbol("demo"), "another") == "account 'demo' already exists in this cluster with a different profile");
   DirectoryNode& first = nodes.leader(AccountDirectory::shard());
   first.stop();
   CHECK_FALSE(nodes.add(Symbol("demo"), "profile of demo"));
@@ -226,7 +226,7 @@ TEST_CASE("A cluster has sixty-four accounts, and not one more") {
   ThreeNodes nodes;
   nodes.found_everywhere(AccountDirectory::shard());
   for (std::size_t i = 0; i < AccountDirectory::accounts_max; ++i) REQUIRE(nodes.add(Symbol("a" + std::to_string(i)), "p"));
-  CHECK(refusal_of(nodes, Symbol("one-more"), "p") == "a cluster has 64 accounts at most");
+  CHECK(refusal_of(nodes, Symbol("one-more"), "p") == "a cluster can have at most 64 accounts");
   CHECK_FALSE(nodes.add(Symbol("a63"), "p"));
   CHECK(refusal_of(nodes, Symbol("large"), std::string(AccountDirectory::profile_bytes_max + 1, '#')) ==
         "the profile of 'large' is larger than 256 KiB");

@@ -35,7 +35,7 @@ TEST_CASE("A node whose clock left the others' hands on what it leads, is handed
   CHECK(eventually([&] { return fleet[1].hosts("one") || fleet[2].hosts("one"); }));
   const std::string why = unfit(fleet[0]);
   CHECK(why.starts_with("this node's clock is "));
-  CHECK(why.ends_with(" ms behind the others'"));
+  CHECK(why.ends_with(" ms behind the other nodes"));
   CHECK(unfit(fleet[1]) == "");
   CHECK(fleet[2]
             .refusal({{"op", "cluster_transfer"}, {"account", "one"}, {"to", "a"}})

@@ -99,6 +99,9 @@ class Fleet {
     for (const auto& node : nodes_) node->start();
     for (const std::string& account : accounts) await_voters(account);
     await_voters("accounts");
+    // A follower reads the account directory some time after the leader has committed it.
+    for (const auto& node : nodes_)
+      REQUIRE(eventually([&] { return node->ask({{"op", "ping"}}).at("accounts").as_array().size() == accounts.size(); }));
   }
 
   FleetNode& operator[](std::size_t at) { return *nodes_[at]; }

@@ -51,7 +51,9 @@ TEST_CASE("A founder whose journal was deleted founds nothing again, and gets wh
   fleet[1].ask(Fleet::deposit("one", "meanwhile"));
   fleet[0].start();
   CHECK(eventually([&] { return has_everywhere(fleet, "one", {"before", "meanwhile"}); }));
-  CHECK(fleet[0].group("accounts").at("members").as_array().size() == 4);   // the one that it was is still a member
+  CHECK(eventually([&] {
+    return fleet[0].group("accounts").at("members").as_array().size() == 4;   // the one that it was is still a member
+  }));
   spdlog::set_level(spdlog::level::warn);
 }
 
@@ -60,11 +62,12 @@ TEST_CASE("A command that names no account, or none that is here, is refused wit
   Fleet fleet({"one", "two"});
   json::object request = Fleet::deposit("one", "d");
   request.erase("account");
-  CHECK(fleet[1].refusal(request) == "several accounts are here, say which with --account: one, two");
-  CHECK(fleet[1].refusal(Fleet::deposit("three", "d")) == "there is no account 'three' here; there is one, two");
+  CHECK(fleet[1].refusal(request) == "there are several accounts. Choose one with --account: one, two");
+  CHECK(fleet[1].refusal(Fleet::deposit("three", "d")) == "unknown account 'three'. Available accounts: one, two");
   CHECK(fleet[1].refusal({{"op", "cluster_transfer"}, {"to", "c"}}) ==
-        "several accounts are here, say which with --account: one, two");
-  CHECK(fleet[1].refusal({{"op", "cluster_transfer"}, {"to", "nobody"}, {"all", true}}) == "no node 'nobody' is known");
+        "there are several accounts. Choose one with --account: one, two");
+  CHECK(fleet[1].refusal({{"op", "cluster_transfer"}, {"to", "nobody"}, {"all", true}}) ==
+        "unknown node 'nobody'. List the nodes with tally cluster status");
   const json::object ping = fleet[1].ask({{"op", "ping"}});
   CHECK(ping.at("accounts").as_array().size() == 2);
   CHECK_FALSE(ping.contains("account"));
@@ -91,16 +94,17 @@ TEST_CASE(
   fleet.await_voters("late");
   fleet[1].ask(Fleet::deposit("late", "d1"));
   CHECK(fleet[0].refusal({{"op", "account_add"}, {"profile", late + "\n# other\n"}}) ==
-        "the account 'late' is in this cluster already, with another profile");
+        "account 'late' already exists in this cluster with a different profile");
   CHECK(fleet[0].refusal({{"op", "cluster_promote"}, {"node", "b"}, {"duty", "witness"}}) ==
-        "'b' is a voter already, and stays one: let it leave, and join with an empty directory as the other");
+        "'b' is already a voter and cannot change its duty. Remove it from the cluster, then rejoin it with an empty data "
+        "directory");
   CHECK(fleet[0].refusal({{"op", "account_add"}, {"profile", read_file(TALLY_SOURCE_DIR "/cfg/default.yaml")}}) ==
-        "the venue of a cluster's account is outside of it: the profile must name venue.address");
+        "an account in a cluster needs an external venue. Set venue.address in the profile");
 
   fleet[2].stop();
   fleet[0].ask({{"op", "account_add"}, {"profile", fleet.profile("third")}});
   fleet[0].ask(Fleet::deposit("third", "d1"));
-  CHECK(fleet[1].ask({{"op", "cluster_accounts"}}).at("accounts").as_array().size() == 3);
+  CHECK(eventually([&] { return fleet[1].ask({{"op", "cluster_accounts"}}).at("accounts").as_array().size() == 3; }));
   fleet[2].start();
   CHECK(eventually([&] { return has_everywhere(fleet, "third", {"d1"}) && has_everywhere(fleet, "late", {"d1"}); }));
   fleet.lead("third", fleet[2], "c");
@@ -130,12 +134,12 @@ TEST_CASE("A hand-over to who does not answer is refused and moves nothing; so i
   fleet[2].fall();
   CHECK(eventually([&] {
     return fleet[1].refusal({{"op", "cluster_transfer"}, {"account", "one"}, {"to", "c"}}) ==
-           "that node does not answer: 'one' stays where it is";
+           "that node does not respond. The leader of 'one' is unchanged";
   }));
   fleet[0].ask({{"op", "cluster_leave"}, {"node", "c"}});
   CHECK(eventually([&] { return fleet[0].group("one").at("members").as_array().size() == 2; }));
   CHECK(eventually([&] {
-    return fleet[0].refusal({{"op", "cluster_leave"}, {"node", "b"}}).starts_with("too few would be left to vote on ");
+    return fleet[0].refusal({{"op", "cluster_leave"}, {"node", "b"}}).starts_with("too few voters would remain for ");
   }));
   fleet[1].ask(Fleet::deposit("one", "d"));
 }
@@ -164,7 +168,7 @@ TEST_CASE("An account whose profile cannot be used holds up no other") {
   fleet[0].fall();
   fleet[0].start();
   fleet[1].ask(Fleet::deposit("one", "d"));
-  CHECK(fleet[1].refusal(Fleet::deposit("two", "d")).starts_with("NO_LEADER: no node leads 'two' at present"));
+  CHECK(fleet[1].refusal(Fleet::deposit("two", "d")).starts_with("NO_LEADER: 'two' has no leader at the moment"));
   write_file_atomically(fleet[1].data().account_profile(Symbol("two")),
                         fleet.profile("two"));  // put right by hand, where it runs
   fleet.lead("two", fleet[1], "b");

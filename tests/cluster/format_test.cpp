@@ -8,29 +8,53 @@ using namespace tally;
 
 namespace {
 
-constexpr std::uint16_t older = newest_format - 1;
+// Format 5 is the newest that added a message.
+constexpr std::uint16_t older = 4, newer = 5;
 
-// A command that programs of the newest format alone know.
+// A command that programs of the newer format alone know.
 json::object share_out(const std::string& key) {
   ResolveDrift command{IdempotencyKey(key), OperatorId("ada"), 1, "liquidated", {}, {}};
   command.pro_rata = true;
-  static_assert(ResolveDrift::about.since == newest_format);
+  static_assert(ResolveDrift::about.since == newer);
   return {{"op", "submit"}, {"account", "one"}, {"message", to_json(Message(command))}, {"producer", "test"}};
 }
 
-// The newest format that any entry of the log needs.
-std::uint16_t format_written(const FleetNode& node, const char* shard = "one") {
-  std::uint16_t newest = 1;
+// The messages of the account's log that `node` knows to be committed.
+std::vector<Message> committed_messages(const FleetNode& node) {
+  std::vector<Message> messages;
   for (std::uint64_t from = 1;;) {
-    const json::object said = node.ask({{"op", "entries"}, {"shard", shard}, {"from", from}, {"count", 1'024}});
+    const json::object said = node.ask({{"op", "entries"}, {"shard", "one"}, {"from", from}, {"count", 1'024}});
     const json::array& entries = said.at("entries").as_array();
-    if (entries.empty()) return newest;
+    if (entries.empty()) return messages;
     for (const json::value& text : entries) {
       const Entry entry = read_entry(*from_hex(std::string_view(text.as_string())));
-      for (const Event& event : entry.events) newest = std::max(newest, format_of(event.body));
+      for (const Event& event : entry.events) messages.push_back(event.body);
       from = entry.offset + 1;
     }
   }
+}
+
+// The newest format that any entry of the log needs.
+std::uint16_t format_written(const FleetNode& node) {
+  std::uint16_t newest = 1;
+  for (const Message& message : committed_messages(node)) newest = std::max(newest, format_of(message));
+  return newest;
+}
+
+int format_enabled(const FleetNode& node) { return node.ask({{"op", "cluster_status"}}).at("format").to_number<int>(); }
+
+// Makes a deposit and returns once `node` has it, and so every entry before it.
+void deposit_and_catch_up(const FleetNode& node, const std::string& key) {
+  node.ask(Fleet::deposit("one", key));
+  node.ask({{"op", "current"}, {"account", "one"}});
+}
+
+// The rules version of each ShardStarted in the log, in order.
+std::vector<int> rules_started(const FleetNode& node) {
+  std::vector<int> rules;
+  for (const Message& message : committed_messages(node))
+    if (const auto* started = std::get_if<ShardStarted>(&message)) rules.push_back(started->rules);
+  return rules;
 }
 
 }  // namespace
@@ -41,7 +65,7 @@ TEST_CASE("Nothing new is written before every node knows it, whoever leads; aft
   const std::string names[] = {"a", "b", "c"};
   for (std::size_t at = 0; at < 3; ++at) {
     fleet[at].stop();
-    fleet[at].know(newest_format);
+    fleet[at].know(newer);
     const std::string refusal = fleet[(at + 1) % 3].refusal(share_out("while-away-" + names[at]));
     CHECK(refusal.starts_with("NOT_YET: "));
     fleet[at].start();
@@ -49,21 +73,55 @@ TEST_CASE("Nothing new is written before every node knows it, whoever leads; aft
     if (at == 2) break;
     fleet.lead("one", fleet[at], names[at].c_str());   // the newer program leads, and writes what the older ones know
     CHECK(fleet[2].refusal(share_out("led-by-" + names[at])).starts_with("NOT_YET: "));
-    fleet[2].ask(Fleet::deposit("one", "d-" + names[at]));
+    deposit_and_catch_up(fleet[2], "d-" + names[at]);
     CHECK(format_written(fleet[2]) <= older);
   }
   CHECK(eventually([&] { return !fleet[0].refusal(share_out("all")).starts_with("NOT_YET: "); }));
-  CHECK(eventually([&] { return format_written(fleet[1]) == newest_format; }));
-  CHECK(eventually([&] { return fleet[1].ask({{"op", "cluster_status"}}).at("format").to_number<int>() == newest_format; }));
+  CHECK(eventually([&] { return format_written(fleet[1]) == newer; }));
+  CHECK(eventually([&] { return format_enabled(fleet[1]) == newer; }));
 
   fleet[1].stop();
   fleet[1].know(older);
-  CHECK_THROWS_WITH(fleet[1].start(), "this cluster writes format " + std::to_string(newest_format) + ", and this program knows " +
-                                          std::to_string(older) + " at most: install the one that the others have");
+  CHECK_THROWS_WITH(fleet[1].start(), "this cluster writes format 5, but this program supports only formats up to 4. "
+                                      "Install the version that the other nodes run");
   fleet[1].fall();
-  fleet[1].know(newest_format);
+  fleet[1].know(newer);
   fleet[1].start();
-  CHECK(eventually([&] { return format_written(fleet[1]) == newest_format; }));
+  CHECK(eventually([&] { return format_written(fleet[1]) == newer; }));
+}
+
+TEST_CASE("A cluster stays on rules 5 until every node supports format 6, and the next leader then uses rules 6") {
+  spdlog::set_level(spdlog::level::off);
+  Fleet fleet({"one"}, 5);
+  const char* const names[] = {"a", "b", "c"};
+  const auto upgrade = [&](std::size_t at) {
+    fleet[at].stop();
+    fleet[at].know(6);
+    fleet[at].start();
+    fleet.await_voters("one");
+  };
+  deposit_and_catch_up(fleet[0], "before");
+  std::size_t starts = rules_started(fleet[0]).size();
+
+  for (std::size_t at = 0; at < 2; ++at) {  // an upgraded node becomes the leader while c supports only format 5
+    upgrade(at);
+    fleet.lead("one", fleet[at], names[at]);
+    deposit_and_catch_up(fleet[at], std::string("led-by-") + names[at]);
+    const std::vector<int> rules = rules_started(fleet[at]);
+    CHECK(rules.size() > starts);
+    CHECK(rules == std::vector<int>(rules.size(), 5));
+    CHECK(format_enabled(fleet[at]) == 5);
+    starts = rules.size();
+  }
+
+  upgrade(2);
+  for (const auto& node : fleet.nodes()) REQUIRE(eventually([&] { return format_enabled(*node) == 6; }));
+  const std::size_t next = &fleet.await_host("one") == &fleet[2] ? 0 : 2;
+  fleet.lead("one", fleet[next], names[next]);
+  deposit_and_catch_up(fleet[next], "after");
+  const std::vector<int> rules = rules_started(fleet[next]);
+  REQUIRE(rules.size() > starts);
+  CHECK(rules.back() == 6);
 }
 
 TEST_CASE("A message is of the oldest format that can say it") {

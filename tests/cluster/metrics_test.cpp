@@ -34,6 +34,7 @@ TEST_CASE("Every node of a cluster says what it sees of links and shards, and of
   CHECK(figure(fleet[0], "tally_shard_role", {"one", "leader"}) == 1.0);
   CHECK(eventually([&] { return figure(fleet[0], "tally_shard_follower_lag_entries", {"one", "b"}) == 0.0; }));
   CHECK_FALSE(figure(fleet[1], "tally_shard_follower_lag_entries", {"one", "b"}));
+  REQUIRE(eventually([&] { return figure(fleet[1], "tally_link_up", {"c"}) == 1.0; }));
   const double changes = *figure(fleet[1], "tally_link_changes_total", {"c"});
 
   fleet[2].fall();

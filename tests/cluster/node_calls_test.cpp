@@ -53,7 +53,7 @@ TEST_CASE("An answer of megabytes arrives, and one that no link carries is told 
   Two nodes;
   CHECK(nodes.ask(10) == 10);
   CHECK(nodes.ask(std::size_t{5} << 20) == std::size_t{5} << 20);
-  CHECK_THROWS_WITH(nodes.ask(std::size_t{25} << 20), ContainsSubstring("not sent between nodes"));
+  CHECK_THROWS_WITH(nodes.ask(std::size_t{25} << 20), ContainsSubstring("too large to send between nodes"));
   CHECK(nodes.ask(10) == 10);
   CHECK_THROWS_AS(nodes.one.ask(2, {{"text", std::string(std::size_t{25} << 20, 'x')}}), Failure);
 }

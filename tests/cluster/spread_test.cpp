@@ -46,5 +46,6 @@ TEST_CASE("Six accounts that one of three nodes leads spread over all, unless a 
   CHECK(led_by(fleet[0]) == accounts.size());
   fleet[1].ask({{"op", "cluster_spread"}, {"on", true}});
   CHECK(eventually([&] { return spread(fleet); }));
-  CHECK(fleet[1].refusal({{"op", "cluster_spread"}, {"on", false}, {"node", "nobody"}}) == "no node 'nobody' is known");
+  CHECK(fleet[1].refusal({{"op", "cluster_spread"}, {"on", false}, {"node", "nobody"}}) ==
+        "unknown node 'nobody'. List the nodes with tally cluster status");
 }

@@ -61,7 +61,7 @@ TEST_CASE("A consumer goes on at another node where it stood, when the node that
     expected.push_back(key);
   };
   for (int i = 0; i < 6; ++i) deposit("d" + std::to_string(i));
-  REQUIRE(eventually([&] { return Fleet::deposits(fleet[0], "one") == expected; }));
+  for (const auto& node : fleet.nodes()) REQUIRE(eventually([&] { return Fleet::deposits(*node, "one") == expected; }));
 
   Consumer consumer;
   consumer.read(fleet[0], 3);
@@ -92,6 +92,7 @@ TEST_CASE("A consumer goes on at another node where it stood, when the node that
 TEST_CASE("Which account is meant need be said only where its log is read") {
   spdlog::set_level(spdlog::level::warn);
   Fleet fleet({"one", "two"});
+  REQUIRE(eventually([&] { return !fleet[1].group("system").empty(); }));
   const ControlServer control(fleet[1].data().socket(), fleet[1].operations());
   const auto access = open_topics({fleet[1].data().path, std::nullopt});
   TopicWanted wanted;
@@ -104,17 +105,19 @@ TEST_CASE("Which account is meant need be said only where its log is read") {
 TEST_CASE("A cursor is of the topics it was made for, and stands on entries that are there") {
   spdlog::set_level(spdlog::level::warn);
   Fleet fleet({"one"});
-  fleet.await_host("one");
+  fleet[0].ask(Fleet::deposit("one", "d"));
+  REQUIRE(eventually([&] { return !Fleet::deposits(fleet[0], "one").empty(); }));
   const auto open = [&](const char* topics, Offset offset) {
     return fleet[0].refusal({{"op", "topic_open"}, {"name", "books"}, {"shard", "one"}, {"topics", topics}, {"offset", offset}});
   };
-  CHECK(open("pnl.*", 1'000'000).starts_with("one ends at "));
+  CHECK(open("pnl.*", 1'000'000).starts_with("one ends at offset "));
   CHECK(open("pnl.*", 1).starts_with("{"));
   CHECK(open("pnl.*", 0).starts_with("{"));
-  CHECK(open("order.*", 0) == "the cursor 'books' is of pnl.*: read these, or drop it (tally topic drop)");
+  CHECK(open("order.*", 0) ==
+        "cursor 'books' follows the topics pnl.*. Request the same topics, or remove it with tally topic drop");
   CHECK(fleet[0].refusal({{"op", "topic_open"}, {"name", "a/b"}, {"shard", "one"}, {"topics", "*"}, {"offset", 0}}) ==
-        "a cursor's name has letters, digits, - _ . and at most 64 of them");
+        "a cursor name must be at most 64 letters, digits, '-', '_' or '.'");
   CHECK(fleet[0]
             .refusal({{"op", "topic_ack"}, {"name", "books"}, {"shard", "one"}, {"epoch", 1}, {"offset", 1'000'000}})
-            .starts_with("one ends at "));
+            .starts_with("one ends at offset "));
 }

@@ -36,11 +36,11 @@ TEST_CASE("A certificate says whose it is, and keys are for their owner alone") 
 TEST_CASE("Nothing is replaced that was not meant to be, and nothing outlives its authority") {
   Directory files;
   create_authority(files / "ca", "laptops", valid_for(10));
-  CHECK_THROWS_WITH(create_authority(files / "ca", "other", valid_for(10)), ContainsSubstring("there is an authority already"));
-  CHECK_THROWS_WITH(issue_certificate(files / "ca", 1, files / "n", valid_for(11)), ContainsSubstring("outlive its authority"));
+  CHECK_THROWS_WITH(create_authority(files / "ca", "other", valid_for(10)), ContainsSubstring("authority already exists"));
+  CHECK_THROWS_WITH(issue_certificate(files / "ca", 1, files / "n", valid_for(11)), ContainsSubstring("would expire after"));
   CHECK_FALSE(std::filesystem::exists(files / "n"));
-  CHECK_THROWS_WITH(issue_certificate(files / "ca", 0, files / "n", valid_for(5)), ContainsSubstring("nobody's id"));
-  CHECK_THROWS_WITH(rotate_certificate(files / "ca", files / "n", valid_for(5)), ContainsSubstring("there is none"));
+  CHECK_THROWS_WITH(issue_certificate(files / "ca", 0, files / "n", valid_for(5)), ContainsSubstring("not a valid node id"));
+  CHECK_THROWS_WITH(rotate_certificate(files / "ca", files / "n", valid_for(5)), ContainsSubstring("no such certificate"));
   issue_certificate(files / "ca", 1, files / "n", valid_for(5));
   CHECK_THROWS_WITH(issue_certificate(files / "ca", 1, files / "n", valid_for(5)), ContainsSubstring("rotate"));
   CHECK_THROWS_WITH(issue_certificate(files / "nowhere", 2, files / "m", valid_for(5)), ContainsSubstring("tally certs init"));
@@ -69,8 +69,8 @@ TEST_CASE("A certificate with another's key, or an authority's, proves nothing")
   const std::string a = read_file(files / "a" / node_file), b = read_file(files / "b" / node_file);
   const auto key_at = [](const std::string& text) { return text.find("-----BEGIN PRIVATE KEY"); };
   write_private_file_atomically(files / "a" / node_file, a.substr(0, key_at(a)) + b.substr(key_at(b)));
-  CHECK_THROWS_WITH(certified(files / "a", 1, "laptops"), ContainsSubstring("the key is not the certificate's"));
+  CHECK_THROWS_WITH(certified(files / "a", 1, "laptops"), ContainsSubstring("private key does not match the certificate"));
   write_private_file_atomically(files / "a" / node_file,
                                 read_file(files / "ca" / authority_file) + read_file(files / "ca" / authority_key_file));
-  CHECK_THROWS_WITH(certified(files / "a", 1, "laptops"), ContainsSubstring("the authority's, not a node's"));
+  CHECK_THROWS_WITH(certified(files / "a", 1, "laptops"), ContainsSubstring("the CA certificate, not a node certificate"));
 }

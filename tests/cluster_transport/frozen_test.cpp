@@ -93,7 +93,7 @@ TEST_CASE("A frozen peer is noticed, costs at most 64 MiB, and is met again when
                         << " MiB waiting at most, memory grew by "
                         << (memory_most > before ? memory_most - before : 0) / (1u << 20) << " MiB");
   REQUIRE_FALSE(one.reaches(2));
-  CHECK(one.peer(2).trouble == "nothing was heard from it");
+  CHECK(one.peer(2).trouble == "no heartbeat was received from it");
   CHECK(waiting_most <= SessionSettings{}.waiting_bytes_max);
   [[maybe_unused]] const std::size_t memory_max = before + SessionSettings{}.waiting_bytes_max + (16u << 20);
   for (int i = 0; i < 2'000; ++i) one.transport.send(2, Lane::log, Frame(64'000));   // 122 MiB for somebody who is away

@@ -65,15 +65,15 @@ TEST_CASE("A certificate whose time is over does not start a node, and a node th
 TEST_CASE("A certificate of one node does not make another node") {
   Cluster cluster;
   CHECK_THROWS_WITH(CafTransport(secure(3, cluster.files / "two")),
-                    ContainsSubstring("is of node 0000000000000002, it says it is 0000000000000003"));
+                    ContainsSubstring("issued for node 0000000000000002, but it claims to be node 0000000000000003"));
   CHECK_THROWS_WITH(CafTransport(secure(2, cluster.files / "two", "elsewhere")),
-                    ContainsSubstring("of cluster 'test', not 'elsewhere'"));
+                    ContainsSubstring("for cluster 'test', not 'elsewhere'"));
   CHECK_THROWS_WITH(CafTransport(secure(2, cluster.files / "nowhere")), ContainsSubstring("cannot be read"));
 
   // Who answers at an address is not whom we expected there.
   TestNode one(secure(1, cluster.files / "one")), two(secure(2, cluster.files / "two"));
   one.transport.add_peer(9, two.address());
-  REQUIRE(eventually([&] { return one.trouble(two.address()).find("answers node 0000000000000002") != std::string::npos; }));
+  REQUIRE(eventually([&] { return one.trouble(two.address()).find("belongs to node 0000000000000002") != std::string::npos; }));
   CHECK_FALSE(one.reaches(9));
 }
 
@@ -84,7 +84,7 @@ TEST_CASE("Without certificates a node listens and dials on loopback only") {
   CHECK_THROWS_WITH(refused.start(), ContainsSubstring("without certificates"));
   TestNode node(plain(1));
   node.transport.introduce({"0.0.0.0", 9});
-  REQUIRE(eventually([&] { return node.trouble({"0.0.0.0", 9}).find("is not encrypted") != std::string::npos; }));
+  REQUIRE(eventually([&] { return node.trouble({"0.0.0.0", 9}).find("is not a loopback address") != std::string::npos; }));
 }
 
 TEST_CASE("Another cluster, another version and a second claim to an id are refused, each by name") {
@@ -97,15 +97,17 @@ TEST_CASE("Another cluster, another version and a second claim to an id are refu
   other.transport.add_peer(1, host.address());
   CHECK(eventually([&] { return other.peer(1).trouble.find("belongs to cluster 'other', not 'test'") != std::string::npos; }));
   ahead.transport.add_peer(1, host.address());
-  CHECK(eventually([&] { return ahead.peer(1).trouble.find("speaks version 3, we speak 2") != std::string::npos; }));
+  CHECK(eventually(
+      [&] { return ahead.peer(1).trouble.find("uses protocol version 3, but this node uses version 2") != std::string::npos; }));
   TestNode clone(plain(2));
   clone.transport.add_peer(1, host.address());
-  CHECK(eventually([&] { return clone.peer(1).trouble.find("second claim to node 0000000000000002") != std::string::npos; }));
+  CHECK(eventually(
+      [&] { return clone.peer(1).trouble.find("another connection claims to be node 0000000000000002") != std::string::npos; }));
   CHECK(host.reaches(2));
   CHECK(host.peer(2).sessions == 1);
   TestNode mirror(plain(1));
   mirror.transport.introduce(host.address());
-  CHECK(eventually([&] { return mirror.trouble(host.address()).find("claims our own id") != std::string::npos; }));
+  CHECK(eventually([&] { return mirror.trouble(host.address()).find("claims this node's id") != std::string::npos; }));
 }
 
 TEST_CASE("A rotated certificate is used from the next connection on, without a restart") {

@@ -75,7 +75,7 @@ TEST_CASE(
   while (cluster.leads(1) && cluster.now < excused + 2'000 * ms) tick(cluster, 1, 110 * ms);
   CHECK_FALSE(cluster.leads(1));
   CHECK(cluster.now <= excused + longest_timeout);
-  CHECK(std::string(cluster.at(1).changes.back().why) == "no majority answers");
+  CHECK(std::string(cluster.at(1).changes.back().why) == "a majority of voters is unreachable");
 }
 
 TEST_CASE("Candidates whose votes are lost spread further apart, and come together again once somebody leads") {

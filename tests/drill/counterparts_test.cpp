@@ -46,11 +46,11 @@ struct Counterpart {
   const std::string* venue = nullptr;
 };
 
-constexpr const char* not_back = "not every node is back";
+constexpr const char* not_back = "not all nodes recovered";
 
 const std::vector<Counterpart> counterparts = {
-    {"leader-killed", 1, forgets, "I1", "is in no journal"},
-    {"all-killed", 1, forgets, "I1", "is in no journal"},
+    {"leader-killed", 1, forgets, "I1", "is missing from the journal"},
+    {"all-killed", 1, forgets, "I1", "is missing from the journal"},
     {"follower-killed", 3, stays_away, "I12", not_back},
     {"successor-killed", 3, stays_away, "I10", "nothing was acknowledged"},
     {"leader-stopped", 1, gives_up, "I10", "nothing was acknowledged"},
@@ -69,18 +69,18 @@ const std::vector<Counterpart> counterparts = {
     {"flaky-network", 3, gives_up, "I12", not_back},
     {"disk-wiped", 3, stays_away, "I12", not_back},
     {"disk-rolled-back", 3, stays_away, "I12", not_back},
-    {"bit-flipped", 3, stays_away, "I12", "neither takes part again nor says"},
+    {"bit-flipped", 3, stays_away, "I12", "neither rejoined nor reported"},
     {"disk-hangs", 3, gives_up, "I12", not_back},
     {"poison", 1, gives_up, "I10", "nothing was acknowledged"},
     {"slow-readers", 1, gives_up, "I12", not_back},
     {"unhostable", 3, stays_away, "I12", ""},
-    {"memory-limit", 1, is_mute, "I12", "without a word about memory"},
+    {"memory-limit", 1, is_mute, "I12", "without logging an out-of-memory error"},
     {"overload", 1, gives_up, "I12", ""},
     {"history-install", 3, stays_away, "I12", "entries after 30 s"},
-    {"certificate-of-strangers", 3, believes_anybody, "I12", "was heard"},
-    {"certificate-of-another", 3, believes_anybody, "I12", "was heard"},
-    {"certificate-expired", 3, believes_anybody, "I12", "was heard"},
-    {"boot-clock-shifted", 1, stays_away, "I12", "does not lead"},
+    {"certificate-of-strangers", 3, believes_anybody, "I12", "was accepted despite"},
+    {"certificate-of-another", 3, believes_anybody, "I12", "was accepted despite"},
+    {"certificate-expired", 3, believes_anybody, "I12", "was accepted despite"},
+    {"boot-clock-shifted", 1, stays_away, "I12", "did not become the leader"},
     {"leader-killed-follower-frozen", 3, stays_away, "I12", not_back},
     {"killed-during-hand-over", 3, stays_away, "I12", not_back},
     {"successor-killed-behind-a-partition", 3, stays_away, "I12", not_back},

@@ -103,7 +103,7 @@ TEST_CASE("Twenty faults in a row on one cluster: nothing is lost, nothing is se
 
 TEST_CASE("Where failed syncs are ignored, sync-fails says so; without strace it is skipped") {
   const DrillReport report = held_with(preloaded + "ignored_syncs.so" + real, "sync-fails --nodes 1");
-  if (report.skipped.empty()) CHECK(why_broken(report, "I12").find("went on") != std::string::npos);
+  if (report.skipped.empty()) CHECK(why_broken(report, "I12").find("kept running") != std::string::npos);
   else CHECK(report.skipped.find("strace") != std::string::npos);
   CHECK_FALSE(all_held(report));
 }
@@ -121,7 +121,7 @@ TEST_CASE("Two versions that are one are no mixture") {
   const Ended same = run_command(
       program + "run mixed-versions --nodes 3 --json --old-tallyd " TALLY_BINARY_DIR "/tallyd" + data + profile, directory.path());
   CHECK(same.code == exit_done);
-  CHECK(report_of(same.out).skipped.find("this very version") != std::string::npos);
+  CHECK(report_of(same.out).skipped.find("is the same version as this program") != std::string::npos);
 }
 
 TEST_CASE("A drill touches nothing but what a drill made, and no account with a venue of its own") {
@@ -151,7 +151,7 @@ TEST_CASE("A drill that cannot be held is skipped by name, and the list says whi
   const Ended skipped = run_command(
       program + "run leader-cut-off --nodes 1 --json --data " + (directory.path() / "d").string() + profile, directory.path());
   CHECK(skipped.code == exit_done);
-  CHECK(report_of(skipped.out).skipped == "it needs 3 nodes");
+  CHECK(report_of(skipped.out).skipped == "requires at least 3 nodes");
   CHECK(run_command(program + "run nonsense" + profile, directory.path()).code == exit_not_found);
   const boost::json::value list = run_command(program + "list --json", directory.path()).parsed();
   CHECK(list.as_array().size() >= 20);

@@ -87,5 +87,5 @@ TEST_CASE("A drill that could not judge did not hold, whatever it found") {
 TEST_CASE("The line for the journal names every invariant once") {
   DrillReport report;
   report.verdicts = {{"I1", "", Finding::held, ""}, {"I2", "", Finding::not_judged, ""}, {"I3", "", Finding::held, ""}};
-  CHECK(verdict_line(report) == "held: I1 I3; broken: none; not judged: I2");
+  CHECK(verdict_line(report) == "held: I1 I3; broken: none; not checked: I2");
 }

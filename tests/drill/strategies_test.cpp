@@ -8,7 +8,9 @@
 #include "app/drill/bar_feed.hpp"
 #include "app/drill/world.hpp"
 #include "app/job/bar_moments.hpp"
+#include "messages/hex.hpp"
 #include "messages/json.hpp"
+#include "messages/stored.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/core/shard_names.hpp"
@@ -93,6 +95,22 @@ std::optional<boost::json::object> judged(World& world, const DrillNode& by) {
   return row;
 }
 
+// The number of intents that a running node knows to be committed.
+std::size_t committed_intents(World& world, const DrillNode& node) {
+  std::size_t count = 0;
+  for (std::uint64_t from = 1;;) {
+    const boost::json::object request{{"op", "entries"}, {"shard", "demo"}, {"from", from}, {"count", 1'024}};
+    const boost::json::object said = world.ask(node, request, 20);
+    const boost::json::array& entries = said.at("entries").as_array();
+    if (entries.empty()) return count;
+    for (const boost::json::value& text : entries) {
+      const Entry entry = read_entry(*from_hex(std::string_view(text.as_string())));
+      for (const Event& event : entry.events) count += std::holds_alternative<StrategyIntent>(event.body);
+      from = entry.offset + 1;
+    }
+  }
+}
+
 struct Facts {
   std::vector<StrategyIntent> intents;
   std::vector<SendSignal> signals;
@@ -147,10 +165,13 @@ TEST_CASE(
     const auto row = judged(world, world.nodes().back());
     return row && row->contains("moment") && row->at("moment").to_number<std::int64_t>() == last.ns;
   }));
-  world.stop_all();
-
   const auto wanted = alone(bars_of(moments), file);
   REQUIRE(wanted.size() > 20);
+  // The leader evaluates a bar before the intents of that bar are committed, and a follower learns of a commit later still.
+  for (const DrillNode& node : world.nodes())
+    REQUIRE(in_the_end([&] { return committed_intents(world, node) >= wanted.size(); }));
+  world.stop_all();
+
   bool complete = false;
   for (const DrillNode& node : world.nodes()) {
     CAPTURE(node.name);

@@ -89,7 +89,7 @@ TEST_CASE("A sync that fails ends the process with code 70 and a message, and is
     }
     INFO(errors);
     CHECK(code == exit_storage_failed);
-    CHECK(errors.find("the journal cannot be written") != std::string::npos);
+    CHECK(errors.find("cannot write to the journal") != std::string::npos);
     check_acknowledged(directory.path(), child.reports());
   }
 }
@@ -107,7 +107,7 @@ TEST_CASE("A full disk ends the process with code 70; when there is room again, 
   const int code = child.exit_code();
   INFO(child.errors());
   CHECK(code == exit_storage_failed);
-  CHECK(child.errors().find("the journal cannot be written") != std::string::npos);
+  CHECK(child.errors().find("cannot write to the journal") != std::string::npos);
   fs::remove(ballast);
   check_acknowledged(directory, child.reports());
 }

@@ -109,10 +109,10 @@ TEST_CASE("An export that lost whole lines, a file or a shard is no whole one") 
   const std::string whole = read_file(file);
   for (const std::size_t size : {std::size_t{0}, whole.find('\n') + 1, whole.rfind('\n', whole.size() - 2) + 1}) {
     write_file_atomically(file, whole.substr(0, size));
-    CHECK_THROWS_WITH(import(), ContainsSubstring("the export is not whole"));
+    CHECK_THROWS_WITH(import(), ContainsSubstring("the export is incomplete"));
   }
   fs::remove_all(out / "acct-2");
-  CHECK_THROWS_WITH(import(), ContainsSubstring("entries of acct-2"));
+  CHECK_THROWS_WITH(import(), ContainsSubstring("entries of shard acct-2"));
   fs::remove(out / "shards.json");
   CHECK_NOTHROW(import());  // as exports of before are, and of one shard that somebody wants
 }

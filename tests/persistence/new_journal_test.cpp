@@ -97,7 +97,7 @@ TEST_CASE("A refused import leaves nothing, and what was there as it was") {
   import();
   CHECK(read_file(journal / "NODE") == node);
   CHECK(verify(journal).shards.size() == 2);
-  CHECK_THROWS_WITH(import(), ContainsSubstring("has entries of acct-1 already"));
+  CHECK_THROWS_WITH(import(), ContainsSubstring("already has entries for shard acct-1"));
   CHECK(verify(journal).sound());
   CHECK(files_in(place.path() / "data") == 1);
 

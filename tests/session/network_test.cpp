@@ -173,8 +173,8 @@ TEST_CASE("A one-way partition is noticed at both ends within 1.2 s, and each sa
       const auto after = noticed(world.node(id), 3 - id, at);
       RC_ASSERT(after && *after <= noticed_within);
     }
-    RC_ASSERT(world.node(deaf).notes.back().find("nothing was heard from it") != std::string::npos);
-    RC_ASSERT(world.node(mute).notes.back().find("it heard nothing from us") != std::string::npos);
+    RC_ASSERT(world.node(deaf).notes.back().find("no heartbeat was received from it") != std::string::npos);
+    RC_ASSERT(world.node(mute).notes.back().find("it received no heartbeat from this node") != std::string::npos);
     world.open();
     world.run_for(10'000 * ms);
     RC_ASSERT(world.linked(1, 2));

@@ -148,7 +148,7 @@ TEST_CASE("Hellos of another generation are refused by name") {
   talk.receive(0, hello);
   const auto happened = talk.take_happenings();
   REQUIRE(happened.size() == 1);
-  CHECK(happened[0].why == "a hello of generation 9, ours is 1");
+  CHECK(happened[0].why == "a hello of handshake version 9, but this node uses version 1");
 }
 
 TEST_CASE("A session is not begun by a replayed confirmation") {

@@ -110,18 +110,19 @@ TEST_CASE("Lines that are none are answered, written down, and end only their ow
     return failed ? failed->error : "closed";
   };
   CHECK(ends_with([](RawClient& bad) { bad.say_text("{]"); }) != "closed");
-  CHECK(ends_with([](RawClient& bad) { bad.say_text("[1]"); }) == "a line is one JSON object");
+  CHECK(ends_with([](RawClient& bad) { bad.say_text("[1]"); }) == "each line must be one JSON object");
   CHECK(ends_with([](RawClient& bad) { bad.say_text(R"({"op":"dance"})"); }) == "unknown op 'dance'");
-  CHECK(ends_with([](RawClient& bad) { bad.say_text(R"({"op":"login","protocol":9})"); }) == "this venue speaks protocol 1");
+  CHECK(ends_with([](RawClient& bad) { bad.say_text(R"({"op":"login","protocol":9})"); }) ==
+        "this venue supports only protocol version 1");
   CHECK(ends_with([](RawClient& bad) {
           bad.say(protocol::Send{1, order_of("o-1")});
-        }) == "log in first, on a connection of its own");
+        }) == "this request requires a login on a separate connection");
   CHECK(ends_with([&](RawClient& bad) {
           protocol::Login login = login_of("x");
           login.account = AccountId("third");
           bad.say(login);
           bad.say(protocol::Send{1, other});
-        }) == "the session is of another account");
+        }) == "the session belongs to another account");
   {
     RawClient bad(venue.server.address());
     try {  // longer than a line may be, without an end

@@ -82,7 +82,7 @@ TEST_CASE("A reader whose connection was closed, or whose venue comes back, read
     tape.read(1);
     FAIL("another venue's records were read");
   } catch (const TapeUnavailable& why) {
-    CHECK(std::string(why.what()).find("has another record than before") != std::string::npos);
+    CHECK(std::string(why.what()).find("returned different content than before") != std::string::npos);
   }
   CHECK_FALSE(before.empty());
 }

@@ -86,14 +86,14 @@ TEST_CASE("A feed that cannot be run says why in one line") {
     CHECK(ended.err.find(why) != std::string::npos);
     CHECK(ended.out.empty());
   };
-  refused("--config nowhere.yaml", 2, "nowhere.yaml: cannot be read");
+  refused("--config nowhere.yaml", 2, "nowhere.yaml: cannot read the file");
   const std::string more = here.file("more.yaml", config(1, "\"\"", "\nextra: 1\n"));
   refused("--config " + more, 2, "extra is not a known key");
   std::string twice = config(1, "\"\"");
   twice.replace(twice.find("ETHUSDT"), 7, "BTCUSDT");
-  refused("--config " + here.file("twice.yaml", twice), 2, "symbol BTCUSDT is there twice");
-  refused("--config " + here.file("ca.yaml", config(1, "/nowhere.pem")), 1, "certificates of /nowhere.pem");
-  refused("--config " + here.file("ok.yaml", config(1, "\"\"")) + " --for soon", 2, "--for: 'soon' is no length of time");
+  refused("--config " + here.file("twice.yaml", twice), 2, "symbol BTCUSDT is listed twice");
+  refused("--config " + here.file("ca.yaml", config(1, "/nowhere.pem")), 1, "certificates from /nowhere.pem");
+  refused("--config " + here.file("ok.yaml", config(1, "\"\"")) + " --for soon", 2, "--for: 'soon' is not a valid duration");
 }
 
 TEST_CASE("A venue that is not there is waited for, and said so in the end") {
@@ -102,7 +102,7 @@ TEST_CASE("A venue that is not there is waited for, and said so in the end") {
   const Ended ended =
       here.tally("feed run --config " + file + " --tape " + here.path("t").string() + " --for 300ms --every 0s --json");
   CHECK(ended.code == 1);
-  CHECK(ended.err.find("no connection to localhost was made") != std::string::npos);
+  CHECK(ended.err.find("could not connect to localhost") != std::string::npos);
   CHECK(ended.parsed().at("feed").at("connects").to_number<int>() == 0);
   CHECK(here.tally("tape read --tape " + here.path("t").string()).parsed_lines().size() == 2);  // started, stopped
 }

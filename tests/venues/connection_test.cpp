@@ -287,7 +287,7 @@ TEST_CASE("A venue that talks garbage is left, and tried again") {
     for (int i = 0; i < 10; ++i) session.send("{\"stream\":");
     session.serve_until_closed();
   });
-  visit.heals("too many messages in a row that are none of the protocol's");
+  visit.heals("too many consecutive malformed messages");
 }
 
 TEST_CASE("A venue that answers no ping is left, and tried again") {
@@ -295,7 +295,7 @@ TEST_CASE("A venue that answers no ping is left, and tried again") {
     session.send(book.change());
     for (int i = 0; i < 600 && session.client_says_nothing_for(100); ++i) {}
   });
-  visit.heals("no answer to a ping");
+  visit.heals("ping timed out");
 }
 
 TEST_CASE("A venue that forbids snapshots for a time is heeded, and asked again after it") {

@@ -278,7 +278,7 @@ TEST_CASE("A silent connection is pinged, and given up where no pong comes") {
   desk.after_ms(desk.rules.pong_within_ms + 1);
   const auto close = desk.take<Close>();
   REQUIRE(close);
-  CHECK(close->why == "no answer to a ping");
+  CHECK(close->why == "ping timed out");
   desk.after_ms(1);
   CHECK_FALSE(desk.take<Close>());
 }
@@ -288,7 +288,7 @@ TEST_CASE("A connection that does not come, or is as old as the venue lets it be
   REQUIRE(desk.take<Connect>());
   desk.after_ms(desk.rules.connect_within_ms + 1);
   CHECK(desk.take<Close>());
-  desk.feed.lost("no connection in time", desk.now, desk.out);
+  desk.feed.lost("timed out while connecting", desk.now, desk.out);
   desk.after_ms(desk.rules.backoff_ms_max);
   desk.connect();
   desk.now = desk.now + desk.rules.connection_age_ms_max * ns_per_ms;
