@@ -1,8 +1,11 @@
 if(BUILDS_actors)
   tally_library(actors
     "programs.cpp"  # instantiates the whole topology
-    "*.cpp signal/*.cpp investor/*.cpp subscription/*.cpp netting_book/*.cpp"
-    "risk_authority/*.cpp broker_session/*.cpp reconciliation/*.cpp"
+    # Entities that share a unit must not both declare a private `State` or `Output`.
+    "*.cpp signal/*.cpp investor/*.cpp tables/*.cpp"
+    "subscription/*.cpp reconciliation/*.cpp"
+    "broker_session/*.cpp risk_authority/*.cpp"
+    "netting_book/*.cpp"
     "*/*.cpp"
     "host/shard/*.cpp host/deterministic/*.cpp host/backtest/*.cpp"
     "host/backtest/fast_path/*.cpp")  # test_fast_path links its own build of this unit

@@ -7,7 +7,7 @@ tally_library(app
   "commands/[a-l]*.cpp"
   "commands/*.cpp"
   "backtest/*.cpp"
-  "-O1 drill/*.cpp"
+  "-O1 drill/*.cpp job/job.cpp"  # job.cpp has a using-directive, so it must come last in its unit
   "-O1 job/*.cpp job/scenarios/*.cpp"
   "*.cpp */*.cpp"
   EXCEPT tally.cpp tallyd.cpp huge_pages.cpp job/scenarios/stage.cpp job/scenarios/play.cpp)

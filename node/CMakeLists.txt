@@ -2,7 +2,7 @@ if(BUILDS_node)
   tally_library(node
     "core/*.cpp control/*.cpp config/*.cpp models/*.cpp storage/*.cpp"
     "venue/*.cpp broker/*.cpp"
-    "strategies/*.cpp paper/*.cpp indicator_tables/*.cpp feeds/*.cpp"
+    "strategies/*.cpp paper/*.cpp indicator_tables/*.cpp"
     "account/*.cpp access/*.cpp views/*.cpp"
     "cluster/*.cpp certificates/*.cpp"
     "*/*.cpp")

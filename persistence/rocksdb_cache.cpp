@@ -9,7 +9,7 @@
 namespace tally {
 namespace {
 
-rocksdb::Slice slice(std::string_view text) { return {text.data(), text.size()}; }
+rocksdb::Slice slice_of(std::string_view text) { return {text.data(), text.size()}; }
 
 rocksdb::Options cache_options(const std::filesystem::path& log_directory) {
   rocksdb::Options options;
@@ -85,15 +85,15 @@ void RocksDbCache::judge(const rocksdb::Status& status) const {
 void RocksDbCache::write(std::span<const CacheRow> puts, std::span<const std::string> removals) {
   if (!usable()) return;
   rocksdb::WriteBatch batch;
-  for (const CacheRow& row : puts) batch.Put(slice(row.key), slice(row.value));
-  for (const std::string& key : removals) batch.Delete(slice(key));
+  for (const CacheRow& row : puts) batch.Put(slice_of(row.key), slice_of(row.value));
+  for (const std::string& key : removals) batch.Delete(slice_of(key));
   judge(db_->Write(rocksdb::WriteOptions(), &batch));
 }
 
 std::optional<std::string> RocksDbCache::read(std::string_view key) const {
   if (!usable()) return std::nullopt;
   std::string value;
-  const rocksdb::Status status = db_->Get(rocksdb::ReadOptions(), slice(key), &value);
+  const rocksdb::Status status = db_->Get(rocksdb::ReadOptions(), slice_of(key), &value);
   judge(status);
   return status.ok() ? std::optional(std::move(value)) : std::nullopt;
 }
@@ -102,12 +102,12 @@ std::vector<CacheRow> RocksDbCache::read_prefix(std::string_view prefix) const {
   std::vector<CacheRow> found;
   if (!usable()) return found;
   const std::string end = beyond(prefix);
-  const rocksdb::Slice upper = slice(end);
+  const rocksdb::Slice upper = slice_of(end);
   rocksdb::ReadOptions options;
   if (!end.empty()) options.iterate_upper_bound = &upper;
   options.total_order_seek = true;
   const std::unique_ptr<rocksdb::Iterator> rows(db_->NewIterator(options));
-  for (rows->Seek(slice(prefix)); rows->Valid(); rows->Next())
+  for (rows->Seek(slice_of(prefix)); rows->Valid(); rows->Next())
     found.push_back({rows->key().ToString(), rows->value().ToString()});
   judge(rows->status());
   if (!rows->status().ok()) found.clear();

@@ -26,7 +26,7 @@ std::vector<AnchorBar> generated(std::size_t count, std::int64_t anchor_ns) {
   return bars;
 }
 
-Time until_of(const std::string& text) {
+Time parse_until(const std::string& text) {
   try {
     return time_of_iso(text);
   } catch (const TimeError& error) {
@@ -45,7 +45,7 @@ std::vector<AnchorBar> read(const FeatureBarsOptions& asked, const advice::Featu
   for (feed.next(piece, 65'536); !piece.empty(); feed.next(piece, 65'536)) bars.insert(bars.end(), piece.begin(), piece.end());
   if (bars.empty()) throw CommandFailed(exit_failed, source + " contains no bars with prices");
   if (asked.until.empty()) return bars;
-  const Time until = until_of(asked.until);
+  const Time until = parse_until(asked.until);
   std::erase_if(bars, [&](const AnchorBar& bar) { return bar.closed_at > until.ns; });
   if (bars.empty())
     throw CommandFailed(exit_usage, "--until: all bars in " + source + " close after this time. Specify a later time");

@@ -25,7 +25,7 @@ struct FeedAsked {
 };
 
 template <class E>
-const char* name_of(E value) {
+const char* state_name(E value) {
   return boost::describe::enum_to_string(value, "");
 }
 
@@ -34,7 +34,7 @@ json::object json_of(const Feed& feed, std::size_t product) {
   const auto mid = book.mid(feed.products()[product].product, "");
   json::object out{{"product", feed.products()[product].product.text()}};
   if (feed.products()[product].depth) {
-    out["book"] = name_of(book.state());
+    out["book"] = state_name(book.state());
     out["mid"] = mid.state == BookState::two_sided ? json::value(mid.mid.text()) : json::value();
     out["update_id"] = book.last_update_id();
     out["depth"] = json_of_counters(book.counters());
@@ -47,7 +47,7 @@ json::object json_of(const Feed& feed, const TapeWriter& tape, Time now) {
   json::array products;
   for (std::size_t i = 0; i < feed.products().size(); ++i) products.push_back(json_of(feed, i));
   return {{"at", now.ns},
-          {"link", name_of(feed.link())},
+          {"link", state_name(feed.link())},
           {"stale_streams", feed.stale_streams()},
           {"feed", json_of_counters(feed.counters())},
           {"products", std::move(products)},
@@ -61,7 +61,7 @@ void print_line(const Feed& feed, const TapeWriter& tape, Time now) {
     books += feed.products()[i].depth;
     synchronized += feed.book(i).state() == market::FeedState::synchronized;
   }
-  std::cout << iso_time(now) << "  " << name_of(feed.link()) << ", " << synchronized << " of " << books << " books synchronized, "
+  std::cout << iso_time(now) << "  " << state_name(feed.link()) << ", " << synchronized << " of " << books << " books synchronized, "
             << seen.messages << " messages, " << seen.gaps << " gaps, " << (seen.connects > 0 ? seen.connects - 1 : 0)
             << " reconnects, " << feed.stale_streams() << " stale streams, tape offset " << tape.end() << '\n'
             << std::flush;
@@ -89,7 +89,7 @@ void print_tables(const Feed& feed, const TapeWriter& tape) {
 void alarm(const FeedReported& report) {
   const bool wanted = report.event == FeedEvent::stale || report.event == FeedEvent::resumed || report.event == FeedEvent::gap;
   if (!wanted) return;
-  std::cerr << "tally: " << report.product.text() << ' ' << report.stream << ": " << name_of(report.event);
+  std::cerr << "tally: " << report.product.text() << ' ' << report.stream << ": " << state_name(report.event);
   if (report.count > 0) std::cerr << ", " << report.count << " missing";
   if (!report.detail.empty()) std::cerr << ", " << report.detail;
   std::cerr << '\n';
@@ -146,7 +146,7 @@ std::string seconds_text(const json::object& row, const char* key) {
 }
 
 // What a node follows.
-void status(const CommandLine& line) {
+void feed_status(const CommandLine& line) {
   ControlClient node = running_node(data_directory(line.where), "feeds are read by a running tallyd");
   node.about(line.where.account);
   const json::object said = node.ask({{"op", "feeds"}});
@@ -202,7 +202,7 @@ void add_feed_commands(Command app, CommandLine& line) {
   add_account_command(group, "status",
                       "Show a node's market data feeds, their tape offsets and the delay until bars are evaluated", line)
       .example("tally feed status")
-      .callback([&line] { status(line); });
+      .callback([&line] { feed_status(line); });
 }
 
 }  // namespace tally

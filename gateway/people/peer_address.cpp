@@ -9,18 +9,18 @@
 namespace tally {
 namespace {
 
-using Bytes = std::array<unsigned char, 16>;
+using AddressBytes = std::array<unsigned char, 16>;
 
 // As IPv6; an address of IPv4 is mapped into it.
-std::optional<Bytes> bytes_of(const std::string& address) {
-  Bytes bytes{};
+std::optional<AddressBytes> bytes_of(const std::string& address) {
+  AddressBytes bytes{};
   if (::inet_pton(AF_INET6, address.c_str(), bytes.data()) == 1) return bytes;
   bytes = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xFF, 0xFF};
   if (::inet_pton(AF_INET, address.c_str(), &bytes[12]) == 1) return bytes;
   return std::nullopt;
 }
 
-bool is_version_4(const Bytes& bytes) {
+bool is_version_4(const AddressBytes& bytes) {
   static constexpr std::array<unsigned char, 12> front = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xFF, 0xFF};
   return std::equal(front.begin(), front.end(), bytes.begin());
 }
@@ -31,7 +31,7 @@ bool is_this_machine(const std::string& address) {
   const auto bytes = bytes_of(address);
   if (!bytes) return false;
   if (is_version_4(*bytes)) return (*bytes)[12] == 127;
-  return *bytes == Bytes{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1};
+  return *bytes == AddressBytes{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1};
 }
 
 std::string household_of(const std::string& address) {

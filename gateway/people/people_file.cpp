@@ -23,7 +23,7 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::int64_t people_format = 1;
-constexpr auto patience = std::chrono::seconds(5);
+constexpr auto lock_timeout = std::chrono::seconds(5);
 
 std::string sum_of_text(const std::string& text) { return to_hex(sha256(std::as_bytes(std::span(text)))); }
 
@@ -47,7 +47,7 @@ PeopleBook book_of(const std::string& text) {
 
 OpenFile locked(const std::filesystem::path& file) {
   OpenFile lock(file, O_RDWR | O_CREAT, 0600);
-  for (const auto until = std::chrono::steady_clock::now() + patience; !lock.try_lock();) {
+  for (const auto until = std::chrono::steady_clock::now() + lock_timeout; !lock.try_lock();) {
     if (std::chrono::steady_clock::now() > until)
       throw TryAgain("cannot update users: another process holds the lock " + file.string() + ". Try again");
     std::this_thread::sleep_for(std::chrono::milliseconds(5));

@@ -73,8 +73,4 @@ class ChildProcess {
 // The directory of the running program, which holds both tally and tallyd.
 std::filesystem::path program_directory();
 
-namespace drill {
-using tally::ChildProcess;
-}
-
 }  // namespace tally

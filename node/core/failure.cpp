@@ -12,7 +12,7 @@ namespace {
 namespace json = boost::json;
 
 // The numbers that travel. They were exit codes once and are the same still, so that programs of any version understand.
-struct Number {
+struct FailureNumber {
   enum : int { failed = 1, bad_request, denied, refused, not_found, damaged, unreachable };
 };
 
@@ -25,14 +25,14 @@ bool is_a(const std::exception& error) {
 }
 
 int number_of(const std::exception& error) {
-  if (is_a<BadRequest>(error)) return Number::bad_request;
-  if (is_a<Denied>(error)) return Number::denied;
-  if (is_a<Refused>(error)) return Number::refused;
-  if (is_a<NotFound>(error)) return Number::not_found;
-  if (is_a<Damaged>(error) || is_a<JournalDamaged>(error)) return Number::damaged;
-  if (is_a<Unreachable>(error)) return Number::unreachable;
-  if (is_a<Failure>(error) || is_a<JournalError>(error)) return Number::failed;
-  return Number::bad_request;  // what a request held was no name, no number, no message
+  if (is_a<BadRequest>(error)) return FailureNumber::bad_request;
+  if (is_a<Denied>(error)) return FailureNumber::denied;
+  if (is_a<Refused>(error)) return FailureNumber::refused;
+  if (is_a<NotFound>(error)) return FailureNumber::not_found;
+  if (is_a<Damaged>(error) || is_a<JournalDamaged>(error)) return FailureNumber::damaged;
+  if (is_a<Unreachable>(error)) return FailureNumber::unreachable;
+  if (is_a<Failure>(error) || is_a<JournalError>(error)) return FailureNumber::failed;
+  return FailureNumber::bad_request;  // what a request held was no name, no number, no message
 }
 
 // Nodes of before there was "kind" said it in the first word.
@@ -81,17 +81,17 @@ void throw_if_failed(const json::object& answer) {
   if (kind == kind_unknown) throw OutcomeUnknown(without_first_word(error));
   if (kind == kind_again) throw TryAgain(error);
   switch (answer.at("code").to_number<int>()) {
-    case Number::bad_request:
+    case FailureNumber::bad_request:
       throw BadRequest(error);
-    case Number::denied:
+    case FailureNumber::denied:
       throw Denied(error);
-    case Number::refused:
+    case FailureNumber::refused:
       throw Refused(error, refusal_code_in(answer, error));
-    case Number::not_found:
+    case FailureNumber::not_found:
       throw NotFound(error);
-    case Number::damaged:
+    case FailureNumber::damaged:
       throw Damaged(error);
-    case Number::unreachable:
+    case FailureNumber::unreachable:
       throw Unreachable(error);
     default:
       throw Failure(error);

@@ -14,7 +14,7 @@ namespace tally {
 namespace {
 
 constexpr std::int64_t look_every_ms = 10;        // at the tape's live end
-constexpr std::int64_t look_again_ms = 1'000;     // for a tape that cannot be read
+constexpr std::int64_t tape_poll_ms = 1'000;     // for a tape that cannot be read
 constexpr std::int64_t offer_again_ms = 50;       // a bar that the node's inlet refused
 constexpr std::int64_t final_within_ns = 5 * ns_per_s;
 
@@ -67,7 +67,7 @@ void FeedFollower::run() {
     } catch (const std::exception& error) {
       set_state(FeedState::waiting, error.what());
     }
-  } while (!pause(look_again_ms));
+  } while (!pause(tape_poll_ms));
 }
 
 // What was read and not shown is read again; what the venue has it is asked for once.

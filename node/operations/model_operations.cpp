@@ -13,13 +13,13 @@ namespace {
 
 namespace json = boost::json;
 
-StrategyRunner& strategies_of(AccountNode& node) {
+StrategyRunner& advised_strategies(AccountNode& node) {
   if (!node.strategies()) throw NotFound("the node's profile lists no strategies, so there is nothing for a model to advise");
   return *node.strategies();
 }
 
 json::object models(AccountNode& node) {
-  return {{"models", strategies_of(node).models()}, {"trouble", strategies_of(node).trouble()}};
+  return {{"models", advised_strategies(node).models()}, {"trouble", advised_strategies(node).trouble()}};
 }
 
 ModelMode mode_at(const json::object& request) {
@@ -53,17 +53,17 @@ void add_model_operations(ControlServer::Operations& operations, AccountNode& no
     wish.hash = text_at(request, "hash");
     wish.mode = mode_at(request);
     if (wish.mode == ModelMode::off) throw BadRequest("a model must be adopted in shadow or live mode");
-    strategies_of(node).change_model(Change::adopt, wish);
+    advised_strategies(node).change_model(Change::adopt, wish);
     return models(node);
   };
   operations["model_switch"] = [&node](const json::object& request) {
     ModelRequest wish = wish_of(request);
     wish.mode = mode_at(request);
-    strategies_of(node).change_model(Change::switch_over, wish);
+    advised_strategies(node).change_model(Change::switch_over, wish);
     return models(node);
   };
   operations["model_rollback"] = [&node](const json::object& request) {
-    strategies_of(node).change_model(Change::roll_back, wish_of(request));
+    advised_strategies(node).change_model(Change::roll_back, wish_of(request));
     return models(node);
   };
 }

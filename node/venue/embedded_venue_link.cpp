@@ -4,7 +4,7 @@ namespace tally {
 namespace {
 
 // Whose account a message between account and venue is about.
-Symbol account_of(const Message& message) {
+Symbol shard_of(const Message& message) {
   return std::visit(
       []<class M>(const M& body) {
         if constexpr (requires { body.account.symbol(); }) return body.account.symbol();
@@ -25,7 +25,7 @@ EmbeddedVenueLink::EmbeddedVenueLink(Node& node, Symbol venue, Admit admit)
     : node_(node), venue_(venue), admit_(std::move(admit)), thread_([this] { run(); }) {}
 
 void EmbeddedVenueLink::perform(const Entry&, const Event& event, Port port) {
-  const Symbol account = account_of(event.body);
+  const Symbol account = shard_of(event.body);
   if (account.empty()) return;  // an order of an account that was never configured has no way back
   if (port == Port::venue) enqueue({venue_, account, event.body});
   if (port == Port::account) enqueue({account, account, event.body});
