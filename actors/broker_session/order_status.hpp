@@ -21,7 +21,7 @@ namespace tally {
 enum class OrderStatus : std::uint8_t {
   initialized,
   denied,  // by us, before it left
-  emulated,
+  emulated,  // reserved, like the next: no transition leads here, but the numbers of later states are stored
   released,
   commanded,
   unknown,
@@ -80,8 +80,6 @@ inline constexpr std::optional<OrderStatus> back{};
 
 inline constexpr OrderTransition table[] = {
     {initialized, deny, denied},
-    {initialized, emulate, emulated},
-    {initialized, release, released},
     {initialized, command, commanded},
     {initialized, submit, submitted},
     {initialized, accept, accepted},  // this and the next four: an order that was not placed by us
@@ -90,14 +88,7 @@ inline constexpr OrderTransition table[] = {
     {initialized, expire, expired},
     {initialized, trigger, triggered},
 
-    {emulated, release, released},
-    {emulated, cancel, canceled},
-    {emulated, expire, expired},
 
-    {released, deny, denied},
-    {released, command, commanded},
-    {released, submit, submitted},
-    {released, cancel, canceled},
 
     {commanded, submit, submitted},
     {commanded, doubt, unknown},
