@@ -52,7 +52,7 @@ Table worth_of(const ModelFacts& facts) {
 }  // namespace
 
 void print_report(std::ostream& out, const ModelFacts& facts, bool bold) {
-  out << advice::verdict_text(facts) << "\n\n"
+  out << facts.why << "\n\n"
       << facts.label << (facts.strategy.empty() ? "" : " for strategy " + facts.strategy) << ", " << facts.rows << " samples, "
       << per_cent(facts.base_rate) << " positive\nBars from " << minute_of(facts.from) << " to " << minute_of(facts.until) << ", "
       << facts.trainer << ", seed " << facts.seed << ", attempt " << facts.attempts << " on these bars\n";

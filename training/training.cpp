@@ -236,20 +236,17 @@ class Training {
     return out;
   }
 
-  // Stored in the model file, so the wording affects the model's hash. Reports show advice::verdict_text instead.
   std::string sentence(Verdict verdict, const Judged& judged) const {
-    const std::string score = "the score is " + shown(judged.auc) + ", where 0.5 is luck";
-    const std::string of_attempts =
-        terms_.attempts > 1 ? ", " + std::to_string(terms_.attempts) + " attempts on these bars considered" : std::string();
-    if (verdict == Verdict::edge)
-      return "An edge: on bars that it had not seen it did better than luck explains" + of_attempts + "; " + score + '.';
+    std::string score = " The AUC is " + shown(judged.auc) + " (0.5 is random).";
+    if (terms_.attempts > 1) score += " The test allows for " + std::to_string(terms_.attempts) + " attempts on these bars.";
+    if (verdict == Verdict::edge) return "Edge found: the model did significantly better than chance out of sample." + score;
     if (verdict == Verdict::nothing_here)
-      return "Nothing here: on bars that it had not seen it did no better than luck explains" + of_attempts + "; " + score + '.';
-    if (judged.spread == 0) return "Too few bars: there are not enough questions to train on and to test.";
+      return "No edge: the model did not do significantly better than chance out of sample." + score;
+    if (judged.spread == 0) return "Too few bars: there are not enough samples to train and test a model. Provide more bars.";
     const double visible = advice::auc_visible(judged, terms_.attempts);
     const double more = std::pow((visible - 0.5) / (advice::auc_worth_finding - 0.5), 2);
-    return "Too few bars: " + score + ", and so few bars show no edge below " + shown(visible) + of_attempts + "; about " +
-           std::to_string(static_cast<int>(std::ceil(more))) + " times as many would do.";
+    return "Too few bars: the test cannot detect an edge with an AUC below " + shown(visible) + "." + score + " Provide about " +
+           std::to_string(static_cast<int>(std::ceil(more))) + " times as many bars.";
   }
 
   const XgBoost* xgboost_;
@@ -296,7 +293,7 @@ Written import(const std::string& xgboost_model, const advice::FeatureSetPtr& fe
                       training.forest_of(model));
   const Calibration calibration = training.judge(facts);
   if (!questions.answers.empty()) return training.written(std::move(facts), model, calibration);
-  facts.why = "Not judged: no bars were given that it had not seen.";
+  facts.why = "Not evaluated: no out-of-sample bars were provided.";
   return training.written(std::move(facts), model, {1, 0});
 }
 

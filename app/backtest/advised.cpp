@@ -46,7 +46,7 @@ bool damped_by(const StrategyChoice& choice, const std::string& model) {
 }
 
 // A model and a series that a strategy damped by it trades.
-struct Asked {
+struct AdviceRequest {
   const ModelOfRun* of;
   ProductId product;
   advice::Adviser adviser;
@@ -54,8 +54,8 @@ struct Asked {
   bool doubted = false;
 };
 
-std::vector<std::vector<Asked>> asked_by_series(const Config& config) {
-  std::vector<std::vector<Asked>> all(config.bars.size());
+std::vector<std::vector<AdviceRequest>> asked_by_series(const Config& config) {
+  std::vector<std::vector<AdviceRequest>> all(config.bars.size());
   for (const ModelOfRun& model : config.advised_by) {
     bool damps = false;
     for (const StrategyChoice& choice : config.strategies)
@@ -63,7 +63,7 @@ std::vector<std::vector<Asked>> asked_by_series(const Config& config) {
         for (std::size_t series = 0; series < config.bars.size(); ++series) {
           if (!damped_by(choice, model.name) || config.bars[series].product != bound.product) continue;
           damps = true;
-          const auto same = [&](const Asked& asked) { return asked.of == &model; };
+          const auto same = [&](const AdviceRequest& asked) { return asked.of == &model; };
           if (std::ranges::none_of(all[series], same))
             all[series].push_back({&model, bound.product, advice::Adviser(model.model)});
         }
@@ -98,14 +98,14 @@ std::string in_cents(Money money) { return grouped(number_of(money), 2); }
 std::vector<StepBack> be_advised(Config& config, const std::vector<std::string>& models, const std::filesystem::path& directory) {
   std::vector<StepBack> steps_back;
   for (const std::string& text : models) config.advised_by.push_back(model_of(text, directory));
-  std::vector<std::vector<Asked>> asked = asked_by_series(config);
+  std::vector<std::vector<AdviceRequest>> asked = asked_by_series(config);
   const auto book = std::make_shared<strategy::AdviceBook>();
   Config whole = config;  // features begin with the bars before the run
   whole.from.reset();
   MarketFeed feed(whole);
   for (MarketChunk chunk; feed.next(chunk, bars_at_once);)
     for (std::size_t i = 0; i < chunk.bars.size(); ++i)
-      for (Asked& one : asked[chunk.series[i]]) {
+      for (AdviceRequest& one : asked[chunk.series[i]]) {
         const BarObserved& bar = chunk.bars[i];
         const bool of_run = !config.from || bar.opened_at >= *config.from;
         if (of_run) refuse_seen(*one.of, bar);
@@ -223,7 +223,7 @@ std::string Comparison::text() const {
     const advice::ModelFacts& facts = model.model->facts();
     out << model.name << " (" << strategy::short_name(model.model->hash()).text() << ") was trained on data up to "
         << iso_time(facts.seen_until) << ". This backtest is out of sample.";
-    if (facts.verdict != advice::Verdict::edge) out << " Training found no edge: " << facts.why;
+    if (facts.verdict != advice::Verdict::edge) out << ' ' << facts.why;
     out << '\n';
   }
   for (const StepBack& step : steps_back_)

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <boost/json.hpp>
 #include <cmath>
-#include <cstdio>
 
 #include "strategy/engine/mistake.hpp"
 #include "messages/assert.hpp"
@@ -146,33 +145,6 @@ float Model::margin(std::span<const double> row) const {
 Ratio Model::confidence(std::span<const double> row) const {
   const auto reached = std::upper_bound(steps_.begin(), steps_.end(), margin(row)) - steps_.begin();
   return Ratio::from_units(reached * Ratio::whole(1).units() / 100);
-}
-
-std::string verdict_text(const ModelFacts& facts) {
-  if (facts.why.starts_with("Not judged")) return "Not evaluated: no out-of-sample bars were provided.";
-  if (facts.verdict == Verdict::too_few_bars && facts.folds.empty())
-    return "Too few bars: there are not enough samples to train and test a model. Provide more bars.";
-
-  char auc[32];
-  std::snprintf(auc, sizeof auc, "%.3f", static_cast<double>(facts.auc.units()) / 1e9);
-  std::string score = std::string(" The AUC is ") + auc + " (0.5 is random).";
-  if (facts.attempts > 1) score += " The test allows for " + std::to_string(facts.attempts) + " attempts on these bars.";
-  if (facts.verdict == Verdict::edge) return "Edge found: the model did significantly better than chance out of sample." + score;
-  if (facts.verdict == Verdict::nothing_here)
-    return "No edge: the model did not do significantly better than chance out of sample." + score;
-
-  // These two figures are stored only as part of `why`.
-  const auto figure_after = [&](std::string_view words) {
-    const std::size_t at = facts.why.find(words);
-    if (at == std::string::npos) return std::string();
-    const std::string rest = facts.why.substr(at + words.size());
-    return rest.substr(0, rest.find_first_not_of("0123456789."));
-  };
-  const std::string detectable = figure_after("no edge below "), factor = figure_after("; about ");
-  if (detectable.empty() || factor.empty())
-    return "Too few bars: there are not enough samples to test the model. Provide more bars.";
-  return "Too few bars: the test cannot detect an edge with an AUC below " + detectable + "." + score + " Provide about " +
-         factor + " times as many bars.";
 }
 
 }  // namespace tally::advice

@@ -55,7 +55,7 @@ struct ModelFacts {
   std::uint64_t seed = 0;
   Ratio base_rate;  // fraction of positive labels in all rows
   Verdict verdict = Verdict::nothing_here;
-  std::string why;                    // stored verdict sentence; display verdict_text() instead
+  std::string why;                    // the verdict as a sentence
   Ratio auc;                          // over all folds
   std::optional<Ratio> auc_shuffled;  // with randomly shuffled folds, which leak; shown as a warning
   Ratio chance;                       // p-value of the AUC, from the shift test
@@ -68,9 +68,6 @@ struct ModelFacts {
 BOOST_DESCRIBE_STRUCT(ModelFacts, (),
                       (program, trainer, label, strategy, from, until, seen_until, bars_hash, rows, seed, base_rate, verdict, why,
                        auc, auc_shuffled, chance, attempts, folds, reliability, worth))
-
-// The verdict as display text. It is derived from the facts because rewording the stored `why` would change model hashes.
-std::string verdict_text(const ModelFacts& facts);
 
 class Model {
  public:
