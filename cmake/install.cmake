@@ -12,26 +12,6 @@ if(EXISTS ${PROJECT_SOURCE_DIR}/LICENSE)
   set(CPACK_RESOURCE_FILE_LICENSE ${PROJECT_SOURCE_DIR}/LICENSE)
 endif()
 
-# The programs know their commands, and say them as man pages and for the shells.
-set(described ${CMAKE_CURRENT_BINARY_DIR}/described)
-install(CODE "
-  file(REMOVE_RECURSE \"${described}\")
-  foreach(program \"$<TARGET_FILE:tally>\" \"$<TARGET_FILE:tallyd>\")
-    execute_process(COMMAND \"\${program}\" --describe-to \"${described}\" COMMAND_ERROR_IS_FATAL ANY)
-  endforeach()" COMPONENT programs)
-install(DIRECTORY ${described}/man/ DESTINATION ${CMAKE_INSTALL_MANDIR} COMPONENT programs)
-install(DIRECTORY ${described}/bash/ DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions COMPONENT programs)
-install(DIRECTORY ${described}/fish/ DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d COMPONENT programs)
-# Debian's zsh reads packages' completion from a folder of its own.
-install(CODE "
-  if(CMAKE_INSTALL_PREFIX MATCHES \"/usr$\" AND EXISTS /etc/debian_version)
-    set(folder vendor-completions)
-  else()
-    set(folder site-functions)
-  endif()
-  set(folder \"\${CMAKE_INSTALL_PREFIX}/${CMAKE_INSTALL_DATADIR}/zsh/\${folder}\")
-  file(INSTALL \"${described}/zsh/\" DESTINATION \"\${folder}\")" COMPONENT programs)
-
 # A node as a service, with a user and a directory of its own.
 install(FILES cfg/tallyd.service DESTINATION lib/systemd/system COMPONENT programs)
 install(FILES cmake/service/sysusers.conf DESTINATION lib/sysusers.d COMPONENT programs RENAME tallystick.conf)
@@ -39,11 +19,14 @@ install(FILES cmake/service/tmpfiles.conf DESTINATION lib/tmpfiles.d COMPONENT p
 
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_NAME tallystick)
-set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "One trading account, many investors, exact books")
-set(CPACK_PACKAGE_DESCRIPTION "Signals say which position they want; every subscription is sized by its own loss, orders are
-netted, and fills are split back to the last unit. Every step is in a journal from which all of it can be rebuilt. With backtests
-on the same account.")
-set(CPACK_PACKAGE_CONTACT "whoever built it <root@localhost>" CACHE STRING "The package's maintainer, with an address")
+set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "trading platform for many investors in one brokerage account")
+set(CPACK_PACKAGE_DESCRIPTION "Strategies send long, short or flat signals. Each investor's subscription
+sizes its own position. Orders are netted and checked against risk limits,
+and every fill is allocated back exactly. Each step is recorded in a
+replicated journal. Backtests run on the same engine.")
+set(CPACK_PACKAGE_CONTACT "Tallystick maintainers <maintainers@tallystick.invalid>" CACHE STRING
+    "The package's maintainer. The default address is a placeholder.")
+set(CPACK_INSTALL_DEFAULT_DIRECTORY_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
 set(CPACK_PACKAGING_INSTALL_PREFIX /usr)
 set(CPACK_INSTALL_CMAKE_PROJECTS "${CMAKE_BINARY_DIR};tallystick;programs;/")
 set(CPACK_STRIP_FILES ON)
@@ -56,3 +39,7 @@ set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${PROJECT_SOURCE_DIR}/cmake/service/posti
                                        ${PROJECT_SOURCE_DIR}/cmake/service/postrm)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 include(CPack)
+
+configure_file(cmake/install_generated.cmake.in generated/install_generated.cmake @ONLY)
+install(CODE "set(programs \"$<TARGET_FILE:tally>\" \"$<TARGET_FILE:tallyd>\")" COMPONENT programs)
+install(SCRIPT ${CMAKE_CURRENT_BINARY_DIR}/generated/install_generated.cmake COMPONENT programs)

@@ -86,6 +86,10 @@ tally_test(broker PROGRAMS LIBRARIES tally_app test_fixture_binance_venue)
 tally_test(gateway PROGRAMS LIBRARIES tally_app test_fixture_account_history)
 tally_test(starts PROGRAMS LIBRARIES tally_app test_fixture_account_history)
 
+set(title "first_hour: the commands of the README and the quick start run as written, in a checkout and from the package")
+add_test(NAME ${title} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/first_hour/check_manual ${PROJECT_BINARY_DIR})
+set_tests_properties(${title} PROPERTIES SKIP_RETURN_CODE 77)
+
 add_subdirectory(drill/broken)
 add_subdirectory(released)
 if(TALLY_FUZZ)

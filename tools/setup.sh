@@ -37,6 +37,8 @@ packages_to_test=(
   "strace|tests of disk syncs"
   "stunnel4|TLS to a FIX broker"
   "dbus-daemon|tests of sleep notices"
+  "dpkg-dev|builds the Debian package"
+  "file|builds the Debian package"
   "python3|reference results in tests"
   "libxgboost-dev|trains models"
 )
@@ -44,6 +46,7 @@ packages_to_test=(
 # shellcheck disable=SC2034  # .ci/run takes them
 packages_of_ci=(
   "chromium|opens the console's page"
+  "lintian|checks the Debian package"
   "prometheus|promtool checks the alert rules"
 )
 command -v node >/dev/null || packages_of_ci+=("nodejs|runs the page's tests")  # others than Debian's bring npm with them
