@@ -4,7 +4,7 @@
 #include <sstream>
 
 #include "tests/catch.hpp"
-#include "tests/places.hpp"
+#include "tests/generated_page.hpp"
 #include "tests/risk_authority/account.hpp"
 
 using namespace tally;
@@ -259,8 +259,5 @@ TEST_CASE("A batch that was judged is not judged again") {
 }
 
 TEST_CASE("The page of risk rules is the table") {
-  std::ifstream file(TALLY_SOURCE_DIR "/docs/reference/risk-rules.md");
-  std::stringstream page;
-  page << file.rdbuf();
-  CHECK(page.str() == rules_page());
+  check_generated_page("docs/reference/risk-rules.md", rules_page());
 }
