@@ -25,7 +25,7 @@ venue:                         # the simulated exchange; deterministic for a giv
   duplicateProbability: 0
   takerFee: 0.0004             # fraction of the notional
   makerFee: 0.0002
-                               # optional: impact, latency, halts, queue (see docs/backtesting.md)
+                               # optional: impact, latency, halts, queue (see docs/reference/simulated-exchange.md)
 
 products:
   - product: BTC-USD

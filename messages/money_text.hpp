@@ -1,4 +1,5 @@
-// Display text of money amounts, for output that people read. JSON, CSV and the journal keep exact values (Money::text).
+// Display text of money amounts, for output that people read. JSON and CSV keep exact values (Money::text).
+// Reasons in the journal contain this text and are compared on replay, so its format must not change.
 #pragma once
 
 #include <algorithm>

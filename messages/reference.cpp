@@ -149,9 +149,9 @@ std::string key_text(std::string_view key) {
 
 std::string section(std::string_view name, const About& about, const std::string& fields) {
   const bool marked = std::find(signal_trader_events.begin(), signal_trader_events.end(), name) != signal_trader_events.end();
-  return "\n### " + std::string(name) + (marked ? " ★" : "") + "\n\nNumber " + std::to_string(about.number) + ", version " +
+  return "\n### " + std::string(name) + "\n\nNumber " + std::to_string(about.number) + ", version " +
          std::to_string(about.version) + ", topic `" + std::string(about.topic) + "`, idempotency key " + key_text(about.key) +
-         ".\n\n" + fields;
+         (marked ? ". ★\n\n" : ".\n\n") + fields;
 }
 
 template <class... M>

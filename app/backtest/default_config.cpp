@@ -109,7 +109,7 @@ std::string seen_from(const fs::path& folder, const fs::path& file) {
 
 // As it is named, or one that came with the program.
 fs::path strategy_file(const std::string& named) {
-  if (fs::exists(named)) return named;
+  if (std::error_code unreadable; fs::exists(named, unreadable)) return named;
   const fs::path folder = profile_file({}, {}).parent_path() / "strategies";
   fs::path ours = folder / (named + ".yaml");
   if (named.find('/') == std::string::npos && fs::exists(ours)) return ours;

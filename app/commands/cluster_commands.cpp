@@ -184,7 +184,7 @@ std::string members_text(const json::object& group) {
     std::string notes = text_at(member, "duty") == "voter" ? "" : text_at(member, "duty");
     const auto note = [&](const std::string& what) { notes += (notes.empty() ? "" : ", ") + what; };
     if (known && has < committed) note(std::to_string(committed - has) + " behind");
-    if (member.at("suspect").as_bool()) note("suspected down");
+    if (member.at("suspect").as_bool()) note("recovering lost data");
     text += (text.empty() ? "" : ", ") + text_at(member, "name") + (notes.empty() ? "" : " (" + notes + ")");
   }
   return text;

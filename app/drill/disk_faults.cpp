@@ -102,7 +102,8 @@ void damage(Scene& scene, FaultSeen& seen) {
   seen.healed = scene.now();
   seen.service_from = scene.majority_without_one() ? seen.at : seen.healed;
   scene.watch(3'000);
-  const bool says = log_of(scene, node).find("damaged") != std::string::npos;
+  const std::string log = log_of(scene, node);
+  const bool says = log.find("damaged") != std::string::npos || log.find("corrupt") != std::string::npos;
   if (!says && !watch_until(scene, taken_back_ms, [&] { return scene.world.sight_of(node).has_value(); }))
     seen.unmet = node.name + " neither rejoined nor reported a damaged log";
 }

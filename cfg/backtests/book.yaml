@@ -1,7 +1,7 @@
 # Like crossing.yaml, but BTC-USD trades against an order book with variable latency. SPY trades on bars, with market impact
 # and a ten-minute halt. The order book is generated from the bars, so you need no data and no network:
 #   tally backtest --config cfg/backtests/book.yaml
-# To use a recorded order book, replace `generate` with `depth: FILE`. See docs/backtesting.md.
+# To use a recorded order book, replace `generate` with `depth: FILE`. See docs/reference/simulated-exchange.md.
 
 backtest: book
 profile: account.yaml

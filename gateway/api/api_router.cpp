@@ -105,7 +105,7 @@ HttpAnswer ApiRouter::answer_now(const HttpRequest& request) {
                                 : HttpAnswer{503, "text/plain", "the node is unreachable\n"};
   if (!request.path.starts_with("/v1/")) {
     if (request.method != "GET" && request.method != "HEAD")
-      return Problem{405, "Not so", "this path supports only GET and HEAD"}.answer();
+      return Problem{405, "Method not allowed", "this path supports only GET and HEAD"}.answer();
     if (auto file = settings_.page(request.path)) return std::move(*file);
     return Problem{404, "Not found", "no such file: " + as_utf8(request.path.substr(0, 120))}.answer();
   }
@@ -121,7 +121,7 @@ HttpAnswer ApiRouter::answer_now(const HttpRequest& request) {
   if (!caller) return Problem{401, "Unauthorized", "log in, or send a token (Authorization: Bearer TOKEN)"}.answer();
   if (request.method == "GET" || request.method == "HEAD") return read(request, *caller);
   if (!path_known) throw NotFound("no such endpoint: " + request.method + ' ' + as_utf8(request.path.substr(0, 120)));
-  return Problem{405, "Not so", "this path does not support " + request.method}.answer();
+  return Problem{405, "Method not allowed", "this path does not support " + request.method}.answer();
 }
 
 HttpAnswer ApiRouter::act(const Action& action, const HttpRequest& request, const Named& named,

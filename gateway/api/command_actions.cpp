@@ -67,7 +67,8 @@ std::vector<std::string> said_after(Mirrors& mirrors, Symbol account, const Mess
     const bool there = mirrors.with(account, {}, [&](AccountMirror& mirror) {
       if (mirror.offset() < answer.cascade.back()->offset) return false;
       for (const InvestorStatement& one : mirror.statement().investors)
-        if (one.investor == *investor) lines.push_back(money_sentence(one, mirror.statement().currency));
+        if (one.investor == *investor)
+          lines.push_back(money_sentence(one, mirror.statement().currency, mirror.statement().minimum_unit));
       return true;
     });
     if (there) break;

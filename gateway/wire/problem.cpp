@@ -35,7 +35,7 @@ Problem problem_of(const std::exception& error) {
   if (is<NotFound>(error)) return {404, "Not found", why};
   if (is<Denied>(error)) return {422, "Denied", why, rule_in(why)};
   if (is<OutcomeUnknown>(error)) return {504, "Outcome unknown", why, {}, "unknown"};
-  if (is<TryAgain>(error)) return {503, "Not now", why, {}, "again", 1};
+  if (is<TryAgain>(error)) return {503, "Temporarily unavailable", why, {}, "again", 1};
   if (is<Refused>(error)) return {503, "Request refused and not recorded", why};
   if (is<Unreachable>(error)) return {503, "Node is unreachable", why, {}, "again", 1};
   return {500, "Internal server error", why};

@@ -114,7 +114,8 @@ Spec Spec::parse(std::string_view text) {
     do {
       const std::size_t column = parts.column();
       if (parameters.size() == kind->parameters.size())
-        throw SpecError(column, kind->shape() + " takes at most " + std::to_string(parameters.size()) + " parameters", example);
+        throw SpecError(column, kind->shape() + " has too many arguments (at most " + std::to_string(parameters.size()) + ")",
+                        example);
       columns.push_back(column);
       parameters.push_back(value_of(*kind, kind->parameters[parameters.size()], parts.word(), column));
     } while (parts.take(','));

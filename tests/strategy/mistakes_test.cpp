@@ -124,7 +124,7 @@ TEST_CASE("Mistakes of kind and count") {
       {"close[fast] > 1", "7: expected a number or a parameter, not 'fast'"},
       {"ema(close, 0) > 1", "12: period of ema must be a whole number from 2 to 100000, not '0'; did you mean 'ema(30)'?"},
       {"ema(close, fast) > 1", "12: expected a number or a parameter, not 'fast'"},
-      {"ema(3, 4) > 1", "8: ema(period) takes at most 1 parameters; did you mean 'ema(30)'?"},
+      {"ema(3, 4) > 1", "8: ema(period) has too many arguments (at most 1); did you mean 'ema(30)'?"},
       {"macd(12, 26).line > 1",
        "1: macd(fast,slow,signal) takes 3 parameters, or none for the defaults; did you mean 'macd(12,26,9)'?"},
       {"macd(26, 12, 9).line > 1",
