@@ -47,7 +47,7 @@ TEST_CASE(
     CAPTURE(right, adviser.score()->loss());
     REQUIRE(adviser.score()->answers() == advice::LiveScore::answers_max);
     CHECK(doubt.has_value() == !right);
-    if (doubt) CHECK(doubt->starts_with("worse than no model"));
+    if (doubt) CHECK(doubt->starts_with("the model performs worse than the base rate"));
     std::uint64_t rows = 0;
     for (const advice::Reliability& tenth : adviser.score()->reliability()) rows += tenth.rows;
     CHECK(rows == advice::LiveScore::answers_max);

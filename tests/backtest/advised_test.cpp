@@ -58,13 +58,13 @@ TEST_CASE("A backtest tells what a strategy earned with and without its model, a
   // All trades but the last, which is not over.
   CHECK(strict.at("withheld").at("trades") == strict.at("without").at("trades").to_number<int>());
   CHECK(number(strict.at("withheld").at("would_have_earned")) == Approx(alone).epsilon(0.02));
-  CHECK(none.out.find("withholding them saved that.") != std::string::npos);
+  CHECK(none.out.find("Blocking saved that amount.") != std::string::npos);
 
   const Ended all = desk.run(SmallModel{.above = 90, .below = 10});
   REQUIRE(all.code == 0);
   CHECK(desk.advice().at("with") == desk.advice().at("without"));
   CHECK(number(desk.advice().at("with").at("earned")) == alone);
-  CHECK(all.out.find("No opening was withheld.") != std::string::npos);
+  CHECK(all.out.find("The model blocked no entries.") != std::string::npos);
 }
 
 TEST_CASE("A backtest refuses bars that the model has seen, and names the moment from which on it may judge") {
@@ -86,9 +86,9 @@ TEST_CASE("A backtest says when a model would have stepped back by itself") {
   const json::array steps = desk.advice().at("steps_back").as_array();
   REQUIRE(steps.size() == 1);
   CHECK(steps[0].at("model") == "calm");
-  CHECK(std::string(steps[0].at("why").as_string()).starts_with("worse than no model"));
-  CHECK(sure.out.find("Live, calm would have stepped back by itself at " + std::string(steps[0].at("at").as_string())) !=
-        std::string::npos);
+  CHECK(std::string(steps[0].at("why").as_string()).starts_with("the model performs worse than the base rate"));
+  CHECK(sure.out.find("In live trading, calm would have been suspended automatically at " +
+                      std::string(steps[0].at("at").as_string())) != std::string::npos);
 }
 
 TEST_CASE("A model that is not there, or that damps nothing, is refused") {
@@ -98,5 +98,5 @@ TEST_CASE("A model that is not there, or that damps nothing, is refused") {
   const ModelHash hash = SmallModel{}.kept_in(desk.path("models"));
   const Ended other = desk.run_named("storm=" + std::string(hash.text()));
   CHECK(other.code == 2);
-  CHECK(other.err.find("no strategy here is damped by 'storm'") != std::string::npos);
+  CHECK(other.err.find("no strategy uses model 'storm'") != std::string::npos);
 }

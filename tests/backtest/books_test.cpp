@@ -19,7 +19,7 @@ namespace {
 
 const char* const example = "cfg/backtests/book.yaml";
 const char* const drawn_latency =
-    "  latency: uniform                # 0 to the spread on top of the profile's latencyMs\n  latencySpreadMs: 250\n";
+    "  latency: uniform                # adds 0 to latencySpreadMs to the profile's latencyMs\n  latencySpreadMs: 250\n";
 const Symbol account("demo"), venue("venue/paper");
 
 std::vector<ExecutionReported> trades_of(const Kept& kept, const char* product) {
@@ -140,28 +140,32 @@ TEST_CASE("Every mistake of a venue's models and books is told with its place") 
       {"a share above one", "impactCoefficient: 0.02", "impactCoefficient: 0.02\n  impactShareMax: 1.5",
        "must be above 0 and at most 1"},
       {"a coefficient of no impact", "impact: square_root             #", "impact: none #",
-       "impactCoefficient: goes with impact"},
-      {"recorded without a file", "latency: uniform", "latency: recorded", "latency: recorded ones are named by a backtest"},
+       "impactCoefficient: requires impact"},
+      {"recorded without a file", "latency: uniform", "latency: recorded",
+       "latency: recorded is available only in a backtest"},
       {"no spread", "  latencySpreadMs: 250\n", "", "latencySpreadMs is missing"},
       {"a spread below zero", "latencySpreadMs: 250", "latencySpreadMs: -1", "latencySpreadMs: must be from 0 to 3600000"},
-      {"a spread of nothing", "latency: uniform", "latency: constant", "latencySpreadMs: goes with latency"},
-      {"a halt of no product", "{product: SPY, from", "{product: DAX, from", "halts: there is no product 'DAX' to halt"},
+      {"a spread of nothing", "latency: uniform", "latency: constant", "latencySpreadMs: requires latency"},
+      {"a halt of no product", "{product: SPY, from", "{product: DAX, from", "halts: cannot halt unknown product 'DAX'"},
       {"a halt that ends first", "until: \"2024-01-02T18:10:00Z\"", "until: \"2024-01-02T17:10:00Z\"",
        "until: must be later than from"},
       {"a halt at no time", "until: \"2024-01-02T18:10:00Z\"", "until: noon", "until: "},
       {"an unknown word", "orders: held", "orders: lost", "'lost' is not one of rejected, held"},
       {"a power of nothing", "queuePower: 2", "queuePower: 4", "queuePower: must be from 1 to 3"},
-      {"a power without the model", "queue: probability", "queue: risk_averse", "queuePower: goes with queue: probability"},
+      {"a power without the model", "queue: probability", "queue: risk_averse", "queuePower: requires queue: probability"},
       {"a key that is not known", "queuePower: 2", "queuePowr: 2", "models.queuePowr is not a known key"},
       {"a book without bars", "books:                            #", "books:\n  - product: EUR-USD\n    generate: {}\n  #",
-       "books[0].product: there are no bars of 'EUR-USD'"},
+       "books[0].product: the 'bars' section does not list 'EUR-USD'"},
       {"a book twice", "    generate: {}\n", "    generate: {}\n  - product: BTC-USD\n    generate: {}\n",
-       "books[1].product: 'BTC-USD' has its book already"},
-      {"a book of nothing", "    generate: {}\n", "", "books[0].product: 'BTC-USD' needs one of depth, quotes and generate"},
-      {"a book of both", "    generate: {}\n", "    generate: {}\n    depth: x.csv\n", "needs one of depth, quotes and generate"},
+       "books[1].product: 'BTC-USD' is listed twice"},
+      {"a book of nothing", "    generate: {}\n", "",
+       "books[0].product: 'BTC-USD' needs exactly one of 'depth', 'quotes' and 'generate'"},
+      {"a book of both", "    generate: {}\n", "    generate: {}\n    depth: x.csv\n",
+       "needs exactly one of 'depth', 'quotes' and 'generate'"},
       {"trades beside generated ones", "    generate: {}\n", "    generate: {}\n    trades: x.csv\n",
-       "does not go with generate"},
-      {"two models of latency", "seed: 7", "seed: 7\nlatencies: way.csv", "latencies: the profile has another model of latency"},
+       "cannot be combined with 'generate'"},
+      {"two models of latency", "seed: 7", "seed: 7\nlatencies: way.csv",
+       "latencies: cannot be used, because the profile already sets a latency model"},
   };
   for (const Row& row : rows) {
     const Place place;
@@ -179,9 +183,9 @@ TEST_CASE("Every mistake of recorded latencies is told with its line") {
     const char *content, *message;
   };
   for (const Row& row :
-       {Row{"", "way.csv"}, Row{"latency_ms\n1\n", "latency_us"}, Row{"latency_us\n", "there is no latency in it"},
+       {Row{"", "way.csv"}, Row{"latency_ms\n1\n", "latency_us"}, Row{"latency_us\n", "the file contains no latencies"},
         Row{"latency_us\n1\n-1\n", "way.csv:3: "}, Row{"latency_us\nfast\n", "way.csv:2: "},
-        Row{"latency_us\n0.0001\n", "whole nanoseconds"}, Row{"latency_us\n3600000001\n", "from 0 to an hour"}}) {
+        Row{"latency_us\n0.0001\n", "whole nanoseconds"}, Row{"latency_us\n3600000001\n", "between 0 and one hour"}}) {
     const Place place;
     place.change(example, drawn_latency, "");
     place.change(example, "seed: 7", "seed: 7\nlatencies: way.csv");

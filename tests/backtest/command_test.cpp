@@ -2,6 +2,7 @@
 #include <boost/json.hpp>
 #include <map>
 
+#include "app/backtest/entry_file.hpp"
 #include "messages/hex.hpp"
 #include "persistence/sha256.hpp"
 #include "tests/backtest/stage.hpp"
@@ -58,6 +59,36 @@ TEST_CASE("Two runs of the same inputs are equal to the byte, file by file, wher
   CHECK(manifest.at("inputs").as_array().size() == 6);
 }
 
+TEST_CASE("--no-fast-path gives the same run id, result files and journal entries") {
+  const Shell here;
+  const std::string command = "backtest --bars BTC-USD=generate:6000 --strategy crossing --json ";
+  const Ended fast = here.tally(command + "--out fast"), slow = here.tally(command + "--out slow --no-fast-path");
+  REQUIRE(fast.code == 0);
+  REQUIRE(slow.code == 0);
+  CHECK(fast.parsed().at("run_id") == slow.parsed().at("run_id"));
+  CHECK(lines_of(here.text("fast/trades.csv")) > 10);
+  // The fast path stores its entries more compactly. Equal bytes would mean that both runs took the same path.
+  const bool same_encoding = here.text("fast/journal/demo.entries") == here.text("slow/journal/demo.entries");
+  CHECK_FALSE(same_encoding);
+
+  // A run's files, with the journal decoded and its hashes removed from the manifest.
+  const auto results = [&](const std::string& directory) {
+    auto files = here.files(directory);
+    json::value manifest = json::parse(files.at("run.json"));
+    for (auto& [name, content] : files) {
+      if (!name.starts_with("journal/")) continue;
+      manifest.at("files").as_object().erase(name);
+      EntryFile file(here.path(directory) / name);
+      std::vector<std::byte> entries;
+      for (Entry entry; file.next(entry);) store_entry(entry, entries);
+      content = to_hex(sha256(entries));
+    }
+    files.at("run.json") = json::serialize(manifest);
+    return files;
+  };
+  CHECK(results("fast") == results("slow"));
+}
+
 TEST_CASE("The run's name follows from its inputs") {
   const Shell here;
   const auto id = [&](const std::string& more) {
@@ -82,7 +113,7 @@ TEST_CASE("Another run's directory is kept unless one asks for it, and what is n
   const auto before = here.files("out");
   const Ended refused = here.backtest("--out out --seed 9");
   CHECK(refused.code == 2);
-  CHECK(refused.err.find("holds a run already") != std::string::npos);
+  CHECK(refused.err.find("already holds a run") != std::string::npos);
   CHECK(lines_of(refused.err) == 1);
   CHECK(here.files("out") == before);
   CHECK(here.backtest("--out out --seed 9 --overwrite").code == 0);
@@ -92,6 +123,24 @@ TEST_CASE("Another run's directory is kept unless one asks for it, and what is n
   CHECK(here.backtest("--out mine --overwrite").code == 2);
   CHECK(here.text("mine/letter.txt") == "dear");
   for (const auto& found : fs::directory_iterator(here.path(""))) CHECK(found.path().filename().string().front() != '.');
+}
+
+TEST_CASE("A saved configuration can be run again, but an explicit output directory is replaced only with --overwrite") {
+  const Shell here;
+  const Ended first = here.tally("backtest --bars BTC-USD=generate:3000 --strategy crossing --write-config my.yaml --json");
+  REQUIRE(first.code == 0);
+  const auto results = here.files("backtests");
+  const Ended again = here.tally("backtest --config my.yaml --json");
+  CAPTURE(again.err);
+  REQUIRE(again.code == 0);
+  CHECK(again.parsed().at("run_id") == first.parsed().at("run_id"));
+  CHECK(here.files("backtests") == results);
+
+  REQUIRE(here.tally("backtest --config my.yaml --out out").code == 0);
+  const Ended refused = here.tally("backtest --config my.yaml --out out");
+  CHECK(refused.code == 2);
+  CHECK(refused.err.find("already holds a run. Pass --overwrite") != std::string::npos);
+  CHECK(here.tally("backtest --config my.yaml --out out --overwrite").code == 0);
 }
 
 TEST_CASE("A run that fails half-way leaves nothing") {
@@ -106,7 +155,7 @@ TEST_CASE("A run that fails half-way leaves nothing") {
   CHECK_FALSE(fs::exists(here.path("out")));
   here.write("cfg/backtests/spy.csv",
              "ts_utc,open,high,low,close,volume\n2024-01-02T00:01:00Z,1,1,1,1,5\n2024-01-02T00:00:00Z,1,1,1,1,5\n");
-  CHECK(here.backtest("--out out").err.find("not in the order of time") != std::string::npos);
+  CHECK(here.backtest("--out out").err.find("not sorted by time") != std::string::npos);
   here.write("cfg/backtests/spy.csv", "ts_utc,open,high,low,close,volume\n2024-01-02T00:01:00Z,1,1,0.5,2,5\n");
   CHECK(here.backtest("--out out").err.find("the high is not the highest price") != std::string::npos);
 }
@@ -152,8 +201,8 @@ TEST_CASE("The report is one file: no script, nothing fetched, both colour schem
     CHECK(page.find(foreign) == std::string::npos);
   for (const char* part :
        {"prefers-color-scheme:dark", "name=\"viewport\"", "<h2>Strategies</h2>", "<h2>Investors</h2>", "<h2>Inputs</h2>",
-        "<h2>Against buying and holding</h2>", "<h2>Months and years</h2>", "<h2>Costs</h2>",
-        "<h2>Round trips that weighed most</h2>", "<h2>Worst and best days</h2>", "aria-label=\"Equity\"",
+        "<h2>Compared with buy and hold</h2>", "<h2>Monthly and yearly returns</h2>", "<h2>Costs</h2>",
+        "<h2>Round trips with the largest P&amp;L impact</h2>", "<h2>Daily return distribution</h2>", "aria-label=\"Equity\"",
         "aria-label=\"Drawdown\"", "aria-label=\"BTC-USD\"", "crossing-spy"})
     CHECK(page.find(part) != std::string::npos);
   CHECK(page.find(">nan<") == std::string::npos);
@@ -175,7 +224,7 @@ TEST_CASE("A sweep is the same with one thread and with three, and each of its r
   REQUIRE(alone.code == 0);
   const std::string last = table.substr(table.find("\n6,") + 1);
   CHECK(last.find(json::parse(alone.out).at("final_equity").as_string().c_str()) != std::string::npos);
-  CHECK(here.backtest("--sweep none=1:2:1 --out x").err.find("no strategy has such a parameter") != std::string::npos);
+  CHECK(here.backtest("--sweep none=1:2:1 --out x").err.find("no strategy has this parameter") != std::string::npos);
   CHECK(here.backtest("--sweep fast=1:2:1 --out x").code == 2);  // below its minimum
 }
 

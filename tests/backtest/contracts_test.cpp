@@ -129,7 +129,7 @@ TEST_CASE("Without a chain nothing is opened, and the rule that was broken is re
   place.change(file, "timeframe: 1m\n",
                "timeframe: 1m\nproducts: [{product: ES, lot: 1, tick: 0.25, multiplier: 50}]\n"
                "bars: [{product: ES, file: index.csv}]\n");
-  CHECK(refusal(place, file).find("'ES' has bars of its own") != std::string::npos);
+  CHECK(refusal(place, file).find("'ES' is also listed under 'bars'") != std::string::npos);
   place.change(file, "chain: universe.csv", "reads: underlying, chain: universe.csv");
   place.write("cfg/backtests/index.csv",
               "ts_utc,open,high,low,close,volume\n2024-03-14T03:30:00Z,1,1,1,1,1\n2024-03-14T03:31:00Z,1,1,1,1,1\n");
@@ -142,21 +142,21 @@ TEST_CASE("Without a chain nothing is opened, and the rule that was broken is re
   CHECK(none.front().rule_id == RuleId("CHAIN_INCOMPLETE"));
   REQUIRE(kept.run.record().rolls().not_found().size() == 1);
   CHECK(text_of(kept.run.record().rolls().not_found().front())
-            .starts_with("no contract of ES, once (CHAIN_INCOMPLETE): 2024-03-14T03:31"));
+            .starts_with("no contract found for ES, once (CHAIN_INCOMPLETE): 2024-03-14T03:31"));
 }
 
 TEST_CASE("A role's mistakes are told with their place") {
   const struct {
     const char *what, *by, *told;
   } rows[] = {
-      {"roll: volume", "roll: never", "strategies[0].bind.main.roll: 'never' is none of"},
-      {"roll: volume, ", "", "strategies[0].bind.main.underlying: needs either roll"},
-      {"roll: volume", "right: call, rank: atm, underlyingBars: bars.csv", "there are no bars of 'ES'"},
+      {"roll: volume", "roll: never", "strategies[0].bind.main.roll: 'never' is not a valid roll rule"},
+      {"roll: volume, ", "", "strategies[0].bind.main.underlying: needs exactly one of roll"},
+      {"roll: volume", "right: call, rank: atm, underlyingBars: bars.csv", "the 'bars' section does not list 'ES'"},
       {"multiplier: 50", "multiplier: 0", "multiplier: must be at least 1"},
       {"tick: 0.25", "tock: 0.25", "tick"},
-      {"chain: universe.csv", "chain: universe.csv, rollAt: noon", "'noon' is no time of day"},
+      {"chain: universe.csv", "chain: universe.csv, rollAt: noon", "'noon' is not a time of day"},
       {"chain: universe.csv", "chain: universe.csv, zone: Mars", "zone"},
-      {"chain: universe.csv", "chain: universe.csv, reads: underlying", "there are no bars of 'ES'"},
+      {"chain: universe.csv", "chain: universe.csv, reads: underlying", "the 'bars' section does not list 'ES'"},
   };
   for (const auto& row : rows) {
     CAPTURE(row.by);

@@ -107,7 +107,7 @@ TEST_CASE("Equity that is not above zero once has no statistics, and the reason 
   record.entry(Symbol("demo"), entry);
   record.sample(Time{1'704'153'660 * ns_per_s}, mark);
   CHECK_FALSE(record.equity_report());
-  CHECK(record.no_statistics() == "equity was not above zero at 2024-01-02T00:01:00Z: a return on nothing has no meaning");
+  CHECK(record.no_statistics() == "equity was zero or negative at 2024-01-02T00:01:00Z, so returns are undefined");
   CHECK(record.equity_curve().points().size() == 2);
 }
 

@@ -118,16 +118,16 @@ TEST_CASE("Every mistake is told with its place") {
       {"a", "emma(close, 3)"}, {"a", "close"}, {"b", "close > 1"}, {"c", "advice(\"calm\", 1)"}, {"2d", "close"}};
   CHECK(mistakes_in(definition) ==
         "values.a:1: 'emma' is neither a function nor an indicator; did you mean 'ema'?\n"
-        "values.a:1: 'a' is a feature already\n"
-        "values.b:1: a number is expected, and 'close > 1' is a condition\n"
-        "values.c:1: a feature cannot read what models advise\n"
-        "values.2d:1: '2d' is no name: letters, digits and '_', a letter first\n");
+        "values.a:1: 'a' is already defined as a feature\n"
+        "values.b:1: expected a number, but 'close > 1' is a condition\n"
+        "values.c:1: a feature cannot use the output of a model\n"
+        "values.2d:1: '2d' is not a valid name. Use letters, digits and '_', starting with a letter\n");
   definition = sample();
   definition.anchor = "7x";
   CHECK(mistakes_in(definition).starts_with("timeframes.anchor:1: "));
   definition = sample();
   definition.values.clear();
-  CHECK(mistakes_in(definition) == "values:1: a set of features needs at least one value\n");
+  CHECK(mistakes_in(definition) == "values:1: the feature set needs at least one value\n");
 }
 
 TEST_CASE("An imported column has the value that was known when the bar closed") {

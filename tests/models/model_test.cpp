@@ -93,22 +93,24 @@ TEST_CASE("Confidence is said in hundredths, 0 to 1") {
 }
 
 TEST_CASE("What is no whole model is refused, and says why") {
-  CHECK(refused("") == "no model: the file is no JSON (incomplete JSON)");
-  CHECK(refused("{\"learner\": {}}") == "no model: the file holds something else");
+  CHECK(refused("") == "invalid model file: the file is not valid JSON (incomplete JSON)");
+  CHECK(refused("{\"learner\": {}}") == "invalid model file: the file is not a Tallystick model");
   CHECK(refused(with("\"tallystick_model\":1", "\"tallystick_model\":2")) ==
-        "no model: another version of the format; this program reads 1");
+        "invalid model file: unsupported format version. This program reads version 1");
   CHECK(refused(with("high - low", "high - lwo"))
-            .starts_with("no model: its features are wrong: values.range:8: 'lwo' is not known"));
-  CHECK(refused(with("\"yes\":[1,0,3,0,0]", "\"yes\":[0,0,3,0,0]")) == "a node of a tree points nowhere");  // round in circles
-  CHECK(refused(with("\"yes\":[1,0,3,0,0]", "\"yes\":[1,0,4,0,0]")) == "a node of a tree points nowhere");
-  CHECK(refused(with("\"feature\":[0,-1,1,-1,-1]", "\"feature\":[0,-1,2,-1,-1]")) == "a node of a tree points nowhere");
-  CHECK(refused(with("\"feature\":[0,-1,1,-1,-1]", "\"feature\":[0]")) == "the columns of a tree are not equally long");
+            .starts_with("invalid model file: invalid features: values.range:8: 'lwo' is not defined"));
+  CHECK(refused(with("\"yes\":[1,0,3,0,0]", "\"yes\":[0,0,3,0,0]")) ==
+        "a tree node refers to a missing node or feature");  // round in circles
+  CHECK(refused(with("\"yes\":[1,0,3,0,0]", "\"yes\":[1,0,4,0,0]")) == "a tree node refers to a missing node or feature");
+  CHECK(refused(with("\"feature\":[0,-1,1,-1,-1]", "\"feature\":[0,-1,2,-1,-1]")) ==
+        "a tree node refers to a missing node or feature");
+  CHECK(refused(with("\"feature\":[0,-1,1,-1,-1]", "\"feature\":[0]")) == "the arrays of a tree have different lengths");
   CHECK(refused(with("\"verdict\":\"edge\"", "\"verdict\":\"sure\"")) ==
-        "no model: $.verdict: must be one of edge, nothing_here, too_few_bars");
+        "invalid model file: $.verdict: must be one of edge, nothing_here, too_few_bars");
 }
 
 TEST_CASE("A model whose features give other rows by now is refused") {
   const std::string hash(advice::FeatureSet::compile(two_features())->hash().text());
   CHECK(refused(with(hash.c_str(), "0123456789abcdef")) ==
-        "its features give other rows in this program than where it was trained: train it again");
+        "this version computes the model's features differently from the version that trained it. Retrain the model");
 }

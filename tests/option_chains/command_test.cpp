@@ -89,7 +89,8 @@ TEST_CASE("A rejection ends with code 3, the rule on standard error and the evid
   const Ended wide = desk.asked("--rank atm --max-spread 0.10 --json");
   CHECK(wide.code == 3);
   CHECK(wide.err ==
-        "tally: rejected SPREAD_TOO_WIDE: of TWX-2014-06-21-C-72.5, ask 1.5 less bid 1 is more than 0.1 of their middle\n");
+        "tally: rejected SPREAD_TOO_WIDE: for TWX-2014-06-21-C-72.5, "
+        "the spread between ask 1.5 and bid 1 exceeds 0.1 of the mid price\n");
   const auto answer = boost::json::parse(wide.out);
   CHECK(answer.at("rule_id") == "SPREAD_TOO_WIDE");
   CHECK(answer.at("instrument").is_null());
@@ -170,7 +171,7 @@ TEST_CASE("A future is resolved from its chain") {
   CHECK(chosen("--held 201403") == "ES-2014-03-21");
   const Ended unpriced = here.tally(call + "--behind 2");
   CHECK(unpriced.code == 3);
-  CHECK(unpriced.err == "tally: rejected PRICE_MISSING: of ES-2020-03-20, no price is known\n");
+  CHECK(unpriced.err == "tally: rejected PRICE_MISSING: for ES-2020-03-20, no price is available\n");
 }
 
 TEST_CASE("A command line that says too little or too much is refused with one line that says what") {
@@ -181,19 +182,19 @@ TEST_CASE("A command line that says too little or too much is refused with one l
     CHECK(ended.out.empty());
     CHECK(ended.err == "tally: " + why + "\n");
   };
-  refused(desk.asked(""), "one of --rank, --strike and --delta says which option is meant");
-  refused(desk.asked("--rank atm --strike 3"), "one of --rank, --strike and --delta says which option is meant");
-  refused(desk.asked("--rank otm"), "--rank: 'otm' is none of atm, otm:N and itm:N, with or without a '+' at its end");
-  refused(desk.asked("--rank atm --max-distance 2"), "--max-distance goes with --strike or --delta");
-  refused(desk.asked("--rank atm --min-volume 2"), "--min-volume wants --trades FILE");
-  refused(desk.asked("--delta 0.3"), "minute quotes have no greeks: --delta wants a universe file as --chain");
+  refused(desk.asked(""), "specify exactly one of --rank, --strike and --delta");
+  refused(desk.asked("--rank atm --strike 3"), "specify exactly one of --rank, --strike and --delta");
+  refused(desk.asked("--rank otm"), "--rank: 'otm' is not a valid rank. Use atm, otm:N or itm:N, optionally followed by '+'");
+  refused(desk.asked("--rank atm --max-distance 2"), "--max-distance requires --strike or --delta");
+  refused(desk.asked("--rank atm --min-volume 2"), "--min-volume requires --trades FILE");
+  refused(desk.asked("--delta 0.3"), "--delta requires a universe file as --chain, because minute quotes have no greeks");
   refused(desk.asked("--rank atm --expiry soon"),
-          "--expiry: 'soon' is none of nearest, monthly, weekly, min-days:N, roll:N and on:DATE");
+          "--expiry: 'soon' is not a valid expiry rule. Use nearest, monthly, weekly, min-days:N, roll:N or on:DATE");
   refused(desk.here.tally(desk.greeks + "--at 2014-06-05 --right put --rank atm --max-spread 0.1"),
-          "a universe file has no quotes, so --max-spread, --max-quote-age and --min-quoted mean nothing");
-  refused(desk.here.tally("resolve --underlying TWX --at 2014-06-05"), "one of --chain and --futures says what to choose from");
+          "--max-spread, --max-quote-age and --min-quoted cannot be used with a universe file, which has no quotes");
+  refused(desk.here.tally("resolve --underlying TWX --at 2014-06-05"), "specify exactly one of --chain (options) and --futures");
   refused(desk.here.tally("resolve --underlying TWX --at 2014-06-31 --futures x"),
-          "--at: '2014-06-31' is no date such as 2024-03-31");
+          "--at: '2014-06-31' is not a valid date. Expected a date such as 2024-03-31");
 }
 
 TEST_CASE("A row that cannot be read ends the command, which names its line") {
@@ -204,12 +205,12 @@ TEST_CASE("A row that cannot be read ends the command, which names its line") {
                                           "2014-06-05T13:30:00Z,X,70,2014-06-21,1,1\n");
   const Ended ended = desk.quoted(file);
   CHECK(ended.code == 2);
-  CHECK(ended.err == "tally: " + file + ":3: right: 'X' is neither C nor P\n");
+  CHECK(ended.err == "tally: " + file + ":3: right: 'X' is not valid. Expected C (call) or P (put)\n");
   const std::string twice = desk.here.file("twice.csv",
                                            "ts_utc,right,strike,expiry,bid_close,ask_close\n"
                                            "2014-06-05T13:30:00Z,C,70,2014-06-21,1,1\n"
                                            "2014-06-05T13:30:00Z,C,70,2014-06-21,1,2\n");
-  CHECK(desk.quoted(twice).err == "tally: " + twice + ":3: the contract has two bars of this minute\n");
+  CHECK(desk.quoted(twice).err == "tally: " + twice + ":3: duplicate bar for this contract and minute\n");
 }
 
 TEST_CASE("An answer is recorded on a tape behind its chain, which it names") {

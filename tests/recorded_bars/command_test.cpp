@@ -131,7 +131,7 @@ TEST_CASE("Bars that come late are left out, counted and said so") {
       here.file("bars.csv", std::string(minutes) + "2024-01-02T00:05:00Z,9,9,9,9,9\n2024-01-02T00:02:00Z,9,9,9,9,9\n");
   const Ended ended = here.tally("resample --json --to 5m --bars " + bars + " --out " + here.path("out.csv").string());
   CHECK(ended.code == 0);
-  CHECK(ended.err == "tally: 2 bars were left out: each opens no later than one before it\n");
+  CHECK(ended.err == "tally: 2 bars were skipped because they are duplicates or out of order\n");
   CHECK(boost::json::parse(ended.out).at("late") == 2);
   CHECK(boost::json::parse(ended.out).at("bars") == 2);
   CHECK(here.text("out.csv").find(",9") == std::string::npos);
@@ -160,30 +160,36 @@ TEST_CASE("A mistake is one line on standard error, and leaves no file behind") 
     std::string why;
   };
   const Row rows[] = {
-      {"indicators --bars " + bars, 2, "--spec is missing, e.g. --spec 'ema(30)'; --list names the indicators"},
-      {"indicators --spec ema", 2, "--bars FILE is missing; --list names the indicators"},
+      {"indicators --bars " + bars, 2, "--spec is required, e.g. --spec 'ema(30)'. Use --list to see the available indicators"},
+      {"indicators --spec ema", 2, "--bars FILE is required. Use --list to see the available indicators"},
       {"indicators --bars " + bars + " --spec 'emma(30)'", 2,
-       "--spec 'emma(30)': column 1: 'emma' is no indicator; did you mean 'ema'?"},
+       "--spec 'emma(30)': column 1: 'emma' is not a known indicator. Did you mean 'ema'?"},
       {"indicators --bars " + bars + " --spec 'sma(2)' --spec 'sma(2)'", 2,
-       "--spec 'sma(2)': its column sma_2 is that of 'sma(2)' already"},
-      {"indicators --bars " + bars + " --spec ema --side bid", 1, bars + ": holds trades, which have no side"},
+       "--spec 'sma(2)': column sma_2 is already produced by 'sma(2)'. Remove one of the two"},
+      {"indicators --bars " + bars + " --spec ema --side bid", 1,
+       bars + ": the file contains trade bars, which have no bid or ask side. Remove the side setting"},
       {"indicators --bars " + ticks + " --spec ema", 1,
-       ticks + ": has no header of bars: open,high,low,close or bid_open..ask_close"},
-      {"indicators --bars " + empty + " --spec ema", 1, empty + ": is empty"},
-      {"indicators --bars /nowhere.csv --spec ema", 1, "cannot open /nowhere.csv"},
+       ticks + ": cannot find the price columns. Expected open,high,low,close or bid_open..ask_close. "
+               "Use --columns to map other names"},
+      {"indicators --bars " + empty + " --spec ema", 1, empty + ": the file is empty"},
+      {"indicators --bars /nowhere.csv --spec ema", 1, "cannot open /nowhere.csv. Check that the file exists and is readable"},
       {"indicators --bars " + bad + " --spec ema", 1, "bad.csv line 6: '1.x' is not a decimal number"},
-      {"indicators --bars " + brief + " --spec ema", 1, "brief.csv line 6: 3 columns where the header has 6"},
-      {"indicators --bars " + bytes + " --spec ema", 1, "bytes.csv line 6: this is no text"},
-      {"indicators --bars " + wide + " --spec ema", 1, "wide.csv line 6: more than 65536 characters"},
-      {"indicators --bars " + here.path("").string() + " --spec ema", 1, "cannot open " + here.path("").string()},
-      {"resample --to 5m --bars " + when, 1, "when.csv line 6: 'yesterday' is no UTC time"},
-      {"resample --to 7m --bars " + bars, 2, "--to: '7m' does not divide a day"},
-      {"resample --to 1h --zone Europe/Oslo --bars " + bars, 2, "--to: a zone goes with 1d only; '1h' is counted in UTC"},
+      {"indicators --bars " + brief + " --spec ema", 1, "brief.csv line 6: 3 columns found, but the header has 6"},
+      {"indicators --bars " + bytes + " --spec ema", 1,
+       "bytes.csv line 6: the line contains binary data. Expected a text file"},
+      {"indicators --bars " + wide + " --spec ema", 1, "wide.csv line 6: the line is longer than 65536 characters"},
+      {"indicators --bars " + here.path("").string() + " --spec ema", 1,
+       "cannot open " + here.path("").string() + ". Check that the file exists and is readable"},
+      {"resample --to 5m --bars " + when, 1, "when.csv line 6: 'yesterday' is not a valid UTC time"},
+      {"resample --to 7m --bars " + bars, 2, "--to: '7m' does not divide a day evenly. Use a timeframe such as 5m, 15m or 4h"},
+      {"resample --to 1h --zone Europe/Oslo --bars " + bars, 2,
+       "--to: a time zone applies only to the 1d timeframe. '1h' is always aligned to UTC"},
       {"resample --to 1d --zone Europe/Bergen --bars " + bars, 2,
-       "--zone: 'Europe/Bergen' is no time zone of tzdata, such as Europe/Oslo or UTC"},
-      {"resample --to 5m --length 1x --bars " + bars, 2, "--length: '1x' is no length of time such as 30s, 5m or 4h, up to 24h"},
-      {"resample --to 1d --bars " + daily, 2, daily + ": holds daily bars; nothing coarser is made"},
-      {"resample --to 5m", 2, "--bars FILE is missing"},
+       "--zone: 'Europe/Bergen' is not a known time zone. Use an IANA name such as Europe/Oslo or UTC"},
+      {"resample --to 5m --length 1x --bars " + bars, 2,
+       "--length: '1x' is not a valid duration. Use a value such as 30s, 5m or 4h, up to 24h"},
+      {"resample --to 1d --bars " + daily, 2, daily + ": cannot resample daily bars. The highest supported timeframe is 1d"},
+      {"resample --to 5m", 2, "--bars FILE is required"},
   };
   for (const Row& row : rows) {
     CAPTURE(row.arguments);
@@ -195,7 +201,7 @@ TEST_CASE("A mistake is one line on standard error, and leaves no file behind") 
   }
   const Ended ended = here.tally("indicators --bars " + cut + " --spec ema" + out);
   CHECK(ended.code == 1);
-  CHECK(ended.err == "tally: cut.csv.gz is damaged: it is cut off\n");
+  CHECK(ended.err == "tally: cut.csv.gz is corrupt: the file is truncated\n");
   CHECK_FALSE(std::filesystem::exists(here.path("out.csv")));
   CHECK(here.tally("indicators --spec ema --bars " + bars + " --out /nowhere/out.csv").err ==
         "tally: cannot write /nowhere/out.csv: No such file or directory\n");
@@ -217,14 +223,17 @@ TEST_CASE("What was taken for what is one line on standard error, and options se
                                      "Date;Time;Open;High;Low;Last;Ticker\n"
                                      "02/01/2024;09:30;1,5;2,5;1,5;2,0;A\n02/01/2024;09:30;7,5;8,5;7,5;8,0;B\n");
   const std::string call = "resample --to 5m --bars " + bars;
-  CHECK(here.tally(call).err.find("--time day-first or --time month-first says which") != std::string::npos);
-  CHECK(here.tally(call + " --time day-first").err.find("--symbol says which to read") != std::string::npos);
+  CHECK(here.tally(call).err.find("Pass --time day-first or --time month-first") != std::string::npos);
+  CHECK(here.tally(call + " --time day-first").err.find("Select one with --symbol") != std::string::npos);
   const Ended ended = here.tally(call + " --time day-first --symbol B --file-zone America/New_York");
   CHECK(ended.code == 0);
   CHECK(ended.out ==
         "timeframe,bucket_start_utc,open,high,low,close,volume,source_bars\n5m,2024-01-02T14:30:00Z,7.5,8.5,7.5,8.0,0,1\n");
-  CHECK(ended.err == "tally: " + bars + ": close from Last; symbol from Ticker; time from Date and Time; decimal commas\n");
+  CHECK(ended.err == "tally: " + bars +
+                         ": close read from column Last; symbol read from column Ticker; time read from column Date and Time; "
+                         "commas read as decimal separators\n");
   CHECK(here.tally(call + " --time day-first --symbol B --columns open=Last,close=Open").out.find(",8.0,8.5,7.5,7.5,") != std::string::npos);
-  CHECK(here.tally(call + " --time day-first --symbol B --file-zone Mars/Base").err.find("--file-zone: 'Mars/Base' is no time zone") !=
+  CHECK(here.tally(call + " --time day-first --symbol B --file-zone Mars/Base")
+            .err.find("--file-zone: 'Mars/Base' is not a known time zone") !=
         std::string::npos);
 }

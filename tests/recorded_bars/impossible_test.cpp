@@ -15,9 +15,9 @@ struct Row {
 TEST_CASE("A bar of a time that has not come or of an impossible volume is refused, whatever is made of it") {
   const Workplace here;
   const Row rows[] = {
-      {"2099-01-02T00:01:00Z,1,1,1,1,1", "'2099-01-02T00:01:00Z' has not come yet"},
-      {"2024-01-02T00:01:00Z,1,1,1,1,-1", "the volume -1 cannot have been traded"},
-      {"2024-01-02T00:01:00Z,1,1,1,1,1000000000000000001", "the volume 1000000000000000001 cannot have been traded"},
+      {"2099-01-02T00:01:00Z,1,1,1,1,1", "'2099-01-02T00:01:00Z' is in the future. Check the timestamp and its time zone"},
+      {"2024-01-02T00:01:00Z,1,1,1,1,-1", "volume -1 is negative or too large"},
+      {"2024-01-02T00:01:00Z,1,1,1,1,1000000000000000001", "volume 1000000000000000001 is negative or too large"},
   };
   for (const Row& row : rows) {
     const std::string bars =
@@ -35,10 +35,14 @@ TEST_CASE("A bar of a time that has not come or of an impossible volume is refus
 TEST_CASE("A fill that cannot have been is refused; one at zero can, as where an option expires") {
   const Workplace here;
   const Row rows[] = {
-      {"2099-01-02T00:00:00Z,S,USD,sell,1,100,0,b", "'2099-01-02T00:00:00Z' has not come yet"},
-      {"2024-01-02T00:00:00Z,S,USD,sell,1,100,9000000000000000000,b", "IMPOSSIBLE_AMOUNT: a fee of 9000000000000000000"},
-      {"2024-01-02T00:00:00Z,S,USD,sell,1000000000000000,100,0,b", "IMPOSSIBLE_AMOUNT: a trade of 1000000000000000 at 100"},
-      {"2024-01-02T00:00:00Z,S,USD,sell,1000000000000000001,0,0,b", "IMPOSSIBLE_QUANTITY: nobody orders 1000000000000000001"},
+      {"2099-01-02T00:00:00Z,S,USD,sell,1,100,0,b",
+       "'2099-01-02T00:00:00Z' is in the future. Check the timestamp and its time zone"},
+      {"2024-01-02T00:00:00Z,S,USD,sell,1,100,9000000000000000000,b",
+       "IMPOSSIBLE_AMOUNT: the fee 9000000000000000000 is out of range"},
+      {"2024-01-02T00:00:00Z,S,USD,sell,1000000000000000,100,0,b",
+       "IMPOSSIBLE_AMOUNT: the notional of 1000000000000000 at 100 is out of range"},
+      {"2024-01-02T00:00:00Z,S,USD,sell,1000000000000000001,0,0,b",
+       "IMPOSSIBLE_QUANTITY: the quantity 1000000000000000001 is out of range"},
       {"2024-01-02T00:00:00Z,S,USD,sell,1,0,0,b", ""},
   };
   for (const Row& row : rows) {

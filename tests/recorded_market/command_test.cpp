@@ -41,7 +41,7 @@ TEST_CASE("The book of a file, in the end and at a time, with a row for each sec
   CHECK(ended.code == 0);
   CHECK(ended.err.empty());
   CHECK(ended.out.find("    1          1.00  10.0  10.5          0.25") != std::string::npos);
-  CHECK(ended.out.find("synchronized at update 6, 1970-01-01T00:00:09Z; two_sided, mid 10.25; 1 bid and 2 ask levels") !=
+  CHECK(ended.out.find("synchronized at update 6, 1970-01-01T00:00:09Z, two_sided, mid 10.25, 1 bid and 2 ask levels") !=
         std::string::npos);
   CHECK(ended.out.find("locked") != std::string::npos);
   CHECK(here.text("out.csv") ==
@@ -76,8 +76,8 @@ TEST_CASE("Levels that reach the horizon of a bounded book are said to be no who
   CHECK(out.at("bid_levels").to_number<int>() == 0);
   CHECK(out.at("depth").as_object().at("beyond_depth").to_number<int>() == 3);
   const Ended text = here.tally("book --levels-max 1 --depth " + file);
-  CHECK(text.out.find("reach the horizon") != std::string::npos);
-  CHECK(here.tally("book --depth " + file).out.find("horizon") == std::string::npos);
+  CHECK(text.out.find("reach the limit of the known depth") != std::string::npos);
+  CHECK(here.tally("book --depth " + file).out.find("known depth") == std::string::npos);
 }
 
 TEST_CASE("A recording without a snapshot, or with an update missing, ends with code 6 and says so") {
@@ -85,12 +85,12 @@ TEST_CASE("A recording without a snapshot, or with an update missing, ends with 
   const std::string no_snapshot = here.file("none.csv", depth_header + "1,1,depth,1,,1,2,,b,9.5,1,,\n");
   const Ended waiting = here.tally("book --depth " + no_snapshot);
   CHECK(waiting.code == 6);
-  CHECK(waiting.err == "tally: the book is not that of the market: waiting\n");
+  CHECK(waiting.err == "tally: the order book is not synchronized with the venue. Feed state: waiting\n");
   std::string lossy = depth;
   lossy.erase(lossy.find("5,3000000000"), std::string("5,3000000000,depth,2999,,5,5,,a,10.5,0.25,,\n").size());
   const Ended gapped = here.tally("book --depth " + here.file("lossy.csv", lossy));
   CHECK(gapped.code == 6);
-  CHECK(gapped.err == "tally: the book is not that of the market: gapped\n");
+  CHECK(gapped.err == "tally: the order book is not synchronized with the venue. Feed state: gapped\n");
 }
 
 TEST_CASE("What is wrong in a file of depth is named with its line and ends with code 2") {
@@ -99,15 +99,15 @@ TEST_CASE("What is wrong in a file of depth is named with its line and ends with
     const char* says;
   };
   const Row rows[] = {
-      {"1,1,depth,1,,1,2,,b,9.5,1,", ":3: 12 columns where the header has 13"},
-      {"x,1,depth,1,,1,2,,b,9.5,1,,", ":3: seq 'x' is no whole number"},
-      {"0,1,depth,1,,1,2,,b,9.5,1,,", ":3: seq 0 after 1"},
-      {"2,1,trade_,1,,1,2,,b,9.5,1,,", ":3: event 'trade_' is none of depth, snapshot, book_ticker and trade"},
-      {"2,1,depth,1,,-1,2,,b,9.5,1,,", ":3: first_update_id '-1' is no whole number"},
-      {"2,1,depth,1,,1,2,,c,9.5,1,,", ":3: side 'c' is neither b nor a"},
+      {"1,1,depth,1,,1,2,,b,9.5,1,", ":3: 12 columns found, but the header has 13"},
+      {"x,1,depth,1,,1,2,,b,9.5,1,,", ":3: seq 'x' is not a non-negative integer"},
+      {"0,1,depth,1,,1,2,,b,9.5,1,,", ":3: rows are out of order: seq 0 follows 1"},
+      {"2,1,trade_,1,,1,2,,b,9.5,1,,", ":3: event 'trade_' is not valid. Expected depth, snapshot, book_ticker or trade"},
+      {"2,1,depth,1,,-1,2,,b,9.5,1,,", ":3: first_update_id '-1' is not a non-negative integer"},
+      {"2,1,depth,1,,1,2,,c,9.5,1,,", ":3: side 'c' is not valid. Expected b (bid) or a (ask)"},
       {"2,1,depth,1,,1,2,,b,nine,1,,", ":3: 'nine' is not a decimal number"},
-      {"2,1,depth,1,,1,2,,b,9.0000000001,1,,", ":3: '9.0000000001' has more decimals than fit exactly"},
-      {"1,1,snapshot,1,,1,2,,b,9.5,1,,", ":3: another event with the same seq"},
+      {"2,1,depth,1,,1,2,,b,9.0000000001,1,,", ":3: '9.0000000001' has too many decimal places"},
+      {"1,1,snapshot,1,,1,2,,b,9.5,1,,", ":3: two different events have the same seq"},
   };
   for (const Row& row : rows) {
     CAPTURE(row.line);
@@ -127,7 +127,8 @@ TEST_CASE("Bars of trades: conditions, late ones, and the counters") {
   const Ended ended = here.tally("bars --json --ticks " + file + " --to 1m --volume-only 20 --leave-out 4000000 --out " +
                                  here.path("bars.csv").string());
   CHECK(ended.code == 0);
-  CHECK(ended.err == "tally: 1 late ticks were left out: their bars were final\n");
+  CHECK(ended.err ==
+        "tally: 1 late ticks were skipped because their bars were already closed. Increase --lateness to include them\n");
   CHECK(here.text("bars.csv") ==
         "timeframe,bucket_start_utc,open,high,low,close,volume,source_ticks\n"
         "1m,2024-01-02T00:00:00Z,10.0,10.2,10.0,10.2,10,3\n"
@@ -143,7 +144,8 @@ TEST_CASE("Bars of trades: conditions, late ones, and the counters") {
 
   const Ended strict = here.tally("bars --ticks " + file + " --to 1m --lateness 0s");
   CHECK(strict.out.find("1m,2024-01-02T00:00:00Z,10.0,10.5,9.5,9.5,8,3\n") != std::string::npos);
-  CHECK(strict.err == "tally: 2 late ticks were left out: their bars were final\n");
+  CHECK(strict.err ==
+        "tally: 2 late ticks were skipped because their bars were already closed. Increase --lateness to include them\n");
 
   // What it writes the other commands read.
   const Ended coarser = here.tally("resample --bars " + here.path("bars.csv").string() + " --to 5m");
@@ -183,7 +185,8 @@ TEST_CASE("Oil costs less than nothing: its trades are bars where that is asked 
                                      "2020-04-20T18:29:40Z,0,1\n2020-04-20T18:30:10Z,1.50,28367292769.36\n");
   const Ended refused = here.tally("bars --ticks " + file + " --to 1m");
   CHECK(refused.code == 2);
-  CHECK(refused.err.find("oil.csv:2: a trade below zero (--negative-prices allows it") != std::string::npos);
+  CHECK(refused.err.find("oil.csv:2: the trade price is negative. To allow this, pass --negative-prices") !=
+        std::string::npos);
   const Ended taken = here.tally("bars --ticks " + file + " --to 1m --negative-prices");
   CHECK(taken.code == 0);
   CHECK(taken.out == "timeframe,bucket_start_utc,open,high,low,close,volume,source_ticks\n"
@@ -196,7 +199,7 @@ TEST_CASE("A tick of a time that has not come is an error that names its line, a
   const std::string file = here.file("late.csv", "ts_utc,price,size\n2024-01-02T00:00:00Z,5,1\n2099-01-02T00:00:00Z,5,1\n");
   const Ended ended = here.tally("bars --ticks " + file + " --to 1m");
   CHECK(ended.code == 2);
-  CHECK(ended.err == "tally: " + file + ":3: '2099-01-02T00:00:00Z' has not come yet\n");
+  CHECK(ended.err == "tally: " + file + ":3: '2099-01-02T00:00:00Z' is in the future. Check the timestamp and its time zone\n");
 }
 
 TEST_CASE("Bars: what is wrong in a file or on the command line ends with code 2 and one line") {
@@ -207,15 +210,18 @@ TEST_CASE("Bars: what is wrong in a file or on the command line ends with code 2
     std::string arguments, says;
   };
   const Row rows[] = {
-      {"--ticks " + file + " --to 7m", "tally: --to: '7m' does not divide a day\n"},
-      {"--ticks " + file + " --to 1m --side bid", "tally: --side: " + file + " holds trades, which have no side\n"},
+      {"--ticks " + file + " --to 7m",
+       "tally: --to: '7m' does not divide a day evenly. Use a timeframe such as 5m, 15m or 4h\n"},
+      {"--ticks " + file + " --to 1m --side bid",
+       "tally: --side: " + file + " contains trades, which have no bid or ask side. Remove --side\n"},
       {"--ticks " + file + " --to 1m --lateness soon",
-       "tally: --lateness: 'soon' is no length of time such as 30s, 5m or 4h, up to 24h\n"},
+       "tally: --lateness: 'soon' is not a valid duration. Use a value such as 30s, 5m or 4h, up to 24h\n"},
       {"--ticks " + file + " --to 1m --volume-only xyz",
-       "tally: --volume-only: 'xyz' are no condition flags, such as 20000020\n"},
-      {"--ticks " + quotes + " --to 1m --volume-only 20", "tally: --volume-only: " + quotes + " holds quotes\n"},
+       "tally: --volume-only: 'xyz' is not a hexadecimal mask of condition flags, e.g. 20000020\n"},
+      {"--ticks " + quotes + " --to 1m --volume-only 20",
+       "tally: --volume-only applies only to trades, but " + quotes + " contains quotes\n"},
       {"--ticks " + here.path("none.csv").string() + " --to 1m",
-       "tally: " + here.path("none.csv").string() + ": cannot be opened\n"},
+       "tally: " + here.path("none.csv").string() + ": cannot open the file. Check that it exists and is readable\n"},
   };
   for (const Row& row : rows) {
     CAPTURE(row.arguments);
@@ -225,14 +231,15 @@ TEST_CASE("Bars: what is wrong in a file or on the command line ends with code 2
     CHECK(ended.out.empty());
   }
   const Row files[] = {
-      {"ts_utc,open\n", ":1: has no header of ticks: ts_utc,price,size (or amount) for trades, ts_utc,bid,ask for quotes"},
+      {"ts_utc,open\n",
+       ":1: cannot find the tick columns. Expected ts_utc,price,size (or amount) for trades, or ts_utc,bid,ask for quotes"},
       {"price,size\n1,1\n", ":1: column 'ts_utc' is missing"},
-      {"ts_utc,price,size\nyesterday,1,1\n", ":2: 'yesterday' is no UTC time and no seconds since 1970"},
-      {"ts_utc,price,size\n2024-13-02T00:00:10Z,1,1\n", ":2: '2024-13-02T00:00:10Z' is no UTC time"},
+      {"ts_utc,price,size\nyesterday,1,1\n", ":2: 'yesterday' is not a valid UTC time or Unix timestamp"},
+      {"ts_utc,price,size\n2024-13-02T00:00:10Z,1,1\n", ":2: '2024-13-02T00:00:10Z' is not a valid UTC time"},
       {"ts_utc,price,size\n2024-01-02T00:00:10Z,1,x\n", ":2: 'x' is not a decimal number"},
-      {"ts_utc,price,size,suspicious\n2024-01-02T00:00:10Z,1,1,2\n", ":2: suspicious is neither 0 nor 1"},
+      {"ts_utc,price,size,suspicious\n2024-01-02T00:00:10Z,1,1,2\n", ":2: suspicious must be 0 or 1"},
       {"ts_utc,price,size,conditions_hex\n2024-01-02T00:00:10Z,1,1,1ffffffff\n",
-       ":2: conditions '1ffffffff' are no hexadecimal number of 32 bits"},
+       ":2: conditions '1ffffffff' is not a 32-bit hexadecimal number"},
   };
   for (const Row& row : files) {
     CAPTURE(row.arguments);

@@ -74,18 +74,18 @@ TEST_CASE("What cannot be done with a tape is said in one line, with its code") 
     CHECK(std::count(ended.err.begin(), ended.err.end(), '\n') == 1);
   };
   const std::string tape = here.path("t").string();
-  refused("read --tape " + tape, 5, "is no tape");
-  refused("verify --tape " + tape, 5, "is no tape");
+  refused("read --tape " + tape, 5, "is not a tape");
+  refused("verify --tape " + tape, 5, "is not a tape");
   refused("record --tape " + tape, 2, "nothing to record");
-  refused("record --tape " + tape + " --depth BTC", 2, "'BTC' is not NAME=FILE");
+  refused("record --tape " + tape + " --depth BTC", 2, "'BTC' is not in the form NAME=FILE");
   refused("record --tape " + tape + " --depth BTC=/nowhere.csv", 2, "/nowhere.csv");
   const std::string broken = here.file("broken.csv", depth + "6,4000000000,depth,x,,6,6,,b,1,1,,\n");
   refused("record --tape " + tape + " --depth BTC=" + broken, 2, "broken.csv:9:");
   CHECK(here.tally("tape read --tape " + tape).parsed_lines().size() == 4);  // what came before it stands
-  refused("read --tape " + tape + " --from yesterday", 2, "'yesterday' is no offset");
+  refused("read --tape " + tape + " --from yesterday", 2, "'yesterday' is neither an offset nor a time");
   refused("record --tape " + tape + " --depth BTC=" + broken + " --sync fast", 2, "--sync: 'fast'");
   refused("record --tape " + tape + " --ticks BTC=" + broken, 2, "broken.csv:1: column 'ts_utc' is missing");
-  refused("record --tape " + here.path("").string() + " --depth BTC=" + broken, 5, "is not empty and no tape");
+  refused("record --tape " + here.path("").string() + " --depth BTC=" + broken, 5, "is not a tape and is not empty");
   const auto segment = here.path("t") / "00000000000000000001.segment";
   std::string bytes = content_of(segment);
   bytes[100] = static_cast<char>(bytes[100] ^ 1);

@@ -26,9 +26,9 @@ TEST_CASE("Titles, blank rows, the header again, totals and remarks are no rows"
   CHECK(bars_in("My bars\nfrom somewhere, 2024\n\n" + head + minutes(0, 2) + ",,,,,\n" + head + minutes(2, 5) +
                     "Total,,,,,25\nDownloaded today\n",
                 {}, &said) == bars_in(expected));
-  CHECK(says(said, "the header again 1 time"));
-  CHECK(says(said, "1 row of totals left out"));
-  CHECK(says(said, "1 remark left out"));
+  CHECK(says(said, "1 repeated header skipped"));
+  CHECK(says(said, "1 row with totals skipped"));
+  CHECK(says(said, "1 comment line skipped"));
   said.clear();
   bars_in(expected, {}, &said);
   CHECK(said.empty());
@@ -37,29 +37,29 @@ TEST_CASE("Titles, blank rows, the header again, totals and remarks are no rows"
 TEST_CASE("A row that comes again is counted once, and one that goes back is refused") {
   std::string said;
   CHECK(bars_in(head + minutes(0, 40) + minutes(30, 60), {}, &said) == bars_in(head + minutes(0, 60)));
-  CHECK(says(said, "10 rows that are there twice counted once"));
-  CHECK(says(refusal_of(head + minutes(0, 4) + minute(2, "7,8,6,7,1")), "line 6: rows are not in the order of time"));
-  CHECK(says(refusal_of(head + minutes(0, 4) + minute(3, "7,8,6,7,1")), "is there twice, with other values"));
-  CHECK(says(refusal_of(head + minutes(5, 9) + minutes(0, 3)), "not in the order of time"));
+  CHECK(says(said, "10 duplicate rows skipped"));
+  CHECK(says(refusal_of(head + minutes(0, 4) + minute(2, "7,8,6,7,1")), "line 6: rows are not sorted by time"));
+  CHECK(says(refusal_of(head + minutes(0, 4) + minute(3, "7,8,6,7,1")), "appears twice with different values"));
+  CHECK(says(refusal_of(head + minutes(5, 9) + minutes(0, 3)), "not sorted by time"));
 }
 
 TEST_CASE("A file that begins with its newest row is turned round, but two rows do not tell that") {
   std::string said;
   CHECK(bars_in(head + minute(2) + minute(1) + minute(0), {}, &said) == bars_in(head + minute(0) + minute(1) + minute(2)));
-  CHECK(says(said, "newest row first"));
-  CHECK(says(refusal_of(head + minute(1) + minute(0)), "not in the order of time"));
+  CHECK(says(said, "rows reversed (the file is sorted newest first)"));
+  CHECK(says(refusal_of(head + minute(1) + minute(0)), "not sorted by time"));
 }
 
 TEST_CASE("Bars that cannot be are refused with their line") {
-  CHECK(says(refusal_of(head + minute(0) + minute(1, "2,1,3,2,5")), "line 3: the high is not the highest price"));
-  CHECK(says(refusal_of(head + minute(0, "2,3,2.5,2,5")), "line 2: the low is not the lowest price"));
+  CHECK(says(refusal_of(head + minute(0) + minute(1, "2,1,3,2,5")), "line 3: invalid bar: the high is not the highest price"));
+  CHECK(says(refusal_of(head + minute(0, "2,3,2.5,2,5")), "line 2: invalid bar: the low is not the lowest price"));
 }
 
 TEST_CASE("Zeros are no prices where others are, and prices where all are zero") {
   std::string said;
   const std::string zeros = minute(1, "0,0,0,0,0");
   CHECK(bars_in(head + minute(0) + zeros + minute(2), {}, &said)[1] == "2024-01-02T14:31:00Z -");
-  CHECK(says(said, "1 row without a price left out"));
+  CHECK(says(said, "1 row without a price skipped"));
   CHECK(bars_in(head + zeros)[0] == "2024-01-02T14:31:00Z 0 0 0 0 0");
 }
 
@@ -75,11 +75,11 @@ TEST_CASE("Times without a zone are UTC, and said to be, or those of --file-zone
   const std::string file = "Time,Open,High,Low,Close\n2024-03-10 01:30,2,3,1,2\n2024-03-10 03:30,2,3,1,2\n";
   std::string said;
   CHECK(bars_in(file, {}, &said)[0] == "2024-03-10T01:30:00Z 2 3 1 2 0");
-  CHECK(says(said, "UTC assumed"));
+  CHECK(says(said, "times read as UTC"));
   const auto there = bars_in(file, {"", "", "America/New_York", "", nullptr}, &said);
   CHECK(there[0] == "2024-03-10T06:30:00Z 2 3 1 2 0");
   CHECK(there[1] == "2024-03-10T07:30:00Z 2 3 1 2 0");
-  CHECK_FALSE(says(said, "assumed"));
+  CHECK_FALSE(says(said, "read as UTC"));
   // The hour that comes twice in autumn.
   const std::string autumn =
       "Time,Open,High,Low,Close\n2024-11-03 01:30,2,3,1,2\n2024-11-03 01:00,2,3,1,2\n2024-11-03 02:00,2,3,1,2\n";
@@ -90,9 +90,9 @@ TEST_CASE("Times without a zone are UTC, and said to be, or those of --file-zone
 TEST_CASE("Of several symbols one must be named") {
   const std::string file =
       "time,open,high,low,close,volume,ticker\n2024-01-02T14:30:00Z,2,3,1,2,1,A\n2024-01-02T14:30:00Z,5,6,4,5,1,B\n";
-  CHECK(says(refusal_of(file), "--symbol says which"));
+  CHECK(says(refusal_of(file), "Select one with --symbol"));
   CHECK(bars_in(file, {"", "", "", "B", nullptr}) == std::vector<std::string>{"2024-01-02T14:30:00Z 5 6 4 5 1"});
-  CHECK(says(refusal_of(head + minute(0), {"", "", "", "B", nullptr}), "no column says of which symbol"));
+  CHECK(says(refusal_of(head + minute(0), {"", "", "", "B", nullptr}), "the file has no symbol column"));
 }
 
 TEST_CASE("Columns are what --columns says") {
@@ -108,11 +108,12 @@ TEST_CASE("A table without a header is known by its times and prices, in both or
   CHECK(bars_in("1704205800,1,3,2,2.5,7\n1704205860,1,4,2,2.5,7\n")[0] ==
         "2024-01-02T14:30:00Z 2 3 1 2.5 7");  // low, high, open, close
   CHECK(bars_in("2024.01.02,14:30,2,3,1,2.5,7\n")[0] == "2024-01-02T14:30:00Z 2 3 1 2.5 7");
-  CHECK(says(refusal_of("2024.01.02,14:30,2,1,5,2.5,7\n"), "has no header of bars"));
+  CHECK(says(refusal_of("2024.01.02,14:30,2,1,5,2.5,7\n"), "cannot find the price columns"));
 }
 
 TEST_CASE("Once times told their zone, one without is refused") {
-  CHECK(says(refusal_of(head + minute(0) + "2024-01-02 14:31:00,2,3,1,2,5\n"), "line 3: '2024-01-02 14:31:00' is no UTC time"));
+  CHECK(says(refusal_of(head + minute(0) + "2024-01-02 14:31:00,2,3,1,2,5\n"),
+             "line 3: '2024-01-02 14:31:00' is not a valid UTC time"));
 }
 
 TEST_CASE("A quoted cell may go on over the end of its line") {
@@ -123,9 +124,9 @@ TEST_CASE("A quoted cell may go on over the end of its line") {
 TEST_CASE("What only other programs read is refused with what to do") {
   CHECK(says(refusal_of("\xD0\xCF\x11\xE0"
                         "xxxx"),
-             "save its sheet as CSV"));
-  CHECK(says(refusal_of("PAR1xxxx"), "save it as CSV"));
-  CHECK(says(refusal_of("PK\x03\x04xxxx"), "is damaged"));
+             "Export the sheet as CSV"));
+  CHECK(says(refusal_of("PAR1xxxx"), "Convert it to CSV"));
+  CHECK(says(refusal_of("PK\x03\x04xxxx"), "is corrupt"));
 }
 
 TEST_CASE("Figures that other programs have before the prices make no contracts of rows") {

@@ -39,7 +39,7 @@ TEST_CASE(
           "\"U1\",\"USD\",\"SPY C470\",\"20240102;143000\",\"BUY\",\"2\",\"1.5\",\"0.25\",\"USD\",\"100\",\"6\",\"EXECUTION\"\n",
           {}, &said) == Fills{"2024-01-02T14:30:00Z SPY C470 buy 2 1.5 fee -0.25 USD x100",
                               "2024-01-03T09:30:00Z MSFT sell 5 370.5 fee 1.00 USD x1"});
-  CHECK(said.find("fees below zero taken as costs") != std::string::npos);
+  CHECK(said.find("negative fees treated as costs") != std::string::npos);
 }
 
 TEST_CASE("An activity statement of Interactive Brokers: one section among others, sides by sign, multipliers by what was paid") {
@@ -80,7 +80,7 @@ TEST_CASE("Coinbase's fills and its report of transactions, where some are no tr
                  "a1,2024-01-02 10:00:00 UTC,Buy,BTC,0.01,USD,\"$43,000\",$430,$432,$2,x\n",
                  {}, &said) ==
         Fills{"2024-01-02T10:00:00Z BTC buy 0.01 43000 fee 2 USD x1", "2024-01-03T10:00:00Z BTC sell 0.01 43500 fee 2 USD x1"});
-  CHECK(said.find("1 row of Reward Income left out") != std::string::npos);
+  CHECK(said.find("1 row of type Reward Income skipped") != std::string::npos);
 }
 
 TEST_CASE("Alpaca's activities: no fees, long ids, shares sold short") {
@@ -90,7 +90,7 @@ TEST_CASE("Alpaca's activities: no fees, long ids, shares sold short") {
                  "02T14:30:00.123456Z,fill\n"
                  "DIV,,20240103000000000::45ca031b,,,,,,,AAPL,2024-01-03T00:00:00Z,\n",
                  {}, &said) == Fills{"2024-01-02T14:30:00.123456Z AAPL sell 5 185.64 fee 0 USD x1"});
-  CHECK(said.find("no fees in it") != std::string::npos);
+  CHECK(said.find("no fees found") != std::string::npos);
 }
 
 TEST_CASE("Fills of our own form are streamed, so one that comes too late is refused") {
@@ -98,13 +98,13 @@ TEST_CASE("Fills of our own form are streamed, so one that comes too late is ref
   const std::string february = "2,2024-02-01T10:00:00Z,A,sell,1,6,0,USD,1\n",
                     january = "1,2024-01-02T10:00:00Z,A,buy,1,5,0,USD,1\n";
   CHECK(fills_in(head + january + february).size() == 2);
-  CHECK_THROWS_WITH(fills_in(head + february + january), ContainsSubstring("sort the file by time"));
+  CHECK_THROWS_WITH(fills_in(head + february + january), ContainsSubstring("Sort the file by time"));
 }
 
 TEST_CASE("A trade that was taken back is a doubt") {
   CHECK_THROWS_WITH(
       fills_in("Symbol,DateTime,Buy/Sell,Quantity,TradePrice,IBCommission\nAAPL,20240102;143000,BUY (Ca.),-5,185,1\n"),
-      ContainsSubstring("leave cancelled trades out"));
+      ContainsSubstring("Remove cancelled trades"));
 }
 
 TEST_CASE("Where all fees are below zero they are costs, whatever stands before decimals") {
@@ -118,9 +118,9 @@ TEST_CASE("A column of nothing but sides says them, whatever it is called; witho
   std::string said;
   CHECK(fills_in(rows, {}, &said) ==
         Fills{"2024-01-02T10:00:00Z A buy 10 5.25 fee 1 USD x1", "2024-01-02T12:00:00Z A sell 10 6.25 fee 1 USD x1"});
-  CHECK(said.find("side from Retning") != std::string::npos);
+  CHECK(said.find("side read from column Retning") != std::string::npos);
   CHECK(fills_in("Date,Symbol,Quantity,Price,Fee\n2024-01-02 10:00:00,A,10,5.25,1\n", {}, &said).size() == 1);
-  CHECK(said.find("all are purchases") != std::string::npos);
+  CHECK(said.find("all rows are treated as buys") != std::string::npos);
   CHECK(fills_in("Date,Symbol,Quantity,Price,Fee\n2024-01-02 10:00:00,A,-10,5.25,1\n") ==
         Fills{"2024-01-02T10:00:00Z A sell 10 5.25 fee 1 USD x1"});
 }

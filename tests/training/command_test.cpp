@@ -36,7 +36,7 @@ TEST_CASE("features check names a file's features, and every mistake with its pl
   const Ended refused = here.tally("features check " + wrong);
   CHECK(refused.code == 2);
   CHECK(refused.err == "tally: " + wrong + ":7:16: 'emma' is neither a function nor an indicator; did you mean 'ema'?\n" + wrong +
-                           ":8:9: a number is expected, and 'close > 1' is a condition\n");
+                           ":8:9: expected a number, but 'close > 1' is a condition\n");
   const std::string key = here.file("key.yaml", std::string(small) + "rules: 1\n");
   CHECK(here.tally("features check " + key).err.find(":7:1: ") != std::string::npos);
 }
@@ -56,10 +56,10 @@ TEST_CASE("An imported column that sees ahead is refused with code 6, and one th
   CHECK(column(honest).code == 0);
   const Ended refused = column(ahead);
   CHECK(refused.code == 6);
-  CHECK(refused.err.starts_with("tally: SEES_AHEAD: 'mean' "));
+  CHECK(refused.err.starts_with("tally: SEES_AHEAD: look-ahead bias in 'mean'. "));
   CHECK(column("exit 3").code == 1);
   CHECK(column("echo at,value").err.find("the header must be known_at,value") != std::string::npos);
-  CHECK(here.tally(given).err.find("--column mean=COMMAND is missing") != std::string::npos);
+  CHECK(here.tally(given).err.find("--column mean=COMMAND is required") != std::string::npos);
 }
 
 TEST_CASE("train says that there is nothing with code 6, keeps the model, and counts each attempt once") {
@@ -104,7 +104,7 @@ TEST_CASE("Bars after --until are left for a backtest") {
   const Ended some = here.tally(train + "2024-01-04T00:00:00Z");
   REQUIRE(some.code == 6);
   CHECK(some.parsed().at("until") == 1'704'326'400'000'000'000);
-  CHECK(here.tally(train + "1999-01-01T00:00:00Z").err.ends_with("begins later\n"));
+  CHECK(here.tally(train + "1999-01-01T00:00:00Z").err.ends_with("close after this time. Specify a later time\n"));
   CHECK(here.tally(train + "soon").err.starts_with("tally: --until: "));
 }
 
@@ -113,11 +113,11 @@ TEST_CASE("train refuses what it cannot ask") {
   Workplace here;
   const std::string file = here.file("small.yaml", small);
   const std::string train = "model train --features " + file + " --models " + here.path("models").string();
-  CHECK(here.tally(train).err == "tally: --bars is missing\n");
+  CHECK(here.tally(train).err == "tally: --bars is required, e.g. --bars main=bars.csv\n");
   const std::string with = train + " --bars main=generate:SPY:3000:1";
   CHECK(here.tally(with + " --label barrier").code == 2);
-  CHECK(here.tally(with + " --label trade").err.find("--strategy FILE is missing") != std::string::npos);
-  CHECK(here.tally(train + " --bars other=generate:SPY:3000:1").err.find("the features' role is main, not other") !=
+  CHECK(here.tally(with + " --label trade").err.find("requires --strategy FILE") != std::string::npos);
+  CHECK(here.tally(train + " --bars other=generate:SPY:3000:1").err.find("the feature file uses the role main, not other") !=
         std::string::npos);
   CHECK(here.tally(with + " --label trade --strategy " TALLY_SOURCE_DIR "/cfg/strategies/crossing.yaml").code == 6);
 }
@@ -137,8 +137,8 @@ TEST_CASE("A model that was made elsewhere is judged on bars after its training,
       "model import --xgboost " + model + " --features " + file + " --models " + here.path("models").string() + " --json";
   const Ended alone = here.tally(import);
   CHECK(alone.code == 6);
-  CHECK(alone.parsed().at("why") == "Not judged: no bars were given that it had not seen.");
-  CHECK(here.tally(import + " --bars main=generate:SPY:6000:1").err.find("--trained-until is missing") != std::string::npos);
+  CHECK(alone.parsed().at("why") == "Not evaluated: no out-of-sample bars were provided.");
+  CHECK(here.tally(import + " --bars main=generate:SPY:6000:1").err.find("--trained-until is required") != std::string::npos);
   const Ended judged = here.tally(import + " --bars main=generate:SPY:6000:1 --trained-until 2024-01-03T00:00:00Z");
   CHECK(judged.code == 6);
   CHECK(judged.parsed().at("folds").as_array().size() == 5);

@@ -95,7 +95,7 @@ TEST_CASE("A model of XGBoost that cannot be walked is refused by what it is") {
       training::read_xgboost_model(json, names);
       return "read";
     } catch (const advice::ModelError& error) {
-      return std::string(error.what()).substr(std::string("this XGBoost model cannot be taken: ").size());
+      return std::string(error.what()).substr(std::string("cannot import the XGBoost model: ").size());
     }
   };
   const auto model = [](const std::string& booster, const std::string& objective, const std::string& tree,
@@ -107,15 +107,16 @@ TEST_CASE("A model of XGBoost that cannot be walked is refused by what it is") {
   const std::string tree =
       R"({"left_children":[1,-1,-1],"right_children":[2,-1,-1],"split_indices":[0,0,0],"split_conditions":[0.5,1,2]})";
   CHECK(refused(model("gbtree", "binary:logistic", tree)) == "read");
-  CHECK(refused(model("dart", "binary:logistic", tree)) == "it is a dart, not a gbtree");
-  CHECK(refused(model("gbtree", "reg:squarederror", tree)) == "its objective is reg:squarederror, not binary:logistic");
+  CHECK(refused(model("dart", "binary:logistic", tree)) == "the booster is dart, but only gbtree is supported");
+  CHECK(refused(model("gbtree", "reg:squarederror", tree)) ==
+        "the objective is reg:squarederror. Train the model with binary:logistic");
   CHECK(refused(model("gbtree", "binary:logistic", tree, R"(,"feature_names":["b"])")) ==
-        "it reads 'b', and there is no such feature");
+        "the model uses feature 'b', which the feature file does not define");
   std::string round = tree;
   round.replace(round.find("[1,-1,-1]"), 9, "[1,1,-1]");
   round.replace(round.find("[2,-1,-1]"), 9, "[2,2,-1]");
-  CHECK(refused(model("gbtree", "binary:logistic", round)) == "a tree goes round in circles");
-  CHECK(refused("binf") == "it is no JSON (syntax error); save it as model.json");
+  CHECK(refused(model("gbtree", "binary:logistic", round)) == "a tree contains a cycle");
+  CHECK(refused("binf") == "the file is not valid JSON (syntax error). Save the model from XGBoost as model.json");
 }
 
 TEST_CASE("The same training twice gives the same file, and another seed another one") {
@@ -136,7 +137,7 @@ TEST_CASE("Noise is told as noise, and a rule is found") {
     const auto found = trained(seed, 20'000, 0.3);
     CHECK(found.facts.verdict == Verdict::edge);
     CHECK(found.facts.auc >= Ratio::parse("0.6"));
-    CHECK(found.facts.why.starts_with("An edge: "));
+    CHECK(found.facts.why.starts_with("Edge found: "));
   }
 }
 
