@@ -118,14 +118,14 @@ TEST_CASE("Commands that cannot be understood or done say why in one line and en
       {"signal send --source 'a b' --product P --direction long" + data, exit_usage, "--source"},
       {"signal send --source s --product P --direction long --stop 1e-2" + data, exit_usage, "--stop"},
       {"investor deposit ada ten" + data, exit_usage, "AMOUNT"},
-      {"investor deposit '' 5" + data, exit_usage, "INVESTOR: is empty"},  // as where a script's variable was never set
-      {"investor deposit ada 5 --key ''" + data, exit_usage, "--key: is empty"},
-      {"flatten --yes --investor ''" + data, exit_usage, "--investor: is empty"},
-      {"stop --subscription= --wait 0" + data, exit_usage, "--subscription: is empty"},
-      {"risk rearm --reason over --strategy ''" + data, exit_usage, "--strategy: is empty"},
-      {"risk rearm --reason over --confirm ''" + data, exit_usage, "--confirm: is empty"},
-      {"statement" + data, exit_not_found, "no journal in"},
-      {"trace sub#1" + data, exit_not_found, "no journal in"},
+      {"investor deposit '' 5" + data, exit_usage, "INVESTOR must not be empty"},  // as where a script's variable was never set
+      {"investor deposit ada 5 --key ''" + data, exit_usage, "--key must not be empty"},
+      {"flatten --yes --investor ''" + data, exit_usage, "--investor must not be empty"},
+      {"stop --subscription= --wait 0" + data, exit_usage, "--subscription must not be empty"},
+      {"risk rearm --reason over --strategy ''" + data, exit_usage, "--strategy must not be empty"},
+      {"risk rearm --reason over --confirm ''" + data, exit_usage, "--confirm must not be empty"},
+      {"statement" + data, exit_not_found, "no journal found in"},
+      {"trace sub#1" + data, exit_not_found, "no journal found in"},
       {"journal verify" + data, exit_not_found, "no journal in"},
       {"statement --profile " + (shell.path() / "bad.yaml").string() + data + "x", exit_not_found, "no journal"},
       {"investor deposit ada 10 --profile " + (shell.path() / "bad.yaml").string() + data, exit_usage,
@@ -361,7 +361,7 @@ TEST_CASE("Stop halts, cancels what opens and says what became of it; flatten cl
   REQUIRE(told.parsed().at("positions").at(0).at("subscription").as_string() == "ada-1");
   daemon.show(3, "42100.07");
   REQUIRE(shell.tally("subscription list --json").parsed().at(0).at("position").as_string() == "0");
-  REQUIRE(shell.tally("flatten --yes").out.find("Nothing was held") != std::string::npos);
+  REQUIRE(shell.tally("flatten --yes").out.find("There were no open positions") != std::string::npos);
   REQUIRE(shell.tally("replay --verify").code == 0);
 
   signal("long");
@@ -370,7 +370,7 @@ TEST_CASE("Stop halts, cancels what opens and says what became of it; flatten cl
   REQUIRE(daemon.end(SIGTERM) == 0);
   const Ended alone = shell.tally("flatten --yes --wait 0");
   one_line_of_error(alone, exit_failed);
-  CHECK(alone.err.find("no node runs") != std::string::npos);  // so nobody goes on
+  CHECK(alone.err.find("No node is running") != std::string::npos);  // so nobody goes on
 }
 
 TEST_CASE("Whoever is called what no name of ours can be may stop all the same, for no reason, too") {
@@ -427,7 +427,7 @@ TEST_CASE("Signals come as lines, each is answered with a line, and what one doe
   const Ended added = shell.tally(
       "subscription add ada-1 --investor ada --source trend --product BTC-USD --capital 50000 --risk 0.02 --leverage 2");
   REQUIRE(added.code == 0);
-  CHECK(added.out.find("no signal of 'trend' was ever heard here") != std::string::npos);
+  CHECK(added.out.find("no signal has been received from source 'trend'") != std::string::npos);
   one_line_of_error(
       shell.tally("subscription add ada-2 --investor ada --source trend --product BTC --capital 1 --risk 0.02 --leverage 2"),
       exit_refused);
@@ -450,7 +450,7 @@ no JSON
   CHECK(answers[0].at("orders").as_array().size() == 1);
   CHECK(answers[0].at("key").as_string() == "s-1");
   const std::pair<int, const char*> refused[] = {
-      {2, "'2' is no direction"}, {3, "UNKNOWN_PRODUCT"}, {2, "it has no size"}, {2, ""}};
+      {2, "'2' is not a valid direction"}, {3, "UNKNOWN_PRODUCT"}, {2, "'size' is not a signal field"}, {2, ""}};
   for (std::size_t i = 0; i < 4; ++i) {
     CHECK_FALSE(answers[1 + i].at("ok").as_bool());
     CHECK(answers[1 + i].at("code").as_int64() == refused[i].first);
@@ -471,13 +471,14 @@ no JSON
                                       shell.path());
   CHECK(unwritten.code == exit_failed);  // it is booked, and its key is where it can be read
   CHECK(unwritten.err.find("--key seven") != std::string::npos);
-  CHECK(shell.tally("investor deposit ada 7 --key seven").out.find("nothing was done again") != std::string::npos);
-  CHECK(shell.tally("investor deposit adaa 7").out.find("'ada' was there before") != std::string::npos);
+  CHECK(shell.tally("investor deposit ada 7 --key seven").out.find("was already processed") != std::string::npos);
+  CHECK(shell.tally("investor deposit adaa 7").out.find("Did you mean 'ada'?") != std::string::npos);
   const Ended nobodys = shell.tally("investor withdraw aada 7");
   CHECK(nobodys.code == exit_denied);
-  CHECK(nobodys.out.find("'ada' was there before") != std::string::npos);
+  CHECK(nobodys.out.find("Did you mean 'ada'?") != std::string::npos);
   one_line_of_error(shell.tally("risk budget trend=40"), exit_usage);
-  CHECK(shell.tally("risk budget trent=0.4").out.find("no signal of 'trent' was ever heard here") != std::string::npos);
+  CHECK(shell.tally("risk budget trent=0.4").out.find("no signal has been received from source 'trent'") !=
+        std::string::npos);
 
   REQUIRE(shell.tally("risk halt --reason drill").code == 0);
   const Ended denied = shell.tally("signal send --source trend --product BTC-USD --direction short --stop 0.03");

@@ -74,7 +74,7 @@ TEST_CASE("A node that should find its journal does not begin a new one") {
   const Ended refused = run_command(
       TALLY_BINARY_DIR "/tallyd --existing --data " + (directory.path() / "data").string() + profile, directory.path());
   CHECK(refused.code == 5);
-  CHECK(refused.err.find("is its disk mounted?") != std::string::npos);
+  CHECK(refused.err.find("Check that its disk is mounted") != std::string::npos);
   CHECK(std::filesystem::is_empty(directory.path() / "data"));
 }
 

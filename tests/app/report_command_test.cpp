@@ -53,8 +53,8 @@ TEST_CASE("tally lots writes the four files and prints the totals, as a table an
   write_text(folder.file("day_trades.csv"), fills);
   const Ended table = folder.tally("lots --fills " + folder.file("day_trades.csv") + " --out " + folder.file("books"));
   CHECK(table.code == exit_done);
-  CHECK(table.out.find("1000.00") != std::string::npos);
-  CHECK(table.out.find("2 trades, 0 repeats left out, 1 matches, 1 open lots") != std::string::npos);
+  CHECK(table.out.find("1,000.00") != std::string::npos);
+  CHECK(table.out.find("2 trades, 0 duplicates skipped, 1 matches, 1 open lots") != std::string::npos);
   CHECK(lines_in(folder.file("books/matches.csv"))[1] == "2,1,ES,long,2,4700.25,4710.25,1000.00,USD,4.5,4.5,991.0");
   CHECK(lines_in(folder.file("books/after_each_trade.csv"))[2] == "2,ES,-1,2,1,1000.00,1000.00,11.25,-235512.50,4710.25,1,0");
   CHECK(lines_in(folder.file("books/open_lots.csv"))[1] == "ES,2,short,1,4710.25,2024-01-02T10:00:00Z");
@@ -71,7 +71,7 @@ TEST_CASE("tally lots says on one line which line of the fills is wrong, with th
   const Ended ended = folder.tally("lots --fills " + folder.file("bad.csv") + " --out " + folder.file("books"));
   CHECK(ended.code == exit_usage);
   CHECK(ended.out.empty());
-  CHECK(ended.err == "tally: " + folder.file("bad.csv") + ":4: price is below zero (--negative-prices allows it)\n");
+  CHECK(ended.err == "tally: " + folder.file("bad.csv") + ":4: price is negative. Pass --negative-prices to allow this\n");
   CHECK(folder.tally("lots --fills " + folder.file("no.csv") + " --out " + folder.file("books")).code == exit_usage);
   CHECK(folder.tally("lots --fills " + folder.file("bad.csv")).code == exit_usage);
 }
@@ -129,7 +129,7 @@ TEST_CASE("The figures are those that Python's standard library finds over the s
       write_text(folder.file("stats.json"), stats.out);
       const Ended ended = folder.run(example + file + " --stats " + folder.file("stats.json"));
       CHECK(ended.code == 0);
-      CHECK(ended.out.find("every figure is equal") != std::string::npos);
+      CHECK(ended.out.find("all statistics match") != std::string::npos);
     }
   // It can tell a difference.
   std::string altered = text_in(folder.file("stats.json"));

@@ -51,7 +51,8 @@ TEST_CASE("An answer that cannot be written ends no command well") {
     CAPTURE(command);
     const Ended ended = account.tally_to("/dev/full", command);
     CHECK(ended.code == exit_failed);
-    CHECK(ended.err.find("be written to standard output") != std::string::npos);
+    CHECK(ended.err.find("could not be written") != std::string::npos);
+    CHECK(ended.err.find("to standard output") != std::string::npos);
     CHECK(account.tally_to("/dev/null", command).code == 0);
   }
 }
@@ -92,7 +93,7 @@ TEST_CASE("A profile that the disk changed is refused; one that a person changed
   fs::last_write_time(profile, written);
   const Ended refused = account.tally("investor deposit ada 1");
   CHECK(refused.code == exit_usage);
-  CHECK(refused.err.find("profile.yaml: is damaged") != std::string::npos);
+  CHECK(refused.err.find("profile.yaml: the file is corrupt") != std::string::npos);
 
   fs::last_write_time(profile, written + std::chrono::seconds(1));
   const Ended taken = account.tally("investor deposit ada 1");

@@ -9,7 +9,7 @@
 #include <thread>
 
 #include "app/backup/summed_files.hpp"
-#include "app/drill/child_process.hpp"
+#include "node/core/child_process.hpp"
 #include "messages/json.hpp"
 #include "messages/stored.hpp"
 #include "node/control/control_client.hpp"
@@ -38,10 +38,10 @@ class RunningNode {
       std::this_thread::sleep_for(std::chrono::milliseconds(10));
     REQUIRE(ControlClient::connect(data.socket()));
   }
-  drill::ChildProcess& process() { return process_; }
+  ChildProcess& process() { return process_; }
 
  private:
-  drill::ChildProcess process_;
+  ChildProcess process_;
 };
 
 struct World {
@@ -168,7 +168,7 @@ TEST_CASE("Backups and restores that are killed at any moment leave nothing unde
   const fs::path backup = world.at("backup");
   const DataDirectory restored{world.at("restored")};
   const auto killed_after = [&](const std::vector<std::string>& command, int milliseconds) {
-    drill::ChildProcess process(command, world.at("log"));
+    ChildProcess process(command, world.at("log"));
     std::this_thread::sleep_for(std::chrono::milliseconds(milliseconds));
     process.kill();
   };
@@ -197,20 +197,20 @@ TEST_CASE("What cannot be backed up or restored is refused with a line and a cod
     std::string says;
   };
   std::vector<Row> rows = {
-      {"backup --to " + backup + data, exit_refused, backup + " is not empty: name another directory"},
+      {"backup --to " + backup + data, exit_refused, backup + " is not empty. Choose another directory"},
       {"backup --to " + world.at("b").string() + " --data " + world.at("nowhere").string(), exit_not_found, "no journal in"},
-      {"restore --from " + backup + data, exit_refused, world.data.path.string() + " is not empty: name another directory"},
+      {"restore --from " + backup + data, exit_refused, world.data.path.string() + " is not empty. Choose another directory"},
       {"restore --from " + world.data.path.string() + " --data " + world.at("r").string(), exit_not_found,
-       "no finished backup in"},
-      {"restore --from " + backup, exit_usage, "name the new --data directory"},
+       "no complete backup in"},
+      {"restore --from " + backup, exit_usage, "--data is required. Specify the new data directory"},
       {"backup" + data, exit_usage, "--to"},
   };
   const fs::path small = world.at("small");
   fs::create_directories(small);
   const bool mounted = ::mount("tmpfs", small.c_str(), "tmpfs", 0, "size=64k") == 0;
   if (mounted) {
-    rows.push_back({"backup --to " + (small / "b").string() + data, exit_refused, "no room: "});
-    rows.push_back({"restore --from " + backup + " --data " + (small / "r").string(), exit_refused, "no room: "});
+    rows.push_back({"backup --to " + (small / "b").string() + data, exit_refused, "not enough disk space: "});
+    rows.push_back({"restore --from " + backup + " --data " + (small / "r").string(), exit_refused, "not enough disk space: "});
   }
   for (const Row& row : rows) {
     const Ended ended = world.tally(row.arguments);

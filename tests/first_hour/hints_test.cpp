@@ -13,16 +13,16 @@ TEST_CASE("A word that is not known is answered with what to type instead, in on
       {"deposit bea 100", "did you mean 'tally investor deposit'?"},
       {"backtest --stratgy x.yaml", "did you mean '--strategy'?"},
       {"backtest --stratgy=x.yaml", "did you mean '--strategy'?"},
-      {"--json statement", "goes behind the command: tally statement --json"},
+      {"--json statement", "must come after the command: tally statement --json"},
       {"xyzzyplugh", "see tally --help"},
       {"signal", "one of send, queue, list"},
-      {"signal send --source s --product P", "--direction is required (long, flat or short"},
+      {"signal send --source s --product P", "--direction is required (Target direction: long, flat or short"},
       {"signal send --source s --direction long --product", "--product needs a value"},
       {"signal send --source s --product P --direction up", "see tally signal send --help"},
-      {"backtest", "--bars AAPL=FILE.csv --strategy FILE.yaml"},
+      {"backtest", "--bars PRODUCT=FILE.csv and --strategy FILE.yaml"},
       {"backtest --strategy crossing", "--bars is missing"},
       {"backtest --bars BTC-USD=generate", "--strategy is missing"},
-      {"backtest --bars BTC-USD=generate --strategy nosuch", "examples to begin with:"},
+      {"backtest --bars BTC-USD=generate --strategy nosuch", "Bundled examples:"},
   };
   for (const auto& [arguments, says] : rows) {
     const Ended ended = shell.tally(arguments);
@@ -36,7 +36,7 @@ TEST_CASE("A word that is not known is answered with what to type instead, in on
 TEST_CASE("Every command is listed under a heading of its own kind") {
   const Shell shell;
   const std::string help = shell.tally("--help").out;
-  CHECK(help.find("Begin here:") != std::string::npos);
+  CHECK(help.find("Getting started:") != std::string::npos);
   CHECK(help.find("\nSubcommands:") == std::string::npos);
 }
 
@@ -49,16 +49,17 @@ TEST_CASE("A command that changes something says what is so afterwards, and prog
     CHECK(ended.out.find(text) != std::string::npos);
     CHECK(ended.out.find("OFFSET") == std::string::npos);
   };
-  says("investor deposit bea 20000", "bea has 20,000 USD\n");
+  says("investor deposit bea 20000", "bea has 20,000.00 USD\n");
   says("investor deposit bea 0.5", "bea has 20,000.50 USD\n");
   says("subscription add bea-btc --investor bea --source trend --product BTC-USD --capital 5000 --risk 0.01 --leverage 1",
-       "bea has 20,000.50 USD: 5,000 in bea-btc, 15,000.50 free\n");
-  says("subscription change bea-btc --loss-max 900", "at most 900 lost a trade");
-  says("investor withdraw bea 0.5 --key out", "bea has 20,000 USD");
-  says("investor withdraw bea 0.5 --key out", "nothing was done again");
-  says("signal send --source trend --product BTC-USD --direction flat", "trend says flat on BTC-USD; 1 subscription follows it");
+       "bea has 20,000.50 USD: 5,000.00 in bea-btc, 15,000.50 in free cash\n");
+  says("subscription change bea-btc --loss-max 900", "risk budget capped at 900.00 per trade");
+  says("investor withdraw bea 0.5 --key out", "bea has 20,000.00 USD");
+  says("investor withdraw bea 0.5 --key out", "already processed. Nothing was changed");
+  says("signal send --source trend --product BTC-USD --direction flat",
+       "trend signals flat on BTC-USD: 1 subscription follows it");
   says("risk set positionMax=7", "positionMax 7");
-  says("risk halt --reason drill", "Openings of the account are halted: drill");
+  says("risk halt --reason drill", "Entries are halted for the account: drill");
 
   const Ended denied = shell.tally("investor withdraw bea 50000 --data d");
   CHECK(denied.code == exit_denied);

@@ -155,7 +155,7 @@ TEST_CASE("Each source speaks only when it changes its mind, and every opening h
           REQUIRE(opinion->direction.value != held);
           REQUIRE(opinion->stop_loss_ratio.has_value() == (opinion->direction.value != 0));
           if (opinion->stop_loss_ratio)
-            REQUIRE((*opinion->stop_loss_ratio >= Ratio::parse("0.002") && *opinion->stop_loss_ratio <= Ratio::parse("0.2")));
+            REQUIRE((*opinion->stop_loss_ratio >= Ratio::parse("0.02") && *opinion->stop_loss_ratio <= Ratio::parse("0.2")));
           held = opinion->direction.value;
           ++spoken;
         }

@@ -1,10 +1,12 @@
 // The main job as a person starts it: the program, a data directory, an exit code and a closing note.
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <boost/json.hpp>
 #include <filesystem>
 #include <fstream>
 #include <iostream>
+#include <sstream>
 
 #include "tests/catch.hpp"
 #include "tests/places.hpp"
@@ -72,6 +74,31 @@ TEST_CASE("The job lives through an entity's failure and its own death, and ever
     INFO(command);
     CHECK(run(tally + " " + command + " --data " + folder.data() + " > /dev/null") == 0);
   }
+}
+
+TEST_CASE("The default demo fits one screen, and its fees stay below 1 % of deposits") {
+  Folder folder;
+  const std::string out = folder.file("screen.txt");
+  // Run by name and with the default data directory, because the output repeats both.
+  REQUIRE(run("cd " + folder.file("") + " && PATH=" TALLY_BINARY_DIR ":$PATH tally demo > " + out + " 2>&1") == 0);
+  const std::string screen = text_of(out);
+  INFO(screen);
+  CHECK(std::ranges::count(screen, '\n') <= 30);
+  std::string total_row;
+  std::istringstream lines(screen);
+  for (std::string line; std::getline(lines, line);) {
+    CHECK(line.size() <= 100);
+    if (line.starts_with("total ")) total_row = line;
+  }
+
+  std::erase(total_row, ',');
+  std::istringstream cells(total_row);
+  std::string label;
+  double deposited = 0, withdrawn = 0, pnl = 0, fees = 0;
+  cells >> label >> deposited >> withdrawn >> pnl >> fees;
+  REQUIRE_FALSE(cells.fail());
+  CHECK(fees > 0);
+  CHECK(fees < 0.01 * deposited);
 }
 
 TEST_CASE("A job that is started again where it ended does nothing twice") {

@@ -132,15 +132,15 @@ TEST_CASE("This machine's names are names, and what is none never gets into a ce
   CHECK(std::find(names.begin(), names.end(), "127.0.0.1") != names.end());
   CHECK_NOTHROW(console.at(0, names));
   for (const char* name : {"", "a b", "desk,DNS:bank.example", "desk\n", "a/b"})
-    CHECK_THROWS_WITH(console.at(0, {name}), ContainsSubstring("no name or address"));
+    CHECK_THROWS_WITH(console.at(0, {name}), ContainsSubstring("not a valid host name or IP address"));
 }
 
 TEST_CASE("A person's own certificate is used with its own key alone") {
   Console console, other;
   const auto pem = console.at(0).certificate, key = other.at(0).key;
   CHECK(own_certificate(pem, pem, start).key == pem);
-  CHECK_THROWS_WITH(own_certificate(pem, key, start), ContainsSubstring("is not the key of"));
-  CHECK_THROWS_WITH(own_certificate(pem, console.place() / "ca.pem", start), ContainsSubstring("no private key"));
-  CHECK_THROWS_WITH(own_certificate(console.place() / "ca.key", pem, start), ContainsSubstring("no certificate"));
+  CHECK_THROWS_WITH(own_certificate(pem, key, start), ContainsSubstring("does not match the certificate"));
+  CHECK_THROWS_WITH(own_certificate(pem, console.place() / "ca.pem", start), ContainsSubstring("no unencrypted PEM private key"));
+  CHECK_THROWS_WITH(own_certificate(console.place() / "ca.key", pem, start), ContainsSubstring("no PEM certificate"));
   CHECK_THROWS_WITH(own_certificate(console.place() / "none.pem", pem, start), ContainsSubstring("none.pem"));
 }

@@ -125,7 +125,7 @@ TEST_CASE("Who guesses is paused, whether the name is known or not, and a pause 
       FAIL("let in");
     } catch (const TooManyLogins& error) {
       CHECK(error.pause_s == 1);
-      CHECK(std::string(error.what()) == "too many logins failed: try again in 1 second");
+      CHECK(std::string(error.what()) == "too many failed logins. Try again in 1 second");
     }
   }
   now = after(1);

@@ -92,7 +92,7 @@ TEST_CASE("A wrong name and a wrong password are answered alike, and neither get
     return std::string("let in");
   };
   const std::string wrong = refusal("bea", "wrong horse");
-  CHECK(wrong == "the name or the password is wrong");
+  CHECK(wrong == "incorrect username or password");
   CHECK(refusal("zoe", good) == wrong);
   CHECK(refusal("tv", "") == wrong);
   CHECK(refusal("bea", std::string(2'000, 'x')) == wrong);
@@ -307,14 +307,14 @@ TEST_CASE("What cannot be somebody is refused in words") {
     const char* says;
   };
   const std::vector<Row> rows = {
-      {"", Role::auditor, "", good, "no name"},
+      {"", Role::auditor, "", good, "username must not be empty"},
       {"b a", Role::auditor, "", good, "outside"},
-      {"cyd", Role::investor, "", good, "needs 'of'"},
+      {"cyd", Role::investor, "", good, "requires 'of'"},
       {"cyd", Role::provider, "a b", good, "outside"},
-      {"cyd", Role::auditor, "bea", good, "sees all"},
-      {"cyd", Role::operator_, "", std::nullopt, "needs a password"},
+      {"cyd", Role::auditor, "bea", good, "does not take 'of'"},
+      {"cyd", Role::operator_, "", std::nullopt, "must have a password"},
       {"cyd", Role::auditor, "", "1234567", "at least 8"},
-      {"cyd", Role::auditor, "", std::string(1'025, 'x'), "at most 1,024"},
+      {"cyd", Role::auditor, "", std::string(1'025, 'x'), "not exceed 1,024"},
       {"bea", Role::auditor, "", good, "already"},
   };
   House house;
@@ -349,7 +349,7 @@ TEST_CASE("A damaged file lets nobody in, says what to do, and is left as it is"
     CHECK_THROWS_AS(house.people->by_session(cookie), Damaged);
     CHECK_THROWS_AS(house.people->log_in("ada", good, here), Damaged);
     CHECK_THROWS_AS(house.people->add("eve", Role::auditor, "", good, "ada"), Damaged);
-    CHECK_THROWS_WITH(house.people->first_token(), ContainsSubstring("people.json") && ContainsSubstring("copy of it back"));
+    CHECK_THROWS_WITH(house.people->first_token(), ContainsSubstring("people.json") && ContainsSubstring("from a backup"));
     CHECK(read_file(house.file()) == damaged);
   }
   write_private_file_atomically(house.file(), sound);

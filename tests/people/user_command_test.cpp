@@ -62,8 +62,9 @@ std::pair<std::string, int> typed(const std::vector<std::string>& arguments, con
 
 TEST_CASE("People come and go by command, and a console goes by them") {
   const Users user;
-  CHECK(user("list").out.find("Nobody gets in yet") == 0);
-  CHECK(user("add ada --role operator" + user.with_password()).out == "ada gets in as operator, by password\n");
+  CHECK(user("list").out.find("There are no users yet") == 0);
+  CHECK(user("add ada --role operator" + user.with_password()).out ==
+        "User ada has role operator and logs in with a password.\n");
   People console(user.data());
   const People::LetIn in = console.log_in("ada", "correct horse", "127.0.0.1");
   CHECK(user("remove ada").code == exit_denied);
@@ -98,7 +99,7 @@ TEST_CASE("A password is asked for on a terminal, twice, and never shown") {
   CHECK(user("add ada --role operator").code == exit_usage);  // no terminal, no file
   const auto [other, refused] = typed(add, {"correct horse\r", "correct house\r"});
   CHECK(refused == exit_usage);
-  CHECK(other.find("two different passwords") != std::string::npos);
+  CHECK(other.find("the passwords do not match") != std::string::npos);
   CHECK(typed(add, {"correct\x03"}).second == exit_failed);  // Ctrl-C
   const auto [shown, code] = typed(add, {"correct horsf\x7f"
                                          "e\r",

@@ -184,10 +184,10 @@ TEST_CASE("Orders are obeyed or answered with what is wrong, and a paused replay
                              "speed -1", "pause now", "where"});
   REQUIRE(asked.answers.size() == 8);
   CHECK(boost::json::parse(asked.answers[0]).is_object());
-  CHECK(asked.answers[2].find("'fly' is none of pause, resume") != std::string::npos);
-  CHECK(asked.answers[3].find("'x' is no whole number") != std::string::npos);
-  CHECK(asked.answers[4].find("the record ends with " + std::to_string(record_end())) != std::string::npos);
-  CHECK(asked.answers[6] == "pause takes nothing");
+  CHECK(asked.answers[2].find("unknown command 'fly'. Use one of: pause, resume") != std::string::npos);
+  CHECK(asked.answers[3].find("'x' is not a whole number") != std::string::npos);
+  CHECK(asked.answers[4].find("the journal ends at offset " + std::to_string(record_end())) != std::string::npos);
+  CHECK(asked.answers[6] == "pause takes no argument");
   CHECK(asked.answers[7].find("paused") != std::string::npos);
   CHECK(asked.checked < record_end());
   CHECK(play({"quit"}, ReplayPace(0, true)).heard.entries.empty());
