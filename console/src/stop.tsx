@@ -23,7 +23,7 @@ export function Stop(): JSX.Element | null {
   };
   return (
     <>
-      <button className="stop" onClick={press} title="Halt new entries and cancel open entry orders. Positions are kept.">
+      <button className="stop" onClick={press} title="Block new positions and cancel open entry orders. Open positions are kept.">
         Halt
       </button>
       {open && (
@@ -54,8 +54,8 @@ function WhatStopped({ answer }: { answer: StopTold }): JSX.Element {
   return (
     <>
       <p>
-        New entries are blocked. Positions are kept, and exits are still allowed.{' '}
-        {answer.orders.length === 0 && 'There were no open entry orders.'}
+        New positions are blocked. Existing positions are kept and can still be closed.{' '}
+        {answer.orders.length === 0 && 'There were no open entry orders to cancel.'}
         {answer.working > 0 && (
           <strong>{answer.working === 1 ? '1 order is' : `${answer.working} orders are`} still open. Press Halt again.</strong>
         )}
@@ -139,7 +139,7 @@ export function Halted(): JSX.Element | null {
         <strong>Trading halted{halt?.by && ` by ${halt.by}`}.</strong>{' '}
         {sentence(
           [
-            'New entries are blocked',
+            'New positions are blocked',
             halt && halt.scope !== 'the account' && ` for ${halt.scope}`,
             halt?.reason && !['stop', 'halt'].includes(halt.reason) && `: ${halt.reason}`,
           ]

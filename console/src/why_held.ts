@@ -20,7 +20,7 @@ export function why_held(holding: HoldingRow): Why {
   const refusal = intent?.state === 'released' && intent.rule ? `: ${because(intent.rule, intent.why)}` : '';
 
   if (!active && !held) return calm('This subscription is disabled and has no position.');
-  if (!active) return calm(`This subscription is disabled and makes no new entries. ${holds}`);
+  if (!active) return calm(`This subscription is disabled and opens no new positions. ${holds}`);
   if (!heard && !held) return calm(`There is no position, because ${source} has not sent a signal for ${product} yet.`);
   if (heard?.by_operator && !held)
     return calm('An operator closed the position. The subscription stays flat until the next signal.');
@@ -36,7 +36,7 @@ export function why_held(holding: HoldingRow): Why {
   const signal = `On ${when}, ${source} signalled ${side(heard.direction)}`;
   if (!held && working) return calm(`${signal}. The entry order is open.`);
   if (!held && refusal) return worry(`${signal}, but no position was opened${refusal}.`);
-  if (!held) return calm(`${signal}, but no position was opened. A limit denied the entry, or its size was too small.`);
+  if (!held) return calm(`${signal}, but no position was opened. A limit denied the order, or its size was too small.`);
   if (held !== heard.direction && working) return calm(`${signal}. The position is being reversed.`);
   if (held !== heard.direction) return worry(`${signal}, but the reversal is incomplete${refusal}. ${holds}`);
   return calm(`${signal}. ${holds}`, working ? 'An order to increase the position is open.' : size_of(holding));

@@ -14,7 +14,7 @@ import { When } from './when';
 const duties: Record<string, string> = {
   signal: 'receives signals and forwards them to subscriptions',
   subscription: 'sizes the position for each signal',
-  investor: 'holds the investor’s unallocated cash',
+  investor: 'holds the investor’s free cash',
   netting_book: 'nets intents into orders and allocates the fills',
   risk_authority: 'checks each order against the risk limits before it is sent',
   broker_session: 'sends orders to the broker and tracks their status',

@@ -3,7 +3,7 @@ import type { ReactNode } from 'react';
 import type { Watch } from '../watch';
 import type { Problem } from '../wire';
 
-const no_data = 'The connection is down. The data will load when it is restored.';
+const no_data = 'The connection is down. The data will load when the console reconnects.';
 
 /** <Shown watch={orders} empty="No open orders.">{() => <Table .../>}</Shown> */
 export function Shown<Row>({
@@ -34,7 +34,7 @@ export function Asked<Answer>({
   return (
     <>
       {problem && !unanswered && <Refused problem={problem} />}
-      {unanswered && <Empty>{answer ? 'The connection is down. This is the last known data.' : no_data}</Empty>}
+      {unanswered && <Empty>{answer ? 'The connection is down. The data shown may be out of date.' : no_data}</Empty>}
       {answer ? children(answer) : !problem && <Loading />}
     </>
   );

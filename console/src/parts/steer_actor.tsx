@@ -39,7 +39,7 @@ export function SteerActor({ actor }: { actor: ActorState }): JSX.Element | null
               {poison && <button onClick={() => set_open('aside')}>Quarantine entry {poison}…</button>}
             </div>
           )}
-          {!operates(me) && ' An operator can resume it.'}
+          {!operates(me) && ' An operator can resume the actor.'}
         </div>
       )}
       {open === 'resume' && <Resume actor={actor} doing={resume} close={close} />}
@@ -71,8 +71,11 @@ function Resume({ actor, doing, close }: Acts<[]>): JSX.Element {
   return (
     <Dialog title={`Resume ${actor.entity}`} close={close}>
       <form className="fields" onSubmit={submit}>
-        <p>The actor processes its queued messages in order. It executes exits, but does not open positions for stale signals.</p>
-        <p className="muted">If it fails on the same journal entry again, quarantine that entry.</p>
+        <p>
+          After resuming, the actor processes its queued messages in order. The actor closes positions as requested, but does not
+          open positions for stale signals.
+        </p>
+        <p className="muted">If the actor fails on the same journal entry again, quarantine that journal entry.</p>
         {doing.problem && <Refused problem={doing.problem} />}
         <button className="main" disabled={doing.busy}>
           Resume actor
@@ -100,7 +103,7 @@ function Aside({ actor, input, doing, close }: Acts<[string, string]> & { input:
           Reason
           <input value={cause} onChange={(event) => set_cause(event.target.value)} required />
         </label>
-        <p className="muted">Resume the actor afterwards so that it processes the rest of its queue.</p>
+        <p className="muted">After the quarantine, resume the actor so that it processes the rest of its queue.</p>
         {doing.problem && <Refused problem={doing.problem} />}
         <button className="stop" disabled={doing.busy || !cause.trim()}>
           Quarantine

@@ -38,7 +38,7 @@ function All(): JSX.Element {
       {runs?.length === 0 && (
         <Empty>
           No backtests yet. A backtest runs your strategies on historical prices, including costs.{' '}
-          {operates(me) ? 'Start with an example, which needs no data files.' : 'Only an operator can start one.'}
+          {operates(me) ? 'The example backtests need no price files.' : 'Only an operator can start a backtest.'}
         </Empty>
       )}
       {runs && runs.length > 0 && (

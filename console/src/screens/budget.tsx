@@ -56,7 +56,7 @@ export function Budget({ source, budgets }: { source: string; budgets: Budgets }
         )}{' '}
         <span className="muted">
           {budgets.on
-            ? !share && 'Budgets are enforced, so this source cannot open positions.'
+            ? !share && 'This signal source cannot open positions until it has a budget.'
             : 'Budgets are not enforced. The account’s risk limits still apply.'}
         </span>
       </p>
@@ -95,7 +95,7 @@ function Change({ source, budgets, close }: { source: string; budgets: Budgets; 
               This equals <Money of={times(budgets.all, ratio(share, '100', 9) ?? '0')} />.
             </>
           ) : (
-            'Leave the field empty for no budget.'
+            'Leave the field empty to give this source no budget.'
           )}
         </p>
         <label className="check">

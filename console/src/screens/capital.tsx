@@ -45,7 +45,7 @@ export function TakeBack({
   const pay = useAsk((key, amount: string) => command({ message: 'ReleaseCapital', investor, subscription, amount }, key));
   return (
     <Pay title={`Release capital from ${subscription}`} button="Release" done="Capital released." pay={pay} close={close}>
-      <p className="muted">Open positions are kept. You can release only the cash that they do not need.</p>
+      <p className="muted">Positions stay open. You can release only cash that is not needed as margin.</p>
     </Pay>
   );
 }

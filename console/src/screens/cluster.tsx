@@ -61,7 +61,7 @@ export function Cluster(): JSX.Element {
           )
         }
       </Asked>
-      {at && <p className="muted">Cluster status is always current. The selected time does not apply to it.</p>}
+      {at && <p className="muted">This screen shows the cluster as it is now, not at the time selected in the time bar.</p>}
     </>
   );
 }
@@ -236,7 +236,8 @@ function HandOver({
     return (
       <Dialog title={`Transferring leadership of ${what} to ${to}`} close={close}>
         <p role="status">
-          The transfer completes once the status of every order is known, usually within a second. No order is lost or sent twice.
+          Leadership is transferred once the status of every order is known, usually within a second. The transfer never loses an
+          order or sends one twice.
         </p>
         <button className="main" onClick={close}>
           Close
@@ -257,7 +258,7 @@ function HandOver({
             ))}
           </select>
         </label>
-        {able.length === 0 && <p className="muted">No other voter is reachable.</p>}
+        {able.length === 0 && <p className="muted">No other voting node is reachable.</p>}
         {hand.problem && <Refused problem={hand.problem} />}
         <button className="main" disabled={!to || hand.busy}>
           Transfer leadership

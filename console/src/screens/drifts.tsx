@@ -22,8 +22,8 @@ export function Drifts(): JSX.Element | null {
     <section className="drifts">
       <h2>Reconciliation breaks</h2>
       <p className="muted">
-        The broker’s records differ from the books. No investor is charged until you assign a break. Reconcile again first,
-        because a fill in transit resolves itself.
+        The broker’s records differ from Tallystick’s. No investor is charged for a reconciliation break until you assign it.
+        Reconcile again before you assign a break, because a break caused by a delayed fill closes by itself.
       </p>
       <ul className="plain">
         {open.map((drift) => (

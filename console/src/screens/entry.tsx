@@ -57,7 +57,7 @@ function Story({
           <Lines of={causes} />
         ) : (
           <p className="muted">
-            This entry is an external input
+            This journal entry is an external input
             {first?.producer && (
               <>
                 {' '}
@@ -73,7 +73,7 @@ function Story({
         <p className="muted">
           <When at={first?.at} date />.{' '}
           <a className="link" href={write({ ...here(), at: entry })}>
-            View the account as of this entry
+            View the account as of this journal entry
           </a>
         </p>
         {events.map((event) => (
@@ -85,8 +85,8 @@ function Story({
       </section>
       <section>
         <h2>Effects</h2>
-        {followed.length > 0 ? <Lines of={followed} /> : <p className="muted">This entry caused no further entries.</p>}
-        {more_followed && <p className="muted">Later effects are not shown.</p>}
+        {followed.length > 0 ? <Lines of={followed} /> : <p className="muted">This journal entry caused no others.</p>}
+        {more_followed && <p className="muted">This journal entry caused more journal entries than this list can show.</p>}
       </section>
     </div>
   );

@@ -76,7 +76,7 @@ export function Investor({ name }: { name: string }): JSX.Element {
               <section>
                 <h2>Subscriptions and positions</h2>
                 {have.subscriptions.length === 0 && (
-                  <p className="empty">{name} has no subscriptions, so all funds are held as cash.</p>
+                  <p className="empty">{name} has no subscriptions, so all funds are held as free cash.</p>
                 )}
                 <div className="holdings">
                   <div className="holding heads muted" aria-hidden>
@@ -95,7 +95,7 @@ export function Investor({ name }: { name: string }): JSX.Element {
                   ))}
                   <div className="holding rest">
                     <div>
-                      <h3>Unallocated cash</h3>
+                      <h3>Free cash</h3>
                       <p className="muted">
                         <Money of={have.withdrawable} /> is available to withdraw.
                       </p>

@@ -46,7 +46,7 @@ function All(): JSX.Element {
         empty={
           topic === 'all'
             ? 'The journal is empty.'
-            : 'None of the last 20,000 entries matches this topic. Use the time bar to look further back.'
+            : 'None of the last 20,000 journal entries matches this topic. To see older journal entries, use the time bar.'
         }
       >
         {() => (

@@ -41,7 +41,7 @@ function One({ of: model }: { of: Model }): JSX.Element {
       )}
       {model.switched && !model.switched.by && (
         <p className="refused">
-          <strong>The model was demoted automatically.</strong> {model.switched.why}.
+          <strong>The model was automatically switched to shadow mode.</strong> {model.switched.why}.
         </p>
       )}
       <dl className="figures">
@@ -68,7 +68,7 @@ function One({ of: model }: { of: Model }): JSX.Element {
       </dl>
       {model.strategies.length === 0 && (
         <p className="muted">
-          No strategy uses this model. To filter a strategy’s entries with it, add this line to the strategy file:{' '}
+          No strategy uses this model. To filter a strategy’s entry signals with it, add this line to the strategy file:{' '}
           <code>{`damper: {model: ${model.model}, least: 0.45}`}</code>
         </p>
       )}
@@ -93,7 +93,7 @@ function Switches({ of: { model, mode, before } }: { of: Model }): JSX.Element |
     <>
       {change.problem && <Refused problem={change.problem} />}
       {before && button('back', 'Roll back', `Restore the previous model: ${before.slice(0, 12)}`)}
-      {mode !== 'live' && button('live', 'Go live', 'From the next bar, the model can block entries. It never affects exits.')}
+      {mode !== 'live' && button('live', 'Go live', 'From the next bar, the model can block new positions, but never exits.')}
       {mode !== 'shadow' && button('shadow', 'Run in shadow mode', 'Predictions are recorded but do not affect trading')}
       {mode !== 'off' && button('off', 'Disable', 'From the next bar, the model is not evaluated')}
     </>

@@ -84,7 +84,7 @@ function DataFiles({ of: { data_folder, data_files } }: { of: RunChoices }): JSX
         <code>tally console --data-files DIR</code>.
       </p>
     );
-  if (data_files.length === 0) return <p className="muted">The data folder is empty. Copy your price files into it.</p>;
+  if (data_files.length === 0) return <p className="muted">Copy your price files into the data folder, which is empty.</p>;
   return (
     <>
       <p className="muted">

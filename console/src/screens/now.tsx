@@ -84,10 +84,10 @@ function Health({ of: row }: { of: Overview }): JSX.Element {
     {
       good: !row.halted && row.armed,
       text: row.halted
-        ? `Entries are halted for ${[...new Set(row.halts.map(({ scope }) => scope))].join(', ')}`
+        ? `New positions are blocked for ${[...new Set(row.halts.map(({ scope }) => scope))].join(', ')}`
         : row.armed
           ? 'Trading is enabled'
-          : 'Entries are blocked until the first reconciliation',
+          : 'New positions are blocked until the first reconciliation',
     },
     {
       good: row.conservation_holds,

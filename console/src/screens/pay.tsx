@@ -17,14 +17,14 @@ export function PayIn({ investor, close }: { investor: string; close: () => void
   return operates(me) ? (
     <Pay title={`Record a deposit for ${investor}`} button="Record deposit of" done="Deposit recorded." pay={pay} close={close}>
       <p className="muted">
-        Record only funds that have arrived. They are held as cash until you allocate them to a subscription.
+        Record only funds that have arrived at the broker. A deposit is free cash until you allocate it to a subscription.
       </p>
     </Pay>
   ) : (
     <Pay
       title="Announce a deposit"
       button="Announce"
-      done="Deposit announced. It is credited once an operator confirms that the funds have arrived."
+      done="Deposit announced. The deposit is credited once an operator confirms that the funds have arrived."
       pay={pay}
       close={close}
     >

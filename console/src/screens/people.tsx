@@ -106,8 +106,8 @@ function Add({ close, again }: { close: () => void; again: () => void }): JSX.El
           </dl>
           <p className="muted">
             {password
-              ? 'The password will not be shown again. The user can change it after logging in.'
-              : 'This user has no password. Create an API token to give them access.'}
+              ? 'The password will not be shown again. The user can change the password after logging in.'
+              : 'This user has no password. Create an API token to give the user access.'}
           </p>
         </div>
         <button className="main" onClick={close}>
@@ -134,7 +134,7 @@ function Add({ close, again }: { close: () => void; again: () => void }): JSX.El
             required={role === 'operator'}
           />
         </label>
-        <p className="muted">Use at least 8 characters. Leave the password empty for a user who only needs API tokens.</p>
+        <p className="muted">A password needs at least 8 characters. Leave the password empty for an API-only user.</p>
         {add.problem && <Refused problem={add.problem} />}
         <button className="main" disabled={add.busy}>
           Add user

@@ -69,7 +69,7 @@ function Tokens({ person, again }: { person: PersonRow; again: () => void }): JS
           <button onClick={() => set_open(true)}>Create token…</button>
         </div>
       ) : (
-        <p className="muted">Ask an operator to create a token.</p>
+        <p className="muted">Ask an operator to create an API token.</p>
       )}
       {open && <Make person={person} close={() => set_open(false)} again={again} />}
     </section>
@@ -152,14 +152,14 @@ function Once({ made: { secret, token }, close }: { made: TokenMade; close: () =
   return (
     <Dialog title={`API token: ${token.what}`} close={close}>
       <p>
-        <strong>Copy the token now.</strong> It will not be shown again.
+        <strong>Copy the token now.</strong> The token will not be shown again.
       </p>
       <div className="row">
         <input className="secret" aria-label="API token" value={secret} readOnly onFocus={(event) => event.target.select()} />
         {'clipboard' in navigator && <button onClick={copy}>{copied ? 'Copied' : 'Copy'}</button>}
       </div>
       <p className="muted">
-        Send it in this header with every request: <code>Authorization: Bearer …</code>
+        Send the token in this header with every request: <code>Authorization: Bearer …</code>
       </p>
       <button className="main" onClick={close}>
         Done
@@ -228,7 +228,7 @@ function Remove({ name, again }: { name: string; again: () => void }): JSX.Eleme
       {open && (
         <Dialog title={`Remove user ${name}`} close={() => set_open(false)}>
           <form className="fields" onSubmit={submit}>
-            <p>The user is logged out immediately and their API tokens are revoked. Funds and positions are not affected.</p>
+            <p>Removing a user logs them out and revokes their API tokens. Removing a user does not affect funds or positions.</p>
             {remove.problem && <Refused problem={remove.problem} />}
             <button className="stop" disabled={remove.busy}>
               Remove {name}

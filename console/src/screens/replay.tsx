@@ -9,13 +9,13 @@ const checks: { kind: RunKind & ('replay' | 'journal'); title: string; what: str
   {
     kind: 'replay',
     title: 'Verify by replay',
-    what: 'Replays every recorded signal, fill and command. Each decision must match the journal byte for byte.',
+    what: 'This check replays every recorded signal, fill and command. Each recomputed decision must match the journal exactly.',
     button: 'Replay',
   },
   {
     kind: 'journal',
     title: 'Verify journal integrity',
-    what: 'Checks the checksum of every journal entry and the hash chain between entries to detect corruption or modification.',
+    what: 'This check verifies the journal’s checksums and hash chain to detect corruption or tampering.',
     button: 'Verify',
   },
 ];

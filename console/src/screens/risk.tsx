@@ -88,7 +88,7 @@ function Room({ of: row }: { of: RiskRow }): JSX.Element {
               <span className={`figure${full ? ' loss' : ''}`}>{as(now)}</span>
               <span className="muted figure">
                 {' '}
-                {limit === undefined ? 'no limit set, so entries are denied' : `of ${as(limit)}`}
+                {limit === undefined ? 'no limit set, so new positions are denied' : `of ${as(limit)}`}
               </span>
               <svg className={`meter${full ? ' full' : ''}`} viewBox="0 0 100 4" preserveAspectRatio="none" aria-hidden>
                 <rect width={Math.min(100, 100 * Number(part ?? 1))} height={4} />
@@ -206,7 +206,7 @@ function ChangeLimits(): JSX.Element | null {
               </label>
             ))}
             <p className="muted">
-              New limits apply from the next entry order. If a limit is empty, all entries are denied. Limits never block exits.
+              New limits apply from the next entry order. An empty limit blocks all new positions. Limits never block exits.
             </p>
             {change.problem && <Refused problem={change.problem} />}
             <button className="main" disabled={!right || change.busy}>

@@ -100,9 +100,9 @@ export const Progress = ({ of: run }: { of: Run }): JSX.Element => (
     <progress max={100} value={run.state === 'waiting' ? 0 : run.percent} aria-label="Progress" />
     <p className="muted">
       {run.state === 'waiting'
-        ? 'This run is queued. It starts when the earlier runs finish.'
+        ? 'This run is queued. The run starts when the earlier runs finish.'
         : run.percent === undefined
-          ? 'The run is in progress. It continues if you leave this page.'
+          ? 'The run is in progress. The run continues if you leave this page.'
           : `${run.percent} % complete. The run continues if you leave this page.`}
     </p>
   </div>

@@ -19,7 +19,7 @@ export function Signals(): JSX.Element {
     <>
       <h1>{me.of}</h1>
       {!at && <Send />}
-      <Shown watch={signals} empty="You have not sent any signals yet. When you send one, your subscribers trade on it.">
+      <Shown watch={signals} empty="You have not sent any signals yet. Your subscribers trade on each signal that you send.">
         {() => (
           <>
             <h2>Sent signals</h2>

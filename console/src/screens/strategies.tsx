@@ -69,7 +69,7 @@ function All(): JSX.Element {
                   title: 'Maximum gross exposure for this strategy',
                 },
                 {
-                  head: 'Blocked entries',
+                  head: 'Blocked entry signals',
                   cell: (row) => held_back(row),
                   figure: true,
                   wide: true,

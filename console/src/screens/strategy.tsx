@@ -57,7 +57,7 @@ function Switch({ of: { strategy, running } }: { of: Strategy }): JSX.Element | 
       <button
         onClick={() => void change.run(strategy, !running)}
         disabled={change.busy}
-        title={running ? 'Block new entries from the next bar. Exit rules still apply.' : 'Allow new entries from the next bar'}
+        title={running ? 'Block new positions from the next bar. Exits continue.' : 'Allow new positions from the next bar'}
       >
         {running ? 'Disable' : 'Enable'}
       </button>
@@ -94,7 +94,7 @@ function Standing({ of: row }: { of: Strategy }): JSX.Element {
           </dd>
         </div>
         <div title={kept.map(([count, why]) => `${count} ${why}`).join(', ')}>
-          <dt>Blocked entries</dt>
+          <dt>Blocked entry signals</dt>
           <dd>
             {held_back(row)}{' '}
             <small>

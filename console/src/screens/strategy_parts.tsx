@@ -2,7 +2,7 @@
 import type { Strategy } from '../ask_strategy';
 
 export const OfNow = (): JSX.Element => (
-  <p className="muted">Strategy status is always current. Amounts and positions are as of the selected time.</p>
+  <p className="muted">Strategy status is shown as of now. Amounts and positions are shown as of the selected time.</p>
 );
 
 export const Switched = ({ of: { running } }: { of: Strategy }): JSX.Element =>

@@ -53,7 +53,7 @@ export function TermsOf({ holding }: { holding: Holding }): JSX.Element {
           </>
         )}
         . These terms set the size of a position and do not limit its loss.
-        {holding.entry && ` Entries use ${holding.entry.type.replace('_', '-')} orders.`}
+        {holding.entry && ` Positions are opened with ${holding.entry.type.replace('_', '-')} orders.`}
       </p>
       <div className="row">
         <button onClick={() => void change.run({ ...terms_of(holding), active: !holding.active })} disabled={change.busy}>
@@ -107,7 +107,7 @@ function Change({
           <input inputMode="decimal" value={leverage} onChange={(event) => set_leverage(event.target.value)} />
         </label>
         <SizingNote />
-        <p className="muted">Changes apply from the next entry.</p>
+        <p className="muted">Changes apply to the next position that the subscription opens.</p>
         {problem}
         <button className="main" disabled={!right}>
           Save

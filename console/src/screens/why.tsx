@@ -32,7 +32,7 @@ function Begin(): JSX.Element {
       <h1>Trade trace</h1>
       <p className="lead muted">
         A signal creates an intent (a requested position change) for each subscription. Intents are netted into orders, and fills
-        are allocated back to the subscriptions. Select a row to trace it.
+        are allocated back to the subscriptions. Select a row to trace the trade from signal to fill.
       </p>
       {tabs}
       {list === 'trades' ? <Trades /> : list === 'wishes' ? <Wishes /> : <Signals />}
