@@ -138,8 +138,6 @@ class EmbeddedNode final : public NodeAccess {
   std::unique_ptr<AccountNode> node_;
 };
 
-std::filesystem::path named_profile(const Where& where) { return profile_file(where.profile, where.data, where.account); }
-
 // Another command may hold the directory for a moment: waits for it, but not for ever.
 template <class Open>
 auto patiently(Open open) {
@@ -170,7 +168,7 @@ void refuse_cluster_directory(const DataDirectory& data) {
 DataDirectory data_directory(const Where& where) {
   if (where.data) return {*where.data};
   try {
-    return {read_profile(named_profile(where)).storage.data_directory};
+    return {read_profile(profile_file(where.profile, std::nullopt)).storage.data_directory};
   } catch (const ProfileError& error) {
     throw BadRequest(error.what());
   }
@@ -178,9 +176,10 @@ DataDirectory data_directory(const Where& where) {
 
 std::unique_ptr<AccountNode> start_node(const Where& where, const std::string& name) {
   try {
-    const std::filesystem::path file = named_profile(where);
+    // The directory is chosen first, so that its copy of the profile takes precedence over the default even without --data.
+    const DataDirectory data = data_directory(where);
+    const std::filesystem::path file = profile_file(where.profile, data.path, where.account);
     Profile profile = read_profile(file);
-    const DataDirectory data{where.data ? *where.data : std::filesystem::path(profile.storage.data_directory)};
     refuse_cluster_directory(data);
     if (!data.has_journal())  // a name mistyped begins a second account as easily as a first one
       spdlog::warn("{} holds no account yet. Creating account '{}' from profile {}", data.path.string(),
@@ -234,7 +233,8 @@ ControlClient running_node(const DataDirectory& data, const std::string& why_nee
   return patiently([&] {
     if (auto client = ControlClient::connect(data.socket())) return std::move(*client);
     if (is_journal_held(data.journal()) || std::chrono::steady_clock::now() < given_up)
-      throw Unreachable(data.path.string() + " is locked by a process that does not respond on its control socket");
+      throw Unreachable(data.path.string() + " is locked by a process that does not respond on its control socket. Wait for that "
+                        "process to finish, or stop it");
     throw NotFound("no node is running on " + data.path.string() + ": " + why_needed);
   });
 }

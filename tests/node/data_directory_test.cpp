@@ -6,6 +6,8 @@
 #include <fstream>
 #include <thread>
 
+#include "node/access/node_access.hpp"
+#include "node/account/account_node.hpp"
 #include "node/core/failure.hpp"
 #include "node/storage/directory_lock.hpp"
 #include "persistence/atomic_file.hpp"
@@ -85,6 +87,29 @@ TEST_CASE("A node that starts has the turn until it gives it back") {
     CHECK(DirectoryLock::is_taken(data));  // asking takes nothing
   }
   CHECK_FALSE(DirectoryLock::is_taken(data));
+}
+
+TEST_CASE("Without --data and --profile, a node starts from the profile copy in the default data directory") {
+  TemporaryDirectory directory;
+  struct WorkingDirectory {
+    fs::path before = fs::current_path();
+    ~WorkingDirectory() { fs::current_path(before); }
+  } restored;
+  fs::current_path(directory.path());
+  std::string profile = read_file(TALLY_SOURCE_DIR "/cfg/default.yaml");
+  fs::create_directory("cfg");
+  write_file_atomically(directory.path() / "cfg/default.yaml", profile);
+  const auto replace = [&](const std::string& from, const std::string& to) {
+    profile.replace(profile.find(from), from.size(), to);
+  };
+  replace("leverageMax: 5", "leverageMax: 3");
+  replace("dataDirectory: data", "dataDirectory: elsewhere");  // the copy must not redirect the node
+  write_file_atomically(directory.path() / "strict.yaml", profile);
+  start_node({"data", "strict.yaml"}, "test");
+
+  CHECK(start_node({}, "test")->profile().limits.leverage_max.value().text() == "3");
+  CHECK(read_file("data/profile.yaml") == profile);
+  CHECK_FALSE(fs::exists("elsewhere"));
 }
 
 TEST_CASE("Copies of a profile, and what editors leave beside it, are no accounts") {
