@@ -50,6 +50,20 @@ bool tells_contracts(const TableFile& rows, std::size_t column) {
          place_among(time_names, key) == std::string::npos;
 }
 
+std::string missing_price_columns_text(const TableFile& rows) {
+  const bool quotes = std::ranges::any_of(price_names, [&](const auto& name) {
+    return rows.column(std::string("bid_") + name) || rows.column(std::string("ask_") + name);
+  });
+  std::string missing, found;
+  for (const std::string& prefix : quotes ? std::vector<std::string>{"bid_", "ask_"} : std::vector<std::string>{""})
+    for (const auto& name : price_names)
+      if (!rows.column(prefix + name)) missing += (missing.empty() ? "" : ", ") + prefix + name;
+  for (const std::string& name : rows.written()) found += (found.empty() ? "" : ", ") + name;
+  if (found.size() > 200) found = found.substr(0, found.rfind(", ", 200)).substr(0, 200) + ", ...";
+  return "cannot find the price columns. Missing: " + missing + ". The file has: " + found +
+         ". Correct the header, or map other names with --columns";
+}
+
 }  // namespace
 
 BarRows::BarRows(const std::filesystem::path& file, std::optional<QuoteSide> side, const TableOptions& words, Late late)
@@ -67,9 +81,7 @@ BarRows::BarRows(const std::filesystem::path& file, std::optional<QuoteSide> sid
     return at;
   };
   const auto trades = prices(""), bid = prices("bid_"), ask = prices("ask_");
-  if (!trades && !(bid && ask))
-    refuse(
-        "cannot find the price columns. Expected open,high,low,close or bid_open..ask_close. Use --columns to map other names");
+  if (!trades && !(bid && ask)) refuse(missing_price_columns_text(*rows_));
   if (trades && side) refuse("the file contains trade bars, which have no bid or ask side. Remove the side setting");
   trades_ = trades.has_value();
   if (trades) sides_ = {*trades};

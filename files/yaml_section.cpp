@@ -71,7 +71,7 @@ void YamlSection::finish() const {
     const std::string& key = pair.first.Scalar();
     if (std::find(known_.begin(), known_.end(), key) != known_.end()) continue;
     const std::string like = closest(key, known_);
-    refuse_at(pair.first.Mark(), path_of(key) + " is not a known key" + (like.empty() ? "" : ". Did you mean " + like + "?"));
+    refuse_at(pair.first.Mark(), path_of(key) + " is not a known key" + (like.empty() ? "" : ". Did you mean '" + like + "'?"));
   }
 }
 
@@ -89,7 +89,7 @@ YAML::Node YamlSection::take(std::string_view key) {
     const std::string& said = pair.first.Scalar();
     if (closest(said, {std::string(key)}).empty() || letters_between(said, key) > 2) continue;
     if (std::find(known_.begin(), known_.end(), said) == known_.end())
-      refuse_at(pair.first.Mark(), path_of(said) + " is not a known key. Did you mean " + std::string(key) + "?");
+      refuse_at(pair.first.Mark(), path_of(said) + " is not a known key. Did you mean '" + std::string(key) + "'?");
   }
   refuse_at(node_.Mark(), path_of(key) + " is missing");
 }

@@ -34,7 +34,7 @@ void Committer::pack() {
 void Committer::check_room(std::size_t bytes) const {
   if (waiting_bytes_.load() + bytes > limits_.waiting_bytes_max)
     throw JournalError("the journal's write queue is full: more than " + std::to_string(limits_.waiting_bytes_max >> 20) +
-                       " MiB are waiting to be committed");
+                       " MiB are waiting to be committed. Check that the disk is not full or stalled");
 }
 
 void Committer::push(ShardLog& shard, GroupWrite write, Commit when) {

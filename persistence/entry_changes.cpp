@@ -19,7 +19,7 @@ void EntryChanges::keep_before(Offset offset) {
             [&](std::string_view key, std::string_view row) {
               const auto parsed = log_format::parse_key('e', key);
               RowValues stored(parsed ? parsed->offset : 0, row);
-              if (!stored.fits()) throw RowsUnreadable("cannot truncate the log: a row is corrupt");
+              if (!stored.fits()) throw RowsUnreadable("cannot truncate the log: a row is corrupt. Restore a backup");
               if (stored.next() >= offset) return false;
               first_ = stored.next();
               std::vector<std::size_t> sizes;

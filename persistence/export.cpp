@@ -137,7 +137,8 @@ Line parse_line(std::string_view text) {
   const json::object& object = line.as_object();
   Entry entry =
       object.contains("stored") ? read_entry(bytes_of_hex(line.at("stored").as_string())) : entry_from_json(line.at("entry"));
-  if (crc32c(stored_bytes(entry)) != sum) throw JournalError("checksum mismatch: the entry was changed after the export");
+  if (crc32c(stored_bytes(entry)) != sum)
+    throw JournalError("checksum mismatch: the entry was changed after the export. Export the journal again");
   return {Symbol(line.at("entry").at("shard").as_string()), std::make_shared<const Entry>(std::move(entry))};
 }
 

@@ -9,7 +9,7 @@ void check_sequence(Symbol shard, Offset end, Offset expected, std::span<const E
     throw JournalError("cannot append to shard " + std::string(shard.text()) + " at offset " + std::to_string(given) +
                        ": the next offset is " + std::to_string(wanted));
   };
-  if (shard.empty()) throw JournalError("cannot append: the shard name is empty");
+  if (shard.empty()) throw JournalError("cannot append: the shard name is empty. This is a bug in Tallystick. Please report it");
   if (expected != end + 1) refuse(expected, end + 1);
   Offset next = expected;
   for (const EntryPtr& entry : entries) {

@@ -63,7 +63,7 @@ std::map<log_format::ShardNumber, Symbol> read_directory(const LogRows& log) {
   try {
     log.scan(Family::side, "d", "e", 0, [&](std::string_view key, std::string_view value) {
       if (value.size() != sizeof(log_format::ShardNumber))
-        throw JournalCorrupt("a row of the journal's shard directory is corrupt");
+        throw JournalCorrupt("a row of the journal's shard directory is corrupt. Restore a backup");
       names[wire::read_be<log_format::ShardNumber>(value.data())] = Symbol(key.substr(1));
       return true;
     });
@@ -81,7 +81,8 @@ void check_directory(const LogRows& log, const std::map<log_format::ShardNumber,
       log.scan(Family::entries, log_format::view(from), "f", 0, [&](std::string_view key, std::string_view) {
         const auto parsed = log_format::parse_key('e', key);
         if (!parsed || !directory.contains(parsed->shard))
-          throw JournalCorrupt("the journal contains entries of a shard that is not in its shard directory");
+          throw JournalCorrupt("the journal is corrupt: it contains entries of a shard that is not in its shard directory. "
+                               "Restore a backup");
         from = log_format::entry_key(parsed->shard + 1, 0);
         more = true;
         return false;

@@ -104,7 +104,8 @@ Offset MemoryJournal::end(Symbol name) const {
 void MemoryJournal::on_commit(Symbol name, std::function<void(Offset)> call) { shard_of(name).committed = std::move(call); }
 
 void MemoryJournal::wait_committed(Symbol name, Offset offset) {
-  if (offset > end(name)) throw JournalError("cannot wait for an offset that was never appended");
+  if (offset > end(name))
+    throw JournalError("cannot wait for an offset that was never appended. This is a bug in Tallystick. Please report it");
 }
 
 std::vector<EntryPtr> MemoryJournal::read(Symbol name, Offset from, std::size_t count) const {

@@ -102,7 +102,8 @@ void RocksDbJournal::on_commit(Symbol name, std::function<void(Offset)> call) {
 }
 
 void RocksDbJournal::wait_committed(Symbol name, Offset offset) {
-  if (offset > end(name)) throw JournalError("cannot wait for an offset that was never appended");
+  if (offset > end(name))
+    throw JournalError("cannot wait for an offset that was never appended. This is a bug in Tallystick. Please report it");
   if (auto* shard = parts_->find(name)) shard->replica->wait_committed(offset);
 }
 

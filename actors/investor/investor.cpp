@@ -15,11 +15,13 @@ using Outlet = Out<Investor::Events>;
 
 struct Denial {
   const char* rule = nullptr;
-  const char* reason = "";
+  std::string reason{};
   explicit operator bool() const { return rule != nullptr; }
 };
 
-void deny(const IdempotencyKey& key, Denial denial, Outlet& out) { out(CommandDenied{key, RuleId(denial.rule), denial.reason}); }
+void deny(const IdempotencyKey& key, Denial denial, Outlet& out) {
+  out(CommandDenied{key, RuleId(denial.rule), std::move(denial.reason)});
+}
 
 // Whether the key was answered before: a retry changes nothing, other content under the same key is denied.
 bool repeats(const State& state, const IdempotencyKey& key, const Content& content, const Moment& moment, Outlet& out) {
@@ -75,14 +77,24 @@ Denial judge_entry(const std::optional<EntryTerms>& entry, const Moment& moment)
   return {};
 }
 
+// An investor who has nothing at all is most likely a mistyped name, so that case has a text of its own.
+Denial investor_cash_short(const State& state, const Moment& moment, LegacyText legacy_text, const char* pattern, Money requested,
+                           Money available) {
+  if (state.holdings.empty() && state.unallotted == Money{})
+    pattern = "the account holds no money for investor '{0}'. Check the name, or deposit first with `tally investor deposit`";
+  return {"INSUFFICIENT_CASH", worded(moment.rules, legacy_text, pattern, moment.self, requested, std::max(available, Money{}))};
+}
+
 // Cash that a withdrawal collects is not allotted away meanwhile.
 Denial judge_allotment(const State& state, Money amount, const Moment& moment) {
   if (amount > Money{} && state.withdrawal)
     return {"WITHDRAWAL_IN_PROGRESS",
-            worded(moment.rules, legacy::cash_reserved, "the unallotted cash is reserved for a withdrawal in progress")};
+            worded(moment.rules, legacy::cash_reserved, "the free cash is reserved for a withdrawal. Retry after it is paid")};
   if (amount > state.unallotted)
-    return {"INSUFFICIENT_CASH",
-            worded(moment.rules, legacy::unallotted_cash_short, "the amount exceeds the investor's unallotted cash")};
+    return investor_cash_short(state, moment, legacy::unallotted_cash_short,
+                               "{1} was requested, but {0} has only {2} in free cash. Deposit more, or move cash out of a "
+                               "subscription with `tally subscription release`",
+                               amount, state.unallotted);
   return {};
 }
 
@@ -174,7 +186,7 @@ void Investor::decide(const State& state, const DepositFunds& ask, const Moment&
   if (state.unallotted > amount_max - ask.amount)
     return deny(ask.key,
                 {"AMOUNT_TOO_LARGE", worded(moment.rules, legacy::unallotted_cash_too_large,
-                                            "the investor's unallotted cash would exceed 1,000,000,000,000,000")},
+                                            "the investor's free cash would exceed 1,000,000,000,000,000")},
                 out);
 
   out(InvestorLedgerUpdated{ask.key, ask.investor, {}, LedgerReason::deposit, ask.amount, moment.now});
@@ -188,8 +200,13 @@ void Investor::decide(const State& state, const WithdrawFunds& ask, const Moment
   if (ask.amount <= payable) return pay(state, ask.key, ask.amount, ask.amount, ask.immediate, moment, out);
   if (!ask.immediate)
     return deny(ask.key,
-                {"INSUFFICIENT_CASH", worded(moment.rules, legacy::withdrawable_cash_short,
-                                             "the amount exceeds the cash that can be withdrawn without reducing positions")},
+                investor_cash_short(state, moment, legacy::withdrawable_cash_short,
+                                    state.holdings.empty()
+                                        ? "{1} was requested, but {0} can withdraw only {2}"
+                                        : "{1} was requested, but {0} can withdraw only {2} from free cash. Move cash out of a "
+                                          "subscription with `tally subscription release`, or pass --immediate to take the rest "
+                                          "from the subscriptions, which may reduce positions",
+                                    ask.amount, payable),
                 out);
   std::vector<WithdrawalRow> rows = plan_withdrawal(state, ask.amount - payable, ask.minimum_unit);
   if (rows.empty() && payable <= Money{}) return deny(ask.key, {"INSUFFICIENT_CASH", "nothing is left to withdraw"}, out);

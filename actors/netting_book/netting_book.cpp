@@ -187,7 +187,7 @@ void stop_signals(const State& state, const TradingScope& scope, const Moment& m
   for (const Batch& batch : state.open) tell(batch.members);
   std::ranges::sort(stopped, {}, &ReturnedRow::intent);
   back(no_batch(moment, BatchKind::shared), given_back::signals_stopped,
-       worded(moment.rules, legacy::entries_stopped, "entries were stopped"), std::move(stopped));
+       worded(moment.rules, legacy::entries_stopped, "entry orders were halted"), std::move(stopped));
 }
 
 }  // namespace
@@ -243,7 +243,7 @@ void NettingBook::decide(const State& state, const OpeningsCancelRequested& stop
   Returns back(state, moment, out);
   stop_signals(state, stop.scope, moment, back);
   back(no_batch(moment, BatchKind::shared), given_back::openings_stopped,
-       worded(moment.rules, legacy::entries_stopped, "entries were stopped"),
+       worded(moment.rules, legacy::entries_stopped, "entry orders were halted"),
        waiting_openings(state.shared, [](const Member& member) { return member.stopped; }));
   if (const Batch* batch = shared_batch(state);
       batch && batch->phase == BatchPhase::waiting_for_mid && holds_stopped_opening(*batch))

@@ -76,7 +76,7 @@ void give_back(const Batch& batch, const RuleId& why, std::string reason, const 
 
 void give_back_stopped(const Batch& batch, Returns& back) {
   give_back(
-      batch, given_back::openings_stopped, worded(back.rules(), legacy::entries_stopped, "entries were stopped"),
+      batch, given_back::openings_stopped, worded(back.rules(), legacy::entries_stopped, "entry orders were halted"),
       [](const Member& member) { return member.stopped_opening(); }, back);
 }
 

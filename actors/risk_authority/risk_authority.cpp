@@ -291,7 +291,8 @@ void RiskAuthority::decide(const State& state, const InputQuarantined& aside, co
   if (state.halts.contains(rule)) return;
   halt_for(state, rule.text(),
            worded(state.rules, legacy::input_quarantined,
-                  "Journal entry {1} was quarantined for {0}, so the state of that entity may be incomplete. Entries are halted.",
+                  "Journal entry {1} was quarantined for {0}, so the state of that entity may be incomplete. Entry orders are "
+                  "halted.",
                   text_of(aside.entity), aside.input),
            1, moment, out);
 }
@@ -332,7 +333,7 @@ void RiskAuthority::decide(const State& state, const HaltTrading& halt, const Mo
         worded(state.rules, legacy::scope_unknown, "No subscription matches {}. Nothing was halted.", text_of(halt.scope)), out);
   if (standing)
     deny(halt.key, "ALREADY_HALTED",
-         worded(state.rules, legacy::already_halted, "Entries are already halted by {}: {}", standing->by, standing->reason),
+         worded(state.rules, legacy::already_halted, "Entry orders are already halted by {}: {}", standing->by, standing->reason),
          out);
   else
     out(TradingHalted{halt.key, halt.by, RuleId("TRADING_HALTED"), halt.reason, halt.scope});

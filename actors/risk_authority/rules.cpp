@@ -38,7 +38,7 @@ string standing_halt_reason(const BatchCase& asked, const RuleId& rule) {
 Sides disarmed(const BatchCase& asked) { return if_so(!asked.state.armed); }
 string disarmed_reason(const BatchCase& asked) {
   return worded(asked.state.rules, legacy::not_reconciled,
-                "Entries are blocked until the first clean reconciliation with the broker after startup.");
+                "Entry orders are blocked until the first clean reconciliation with the broker after startup.");
 }
 
 const RuleId operator_halt{"TRADING_HALTED"};
@@ -48,7 +48,7 @@ const RuleId daily_loss_halt{"DAILY_LOSS_EXCEEDED"};
 Sides halted(const BatchCase& asked) { return if_so(asked.state.halts.contains(operator_halt)); }
 string halted_reason(const BatchCase& asked) {
   const Halt& halt = asked.state.halts.at(operator_halt);
-  return worded(asked.state.rules, legacy::halted_by_operator, "Entries are halted by {}: {}", halt.by, halt.reason);
+  return worded(asked.state.rules, legacy::halted_by_operator, "Entry orders are halted by {}: {}", halt.by, halt.reason);
 }
 
 const RuleId quarantine_halt{"INPUT_QUARANTINED"};
@@ -62,8 +62,8 @@ string quarantined_reason(const BatchCase& asked) {
 Sides drifting(const BatchCase& asked) { return if_so(asked.product.drift != Quantity{}); }
 string drifting_reason(const BatchCase& asked) {
   return worded(asked.state.rules, legacy::entries_blocked_by_drift,
-                "The broker's position in {} differs from the recorded position by {}. Entries in this product are blocked until "
-                "the drift is resolved.",
+                "The broker's position in {} differs from the recorded position by {}. Entry orders in this product are blocked "
+                "until the drift is resolved.",
                 named(asked), asked.product.drift);
 }
 
@@ -86,7 +86,7 @@ Sides limit_missing(const BatchCase& asked) {
   return if_so(missing);
 }
 string limit_missing_reason(const BatchCase& asked) {
-  return worded(asked.state.rules, legacy::limits_missing, "Entries require all risk limits to be set. Missing: {}.",
+  return worded(asked.state.rules, legacy::limits_missing, "Entry orders require all risk limits to be set. Missing: {}.",
                 missing_limits(asked.state.limits));
 }
 
@@ -109,7 +109,8 @@ string mark_stale_reason(const BatchCase& asked) {
 std::int64_t batch_age_ms(const BatchCase& asked) { return (asked.now - asked.batch.formed_at) / ns_per_ms; }
 Sides stale(const BatchCase& asked) { return if_so(batch_age_ms(asked) > batch_age_ms_max); }
 string stale_reason(const BatchCase& asked) {
-  return worded(asked.state.rules, legacy::batch_stale, "The batch was formed {} ms ago. Its entries are too old to execute.",
+  return worded(asked.state.rules, legacy::batch_stale,
+                "The batch was formed {} ms ago. Its entry orders are too old to execute.",
                 batch_age_ms(asked));
 }
 

@@ -38,7 +38,7 @@ Reason stopped_by(const RiskState& state, const BatchRow& row) {
        {"SUBSCRIPTION_HALTED", {ScopeKind::subscription, row.intent.subscription.symbol()}}}};
   for (const auto& [rule, scope] : scopes)
     if (const auto halt = state.scoped_halts.find(scope); halt != state.scoped_halts.end())
-      return {rule, worded(state.rules, legacy::scope_halted, "Entries for {} are halted by {}: {}", text_of(scope),
+      return {rule, worded(state.rules, legacy::scope_halted, "Entry orders for {} are halted by {}: {}", text_of(scope),
                            halt->second.by, halt->second.reason)};
   if (state.switched_off.contains(row.source))
     return {"STRATEGY_OFF", "Strategy " + text(row.source.symbol()) + " is switched off."};

@@ -127,9 +127,12 @@ void Subscription::decide(const State& state, const ReleaseCapital& ask, const M
   if (state.withdrawal) return deny(rules::withdrawal_in_progress, "a withdrawal is releasing this subscription's cash");
   if (ask.amount > free_cash(state)) {
     const char* reason = exposure_of(state) == Quantity{}
-                             ? "the amount exceeds the subscription's cash"
-                             : "the amount exceeds the subscription's free cash, which is its equity less the required margin";
-    return deny(rules::insufficient_free_cash, worded(moment.rules, legacy::free_cash_short, reason));
+                             ? "the amount exceeds the subscription's cash. At most {} can be released"
+                             : "the amount exceeds the subscription's free cash, which is its equity less the required margin. "
+                               "At most {} can be released. To release more, close the position first";
+    const Money available = whole_units(std::max(free_cash(state), Money{}), ask.minimum_unit).whole;
+    const std::string text = worded(moment.rules, legacy::free_cash_short, reason, available);
+    return deny(rules::insufficient_free_cash, text.c_str());
   }
 
   out(CapitalReleased{ask.key, ask.investor, ask.subscription, ask.amount, true, moment.now});

@@ -26,7 +26,8 @@ constexpr std::array characters = {
 const Character& character_of(ProductId product) {
   for (const Character& character : characters)
     if (character.product == product.text()) return character;
-  throw std::invalid_argument("cannot generate synthetic bars for product '" + std::string(product.text()) + "'");
+  throw std::invalid_argument("cannot generate synthetic bars for product '" + std::string(product.text()) + "'. Use a file of "
+                              "bars instead");
 }
 
 }  // namespace

@@ -39,6 +39,13 @@ std::string counted(std::size_t count, const char* what, const char* many) {
   return std::to_string(count) + ' ' + (count == 1 ? what : many);
 }
 
+std::string missing_column_text(std::string_view name, const std::vector<std::string>& header) {
+  std::string found;
+  for (const std::string& column : header) found += (found.empty() ? "" : ", ") + column;
+  if (found.size() > 200) found = found.substr(0, found.rfind(", ", 200)).substr(0, 200) + ", ...";
+  return "column '" + std::string(name) + "' is missing" + (found.empty() ? "" : ". The file has: " + found);
+}
+
 }  // namespace
 
 TableFile::TableFile(const std::filesystem::path& file, const TableKind& kind, const TableOptions& words)
@@ -60,18 +67,18 @@ TableFile::TableFile(const std::filesystem::path& file, const TableKind& kind, c
   symbol_ = column("symbol");
   if (!words.symbol.empty() && !symbol_)
     throw InputError(InputProblem::missing_column, name_, layout_.header_line,
-                     "cannot apply --symbol: the file has no symbol column");
+                     "cannot apply --symbol: the file has no symbol column. Omit --symbol");
   if (layout_.time) find_order();
 }
 
 std::size_t TableFile::required_column(std::string_view name) const {
   if (const auto found = column(name)) return *found;
-  throw InputError(InputProblem::missing_column, name_, layout_.header_line, "column '" + std::string(name) + "' is missing");
+  throw InputError(InputProblem::missing_column, name_, layout_.header_line, missing_column_text(name, layout_.written));
 }
 
 void TableFile::require_time(const char* column) const {
   if (!layout_.time)
-    throw InputError(InputProblem::missing_column, name_, layout_.header_line, "column '" + std::string(column) + "' is missing");
+    throw InputError(InputProblem::missing_column, name_, layout_.header_line, missing_column_text(column, layout_.written));
 }
 
 void TableFile::expect_order(bool twice, bool late) {
@@ -209,7 +216,8 @@ bool TableFile::has_width() {
   const auto behind = cells_.begin() + static_cast<std::ptrdiff_t>(std::min(width, cells_.size()));
   if (cells_.size() > width && std::all_of(behind, cells_.end(), [](std::string_view cell) { return cell.empty(); })) return true;
   if (is_no_row()) return false;
-  fail(InputProblem::wrong_width, std::to_string(cells_.size()) + " columns found, but the header has " + std::to_string(width));
+  fail(InputProblem::wrong_width, std::to_string(cells_.size()) + (cells_.size() == 1 ? " column" : " columns") +
+                                      " found, but the header has " + std::to_string(width));
 }
 
 bool TableFile::has_time() {

@@ -44,9 +44,11 @@ bool matches(std::string_view pattern, std::string_view path, Named& named) {
 void refuse_foreign_origin(const HttpRequest& request) {
   const std::string own = (request.secure ? "https://" : "http://") + request.host;
   if (request.origin != own)
-    throw Forbidden(request.origin.empty()
-                        ? "the request has no Origin header. API clients must send a token (Authorization: Bearer TOKEN)"
-                        : "cross-origin requests are not allowed");
+    throw Forbidden(
+        request.origin.empty()
+            ? "the request has no Origin header, which is required without a token. From a script, send a token (Authorization: "
+              "Bearer TOKEN). To get one, run `tally user add`, then `tally user token NAME --description TEXT`"
+            : "cross-origin requests are not allowed. Open the console at " + own + ", or send a token");
 }
 
 Problem problem_here(const std::exception& error) {

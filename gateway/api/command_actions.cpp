@@ -136,7 +136,7 @@ int direction_of(const std::string& action) {
 HttpAnswer chart_signal(RequestContext& context) {
   const auto alert = parse_body<ChartSignal>(context);
   const auto who = context.people.by_token(alert.token);
-  if (!who) throw NotLetIn("the token is invalid or has expired");
+  if (!who) throw NotLetIn("the token is invalid or has expired. Create a new one with `tally user token`");
   if (who->role != Role::provider) throw Forbidden("a webhook requires a token with the role provider");
   const int direction = direction_of(alert.action);
   const std::int64_t minute =
@@ -156,7 +156,9 @@ HttpAnswer chart_signal(RequestContext& context) {
 // Only raises an alert. The funds are credited when an operator records the deposit.
 HttpAnswer announce_deposit(RequestContext& context) {
   if (context.who.role != Role::investor)
-    throw Forbidden("only an investor can announce a deposit. Operators record deposits with DepositFunds");
+    throw Forbidden(
+        "only an investor can announce a deposit. As an operator, record it with `tally investor deposit` or the DepositFunds "
+        "command");
   const auto announced = parse_body<DepositAnnounced>(context);
   const Symbol account = account_in(context);
   try {

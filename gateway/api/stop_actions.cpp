@@ -123,7 +123,7 @@ IdempotencyKey key_in(const RequestContext& context) {
 HttpAnswer stop(RequestContext& context) {
   const Symbol account = account_in(context);
   const auto asked = parse_body<StopAsked>(context);
-  const HaltTrading halt{key_in(context), operator_in(context), asked.reason.value_or("stop"), scope_in(asked.scope)};
+  const HaltTrading halt{key_in(context), operator_in(context), asked.reason.value_or("no reason given"), scope_in(asked.scope)};
   const auto node = access_running_node(context.data, std::string(account.text()));
   const CommandAnswer answer = node->submit(halt, "console:" + context.who.name);
   Stopped stopped = told_of(halt, answer);

@@ -65,7 +65,7 @@ class Console::Components {
   // later.
   void record(const AlertTriggered& alert) {
     const std::vector<Symbol> accounts = mirrors_.accounts();
-    if (accounts.empty()) throw Unreachable("no account has been loaded from the node yet");
+    if (accounts.empty()) throw Unreachable("no account has been loaded from the node yet. Try again in a moment");
     std::size_t failed = 0;
     for (const Symbol account : accounts) {
       try {

@@ -24,7 +24,7 @@ AsOf as_of(std::string_view text) {
   try {
     return {{}, time_of_iso(text)};
   } catch (const TimeError&) {
-    throw BadRequest("at must be a journal offset or a time such as 2024-01-02T03:04:05Z");
+    throw BadRequest("the parameter 'at' must be a journal entry number or a time such as 2024-01-02T03:04:05Z");
   }
 }
 

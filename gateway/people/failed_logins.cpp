@@ -18,7 +18,7 @@ std::optional<AlertTriggered> FailedLogins::due(Time now) {
     text += (named == 0 ? ": " : ", ") + who + (count == 1 ? "" : " (" + std::to_string(count) + ")");
     named += count;
   }
-  if (named < count_) text += " and " + std::to_string(count_ - named) + " others";
+  if (named < count_) text += " and " + std::to_string(count_ - named) + (count_ - named == 1 ? " other" : " others");
   const Severity severity = count_ < 10 ? Severity::info : Severity::warning;
   *this = {};
   next_ = now + every_ns;

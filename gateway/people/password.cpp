@@ -16,7 +16,8 @@ constexpr std::size_t salt_bytes = 16, hash_bytes = 32;
 
 std::string scrypt(std::string_view password, const std::string& salt, const PasswordCost& cost) {
   const auto salt_read = from_hex(salt);
-  if (!salt_read) throw std::runtime_error("the stored password salt is not valid hexadecimal");
+  if (!salt_read)
+    throw std::runtime_error("the stored password is corrupt (its salt is not valid hexadecimal). Set a new password");
   const std::uint64_t n = std::uint64_t{1} << cost.log2_n;
   const std::uint64_t memory_max = 2 * 128 * n * cost.r + (std::uint64_t{1} << 20);  // scrypt takes half of it, and some
   std::vector<std::byte> hash(hash_bytes);

@@ -419,7 +419,10 @@ People::MadeToken People::make_token(const std::string& name, const TokenWish& w
   refuse_unless_what(wish.what);
   if (wish.days < 1 || wish.days > days_max) throw BadRequest("the token lifetime must be 1 to 3,650 days");
   if (wish.role) refuse_unless_scope(*wish.role, wish.of);
-  if (!wish.role && !wish.of.empty()) throw BadRequest("'of' requires a role. Omit both to give the token its owner's role");
+  if (!wish.role && !wish.of.empty())
+    throw BadRequest(
+        "the field 'of' (the investor or signal source of the token) also requires 'role'. Omit both to give the token its "
+        "owner's role");
   std::string secret = std::string(token_prefix) + fresh_secret();
   const Time made = now(), expires = made + wish.days * ns_per_day;
   StoredToken token{hash_of_secret(secret), wish.what, {}, {}, made, expires};

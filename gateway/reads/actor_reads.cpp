@@ -109,7 +109,7 @@ EntityRef named_entity(QueryContext& query) {
   const std::string name = query.named.text("kind") + '/' + query.named.text("key");
   for (const auto& [entity, life] : query.account.happenings().lives())
     if (text_of(entity) == name && (query.sees_all() || may_see(query.who, owner_of(query, entity)))) return entity;
-  throw NotFound("actor '" + name + "' not found. Use a kind/key name from the list of actors");
+  throw NotFound("actor '" + name + "' not found. Use a name from the list of actors, in the form KIND/KEY");
 }
 
 Keyed<ActorState> state(QueryContext& query) {

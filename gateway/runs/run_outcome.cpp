@@ -105,19 +105,21 @@ void tell_drill(const json::value& result, RunOutcome& outcome) {
     held += finding == "held";
     if (finding == "broken") broken += (broken.empty() ? "Invariants violated: " : "; ") + text_in(verdict, "claim");
   }
-  outcome.sentence = broken.empty() ? std::to_string(held) + " invariant checks passed" : broken;
+  outcome.sentence =
+      broken.empty() ? std::to_string(held) + (held == 1 ? " invariant check passed" : " invariant checks passed") : broken;
 }
 
 void tell_replay(const json::value& result, RunOutcome& outcome) {
   std::int64_t decisions = 0;
   for (const json::value& shard : rows_in(result)) decisions += count_in(shard, "decisions");
-  outcome.sentence = std::to_string(decisions) + " replayed decisions match the journal";
+  outcome.sentence = std::to_string(decisions) +
+                     (decisions == 1 ? " replayed decision matches the journal" : " replayed decisions match the journal");
 }
 
 void tell_journal(const json::value& result, RunOutcome& outcome) {
   std::int64_t entries = 0;
   for (const json::value& shard : rows_in(in(result, "shards"))) entries += count_in(shard, "end");
-  outcome.sentence = std::to_string(entries) + " journal entries are intact";
+  outcome.sentence = std::to_string(entries) + (entries == 1 ? " journal entry is intact" : " journal entries are intact");
 }
 
 }  // namespace

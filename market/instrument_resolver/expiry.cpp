@@ -96,7 +96,8 @@ ExpiryRule expiry_rule_of(std::string_view text) {
       }
     } else {
       throw std::invalid_argument("'" + std::string(term) +
-                                  "' is not a valid expiry rule. Use nearest, monthly, weekly, min-days:N, roll:N or on:DATE");
+                                  "' is not a valid expiry rule. Use nearest, monthly, weekly, min-days:N (at least N days to "
+                                  "expiry), roll:N (switch to the next expiry N days before this one) or on:DATE");
     }
     more = comma != std::string_view::npos;
     if (more) text.remove_prefix(comma + 1);

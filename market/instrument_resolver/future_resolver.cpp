@@ -85,7 +85,8 @@ FutureResolution resolve(const FutureChain& chain, const FutureRule& rule, const
     if (all[i].row.expiry == all[i - 1].row.expiry)
       return reject(Rejected::chain_contradictory, name_of(chain, all[i].row) + " appears twice in the chain");
   if (all.size() < rule.contracts_min)
-    return reject(Rejected::chain_incomplete, "the chain has " + to_string(all.size()) + " contracts, but the rule requires " +
+    return reject(Rejected::chain_incomplete, "the chain has " + to_string(all.size()) +
+                  (all.size() == 1 ? " contract" : " contracts") + ", but the rule requires " +
                                                   to_string(rule.contracts_min));
 
   std::size_t from = 0;
@@ -99,12 +100,14 @@ FutureResolution resolve(const FutureChain& chain, const FutureRule& rule, const
                                                 string(rule.roll_by == RollBy::volume ? "volume" : "open interest"));
   if (found == all.size())
     return reject(Rejected::expiry_not_found,
-                  "no remaining contract expires more than " + to_string(rule.roll_days) + " days from now");
+                  "no remaining contract expires more than " + to_string(rule.roll_days) +
+                  (rule.roll_days == 1 ? " day" : " days") + " from now");
   if (tied && rule.ties == Ties::reject)
     return reject(Rejected::ambiguous, "another contract is tied with " + name_of(chain, all[found].row));
   if (rule.behind >= static_cast<std::int64_t>(all.size() - found))
     return reject(Rejected::rank_not_listed,
-                  "the chain has no contract " + to_string(rule.behind) + " expiries after " + name_of(chain, all[found].row));
+                  "the chain has no contract " + to_string(rule.behind) + (rule.behind == 1 ? " expiry" : " expiries") +
+                  " after " + name_of(chain, all[found].row));
 
   const ConsideredFuture& item = all[found + static_cast<std::size_t>(rule.behind)];
   const string name = name_of(chain, item.row);
@@ -112,8 +115,9 @@ FutureResolution resolve(const FutureChain& chain, const FutureRule& rule, const
     return reject(item.failed.front(), "for " + name + ", " + reason_of(item.failed.front(), item.row, rule));
   out.chosen = item;
   out.reason = name + " selected by " + roll_text(rule) +
-               (rule.behind > 0 ? ", " + to_string(rule.behind) + " expiries further out" : "") + ", " +
-               to_string(item.row.expiry - chain.today) + " days to expiry";
+               (rule.behind > 0 ? ", " + to_string(rule.behind) + (rule.behind == 1 ? " expiry" : " expiries") + " further out"
+                                : "") + ", " +
+               to_string(item.row.expiry - chain.today) + (item.row.expiry - chain.today == 1 ? " day" : " days") + " to expiry";
   return out;
 }
 
@@ -125,7 +129,8 @@ void read_roll(std::string_view text, FutureRule& rule) {
     const std::string_view digits = text.starts_with("days:") ? text.substr(5) : "";
     const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), rule.roll_days);
     if (error != std::errc() || end != digits.data() + digits.size() || rule.roll_days < 0)
-      throw std::invalid_argument("'" + string(text) + "' is not a valid roll rule. Use days:N, volume or open-interest");
+      throw std::invalid_argument("'" + string(text) + "' is not a valid roll rule. Use days:N (roll N days before expiry), "
+                                  "volume or open-interest");
     rule.roll_by = RollBy::days;
   }
 }

@@ -76,12 +76,15 @@ bool is_share(std::size_t part, std::size_t whole, Ratio share_min) {
 
 string incomplete(const OptionEvidence& seen, const Completeness& rule) {
   if (seen.contracts < rule.contracts_min)
-    return "the chain has " + to_string(seen.contracts) + " contracts, but the rule requires " + to_string(rule.contracts_min);
+    return "the chain has " + to_string(seen.contracts) + (seen.contracts == 1 ? " contract" : " contracts") + ", but the rule "
+        "requires " + to_string(rule.contracts_min);
   if (seen.expiries.size() < rule.expiries_min)
-    return "the chain has " + to_string(seen.expiries.size()) + " expiries, but the rule requires " +
+    return "the chain has " + to_string(seen.expiries.size()) + (seen.expiries.size() == 1 ? " expiry" : " expiries") + ", but "
+        "the rule requires " +
            to_string(rule.expiries_min);
   if (!is_share(seen.quoted, seen.contracts, rule.quoted_min))
-    return "the chain has " + to_string(seen.contracts) + " contracts and only " + to_string(seen.quoted) +
+    return "the chain has " + to_string(seen.contracts) + (seen.contracts == 1 ? " contract" : " contracts") + " and only " +
+        to_string(seen.quoted) +
            " were quoted today, below the required fraction of " + rule.quoted_min.text();
   return "";
 }
@@ -278,7 +281,8 @@ class Resolving {
     }
     out_.chosen = item;
     out_.reason = name_of(chain_, item.row) + " is at " + text_of(ByRank{item.rank, false}) + ", " +
-                  to_string(item.row.expiry - chain_.today) + " days to expiry, at-the-money strike " +
+                  to_string(item.row.expiry - chain_.today) + (item.row.expiry - chain_.today == 1 ? " day" : " days") + " to "
+                      "expiry, at-the-money strike " +
                   seen().at_the_money->text();
   }
 
@@ -299,7 +303,8 @@ OptionResolution resolve(const OptionChain& chain, const OptionRule& rule, const
 ByRank rank_of(std::string_view text) {
   const auto refuse = [&] {
     throw std::invalid_argument("'" + string(text) +
-                                "' is not a valid rank. Use atm, otm:N or itm:N, optionally followed by '+'");
+                                "' is not a valid rank. Use atm, otm:N or itm:N (at the money, or N strikes out of or in the "
+                                "money), optionally followed by '+'");
   };
   ByRank by;
   std::string_view rest = text;

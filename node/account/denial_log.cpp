@@ -24,9 +24,11 @@ void DenialLog::take(const Entry& entry, Clock::time_point now) {
       said->second.silent += denied.count;
       continue;
     }
-    const std::string more =
-        said->second.silent > 0 ? " (" + std::to_string(said->second.silent) + " earlier denials were not logged)" : "";
-    spdlog::info("denied in entry {}: {}{}", entry.offset, text_of(denied), more);
+    const std::string more = said->second.silent == 1 ? " (1 earlier denial was not logged)"
+                             : said->second.silent > 1
+                                 ? " (" + std::to_string(said->second.silent) + " earlier denials were not logged)"
+                                 : "";
+    spdlog::info("denied in journal entry {}: {}{}", entry.offset, text_of(denied), more);
     said->second = {now, 0};
   }
 }

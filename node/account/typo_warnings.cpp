@@ -4,7 +4,10 @@ namespace tally {
 
 std::vector<std::string> doubts_about(const Message& command, const HeardSources& sources, const KnownInvestors& investors) {
   std::vector<std::string> doubts;
-  if (const auto* add = std::get_if<AddSubscription>(&command)) doubts.push_back(sources.doubt(add->source));
+  if (const auto* add = std::get_if<AddSubscription>(&command)) {
+    doubts.push_back(sources.doubt(add->source));
+    doubts.push_back(investors.doubt(add->investor));
+  }
   if (const auto* budgets = std::get_if<ChangeBudgets>(&command))
     for (const BudgetChange& budget : budgets->budgets)
       if (budget.weight) doubts.push_back(sources.doubt(budget.source));

@@ -158,6 +158,22 @@ std::set<IntentId> unjudged(const CommandAnswer& answer) {
   return waiting;
 }
 
+// Whether a reversal was split: its entry was denied and its exit was approved.
+bool exit_outlives_denied_entry(const CommandAnswer& answer) {
+  std::set<IntentId> exits;
+  std::set<BatchId> denied, approved;
+  for (const EntryPtr& entry : answer.cascade)
+    for (const Event& event : entry->events) {
+      if (const auto* created = std::get_if<IntentCreated>(&event.body); created && created->close != Quantity{})
+        exits.insert(created->intent);
+      if (const auto* denial = std::get_if<RiskRejected>(&event.body))
+        if (std::ranges::any_of(denial->intents, [&](const IntentId& intent) { return exits.contains(intent); }))
+          denied.insert(denial->batch);
+      if (const auto* approval = std::get_if<RiskApproved>(&event.body)) approved.insert(approval->batch);
+    }
+  return std::ranges::any_of(denied, [&](const BatchId& batch) { return approved.contains(batch); });
+}
+
 }  // namespace
 
 std::vector<std::string> remarks_on(const CommandAnswer& answer) {
@@ -187,10 +203,13 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
     }
   }
   if (collecting)
-    remarks.push_back(whose(*collecting) + "payment is pending while " + money_for_people(collecting->amount) +
-                      " is released from the investor's subscriptions. Repeat the command with the same key to see the result");
+    remarks.push_back(whose(*collecting) + "payment is pending while cash is released from the investor's subscriptions. " +
+                      "If the investor's equity is less than the " + money_for_people(collecting->amount) +
+                      " requested, only the equity is paid. Repeat the command with the same key to see the result");
   for (const DenialsOfRule& denied : denials.by_rule())
     if (!commands.contains(denied.rule)) remarks.push_back("denied " + text_of(denied));
+  if (exit_outlives_denied_entry(answer))
+    remarks.push_back("only the new position was denied. The exit from the current position goes ahead");
   std::set<EntityRef> stopped;  // each once, however much waits for it
   for (const Waiting& waiting : waits_in(answer))
     if (stopped.insert(waiting.entity).second)

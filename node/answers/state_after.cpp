@@ -25,7 +25,7 @@ std::string terms_of(const SubscriptionUpdated& now) {
                      now.terms.leverage_max.text();
   if (now.terms.loss_max) text += ", risk budget capped at " + money_for_people(*now.terms.loss_max) + " per trade";
   if (now.terms.notional_max) text += ", maximum notional " + money_for_people(*now.terms.notional_max);
-  return text + (now.terms.active ? "" : " (inactive: no new entries)");
+  return text + (now.terms.active ? "" : " (inactive: opens no new positions)");
 }
 
 std::string signal_of(const SignalReceived& heard) {
@@ -44,8 +44,8 @@ std::string limits_of(const LimitsChanged& now, bool budgets) {
     return std::string("Budgets are ") + (now.budgets_on ? "on" : "off") + text;
   }
   for (const auto& [limit, value] : limits_as_text(now.limits, now.picker_key))
-    text.append(text.empty() ? "" : ", ").append(limit).append(" ").append(value);
-  return "Limits are now " + text;
+    text.append("\n  ").append(limit).append(" ").append(value);
+  return "Limits are now:" + text;
 }
 
 // One sentence an event that a person asked for; empty for those that follow from it.
@@ -63,9 +63,9 @@ struct Sentence {
            name(order.batch.product) + ", order " + name(order.order);
   }
   std::string operator()(const TradingHalted& halted) const {
-    return "Entries are halted for " + text_of(halted.scope) + ": " + halted.reason;
+    return "Entry orders are halted for " + text_of(halted.scope) + ": " + halted.reason;
   }
-  std::string operator()(const TradingRearmed& armed) const { return "Entries are resumed for " + text_of(armed.scope); }
+  std::string operator()(const TradingRearmed& armed) const { return "Entry orders are resumed for " + text_of(armed.scope); }
   std::string operator()(const DriftResolved& drift) const {
     const std::string taker = drift.subscription ? name(*drift.subscription) : drift.investor ? name(*drift.investor) : "";
     if (!taker.empty() && drift.key.empty())  // a share

@@ -40,7 +40,7 @@ Stopped stop_trading(NodeAccess& node, const HaltTrading& halt, const std::strin
     find_orders(stopped, reading, node.account(), answer);
     stopped.all = StopWatch(journal, node.account(), from).wait(stopped.orders, patience);
   } catch (const Unreachable& gone) {
-    throw OutcomeUnknown("entries are halted, but the state of open orders is unknown: " + std::string(gone.what()));
+    throw OutcomeUnknown("entry orders are halted, but the state of open orders is unknown: " + std::string(gone.what()));
   }
   return stopped;
 }

@@ -42,7 +42,9 @@ std::optional<BrokerStatus> standing_of_running(const DataDirectory& data) {
     if (!line) throw Unreachable("lost the connection to the broker process");
     const protocol::FromVenue said = protocol::read_from_venue(*line);
     const auto* answer = std::get_if<protocol::Audited>(&said);
-    if (!answer || answer->json == "{}") throw NotFound("the process running in " + data.path.string() + " is not a broker");
+    if (!answer || answer->json == "{}")
+      throw NotFound("the process running in " + data.path.string() +
+                     " is not a broker. Specify the broker's directory with --data");
     BrokerStatus standing;
     json_codec::read(boost::json::parse(answer->json), JsonPath(), standing);
     return standing;
@@ -139,11 +141,13 @@ void at_desk(const DataDirectory& data, const BrokerConfig& config, BrokerAdapte
 
 BrokerStatus standing_of(const DataDirectory& data) {
   if (auto standing = standing_of_running(data)) return *std::move(standing);
-  if (!data.has_journal()) throw NotFound("no broker journal found in " + data.path.string());
+  if (!data.has_journal())
+    throw NotFound("no broker journal found in " + data.path.string() + ". Specify the broker's directory with --data");
   const auto journal = open_own_journal(data, 0);
   for (const Symbol shard : journal->shards())
     if (is_venue_shard(shard)) return standing_left(*journal, shard);
-  throw NotFound("the journal in " + data.path.string() + " does not belong to a broker");
+  throw NotFound("the journal in " + data.path.string() +
+                 " does not belong to a broker. Specify the broker's directory with --data");
 }
 
 }  // namespace tally

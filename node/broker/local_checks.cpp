@@ -50,7 +50,7 @@ BrokerCheck check_limits(const Profile& profile) {
   for (const auto& [name, value] : limits_as_text(profile.limits, PickerKey::account))
     if (value == "none") unset += (unset.empty() ? "" : ", ") + name;
   if (unset.empty()) return {"limits", Verdict::good, "all are set"};
-  return {"limits", Verdict::missing, "entries are denied until you set these limits: " + unset};
+  return {"limits", Verdict::missing, "entry orders are denied until you set these limits: " + unset};
 }
 
 }  // namespace

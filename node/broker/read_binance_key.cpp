@@ -51,7 +51,7 @@ void read_secret(const std::string& file, Secret& secret) {
     if (got == 0) return;
     secret.size += static_cast<std::size_t>(got);
   }
-  throw std::runtime_error("key file " + file + " is too large to be a key file");
+  throw std::runtime_error("key file " + file + " is too large to be a key file. Check the path");
 }
 
 std::string first_line(std::string_view text) {

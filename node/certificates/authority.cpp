@@ -104,7 +104,7 @@ void create_authority(const fs::path& directory, const std::string& cluster, Val
 }
 
 void issue_certificate(const fs::path& from, cluster::NodeId node, const fs::path& out, Validity validity) {
-  if (node == 0) throw CertificateError("0 is not a valid node id");
+  if (node == 0) throw CertificateError("0 is not a valid node id. Use the id shown by `tally cluster status`");
   if (fs::exists(out / cluster::node_file))
     throw CertificateError((out / cluster::node_file).string() +
                            ": a node certificate already exists. Replace it with `tally certs rotate`");

@@ -25,7 +25,7 @@ consensus::Duty duty_of(std::string_view text) {
   if (text == "voter") return consensus::Duty::voter;
   if (text == "witness") return consensus::Duty::witness;
   if (text == "learner") return consensus::Duty::learner;
-  throw JournalError("the account directory contains an unknown node duty: '" + std::string(text) + "'");
+  throw JournalError("the cluster's account list contains an unknown node duty: '" + std::string(text) + "'");
 }
 
 // The text of an entry's only row, if it is of that kind.
@@ -33,7 +33,7 @@ std::optional<std::string_view> text_in(const Entry& entry, std::uint16_t number
   const auto* body = entry.events.size() == 1 ? std::get_if<Opaque>(&entry.events.front().body) : nullptr;
   if (!body || body->version != row_version || (body->number != account_number && body->number != format_number))
     throw JournalError("entry " + std::to_string(entry.offset) +
-                       " of the account directory was written by another version of Tallystick. Install that version");
+                       " of the cluster's account list was written by another version of Tallystick. Install that version");
   if (body->number != number) return std::nullopt;
   return std::string_view(reinterpret_cast<const char*>(body->bytes.data()), body->bytes.size());
 }
@@ -70,7 +70,7 @@ DirectoryRow row_of(const std::string& text) {
   } catch (const JournalError&) {
     throw;
   } catch (const std::exception& error) {
-    throw JournalError(std::string("cannot read an entry of the account directory: ") + error.what());
+    throw JournalError(std::string("cannot read an entry of the cluster's account list: ") + error.what());
   }
 }
 
@@ -119,7 +119,9 @@ bool AccountDirectory::add(Symbol account, const std::string& profile) {
       ++accounts;
       if (const DirectoryRow row = row_of(std::string(*text)); row.account == account) same = row.profile == profile;
     });
-    if (same && !*same) throw Refused("account '" + name + "' already exists in this cluster with a different profile");
+    if (same && !*same)
+      throw Refused("account '" + name + "' already exists in this cluster with a different profile. Choose another account "
+                    "name");
     if (same) return false;
     if (accounts >= accounts_max) throw Refused("a cluster can have at most " + std::to_string(accounts_max) + " accounts");
     DirectoryRow row{account, replication::fresh_generation(), {}, profile};

@@ -27,7 +27,7 @@ Offset committed_anywhere(RocksDbJournal& journal, Symbol shard) {
     ~Place() { --barriers_waited_for; }
     const int before = barriers_waited_for++;
   } place;
-  if (place.before >= barriers_max) throw TryAgain("BUSY: too many concurrent reads are waiting for the commit index. Try again");
+  if (place.before >= barriers_max) throw TryAgain("BUSY: too many concurrent reads are waiting for the leader. Try again");
   try {
     return journal.read_barrier(shard, patience_for_a_barrier);
   } catch (const LeadershipLost& lost) {
@@ -42,7 +42,8 @@ void await_committed_here(const RocksDbJournal& journal, Symbol shard, Offset wa
   while (journal.committed(shard) < wanted) {
     if (std::chrono::steady_clock::now() > until)
       throw OutcomeUnknown("this node has " + std::to_string(journal.committed(shard)) + " of " + std::to_string(wanted) +
-                           " entries of '" + std::string(shard.text()) + "' and is still catching up");
+                           " journal entries of '" + std::string(shard.text()) +
+                           "' and is still catching up. Try again in a moment");
     std::this_thread::sleep_for(2ms);
   }
 }

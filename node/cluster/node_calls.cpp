@@ -24,7 +24,8 @@ json::object NodeCalls::ask(NodeId to, const json::object& request, std::chrono:
   const auto question = std::make_shared<Question>();
   question->to = to;
   std::unique_lock lock(mutex_);
-  if (stopping_ || questions_.size() >= asked_max) throw Refused("too many requests to other nodes are pending");
+  if (stopping_ || questions_.size() >= asked_max)
+    throw Refused("too many requests to other nodes are pending. Try again in a moment");
   const std::uint64_t number = ++asked_;
   questions_[number] = question;
   lock.unlock();

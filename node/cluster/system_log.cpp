@@ -27,7 +27,7 @@ Symbol SystemLog::shard() { return Symbol(system_name); }
 void SystemLog::add(const std::vector<Message>& reports, const std::string& producer) {
   if (reports.size() > reports_max) throw BadRequest("too many reports in one request");
   if (!std::all_of(reports.begin(), reports.end(), is_report))
-    throw BadRequest("the system log accepts only link and clock reports");
+    throw BadRequest("the system log accepts only link and clock reports. This is a bug in Tallystick. Please report it");
   std::lock_guard lock(adding_);
   Entry entry;
   for (const Message& report : reports) {

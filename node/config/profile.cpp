@@ -100,7 +100,7 @@ void read_venue(YamlSection section, Profile& profile) {
 
 void read_products(YamlSection& top, const NettingSettings& netting, Profile& profile) {
   std::vector<YamlSection> listed = top.list("products");
-  if (listed.size() > products_max) top.refuse("products", "must have at most " + std::to_string(products_max) + " entries");
+  if (listed.size() > products_max) top.refuse("products", "must have at most " + std::to_string(products_max) + " items");
   std::set<ProductId> names;
   for (YamlSection& section : listed) {
     ProductDefined product;
@@ -169,7 +169,7 @@ BudgetSettings read_budgets(YamlSection section) {
     }
   }
   if (budgets.sources.size() > budgets_max)
-    section.refuse("sources", "must have at most " + std::to_string(budgets_max) + " entries");
+    section.refuse("sources", "must have at most " + std::to_string(budgets_max) + " items");
   sources.finish();
   section.finish();
   return budgets;

@@ -64,7 +64,7 @@ void read_halts(YamlSection& section, VenueModelsConfigured& models) {
     if (halt.from >= halt.until) one.refuse("until", "must be later than from");
     models.halts.push_back(halt);
   }
-  if (models.halts.size() > halts_max) section.refuse("halts", "must have at most " + std::to_string(halts_max) + " entries");
+  if (models.halts.size() > halts_max) section.refuse("halts", "must have at most " + std::to_string(halts_max) + " items");
 }
 
 void read_queue(YamlSection& section, VenueModelsConfigured& models) {

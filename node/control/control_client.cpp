@@ -101,7 +101,7 @@ json::object ControlClient::ask(const json::object& request) {
     const Change* const change = change_in(request);
     throw change ? with_next(unknown, *change, request) : unknown;
   } catch (const boost::system::system_error&) {
-    throw Failure("the node's response is not valid JSON");
+    throw Failure("the node's response is not valid JSON. Check that tally and tallyd are the same version");
   }
 }
 

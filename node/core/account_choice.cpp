@@ -16,7 +16,9 @@ std::string list_of(const std::vector<Symbol>& accounts) {
 }  // namespace
 
 Symbol chosen_account(const std::vector<Symbol>& accounts, const std::optional<std::string>& named) {
-  if (accounts.empty()) throw NotFound("no account has been created yet");
+  if (accounts.empty())
+    throw NotFound("no account has been created yet. Start tallyd to create one, or in a cluster run `tally cluster account "
+                   "add`");
   if (!named && accounts.size() > 1)
     throw BadRequest("there are several accounts. Choose one with --account: " + list_of(accounts));
   if (!named) return accounts.front();

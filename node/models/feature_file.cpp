@@ -57,7 +57,8 @@ std::string told(const Mistake& mistake, const YAML::Node& root, const std::stri
   for (int line = 0; line < node.Mark().line; ++line) begin = text.find('\n', begin) + 1;
   begin += static_cast<std::size_t>(std::max(node.Mark().column, 0));
   const TextPlace place = place_of(text, node.IsScalar() ? position_in(text, begin, node.Scalar(), mistake.offset) : begin);
-  return file + ':' + std::to_string(place.line) + ':' + std::to_string(place.column) + ": " + mistake.text();
+  return file + ':' + std::to_string(place.line) + ':' + std::to_string(place.column) + ": " + mistake.problem +
+         (mistake.suggestion.empty() ? "" : ". Did you mean '" + mistake.suggestion + "'?");
 }
 
 }  // namespace

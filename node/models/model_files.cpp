@@ -24,7 +24,9 @@ advice::ModelPtr load_model(const std::filesystem::path& directory, const ModelH
   const auto bytes = read_if_there(file);
   if (!bytes) return nullptr;
   if (hash_of(*bytes) != hash)
-    throw advice::ModelError(file.string() + " is corrupt: its content does not match the hash in its name");
+    throw advice::ModelError(
+        file.string() +
+        " is corrupt: its content does not match the hash in its name. Restore the file, or train the model again");
   try {
     return advice::Model::read(*bytes, hash);
   } catch (const advice::ModelError& error) {

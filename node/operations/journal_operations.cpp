@@ -73,7 +73,8 @@ json::object snapshots_of(const Journal& journal, const json::object& request) {
 // Folds that readers keep here for each other (cached_fold.hpp); no other row of the cache is theirs.
 std::string fold_key_in(const json::object& request) {
   std::string key = text_at(request, "key");
-  if (!key.starts_with(kept_fold::key_begin)) throw BadRequest("'" + key + "' is not a cache key that readers may use");
+  if (!key.starts_with(kept_fold::key_begin))
+    throw BadRequest("'" + key + "' is not a cache key that readers may use. This is a bug in Tallystick. Please report it");
   return key;
 }
 json::object kept_row(const Journal& journal, const json::object& request) {

@@ -14,7 +14,9 @@ namespace {
 namespace json = boost::json;
 
 StrategyRunner& advised_strategies(AccountNode& node) {
-  if (!node.strategies()) throw NotFound("the node's profile lists no strategies, so there is nothing for a model to advise");
+  if (!node.strategies())
+    throw NotFound(
+        "the node's profile lists no strategies, so a model has no signals to filter. Add a strategy to the profile first");
   return *node.strategies();
 }
 

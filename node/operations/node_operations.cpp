@@ -47,7 +47,7 @@ json::object time(AccountNode& node) {
 
 json::object submit(AccountNode& node, const json::object& request) {
   const json::value* message = request.if_contains("message");
-  if (!message) throw BadRequest("message is missing");
+  if (!message) throw BadRequest("the request's field 'message' is missing");
   const Outcome outcome = node.command(message_from_json(*message), text_at(request, "producer"));
   throw_if_not_recorded(outcome);
   json::array cascade;
@@ -83,7 +83,7 @@ json::object tree(AccountNode& node, const json::object& request) {
 }
 
 StrategyRunner& strategies_of(AccountNode& node) {
-  if (!node.strategies()) throw NotFound("the node's profile lists no strategies");
+  if (!node.strategies()) throw NotFound("the node's profile lists no strategies. Add one under strategies, then restart tallyd");
   return *node.strategies();
 }
 

@@ -36,7 +36,7 @@ DirectoryLock::DirectoryLock(const DataDirectory& data)
   for (const auto until = std::chrono::steady_clock::now() + patience; ::fcntl(file_, F_OFD_SETLK, &lock) != 0;) {
     if (std::chrono::steady_clock::now() > until) {
       ::close(file_);
-      throw Unreachable("another node is already starting on " + data.path.string());
+      throw Unreachable("another node is already starting on " + data.path.string() + ". Use that node, or stop it first");
     }
     std::this_thread::sleep_for(50ms);
   }

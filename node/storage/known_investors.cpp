@@ -28,7 +28,8 @@ std::string KnownInvestors::doubt(InvestorId investor) const {
   names.reserve(investors_.size());
   for (const InvestorId known : investors_) names.push_back(known.text());
   const std::string near = nearest_name(investor.text(), names);
-  return near.empty() ? "" : "'" + std::string(investor.text()) + "' is a new investor. Did you mean '" + near + "'?";
+  if (near.empty()) return "";
+  return "This account has no earlier deposit from '" + std::string(investor.text()) + "'. Did you mean '" + near + "'?";
 }
 
 }  // namespace tally

@@ -26,7 +26,9 @@ auto told(const DataDirectory& data, Open open) {
   } catch (const JournalCorrupt& damage) {
     throw damaged(damage);
   } catch (const JournalLocked&) {
-    throw Unreachable(data.path.string() + " is locked by another process that does not respond on its control socket");
+    throw Unreachable(
+        data.path.string() +
+        " is locked by another process that does not respond on its control socket. Wait for that process to finish, or stop it");
   }
 }
 

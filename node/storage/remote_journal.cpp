@@ -61,7 +61,9 @@ std::vector<EntryPtr> RemoteJournal::read(Symbol shard, Offset from, std::size_t
       ask({{"op", "entries"}, {"shard", shard.text()}, {"from", from}, {"count", std::min<Offset>(count, last - from + 1)}});
   for (const json::value& row : answer.at("entries").as_array()) {
     const auto bytes = from_hex(std::string_view(row.as_string()));
-    if (!bytes) throw JournalError("the node returned a journal entry that is not valid hexadecimal text");
+    if (!bytes)
+      throw JournalError("the node returned a journal entry that is not valid hexadecimal text. Check that tally and tallyd are "
+                         "the same version");
     entries.push_back(std::make_shared<const Entry>(read_entry(*bytes)));
   }
   return entries;

@@ -27,7 +27,7 @@ void AnchorFeed::add_file(std::uint32_t role, const std::string& file, BarStamp 
   const auto rows = std::make_shared<BarRows>(file, stamp.side, stamp.words);
   if (rows->usual_length_ns().value_or(0) > anchor_ns_)
     throw TextFileError(
-        file + ": the bars are longer than the strategy's anchor timeframe: " +
+        file + ": the bars are longer than the strategy's anchor timeframe (the timeframe on which its rules are evaluated): " +
         std::to_string(*rows->usual_length_ns() / ns_per_s) + " s");
   const std::int64_t shift = stamp.at_end ? 0 : anchor_ns_;
   add(role, [left_out = left_out_, rows, shift, length = anchor_ns_, row = BarRow(),
@@ -43,7 +43,8 @@ void AnchorFeed::add_file(std::uint32_t role, const std::string& file, BarStamp 
     const std::int64_t before = bar.closed_at;
     bar.closed_at = row.at.ns + shift;
     if (before < bar.closed_at && bar.closed_at - before < length)
-      throw TextFileError(rows->where() + ": the interval between bars is shorter than the strategy's anchor timeframe");
+      throw TextFileError(rows->where() + ": the interval between bars is shorter than the strategy's anchor timeframe (the "
+                          "timeframe on which its rules are evaluated). Use bars of that timeframe");
     bar.bar = {double_of(row.prices[0].text()), double_of(row.prices[1].text()), double_of(row.prices[2].text()),
                double_of(row.prices[3].text()), double_of(row.volume.text())};
     return true;

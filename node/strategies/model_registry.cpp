@@ -199,7 +199,7 @@ void ModelRegistry::step_back(Named& named, const BarObserved& bar) {
 const ModelRegistry::Named& ModelRegistry::named(const std::string& model) const {
   const auto found = named_.find(model);
   if (found != named_.end() && !found->second.line.empty()) return found->second;
-  throw NotFound("no model has been adopted under the name '" + model + "'");
+  throw NotFound("no model has been adopted under the name '" + model + "'. Check the name, or adopt a model first");
 }
 
 // It would step back at the next bar.

@@ -297,7 +297,7 @@ StrategyFileError::StrategyFileError(std::string of_file, std::vector<FileMistak
 
 std::string StrategyFileError::text(const FileMistake& mistake) const {
   return file + ':' + std::to_string(mistake.line) + ':' + std::to_string(mistake.column) + ": " + mistake.problem +
-         (mistake.suggestion.empty() ? "" : "; did you mean '" + mistake.suggestion + "'?");
+         (mistake.suggestion.empty() ? "" : ". Did you mean '" + mistake.suggestion + "'?");
 }
 
 StrategyDefinition read_strategy(const std::string& text, const std::string& file) {
@@ -328,7 +328,7 @@ strategy::ProgramPtr load_strategy(const std::string& text, const std::string& f
 
 strategy::ProgramPtr load_strategy_file(const std::string& file, const ParameterChoices& choices) {
   const auto text = read_if_there(file);
-  if (!text) throw StrategyFileError(file, {{1, 1, "cannot be read", {}}});
+  if (!text) throw StrategyFileError(file, {{1, 1, "cannot be read. Check that the file exists and is readable", {}}});
   return load_strategy(*text, file, choices);
 }
 

@@ -393,7 +393,8 @@ bool StrategyRunner::record_one(const Said& said) {
   if (of_contract) desk_->fold(intent.strategy, intent);
   if (late) {
     ++said.member->late_openings;
-    spdlog::warn("strategy {}: skipped an entry in {} because it is {} s late", intent.strategy.text(), intent.product.text(),
+    spdlog::warn("strategy {}: skipped an entry signal in {} because it is {} s late", intent.strategy.text(),
+                 intent.product.text(),
                  age / ns_per_s);
   }
   return true;

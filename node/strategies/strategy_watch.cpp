@@ -15,7 +15,7 @@ std::string hash_of(const std::optional<std::string>& content) {
 
 StrategyWatch::StrategyWatch(std::string file, ParameterChoices choices) : file_(std::move(file)), choices_(std::move(choices)) {
   const auto content = read_if_there(file_);
-  if (!content) throw StrategyFileError(file_, {{1, 1, "cannot be read", {}}});
+  if (!content) throw StrategyFileError(file_, {{1, 1, "cannot be read. Check that the file exists and is readable", {}}});
   program_ = load_strategy(*content, file_, choices_);
   seen_ = hash_of(content);
 }

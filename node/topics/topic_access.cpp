@@ -33,7 +33,8 @@ class RunningTopics final : public TopicAccess {
   void begin(const std::string& topics, const std::vector<TopicPlace>& places, bool until_end) override {
     opened_.journal.reset();
     auto socket = LineSocket::connect(topics_socket(data_));
-    if (!socket) throw Failure("the node running on " + data_.path.string() + " does not serve topics");
+    if (!socket)
+      throw Failure("the node running on " + data_.path.string() + " does not serve topics. Run this command against tallyd");
     stream_ = std::move(*socket);
     json::array rows;
     for (const TopicPlace& place : places)

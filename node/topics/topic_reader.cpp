@@ -66,7 +66,8 @@ Offset offset_before(const Journal& journal, Symbol log, const std::string& from
   const auto [end, error] = std::from_chars(from.data(), from.data() + from.size(), offset);
   if (error == std::errc() && end == from.data() + from.size()) {
     if (logs > 1)
-      throw BadRequest("an offset applies to a single shard. Specify it with --shard, e.g. --shard " + std::string(log.text()));
+      throw BadRequest("an offset applies to a single shard (the journal of one account or venue). Specify it with --shard, e.g. "
+                       "--shard " + std::string(log.text()));
     if (offset == 0) throw BadRequest("offsets start at 1");
     return offset - 1;
   }

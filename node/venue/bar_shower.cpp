@@ -9,7 +9,7 @@ namespace protocol = venue_protocol;
 BarShower::BarShower(const std::string& address, int answer_seconds) {
   try {
     auto socket = LineSocket::connect_tcp(address, protocol::connect_seconds);
-    if (!socket) throw NotFound("no venue is listening on " + address);
+    if (!socket) throw NotFound("no venue is listening on " + address + ". Start one with `tally venue run`");
     socket_ = std::move(*socket);
     socket_.give_up_after(answer_seconds);
   } catch (const SocketError& error) {
@@ -41,14 +41,15 @@ void BarShower::show(std::span<const BarObserved> bars, const std::string& sourc
     }
   }();
   const auto* taken = std::get_if<protocol::Taken>(&said);
-  if (!taken || taken->number != number_) throw Failure("unexpected response from the venue");
+  if (!taken || taken->number != number_)
+    throw Failure("unexpected response from the venue. Check that it runs the same version of Tallystick");
   if (!taken->accepted) throw Refused("the venue refused the bars: " + taken->refusal, taken->code);
 }
 
 Offset BarShower::end() {
   const protocol::FromVenue said = ask(protocol::Ping{});
   const auto* pong = std::get_if<protocol::Pong>(&said);
-  if (!pong) throw Failure("unexpected response from the venue");
+  if (!pong) throw Failure("unexpected response from the venue. Check that it runs the same version of Tallystick");
   return pong->number;
 }
 

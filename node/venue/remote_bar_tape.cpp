@@ -27,7 +27,7 @@ struct RemoteBarTape::Answer {
 std::optional<Offset> RemoteBarTape::end() {
   const std::int64_t end = end_.load();
   if (const std::int64_t left = lost_.load(); left >= 0)
-    throw TapeUnavailable("the venue at " + address_ + " has entries only up to " + std::to_string(left) +
+    throw TapeUnavailable("the venue at " + address_ + " has journal entries only up to " + std::to_string(left) +
                           ", but earlier reported " + std::to_string(end));
   return end < 0 ? std::nullopt : std::optional<Offset>(static_cast<Offset>(end));
 }
@@ -105,7 +105,7 @@ void RemoteBarTape::check_last() {
   std::lock_guard lock(socket_mutex_);
   connected_ = false;
   socket_.close();
-  throw TapeUnavailable("the venue at " + address_ + " returned different content than before for entry " +
+  throw TapeUnavailable("the venue at " + address_ + " returned different content than before for journal entry " +
                         std::to_string(last_->offset) + ". Reading from it has stopped");
 }
 
@@ -122,13 +122,13 @@ BarTape::Piece RemoteBarTape::read(Offset from) {
     throw TapeUnavailable("the venue at " + address_ + " has no bar history for " + std::string(venue_.text()));
   for (const EntryPtr& entry : taped->entries) {
     if (entry->offset < from || entry->offset > taped->through)
-      throw TapeUnavailable("the venue at " + address_ + " returned entries outside the requested range");
+      throw TapeUnavailable("the venue at " + address_ + " returned journal entries outside the requested range");
     if (entry->offset > end) break;
     piece.entries.push_back(entry);
   }
   piece.through = std::min(std::max(taped->through, from - 1), end);
   if (piece.through < from)
-    throw TapeUnavailable("the venue at " + address_ + " has entries only up to " + std::to_string(taped->end) +
+    throw TapeUnavailable("the venue at " + address_ + " has journal entries only up to " + std::to_string(taped->end) +
                           ", but earlier reported " + std::to_string(end));
   if (!piece.entries.empty()) last_ = piece.entries.back();
   return piece;

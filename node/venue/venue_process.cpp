@@ -38,7 +38,8 @@ std::optional<VenueAudit> audit_of_running(const DataDirectory& data) {
     if (!line) throw Unreachable("lost the connection to the venue");
     const protocol::FromVenue said = protocol::read_from_venue(*line);
     const auto* audited = std::get_if<protocol::Audited>(&said);
-    if (!audited) throw Failure("the venue's response is not an audit");
+    if (!audited)
+      throw Failure("the venue did not return the audit that was requested. Check that it runs the same version of Tallystick");
     return venue_audit_of(audited->json);
   } catch (const SocketError& error) {
     throw Unreachable(error.what());
@@ -100,7 +101,8 @@ VenueAudit audit_of(const DataDirectory& data) {
   const auto journal = open_own_journal(data, 0);
   for (const Symbol shard : journal->shards())
     if (is_venue_shard(shard)) return audit_venue(*journal, shard, read_venue_history(venue_history_file(data)));
-  throw NotFound("the journal in " + data.path.string() + " does not belong to a venue");
+  throw NotFound("the journal in " + data.path.string() + " does not belong to a venue. Specify the venue's directory with "
+                 "--data");
 }
 
 }  // namespace tally

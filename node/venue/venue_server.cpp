@@ -338,7 +338,7 @@ void VenueServer::follow_journal(Session& session) {
   std::vector<std::string> lines;
   for (Offset end = node_.end(); session.cursor < end; end = node_.end()) {
     if (session.caught_up && end - session.cursor > limits_.lag_max)
-      throw SocketError("the client fell " + std::to_string(limits_.lag_max) + " entries behind");
+      throw SocketError("the client fell " + std::to_string(limits_.lag_max) + " journal entries behind");
     for (const EntryPtr& entry : node_.journal().read(node_.shard(), session.cursor + 1, 256)) {
       if (entry->offset > end) break;
       lines.clear();

@@ -179,7 +179,8 @@ std::unique_ptr<TableSource> table_source(std::size_t index, const Where& where)
   else if (index == index_of<tables::Price1mHistory>)
     of_bars = std::make_unique<BarSource>(profile_if_any(where).prices_timeframe, std::move(bars));
   else if (is_of_positions(index) && profile_if_any(where).engine_outputs == EngineOutputs::matches_only)
-    throw NotFound("this table is not available, because the profile sets engine.outputs: matches-only");
+    throw NotFound("this table is not available, because the profile sets engine.outputs: matches-only. Remove that setting to "
+                   "get the table");
   else {
     const Lateness lateness = profile_if_any(where).lateness;
     return std::make_unique<AccountSource>(

@@ -19,6 +19,17 @@ enum Stage : std::size_t { intent_stage, desired, risk, command, provider, recon
 
 const char* side_words(Side side) { return side == Side::buy ? "buy " : "sell "; }
 
+const char* intent_cause_words(IntentReason reason) {
+  switch (reason) {
+    case IntentReason::signal: return "caused by a signal";
+    case IntentReason::forced_flat: return "caused by a forced exit";
+    case IntentReason::late_fill: return "caused by a late fill";
+    case IntentReason::withdrawal: return "caused by a withdrawal";
+    case IntentReason::operator_command: return "caused by an operator's command";
+  }
+  return "";
+}
+
 // Rules, kinds and counts: they say the same of everybody.
 template <class T>
 RedactableText::Piece words(const T& word) {
@@ -92,8 +103,9 @@ class TraceFold {
     trace.risk_decision = "not judged";
     trace.provider_callback = "none";
     trace.operator_flag = "working";
-    RedactableText wish = said(words(created.reason), ": close ", with_sign(created.close), ", open ", with_sign(created.open), " ",
-                     created.product, ", sized at ", created.price, ", virtual capital ", created.virtual_capital);
+    RedactableText wish = said("trade ", with_sign(trace.wanted), " ", created.product, " (exit ", with_sign(created.close),
+                               ", entry ", with_sign(created.open), "), ", intent_cause_words(created.reason), ", sized at ",
+                               created.price, ", virtual capital ", created.virtual_capital);
     if (created.stop_loss_ratio) wish << ", stop ratio " << *created.stop_loss_ratio;
     record(trace, intent_stage, "IntentCreated", wish, created.price_source);
     record(trace, desired, "IntentCreated",
@@ -106,8 +118,8 @@ class TraceFold {
     trace->operator_flag = "released " + std::string(released.rule.text());
     if (released.rule == given_back::kept_as_fee) trace->wanted -= released.quantity;  // it got all that there was
     if (trace->filled == trace->wanted && trace->filled != Quantity{}) trace->provider_callback = "filled";
-    record(*trace, reconciliation, "IntentReleased", said(with_sign(released.quantity), " released: ", words(released.rule)),
-           released.reason);
+    record(*trace, reconciliation, "IntentReleased",
+           said(with_sign(released.quantity), " will not be traded: ", words(released.rule)), released.reason);
   }
 
   void take(const IntentCancelRequested& cancel) {
@@ -121,7 +133,8 @@ class TraceFold {
       intents.push_back(row.intent);
       if (IntentTrace* trace = find(row.intent))
         record(*trace, risk, "NettingBatchFormed",
-               said("risk-checked in batch ", formed.batch, " of ", words(formed.rows.size()), " intents, mark ", formed.mark));
+               said("risk-checked in batch ", formed.batch, " of ", words(formed.rows.size()),
+                    formed.rows.size() == 1 ? " intent" : " intents", ", mark price ", formed.mark));
     }
   }
 
@@ -282,7 +295,8 @@ class TraceFold {
   void take(const ReconciliationCompleted& completed) {
     for (std::size_t i = compared_; i < traces_.size(); ++i)
       record(traces_[i], reconciliation, "ReconciliationCompleted",
-             completed.clean ? "positions match the broker's" : said(words(completed.differences), " differences"));
+             completed.clean ? "positions match the broker's"
+                             : said(words(completed.differences), completed.differences == 1 ? " difference" : " differences"));
     compared_ = traces_.size();
   }
 
@@ -306,10 +320,16 @@ class TraceFold {
     const bool flagged = std::any_of(open_drifts_.begin(), open_drifts_.end(),
                                      [&](const auto& drift) { return std::ranges::any_of(drift.second, flags); });
     if (flagged && trace.residual != Quantity{}) trace.operator_flag = "drift visible for review";
+    constexpr std::string_view released = "released ";
+    std::string outcome = trace.operator_flag;
+    if (outcome.starts_with(released)) {
+      const std::string rule = outcome.substr(released.size());
+      outcome = (trace.risk_decision == "rejected " + rule ? "entry denied by " : "ended by ") + rule;
+    }
     record(trace, operator_view, "Summary",
            said("target ", with_sign(trace.desired_position), ", filled ", with_sign(trace.filled), ", confirmed ",
                 with_sign(trace.confirmed_position), ", residual ", with_sign(trace.residual), ": ",
-                RedactableText::Piece(trace.operator_flag)));
+                RedactableText::Piece(outcome)));
   }
 
   std::optional<IntentId> only_;

@@ -103,9 +103,9 @@ details { margin: .75rem 0; } summary { cursor: pointer; font-weight: 600; }
 h3 { margin: .75rem 0 .25rem; font-size: 1rem; }
 </style></head><body>
 <h1>Execution trace</h1>
-<p>Intent, risk decision, order command, provider event, confirmed position and reconciliation are separate records.
-Identifiers are fixtures; no live symbol, venue, account, price or sum is shown. Quantities are shares of what the intent wanted,
-times are seconds since its first record, to one digit.</p>
+<p>Intent, risk decision, order command, broker event, confirmed position and reconciliation are separate records.
+Identifiers are placeholders. No real symbol, venue, account, price or amount is shown. Quantities are fractions of the intent's
+quantity. Times are seconds since its first record, rounded to one significant digit.</p>
 )";
 
 }  // namespace

@@ -21,7 +21,9 @@ BarTape& VenueBars::upto_now(const OpenedJournal& opened) {
   if (!there_) {
     const Profile profile = read_profile(profile_file(where_.profile, data_directory(where_).path, where_.account));
     if (profile.venue_reach.address.empty())
-      throw NotFound("no bars are available: the journal holds no venue, and the profile does not set venue.address");
+      throw NotFound(
+          "no bars are available: this data directory has no built-in venue. Set venue.address in the profile to read them from "
+          "an external venue");
     there_ = std::make_unique<RemoteBarTape>(profile.venue_reach.address, venue_shard_of(profile.venue.venue));
   }
   there_->ask_end();

@@ -108,7 +108,8 @@ std::vector<RecoveredShard> recover_alone(const std::filesystem::path& journal_d
 std::vector<RecoveredShard> found_copy(const std::filesystem::path& journal_directory,
                                        const std::map<Symbol, Offset>& committed) {
   if (std::filesystem::exists(journal_directory / "NODE"))
-    throw JournalError(journal_directory.string() + " is not a backup copy: it has a NODE file and belongs to a node");
+    throw JournalError(journal_directory.string() + " is not a backup copy: it has a NODE file and belongs to a node. Specify a "
+                       "directory made by `tally backup`");
   Disk disk(journal_directory);
   std::vector<RecoveredShard> all;
   for (const auto& [number, shard] : read_directory(disk.log)) {

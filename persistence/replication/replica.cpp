@@ -122,10 +122,11 @@ Offset Replica::read_barrier(std::chrono::milliseconds patience) {
   reads_.erase(id);
   if (refusal == Refusal::full)
     throw JournalError(std::string(shard_.name.text()) +
-                       ": too many concurrent reads are waiting for the commit index. Try again");
+                       ": too many concurrent reads are waiting for the leader. Try again");
   if (refusal != Refusal::none) throw not_leading(shard_.name, consensus::reason_of(refusal));
   if (!done)
-    throw JournalError(std::string(shard_.name.text()) + ": timed out waiting for a majority to confirm this node's leadership");
+    throw JournalError(std::string(shard_.name.text()) + ": timed out waiting for a majority to confirm this node's leadership. "
+                       "Check `tally cluster status`");
   if (!done->ok) throw not_leading(shard_.name, "leadership was lost before a majority confirmed it");
   return marks_.offset_at(done->index);
 }

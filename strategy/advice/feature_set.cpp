@@ -189,7 +189,8 @@ std::string Features::checkpoint() const {
 
 void Features::resume(std::string_view bytes) {
   const std::string own = mark();
-  if (!bytes.starts_with(own)) throw indicators::StateError("not a checkpoint of " + own.substr(0, own.size() - 1));
+  if (!bytes.starts_with(own))
+    throw indicators::StateError("the saved state is not a checkpoint of " + own.substr(0, own.size() - 1));
   indicators::StateReader state(bytes.substr(own.size()));
   fields(*this, state);
   state.finish();

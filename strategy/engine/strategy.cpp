@@ -291,7 +291,8 @@ std::string Strategy::checkpoint() const {
 void Strategy::resume(std::string_view bytes) {
   if (!damping_ && bytes.starts_with("damped ")) begin_damping();
   const std::string own = mark();
-  if (!bytes.starts_with(own)) throw indicators::StateError("not a checkpoint of " + own.substr(0, own.size() - 1));
+  if (!bytes.starts_with(own))
+    throw indicators::StateError("the saved state is not a checkpoint of " + own.substr(0, own.size() - 1));
   indicators::StateReader state(bytes.substr(own.size()));
   fields(*this, state);
   state.finish();

@@ -123,7 +123,9 @@ Spec Spec::parse(std::string_view text) {
     if (parameters.size() < kind->parameters.size())
       throw SpecError(
           parts.column(),
-          kind->shape() + " takes " + std::to_string(kind->parameters.size()) + " parameters, or none for the defaults", example);
+          kind->shape() + " takes " + std::to_string(kind->parameters.size()) +
+              (kind->parameters.size() == 1 ? " parameter" : " parameters") + ", or none for the defaults",
+          example);
   }
   if (!parts.at_end()) throw SpecError(parts.column(), "unexpected text after the indicator", example);
   if (parameters.empty()) parameters = standard_of(*kind);
@@ -149,7 +151,7 @@ std::string Spec::checkpoint(const Indicator& indicator) const {
 std::unique_ptr<Indicator> Spec::resumed(std::string_view bytes) const {
   const std::string own = mark();
   if (!bytes.starts_with(own))
-    throw StateError("not a checkpoint of " + own.substr(0, own.size() - 1));
+    throw StateError("the saved state is not a checkpoint of " + own.substr(0, own.size() - 1));
   auto indicator = make();
   StateReader state(bytes.substr(own.size()));
   indicator->read_state(state);

@@ -27,5 +27,6 @@ TEST_CASE("An account is the only one or the one that is named; else the refusal
   CHECK(refusal<BadRequest>({demo, swing}, std::nullopt) == "there are several accounts. Choose one with --account: demo, swing");
   CHECK(refusal<NotFound>({demo, swing}, "other") == "unknown account 'other'. Available accounts: demo, swing");
   CHECK(refusal<NotFound>({demo}, "other") == "unknown account 'other'. Available accounts: demo");
-  CHECK(refusal<NotFound>({}, std::nullopt) == "no account has been created yet");
+  CHECK(refusal<NotFound>({}, std::nullopt) ==
+        "no account has been created yet. Start tallyd to create one, or in a cluster run `tally cluster account add`");
 }

@@ -183,7 +183,8 @@ TEST_CASE("An account is added once, whoever leads and however often it is asked
   nodes.found_everywhere(AccountDirectory::shard());
   CHECK(nodes.add(Symbol("demo"), "profile of demo"));
   CHECK_FALSE(nodes.add(Symbol("demo"), "profile of demo"));
-  CHECK(refusal_of(nodes, Symbol("demo"), "another") == "account 'demo' already exists in this cluster with a different profile");
+  CHECK(refusal_of(nodes, Symbol("demo"), "another") ==
+        "account 'demo' already exists in this cluster with a different profile. Choose another account name");
   DirectoryNode& first = nodes.leader(AccountDirectory::shard());
   first.stop();
   CHECK_FALSE(nodes.add(Symbol("demo"), "profile of demo"));

@@ -94,7 +94,7 @@ TEST_CASE(
   fleet.await_voters("late");
   fleet[1].ask(Fleet::deposit("late", "d1"));
   CHECK(fleet[0].refusal({{"op", "account_add"}, {"profile", late + "\n# other\n"}}) ==
-        "account 'late' already exists in this cluster with a different profile");
+        "account 'late' already exists in this cluster with a different profile. Choose another account name");
   CHECK(fleet[0].refusal({{"op", "cluster_promote"}, {"node", "b"}, {"duty", "witness"}}) ==
         "'b' is already a voter and cannot change its duty. Remove it from the cluster, then rejoin it with an empty data "
         "directory");

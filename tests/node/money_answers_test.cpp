@@ -1,6 +1,7 @@
 // What an answer says of money: what is paid, what is missing, and what became of a command that was answered before.
 #include "node/answers/command_result.hpp"
 #include "node/core/failure.hpp"
+#include "node/core/command_intake.hpp"
 #include "tests/catch.hpp"
 #include "tests/node/of_story.hpp"
 
@@ -45,10 +46,10 @@ std::string only_remark(const CommandResult& result) {
 
 TEST_CASE("A withdrawal that sells says that nothing is paid yet, and what was paid when it is asked again") {
   Invested invested;
-  CHECK(only_remark(invested.withdraw("9000")).starts_with("payment is pending while 9,000.00 "));
+  CHECK(only_remark(invested.withdraw("9000")).starts_with("payment is pending while cash is released "));
   const CommandResult waiting = invested.withdraw("9000");
   CHECK(waiting.repeated);
-  CHECK(only_remark(waiting).starts_with("payment is pending while 9,000.00 "));
+  CHECK(only_remark(waiting).starts_with("payment is pending while cash is released "));
   invested.minutes();
   const CommandResult paid = invested.withdraw("9000");
   CHECK(paid.repeated);
@@ -64,6 +65,17 @@ TEST_CASE("A withdrawal of more than there is says what was paid and what is mis
   CHECK(said.starts_with("paid 9,9"));
   CHECK(said.find(" of 50,000.00 requested. The remaining 40,0") != std::string::npos);
   CHECK(said.ends_with(" could not be released"));
+}
+
+TEST_CASE("A cash denial states the available amount, or that the investor is unknown") {
+  AccountStory story;
+  story.say(DepositFunds{IdempotencyKey("d"), ada, Money::whole(1'500), one_cent});
+  const auto reason = [&](const char* investor) {
+    const WithdrawFunds withdrawal{.key = IdempotencyKey("w"), .investor = InvestorId(investor), .amount = Money::whole(2'000)};
+    return denial_in(story.say(withdrawal).cascade, withdrawal.key).value().reason;
+  };
+  CHECK(reason("ada") == "2,000.00 was requested, but ada can withdraw only 1,500.00");
+  CHECK(reason("adda").starts_with("the account holds no money for investor 'adda'. Check the name"));
 }
 
 TEST_CASE("A deposit that waited for a stopped investor is said to be booked once it is") {
@@ -86,7 +98,7 @@ TEST_CASE("A name that is nearly an investor's is remarked on, until there are t
     return story.say(DepositFunds{IdempotencyKey("d"), InvestorId(name), Money::whole(5), one_cent}).notes;
   };
   CHECK(notes("ada").empty());
-  CHECK(notes("adda") == std::vector<std::string>{"'adda' is a new investor. Did you mean 'ada'?"});
+  CHECK(notes("adda") == std::vector<std::string>{"This account has no earlier deposit from 'adda'. Did you mean 'ada'?"});
   for (std::size_t i = 0; i < KnownInvestors::names_max; ++i) notes("client-" + std::to_string(i));
   CHECK(notes("adaa").empty());
 }

@@ -64,9 +64,9 @@ TEST_CASE("A profile with an error is refused with file, line and column, the ke
   };
   const Row rows[] = {
       {"misspelt key", "  windowMs: 0 ", "  windowsMs: 0 ",
-       "p.yaml:46:3: netting.windowsMs is not a known key. Did you mean windowMs?"},
+       "p.yaml:46:3: netting.windowsMs is not a known key. Did you mean 'windowMs'?"},
       {"a key of the trading system's document, misspelt", "maxOpenPositions", "maxOpenPosition",
-       "Did you mean maxOpenPositions?"},
+       "Did you mean 'maxOpenPositions'?"},
       {"unknown key", "clock: bars", "colour: red\nclock: bars", "p.yaml:13:1: colour is not a known key"},
       {"missing key", "  currency: USD\n", "", "p.yaml:7:3: account.currency is missing"},
       {"missing section", "dedupe:\n  ttlDays: 7\n", "", "dedupe is missing"},

@@ -128,7 +128,7 @@ TEST_CASE("What run cannot do it says in one line") {
         "tally: --bars: role main is given twice\n");
   CHECK(refused(file + " --bars main=" + recorded + " --param level=30") ==
         "tally: " + file + ":4:14: 30 is outside the range 5 to 20\n");
-  CHECK(refused("/nowhere/a.yaml") == "tally: /nowhere/a.yaml:1:1: cannot be read\n");
+  CHECK(refused("/nowhere/a.yaml") == "tally: /nowhere/a.yaml:1:1: cannot be read. Check that the file exists and is readable\n");
   const Ended missing = here.tally("strategy run " + file + " --bars main=/nowhere/bars.csv");
   CHECK(missing.code == 1);
 }

@@ -74,14 +74,14 @@ TEST_CASE("JSON is a strategy file, too, and says the same") {
 TEST_CASE("A mistake is found in plain, quoted, folded and literal scalars") {
   CHECK(told(with_long("close > 1")) == "");
   CHECK(told(with_long("close > fsat")) == "s:6:19: 'fsat' is not defined");
-  CHECK(told(with_long("  close > clsoe")) == "s:6:21: 'clsoe' is not defined; did you mean 'close'?");
-  CHECK(told(with_long("'close > clsoe'")) == "s:6:20: 'clsoe' is not defined; did you mean 'close'?");
-  CHECK(told(with_long("\"close > clsoe\"")) == "s:6:20: 'clsoe' is not defined; did you mean 'close'?");
-  CHECK(told(with_long("\"advice(\\\"x\\\", 0) > clsoe\"")) == "s:6:31: 'clsoe' is not defined; did you mean 'close'?");
-  CHECK(told(with_long("'advice(''x'', 0) > clsoe'")) == "s:6:31: 'clsoe' is not defined; did you mean 'close'?");
-  CHECK(told(with_long("close > 1\n      and clsoe > 2")) == "s:7:11: 'clsoe' is not defined; did you mean 'close'?");
-  CHECK(told(with_long(">-\n      close > 1\n      and clsoe > 2")) == "s:8:11: 'clsoe' is not defined; did you mean 'close'?");
-  CHECK(told(with_long("|\n      close > 1\n\n      and clsoe > 2")) == "s:9:11: 'clsoe' is not defined; did you mean 'close'?");
+  CHECK(told(with_long("  close > clsoe")) == "s:6:21: 'clsoe' is not defined. Did you mean 'close'?");
+  CHECK(told(with_long("'close > clsoe'")) == "s:6:20: 'clsoe' is not defined. Did you mean 'close'?");
+  CHECK(told(with_long("\"close > clsoe\"")) == "s:6:20: 'clsoe' is not defined. Did you mean 'close'?");
+  CHECK(told(with_long("\"advice(\\\"x\\\", 0) > clsoe\"")) == "s:6:31: 'clsoe' is not defined. Did you mean 'close'?");
+  CHECK(told(with_long("'advice(''x'', 0) > clsoe'")) == "s:6:31: 'clsoe' is not defined. Did you mean 'close'?");
+  CHECK(told(with_long("close > 1\n      and clsoe > 2")) == "s:7:11: 'clsoe' is not defined. Did you mean 'close'?");
+  CHECK(told(with_long(">-\n      close > 1\n      and clsoe > 2")) == "s:8:11: 'clsoe' is not defined. Did you mean 'close'?");
+  CHECK(told(with_long("|\n      close > 1\n\n      and clsoe > 2")) == "s:9:11: 'clsoe' is not defined. Did you mean 'close'?");
   CHECK(told(with_long("close >")) == "s:6:18: expected a value, not the end of the expression");
   CHECK(told(with_long("|\n      close >\n")) == "s:7:14: expected a value, not the end of the expression");
   CHECK(told(with_long("close > 1.2.3")) == "s:6:19: '1.2.3' is not a valid number");
@@ -93,14 +93,14 @@ TEST_CASE("Mistakes of keys and values stand where the key or value does") {
   CHECK(told("") == "s:1:1: a strategy must be a mapping of keys to values");
   CHECK(told("a: [1\n").starts_with("s:2:1: invalid YAML: "));
   CHECK(told(head) == "s:1:1: 'rules' is missing");
-  CHECK(told(head + "rulez: {}\n") == "s:4:1: 'rulez' is not a known key; did you mean 'rules'?");
+  CHECK(told(head + "rulez: {}\n") == "s:4:1: 'rulez' is not a known key. Did you mean 'rules'?");
   CHECK(told(head + rules + "zzz: 1\n") == "s:5:1: 'zzz' is not a known key");
   CHECK(told(head + rules + "universe: [main]\n") == "s:5:1: 'universe' is defined twice");
   CHECK(told("strategy: a b\nuniverse: [main]\ntimeframes: {anchor: 1m}\n" + rules)
         .starts_with("s:1:11: 'a b' is not a valid name: "));
   CHECK(told("strategy: a\nuniverse: main\ntimeframes: {anchor: 1m}\n" + rules) == "s:2:11: universe must be a list");
   CHECK(told("strategy: a\nuniverse: [main, mian]\ntimeframes: {anchor: 1m}\nrules: {mian2: {long: close > 1}}\n") ==
-        "s:4:9: 'mian2' is not a role listed under universe; did you mean 'mian'?");
+        "s:4:9: 'mian2' is not a role listed under universe. Did you mean 'mian'?");
   CHECK(told("strategy: a\nuniverse: [main]\ntimeframes: {anchor: 1m, coarser: [5m, 90s]}\n" + rules) ==
         "s:3:40: '90s' must be a higher multiple of the anchor timeframe 1m");
   CHECK(told("strategy: a\nuniverse: [main]\ntimeframes: 1m\n" + rules) ==
@@ -113,13 +113,13 @@ TEST_CASE("Mistakes of keys and values stand where the key or value does") {
   CHECK(told(head + "parameters: {n: {default: 3, min: 4, max: 2}}\n" + rules) ==
         "s:4:43: must not be less than min, which is 4");
   CHECK(told(head + "indicators: {f: emma(3)}\n" + rules) ==
-        "s:4:17: 'emma' is neither a function nor an indicator; did you mean 'ema'?");
+        "s:4:17: 'emma' is neither a function nor an indicator. Did you mean 'ema'?");
   CHECK(told(head + "indicators: {close: ema(3)}\n" + rules) == "s:4:21: 'close' is reserved and cannot be used as a name");
   CHECK(told(head + "indicators: {f: [1]}\n" + rules) == "s:4:17: indicators.f must be a string or a number");
   CHECK(told(head + "rules: {main: {exit: close > 1}}\n") ==
         "s:4:9: has neither a long nor a short rule, so it would never enter a position");
   CHECK(told(head + "rules: {main: {lnog: close > 1, short: close < 1}}\n") ==
-        "s:4:16: 'lnog' is not a known key; did you mean 'long'?");
+        "s:4:16: 'lnog' is not a known key. Did you mean 'long'?");
   CHECK(told(head + rules + "rate_limit: {openings: 0, per: 1h}\n") == "s:5:24: '0' must be a whole number from 1 to 100000");
   CHECK(told(head + rules + "rate_limit: {openings: 2, per: 1w}\n") ==
         "s:5:32: '1w' is not a valid duration. Use a value such as 30s, 5m or 4h, up to 24h");
@@ -128,9 +128,9 @@ TEST_CASE("Mistakes of keys and values stand where the key or value does") {
 
 TEST_CASE("All mistakes of a file are told, by line") {
   CHECK(told(head + "indicators:\n  f: emma(3)\nrules:\n  main:\n    short: open >\n    long: clsoe > f\n") ==
-        "s:5:6: 'emma' is neither a function nor an indicator; did you mean 'ema'?\n"
+        "s:5:6: 'emma' is neither a function nor an indicator. Did you mean 'ema'?\n"
         "s:8:18: expected a value, not the end of the expression\n"
-        "s:9:11: 'clsoe' is not defined; did you mean 'close'?");
+        "s:9:11: 'clsoe' is not defined. Did you mean 'close'?");
 }
 
 TEST_CASE("A chosen parameter that is out of its bounds is told at the parameter") {
@@ -140,5 +140,6 @@ TEST_CASE("A chosen parameter that is out of its bounds is told at the parameter
 }
 
 TEST_CASE("A file that is not there is told like a mistake") {
-  CHECK_THROWS_WITH(load_strategy_file("/nowhere/s.yaml"), "/nowhere/s.yaml:1:1: cannot be read");
+  CHECK_THROWS_WITH(load_strategy_file("/nowhere/s.yaml"),
+                    "/nowhere/s.yaml:1:1: cannot be read. Check that the file exists and is readable");
 }

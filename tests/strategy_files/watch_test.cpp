@@ -51,7 +51,7 @@ TEST_CASE("A wrong file is told once, and what ran goes on until it is right aga
   REQUIRE(wrong);
   CHECK_FALSE(wrong->program);
   REQUIRE(wrong->mistakes.size() == 1);
-  CHECK(wrong->mistakes[0] == file.path() + ":4:22: 'clsoe' is not defined; did you mean 'close'?");
+  CHECK(wrong->mistakes[0] == file.path() + ":4:22: 'clsoe' is not defined. Did you mean 'close'?");
   CHECK(watch.program() == running);
   CHECK_FALSE(watch.poll());
   file.remove();

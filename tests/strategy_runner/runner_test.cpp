@@ -184,7 +184,7 @@ TEST_CASE("A changed file is a new version between two bars; a wrong one changes
   StrategyStatus status = world.node->strategies()->status().at(0);
   CHECK(status.version == 1);
   REQUIRE(status.mistakes.size() == 1);
-  CHECK(status.mistakes[0].find("'fsat' is not defined; did you mean 'fast'?") != std::string::npos);
+  CHECK(status.mistakes[0].find("'fsat' is not defined. Did you mean 'fast'?") != std::string::npos);
 
   std::string other = crossing;
   other.replace(other.find("sma(close, 20)"), 14, "sma(close, 40)");

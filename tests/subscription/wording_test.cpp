@@ -14,5 +14,6 @@ TEST_CASE("A denied release blames a position only if there is one") {
   const std::vector<Message> decided = account.release("ada-1", "ada", Money::whole(2'000), "r1");
   REQUIRE(decided.size() == 1);
   CHECK(std::get<CommandDenied>(decided.front()).reason ==
-        (version == 5 ? "the open position needs that cash" : "the amount exceeds the subscription's cash"));
+        (version == 5 ? "the open position needs that cash"
+                      : "the amount exceeds the subscription's cash. At most 1,000.00 can be released"));
 }

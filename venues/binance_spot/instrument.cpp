@@ -39,7 +39,8 @@ Instrument read_instrument(const boost::json::value& from, const std::string& sy
     for (const boost::json::value& filter : row.at("filters").as_array()) take_filter(filter.as_object(), out);
     return out;
   }
-  throw std::runtime_error("the venue returned no instrument definition for " + symbol);
+  throw std::runtime_error("the venue returned no instrument definition for " + symbol +
+                           ". Check the symbol in the broker's configuration");
 }
 
 InstrumentReported report_of(const Instrument& instrument, ProductId product, AccountId account, Time now) {

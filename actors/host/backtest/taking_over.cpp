@@ -57,7 +57,9 @@ void AccountPair::by_entities() {
   if (!way.account().waits_for_bars()) {
     const auto now = fast_path::read(account_, venue_, hooks_.products, hooks_.liquidation);
     if (!now || !now->same_as(way.account()))
-      throw std::logic_error("the backtest fast path disagrees with the account's entities. Use --no-fast-path and report this.");
+      throw std::logic_error(
+          "the backtest's fast path and the full engine gave different results. This is a bug in Tallystick. Please report it, "
+          "and use --no-fast-path meanwhile");
   }
   account_.watches_were_asked();
   patience_ = way.taken().size() < worth_it ? std::min(2 * patience_, patience_max) : 1;

@@ -94,7 +94,7 @@ std::string read_file(const std::filesystem::path& file) {
   std::ifstream in(file, std::ios::binary);
   std::ostringstream text;
   text << in.rdbuf();
-  if (!in) throw CertificateError(file.string() + ": cannot be read");
+  if (!in) throw CertificateError(file.string() + ": cannot be read. Check that the file exists and is readable");
   return text.str();
 }
 
@@ -166,7 +166,8 @@ class Certified : public Credentials {
     if (!key) throw CertificateError(file.string() + ": contains no unencrypted private key");
     if (X509_check_private_key(own.get(), key.get()) != 1) {
       ERR_clear_error();
-      throw CertificateError(file.string() + ": the private key does not match the certificate");
+      throw CertificateError(file.string() + ": the private key does not match the certificate. Issue a new pair with `tally "
+                             "certs rotate`");
     }
     if (const std::string why = objection_to(own.get(), authority.get(), self_, cluster_); !why.empty())
       throw CertificateError(file.string() + ": " + why);

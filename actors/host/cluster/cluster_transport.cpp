@@ -321,7 +321,8 @@ void CafTransport::on_reachable(Reachable call) { body_->reachable = std::move(c
 
 void CafTransport::start() {
   Body& body = *body_;
-  if (body.shared) throw TransportError("the cluster transport is already started");
+  if (body.shared)
+    throw TransportError("the cluster transport is already started. This is a bug in Tallystick. Please report it");
   const bool secure = !body.settings.certificates.empty();
   Socket listener;
   try {
@@ -381,7 +382,7 @@ void CafTransport::remove_peer(NodeId id) {
 }
 
 void CafTransport::introduce(const Address& address) {
-  if (!body_->shared) throw TransportError("the cluster transport is not started");
+  if (!body_->shared) throw TransportError("the cluster transport is not started. This is a bug in Tallystick. Please report it");
   body_->change([&](Mesh& mesh) { mesh.introduce(boot_time(), address); });
 }
 

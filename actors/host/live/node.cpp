@@ -215,7 +215,8 @@ void Node::start_shard(ShardOptions options) {
 }
 
 void Node::submit(Symbol shard, std::vector<Message> messages, std::string producer, Done done) {
-  if (messages.empty()) throw std::invalid_argument("an input must contain at least one message");
+  if (messages.empty())
+    throw std::invalid_argument("an input must contain at least one message. This is a bug in Tallystick. Please report it");
   Submit input{std::move(messages.front()), {}, std::move(producer), std::make_shared<Ticket>(body_->work, std::move(done))};
   input.more.assign(std::make_move_iterator(messages.begin() + 1), std::make_move_iterator(messages.end()));
   caf::anon_send(body_->shard(shard), std::move(input));

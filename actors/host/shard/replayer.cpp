@@ -18,7 +18,7 @@ std::vector<EntityRef> stopping_in(const Entry& entry) {
 void refuse_unknown(const Entry& entry) {
   for (const Event& event : entry.events)
     if (const auto* unknown = std::get_if<Opaque>(&event.body))
-      throw JournalError("entry " + std::to_string(entry.offset) +
+      throw JournalError("journal entry " + std::to_string(entry.offset) +
                          " contains a message that this version does not support (type " + std::to_string(unknown->number) +
                          ", version " + std::to_string(unknown->version) + "). Install a newer version of Tallystick");
 }

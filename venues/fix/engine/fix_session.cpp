@@ -132,7 +132,8 @@ struct FixSession::Engine : FIX::Application {
       const FIX::Dictionary all = dictionary_of(terms, write_dictionary(terms.directory));
       settings.set(all);  // how often it connects is read here alone
       settings.set(id, all);
-      if (FIX::Session::doesSessionExist(id)) throw std::runtime_error("this FIX session already exists in this process");
+      if (FIX::Session::doesSessionExist(id))
+        throw std::runtime_error("this FIX session already exists in this process. Give each session its own pair of CompIDs");
       initiator.reset(new FIX::SocketInitiator(*this, stores, settings, listener));
     } catch (const FIX::Exception& error) {
       throw std::runtime_error(error.what());
