@@ -10,10 +10,10 @@ enum ExitCode : int {
   exit_failed = 1,       // the reason is on stderr. If it starts with UNKNOWN, the command may have taken effect
   exit_usage = 2,        // unknown command, missing or malformed argument, bad profile
   exit_denied = 3,       // valid, but denied by an entity; recorded as CommandDenied
-  exit_refused = 4,      // refused by the command queue (full, low disk space, shutdown); nothing was recorded
+  exit_refused = 4,      // refused (unknown product, full queue, low disk space, shutdown); nothing was recorded
   exit_not_found = 5,    // no such intent, investor, entity ...
   exit_differs = 6,      // a check ran and found a difference (replay --verify, journal verify, conservation)
-  exit_busy = 7,         // the data directory is locked by a process that does not respond
+  exit_busy = 7,         // another process has locked the data directory, or the node is unreachable
   exit_interrupted = 8,  // a backtest was stopped by a signal; its output is marked incomplete
 };
 

@@ -24,7 +24,8 @@ std::string free_address() {
     } catch (const SocketError&) {  // somebody has it
     }
   }
-  throw CommandFailed(exit_failed, "cannot find a free local port between 20000 and 32000");
+  throw CommandFailed(exit_failed, "cannot find a free local port between 20000 and 32000. Stop programs that use these ports "
+                      "and try again.");
 }
 
 }  // namespace tally

@@ -27,14 +27,15 @@
 namespace {
 
 constexpr const char* exit_status =
-    "0\tSuccess.\n"
+    "0\tSuccess. `tally signal send` exits with 0 once the signal is recorded, even if its order is denied.\n"
     "1\tThe command failed. The reason is printed on stderr.\n"
-    "2\tThe command line or the profile is invalid.\n"
+    "2\tThe command line, the profile or an input file is invalid.\n"
     "3\tThe command was denied, for example by a risk check.\n"
-    "4\tThe node refused the command (queue full, low disk space or shutdown). Nothing was recorded.\n"
+    "4\tThe command was refused and nothing was recorded. Causes include an unknown product, a full command queue, low disk "
+    "space and a shutdown.\n"
     "5\tThe requested item was not found.\n"
     "6\tA verification found a difference or damaged data.\n"
-    "7\tThe data directory is locked by a process that does not respond.\n"
+    "7\tAnother process, such as a running tallyd, has locked the data directory, or the node is unreachable.\n"
     "8\tA backtest was interrupted. Its output is marked incomplete.\n"
     "70\tA disk write failed.\n"
     "71\tA component of the node crashed too often.\n"

@@ -164,8 +164,8 @@ int run(const Where& where, const std::optional<std::string>& metrics_address, c
   });
   const auto metrics = serve_metrics(*node, feeds, check);
   const auto console = serve_console(data, node->profile().console);
-  spdlog::info("account {} on venue {} runs in {}, socket {}", node->account().text(), node->venue().text(), data.path.string(),
-               data.socket().string());
+  spdlog::info("account {} runs in {} (venue shard {}, socket {})", node->account().text(), data.path.string(),
+               node->venue().text(), data.socket().string());
   int signal = 0;
   sigwait(&signals, &signal);
   spdlog::info("stopping on signal: {}", strsignal(signal));

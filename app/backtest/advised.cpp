@@ -30,7 +30,8 @@ ModelOfRun model_of(const std::string& text, const std::filesystem::path& direct
   const std::string beginning = text.substr(equals + 1);
   const std::vector<ModelHash> meant = models_like(directory, beginning);
   if (meant.empty())
-    throw CommandFailed(exit_not_found, "no model in " + directory.string() + " has a hash that starts with '" + beginning + "'");
+    throw CommandFailed(exit_not_found, "no model in " + directory.string() + " has a hash that starts with '" + beginning +
+                        "'. Use the hash that `tally model train` printed.");
   if (meant.size() > 1)
     throw CommandFailed(exit_usage, "--model: '" + beginning + "' matches " + std::to_string(meant.size()) +
                                         " models. Pass more characters of the hash.");
@@ -73,7 +74,7 @@ std::vector<std::vector<AdviceRequest>> asked_by_series(const Config& config) {
     if (model.model->features()->anchor_ns() != config.timeframe_ns)
       throw CommandFailed(exit_usage, "--model: " + model.name + " needs timeframe " +
                                           model.model->features()->definition().anchor + ", but the backtest uses " +
-                                          config.timeframe);
+                                          config.timeframe + ". Use bars of the model's timeframe.");
   }
   return all;
 }
@@ -211,7 +212,7 @@ std::string Comparison::text() const {
     table.row({name, text_of_figure(without_.figures, name), text_of_figure(with_.figures, name)});
   table.print(out, false);
   if (withheld_.openings == 0) {
-    out << "The model blocked no entries.\n";
+    out << "The model blocked no entry signals.\n";
   } else {
     out << withheld_.openings << (withheld_.openings == 1 ? " entry was" : " entries were")
         << " blocked. Without the model, this gave " << withheld_.trades

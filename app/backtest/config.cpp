@@ -265,7 +265,7 @@ class Reader {
       if (add.capital < Money{} || add.capital.units() % add.minimum_unit.units() != 0)
         section.refuse("capital", "must be zero or a positive multiple of " + add.minimum_unit.text());
       if (add.capital > investor->second)
-        section.refuse("capital", "exceeds the investor's unallocated deposit of " + investor->second.text());
+        section.refuse("capital", "exceeds the investor's free cash of " + investor->second.text());
       investor->second -= add.capital;
       add.key = IdempotencyKey("sub-" + std::to_string(config_.subscriptions.size() + 1));
       config_.subscriptions.push_back(std::move(add));

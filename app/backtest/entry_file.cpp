@@ -103,7 +103,7 @@ void EntryFilesOut::finish() {
 EntryFile::EntryFile(const fs::path& file) : name_(file.string()), in_(file, std::ios::binary) {
   std::string line;
   if (!in_ || !std::getline(in_, line) || !(line.starts_with(head) || line.starts_with(head_before)))
-    throw JournalError(name_ + " is not a backtest journal file");
+    throw JournalError(name_ + " is not a backtest journal file. Import the unchanged journal/ directory of a backtest.");
   shard_ = Symbol(line.substr(head.size()));
 }
 
@@ -161,7 +161,7 @@ bool EntryFile::next_frame() {
 }
 
 void EntryFile::fail(const std::string& why) const {
-  throw JournalError(name_ + ": entry " + std::to_string(last_ + 1) + ' ' + why);
+  throw JournalError(name_ + ": journal entry " + std::to_string(last_ + 1) + ' ' + why + ". Run the backtest again.");
 }
 
 bool has_entry_files(const fs::path& directory) { return fs::is_directory(directory) && !entry_files(directory).empty(); }

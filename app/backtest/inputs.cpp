@@ -14,12 +14,12 @@ namespace {
 
 std::string hash_of_file(const std::filesystem::path& file) {
   std::ifstream in(file, std::ios::binary);
-  if (!in) throw std::runtime_error(file.string() + ": cannot open the file");
+  if (!in) throw std::runtime_error(file.string() + ": cannot open the file. Check the path and its permissions.");
   Sha256 hash;
   std::vector<char> piece(1 << 16);
   while (in.read(piece.data(), static_cast<std::streamsize>(piece.size())) || in.gcount() > 0)
     hash.update(std::as_bytes(std::span(piece.data(), static_cast<std::size_t>(in.gcount()))));
-  if (in.bad()) throw std::runtime_error(file.string() + ": read error before the end of the file");
+  if (in.bad()) throw std::runtime_error(file.string() + ": cannot read the whole file. Check the disk and try again.");
   return to_hex(hash.finish());
 }
 

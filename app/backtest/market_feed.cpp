@@ -21,7 +21,7 @@ class FileBars {
         left_out_(std::move(left_out)) {
     if (const auto usual = rows_->usual_length_ns(); usual && *usual > length_)
       throw TextFileError(source.file + ": its bars are " + std::to_string(*usual / ns_per_s) + " s long, but the timeframe is " +
-                          std::to_string(length_ / ns_per_s) + " s");
+                          std::to_string(length_ / ns_per_s) + " s. Use shorter bars or raise 'timeframe'.");
   }
 
   bool operator()(BarObserved& bar) {
@@ -41,7 +41,8 @@ class FileBars {
     if (const auto why = boundary::refusal(bar, {{&product_, 1}, machine_})) fail(why->text());
     if (seen_ && bar.closed_at - before < length_)
       fail(bar.closed_at <= before ? "bars are not in time order"
-                                   : "bars are less than one timeframe apart");
+                                   : "bars are less than one timeframe apart. Remove duplicate rows, or set 'timeframe' to the "
+                                       "length of the bars.");
     seen_ = true;
     return true;
   }

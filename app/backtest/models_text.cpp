@@ -1,5 +1,6 @@
 #include "app/backtest/models_text.hpp"
 
+#include "app/noun_count.hpp"
 #include "files/time_text.hpp"
 
 namespace tally::backtest {
@@ -15,7 +16,8 @@ std::string latency_text(const VenueModelsConfigured& models) {
     case LatencyModel::constant: break;
     case LatencyModel::uniform: return "uniform, 0 to " + std::to_string(models.latency_spread_ms) + " ms added";
     case LatencyModel::normal: return "normal, with a spread of " + std::to_string(models.latency_spread_ms) + " ms";
-    case LatencyModel::recorded: return "sampled from " + std::to_string(models.latencies_ns.size()) + " recorded latencies";
+    case LatencyModel::recorded:
+      return "sampled from " + noun_count(models.latencies_ns.size(), "recorded latency", "recorded latencies");
   }
   return "constant";
 }

@@ -367,7 +367,7 @@ std::optional<EquityReport> Recorder::equity_report() const {
 
 const ProductDefined& Recorder::product(ProductId id) const {
   if (const ProductDefined* known = config_.product(id)) return *known;
-  throw std::logic_error("received a fill for an undefined product");
+  throw std::logic_error("the backtest received a fill for an undefined product. This is a bug. Please report it.");
 }
 
 }  // namespace tally::backtest

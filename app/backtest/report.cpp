@@ -201,9 +201,8 @@ class Page {
            minute_of(iso_time(trip.closed_at)), (trip.bought ? "" : "-") + trip.quantity.text(), toned(net, grouped(net, 2)),
            moment(trip.best), moment(trip.worst)});
     }
-    html_ += "</tbody></table></div><p class=\"note\">All " + grouped(figure("trades"), 0) +
-             " round trips are listed in round_trips.csv. MFE and MAE are the maximum favourable and adverse excursions, "
-             "before fees.</p></section>";
+    html_ += "</tbody></table></div><p class=\"note\">All round trips are listed in round_trips.csv. "
+             "MFE and MAE are the maximum favourable and adverse excursions, before fees.</p></section>";
   }
 
   void tails() {
@@ -247,8 +246,8 @@ class Page {
   void statistics() {
     html_ += "<section><h2>Statistics</h2><div class=\"stats\">";
     for (const Figure& one : summary_.figures)
-      html_ += "<div><code>" + one.name + "</code><span>" + (text_of(one) == "nan" ? "–" : escaped(text_of(one))) +
-               "</span></div>";
+      html_ += "<div><span title=\"" + one.name + "\">" + escaped(statistic_label(one.name)) + "</span><span>" +
+               escaped(statistic_text(one, summary_.currency)) + "</span></div>";
     html_ += "</div></section>";
     if (!summary_.no_statistics.empty())
       html_ += "<p class=\"note\">No equity statistics: " + escaped(summary_.no_statistics) + ".</p>";
@@ -259,6 +258,9 @@ class Page {
     boost::mp11::mp_for_each<boost::describe::describe_members<Happened, boost::describe::mod_public>>([&](auto member) {
       std::string name = member.name;
       std::replace(name.begin(), name.end(), '_', ' ');
+      if (name == "risk rejections") name = "risk denials";
+      if (name == "crosses") name = "internal crosses";
+      if (name == "releases") name = "intents released";
       row({name, grouped(static_cast<double>(summary_.happened.*member.pointer), 0)});
     });
     end_table();

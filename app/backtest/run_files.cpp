@@ -322,6 +322,21 @@ void RunFiles::write_manifest(Run& run, const Summary& summary) const {
   directory_.write(manifest_name, json::serialize(manifest) + '\n');
 }
 
+// A backtest has no operator. Replaces a reason's advice to resume trading with the profile's limit behind the halt.
+static void advise_for_backtest(const RuleId& rule, std::string& reason) {
+  constexpr std::string_view command = "`tally risk resume`";
+  if (reason.find(command) == std::string::npos) return;
+  for (std::size_t at = reason.find(command); at != std::string::npos; at = reason.find(command)) {
+    const std::size_t before = reason.rfind(". ", at), stop = reason.find('.', at);
+    const std::size_t begin = before == std::string::npos ? 0 : before + 1;
+    reason.erase(begin, stop == std::string::npos ? stop : stop + 1 - begin);
+  }
+  const std::string limit = rule.text() == "DRAWDOWN_EXCEEDED"     ? "limits.drawdownMax"
+                            : rule.text() == "DAILY_LOSS_EXCEEDED" ? "limits.dailyLossMax"
+                                                                   : "the risk limit";
+  reason += " A backtest never resumes after a halt. To avoid the halt, raise " + limit + " in the profile.";
+}
+
 Summary summary_of(const Config& config, const std::string& run_id, const Run& run, bool complete) {
   const Recorder& record = run.record();
   Summary summary;
@@ -347,6 +362,8 @@ Summary summary_of(const Config& config, const std::string& run_id, const Run& r
   summary.no_statistics = record.no_statistics();
   summary.denials = record.denials().by_rule();
   summary.stops = record.stops();
+  for (DenialsOfRule& denied : summary.denials) advise_for_backtest(denied.rule, denied.reason);
+  for (TradingStop& stop : summary.stops) advise_for_backtest(stop.rule, stop.reason);
   summary.rolls = record.rolls().all();
   summary.no_contracts = record.rolls().not_found();
   for (std::size_t i = 0; i < config.bars.size(); ++i)

@@ -43,7 +43,7 @@ void set_parameter(Config& config, const std::string& text) {
   if (equals == std::string::npos) throw CommandFailed(exit_usage, "--param: '" + text + "' is not in the form NAME=VALUE");
   const std::string value = text.substr(equals + 1);
   const SweepAxis axis = option("--param", [&] { return axis_of(text.substr(0, equals) + '=' + value + ':' + value + ":1"); });
-  check_axes(config, {axis});
+  check_axes(config, {axis}, "set");
   for (StrategyChoice& choice : config.strategies) {
     if (!axis.strategy.empty() && axis.strategy != choice.source().text()) continue;
     const auto& known = choice.program->definition.parameters;

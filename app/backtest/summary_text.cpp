@@ -23,43 +23,120 @@ void print(const Rows& rows) {
   table.print(std::cout, isatty(STDOUT_FILENO) != 0);
 }
 
-std::string summary_ratio_text(double value) { return std::isfinite(value) ? grouped(value, 2) : "–"; }
+struct StatisticStyle {
+  enum Kind { share, small_share, ratio, amount, count, seconds };
+  const char* key;
+  const char* label;
+  Kind kind;
+};
+
+constexpr StatisticStyle statistic_styles[] = {
+    {"total_return", "total return", StatisticStyle::share},
+    {"annual_return_compound", "annual return (compounded)", StatisticStyle::share},
+    {"annual_volatility", "annual volatility", StatisticStyle::share},
+    {"sharpe", "Sharpe ratio", StatisticStyle::ratio},
+    {"sortino", "Sortino ratio", StatisticStyle::ratio},
+    {"deflated_sharpe", "deflated Sharpe ratio", StatisticStyle::ratio},
+    {"calmar", "Calmar ratio", StatisticStyle::ratio},
+    {"max_drawdown_all_observations", "max drawdown (all samples)", StatisticStyle::share},
+    {"max_drawdown_all_observations_peak_ts", "max drawdown peak (all samples)", StatisticStyle::count},
+    {"max_drawdown_all_observations_trough_ts", "max drawdown trough (all samples)", StatisticStyle::count},
+    {"max_drawdown_daily_close", "max drawdown (daily closes)", StatisticStyle::share},
+    {"max_drawdown_peak_date", "max drawdown peak (daily closes)", StatisticStyle::count},
+    {"max_drawdown_trough_date", "max drawdown trough (daily closes)", StatisticStyle::count},
+    {"longest_underwater_days", "longest drawdown (daily closes)", StatisticStyle::count},
+    {"days", "daily closes", StatisticStyle::count},
+    {"positive_days", "winning days", StatisticStyle::count},
+    {"negative_days", "losing days", StatisticStyle::count},
+    {"zero_days", "unchanged days", StatisticStyle::count},
+    {"daily_win_rate_nonzero", "daily win rate", StatisticStyle::share},
+    {"daily_profit_factor", "daily profit factor", StatisticStyle::ratio},
+    {"mean_daily_return", "mean daily return", StatisticStyle::small_share},
+    {"stdev_daily_return_ddof1", "daily standard deviation", StatisticStyle::small_share},
+    {"downside_deviation_daily", "daily downside deviation", StatisticStyle::small_share},
+    {"buy_and_hold_return", "buy-and-hold return", StatisticStyle::share},
+    {"excess_return", "excess return", StatisticStyle::share},
+    {"time_in_market", "time in market", StatisticStyle::share},
+    {"mean_exposure", "mean exposure", StatisticStyle::share},
+    {"largest_exposure", "max exposure", StatisticStyle::share},
+    {"final_equity", "final equity", StatisticStyle::amount},
+    {"fees", "fees", StatisticStyle::amount},
+    {"cost_of_fees", "fees", StatisticStyle::amount},
+    {"cost_of_spread", "spread cost", StatisticStyle::amount},
+    {"cost_of_slippage", "slippage cost", StatisticStyle::amount},
+    {"fills", "fills", StatisticStyle::count},
+    {"trades", "trades", StatisticStyle::count},
+    {"winning_trades", "winning trades", StatisticStyle::count},
+    {"losing_trades", "losing trades", StatisticStyle::count},
+    {"trade_win_rate", "win rate", StatisticStyle::share},
+    {"trade_profit_factor", "profit factor", StatisticStyle::ratio},
+    {"average_win", "average win", StatisticStyle::amount},
+    {"average_loss", "average loss", StatisticStyle::amount},
+    {"expectancy", "average P&L per trade", StatisticStyle::amount},
+    {"best_trade", "best trade", StatisticStyle::amount},
+    {"worst_trade", "worst trade", StatisticStyle::amount},
+    {"longest_losing_streak", "longest losing streak (trades)", StatisticStyle::count},
+    {"average_holding_s", "average holding time", StatisticStyle::seconds},
+    {"average_best_moment", "average MFE", StatisticStyle::amount},
+    {"average_worst_moment", "average MAE", StatisticStyle::amount},
+    {"best_day", "best day", StatisticStyle::share},
+    {"worst_day", "worst day", StatisticStyle::share},
+    {"value_at_risk_95", "daily VaR (95 %)", StatisticStyle::share},
+    {"expected_shortfall_95", "expected shortfall (95 %)", StatisticStyle::share},
+    {"skewness", "skewness", StatisticStyle::ratio},
+    {"excess_kurtosis", "excess kurtosis", StatisticStyle::ratio},
+};
+
+const StatisticStyle* statistic_style(const std::string& key) {
+  for (const StatisticStyle& style : statistic_styles)
+    if (key == style.key) return &style;
+  return nullptr;
+}
+
+std::string holding_time_text(double seconds) {
+  for (const auto& [length, name] : {std::pair{86'400.0, " days"}, {3'600.0, " hours"}, {60.0, " minutes"}})
+    if (seconds >= length) return grouped(seconds / length, 1) + name;
+  return grouped(seconds, 1) + " seconds";
+}
 
 // The statistics in the summary. statistics.json has all of them, under their keys and unrounded.
 void add_figure_rows(Table& table, const Summary& summary) {
-  enum Kind { share, ratio, amount, count };
-  static constexpr struct {
-    const char *key, *label;
-    Kind kind;
-  } shown[] = {{"total_return", "total return", share},
-               {"sharpe", "Sharpe ratio", ratio},
-               {"sortino", "Sortino ratio", ratio},
-               {"max_drawdown_daily_close", "max drawdown (daily closes)", share},
-               {"buy_and_hold_return", "buy-and-hold return", share},
-               {"excess_return", "excess return", share},
-               {"time_in_market", "time in market", share},
-               {"mean_exposure", "mean exposure", share},
-               {"cost_of_spread", "spread cost", amount},
-               {"cost_of_slippage", "slippage cost", amount},
-               {"trades", "trades", count},
-               {"trade_win_rate", "win rate", share},
-               {"trade_profit_factor", "profit factor", ratio},
-               {"average_best_moment", "average MFE", amount},
-               {"average_worst_moment", "average MAE", amount},
-               {"value_at_risk_95", "daily VaR (95 %)", share},
-               {"expected_shortfall_95", "expected shortfall (95 %)", share}};
-  for (const auto& [key, label, kind] : shown) {
-    if (std::ranges::find(summary.figures, std::string_view(key), &Figure::name) == summary.figures.end()) continue;
-    const double value = figure_named(summary.figures, key);
-    std::string text = kind == share ? percent(value) : kind == count ? grouped(value, 0) : summary_ratio_text(value);
-    if (kind == amount && std::isfinite(value)) text += ' ' + summary.currency;
-    table.row({label, text});
+  for (const char* key :
+       {"total_return", "sharpe", "sortino", "max_drawdown_daily_close", "buy_and_hold_return", "excess_return", "time_in_market",
+        "mean_exposure", "cost_of_spread", "cost_of_slippage", "trades", "trade_win_rate", "trade_profit_factor",
+        "average_best_moment", "average_worst_moment", "value_at_risk_95", "expected_shortfall_95"}) {
+    const auto figure = std::ranges::find(summary.figures, std::string_view(key), &Figure::name);
+    if (figure != summary.figures.end()) table.row({statistic_label(key), statistic_text(*figure, summary.currency)});
   }
 }
 
 }  // namespace
 
 std::string percent(double share) { return std::isnan(share) ? "–" : grouped(share * 100, 2) + " %"; }
+
+std::string statistic_label(const std::string& key) {
+  if (const StatisticStyle* style = statistic_style(key)) return style->label;
+  std::string label = key;
+  std::ranges::replace(label, '_', ' ');
+  return label;
+}
+
+std::string statistic_text(const Figure& figure, const std::string& currency) {
+  if (const auto* text = std::get_if<std::string>(&figure.value)) return *text;
+  const auto* count = std::get_if<std::uint64_t>(&figure.value);
+  const double value = count ? static_cast<double>(*count) : std::get<double>(figure.value);
+  if (!std::isfinite(value)) return "–";
+  const StatisticStyle* style = statistic_style(figure.name);
+  switch (style ? style->kind : StatisticStyle::ratio) {
+    case StatisticStyle::share: return percent(value);
+    case StatisticStyle::small_share: return grouped(value * 100, 4) + " %";
+    case StatisticStyle::amount: return grouped(value, 2) + (currency.empty() ? "" : ' ' + currency);
+    case StatisticStyle::count: return grouped(value, 0);
+    case StatisticStyle::seconds: return holding_time_text(value);
+    case StatisticStyle::ratio: break;
+  }
+  return grouped(value, 2);
+}
 
 Rows month_rows(const Summary& summary) {
   Rows rows{{"YEAR", "JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC", "TOTAL, %"}};
@@ -76,7 +153,7 @@ Rows month_rows(const Summary& summary) {
 }
 
 Rows fall_rows(const Summary& summary) {
-  Rows rows{{"DRAWDOWN", "PEAK", "TROUGH", "RECOVERED", "DAYS"}};
+  Rows rows{{"DRAWDOWN", "PEAK", "TROUGH", "RECOVERED", "TRADING DAYS"}};
   for (const statistics::Fall& fall : summary.falls)
     rows.push_back({percent(fall.depth), fall.peak ? date_text(*fall.peak) : "start", date_text(fall.trough),
                     fall.recovered ? date_text(*fall.recovered) : "not yet", std::to_string(fall.days)});

@@ -16,6 +16,11 @@ Rows fall_rows(const Summary& summary);
 // "-1.25 %"; a dash where there is no value.
 std::string percent(double share);
 
+// The display name of a statistic: "average MFE" for the key average_best_moment.
+std::string statistic_label(const std::string& key);
+// The rounded value with its unit, never in scientific notation. A dash if it is not finite.
+std::string statistic_text(const Figure& figure, const std::string& currency = {});
+
 void print_summary(const Summary& summary, const std::filesystem::path& directory, Money unit, bool as_json);
 
 }  // namespace tally::backtest

@@ -3,6 +3,8 @@
 #include <boost/json.hpp>
 #include <cmath>
 
+#include "app/backtest/summary_text.hpp"
+#include "app/noun_count.hpp"
 #include "strategy/statistics/deflated_sharpe.hpp"
 #include "strategy/statistics/sum.hpp"
 #include "files/csv_text.hpp"
@@ -30,12 +32,25 @@ std::string figure_text(const std::vector<Figure>& figures, const std::string& n
   return "nan";
 }
 
-// For people: six digits, where it is a number at all.
-std::string short_text(const std::string& cell) {
+// "sharpe" for the walk-forward columns train_sharpe and test_sharpe.
+std::string without_window(const std::string& column) {
+  return column.starts_with("train_") || column.starts_with("test_") ? column.substr(column.find('_') + 1) : column;
+}
+
+// The heading in the printed table. CSV and JSON keep the column's key.
+std::string trial_heading(const std::string& column) {
+  if (column == "max_drawdown_daily_close") return "max drawdown";
+  const std::string key = without_window(column);
+  return (key == column ? "" : column.substr(0, column.find('_')) + ' ') + statistic_label(key);
+}
+
+// The cell in the printed table. CSV and JSON keep the exact value.
+std::string trial_cell(const std::string& column, const std::string& cell) {
+  if (column == "complete") return cell == "1" ? "yes" : "no";
   char* end = nullptr;
   const double value = std::strtod(cell.c_str(), &end);
-  if (end == cell.c_str() || *end != '\0' || cell.find('.') == std::string::npos) return cell;
-  return text_of(Figure{"", value});
+  if (end == cell.c_str() || *end != '\0' || column == "run" || column == "step") return cell;
+  return statistic_text(Figure{without_window(column), value});
 }
 
 // The Sharpe ratios of a sweep, as those of one day.
@@ -89,10 +104,11 @@ void TrialFiles::write(const std::vector<Trial>& trials) {
     rows_.push_back(std::move(cells));
   }
   if (sharpes.tries == 0) return;
-  const auto of_year = [&](double sharpe) { return text_of(Figure{"", sharpe * std::sqrt(periods)}); };
-  note_ = "Best Sharpe ratio of " + std::to_string(sharpes.tries) + " runs: " + of_year(sharpes.best) +
+  const auto of_year = [&](double sharpe) { return statistic_text(Figure{"sharpe", sharpe * std::sqrt(periods)}); };
+  note_ = "Best Sharpe ratio of " + noun_count(sharpes.tries, "run") + ": " + of_year(sharpes.best) +
           ". Expected best by chance: " + of_year(sharpes.luck) +
-          ". Deflated Sharpe ratio (probability of a real edge): " + text_of(Figure{"", sharpes.best_deflated});
+          ". Deflated Sharpe ratio (probability of a real edge): " +
+          statistic_text(Figure{"deflated_sharpe", sharpes.best_deflated});
 }
 
 void TrialFiles::write(const std::vector<WalkStep>& steps) {
@@ -119,9 +135,9 @@ void TrialFiles::write(const std::vector<WalkStep>& steps) {
     test += step.test;
   }
   const double n = static_cast<double>(judged);
-  note_ = "Mean " + statistic + ": " + text_of(Figure{"", train / n}) + " in sample, " +
-          text_of(Figure{"", test / n}) + " out of sample, over " + std::to_string(judged) + " of " +
-          std::to_string(steps.size()) + " steps. Compounded out-of-sample return: " + text_of(Figure{"", growth - 1});
+  note_ = "Mean " + statistic_label(statistic) + ": " + statistic_text(Figure{statistic, train / n}) + " in sample, " +
+          statistic_text(Figure{statistic, test / n}) + " out of sample, over " + std::to_string(judged) + " of " +
+          noun_count(steps.size(), "step") + ". Compounded out-of-sample return: " + percent(growth - 1);
 }
 
 void TrialFiles::finish(bool complete) {
@@ -168,11 +184,15 @@ void TrialFiles::print(std::ostream& out, bool as_json, const std::string& direc
     return;
   }
   std::vector<Column> columns;
-  for (const std::string& name : columns_) columns.push_back({name, true});
+  const std::size_t first_axis = config_.walk_forward ? 4 : 1;
+  const auto is_parameter = [&](std::size_t i) { return i >= first_axis && i < first_axis + config_.sweep.size(); };
+  for (std::size_t i = 0; i < columns_.size(); ++i)
+    columns.push_back({is_parameter(i) ? columns_[i] : trial_heading(columns_[i]), true});
   Table table(columns);
   for (const auto& cells : rows_) {
     std::vector<std::string> texts;
-    for (const std::string& cell : cells) texts.push_back(short_text(cell));
+    for (std::size_t i = 0; i < cells.size(); ++i)
+      texts.push_back(is_parameter(i) ? cells[i] : trial_cell(columns_[i], cells[i]));
     table.row(std::move(texts));
   }
   table.print(out, bold);

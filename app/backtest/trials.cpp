@@ -19,6 +19,16 @@ bool has_parameter(const StrategyChoice& choice, const SweepAxis& axis) {
   return false;
 }
 
+std::string valid_parameters_text(const Config& config) {
+  std::string names;
+  for (const StrategyChoice& choice : config.strategies) {
+    const std::string prefix = std::string(choice.source().text()) + '.';
+    for (const StrategyParameter& parameter : choice.program->definition.parameters)
+      names += (names.empty() ? "" : ", ") + prefix + parameter.name;
+  }
+  return names.empty() ? "Declare it under 'parameters' in the strategy file." : "Choose one of: " + names;
+}
+
 std::vector<strategy::ProgramPtr> programs_of(const Config& config, const std::vector<SweepAxis>& axes,
                                               const std::vector<ParameterValue>& values) {
   std::vector<strategy::ProgramPtr> programs;
@@ -79,7 +89,7 @@ std::vector<Input> inputs_of(const Config& config, std::size_t chunk, std::optio
   return inputs_of(config, of_bars);
 }
 
-void check_axes(const Config& config, const std::vector<SweepAxis>& axes) {
+void check_axes(const Config& config, const std::vector<SweepAxis>& axes, const std::string& verb) {
   std::size_t trials = 1;
   for (const SweepAxis& axis : axes) {
     bool found = false;
@@ -90,15 +100,18 @@ void check_axes(const Config& config, const std::vector<SweepAxis>& axes) {
           strategy::bind(choice.program->definition, {{axis.parameter, value}});
         } catch (const strategy::Mistakes& mistakes) {
           throw CommandFailed(exit_usage,
-                              "cannot sweep " + axis.parameter + ": " + value.text() + " " + mistakes.found.front().text());
+                              "cannot " + verb + ' ' + axis.parameter + ": " + value.text() + " " +
+                              mistakes.found.front().text());
         }
     }
     if (!found)
-      throw CommandFailed(exit_usage, "cannot sweep " + axis.parameter + ": no strategy" +
-                                          (axis.strategy.empty() ? "" : " '" + axis.strategy + "'") + " has this parameter");
+      throw CommandFailed(exit_usage, "cannot " + verb + ' ' + axis.parameter + ": no strategy" +
+                                          (axis.strategy.empty() ? "" : " '" + axis.strategy + "'") + " has this parameter. " +
+                                          valid_parameters_text(config));
     for (const SweepAxis& other : axes)
       if (&other != &axis && other.parameter == axis.parameter && other.strategy == axis.strategy)
-        throw CommandFailed(exit_usage, "cannot sweep " + axis.parameter + ": it is listed twice");
+        throw CommandFailed(exit_usage, "cannot sweep " + axis.parameter + ": it is listed twice. Give each parameter one "
+                            "range.");
     trials = axis.values.size() > trials_max / trials ? trials_max + 1 : trials * axis.values.size();
     if (trials > trials_max)
       throw CommandFailed(exit_usage, "the sweep has more than " + std::to_string(trials_max) +

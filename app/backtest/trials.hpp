@@ -46,7 +46,8 @@ struct Crew {
 // Of each combination of the axes; one trial where there are none. Throws CommandFailed where no strategy has a parameter, a
 // value is out of its bounds or there are too many.
 std::vector<std::vector<ParameterValue>> combinations_of(const std::vector<SweepAxis>& axes);
-void check_axes(const Config& config, const std::vector<SweepAxis>& axes);
+// `verb` names the action in errors: "cannot sweep fast".
+void check_axes(const Config& config, const std::vector<SweepAxis>& axes, const std::string& verb = "sweep");
 
 // One line a combination; those that were not run because of a stop are incomplete and have no figures.
 std::vector<Trial> sweep(const Config& config, const std::vector<SweepAxis>& axes, const Market& market, const Crew& crew);

@@ -86,7 +86,8 @@ void require_room(const fs::path& directory, const fs::path& where, const std::v
   throw CommandFailed(exit_refused,
                       "not enough disk space: " + std::to_string(bytes >> 20) + " MiB needed, " + std::to_string(free >> 20) +
                           " MiB free" +
-                          (reserve > 0 ? ", including the node's reserve of " + std::to_string(reserve >> 20) + " MiB" : ""));
+                          (reserve > 0 ? ", including the node's reserve of " + std::to_string(reserve >> 20) + " MiB" : "") +
+                              ". Free some space or choose another disk.");
 }
 
 // A disk that fills up meanwhile is a refusal, too: nothing is left of what was begun.
@@ -109,17 +110,19 @@ BackupReport verified(const fs::path& journal, const Committed& at_least) {
     if (shard.first_bad)
       throw CommandFailed(exit_differs,
                           "the copy failed verification: " + std::string(shard.name.text()) + " is damaged at offset " +
-                              std::to_string(*shard.first_bad) + ": " + shard.why);
+                              std::to_string(*shard.first_bad) + ": " + shard.why + ". Run `tally journal verify` on the "
+                                  "source.");
     report.shards.push_back({shard.name, shard.end});
   }
-  if (!found.sound()) throw CommandFailed(exit_differs, "the copy failed verification: " + found.trouble);
+  if (!found.sound()) throw CommandFailed(exit_differs, "the copy failed verification: " + found.trouble + ". Run `tally "
+                                          "journal verify` on the source.");
   for (const auto& [name, offset] : at_least) {
     const auto shard =
         std::find_if(report.shards.begin(), report.shards.end(), [&](const auto& one) { return one.name == name; });
     if (offset > 0 && (shard == report.shards.end() || shard->end < offset))
       throw CommandFailed(exit_differs,
-                          "the copy failed verification: " + std::string(name.text()) + " ends before entry " +
-                              std::to_string(offset));
+                          "the copy failed verification: " + std::string(name.text()) + " ends before journal entry " +
+                              std::to_string(offset) + ". Run the command again.");
   }
   return report;
 }
@@ -134,7 +137,8 @@ std::string note_of(const Committed& committed) {
 Committed committed_in(const std::string& note) {
   const json::value parsed = parse_json_text(note);
   if (parsed.at("format").to_number<int>() != format)
-    throw CommandFailed(exit_differs, "this version cannot read the backup's format. Use the version that created it.");
+    throw CommandFailed(exit_differs, "this version of tally cannot read the backup's format. Use the version that created the "
+                        "backup.");
   Committed committed;
   for (const auto& [shard, offset] : parsed.at("committed").as_object()) committed[Symbol(shard)] = offset.to_number<Offset>();
   return committed;
@@ -180,7 +184,8 @@ BackupReport restore_backup(const fs::path& from, const DataDirectory& data) {
       const fs::path part(name);
       const fs::path place = *part.begin() == log_name ? "journal" / part.lexically_relative(log_name) : part;
       if (files.copy(from / part, staged.path(), place) != sum)
-        throw CommandFailed(exit_differs, from.string() + " is damaged: " + name + " does not match its checksum");
+        throw CommandFailed(exit_differs, from.string() + " is damaged: " + name + " does not match its checksum. Restore from "
+                            "another backup.");
     }
     const fs::path note = staged.path() / note_name;
     const Committed committed = committed_in(read_file(note));

@@ -55,18 +55,20 @@ std::map<std::string, std::string> listed_sums(const fs::path& directory) {
   const fs::path list = directory / SummedFiles::list_name;
   if (!fs::exists(list))
     throw CommandFailed(exit_not_found,
-                        "no complete backup in " + directory.string() + ": " + SummedFiles::list_name + " is missing");
+                        "no complete backup in " + directory.string() + ": " + SummedFiles::list_name + " is missing. Check "
+                        "--from.");
   std::map<std::string, std::string> sums;
   std::istringstream lines(read_file(list));
   for (std::string line; std::getline(lines, line);) {
-    if (line.size() <= sum_digits + 2) throw CommandFailed(exit_differs, list.string() + " is damaged");
+    if (line.size() <= sum_digits + 2) throw CommandFailed(exit_differs, list.string() + " is damaged. Restore from another "
+                                                           "backup.");
     sums[line.substr(sum_digits + 2)] = line.substr(0, sum_digits);
   }
   std::set<std::string> there;
   for (const fs::directory_entry& file : fs::recursive_directory_iterator(directory))
     if (file.is_regular_file() && file.path() != list) there.insert(file.path().lexically_relative(directory).string());
   const auto damaged = [&](const std::string& why) {
-    return CommandFailed(exit_differs, directory.string() + " is damaged: " + why);
+    return CommandFailed(exit_differs, directory.string() + " is damaged: " + why + ". Restore from another backup.");
   };
   for (const auto& [name, sum] : sums)
     if (there.erase(name) == 0) throw damaged(name + " is missing");

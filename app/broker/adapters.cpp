@@ -42,7 +42,8 @@ const BrokerKind& broker_kind(const std::string& name) {
     names.push_back(kind.name);
   }
   const std::string like(nearest_name(name, names));
-  throw ProfileError("unknown broker adapter '" + name + "'" + (like.empty() ? "" : "; did you mean " + like + "?"));
+  throw ProfileError("unknown broker adapter '" + name + "'" +
+                     (like.empty() ? ". Run `tally broker --help` for the names." : ". Did you mean '" + like + "'?"));
 }
 
 std::unique_ptr<BrokerAdapter> make_adapter(const BrokerConfig& config, const std::filesystem::path& directory) {

@@ -80,8 +80,9 @@ Command add_decision(Command group, CommandLine& line, const std::string& name, 
       .add_option(
           name == "adopt" ? "MODEL" : "NAME", wish.model,
           name == "adopt"
-              ? "NAME=HASH: the name used in a strategy's damper setting and a prefix of the model's hash, e.g. calm=a1b2c3"
-              : "Model name, as used in a strategy's damper setting")
+              ? "NAME=HASH: the name used in a strategy's damper (model filter) setting and a prefix of the model's hash, e.g. "
+                  "calm=a1b2c3"
+              : "Model name, as used in a strategy's damper (model filter) setting")
       .required();
   return command;
 }
@@ -98,14 +99,15 @@ void add_advice_commands(Command group, CommandLine& line) {
 
   Command adopted = add_decision(
       group, line, "adopt",
-      "Deploy a model to filter the entries of a node's strategies. Exits with 3 if the model showed no edge", *wish);
-  adopted.add_flag("--shadow", wish->shadow, "Record the model's predictions without blocking entries (default)");
-  adopted.add_flag("--live", wish->live, "Let the model block entries, starting with the next bar");
+      "Deploy a model to filter the entry signals of a node's strategies. Exits with code 3 if the model's evaluation showed no "
+      "edge", *wish);
+  adopted.add_flag("--shadow", wish->shadow, "Record the model's predictions without blocking entry signals (default)");
+  adopted.add_flag("--live", wish->live, "Let the model block entry signals, starting with the next bar");
   adopted.example("tally model adopt calm=a1b2c3 --shadow");
   finish(adopted, adopt);
 
   add_account_command(group, "list",
-                      "List deployed models, their predictions, the entries they blocked and the effect on returns", line)
+                      "List deployed models, their predictions, the entry signals they blocked and the effect on returns", line)
       .example("tally model list")
       .callback([&line] {
         show(line, ask(line, {{"op", "models"}}));
@@ -113,8 +115,9 @@ void add_advice_commands(Command group, CommandLine& line) {
 
   Command switched =
       add_decision(group, line, "switch",
-                   "Set a model's mode. Mode off is the kill switch: no entries are blocked from the next bar on", *wish);
-  switched.add_option("TO", wish->to, "New mode: off, shadow or live").required().one_of({"off", "shadow", "live"});
+                   "Set a model's mode. Mode off is the kill switch: no entry signals are blocked from the next bar on", *wish);
+  switched.add_option("TO", wish->to, "New mode: off, shadow (only record predictions) or live (block entry "
+                      "signals)").required().one_of({"off", "shadow", "live"});
   switched.example("tally model switch calm live");
   switched.example("tally model switch calm off --reason 'feature drift'");
   finish(switched, [](const CommandLine& to, const Wish& what) {

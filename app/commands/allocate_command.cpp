@@ -179,7 +179,8 @@ void allocate(const CommandLine& line, const AllocateAsked& asked) {
 
 void add_allocate_command(Command app, CommandLine& line) {
   Command command = add_account_command(app, "allocate",
-                                        "Rebalance capital or risk budgets by the scoreboard's weights. With INVESTOR, it "
+                                        "Rebalance capital or risk budgets across strategies, using the weights from `tally "
+                                        "scoreboard`. With INVESTOR, it "
                                         "spreads that investor's capital over the strategies they follow. It only prints the "
                                         "plan unless you pass --apply.",
                                         line);
@@ -189,9 +190,10 @@ void add_allocate_command(Command app, CommandLine& line) {
   command.add_option("INVESTOR", asked->investor, "Investor whose capital is rebalanced");
   command.add_flag(
       "--budgets", asked->budgets,
-      "Use the weights as the account's budgets per signal source, as fractions of grossNotionalMax (see `tally risk budget`)");
+      "Set each signal source's exposure budget to its weight times the risk limit grossNotionalMax (see `tally risk budget`)");
   command.add_flag("--apply", asked->apply,
-                   "Apply the plan. Capital is first released from subscriptions and then added to others.");
+                   "Apply the plan. Capital is first released from the subscriptions that shrink and then added to those that "
+                   "grow.");
   command.callback([asked, &line] { allocate(line, *asked); });
 }
 

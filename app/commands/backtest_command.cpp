@@ -15,35 +15,43 @@ void add_backtest_command(Command app, CommandLine& line) {
   const auto asked = std::make_shared<backtest::Asked>();
   command.add_option("--bars", asked->bars,
                      "Price data: PRODUCT=FILE.csv, or BTC-USD=generate for synthetic bars. Repeatable.");
-  command.add_option("--strategy", asked->strategy, "Strategy file, or the name of a bundled example (crossing, pullback)");
+  command.add_option("--strategy", asked->strategy, "Strategy file, or the name of a bundled example (crossing, leader, "
+                     "pullback)");
   command.add_option("--write-config", asked->write_config,
                      "Save the configuration built from --bars and --strategy to this file, so that you can edit it");
   command.add_option("--config", asked->config, "Backtest configuration file (YAML). Replaces --bars and --strategy.");
   command.add_option("--files-below", asked->files_below,
-                     "Allow --config to read files only from this directory. Use it for untrusted configurations. Repeatable.");
+                     "Allow --config to read files only from this directory. Use this option if you do not trust the "
+                     "configuration file. Repeatable.");
   command.add_option("--out", asked->out, "Output directory (default: from the configuration, or backtests/NAME-RUNID)");
   command.add_flag("--overwrite", asked->overwrite, "Replace an earlier run in the output directory");
   command.add_option("--run-id", asked->run_id, "Run id (default: a hash of the inputs)");
   command.add_option("--seed", asked->seed,
                      "Random seed for the simulated exchange and for synthetic bars without their own seed");
   command.add_option("--mode", asked->mode,
-                     "Output mode. matches-only writes matches and trades, but no equity curve, journal or report.")
+                     "Output mode. The mode matches-only writes the trades and their FIFO lot matches, but no equity curve, "
+                     "journal or report.")
       .one_of({"full", "matches-only"});
   command.add_option("--from", asked->from,
                      "Use only bars that open at or after this UTC time, e.g. 2024-01-02 or 2024-01-02T12:00:00Z");
   command.add_option("--until", asked->until, "Use only bars that close at or before this UTC time");
-  command.add_option("--param", asked->params, "Set a strategy parameter: [STRATEGY.]NAME=VALUE. Repeatable.");
+  command.add_option("--param", asked->params, "Set a strategy parameter as NAME=VALUE or STRATEGY.NAME=VALUE, e.g. fast=20. "
+                     "Repeatable.");
   command.add_option("--sweep", asked->sweep,
-                     "Run every combination of parameter values: [STRATEGY.]NAME=LOW:HIGH:STEP. Repeatable.");
+                     "Run one backtest for each combination of parameter values. Write each range as "
+                     "[STRATEGY.]NAME=LOW:HIGH:STEP, e.g. fast=10:30:10 for 10, 20 and 30. Repeatable.");
   command.add_option("--walk-forward", asked->walk_forward,
-                     "Optimize the sweep on each training window and test it on the next window: TRAIN:TEST[:STEP], e.g. 30d:7d");
+                     "Pick the best --sweep parameters on each training window and test them on the window that follows. Write "
+                     "the window lengths as TRAIN:TEST[:STEP], e.g. 30d:7d to train on 30 days and test on 7.");
   command.add_option("--statistic", asked->statistic, "Statistic that --walk-forward maximizes (default: sharpe)");
   command.add_option("--model", asked->models,
-                     "Filter entries with a trained model (NAME=HASH) and compare with the unfiltered run. The bars must be "
-                     "out of sample. See docs/reference/advice.md.");
+                     "Filter entry signals with a trained model and compare the result with the unfiltered run. Pass the "
+                     "model's name in the strategy file and its hash, e.g. calm=a1b2c3. The bars must be later than the model's "
+                     "training data. See docs/reference/advice.md.");
   command.add_option("--jobs", asked->jobs, "Number of threads for a sweep (default: one per core)");
   command.add_flag("--no-fast-path", asked->no_fast_path,
-                   "Process every input with the live trading code. This is slower and gives identical results.");
+                   "Run every bar through the live trading code instead of the optimized backtest code. The run is slower, and "
+                   "its results are identical.");
   add_table_options(command, asked->words);
   command.add_flag("--json", line.json, "Print JSON instead of a table");
   command.add_flag("--progress", asked->progress, "Print progress to standard error even if it is not a terminal");

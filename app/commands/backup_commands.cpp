@@ -6,6 +6,7 @@
 
 #include "app/backup/backup.hpp"
 #include "app/commands/current_reads.hpp"
+#include "app/noun_count.hpp"
 #include "node/access/node_access.hpp"
 #include "node/core/shard_names.hpp"
 
@@ -24,7 +25,8 @@ void print_report(const CommandLine& line, const BackupReport& report, const std
   print(line, json::object{{"where", where}, {"files", report.files}, {"bytes", report.bytes}, {"shards", std::move(shards)}},
         table);
   if (!line.json)
-    std::cout << '\n' << where << ": " << report.files << " files, " << (report.bytes >> 20) << " MiB, verified\n" << next;
+    std::cout << '\n' << where << ": " << noun_count(report.files, "file") << ", " << (report.bytes >> 20)
+        << " MiB, verified\n" << next;
 }
 
 }  // namespace
@@ -34,7 +36,7 @@ void add_backup_commands(Command app, CommandLine& line) {
   Command backup = add_command(
       app, "backup", "Back up a data directory and verify the copy. The node may be running or stopped.", line);
   backup.example("tally backup --data data --to /mnt/backups/2026-01-05");
-  backup.add_option("--to", *place, "Destination directory. It must be empty or not exist yet.").required();
+  backup.add_option("--to", *place, "Destination directory. The directory must be empty or not exist yet.").required();
   backup.callback([place, current = add_current(backup), &line] {
     await_current(*current, line.where, true);
     print_report(line, make_backup(data_directory(line.where), *place), *place, "");

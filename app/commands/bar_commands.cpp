@@ -5,6 +5,7 @@
 #include <iostream>
 #include <map>
 
+#include "app/noun_count.hpp"
 #include "market/bars/resampler.hpp"
 #include "strategy/indicators/number_text.hpp"
 #include "strategy/indicators/spec.hpp"
@@ -117,7 +118,7 @@ void summarize(const CommandLine& line, const std::vector<Spec>& specs, const st
                                {"first_row", first ? json::value(*first) : json::value()}, {"values", given[i].values}});
   }
   print(line, json::object{{"rows", rows}, {"rows_without_price", left_out}, {"indicators", std::move(out)}}, table);
-  if (!line.json) std::cout << rows << " rows, " << left_out << " without a price\n";
+  if (!line.json) std::cout << noun_count(rows, "row") << ", " << left_out << " without a price\n";
 }
 
 void indicators_of(const CommandLine& line, const IndicatorsAsked& asked) {
@@ -211,7 +212,7 @@ void resample(const CommandLine& line, const ResampleAsked& asked) {
     late += coarsener.late();
   }
   out.finish();
-  if (late > 0) std::cerr << "tally: " << late << " bars were skipped because they are duplicates or out of order\n";
+  if (late > 0) std::cerr << "tally: " << noun_count(late, "bar was", "bars were") << " skipped as duplicate or out of order\n";
   if (asked.out.empty()) return;
   Table table({{"TIMEFRAME"}, {"BARS", true}, {"SOURCE BARS", true}, {"WITHOUT PRICE", true}, {"LATE", true}});
   table.row({timeframe.name(), std::to_string(made), std::to_string(source_bars), std::to_string(left_out),

@@ -4,6 +4,7 @@
 #include "app/commands/bar_options.hpp"
 #include "app/commands/command_line.hpp"
 #include "app/commands/other_file.hpp"
+#include "app/noun_count.hpp"
 #include "files/counters.hpp"
 #include "files/market/depth_file.hpp"
 #include "files/rows_out.hpp"
@@ -144,14 +145,14 @@ void print_book(const CommandLine& line, const BookAsked& asked, const DepthFile
   std::cout << '\n'
             << name_of(feed.state()) << " at update " << feed.last_update_id() << ", "
             << (last ? exact_iso_time(*last) : "no messages") << ", " << name_of(book.state()) << ", mid "
-            << (mid ? mid->text() : "none") << ", " << book.bids().size() << " bid and " << book.asks().size()
-            << " ask levels\n\n";
+            << (mid ? mid->text() : "none") << ", " << book.bids().size() << " bid and "
+            << noun_count(book.asks().size(), "ask level") << "\n\n";
   if (!whole) std::cout << "The levels shown reach the limit of the known depth, so some levels between them may be missing.\n\n";
   Table counters({{"COUNTER"}, {"VALUE", true}});
   add_rows(counters, feed.counters());
   add_rows(counters, feed.arrivals().counters());
   counters.print(std::cout, on_terminal());
-  if (!asked.out.empty()) std::cout << '\n' << rows << " rows written to " << asked.out << '\n';
+  if (!asked.out.empty()) std::cout << '\n' << noun_count(rows, "row") << " written to " << asked.out << '\n';
 }
 
 void replay(CommandLine& line, const BookAsked& asked) {
@@ -179,7 +180,7 @@ void replay(CommandLine& line, const BookAsked& asked) {
   if (seconds) seconds->finish(feed);
   print_book(line, asked, file, feed, seq, seconds ? seconds->rows() : 0);
   if (const std::uint64_t left_out = feed.counters().zero_price; left_out > 0)
-    std::cerr << "tally: " << left_out << " levels were skipped because their price is zero or negative"
+    std::cerr << "tally: " << noun_count(left_out, "level was", "levels were") << " skipped because the price is zero or negative"
               << (asked.negative_prices ? "" : ". Pass --negative-prices to include them") << '\n';
   if (feed.state() == market::FeedState::synchronized) return;
   std::cerr << "tally: the order book is not synchronized with the venue. Feed state: " << name_of(feed.state()) << '\n';

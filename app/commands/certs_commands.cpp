@@ -4,6 +4,7 @@
 #include <ctime>
 #include <iostream>
 
+#include "app/noun_count.hpp"
 #include "node/certificates/authority.hpp"
 #include "app/commands/certificate_errors.hpp"
 #include "files/time_text.hpp"
@@ -66,7 +67,7 @@ void show(const CommandLine& line, const fs::path& directory) {
                                {"verdict", verdict}});
     const bool in_use = name == cluster::authority_file || name == cluster::node_file;
     if (in_use && verdict != "valid")
-      std::cerr << "tally: " << file.string() << ": " << verdict << ", " << left << " days left\n";
+      std::cerr << "tally: " << file.string() << ": " << verdict << ", " << noun_count(left, "day") << " left\n";
   }
   print(line, json::object{{"certificates", std::move(out)}}, table);
 }

@@ -81,14 +81,15 @@ std::string profile_for_cluster(const std::filesystem::path& file) {
   try {
     const Profile profile = read_profile(file);
     if (profile.venue_reach.address.empty())
-      throw CommandFailed(exit_usage, file.string() + ": an account in a cluster needs an external venue. Set venue.address.");
+      throw CommandFailed(exit_usage, file.string() + ": an account in a cluster needs a venue that runs as a separate process. "
+                          "Set venue.address in this profile.");
   } catch (const ProfileError& error) {
     throw CommandFailed(exit_usage, error.what());
   }
   std::string text = read_file(file);
   if (text.size() > AccountDirectory::profile_bytes_max)
     throw CommandFailed(exit_refused, file.string() + " exceeds the profile size limit of " +
-                                          std::to_string(AccountDirectory::profile_bytes_max >> 10) + " KiB");
+                                          std::to_string(AccountDirectory::profile_bytes_max >> 10) + " KiB. Shorten the file.");
   return text;
 }
 
@@ -162,7 +163,8 @@ void certify(const CommandLine& line, const ClusterArguments& arguments) {
   if (ControlClient::connect(data.socket()))
     throw CommandFailed(exit_busy, "a node is running on " + data.path.string() + ". Stop all nodes of the cluster first.");
   if (!settings->certificates.empty())
-    throw CommandFailed(exit_refused, settings->name + " already has certificates in " + settings->certificates);
+    throw CommandFailed(exit_refused, settings->name + " already has certificates in " + settings->certificates + ". To replace "
+                        "them, use `tally certs rotate`.");
   if (arguments.authority.empty()) certify_late(*settings, data);
   else certify(*settings, data, arguments.authority);
   write_cluster_settings(data, *settings);
@@ -266,7 +268,7 @@ void recover(const CommandLine& line, bool sure) {
   const DataDirectory data = named_directory(line);
   if (!sure)
     throw CommandFailed(exit_usage,
-                        "recovery permanently discards entries that only the other nodes have and removes those nodes as "
+                        "recovery permanently discards journal entries that only the other nodes have and removes those nodes as "
                         "voters. Pass --yes only if a majority of the nodes will never return.");
   if (ControlClient::connect(data.socket()))
     throw CommandFailed(exit_busy, "a node is running on " + data.path.string() + ". Stop it first.");
@@ -304,7 +306,7 @@ void list_accounts(const CommandLine& line) {
 
 void transfer(const CommandLine& line, const ClusterArguments& arguments) {
   if (arguments.all && line.where.account)
-    throw CommandFailed(exit_usage, "--account and --all cannot be used together");
+    throw CommandFailed(exit_usage, "--account and --all cannot be used together. Pass only one.");
   ControlClient node = running_node(line);
   node.about(line.where.account);
   node.ask({{"op", "cluster_transfer"}, {"to", arguments.node}, {"all", arguments.all}});
@@ -393,11 +395,11 @@ void add_cluster_commands(Command& app, CommandLine& line) {
       .example("tally cluster account list --data a")
       .callback([&line] { list_accounts(line); });
 
-  Command spread_command = add_command(group, "spread",
+  Command spread_command = add_command(group, "rebalance",
                                        "Turn automatic rebalancing of accounts on or off. When it is on, accounts move to"
                                        " nodes that lead fewer of them.", line);
-  spread_command.example("tally cluster spread off --node b --data a");
-  spread_command.alias("rebalance");
+  spread_command.example("tally cluster rebalance off --node b --data a");
+  spread_command.alias("spread");
   spread_command.add_option("SWITCH", arguments->spread, "New setting").required().one_of({"on", "off"});
   spread_command.add_option("--node", arguments->node, "Apply the setting only to this node, by name or id (default: all nodes)");
   spread_command.callback([&line, arguments] {
@@ -411,15 +413,15 @@ void add_cluster_commands(Command& app, CommandLine& line) {
   const auto sure = std::make_shared<bool>(false);
   Command recover_command =
       add_command(group, "recover",
-                  "Force recovery from this node alone after a majority is permanently lost. Entries that only the lost "
+                  "Force recovery from this node alone after a majority is permanently lost. Journal entries that only the lost "
                   "nodes had are discarded. Stop the node first.", line);
   recover_command.example("tally cluster recover --data a --yes");
   recover_command.add_flag("--yes", *sure, "Confirm that the majority will not return and accept the possible loss of data");
   recover_command.callback([&line, sure] { recover(line, *sure); });
 
-  Command leave_command = add_command(group, "leave", "Remove a node from the cluster permanently", line);
-  leave_command.example("tally cluster leave c --data a");
-  leave_command.alias("remove");
+  Command leave_command = add_command(group, "remove", "Remove a node from the cluster permanently", line);
+  leave_command.example("tally cluster remove c --data a");
+  leave_command.alias("leave");
   leave_command.add_option("NODE", arguments->node, "Node name or id").required();
   leave_command.callback([&line, arguments] {
     ask(line, {{"op", "cluster_leave"}, {"node", arguments->node}}, arguments->node + " leaves",

@@ -161,7 +161,7 @@ std::string unknown_argument_error(const CLI::App& root, const CLI::App& at, con
                            : here.commands.empty() ? "unexpected argument"
                                                    : "unknown command";
   return what + " '" + word + "' for " + here.name +
-         (near.empty() ? "; see " + here.name + " --help" : "; did you mean '" + near + "'?");
+         (near.empty() ? ". See " + here.name + " --help" : ". Did you mean '" + near + "'?");
 }
 
 // Restates an error of CLI11 about this option. Empty if the error concerns something else.
@@ -188,7 +188,7 @@ std::string option_error(const OptionText& option, const std::string& error) {
 std::string usage_error(const CLI::App& root, const CLI::ParseError& error, const HelpDetails& details) {
   if (const CLI::App* at = with_unknown_argument(root)) return unknown_argument_error(root, *at, details);
   const CommandText here = text_of(reached(root), details);
-  const std::string see = "; see " + here.name + " --help";
+  const std::string see = ". See " + here.name + " --help";
   const std::size_t program = here.name.find(' ');
   const std::string where = program == std::string::npos ? "" : here.name.substr(program + 1) + ": ";
   const std::string what = with_displayed_names(error.what(), details);

@@ -44,14 +44,16 @@ std::int64_t whole(const std::string& text, const char* option) {
   return value;
 }
 
-std::string signed_ticks(std::int64_t ticks) { return (ticks < 0 ? "" : "+") + std::to_string(ticks) + " ticks"; }
+std::string signed_ticks(std::int64_t ticks) {
+  return (ticks < 0 ? "" : "+") + std::to_string(ticks) + (ticks == 1 || ticks == -1 ? " tick" : " ticks");
+}
 
 }  // namespace
 
 void add_entry_options(Command command, EntryOptions& entry) {
   command
       .add_option("--order-type,--enter", entry.type,
-                  "Order type for entries. Limit and stop orders are priced --enter-ticks away from the mark price.")
+                  "Order type for entry orders. Limit and stop orders are priced --enter-ticks away from the mark price.")
       .one_of({"market", "limit", "stop", "stop-limit"});
   command.add_option("--enter-ticks", entry.ticks,
                      "Offset of the limit or stop price from the mark price, in ticks. Positive values give a worse price, e.g."

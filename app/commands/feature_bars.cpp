@@ -38,12 +38,13 @@ std::vector<AnchorBar> read(const FeatureBarsOptions& asked, const advice::Featu
   const auto& definition = features.definition();
   const auto [role, source] = pair_of(asked.bars, "--bars");
   if (role != definition.role)
-    throw CommandFailed(exit_usage, "--bars: the feature file uses the role " + definition.role + ", not " + role);
+    throw CommandFailed(exit_usage, "--bars: the feature file uses the role " + definition.role + ", not " + role +
+                        ". Pass --bars " + definition.role + "=FILE");
   AnchorFeed feed(features.anchor_ns());
   add_bar_source(feed, 0, source, definition.anchor, {asked.stamp == "end", side_of(asked.side), asked.words});
   std::vector<AnchorBar> bars, piece;
   for (feed.next(piece, 65'536); !piece.empty(); feed.next(piece, 65'536)) bars.insert(bars.end(), piece.begin(), piece.end());
-  if (bars.empty()) throw CommandFailed(exit_failed, source + " contains no bars with prices");
+  if (bars.empty()) throw CommandFailed(exit_failed, source + " contains no bars with prices. Check the file and --columns");
   if (asked.until.empty()) return bars;
   const Time until = parse_until(asked.until);
   std::erase_if(bars, [&](const AnchorBar& bar) { return bar.closed_at > until.ns; });
@@ -56,14 +57,16 @@ void refuse(const std::optional<SeesAhead>& found) {
   if (!found) return;
   throw CommandFailed(exit_differs, "SEES_AHEAD: look-ahead bias in '" + found->feature + "'. Its value at " +
                                         iso_time(Time{found->at}) + " changes when the bars are cut off at " +
-                                        iso_time(Time{found->cut_at}) + ", so it depends on future data");
+                                        iso_time(Time{found->cut_at}) + ", so it depends on future data. Change the feature to "
+                                            "use only earlier bars");
 }
 
 }  // namespace
 
 void add_feature_bar_options(Command command, FeatureBarsOptions& asked) {
   command.add_option("--bars", asked.bars,
-                     "Bars in the anchor timeframe: ROLE=FILE, or ROLE=generate:PRODUCT:COUNT:SEED for synthetic bars");
+                     "Bars in the feature file's base (anchor) timeframe, for the product role that the file names: ROLE=FILE, "
+                     "or ROLE=generate:PRODUCT:COUNT:SEED for synthetic bars");
   command.add_option("--until", asked.until,
                      "Use only bars that close by this UTC time, e.g. 2024-01-31T00:00:00Z. Keep later bars for a backtest");
   command.add_option(
@@ -85,7 +88,8 @@ FeatureBars read_feature_bars(const FeatureBarsOptions& asked, const advice::Fea
     const auto [name, command] = pair_of(text, "--column");
     const auto found = std::find(names.begin(), names.end(), name);
     if (found == names.end())
-      throw CommandFailed(exit_usage, "--column: the feature file does not declare the column '" + name + "'");
+      throw CommandFailed(exit_usage, "--column: the feature file does not declare the column '" + name + "'. Declare it there, "
+                          "or remove the option");
     commands[static_cast<std::size_t>(found - names.begin())] = command;
   }
   for (std::size_t i = 0; i < names.size(); ++i) {

@@ -7,6 +7,7 @@
 #include "actors/host/live/time_authority.hpp"
 #include "app/commands/feed_commands.hpp"
 #include "app/commands/tape_options.hpp"
+#include "app/noun_count.hpp"
 #include "app/stop_signal.hpp"
 #include "files/counters.hpp"
 #include "files/time_text.hpp"
@@ -61,9 +62,10 @@ void print_line(const Feed& feed, const TapeWriter& tape, Time now) {
     books += feed.products()[i].depth;
     synchronized += feed.book(i).state() == market::FeedState::synchronized;
   }
-  std::cout << iso_time(now) << "  " << state_name(feed.link()) << ", " << synchronized << " of " << books << " books synchronized, "
-            << seen.messages << " messages, " << seen.gaps << " gaps, " << (seen.connects > 0 ? seen.connects - 1 : 0)
-            << " reconnects, " << feed.stale_streams() << " stale streams, tape offset " << tape.end() << '\n'
+  std::cout << iso_time(now) << "  " << state_name(feed.link()) << ", " << synchronized << " of " << noun_count(books, "book")
+            << " synchronized, " << noun_count(seen.messages, "message") << ", " << noun_count(seen.gaps, "gap") << ", "
+            << noun_count(seen.connects > 0 ? seen.connects - 1 : 0, "reconnect") << ", "
+            << noun_count(feed.stale_streams(), "stale stream") << ", tape offset " << tape.end() << '\n'
             << std::flush;
 }
 

@@ -55,8 +55,9 @@ void statement(const CommandLine& line, const std::string& name, bool ledger) {
 
 void add_statement(Command parent, const std::string& name, CommandLine& line) {
   Command command = add_account_command(parent, "statement",
-                                        "Show each investor's equity, cash, positions and P&L. It also checks that the "
-                                        "books add up to the account's equity, and exits with code 6 if they do not.", line);
+                                        "Show each investor's equity, cash, positions and P&L. The command also checks that the "
+                                        "investors' books add up to the account's equity, and exits with code 6 if they do "
+                                        "not.", line);
   struct Asked {
     std::string investor;
     bool ledger = false;

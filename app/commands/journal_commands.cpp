@@ -33,9 +33,9 @@ void verify_journal(const CommandLine& line) {
                {"ENTRIES", true},
                {"EVENTS", true},
                {"BYTES", true},
-               {"LINKS", true},
-               {"CHAINED TO", true},
-               {"HEAD"},
+               {"HASHES CHECKED", true},
+               {"HASHED TO OFFSET", true},
+               {"LAST HASH"},
                {"RESULT"}});
   json::array shards;
   for (const ShardReport& shard : report.shards) {
@@ -57,7 +57,8 @@ void verify_journal(const CommandLine& line) {
   for (const ShardReport& shard : report.shards)
     if (shard.first_bad)
       throw CommandFailed(exit_differs, std::string(shard.name.text()) + " is damaged at offset " +
-                                            std::to_string(*shard.first_bad) + ": " + shard.why);
+                                            std::to_string(*shard.first_bad) + ": " + shard.why +
+                                                ". See docs/operations.md#recovery.");
   throw CommandFailed(exit_differs, report.trouble);
 }
 
@@ -171,20 +172,20 @@ void add_journal_commands(Command app, CommandLine& line) {
   group.example("tally journal verify")
       .example("tally journal tail --count 5");
   add_command(group, "verify",
-              "Verify every entry and the hash chain. If the journal is damaged, it prints the first bad offset and exits "
-              "with code 6.", line)
+              "Verify every journal entry and the hash chain. If the journal is damaged, the command prints the first bad "
+              "offset and exits with code 6.", line)
       .example("tally journal verify --data data")
       .callback([&line] { verify_journal(line); });
-  Command stat_command = add_command(group, "stat", "Count the journal's entries and events, by shard and by event type", line);
-  stat_command.example("tally journal stat");
-  stat_command.alias("stats");
+  Command stat_command = add_command(group, "stats", "Count the journal's entries and events, by shard and by event type", line);
+  stat_command.example("tally journal stats");
+  stat_command.alias("stat");
   stat_command.callback([current = add_current(stat_command), &line] {
     await_current(*current, line.where, true);
     stat(line);
   });
 
   Command out = add_command(group, "export",
-                            "Export the journal as JSON Lines. The export contains every entry, and every event grouped "
+                            "Export the journal as JSON Lines. The export contains every journal entry, and every event grouped "
                             "by topic and date.", line);
   out.example("tally journal export journal-export --zstd");
   struct Files {
@@ -197,7 +198,7 @@ void add_journal_commands(Command app, CommandLine& line) {
   out.callback([files, &line] { export_to(line, files->path, files->zstd); });
   Command in =
       add_command(group, "import",
-                  "Import an export into an empty data directory. The imported entries are byte-identical to the "
+                  "Import an export into an empty data directory. The imported journal entries are byte-identical to the "
                   "originals.", line);
   in.example("tally journal import journal-export --data imported");
   in.add_option("DIRECTORY", files->path, "Directory of an export, or the journal/ directory of a backtest").required();
@@ -206,9 +207,9 @@ void add_journal_commands(Command app, CommandLine& line) {
   Command last = add_account_command(group, "tail", "Print the latest journal entries", line);
   last.example("tally journal tail --count 50 --follow");
   const auto asked = std::make_shared<TailAsked>();
-  last.add_option("--count", asked->count, "Number of entries (default: 20)");
-  last.add_option("--shard", asked->shard, "Shard to read (default: the account's shard)");
-  last.add_flag("--follow", asked->follow, "Keep printing new entries while the node is running");
+  last.add_option("--count", asked->count, "Number of journal entries (default: 20)");
+  last.add_option("--shard", asked->shard, "Shard (journal partition) to read (default: the account's shard)");
+  last.add_flag("--follow", asked->follow, "Keep printing new journal entries while the node is running");
   last.callback([asked, &line] { tail(line, *asked); });
 }
 

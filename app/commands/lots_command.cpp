@@ -3,6 +3,7 @@
 
 #include "app/commands/command_line.hpp"
 #include "app/commands/table_options.hpp"
+#include "app/noun_count.hpp"
 #include "files/lots/book_files.hpp"
 #include "messages/money_text.hpp"
 
@@ -70,8 +71,9 @@ void lots(const CommandLine& line, const LotsAsked& asked) {
                      {"rollup", std::move(rollup)}},
         table);
   if (line.json) return;
-  std::cout << report.trades << " trades, " << report.repeats << " duplicates skipped, " << report.matches << " matches, "
-            << report.open_lots << " open lots. Files written to " << asked.out << '\n';
+  std::cout << noun_count(report.trades, "trade") << ", " << noun_count(report.repeats, "duplicate") << " skipped, "
+            << noun_count(report.matches, "match", "matches") << ", " << noun_count(report.open_lots, "open lot")
+            << ". Files written to " << asked.out << '\n';
   for (const std::string& column : report.unread_columns) std::cout << "column '" << column << "' was ignored\n";
 }
 

@@ -41,7 +41,7 @@ Label label_of(const std::string& text) {
 
 strategy::ProgramPtr strategy_of(const Asked& asked, const advice::FeatureSet& features) {
   if (asked.strategy.empty())
-    throw CommandFailed(exit_usage, "--label trade requires --strategy FILE, the strategy whose entries are labelled");
+    throw CommandFailed(exit_usage, "--label trade requires --strategy FILE, the strategy whose entry signals are labelled");
   strategy::ProgramPtr program;
   try {
     program = load_strategy_file(asked.strategy);
@@ -50,7 +50,8 @@ strategy::ProgramPtr strategy_of(const Asked& asked, const advice::FeatureSet& f
   }
   if (program->definition.roles.size() != 1 || program->anchor_ns != features.anchor_ns())
     throw CommandFailed(exit_usage,
-                        "--strategy: the strategy must have exactly one role and the same anchor timeframe as the features: " +
+                        "--strategy: the strategy must use exactly one product (role) and the same base (anchor) timeframe as "
+                        "the features: " +
                             features.definition().anchor);
   return program;
 }
@@ -151,12 +152,14 @@ void import(CommandLine& line, const Asked& asked) {
 void show(const CommandLine& line, const std::string& models, const std::string& beginning) {
   const std::vector<ModelHash> found = models_like(models, beginning);
   if (found.empty())
-    throw CommandFailed(exit_not_found, "no model in " + models + " has a hash that starts with '" + beginning + "'");
+    throw CommandFailed(exit_not_found, "no model in " + models + " has a hash that starts with '" + beginning + "'. Use the "
+                        "hash that `tally model train` printed");
   if (found.size() > 1)
     throw CommandFailed(exit_usage, std::to_string(found.size()) + " models in " + models + " have a hash that starts with '" +
                                         beginning + "'. Specify a longer prefix");
   const advice::ModelPtr model = load_model(models, found.front());
-  if (!model) throw CommandFailed(exit_not_found, "the model file was removed while it was being read");
+  if (!model) throw CommandFailed(exit_not_found, "the model file was removed while it was being read. Train or import the "
+                                  "model again");
   tell(line, model->hash(), model->facts());
 }
 
@@ -165,10 +168,11 @@ void add_common_options(Command command, CommandLine& line, Asked& asked) {
   add_feature_bar_options(command, asked.bars);
   command
       .add_option("--label", asked.label,
-                  "Prediction target: barrier(HORIZON,WIDTH) with the width in average true ranges, or trade")
+                  "What the model predicts: barrier(HORIZON,WIDTH) for the direction in which the price first moves WIDTH "
+                  "average true ranges within HORIZON, or trade for the outcome of each trade of --strategy")
       .shows_default();
   command.add_option("--every", asked.every, "Take one sample every N bars (default: 12 samples per barrier horizon)");
-  command.add_option("--strategy", asked.strategy, "With --label trade: the strategy file whose entries are labelled");
+  command.add_option("--strategy", asked.strategy, "With --label trade: the strategy file whose entry signals are labelled");
   command.add_option("--cost", asked.cost, "With --label trade: round-trip cost as a fraction of the price").shows_default();
   command.add_option("--embargo", asked.embargo, "Gap between training and test data (default: the barrier horizon)");
   command.add_option("--models", asked.models, "Directory of model files").shows_default();
@@ -179,13 +183,15 @@ void add_common_options(Command command, CommandLine& line, Asked& asked) {
 
 Command add_model_commands(Command app, CommandLine& line) {
   Command group =
-      add_group(app, "model", "Train, evaluate and deploy models that filter strategy entries (docs/reference/models.md)");
+      add_group(app, "model", "Train, evaluate and deploy models that filter a strategy's entry signals "
+                "(docs/reference/models.md)");
   group.example("tally model train --features features.yaml --bars main=bars.csv");
   group.example("tally model adopt calm=a1b2c3 --shadow");
   const auto to_train = std::make_shared<Asked>(), to_import = std::make_shared<Asked>();
 
   Command trained = group.add_subcommand(
-      "train", "Train a model and evaluate it out of sample. Exits with 6 if it shows no edge, which is the usual result");
+      "train", "Train a model and evaluate it out of sample. Exits with code 6 if the model shows no predictive edge, which is "
+      "the usual result");
   add_common_options(trained, line, *to_train);
   trained.add_option("--seed", to_train->seed, "Random seed for training and evaluation").shows_default();
   trained.example("tally model train --features features.yaml --bars main=bars.csv --label 'barrier(60m,1.25)'");

@@ -89,7 +89,8 @@ std::vector<IntentTrace> one_trace(const CommandLine& line, const OpenedJournal&
 }
 
 void trace(const CommandLine& line, const TraceAsked& asked) {
-  if (asked.all == !asked.intent.empty()) throw CommandFailed(exit_usage, "specify either one INTENT or --all");
+  if (asked.all == !asked.intent.empty()) throw CommandFailed(exit_usage, "specify either one intent id, or --all to list all "
+      "intents");
   std::optional<IntentId> only;
   if (!asked.all) only = parsed<IntentId>(asked.intent, "INTENT");
   const OpenedJournal opened = open_journal(line.where);
@@ -131,7 +132,7 @@ std::shared_ptr<CorrectionAsked> add_correction(Command one, CommandLine& line) 
 }  // namespace
 
 void add_order_commands(Command app, CommandLine& line) {
-  Command group = add_group(app, "order", "List the netted orders sent to the venue, and bust or correct fills");
+  Command group = add_group(app, "order", "List the netted orders sent to the venue, and reverse (bust) or correct fills");
   group.example("tally order list --open");
   Command list = add_account_command(group, "list", "List orders with their status and filled quantity, oldest first", line);
   list.example("tally order list")
@@ -162,7 +163,7 @@ void add_order_commands(Command app, CommandLine& line) {
   one.add_option("INTENT", asked->intent, "Intent id in the form SUBSCRIPTION#NUMBER, e.g. ann-btc#12");
   one.add_flag("--all", asked->all, "List all intents, one per line");
   one.add_option("--export", asked->file,
-                 "Write an anonymized copy to FILE.html or FILE.json. It omits real symbols, venues and accounts.");
+                 "Write an anonymized copy to FILE.html or FILE.json. The copy omits real symbols, venues and accounts.");
   one.callback([asked, &line] { trace(line, *asked); });
 }
 

@@ -44,7 +44,8 @@ void play(const CommandLine& line, const PlayAsked& asked) {
   const auto first =
       std::find_if(moments.begin(), moments.end(), [&](const auto& moment) { return moment.front().closed_at > now; });
   std::signal(SIGINT, [](int) { interrupted = 1; });
-  job::Progress progress(stderr, on_terminal(), static_cast<std::size_t>(moments.end() - first), "timestamps");
+  job::Progress progress(stderr, on_terminal(), static_cast<std::size_t>(moments.end() - first), "time steps",
+                         asked.speed > 0 ? 10 : 0);
   std::size_t shown = 0, bars = 0;
   Time last = now;
   for (auto moment = first; moment != moments.end() && !interrupted; ++moment) {
@@ -57,10 +58,10 @@ void play(const CommandLine& line, const PlayAsked& asked) {
   }
   progress.finish();
   const auto skipped = static_cast<std::size_t>(first - moments.begin());
-  Table table({{"PLAYED"}, {"", true}});
-  table.row({"timestamps", std::to_string(shown)});
-  table.row({"bars", std::to_string(bars)});
-  table.row({"timestamps skipped (before the node's time)", std::to_string(skipped)});
+  Table table({{"PLAYBACK"}, {"COUNT", true}});
+  table.row({"bars played", std::to_string(bars)});
+  table.row({"time steps played", std::to_string(shown)});
+  table.row({"time steps skipped (before the node's time)", std::to_string(skipped)});
   print(line, json::object{{"moments", shown}, {"bars", bars}, {"skipped", skipped}, {"interrupted", interrupted != 0}}, table);
 }
 
@@ -69,8 +70,8 @@ void play(const CommandLine& line, const PlayAsked& asked) {
 void add_play_command(Command app, CommandLine& line) {
   Command command = add_account_command(
       app, "play",
-      "Play recorded or synthetic bars to a running node. The node treats them as a live feed: strategies evaluate them and the "
-      "simulated venue fills orders against them.",
+      "Play recorded or synthetic bars to a running node. The node treats the bars as a live feed: strategies evaluate them and "
+      "the simulated venue fills orders against them.",
       line);
   command.example("tally play --bars BTC-USD=btc.csv --speed 60")
       .example("tally play --bars BTC-USD=generate:2000:5");
@@ -81,8 +82,8 @@ void add_play_command(Command app, CommandLine& line) {
       .required();
   command
       .add_option("--speed", asked->speed,
-                  "Playback speed as a multiple of real time. At 60, one-minute bars arrive once per second (default: as fast as"
-                  " possible)")
+                  "Playback speed as a multiple of real time. At speed 60, one-minute bars arrive once per second (default: as "
+                  "fast as possible)")
       .not_negative();
   command.add_option("--count", asked->count, "Maximum number of bars per product");
   add_table_options(command, asked->words);

@@ -122,7 +122,7 @@ void resolve(const CommandLine& line, const DriftAsked& asked) {
   command.price = parsed_if<Price>(asked.price, "--price");
   command.pro_rata = asked.pro_rata;
   if (asked.pro_rata && !asked.shares.empty())
-    throw CommandFailed(exit_usage, "--pro-rata and --share cannot be used together");
+    throw CommandFailed(exit_usage, "--pro-rata and --share cannot be used together. Pass only one.");
   const auto node = open_account(line.where);
   if (!asked.shares.empty()) command.shares = shares_in(asked, *node);
   submit_and_print(line, *node, command);
@@ -132,15 +132,16 @@ void resolve(const CommandLine& line, const DriftAsked& asked) {
 
 void add_reconciliation_commands(Command app, CommandLine& line) {
   Command now = add_account_command(app, "reconcile",
-                                    "Reconcile the books with the broker's records now. Exits with code 6 if they differ.", line);
+                                    "Reconcile the books with the broker's records now. Exits with code 6 if the books and the "
+                                    "broker's records differ.", line);
   now.example("tally reconcile");
   const auto key = std::make_shared<std::string>();
   add_key(now, line, *key);
   now.callback([key, &line] { reconcile(line, *key); });
 
   Command group = add_group(app, "drift",
-                            "List and resolve reconciliation breaks (drift). A break is held in a suspense account until you "
-                            "assign it.");
+                            "List and resolve reconciliation breaks (drift). A break is a difference between the books and the "
+                            "broker's records. It is held in a suspense account until you assign it.");
   group.example("tally drift list");
   Command list = add_account_command(group, "list", "List open breaks with their size, age and suggested next step", line);
   list.example("tally drift list --all");
@@ -152,7 +153,8 @@ void add_reconciliation_commands(Command app, CommandLine& line) {
   });
 
   Command one = add_account_command(group, "resolve",
-                                    "Assign a break to subscriptions or to an investor, or dismiss a residual", line);
+                                    "Assign a break to subscriptions or to an investor, or dismiss a residual (the unfilled "
+                                    "part of a target position)", line);
   one.example("tally drift resolve 1 --pro-rata --price 80 --reason 'liquidated by the broker'")
       .example("tally drift resolve 2 --share ann-btc=-7.50 --share bob-btc=-2.50 --reason funding");
   const auto asked = std::make_shared<DriftAsked>();

@@ -12,6 +12,7 @@
 
 #include "actors/host/deterministic/verify.hpp"
 #include "actors/programs.hpp"
+#include "app/noun_count.hpp"
 #include "node/core/account_choice.hpp"
 #include "app/commands/entry_out.hpp"
 #include "app/commands/parsed.hpp"
@@ -46,7 +47,8 @@ std::string verdict_of(const ReplayReport& report) {
   if (!report.equal()) return "DIFFERS at " + std::to_string(report.first->offset);
   if (report.folded == 0) return "equal";
   const std::string folded =
-      std::to_string(report.folded) + " inputs recorded under older rules were applied without being replayed";
+      noun_count(report.folded, "input") + " recorded under older rules " + (report.folded == 1 ? "was" : "were") +
+      " applied without being replayed";
   return report.inputs == 0 ? folded : "equal; " + folded;
 }
 
@@ -97,7 +99,8 @@ class OrderLines {
     if (count > 0) text_.append(bytes, static_cast<std::size_t>(count));
     else ended_ = true;
     if (text_.size() > line_max && text_.find('\n') == std::string::npos)
-      throw CommandFailed(exit_usage, "a playback command on standard input is longer than 4096 bytes");
+      throw CommandFailed(exit_usage, "a playback command on standard input is longer than 4096 bytes. Send one command per "
+                          "line");
     return take();
   }
   bool ended() const { return ended_ && text_.empty(); }
@@ -171,19 +174,20 @@ void play_record(const CommandLine& line, const ReplayAsked& asked) {
 void add_replay_command(Command app, CommandLine& line) {
   Command command = add_account_command(
       app, "replay",
-      "Replay the journal and verify that every decision is reproduced exactly. If one differs, it prints the first "
-      "difference and exits with code 6.", line);
+      "Replay the journal and verify that every decision is reproduced exactly. If a decision differs, the command prints the "
+      "first difference and exits with code 6.", line);
   command.example("tally replay --verify")
       .example("tally replay --play --speed 60 --from 2024-01-02T00:00:00Z");
   const auto asked = std::make_shared<ReplayAsked>();
   command.add_flag("--verify", asked->verify, "Compare the replayed events with the recorded ones (the default)");
-  command.add_option("--upto", asked->upto, "Stop after the entry at this offset (default: the end of the journal)");
+  command.add_option("--upto", asked->upto, "Stop after the journal entry at this offset (default: the end of the journal)");
   command.add_flag(
       "--play", asked->play,
-      "Print entries as they are replayed. Control the playback on standard input with: pause, resume, step N, seek OFFSET or "
-      "TIME, speed N, state ENTITY, where, quit");
-  command.add_option("--shard", asked->shard, "With --play, the shard to replay (default: the account's shard)");
-  command.add_option("--from", asked->from, "With --play, the offset or time to start from");
+      "Print journal entries as they are replayed. Control the playback on standard input with: pause, resume, step N, seek "
+      "OFFSET or TIME, speed N, state ENTITY, where, quit");
+  command.add_option("--shard", asked->shard, "With --play, the shard (journal partition) to replay (default: the account's "
+                     "shard)");
+  command.add_option("--from", asked->from, "With --play, the journal offset or time to start from");
   command.add_option("--speed", asked->speed,
                      "With --play, the speed as a multiple of real time (default: 0, as fast as possible)")
       .not_negative();

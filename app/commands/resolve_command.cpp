@@ -2,6 +2,7 @@
 #include <boost/json.hpp>
 #include <iostream>
 
+#include "app/noun_count.hpp"
 #include "market/instrument_resolver/facts.hpp"
 #include "app/commands/parsed.hpp"
 #include "app/commands/table_options.hpp"
@@ -169,7 +170,8 @@ void print_table(const OptionChain& chain, const OptionResolution& resolution) {
   const OptionEvidence& seen = resolution.evidence;
   std::cout << chain.underlying.text() << " at " << exact_iso_time(chain.at) << ": " << cell(chain.underlying_price);
   if (chain.underlying_price) std::cout << " as of " << exact_iso_time(chain.underlying_at);
-  std::cout << ", " << seen.contracts << " contracts, " << seen.expiries.size() << " expiries, " << seen.quoted << " quoted\n";
+  std::cout << ", " << noun_count(seen.contracts, "contract") << ", " << noun_count(seen.expiries.size(), "expiry", "expiries")
+            << ", " << seen.quoted << " quoted\n";
   if (seen.expiry)
     std::cout << "expiry " << date_text(*seen.expiry) << ", at-the-money strike " << cell(seen.at_the_money) << '\n';
   if (!seen.considered.empty()) {
@@ -275,26 +277,30 @@ void resolve_instrument(const CommandLine& line, const ResolveAsked& asked) {
 void add_option_terms(Command command, ResolveAsked& asked) {
   Command of = command.add_option_group("Option contracts");
   of.add_option("--chain", asked.files.chain,
-                "CSV file of minute option quotes, or a universe file of daily chains (plain or gzip)");
+                "CSV file of minute option quotes, or a universe file with one option chain per day (plain or gzip)");
   of.add_option("--underlying-bars", asked.files.underlying,
-                "Minute bars of the underlying. With a universe file: daily prices with file_date and close columns");
+                "Minute bars of the underlying. If --chain has daily chains, pass daily prices with the columns file_date and "
+                "close instead");
   of.add_option("--open-interest", asked.files.open_interest, "CSV file of open interest, as published each morning");
   of.add_option("--trades", asked.files.trades, "CSV file of minute option trades, required by --min-volume");
   of.add_option("--right", asked.words.right, "Option type: call or put").one_of({"call", "put"});
   of.add_option("--rank", asked.words.rank,
-                "Select by moneyness: atm, otm:N or itm:N. Append + to move further out until a contract passes the filters");
+                "Select by moneyness: atm (at the money), otm:N (N strikes out of the money) or itm:N (N strikes in the money). "
+                "Append +, as in otm:1+, to move further out of the money until a contract passes the filters");
   of.add_option("--strike", asked.words.strike, "Select the listed strike closest to this price");
   of.add_option("--delta", asked.words.delta, "Select the contract with the closest absolute delta, e.g. 0.30 (also for puts)");
-  of.add_option("--max-distance", asked.words.distance_max, "Maximum distance from --strike or --delta");
+  of.add_option("--max-distance", asked.words.distance_max, "Maximum difference between the selected contract's strike or delta "
+                "and the requested --strike or --delta");
   of.add_option("--expiry", asked.words.expiry,
-                "Comma-separated expiry rules: nearest, monthly, weekly, min-days:N, roll:N, on:DATE");
+                "Comma-separated rules that select the expiry: nearest, monthly, weekly, on:DATE, min-days:N (at least N days "
+                "ahead) or roll:N (switch to the next expiry N days before the current one)");
   of.add_option("--max-spread", asked.words.spread_max, "Maximum spread as (ask - bid) / mid, e.g. 0.10");
   of.add_option("--max-quote-age", asked.words.quote_age_s_max, "Maximum age of a quote, in seconds").not_negative();
   of.add_option("--max-underlying-age", asked.words.underlying_age_s_max,
                 "Maximum age of the underlying price, in seconds (default: 300, or one day for a universe file)")
       .not_negative();
   of.add_flag("--one-sided", asked.words.one_sided, "Accept contracts that have no bid or no ask");
-  of.add_option("--expect-expiries", asked.words.expiries, "Minimum number of expiries in a complete chain");
+  of.add_option("--expect-expiries", asked.words.expiries, "Treat an option chain with fewer expiries than this as incomplete");
   of.add_option("--min-quoted", asked.words.quoted_min, "Minimum fraction of contracts quoted today (default: 0.9)");
   of.add_option("--min-greeks", asked.words.greeks_min,
                 "With --delta: minimum fraction of contracts that have a delta (default: 0.9)");
@@ -302,11 +308,14 @@ void add_option_terms(Command command, ResolveAsked& asked) {
 
 void add_future_terms(Command command, ResolveAsked& asked) {
   Command of = command.add_option_group("Futures contracts");
-  of.add_option("--futures", asked.futures, "Universe file of futures contracts");
+  of.add_option("--futures", asked.futures, "CSV file that lists the available futures contracts for each day (a universe file)");
   of.add_option("--roll", asked.words.roll,
-                "Roll rule: days:N (N days before expiry), volume or open-interest (default: days:0)");
-  of.add_option("--held", asked.words.held, "Expiry currently held, as YYYYMM or a date. An earlier contract is never selected");
-  of.add_option("--behind", asked.words.behind, "Select the Nth contract after the front contract (default: 0)").not_negative();
+                "When to roll to the next futures contract: days:N (N days before expiry), or volume or open-interest (when the "
+                "next contract has more of it). The default is days:0");
+  of.add_option("--held", asked.words.held, "Expiry currently held, as YYYYMM or a date. A contract that expires before the "
+                "held one is never selected");
+  of.add_option("--behind", asked.words.behind, "Select the Nth futures contract after the front (nearest) contract (default: "
+                "0)").not_negative();
 }
 
 }  // namespace
@@ -321,15 +330,18 @@ void add_resolve_command(Command app, CommandLine& line) {
   command.add_option("--zone", asked->zone, "Time zone of the exchange (default: America/New_York)");
   command.add_option("--min-open-interest", asked->words.open_interest_min, "Minimum open interest, in contracts");
   command.add_option("--min-volume", asked->words.volume_min, "Minimum volume, in contracts");
-  command.add_option("--expect-contracts", asked->words.contracts, "Minimum number of contracts in a complete chain");
+  command.add_option("--expect-contracts", asked->words.contracts, "Treat an option chain with fewer contracts than this as "
+                     "incomplete");
   command
       .add_option("--ties", asked->words.ties,
                   "Tie-break between two equally close contracts (default: lower, or reject with --delta)")
       .one_of({"lower", "higher", "reject"});
   command.add_option("--holidays", asked->holidays, "CSV file of holidays with the columns market, date and kind");
-  command.add_option("--market", asked->market, "Market to look up in the holiday file (default: Equity-usa-[*])");
+  command.add_option("--market", asked->market, "Value of the market column to look up in the --holidays file (default: "
+                     "Equity-usa-[*])");
   command.add_flag("--json", line.json, "Print JSON instead of a table");
-  command.add_option("--tape", asked->tape, "Record the chain and the result to this tape");
+  command.add_option("--tape", asked->tape, "Record the option chain and the selected contract to this tape (a market data "
+                     "recording)");
   add_option_terms(command, *asked);
   add_future_terms(command, *asked);
   add_table_options(command, asked->files.words);

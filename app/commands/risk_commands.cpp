@@ -78,8 +78,8 @@ void show(const CommandLine& line) {
   standing.row({"equity", money_text(state.cash + state.totals.marked, unit)});
   standing.row({"peak equity", money_text(state.peak, unit)});
   standing.row({"equity at start of day", money_text(state.day_start, unit)});
-  standing.row(
-      {"open positions", std::to_string(state.totals.open) + " and " + std::to_string(state.totals.pending) + " pending"});
+  standing.row({"open positions", std::to_string(state.totals.open)});
+  standing.row({"positions being opened", std::to_string(state.totals.pending)});
   standing.print(std::cout, on_terminal());
   std::cout << '\n';
   Table limits({{"LIMIT, version " + std::to_string(state.limits_version)}, {"VALUE", true}});
@@ -92,7 +92,7 @@ void show(const CommandLine& line) {
   }
   Table products({{"PRODUCT"}, {"POSITION", true}, {"MARK", true}, {"MARKED AT"}, {"RESERVATIONS", true}});
   for (const auto& [product, risk] : state.products)
-    products.row({std::string(product.text()), risk.position.text(), risk.mark.text(),
+    products.row({std::string(product.text()), risk.position.text(), risk.mark_at.ns == 0 ? "-" : risk.mark.text(),
                   risk.mark_at.ns == 0 ? "-" : iso_time(risk.mark_at),
                   std::to_string(std::ranges::count_if(risk.reservations, [](const Reservation& one) { return !one.over(); }))});
   products.print(std::cout, on_terminal());
@@ -162,8 +162,8 @@ void add_risk_commands(Command app, CommandLine& line) {
   const auto asked = std::make_shared<Asked>();
   Command set_command =
       add_account_command(group, "set",
-                          "Change risk limits. Limits that you omit keep their values. Setting a limit to none denies all"
-                          " new entries.", line);
+                          "Change risk limits. Limits that you omit keep their values. Setting a limit to none denies all entry "
+                          "orders.", line);
   set_command.example("tally risk set positionMax=10 maxOpenPositions=3");
   set_command
       .add_option("LIMIT=VALUE", asked->assignments,
@@ -186,14 +186,14 @@ void add_risk_commands(Command app, CommandLine& line) {
   budget_command.add_flag("--others-none", budgets->others_none, "Remove the budgets of all sources that you do not list");
   add_key(budget_command, line, budgets->key);
   budget_command.callback([budgets, &line] {
-    if (budgets->on && budgets->off) throw CommandFailed(exit_usage, "--on and --off cannot be used together");
+    if (budgets->on && budgets->off) throw CommandFailed(exit_usage, "--on and --off cannot be used together. Pass only one.");
     budget(line, *budgets);
   });
 
   Command halt = add_account_command(
       group, "halt",
-      "Halt new entries and cancel open entry orders. Exits are still allowed. Unlike `tally halt`, this command does not"
-      " wait for the cancellations.", line);
+      "Stop opening new positions and cancel open entry orders. Exits are still allowed. Unlike `tally halt`, this command does "
+      "not wait for the cancellations.", line);
   halt.example("tally risk halt --reason 'bad market data'")
       .example("tally risk halt --investor ann --reason 'requested by the investor'");
   halt.add_option("--reason", asked->reason, "Reason to record in the journal").required();

@@ -71,8 +71,8 @@ void show_scoreboard(const CommandLine& line) {
 
 void add_scoreboard_command(Command app, CommandLine& line) {
   add_account_command(app, "scoreboard",
-                      "Show each strategy's paper-trading performance and weight. Results are net of fees and are updated "
-                      "once a day. See docs/reference/scoreboard.md.", line)
+                      "Show each strategy's paper-trading performance and the weight that `tally allocate` gives it. Results "
+                      "are net of fees and are updated once a day. See docs/reference/scoreboard.md.", line)
       .example("tally scoreboard")
       .callback([&line] { show_scoreboard(line); });
 }

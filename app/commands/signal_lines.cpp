@@ -73,7 +73,7 @@ SendSignal signal_of(const SignalOptions& asked) {
 
 SendSignal signal_of_line(const std::string& line, const std::string& source) {
   const json::value value = parse_json_text(line);
-  if (!value.is_object()) throw BadRequest("a signal must be a JSON object");
+  if (!value.is_object()) throw BadRequest("a signal must be a JSON object with the fields product_id and direction");
   SignalOptions asked;
   asked.source = source;
   for (const auto& field : value.get_object()) {

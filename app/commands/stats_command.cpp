@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <iostream>
 
+#include "app/backtest/summary_text.hpp"
 #include "app/commands/command_line.hpp"
 #include "app/commands/other_file.hpp"
 #include "app/commands/parsed.hpp"
@@ -55,7 +56,7 @@ std::string shown(const Figure& figure, const EquityReport& report, const Zone& 
   const auto days = std::count_if(report.closes.begin(), report.closes.end(), [](const auto& close) { return close.observed; });
   const auto* const text = std::get_if<std::string>(&figure.value);
   const bool moment = text && figure.name.ends_with("_ts") && text->ends_with('Z');
-  if (!moment || static_cast<std::uint64_t>(days) != report.observations) return text_of(figure);
+  if (!moment || static_cast<std::uint64_t>(days) != report.observations) return backtest::statistic_text(figure);
   return zone.date(time_of_iso(*text).ns);
 }
 
@@ -82,7 +83,7 @@ void stats(const CommandLine& line, const StatsAsked& asked) {
     return;
   }
   Table table({{"STATISTIC"}, {"VALUE", true}});
-  for (const Figure& figure : figures) table.row({figure.name, shown(figure, report, terms.zone)});
+  for (const Figure& figure : figures) table.row({backtest::statistic_label(figure.name), shown(figure, report, terms.zone)});
   table.print(std::cout, on_terminal());
 }
 

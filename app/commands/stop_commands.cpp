@@ -161,14 +161,16 @@ std::shared_ptr<StopOptions> add_options(Command command, CommandLine& line, con
 
 void add_stop_commands(Command app, CommandLine& line) {
   Command halt = add_account_command(
-      app, "halt", "Halt new entries and cancel open entry orders. Positions are kept; use `tally flatten` to close them.", line);
+      app, "halt", "Stop opening new positions and cancel open entry orders. Existing positions are kept. Use `tally flatten` "
+          "to close them.", line);
   halt.alias("stop").example("tally halt").example("tally halt --strategy crossing --reason 'bad market data'");
   const auto stopped = add_options(halt, line, "stop");
   halt.callback([stopped, &line] { stop(line, *stopped); });
 
   Command close = add_account_command(app, "flatten",
-                                      "Close positions with market orders. It applies to the whole account unless you "
-                                      "specify a scope, and asks for confirmation first.",
+                                      "Close positions with market orders. All positions of the account are closed unless you "
+                                      "pass --investor, --strategy, --source or --subscription. The command asks for "
+                                      "confirmation first.",
                                       line);
   close.example("tally flatten").example("tally flatten --investor ann --yes");
   const auto closed = add_options(close, line, "flatten");

@@ -25,7 +25,7 @@ ParameterChoices choices_of(const std::vector<std::string>& texts) {
   for (const std::string& text : texts) {
     const auto [name, value] = pair_of(text, "--param");
     if (!choices.emplace(name, parsed<ParameterValue>(value, "--param")).second)
-      throw CommandFailed(exit_usage, "--param: " + name + " is given twice");
+      throw CommandFailed(exit_usage, "--param: " + name + " is given twice. Pass it only once.");
   }
   return choices;
 }
@@ -93,7 +93,8 @@ std::uint32_t role_named(const strategy::Program& program, const std::string& na
   const auto& roles = program.definition.roles;
   const auto found = std::find(roles.begin(), roles.end(), name);
   if (found == roles.end())
-    throw CommandFailed(exit_usage, std::string(option) + ": the strategy's universe has no role '" + name + "'");
+    throw CommandFailed(exit_usage, std::string(option) + ": the strategy's universe has no role '" + name + "'. Use a name "
+                        "from the 'universe' section of the strategy file.");
   return static_cast<std::uint32_t>(found - roles.begin());
 }
 
@@ -107,7 +108,7 @@ AnchorFeed feed_of(const RunAsked& asked, const strategy::Program& program) {
     const auto [name, source] = pair_of(text, "--bars");
     require_other_file("--out", asked.out, source);
     const std::uint32_t role = role_named(program, name, "--bars");
-    if (fed[role]) throw CommandFailed(exit_usage, "--bars: role " + name + " is given twice");
+    if (fed[role]) throw CommandFailed(exit_usage, "--bars: role " + name + " is given twice. Pass it only once.");
     fed[role] = true;
     add_bar_source(feed, role, source, program.definition.anchor, stamp);
   }
@@ -257,8 +258,8 @@ void add_strategy_commands(Command app, CommandLine& line) {
   const auto to_run = std::make_shared<RunAsked>();
   ran.add_option("FILE", to_run->file, "Strategy file (YAML or JSON)").required();
   ran.add_option("--bars", to_run->bars,
-                 "Bars for each role, in the strategy's anchor timeframe: ROLE=FILE, or ROLE=generate:PRODUCT:COUNT:SEED for "
-                 "synthetic bars");
+                 "Bars for each role (product placeholder) of the strategy, in its base (anchor) timeframe: ROLE=FILE, or "
+                 "ROLE=generate:PRODUCT:COUNT:SEED for synthetic bars");
   ran.add_option("--product", to_run->products, "Product that a role trades, as ROLE=PRODUCT (default: the role's name)");
   ran.add_option("--param", to_run->params, "Override a parameter, as NAME=VALUE. May be repeated.");
   ran.add_option("--side", to_run->side, "Price to use if the file contains quotes (default: mid)").one_of({"bid", "ask", "mid"});

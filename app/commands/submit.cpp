@@ -30,9 +30,11 @@ void print_answer(const CommandAnswer& answer, NodeAccess& node, const Message& 
   const bool booked = !denial_in(answer.cascade, key_of(message)) && waits_in(answer).empty();
   if (booked)
     for (const std::string& line : state_after(message, answer, node)) std::cout << line << '\n';
-  for (const std::string& remark : remarks_on(answer)) std::cout << remark << '\n';
+  for (const std::string& remark : remarks_on(answer)) std::cout << (repeated ? "Original result: " : "") << remark << '\n';
   const std::string key(key_of(message).text());
-  if (!key.empty()) std::cout << "key " << key << (repeated ? " was already processed. Nothing was changed." : "") << '\n';
+  if (key.empty()) return;
+  std::cout << "key " << key
+            << (repeated ? " was already processed. Nothing was changed." : " (pass it as --key to retry safely)") << '\n';
 }
 
 // What an account can begin with.

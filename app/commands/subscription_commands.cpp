@@ -178,7 +178,7 @@ void add_subscription_commands(Command app, CommandLine& line) {
 
   Command change_one =
       add_account_command(group, "change",
-                          "Change a subscription's settings. Changes apply from the next entry. Settings that you omit "
+                          "Change a subscription's settings. Changes apply from the next entry signal. Settings that you omit "
                           "keep their values.", line);
   change_one.example("tally subscription change ann-btc --risk 0.01")
       .example("tally subscription change ann-btc --order-type limit --enter-ticks 2 --timeout 30 --time-in-force gtc");
@@ -188,7 +188,7 @@ void add_subscription_commands(Command app, CommandLine& line) {
   add_key(change_one, line, changing->key);
   change_one.callback([changing, &line] { change(line, *changing); });
 
-  add_capital_command<AllotCapital>(group, "allot", "Move cash from the investor into a subscription", line);
+  add_capital_command<AllotCapital>(group, "allot", "Move free cash from the investor into a subscription", line);
   add_capital_command<ReleaseCapital>(group, "release", "Move free cash from a subscription back to the investor", line);
   add_account_command(group, "list", "List subscriptions with their positions, cash and settings", line)
       .example("tally subscription list")

@@ -66,7 +66,7 @@ void show(const CommandLine& line, const std::string& name) {
   const json::value state = reading.state_json_of(entity);
   if (state.is_null())
     throw CommandFailed(exit_not_found,
-                        "there is no entity '" + name + "'. Use the form kind/key, as shown by `tally tree`.");
+                        "there is no entity '" + name + "'. Use a name that `tally tree` lists, e.g. subscription/ann-btc.");
   if (line.json) return print_json(state);
   print_state(std::cout, state, "");
 }
@@ -79,7 +79,8 @@ void history(const CommandLine& line, const std::string& name, std::size_t count
   const std::vector<Offset> offsets = newest_entries(opened, line.where, shard, entity, count);
   if (offsets.empty())
     throw CommandFailed(exit_not_found,
-                        "no journal entries involve '" + name + "'. Use the form kind/key, as shown by `tally tree`.");
+                        "no journal entries involve '" + name + "'. Use a name that `tally tree` lists, e.g. "
+                        "subscription/ann-btc.");
   for (const Offset offset : offsets)
     for (const EntryPtr& entry : opened.journal->read(shard, offset, 1)) print_entry(line, *entry, shard);
 }
@@ -97,7 +98,8 @@ EntityRef known_entity(NodeAccess& node, const std::string& text) {
   if (std::ranges::any_of(resting_tree(*node.journal(), node.account()), is_it) ||
       std::ranges::any_of(node.tree(node.account()), is_it))
     return entity;
-  throw CommandFailed(exit_not_found, "there is no entity '" + text + "'. Use the form kind/key, as shown by `tally tree`.");
+  throw CommandFailed(exit_not_found, "there is no entity '" + text + "'. Use a name that `tally tree` lists, e.g. "
+                      "subscription/ann-btc.");
 }
 
 void refuse_unless_waiting(NodeAccess& node, const EntityRef& entity, Offset input) {
@@ -105,15 +107,16 @@ void refuse_unless_waiting(NodeAccess& node, const EntityRef& entity, Offset inp
   const auto& stopped = reading.core().stopped;
   const auto it = stopped.find(entity);
   if (it == stopped.end())
-    throw CommandFailed(exit_not_found, text_of(entity) + " is not stopped, so it has no queued input to quarantine");
+    throw CommandFailed(exit_not_found, text_of(entity) + " is not stopped, so it has no queued input to quarantine. Run `tally "
+                        "tree` to find stopped entities.");
   std::string waiting;
   for (const Offset offset : it->second) {
     if (offset == input) return;
     waiting += (waiting.empty() ? "" : ", ") + std::to_string(offset);
   }
   throw CommandFailed(exit_not_found,
-                      "entry " + std::to_string(input) + " is not queued for " + text_of(entity) +
-                      ". Queued entries: " + waiting);
+                      "journal entry " + std::to_string(input) + " is not queued for " + text_of(entity) +
+                      ". Queued journal entries: " + waiting);
 }
 
 void resume(const CommandLine& line, const EntityAsked& asked) {
@@ -145,11 +148,13 @@ void fail(const CommandLine& line, const EntityAsked& asked) {
 
 void add_supervision_commands(Command app, CommandLine& line) {
   add_account_command(app, "tree",
-                      "Show the supervision tree. It lists each entity (actor) with its state, restarts and queued inputs.", line)
+                      "Show the supervision tree. The tree lists each entity (a component such as a subscription) with its "
+                      "state, restarts and queued inputs.", line)
       .example("tally tree")
       .callback([&line] { tree(line); });
 
-  Command group = add_group(app, "entity", "Inspect, resume or test one entity (actor) of the account");
+  Command group = add_group(app, "entity", "Inspect, resume or test one entity (a component of the account, such as a "
+                            "subscription)");
   group.example("tally entity show subscription/ann-btc");
   Command one = add_account_command(group, "show", "Print an entity's full state from the journal", line);
   one.example("tally entity show subscription/ann-btc");
@@ -161,7 +166,7 @@ void add_supervision_commands(Command app, CommandLine& line) {
   past.example("tally entity history subscription/ann-btc --count 5");
   const auto count = std::make_shared<std::uint64_t>(20);
   past.add_option("ENTITY", *shown, "Entity as kind/key, e.g. subscription/ann-btc").required();
-  past.add_option("--count", *count, "Number of entries").shows_default();
+  past.add_option("--count", *count, "Number of journal entries").shows_default();
   past.callback([shown, count, &line] { history(line, *shown, *count); });
 
   Command go_on = add_account_command(group, "resume",

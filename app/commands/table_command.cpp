@@ -154,7 +154,7 @@ void add_table_command(Command app, CommandLine& line) {
   command.add_option("NAME", asked->name, "Table to print (default: list all tables)");
   command.add_option("--key", asked->key, "Print only the rows whose first columns have these comma-separated values");
   command.add_flag("--follow", asked->follow,
-                   "Print the current rows, then stream each append, upsert and delete while the node is running");
+                   "Print the current rows, then print each added, changed or deleted row while the node is running");
   command.callback([asked, &line] { show(line, *asked); });
 }
 

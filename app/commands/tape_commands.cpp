@@ -10,6 +10,7 @@
 #include "app/commands/table_options.hpp"
 #include "app/commands/tape_commands.hpp"
 #include "app/commands/tape_options.hpp"
+#include "app/noun_count.hpp"
 #include "app/stop_signal.hpp"
 #include "files/counters.hpp"
 #include "files/market/recording.hpp"
@@ -64,10 +65,11 @@ void survey(const CommandLine& line, const TapeWords& words, bool every_record) 
                          {"segments", std::move(segments)}};
   print(line, out, table);
   if (!line.json) {
-    std::cout << '\n' << found.records() << " records in " << found.segments.size() << " segments, " << found.bytes()
+    std::cout << '\n' << noun_count(found.records(), "record") << " in " << noun_count(found.segments.size(), "segment") << ", "
+              << found.bytes()
               << " bytes, synced to offset " << found.synced << (found.written ? ", recording in progress" : "") << '\n';
     if (missing > 0)
-      std::cout << missing << " offsets between segments were skipped after an unclean shutdown\n";
+      std::cout << noun_count(missing, "offset was", "offsets were") << " skipped between segments after an unclean shutdown\n";
   }
   if (const TapeDamage* damage = found.first_damage()) throw CommandFailed(exit_differs, damage->text());
 }
@@ -253,7 +255,8 @@ void record(const CommandLine& line, const RecordAsked& asked) {
   print(line, json::object{{"first", before + 1}, {"last", writer.end()}, {"types", std::move(counts)}, {"seconds", seconds},
                            {"stopped", stop.asked()}, {"tape", json_of_counters(counters)}}, table);
   if (!line.json)
-    std::cout << '\n' << counters.records << " records, " << counters.bytes << " bytes, offsets " << before + 1 << " to "
+    std::cout << '\n' << noun_count(counters.records, "record") << ", " << counters.bytes << " bytes, offsets " << before + 1
+        << " to "
               << writer.end() << (stop.asked() ? ", interrupted before the end" : "") << '\n';
   if (!refused.empty()) throw CommandFailed(exit_refused, refused);
 }
@@ -332,7 +335,7 @@ void add_tape_commands(Command app, CommandLine& line) {
   for (const bool every_record : {false, true}) {
     Command command = add_tape_command(
         group, every_record ? "verify" : "stat",
-        every_record ? "Verify every record. Exits with 0 if the tape is valid, or prints the damaged position and exits with 6"
+        every_record ? "Verify every record. If the tape is damaged, the command prints the position and exits with code 6"
                      : "List a tape's segments with their offsets, sizes and time ranges");
     const auto words = std::make_shared<TapeWords>();
     add_tape_option(command, *words);

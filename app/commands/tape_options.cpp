@@ -3,6 +3,7 @@
 #include <charconv>
 #include <iostream>
 
+#include "app/noun_count.hpp"
 #include "persistence/fatal.hpp"
 #include "persistence/tape/tape_reader.hpp"
 
@@ -14,8 +15,8 @@ void add_tape_option(Command command, TapeWords& words) {
 
 void add_retention_options(Command command, TapeWords& words) {
   command.add_option("--compress-after", words.compress_after,
-                     "Compress sealed segments older than this, e.g. 1h (default: never)");
-  command.add_option("--keep", words.keep, "Delete sealed segments older than this, e.g. 30d (default: never)");
+                     "Compress completed segments older than this, e.g. 1h (default: never)");
+  command.add_option("--keep", words.keep, "Delete completed segments older than this, e.g. 30d (default: never)");
   command.add_option("--keep-mb", words.keep_mb,
                      "Delete the oldest segments while the tape exceeds this size in MB (default: 0, no limit)");
 }
@@ -79,7 +80,7 @@ void check_disk(const TapeWriter& writer) {
 void print_opening(const TapeOpening& opening) {
   if (opening.damage) std::cerr << "tally: " << opening.damage->text() << ". The segment is left unchanged\n";
   if (opening.cut_bytes > 0)
-    std::cerr << "tally: " << opening.cut_bytes << " bytes of an incomplete record were truncated\n";
+    std::cerr << "tally: " << "an incomplete record was truncated (" << noun_count(opening.cut_bytes, "byte") << ")\n";
   const bool nothing_yet = opening.next == 1 + TapeWriter::offsets_left_out;
   if (!opening.in_order && !nothing_yet)
     std::cerr << "tally: the tape was not closed cleanly. Recording continues at offset " << opening.next << '\n';

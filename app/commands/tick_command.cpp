@@ -2,6 +2,7 @@
 #include <charconv>
 #include <iostream>
 
+#include "app/noun_count.hpp"
 #include "market/bars/tick_bars.hpp"
 #include "market/market_data/tick_feed.hpp"
 #include "app/commands/bar_options.hpp"
@@ -189,13 +190,14 @@ void bars_of(const CommandLine& line, const TicksAsked& asked) {
   BarsOfTicks ticks(line, asked);
   ticks.read();
   if (ticks.late() > 0)
-    std::cerr << "tally: " << ticks.late()
-              << " late ticks were skipped because their bars were already closed. Increase --lateness to include them\n";
+    std::cerr << "tally: " << noun_count(ticks.late(), "late tick was", "late ticks were")
+              << " skipped because the bar had already closed. Increase --lateness to include late ticks\n";
   if (ticks.ticks().future > 0)
-    std::cerr << "tally: " << ticks.ticks().future
-              << " ticks were skipped because their timestamp is later than their receive time\n";
+    std::cerr << "tally: " << noun_count(ticks.ticks().future, "tick was", "ticks were")
+              << " skipped because the timestamp is later than the receive time\n";
   if (ticks.ticks().zero_price > 0)
-    std::cerr << "tally: " << ticks.ticks().zero_price << " ticks were skipped because they have no positive price"
+    std::cerr << "tally: " << noun_count(ticks.ticks().zero_price, "tick was", "ticks were")
+              << " skipped because the price is not positive"
               << (asked.negative_prices ? "" : ". Pass --negative-prices to accept zero and negative prices") << '\n';
   if (!asked.out.empty()) ticks.print_summary(line);
 }
@@ -208,8 +210,9 @@ void add_tick_command(Command app, CommandLine& line) {
   const auto asked = std::make_shared<TicksAsked>();
   command.add_option("--ticks", asked->ticks, "CSV file of trades or quotes (plain or gzip)");
   command.add_option("--tape", asked->tape,
-                     "Read ticks from this tape instead: the trades of --product, or its quotes if --side is given");
-  command.add_option("--product", asked->product, "Product to read from the tape, e.g. BTC-USDT");
+                     "Read ticks from this tape (a market data recording) instead of a CSV file. Bars are built from the trades "
+                     "of --product, or from its quotes if --side is given");
+  command.add_option("--product", asked->product, "Product to read from the tape (the market data recording), e.g. BTC-USDT");
   command.add_option("--to", asked->to, "Bar timeframe: 1s, 1m, 5m, 1h and so on (aligned to UTC), or 1d").required();
   command.add_option("--zone", asked->zone, "Time zone for 1d bars, e.g. Europe/Oslo (default: UTC)");
   command.add_option("--side", asked->side, "Price to use for quotes: bid, ask or mid (default: mid)")
@@ -220,8 +223,9 @@ void add_tick_command(Command app, CommandLine& line) {
       .one_of({"first", "standing"});
   command.add_option("--lateness", asked->lateness, "How long a bar waits for late ticks, e.g. 0s (default: 5s)");
   command.add_option("--volume-only", asked->volume_only,
-                     "Hexadecimal condition flags. Trades with any of them count toward volume but not price");
-  command.add_option("--leave-out", asked->leave_out, "Hexadecimal condition flags. Ticks with any of them are ignored");
+                     "Hexadecimal condition flags. Trades that have any of these flags count toward volume but not price");
+  command.add_option("--leave-out", asked->leave_out, "Hexadecimal condition flags. Ticks that have any of these flags are "
+                     "ignored");
   command.add_option("--stale", asked->stale, "Count the feed as stale after this long without a tick (default: 1m)");
   command.add_flag("--negative-prices", asked->negative_prices,
                    "Accept zero and negative prices, as seen in oil and power markets");

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <boost/json.hpp>
 
 #include "actors/host/live/time_authority.hpp"
@@ -32,7 +33,9 @@ void time(const CommandLine& line) {
   said["now"] = exact_iso_time(now);
   said["now_ns"] = now.ns;
   Table table({{"TIME"}, {""}});
-  table.row({"mode", std::string(said.at("mode").as_string())});
+  std::string mode(said.at("mode").as_string());
+  std::ranges::replace(mode, '_', ' ');
+  table.row({"mode", client ? mode : "no node is running (time of the last journal entry)"});
   table.row({"now", exact_iso_time(now)});
   table.row({"offset from the system clock", seconds_text(said.at("offset_ns").to_number<std::int64_t>())});
   for (const auto& [key, name] :

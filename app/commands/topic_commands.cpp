@@ -83,7 +83,7 @@ void end_with(TopicEnd end, const TopicWanted& wanted, const std::map<Symbol, Of
     throw CommandFailed(
         exit_differs,
         "events that you already read were discarded by a forced recovery. Rebuild any data derived from them, then " +
-            std::string(wanted.cursor.empty() ? "read from the start." : "reset the cursor with `tally topic move`."));
+            std::string(wanted.cursor.empty() ? "read from the start." : "reset the cursor with `tally topic seek`."));
   if (end == TopicEnd::went_away)
     throw CommandFailed(exit_busy, "the connection to the node was lost. " + go_on_hint(wanted, done));
 }
@@ -211,7 +211,8 @@ void add_reading(Command& command, TopicAsked& asked, const char* from) {
 void add_topic_commands(Command app, CommandLine& line) {
   Command group =
       add_group(app, "topic",
-                "Read or stream events by topic. Durable cursors let a consumer resume after a restart, on any node.");
+                "Read or stream events by topic. A cursor is a saved read position that lets a consumer resume after a restart, "
+                "on any node.");
   group.example("tally topic list")
       .example("tally topic follow 'order.*' --json");
   const auto asked = std::make_shared<TopicAsked>();
@@ -240,16 +241,17 @@ void add_topic_commands(Command app, CommandLine& line) {
   add_account_command(group, "cursors", "List the cursors with their positions and lag", line)
       .example("tally topic cursors")
       .callback([&line] { cursors(line); });
-  Command move_command = add_account_command(group, "move", "Move a cursor. This overrides its earlier acknowledgements.", line);
-  move_command.example("tally topic move books --to start");
-  move_command.alias("seek");
+  Command move_command = add_account_command(group, "seek", "Move a cursor (a saved read position) forward or back. The "
+                                             "consumer continues from the new position.", line);
+  move_command.example("tally topic seek books --to start");
+  move_command.alias("move");
   move_command.add_option("NAME", asked->name, "Cursor name").required();
   move_command.add_option("--to", asked->to, "New position: start, end, the next offset to read, or a time").required();
   move_command.add_option("--shard", asked->wanted.shard, "Apply only to this shard");
   move_command.callback([&line, asked] { move(line, *asked); });
-  Command drop_command = add_account_command(group, "drop", "Delete a cursor", line);
-  drop_command.example("tally topic drop books");
-  drop_command.alias("delete");
+  Command drop_command = add_account_command(group, "delete", "Delete a cursor", line);
+  drop_command.example("tally topic delete books");
+  drop_command.alias("drop");
   drop_command.add_option("NAME", asked->name, "Cursor name").required();
   drop_command.add_option("--shard", asked->wanted.shard, "Apply only to this shard");
   drop_command.callback([&line, asked] { drop(line, *asked); });

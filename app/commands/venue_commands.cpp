@@ -13,6 +13,7 @@
 #include "app/commands/table_options.hpp"
 #include "app/job/bar_moments.hpp"
 #include "app/job/progress.hpp"
+#include "app/noun_count.hpp"
 #include "app/stop_signal.hpp"
 #include "node/config/profile.hpp"
 #include "node/venue/bar_shower.hpp"
@@ -80,7 +81,7 @@ void show_bars(const CommandLine& line, const VenueAsked& asked) {
   BarShower venue(address_of(line, asked));
   const auto moments = job::moments_of(venue_profile(line).products, asked.bars, asked.count, asked.words);
   const StopSignal stop;
-  job::Progress progress(stderr, on_terminal(), moments.size(), "timestamps");
+  job::Progress progress(stderr, on_terminal(), moments.size(), "time steps", asked.speed > 0 ? 10 : 0);
   std::size_t shown = 0, count = 0;
   for (const job::Moment& moment : moments) {
     if (stop.asked()) break;
@@ -132,19 +133,21 @@ void audit(const CommandLine& line) {
     std::cout << '\n';
     positions.print(std::cout, on_terminal());
     std::cout << '\n'
-              << audit.orders.size() << " orders, " << audit.executions.size() << " executions, " << audit.arrived_again.size()
-              << " duplicate orders, " << audit.logins << " logins (" << audit.kicks << " replaced an active session)\n";
+              << noun_count(audit.orders.size(), "order") << ", " << noun_count(audit.executions.size(), "execution") << ", "
+              << noun_count(audit.arrived_again.size(), "duplicate order") << ", " << noun_count(audit.logins, "login")
+              << " (" << audit.kicks << " replaced an active session)\n";
   }
   if (!audit.arrived_again.empty())
-    throw CommandFailed(exit_differs, "the venue received duplicate orders. See the ARRIVALS column.");
+    throw CommandFailed(exit_differs, "the venue received the same order more than once (see the ARRIVALS column). This is a "
+                        "bug. Please report it.");
 }
 
 }  // namespace
 
 void add_venue_commands(Command app, CommandLine& line) {
   Command group = add_group(app, "venue",
-                            "Run a simulated venue as a separate process. Accounts connect to it over TCP, as they would to a "
-                            "broker.");
+                            "Run a simulated venue as a separate process. Accounts connect to the venue over TCP, as they would "
+                            "to a broker.");
   group.example("tally venue run --data venue --listen 127.0.0.1:7470 --profile profile.yaml");
   const auto asked = std::make_shared<VenueAsked>();
 
@@ -172,8 +175,8 @@ void add_venue_commands(Command app, CommandLine& line) {
   shown.add_option("--to", asked->to, "HOST:PORT of the venue (default: the address stored in --data)");
   shown
       .add_option("--speed", asked->speed,
-                  "Playback speed as a multiple of real time. At 60, one-minute bars arrive once per second (default: as fast as"
-                  " possible)")
+                  "Playback speed as a multiple of real time. At speed 60, one-minute bars arrive once per second (default: as "
+                  "fast as possible)")
       .not_negative();
   shown.add_option("--count", asked->count, "Maximum number of bars per product");
   add_table_options(shown, asked->words);

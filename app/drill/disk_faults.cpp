@@ -83,7 +83,8 @@ fs::path largest_file(const fs::path& directory) {
 
 void flip_bit(const fs::path& file) {
   std::string bytes = read_file(file);
-  if (bytes.empty()) throw CommandFailed(exit_failed, file.string() + " is empty: there is no bit to flip");
+  if (bytes.empty()) throw CommandFailed(exit_failed, file.string() + " is empty, so the drill cannot corrupt it. Run the drill "
+                                         "again.");
   bytes[bytes.size() / 2] = static_cast<char>(bytes[bytes.size() / 2] ^ 0x10);
   std::ofstream(file, std::ios::binary | std::ios::trunc) << bytes;
 }
@@ -179,7 +180,8 @@ class SmallDisk {
  public:
   explicit SmallDisk(const fs::path& at) : at_(at) {
     if (::mount("tally-drill", at.c_str(), "tmpfs", MS_NOSUID | MS_NODEV | MS_NOEXEC, small_disk) != 0)
-      throw CommandFailed(exit_failed, "cannot mount a test disk at " + at.string());
+      throw CommandFailed(exit_failed, "cannot mount a test disk at " + at.string() + ". This drill needs permission to mount "
+                          "file systems.");
   }
   ~SmallDisk() { ::umount2(at_.c_str(), MNT_DETACH); }
   SmallDisk(const SmallDisk&) = delete;

@@ -48,7 +48,8 @@ void successor_killed_behind_a_partition(Scene& scene, FaultSeen& seen) {
         if (leader && leader->node != first.name) successor = leader->node;
         return !successor.empty();
       }))
-    throw CommandFailed(exit_failed, "cannot kill the successor: no new leader was elected within 10 s");
+    throw CommandFailed(exit_failed, "the drill cannot kill the next leader: no new leader was elected within 10 s. Check the "
+                        "nodes' logs.");
   DrillNode& second = scene.world.node(successor);
   kill_node(second, seen);
   seen.what = "the leader, " + first.name + ", is cut off, and its successor, " + second.name +

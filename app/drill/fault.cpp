@@ -13,7 +13,7 @@ constexpr int leader_patience_ms = 10'000;   // on a busy machine leadership may
 DrillNode& Scene::leading() {
   auto leader = world.leader();
   for (const Ms until = now() + leader_patience_ms; !leader && now() < until; leader = world.leader()) watch(50);
-  if (!leader) throw CommandFailed(exit_failed, "cannot inject the fault: the cluster has no leader");
+  if (!leader) throw CommandFailed(exit_failed, "cannot inject the fault: the cluster has no leader. Check the nodes' logs.");
   return world.node(leader->node);
 }
 
@@ -21,7 +21,7 @@ DrillNode& Scene::following() {
   const DrillNode& leader = leading();
   for (DrillNode& node : world.nodes())
     if (&node != &leader) return node;
-  throw CommandFailed(exit_failed, "cannot inject the fault: the cluster has no follower");
+  throw CommandFailed(exit_failed, "cannot inject the fault: the cluster has no follower. Run the drill with more --nodes.");
 }
 
 bool Scene::majority_without_one() const { return world.targets().size() >= 3; }
@@ -31,7 +31,8 @@ std::string can_always(const Means&) { return {}; }
 std::function<std::string(const Means&)> cannot(std::string why) {
   return [why = std::move(why)](const Means&) { return why; };
 }
-void never(Scene&, FaultSeen&) { throw CommandFailed(exit_failed, "this drill cannot run on real processes"); }
+void never(Scene&, FaultSeen&) { throw CommandFailed(exit_failed, "this drill cannot run on real processes. Choose another from "
+                                                     "`tally drill list`."); }
 
 bool watch_until(Scene& scene, int patience_ms, const std::function<bool()>& is) {
   for (const Ms until = scene.now() + patience_ms; !is(); scene.watch(50))

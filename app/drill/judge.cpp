@@ -1,4 +1,5 @@
 #include "app/drill/judge.hpp"
+#include "app/noun_count.hpp"
 
 #include <algorithm>
 #include <set>
@@ -144,7 +145,7 @@ Verdict one_actor_at_a_time(const Evidence& evidence) {
           fault.silences && fault.node == line.node && at > fault.at + evidence.goals.on_its_way && at < fault.healed)
         return broken(id, claim, line.node + " sent order " + line.order + " while it should have been inactive: " + fault.what);
   }
-  return held(id, claim, count_of(leader_of.size(), "terms, ") + count_of(acts, "orders, all sent by the leader"));
+  return held(id, claim, noun_count(leader_of.size(), "term") + ", " + noun_count(acts, "order") + ", all sent by the leader");
 }
 
 Verdict no_order_twice(const Evidence& evidence) {
@@ -153,7 +154,7 @@ Verdict no_order_twice(const Evidence& evidence) {
     return broken(id, claim,
                   "order " + std::string(evidence.venue.arrived_again.front().text()) + " arrived more than once as new");
   if (evidence.venue.orders.empty()) return not_judged(id, claim, "no order reached the venue");
-  return held(id, claim, count_of(evidence.venue.orders.size(), "orders, each arrived once"));
+  return held(id, claim, noun_count(evidence.venue.orders.size(), "order") + ", each arrived once");
 }
 
 Verdict every_order_commanded(const Evidence& evidence) {
@@ -170,7 +171,7 @@ Verdict every_order_commanded(const Evidence& evidence) {
   for (const AuditedOrder& order : evidence.venue.orders)
     if (!known.contains(std::string(order.order.text())))
       return broken(id, claim, "the venue has order " + std::string(order.order.text()) + ", which is not in the journal");
-  return held(id, claim, count_of(evidence.venue.orders.size(), "orders, all in the journal"));
+  return held(id, claim, noun_count(evidence.venue.orders.size(), "order") + ", all in the journal");
 }
 
 Verdict positions_agree(const Evidence& evidence) {
@@ -194,7 +195,7 @@ Verdict positions_agree(const Evidence& evidence) {
     if (quantity != theirs[product])
       return broken(id, claim, product + ": " + quantity.text() + " in the journal, " + theirs[product].text() + " at the venue");
   if (executions.empty()) return not_judged(id, claim, "nothing was traded");
-  return held(id, claim, count_of(executions.size(), "executions, ") + count_of(ours.size(), "products"));
+  return held(id, claim, noun_count(executions.size(), "execution") + ", " + noun_count(ours.size(), "product"));
 }
 
 Verdict nothing_uncommitted_shown(const Evidence& evidence) {
@@ -298,7 +299,7 @@ Verdict no_silent_damage(const Evidence& evidence) {
     if (!ours) return broken(id, claim, node.name + ": " + node.damage);
     said += "; " + node.name + " reports: " + node.damage;
   }
-  return held(id, claim, count_of(evidence.nodes.size(), "journals verified") + said);
+  return held(id, claim, noun_count(evidence.nodes.size(), "journal") + " verified" + said);
 }
 
 std::string cannot_judge(const Evidence& evidence) {

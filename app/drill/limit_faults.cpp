@@ -18,7 +18,8 @@ void limit_memory(Scene& scene, FaultSeen& seen) {
   const rlimit nothing_more{1, 1};
   if (::prlimit(node.process->pid(), RLIMIT_DATA, &nothing_more, nullptr) != 0 ||
       ::prlimit(node.process->pid(), RLIMIT_AS, &nothing_more, nullptr) != 0)
-    throw CommandFailed(exit_failed, "the memory of " + node.name + " could not be limited");
+    throw CommandFailed(exit_failed, "the memory of " + node.name + " could not be limited. Run this drill on a machine that "
+                        "allows process memory limits.");
   seen.at = scene.now();
   // What it holds already may last for long: large entries take memory at once.
   const std::string large(900'000, 'x');

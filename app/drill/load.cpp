@@ -30,7 +30,7 @@ struct Answer {
 Answer ask(const Target& target, const json::object& request, int patience_ms) {
   try {
     auto node = ControlClient::connect(target.socket, std::max(1, patience_ms / 1'000));
-    if (!node) return {true, false, false, 0, "nobody listens"};  // nothing was written
+    if (!node) return {true, false, false, 0, "the node is not accepting connections"};  // nothing was written
     const json::object answer = node->ask(request);
     return {true, true, true, answer.at("offset").to_number<std::uint64_t>(), ""};
   } catch (const OutcomeUnknown& unknown) {
@@ -185,7 +185,7 @@ void Load::consume_until_stopped() {
     const Target& node = settings_.targets[target % settings_.targets.size()];
     try {
       auto client = ControlClient::connect(node.socket, std::max(1, settings_.attempt_ms / 1'000));
-      if (!client) throw CommandFailed(exit_busy, "nobody listens");
+      if (!client) throw CommandFailed(exit_busy, "the node is not accepting connections");
       const json::object answer =
           client->ask({{"op", "entries"}, {"shard", settings_.account.text()}, {"from", next}, {"count", 1'024}});
       std::lock_guard lock(mutex_);

@@ -30,7 +30,8 @@ void kill_successor_too(Scene& scene, FaultSeen& seen) {
   kill_node(first, seen);
   std::optional<LeaderSeen> next;
   for (const Ms until = scene.now() + 15'000; !next && scene.now() < until; next = scene.world.leader()) scene.watch(20);
-  if (!next) throw CommandFailed(exit_failed, "cannot kill the successor: no new leader was elected within 15 s");
+  if (!next) throw CommandFailed(exit_failed, "the drill cannot kill the next leader: no new leader was elected within 15 s. "
+                                 "Check the nodes' logs.");
   DrillNode& second = scene.world.node(next->node);
   kill_node(second, seen);
   seen.what = "kill -9 of the leader, " + first.name + ", and of its successor, " + second.name + ", as soon as it is elected";

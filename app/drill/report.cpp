@@ -5,6 +5,7 @@
 #include <limits>
 #include <map>
 
+#include "app/noun_count.hpp"
 #include "messages/json_codec.hpp"
 
 namespace tally::drill {
@@ -30,7 +31,7 @@ std::string faults_by_name(const std::vector<FaultSeen>& faults) {
   std::map<std::string, std::size_t> counts;
   std::size_t missed = 0;
   for (const FaultSeen& fault : faults) ++counts[fault.drill], missed += fault.missed.has_value();
-  std::string text = "  " + std::to_string(faults.size()) + " faults:";
+  std::string text = "  " + noun_count(faults.size(), "fault") + ':';
   for (const auto& [name, count] : counts) text += ' ' + name + ' ' + std::to_string(count) + ',';
   text.back() = '\n';
   if (missed > 0) text += "  " + std::to_string(missed) + " of them had no observed effect\n";
@@ -47,7 +48,7 @@ Pauses ranked(std::vector<Ms> pauses) {
 std::string pauses_text(const char* what, const Pauses& pauses) {
   if (pauses.count < 2) return "";
   return std::string("  ") + what + ": p50 " + ms_text(pauses.p50) + ", p99 " + ms_text(pauses.p99) + ", longest " +
-         ms_text(pauses.longest) + ", over " + std::to_string(pauses.count) + " faults that hit the leader\n";
+         ms_text(pauses.longest) + ", over " + noun_count(pauses.count, "fault") + " that hit the leader\n";
 }
 
 }  // namespace
@@ -183,8 +184,8 @@ std::string report_text(const DrillReport& report) {
   const Counts& counts = report.counts;
   text += "  commands: " + std::to_string(counts.acknowledged) + " acknowledged (" + std::to_string(counts.retried) +
           " after retries), " + std::to_string(counts.refused) + " refused, " + std::to_string(counts.unknown) +
-          " with unknown outcome; " + std::to_string(counts.orders) + " orders (" + std::to_string(counts.in_doubt) +
-          " were in doubt), " + std::to_string(counts.executions) + " executions, " + std::to_string(counts.entries) +
+          " with unknown outcome; " + noun_count(counts.orders, "order") + " (" + std::to_string(counts.in_doubt) +
+          " in doubt), " + noun_count(counts.executions, "execution") + ", " + std::to_string(counts.entries) +
           " journal entries\n";
   for (const Verdict& verdict : report.verdicts)
     text += "  " + padded(verdict.invariant, 5) + padded(word_of(verdict.finding), 12) + padded(verdict.claim, 56) + verdict.why +

@@ -11,6 +11,7 @@
 #include "app/drill/node_log.hpp"
 #include "app/drill/witness.hpp"
 #include "app/exit_code.hpp"
+#include "app/noun_count.hpp"
 #include "node/venue/venue_process.hpp"
 #include "persistence/atomic_file.hpp"
 
@@ -289,7 +290,7 @@ DrillReport run_in_a_row(const std::string& name, std::size_t count, const Drill
     throw CommandFailed(exit_usage,
                         "'" + name + "' cannot be repeated on a cluster of this size. Omit --faults or raise --nodes.");
   std::minstd_rand random(static_cast<std::uint32_t>(settings.seed));
-  Plan plan{"in-a-row", std::to_string(count) + " faults in a row on one cluster", {}, quick, light_pause_ms,
+  Plan plan{"in-a-row", noun_count(count, "fault") + " in a row on one cluster", {}, quick, light_pause_ms,
             bars_of_one + count * bars_a_fault, true};
   for (std::size_t fault = 0; fault < count; ++fault) plan.faults.push_back(able[random() % able.size()]);
   return Drill(std::move(plan), settings).hold();

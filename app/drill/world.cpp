@@ -63,7 +63,8 @@ void refuse_real_venues(const Profile& profile) {
 std::string with_address(const std::string& profile, const std::string& address) {
   const auto section = profile.find("\nvenue:");
   const auto end = section == std::string::npos ? section : profile.find('\n', section + 1);
-  if (end == std::string::npos) throw CommandFailed(exit_usage, "the profile needs a 'venue:' section at the start of a line");
+  if (end == std::string::npos) throw CommandFailed(exit_usage, "the drill's profile has no top-level 'venue:' section. Add "
+                                                    "one, without indentation.");
   return profile.substr(0, end + 1) + "  address: " + address + '\n' + profile.substr(end + 1);
 }
 
@@ -119,7 +120,8 @@ void World::join(DrillNode& node) {
 // Whoever dials goes by way of a proxy, so that the drill may stand between any two.
 void World::settle_links(const DrillNode& node) {
   auto settings = read_cluster_settings(node.data);
-  if (!settings) throw CommandFailed(exit_failed, node.name + " was not initialized as a cluster node");
+  if (!settings) throw CommandFailed(exit_failed, node.name + " was not initialized as a cluster node. See tally.out in the "
+                                     "drill's directory.");
   for (const DrillNode& other : nodes_)
     if (&other != &node) settings->reach[other.name] = mesh_->address(node.name, other.name);
   write_cluster_settings(node.data, *settings);
@@ -145,7 +147,7 @@ void World::record(const std::string& what, const std::string& drill, const std:
 
 json::object World::ask(const DrillNode& node, const json::object& request, int patience_seconds) {
   auto client = ControlClient::connect(node.data.socket(), patience_seconds);
-  if (!client) throw CommandFailed(exit_not_found, node.name + " is not responding");
+  if (!client) throw CommandFailed(exit_not_found, node.name + " is not responding. Check its log in the drill's directory.");
   return client->ask(request);
 }
 
@@ -181,7 +183,7 @@ void World::start_node(DrillNode& node, std::vector<std::string> command) {
 DrillNode& World::node(const std::string& name) {
   for (DrillNode& node : nodes_)
     if (node.name == name) return node;
-  throw CommandFailed(exit_not_found, "the drill has no node '" + name + "'");
+  throw CommandFailed(exit_not_found, "the drill has no node '" + name + "'. This is a bug. Please report it.");
 }
 
 std::vector<Target> World::targets() const {
@@ -258,7 +260,8 @@ void World::wait_until_ready(int patience_ms) {
            std::all_of(nodes_.begin(), nodes_.end(), sees_all);
   });
   if (!ready)
-    throw CommandFailed(exit_failed, "the drill's nodes are not ready after " + std::to_string(patience_ms / 1'000) + " s");
+    throw CommandFailed(exit_failed, "the drill's nodes are not ready after " +
+                        std::to_string(patience_ms / 1'000) + " s. Check their logs in the drill's directory.");
 }
 
 void World::sample() {

@@ -13,7 +13,8 @@ namespace {
 ProductDefined product_in(const std::vector<ProductDefined>& products, const std::string& name) {
   for (const ProductDefined& product : products)
     if (product.product.text() == name) return product;
-  throw CommandFailed(exit_usage, "--bars: the profile does not define product '" + name + "'");
+  throw CommandFailed(exit_usage, "--bars: the profile does not define product '" + name + "'. Use a product from the profile's "
+                      "'products' section.");
 }
 
 std::uint64_t number_of(const std::string& text) {

@@ -117,7 +117,8 @@ struct Watched {
 // Starts the node and reads its reports until it ends. Kills it at bar `kill_at` (0: never). This process must have one thread.
 Watched watch(const std::function<int(std::FILE*)>& node, Progress& progress, bool verbose, std::size_t kill_at) {
   int ends[2];
-  if (pipe(ends) != 0) throw std::system_error(errno, std::generic_category(), "cannot create a pipe to the demo's node");
+  if (pipe(ends) != 0) throw std::system_error(errno, std::generic_category(), "cannot start the demo's node (check the limit "
+                                               "on open files)");
   ChildProcess child([&] {
     close(ends[0]);
     return node(fdopen(ends[1], "w"));
@@ -148,9 +149,11 @@ Watched watch(const std::function<int(std::FILE*)>& node, Progress& progress, bo
 void require_done(const Watched& watched) {
   if (!watched.error.empty()) throw CommandFailed(exit_failed, "the demo's node failed: " + watched.error);
   if (watched.code < 0)
-    throw CommandFailed(exit_failed, "the demo's node was killed by signal " + std::to_string(-watched.code));
+    throw CommandFailed(exit_failed, "the demo's node was killed by signal " + std::to_string(-watched.code) + ". Run the demo "
+                        "again with --verbose.");
   if (watched.code != exit_done)
-    throw CommandFailed(exit_failed, "the demo's node exited with code " + std::to_string(watched.code));
+    throw CommandFailed(exit_failed, "the demo's node exited with code " + std::to_string(watched.code) + ". Run the demo again "
+                        "with --verbose.");
 }
 
 void run_node(const DataDirectory& data, const fs::path& profile, const std::vector<Series>& series, bool verbose) {

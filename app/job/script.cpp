@@ -82,7 +82,7 @@ void cross_completely(Writer& write) {
 void trouble(Writer& write) {
   RiskLimits tight = write.profile().limits;
   tight.order_notional_max = Money::whole(100);
-  write.limits(write.at(20), tight, "an operator lowers the order size limit, so risk checks deny new entries");
+  write.limits(write.at(20), tight, "an operator lowers the order size limit, so risk checks deny entry orders");
   write.signal(write.at(20) + 1, "crossing", "BTC-USD", 0, nullptr, {});
   write.signal(write.at(20) + 4, "crossing", "BTC-USD", 1, "0.02", {});
   write.limits(write.at(25), write.profile().limits, "the operator restores the limit");
@@ -101,7 +101,7 @@ void trouble(Writer& write) {
 }
 
 void money_moves(Writer& write) {
-  write.withdraw(write.at(35), "bob", "5000", false, "bob withdraws 5,000 of unallocated cash");
+  write.withdraw(write.at(35), "bob", "5000", false, "bob withdraws 5,000 of free cash");
   write.withdraw(write.at(36), "eve", "1000000", false, "eve tries to withdraw more than her equity and is denied");
   write.deposit(write.at(55), "dot", "10000", "dot deposits 10,000");
   write.withdraw(write.at(70), "cid", "30000", true, "cid withdraws 30,000 immediately, which reduces only cid's positions");

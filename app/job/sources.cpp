@@ -90,7 +90,8 @@ std::unique_ptr<Source> make_source(std::string_view name) {
   if (name == "crossing") return std::make_unique<Crossing>();
   if (name == "breakout") return std::make_unique<Breakout>();
   if (name == "reversion") return std::make_unique<Reversion>();
-  throw std::invalid_argument("no source of signals named '" + std::string(name) + "'");
+  throw std::invalid_argument("no source of signals named '" + std::string(name) + "' in the demo. This is a bug. Please report "
+                              "it.");
 }
 
 }  // namespace tally::job

@@ -31,10 +31,11 @@ ReplayOrder replay_order_of(std::string_view line) {
   std::istringstream words{std::string(line)};
   std::string word, argument, more;
   words >> word >> argument >> more;
-  if (!more.empty()) throw std::invalid_argument("unexpected argument '" + more + "'");
+  if (!more.empty()) throw std::invalid_argument("unexpected argument '" + more + "'. A playback command takes at most one "
+                                                 "argument");
   ReplayOrder order;
   const auto alone = [&](What what) {
-    if (!argument.empty()) throw std::invalid_argument(word + " takes no argument");
+    if (!argument.empty()) throw std::invalid_argument(word + " takes no argument. Enter the command alone");
     order.what = what;
     return order;
   };
@@ -50,7 +51,7 @@ ReplayOrder replay_order_of(std::string_view line) {
     order.what = What::speed;
     order.number = number_needed(word, argument);
   } else if (word == "state") {
-    if (argument.empty()) throw std::invalid_argument("state needs an entity, e.g. state risk_authority/demo");
+    if (argument.empty()) throw std::invalid_argument("the state command needs an entity name, e.g. state risk_authority/demo");
     order.what = What::state;
     order.entity = argument;
   } else if (word == "seek") {

@@ -66,7 +66,8 @@ bool ReplayPlayer::obey(const std::string& line) {
 }
 
 void ReplayPlayer::seek(Offset offset) {
-  if (offset > upto_ + 1) throw std::invalid_argument("seek: the journal ends at offset " + std::to_string(upto_));
+  if (offset > upto_ + 1) throw std::invalid_argument("seek: the journal ends at offset " + std::to_string(upto_) + ". Seek to "
+                                                      "that offset or an earlier one");
   session_.seek(offset);
   pace_.jump();
 }

@@ -273,6 +273,7 @@ TEST_CASE("A backtest halts on a loss that no signal accompanies, and reports th
   write_bars(shell, 0, {"150", "150", "150", "130", "110", "110"});
   CHECK(contains(succeed(shell, "backtest --config backtest.yaml --out out").out, "DRAWDOWN_EXCEEDED"));
   CHECK(contains(content_of(shell.path() / "out/report.html"), "DRAWDOWN_EXCEEDED"));
+  CHECK(!contains(content_of(shell.path() / "out/report.html"), "tally risk resume"));
   const json::value run = json_file(shell.path() / "out/run.json");
   CHECK(run.at("happened").at("signals").as_int64() == 1);
   CHECK(run.at("trading_stopped").at(0).at("rule").as_string() == "DRAWDOWN_EXCEEDED");

@@ -54,7 +54,7 @@ TEST_CASE("tally lots writes the four files and prints the totals, as a table an
   const Ended table = folder.tally("lots --fills " + folder.file("day_trades.csv") + " --out " + folder.file("books"));
   CHECK(table.code == exit_done);
   CHECK(table.out.find("1,000.00") != std::string::npos);
-  CHECK(table.out.find("2 trades, 0 duplicates skipped, 1 matches, 1 open lots") != std::string::npos);
+  CHECK(table.out.find("2 trades, 0 duplicates skipped, 1 match, 1 open lot.") != std::string::npos);
   CHECK(lines_in(folder.file("books/matches.csv"))[1] == "2,1,ES,long,2,4700.25,4710.25,1000.00,USD,4.5,4.5,991.0");
   CHECK(lines_in(folder.file("books/after_each_trade.csv"))[2] == "2,ES,-1,2,1,1000.00,1000.00,11.25,-235512.50,4710.25,1,0");
   CHECK(lines_in(folder.file("books/open_lots.csv"))[1] == "ES,2,short,1,4710.25,2024-01-02T10:00:00Z");
@@ -82,7 +82,7 @@ TEST_CASE("tally stats prints every figure, refuses what it cannot mean, and wri
   const std::string asked = "stats --equity " + folder.file("equity_mine.csv") + " --days calendar --periods-per-year 365";
   const Ended table = folder.tally(asked + " --buckets " + folder.file("days.csv"));
   CHECK(table.code == exit_done);
-  CHECK(table.out.find("sharpe") != std::string::npos);
+  CHECK(table.out.find("Sharpe ratio") != std::string::npos);
   CHECK(lines_in(folder.file("days.csv")).size() == 1 + 22);
   CHECK(lines_in(folder.file("days.csv"))[0].find("oslo_date") != std::string::npos);
 

@@ -64,7 +64,7 @@ TEST_CASE("A backtest tells what a strategy earned with and without its model, a
   REQUIRE(all.code == 0);
   CHECK(desk.advice().at("with") == desk.advice().at("without"));
   CHECK(number(desk.advice().at("with").at("earned")) == alone);
-  CHECK(all.out.find("The model blocked no entries.") != std::string::npos);
+  CHECK(all.out.find("The model blocked no entry signals.") != std::string::npos);
 }
 
 TEST_CASE("A backtest refuses bars that the model has seen, and names the moment from which on it may judge") {

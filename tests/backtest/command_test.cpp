@@ -225,6 +225,9 @@ TEST_CASE("A sweep is the same with one thread and with three, and each of its r
   const std::string last = table.substr(table.find("\n6,") + 1);
   CHECK(last.find(json::parse(alone.out).at("final_equity").as_string().c_str()) != std::string::npos);
   CHECK(here.backtest("--sweep none=1:2:1 --out x").err.find("no strategy has this parameter") != std::string::npos);
+  const std::string mistyped = here.backtest("--param fsat=3 --out x").err;
+  CHECK(mistyped.find("cannot set fsat") != std::string::npos);
+  CHECK(mistyped.find("crossing.fast") != std::string::npos);
   CHECK(here.backtest("--sweep fast=1:2:1 --out x").code == 2);  // below its minimum
 }
 

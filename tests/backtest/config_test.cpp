@@ -59,7 +59,7 @@ TEST_CASE("Every mistake of a backtest's configuration is told with line and col
       {"an investor whom nobody knows", "investor: bob\n", "investor: eve\n",
        "subscriptions[2].investor: the 'investors' section does not list 'eve'"},
       {"more capital than was paid in", "capital: 50000", "capital: 50000.01",
-       "subscriptions[2].capital: exceeds the investor's unallocated deposit"},
+       "subscriptions[2].capital: exceeds the investor's free cash"},
       {"a strategy that nobody runs", "source: crossing-spy", "source: crossing-dax",
        "subscriptions[1].source: no strategy named 'crossing-dax'"},
       {"terms that are incomplete", "    stopRequired: true\n    active: true\n\nequity", "    stopRequired: true\n\nequity",

@@ -68,7 +68,7 @@ TEST_CASE("A file of entries that was cut off or damaged is refused, and says wh
         for (Entry entry; file.next(entry);) {}
       } catch (const JournalError& error) {
         ++refused;
-        CHECK(std::string(error.what()).find("demo.entries: entry ") != std::string::npos);
+        CHECK(std::string(error.what()).find("demo.entries: journal entry ") != std::string::npos);
       }
     }
   }

@@ -98,7 +98,14 @@ TEST_CASE("Every command shows an example, and examples use only options that ex
 
 TEST_CASE("An alias shows the help of its command") {
   const Shell shell;
-  const std::pair<std::string, std::string> rows[] = {{"demo", "run"}, {"halt", "stop"}, {"risk resume", "risk rearm"}};
+  const std::pair<std::string, std::string> rows[] = {{"demo", "run"},
+                                                      {"halt", "stop"},
+                                                      {"risk resume", "risk rearm"},
+                                                      {"journal stats", "journal stat"},
+                                                      {"cluster remove", "cluster leave"},
+                                                      {"cluster rebalance", "cluster spread"},
+                                                      {"topic seek", "topic move"},
+                                                      {"topic delete", "topic drop"}};
   for (const auto& row : rows) {
     CAPTURE(row.second);
     const std::string help = shell.tally(row.second + " --help").out;

@@ -131,7 +131,7 @@ TEST_CASE("Bars that come late are left out, counted and said so") {
       here.file("bars.csv", std::string(minutes) + "2024-01-02T00:05:00Z,9,9,9,9,9\n2024-01-02T00:02:00Z,9,9,9,9,9\n");
   const Ended ended = here.tally("resample --json --to 5m --bars " + bars + " --out " + here.path("out.csv").string());
   CHECK(ended.code == 0);
-  CHECK(ended.err == "tally: 2 bars were skipped because they are duplicates or out of order\n");
+  CHECK(ended.err == "tally: 2 bars were skipped as duplicate or out of order\n");
   CHECK(boost::json::parse(ended.out).at("late") == 2);
   CHECK(boost::json::parse(ended.out).at("bars") == 2);
   CHECK(here.text("out.csv").find(",9") == std::string::npos);

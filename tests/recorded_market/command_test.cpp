@@ -128,7 +128,7 @@ TEST_CASE("Bars of trades: conditions, late ones, and the counters") {
                                  here.path("bars.csv").string());
   CHECK(ended.code == 0);
   CHECK(ended.err ==
-        "tally: 1 late ticks were skipped because their bars were already closed. Increase --lateness to include them\n");
+        "tally: 1 late tick was skipped because the bar had already closed. Increase --lateness to include late ticks\n");
   CHECK(here.text("bars.csv") ==
         "timeframe,bucket_start_utc,open,high,low,close,volume,source_ticks\n"
         "1m,2024-01-02T00:00:00Z,10.0,10.2,10.0,10.2,10,3\n"
@@ -145,7 +145,7 @@ TEST_CASE("Bars of trades: conditions, late ones, and the counters") {
   const Ended strict = here.tally("bars --ticks " + file + " --to 1m --lateness 0s");
   CHECK(strict.out.find("1m,2024-01-02T00:00:00Z,10.0,10.5,9.5,9.5,8,3\n") != std::string::npos);
   CHECK(strict.err ==
-        "tally: 2 late ticks were skipped because their bars were already closed. Increase --lateness to include them\n");
+        "tally: 2 late ticks were skipped because the bar had already closed. Increase --lateness to include late ticks\n");
 
   // What it writes the other commands read.
   const Ended coarser = here.tally("resample --bars " + here.path("bars.csv").string() + " --to 5m");

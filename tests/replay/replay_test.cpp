@@ -187,7 +187,7 @@ TEST_CASE("Orders are obeyed or answered with what is wrong, and a paused replay
   CHECK(asked.answers[2].find("unknown command 'fly'. Use one of: pause, resume") != std::string::npos);
   CHECK(asked.answers[3].find("'x' is not a whole number") != std::string::npos);
   CHECK(asked.answers[4].find("the journal ends at offset " + std::to_string(record_end())) != std::string::npos);
-  CHECK(asked.answers[6] == "pause takes no argument");
+  CHECK(asked.answers[6] == "pause takes no argument. Enter the command alone");
   CHECK(asked.answers[7].find("paused") != std::string::npos);
   CHECK(asked.checked < record_end());
   CHECK(play({"quit"}, ReplayPace(0, true)).heard.entries.empty());

@@ -19,10 +19,11 @@ struct Scenario {
 const std::array<Scenario, 5>& scenarios() {
   using namespace scenario;
   static const std::array<Scenario, 5> all = {
-      Scenario{{"risk-rejection", "Risk checks deny an entry. No order is sent and the intent is released."}, risk_rejection},
+      Scenario{{"risk-rejection", "Risk checks deny an entry order. No order is sent and the intent is released."},
+          risk_rejection},
       Scenario{{"provider-rejection", "The broker rejects an approved order. Positions are unchanged."},
                provider_rejection},
-      Scenario{{"partial-fill", "A target of +2 fills +1, and the residual is flagged (fixture-intent-017)."}, partial_fill},
+      Scenario{{"partial-fill", "A target of +2 fills +1, and the residual is flagged."}, partial_fill},
       Scenario{{"reconciliation-mismatch", "Reconciliation finds a position break, and an operator resolves it."},
                reconciliation_mismatch},
       Scenario{{"trace-replay", "Replaying the journal gives identical results, byte for byte."}, trace_replay},
