@@ -92,7 +92,7 @@ TEST_CASE("Every mistake of a backtest's configuration is told with line and col
 TEST_CASE("A strategy file's own mistakes are told with their own places") {
   const Place place;
   place.change("cfg/strategies/crossing.yaml", "crosses_above(fast, slow)", "crosses_above(fsat, slow)");
-  CHECK(refusal(place).find("crossing.yaml:19:25: 'fsat' is not defined; did you mean 'fast'?") != std::string::npos);
+  CHECK(refusal(place).find("crossing.yaml:19:25: 'fsat' is not defined. Did you mean 'fast'?") != std::string::npos);
 }
 
 TEST_CASE("Ranges of parameters hold both ends, exactly") {

@@ -129,7 +129,7 @@ TEST_CASE("tally stop and tally risk rearm do the same as tally halt and tally r
   const std::string output = output_on_new_account({"halt --timeout 0", "risk resume --reason over", "risk resume --confirm 1"});
   CAPTURE(output);
   CHECK(output.find("New entries are halted for the account") != std::string::npos);
-  CHECK(output.find("Entries are resumed for the account") != std::string::npos);
+  CHECK(output.find("Entry orders are resumed for the account") != std::string::npos);
   CHECK(output == output_on_new_account({"stop --wait 0", "risk rearm --reason over", "risk rearm --confirm 1"}));
 }
 

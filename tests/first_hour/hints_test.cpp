@@ -59,7 +59,7 @@ TEST_CASE("A command that changes something says what is so afterwards, and prog
   says("signal send --source trend --product BTC-USD --direction flat",
        "trend signals flat on BTC-USD: 1 subscription follows it");
   says("risk set positionMax=7", "positionMax 7");
-  says("risk halt --reason drill", "Entries are halted for the account: drill");
+  says("risk halt --reason drill", "Entry orders are halted for the account: drill");
 
   const Ended denied = shell.tally("investor withdraw bea 50000 --data d");
   CHECK(denied.code == exit_denied);

@@ -184,12 +184,15 @@ TEST_CASE("A command line that says too little or too much is refused with one l
   };
   refused(desk.asked(""), "specify exactly one of --rank, --strike and --delta");
   refused(desk.asked("--rank atm --strike 3"), "specify exactly one of --rank, --strike and --delta");
-  refused(desk.asked("--rank otm"), "--rank: 'otm' is not a valid rank. Use atm, otm:N or itm:N, optionally followed by '+'");
+  refused(desk.asked("--rank otm"),
+          "--rank: 'otm' is not a valid rank. Use atm, otm:N or itm:N (at the money, or N strikes out of or in the money), "
+          "optionally followed by '+'");
   refused(desk.asked("--rank atm --max-distance 2"), "--max-distance requires --strike or --delta");
   refused(desk.asked("--rank atm --min-volume 2"), "--min-volume requires --trades FILE");
   refused(desk.asked("--delta 0.3"), "--delta requires a universe file as --chain, because minute quotes have no greeks");
   refused(desk.asked("--rank atm --expiry soon"),
-          "--expiry: 'soon' is not a valid expiry rule. Use nearest, monthly, weekly, min-days:N, roll:N or on:DATE");
+          "--expiry: 'soon' is not a valid expiry rule. Use nearest, monthly, weekly, min-days:N (at least N days to "
+          "expiry), roll:N (switch to the next expiry N days before this one) or on:DATE");
   refused(desk.here.tally(desk.greeks + "--at 2014-06-05 --right put --rank atm --max-spread 0.1"),
           "--max-spread, --max-quote-age and --min-quoted cannot be used with a universe file, which has no quotes");
   refused(desk.here.tally("resolve --underlying TWX --at 2014-06-05"), "specify exactly one of --chain (options) and --futures");

@@ -169,8 +169,8 @@ TEST_CASE("A mistake is one line on standard error, and leaves no file behind") 
       {"indicators --bars " + bars + " --spec ema --side bid", 1,
        bars + ": the file contains trade bars, which have no bid or ask side. Remove the side setting"},
       {"indicators --bars " + ticks + " --spec ema", 1,
-       ticks + ": cannot find the price columns. Expected open,high,low,close or bid_open..ask_close. "
-               "Use --columns to map other names"},
+       ticks + ": cannot find the price columns. Missing: open, high, low, close. The file has: ts_utc, price, size. "
+               "Correct the header, or map other names with --columns"},
       {"indicators --bars " + empty + " --spec ema", 1, empty + ": the file is empty"},
       {"indicators --bars /nowhere.csv --spec ema", 1, "cannot open /nowhere.csv. Check that the file exists and is readable"},
       {"indicators --bars " + bad + " --spec ema", 1, "bad.csv line 6: '1.x' is not a decimal number"},

@@ -233,7 +233,7 @@ TEST_CASE("Bars: what is wrong in a file or on the command line ends with code 2
   const Row files[] = {
       {"ts_utc,open\n",
        ":1: cannot find the tick columns. Expected ts_utc,price,size (or amount) for trades, or ts_utc,bid,ask for quotes"},
-      {"price,size\n1,1\n", ":1: column 'ts_utc' is missing"},
+      {"price,size\n1,1\n", ":1: column 'ts_utc' is missing. The file has: price, size"},
       {"ts_utc,price,size\nyesterday,1,1\n", ":2: 'yesterday' is not a valid UTC time or Unix timestamp"},
       {"ts_utc,price,size\n2024-13-02T00:00:10Z,1,1\n", ":2: '2024-13-02T00:00:10Z' is not a valid UTC time"},
       {"ts_utc,price,size\n2024-01-02T00:00:10Z,1,x\n", ":2: 'x' is not a decimal number"},

@@ -35,7 +35,7 @@ TEST_CASE("features check names a file's features, and every mistake with its pl
   const std::string wrong = here.file("wrong.yaml", std::string(small) + "  odd: close / emma(20) - 1\n  even: close > 1\n");
   const Ended refused = here.tally("features check " + wrong);
   CHECK(refused.code == 2);
-  CHECK(refused.err == "tally: " + wrong + ":7:16: 'emma' is neither a function nor an indicator; did you mean 'ema'?\n" + wrong +
+  CHECK(refused.err == "tally: " + wrong + ":7:16: 'emma' is neither a function nor an indicator. Did you mean 'ema'?\n" + wrong +
                            ":8:9: expected a number, but 'close > 1' is a condition\n");
   const std::string key = here.file("key.yaml", std::string(small) + "rules: 1\n");
   CHECK(here.tally("features check " + key).err.find(":7:1: ") != std::string::npos);
