@@ -41,5 +41,5 @@ set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 include(CPack)
 
 configure_file(cmake/install_generated.cmake.in generated/install_generated.cmake @ONLY)
-install(CODE "set(programs \"$<TARGET_FILE:tally>\" \"$<TARGET_FILE:tallyd>\")" COMPONENT programs)
+install(CODE "set(tally_executables \"$<TARGET_FILE:tally>\" \"$<TARGET_FILE:tallyd>\")" COMPONENT programs)
 install(SCRIPT ${CMAKE_CURRENT_BINARY_DIR}/generated/install_generated.cmake COMPONENT programs)
