@@ -15,6 +15,7 @@ class TemporaryDirectory {
     if (!mkdtemp(name.data())) throw std::runtime_error("no temporary directory");
     path_ = name;
   }
+  explicit TemporaryDirectory(std::filesystem::path path) : path_(std::move(path)) { std::filesystem::create_directories(path_); }
   ~TemporaryDirectory() {
     std::error_code ignored;
     std::filesystem::remove_all(path_, ignored);

@@ -59,7 +59,7 @@ TEST_CASE("Two runs of the same inputs are equal to the byte, file by file, wher
   CHECK(manifest.at("inputs").as_array().size() == 6);
 }
 
-TEST_CASE("--no-fast-path gives the same run id, result files and journal entries") {
+TEST_CASE("The option --no-fast-path gives the same run id, result files and journal entries") {
   const Shell here;
   const std::string command = "backtest --bars BTC-USD=generate:6000 --strategy crossing --json ";
   const Ended fast = here.tally(command + "--out fast"), slow = here.tally(command + "--out slow --no-fast-path");

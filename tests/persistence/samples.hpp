@@ -9,6 +9,7 @@
 
 #include "messages/stored.hpp"
 #include "persistence/journal.hpp"
+#include "tests/temporary_directory.hpp"
 
 namespace tally::samples {
 
@@ -72,26 +73,6 @@ class QuietLog {
   spdlog::level::level_enum before_ = spdlog::get_level();
 };
 
-// A directory of its own, removed at the end.
-class TemporaryDirectory {
- public:
-  TemporaryDirectory() {
-    std::string name = (std::filesystem::temp_directory_path() / "tally-test-XXXXXX").string();
-    if (!mkdtemp(name.data())) throw std::runtime_error("cannot make a directory for a test");
-    path_ = name;
-  }
-  explicit TemporaryDirectory(std::filesystem::path path) : path_(std::move(path)) { std::filesystem::create_directories(path_); }
-  ~TemporaryDirectory() {
-    std::error_code ignored;
-    std::filesystem::remove_all(path_, ignored);
-  }
-  TemporaryDirectory(const TemporaryDirectory&) = delete;
-  TemporaryDirectory& operator=(const TemporaryDirectory&) = delete;
-
-  const std::filesystem::path& path() const { return path_; }
-
- private:
-  std::filesystem::path path_;
-};
+using tally::TemporaryDirectory;
 
 }  // namespace tally::samples

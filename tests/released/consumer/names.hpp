@@ -31,7 +31,7 @@ namespace tally {
 static_assert(std::is_same_v<cluster::Strangers, cluster::PendingHandshakes>);
 static_assert(std::is_same_v<OldKeys, KeyFingerprints>);
 static_assert(std::is_same_v<KeyKnown, KeyMatch>);
-static_assert(std::is_same_v<instruments::ContractWords, instruments::ContractOptions>);
+static_assert(std::is_same_v<ContractWords, ContractOptions>);
 static_assert(std::is_same_v<TableWords, TableOptions>);
 static_assert(std::is_same_v<boundary::Ground, boundary::Context>);
 static_assert(std::is_same_v<Said, RedactableText>);
