@@ -17,7 +17,7 @@
 
 namespace tally {
 
-// `what()` is one line: "cfg/default.yaml:12:3: netting.windowms is not a known key; did you mean windowMs?"
+// `what()` is one line: "cfg/default.yaml:12:3: netting.windowms is not a known key. Did you mean windowMs?"
 struct ProfileError : std::runtime_error {
   using std::runtime_error::runtime_error;
 };

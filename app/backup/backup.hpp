@@ -1,5 +1,5 @@
 // A backup of a data directory: its log as it was at one moment, and the files beside it that a node needs. Layout:
-// docs/internals/formats/backup.md; step by step: docs/runbooks/backup.md.
+// docs/internals/formats/backup.md; step by step: docs/operations.md#backup-and-restore.
 //
 // A backup holds no identity and no promises: whatever is restored from it is a new node with a log of its own, which no node of
 // the old one hears. So it may be restored while the old nodes live, and as often as one likes.

@@ -5,7 +5,7 @@
 //   <data>/certificates/   ca.pem, node.pem
 //
 // Nodes of one machine find it beside their own directories; for another machine a certificate is made by hand
-// (docs/runbooks/certificates.md). All throw CommandFailed.
+// (docs/high-availability.md#certificates). All throw CommandFailed.
 #pragma once
 
 #include <filesystem>

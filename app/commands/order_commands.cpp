@@ -5,6 +5,7 @@
 #include "app/commands/current_reads.hpp"
 #include "app/commands/listing.hpp"
 #include "app/commands/submit.hpp"
+#include "app/trace_labels.hpp"
 #include "files/staged_file.hpp"
 #include "files/time_text.hpp"
 #include "messages/money_text.hpp"
@@ -61,9 +62,9 @@ void export_traces(const std::vector<IntentTrace>& found, const std::string& fil
 
 void print_trace(const IntentTrace& trace) {
   std::cout << "Intent " << text_of(trace.intent) << " of " << trace.investor.text() << ", " << trace.product.text() << ": "
-            << trace.operator_flag << '\n';
+            << status_label(trace) << '\n';
   for (const TraceStage& stage : trace.stages) {
-    std::cout << "  " << stage.stage << ' ' << stage.name << (stage.records.empty() ? ": -" : "") << '\n';
+    std::cout << "  " << stage.stage << ' ' << stage_label(stage) << (stage.records.empty() ? ": -" : "") << '\n';
     for (const TraceRecord& record : stage.records)
       std::cout << "      " << record.offset << "  " << iso_time(record.at) << "  " << record.what << ": " << record.text
                 << (record.note.empty() ? "" : " (" + record.note + ")") << '\n';

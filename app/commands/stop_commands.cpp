@@ -164,7 +164,7 @@ void add_stop_commands(Command app, CommandLine& line) {
       app, "halt", "Stop opening new positions and cancel open entry orders. Existing positions are kept. Use `tally flatten` "
           "to close them.", line);
   halt.alias("stop").example("tally halt").example("tally halt --strategy crossing --reason 'bad market data'");
-  const auto stopped = add_options(halt, line, "stop");
+  const auto stopped = add_options(halt, line, "no reason given");
   halt.callback([stopped, &line] { stop(line, *stopped); });
 
   Command close = add_account_command(app, "flatten",

@@ -141,7 +141,7 @@ export function Halted(): JSX.Element | null {
           [
             'New positions are blocked',
             halt && halt.scope !== 'the account' && ` for ${halt.scope}`,
-            halt?.reason && !['stop', 'halt'].includes(halt.reason) && `: ${halt.reason}`,
+            halt?.reason && !['stop', 'no reason given'].includes(halt.reason) && `: ${halt.reason}`,
           ]
             .filter(Boolean)
             .join(''),

@@ -17,7 +17,7 @@ struct FileMistake {
   std::string suggestion;   // empty where nothing is near
 };
 
-// what() is the first line; text() of a mistake is "FILE:12:9: 'fsat' is not known; did you mean 'fast'?"
+// what() is the first line; text() of a mistake is "FILE:12:9: 'fsat' is not known. Did you mean 'fast'?"
 struct StrategyFileError : std::runtime_error {
   StrategyFileError(std::string of_file, std::vector<FileMistake> all_found);
   std::string text(const FileMistake& mistake) const;

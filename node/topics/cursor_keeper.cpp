@@ -73,7 +73,7 @@ TopicCursor CursorKeeper::make(TopicCursor wanted) {
     made = table_.make(std::move(wanted));
     if (!made)
       throw Refused("the limit of " + std::to_string(CursorTable::cursors_max) +
-                    " cursors is reached. Remove one with tally topic drop");
+                    " cursors is reached. Remove one with tally topic delete");
     changed(*made);
   }
   await_disk();

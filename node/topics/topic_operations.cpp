@@ -46,7 +46,7 @@ json::object open(const Journal& journal, CursorKeeper& cursors, const json::obj
   if (const auto known = cursors.find(place.name, place.shard)) {
     if (known->topics != filter.text())
       throw Refused("cursor '" + place.name + "' follows the topics " + known->topics +
-                    ". Request the same topics, or remove it with tally topic drop");
+                    ". Request the same topics, or remove it with tally topic delete");
     json::object row = row_of(*known, journal);
     row["made"] = false;
     return row;

@@ -99,7 +99,7 @@ TopicStart topic_start(TopicAccess& access, const TopicWanted& wanted, const std
       if (!row.at("made").as_bool() && !wanted.from.empty())
         throw Refused("cursor '" + wanted.cursor + "' is already at offset " +
                       std::to_string(row.at("offset").to_number<Offset>()) +
-                      " of " + std::string(log.text()) + ". Omit --from, or move the cursor with tally topic move");
+                      " of " + std::string(log.text()) + ". Omit --from, or move the cursor with tally topic seek");
       place.offset = row.at("offset").to_number<Offset>();
       place.mark = row.at("mark").to_number<std::uint64_t>();
       start.epochs[log] = row.at("epoch").to_number<std::uint64_t>();

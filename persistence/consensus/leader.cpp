@@ -226,7 +226,7 @@ Refusal Core::change(const Change& change) {
 }
 
 // A node in doubt needs an entry that was proposed after its loss and committed without it: whatever it may have promised
-// to somebody else, that one can no longer win (docs/internals/consensus.md, "A disk that forgot").
+// to somebody else, that one can no longer win (docs/internals/consensus.md, "Recovery from lost writes").
 void Core::resolve_doubts() {
   for (auto& [id, follower] : followers_) {
     if (!leads() || !follower.soundness.suspect || follower.clear_at != 0 || !own_term_committed()) continue;

@@ -16,8 +16,8 @@ struct Mistake {
   std::string problem;      // "'fsat' is not defined"
   std::string suggestion;   // "fast"; empty where nothing is near
 
-  // "'fsat' is not defined; did you mean 'fast'?"
-  std::string text() const { return problem + (suggestion.empty() ? "" : "; did you mean '" + suggestion + "'?"); }
+  // "'fsat' is not defined. Did you mean 'fast'?"
+  std::string text() const { return problem + (suggestion.empty() ? "" : ". Did you mean '" + suggestion + "'?"); }
 };
 
 // Thrown with all that were found, in the order of the definition; never empty.

@@ -45,7 +45,7 @@ struct Kind {
 // All there are, by name.
 std::span<const Kind> kinds();
 
-// The text is no spec. what() is the whole line: "column 1: 'emma' is no indicator; did you mean 'ema'?"
+// The text is no spec. what() is the whole line: "column 1: 'emma' is no indicator. Did you mean 'ema'?"
 struct SpecError : std::runtime_error {
   SpecError(std::size_t at, std::string what_is_wrong, std::string better = {});
   std::size_t column;      // of the text, from 1

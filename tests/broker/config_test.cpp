@@ -68,7 +68,7 @@ TEST_CASE("A broker without an adapter is named, with the nearest that there is"
       "broker: binanse\nvenue: x\naccount: demo\nlisten: 127.0.0.1:0\nbinanse: {}\nproducts:\n"
       "  - {product: SPY, symbol: SPY, lot: 1, tick: 0.01, multiplier: 1}\n",
       "b.yaml");
-  CHECK_THROWS_WITH(make_adapter(config, {}), "unknown broker adapter 'binanse'; did you mean binance?");
+  CHECK_THROWS_WITH(make_adapter(config, {}), "unknown broker adapter 'binanse'. Did you mean 'binance'?");
 }
 
 TEST_CASE("The check finds what of the account's profile does not lead to this broker") {

@@ -114,7 +114,7 @@ TEST_CASE("A cursor is of the topics it was made for, and stands on entries that
   CHECK(open("pnl.*", 1).starts_with("{"));
   CHECK(open("pnl.*", 0).starts_with("{"));
   CHECK(open("order.*", 0) ==
-        "cursor 'books' follows the topics pnl.*. Request the same topics, or remove it with tally topic drop");
+        "cursor 'books' follows the topics pnl.*. Request the same topics, or remove it with tally topic delete");
   CHECK(fleet[0].refusal({{"op", "topic_open"}, {"name", "a/b"}, {"shard", "one"}, {"topics", "*"}, {"offset", 0}}) ==
         "a cursor name must be at most 64 letters, digits, '-', '_' or '.'");
   CHECK(fleet[0]

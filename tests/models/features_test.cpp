@@ -117,7 +117,7 @@ TEST_CASE("Every mistake is told with its place") {
   definition.values = {
       {"a", "emma(close, 3)"}, {"a", "close"}, {"b", "close > 1"}, {"c", "advice(\"calm\", 1)"}, {"2d", "close"}};
   CHECK(mistakes_in(definition) ==
-        "values.a:1: 'emma' is neither a function nor an indicator; did you mean 'ema'?\n"
+        "values.a:1: 'emma' is neither a function nor an indicator. Did you mean 'ema'?\n"
         "values.a:1: 'a' is already defined as a feature\n"
         "values.b:1: expected a number, but 'close > 1' is a condition\n"
         "values.c:1: a feature cannot use the output of a model\n"

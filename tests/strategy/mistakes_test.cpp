@@ -34,12 +34,12 @@ struct Row {
 
 TEST_CASE("Mistakes of writing") {
   const Row rows[] = {
-      {"close > 1 && open > 1", "11: '&&' is not a supported operator; did you mean 'and'?"},
-      {"close > 1 || open > 1", "11: '||' is not a supported operator; did you mean 'or'?"},
-      {"!close > 1", "1: '!' is not a supported operator; did you mean 'not'?"},
-      {"close = 1", "7: '=' is not a supported operator; did you mean '=='?"},
-      {"close <> 1", "7: '<>' is not a supported operator; did you mean '!='?"},
-      {"close => 1", "7: '=>' is not a supported operator; did you mean '>='?"},
+      {"close > 1 && open > 1", "11: '&&' is not a supported operator. Did you mean 'and'?"},
+      {"close > 1 || open > 1", "11: '||' is not a supported operator. Did you mean 'or'?"},
+      {"!close > 1", "1: '!' is not a supported operator. Did you mean 'not'?"},
+      {"close = 1", "7: '=' is not a supported operator. Did you mean '=='?"},
+      {"close <> 1", "7: '<>' is not a supported operator. Did you mean '!='?"},
+      {"close => 1", "7: '=>' is not a supported operator. Did you mean '>='?"},
       {"close > 2%", "10: '%' is not allowed in an expression"},
       {"close > 1.2.3", "9: '1.2.3' is not a valid number"},
       {"close > 1.", "9: '1.' is not a valid number"},
@@ -68,30 +68,30 @@ TEST_CASE("Mistakes of writing") {
 
 TEST_CASE("Mistakes of naming") {
   const Row rows[] = {
-      {"clsoe > 1", "1: 'clsoe' is not defined; did you mean 'close'?"},
-      {"close > fsat", "9: 'fsat' is not defined; did you mean 'fast'?"},
+      {"clsoe > 1", "1: 'clsoe' is not defined. Did you mean 'close'?"},
+      {"close > fsat", "9: 'fsat' is not defined. Did you mean 'fast'?"},
       {"close > xyzzyxyzzy", "9: 'xyzzyxyzzy' is not defined"},
-      {"close > n", "9: 'n' is not defined; did you mean '$n'?"},
+      {"close > n", "9: 'n' is not defined. Did you mean '$n'?"},
       {"close > $m", "9: '$m' is not a parameter of this strategy"},
-      {"close > $lenght", "9: '$lenght' is not a parameter of this strategy; did you mean '$length'?"},
-      {"close > leader", "9: 'leader' is a role, not a series; did you mean 'leader.close'?"},
-      {"leadr.close > 1", "1: 'leadr' is not defined; did you mean 'leader'?"},
-      {"leader.clsoe > 1", "8: 'clsoe' is not defined; did you mean 'close'?"},
-      {"leadr.sma(2) > 1", "1: 'leadr' is not a role listed under universe; did you mean 'leader'?"},
+      {"close > $lenght", "9: '$lenght' is not a parameter of this strategy. Did you mean '$length'?"},
+      {"close > leader", "9: 'leader' is a role, not a series. Did you mean 'leader.close'?"},
+      {"leadr.close > 1", "1: 'leadr' is not defined. Did you mean 'leader'?"},
+      {"leader.clsoe > 1", "8: 'clsoe' is not defined. Did you mean 'close'?"},
+      {"leadr.sma(2) > 1", "1: 'leadr' is not a role listed under universe. Did you mean 'leader'?"},
       {"leader.fast.sma(2) > 1", "8: expected an indicator or role.indicator before '('"},
-      {"cross_above(close, fast)", "1: 'cross_above' is neither a function nor an indicator; did you mean 'crosses_above'?"},
-      {"emma(30) > 1", "1: 'emma' is neither a function nor an indicator; did you mean 'ema'?"},
-      {"bbands(30) > 1", "1: 'bbands' is neither a function nor an indicator; did you mean 'bb'?"},
-      {"ema > 1", "1: 'ema' requires arguments; did you mean 'ema(30)'?"},
-      {"min > 1", "1: 'min' requires arguments; did you mean 'min(a, b)'?"},
-      {"close@15m > 1", "6: '15m' is not listed under timeframes; did you mean '5m'?"},
+      {"cross_above(close, fast)", "1: 'cross_above' is neither a function nor an indicator. Did you mean 'crosses_above'?"},
+      {"emma(30) > 1", "1: 'emma' is neither a function nor an indicator. Did you mean 'ema'?"},
+      {"bbands(30) > 1", "1: 'bbands' is neither a function nor an indicator. Did you mean 'bb'?"},
+      {"ema > 1", "1: 'ema' requires arguments. Did you mean 'ema(30)'?"},
+      {"min > 1", "1: 'min' requires arguments. Did you mean 'min(a, b)'?"},
+      {"close@15m > 1", "6: '15m' is not listed under timeframes. Did you mean '5m'?"},
       {"fast@5m > 1", "5: 'fast' cannot take a timeframe here. Set it in the definition, under indicators"},
       {"min(close, 1)@5m > 1", "14: only a series or an indicator can have a timeframe"},
       {"min(close, 1)[1] > 1", "15: only a series or an indicator can have a lookback, as in close[1]"},
       {"min(close, 1).upper > 1", "15: 'min' has no outputs"},
-      {"bands > 1", "1: 'bands' has several outputs. Choose one of: upper, middle, lower; did you mean 'bands.upper'?"},
-      {"bb(2,1) > 1", "1: 'bb(2,1)' has several outputs. Choose one of: upper, middle, lower; did you mean 'bb(2,1).upper'?"},
-      {"bands.uper > 1", "7: 'uper' is not an output of bb; did you mean 'upper'?"},
+      {"bands > 1", "1: 'bands' has several outputs. Choose one of: upper, middle, lower. Did you mean 'bands.upper'?"},
+      {"bb(2,1) > 1", "1: 'bb(2,1)' has several outputs. Choose one of: upper, middle, lower. Did you mean 'bb(2,1).upper'?"},
+      {"bands.uper > 1", "7: 'uper' is not an output of bb. Did you mean 'upper'?"},
       {"fast.upper > 1", "6: this indicator has a single value and no named outputs"},
       {"close.upper > 1", "7: 'close' is a single series and has no named outputs"},
       {"close@5m.upper > 1", "10: 'close' is a single series and has no named outputs"},
@@ -116,20 +116,20 @@ TEST_CASE("Mistakes of kind and count") {
       {"crosses_above(close)", "1: 'crosses_above' takes 2 arguments, not 1"},
       {"abs(close, 1) > 1", "1: 'abs' takes 1 argument, not 2"},
       {"close > 'a'", "9: a string is allowed only in advice(\"name\", default)"},
-      {"advice(mood, 0) > 1", "1: advice takes a name and a default value; did you mean 'advice(\"name\", 0)'?"},
+      {"advice(mood, 0) > 1", "1: advice takes a name and a default value. Did you mean 'advice(\"name\", 0)'?"},
       {"advice(\"mood\", close) > 1", "16: expected a number or a parameter, not 'close'"},
       {"close[-1] > 1", "7: the lookback must be a whole number from 0 to 10000, not -1"},
       {"close[1.5] > 1", "7: the lookback must be a whole number from 0 to 10000, not 1.5"},
       {"close[10001] > 1", "7: the lookback must be a whole number from 0 to 10000, not 10001"},
       {"close[fast] > 1", "7: expected a number or a parameter, not 'fast'"},
-      {"ema(close, 0) > 1", "12: period of ema must be a whole number from 2 to 100000, not '0'; did you mean 'ema(30)'?"},
+      {"ema(close, 0) > 1", "12: period of ema must be a whole number from 2 to 100000, not '0'. Did you mean 'ema(30)'?"},
       {"ema(close, fast) > 1", "12: expected a number or a parameter, not 'fast'"},
-      {"ema(3, 4) > 1", "8: ema(period) has too many arguments (at most 1); did you mean 'ema(30)'?"},
+      {"ema(3, 4) > 1", "8: ema(period) has too many arguments (at most 1). Did you mean 'ema(30)'?"},
       {"macd(12, 26).line > 1",
-       "1: macd(fast,slow,signal) takes 3 parameters, or none for the defaults; did you mean 'macd(12,26,9)'?"},
+       "1: macd(fast,slow,signal) takes 3 parameters, or none for the defaults. Did you mean 'macd(12,26,9)'?"},
       {"macd(26, 12, 9).line > 1",
-       "10: the slow period of macd must be greater than the fast period; did you mean 'macd(12,26,9)'?"},
-      {"atr(close, 14) > 1", "5: 'atr' uses whole bars and takes no series argument; did you mean 'atr(period)'?"},
+       "10: the slow period of macd must be greater than the fast period. Did you mean 'macd(12,26,9)'?"},
+      {"atr(close, 14) > 1", "5: 'atr' uses whole bars and takes no series argument. Did you mean 'atr(period)'?"},
   };
   for (const Row& row : rows) {
     CAPTURE(row.rule);
@@ -174,7 +174,7 @@ TEST_CASE("Mistakes of a definition") {
           d.indicators = {{"and", "ema(3)"}};
         }) == "indicators.and:1: 'and' is reserved and cannot be used as a name");
   CHECK(wrong_definition([](D& d) { d.rules[0].role = "mian"; }) ==
-        "rules.mian:1: 'mian' is not a role listed under universe; did you mean 'main'?");
+        "rules.mian:1: 'mian' is not a role listed under universe. Did you mean 'main'?");
   CHECK(wrong_definition([](D& d) { d.rules.push_back(d.rules[0]); }) == "rules.main:1: 'main' has more than one set of rules");
   CHECK(wrong_definition([](D& d) { d.rules[0].long_when = "", d.rules[0].exit_when = "close > 1"; }) ==
         "rules.main:1: has neither a long nor a short rule, so it would never enter a position");
@@ -189,13 +189,13 @@ TEST_CASE("Mistakes of named indicators are told once, where they are defined") 
       d.rules[0].short_when = "fast < 1";
     });
   };
-  CHECK(named("emma(3)") == "indicators.fast:1: 'emma' is neither a function nor an indicator; did you mean 'ema'?");
+  CHECK(named("emma(3)") == "indicators.fast:1: 'emma' is neither a function nor an indicator. Did you mean 'ema'?");
   CHECK(named("ema(close, $k)") == "indicators.fast:12: '$k' is not a parameter of this strategy");
   CHECK(named("close + 1") == "indicators.fast:1: expected an indicator, such as ema(close, 20)");
   CHECK(named("abs(close)") == "indicators.fast:1: expected an indicator, such as ema(close, 20)");
   CHECK(named("ema(3)[1]") ==
         "indicators.fast:8: an indicator definition cannot have a lookback. Add it where you use the indicator: fast[1]");
-  CHECK(named("ema(3)@2h") == "indicators.fast:7: '2h' is not listed under timeframes; did you mean '1h'?");
+  CHECK(named("ema(3)@2h") == "indicators.fast:7: '2h' is not listed under timeframes. Did you mean '1h'?");
 }
 
 TEST_CASE("All mistakes are told at once, one an expression, in the order of the definition") {
@@ -203,9 +203,9 @@ TEST_CASE("All mistakes are told at once, one an expression, in the order of the
           d.indicators = {{"a", "emma(3)"}, {"b", "rsi("}};
           d.rules = {{"main", "clsoe > 1", "open >", "", "", "close > 1", "", "1 +"}};
         }) ==
-        "indicators.a:1: 'emma' is neither a function nor an indicator; did you mean 'ema'?\n"
+        "indicators.a:1: 'emma' is neither a function nor an indicator. Did you mean 'ema'?\n"
         "indicators.b:5: expected a value, not the end of the expression\n"
-        "rules.main.long:1: 'clsoe' is not defined; did you mean 'close'?\n"
+        "rules.main.long:1: 'clsoe' is not defined. Did you mean 'close'?\n"
         "rules.main.short:7: expected a value, not the end of the expression\n"
         "rules.main.stop_loss_ratio:1: expected a number, but 'close > 1' is a condition\n"
         "rules.main.confidence:4: expected a value, not the end of the expression");
@@ -223,7 +223,7 @@ TEST_CASE("Parameters are bound within their bounds, and named") {
   };
   CHECK(chosen("length", "100") == "100");
   CHECK(chosen("length", "100.000000001") == "parameters.length: 100.000000001 is outside the range 1 to 100");
-  CHECK(chosen("lenght", "3") == "parameters.lenght: 'lenght' is not a parameter of this strategy; did you mean 'length'?");
+  CHECK(chosen("lenght", "3") == "parameters.lenght: 'lenght' is not a parameter of this strategy. Did you mean 'length'?");
 }
 
 TEST_CASE("The hash of parameters is of their values, whatever their order") {

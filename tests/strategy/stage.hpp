@@ -75,7 +75,7 @@ inline std::string over(const StrategyDefinition& definition, const std::vector<
   return told(run(strategy, closes(prices)));
 }
 
-// "rules.main.long:9: 'fsat' is not known; did you mean 'fast'?", one a line; empty where it compiles.
+// "rules.main.long:9: 'fsat' is not known. Did you mean 'fast'?", one a line; empty where it compiles.
 inline std::string mistakes_in(const StrategyDefinition& definition) {
   try {
     strategy::compile(definition);

@@ -120,12 +120,13 @@ TEST_CASE("What run cannot do it says in one line") {
     return ended.err;
   };
   CHECK(refused(file) == "tally: --bars main=FILE is missing. Every role of the strategy needs bars.\n");
-  CHECK(refused(file + " --bars man=" + recorded) == "tally: --bars: the strategy's universe has no role 'man'\n");
+  CHECK(refused(file + " --bars man=" + recorded) ==
+        "tally: --bars: the strategy's universe has no role 'man'. Use a name from the 'universe' section of the strategy file.\n");
   CHECK(refused(file + " --bars " + recorded) == "tally: --bars: '" + recorded + "' must have the form NAME=VALUE\n");
   CHECK(refused(file + " --bars main=generate:GOLD").starts_with("tally: --bars: "));
   CHECK(refused(file + " --bars main=generate:SPY:x") == "tally: --bars: 'x' is not an integer from 0 to 10000000\n");
   CHECK(refused(file + " --bars main=" + recorded + " --bars main=" + recorded) ==
-        "tally: --bars: role main is given twice\n");
+        "tally: --bars: role main is given twice. Pass it only once.\n");
   CHECK(refused(file + " --bars main=" + recorded + " --param level=30") ==
         "tally: " + file + ":4:14: 30 is outside the range 5 to 20\n");
   CHECK(refused("/nowhere/a.yaml") == "tally: /nowhere/a.yaml:1:1: cannot be read. Check that the file exists and is readable\n");

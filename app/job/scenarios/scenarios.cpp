@@ -6,6 +6,7 @@
 #include "app/job/scenarios/play.hpp"
 #include "messages/json_codec.hpp"
 #include "app/exit_code.hpp"
+#include "app/trace_labels.hpp"
 #include "node/views/trace.hpp"
 
 namespace tally {
@@ -36,7 +37,7 @@ void print_trace(const IntentTrace& trace) {
             << trace.risk_decision << "  broker " << trace.provider_callback << "  filled " << trace.filled.text()
             << "  confirmed " << trace.confirmed_position.text() << "  residual " << trace.residual.text() << "\n";
   for (const TraceStage& stage : trace.stages) {
-    std::cout << "  " << stage.stage << ' ' << stage.name << '\n';
+    std::cout << "  " << stage.stage << ' ' << stage_label(stage) << '\n';
     for (const TraceRecord& record : stage.records)
       std::cout << "       " << record.what << ": " << record.text << (record.note.empty() ? "" : " (" + record.note + ")")
                 << '\n';
