@@ -37,7 +37,7 @@ tally_test(shard PURE LIBRARIES tally_actors tally_persistence)
 tally_test(signal PURE LIBRARIES tally_actors)
 tally_test(simulated_exchange PURE LIBRARIES tally_actors)
 tally_test(subscription PURE LIBRARIES test_fixture_routes)
-tally_test(live_host LIBRARIES tally_live)
+tally_test(live_host LIBRARIES tally_live SEPARATE caf_annotations.cpp)
 # Compiles the backtest fast path again, with its deliberate defects.
 tally_test(fast_path OPTIMIZED LIBRARIES tally_app SOURCES ../actors/host/backtest/fast_path/*.cpp DEFINITIONS TALLY_FAST_PATH_MUTATIONS)
 
