@@ -14,7 +14,7 @@ inline std::uint64_t fingerprint_of(const ScopedKey& key) {
 inline std::uint64_t print_of(const ScopedKey& key) { return fingerprint_of(key); }  // released name
 
 enum class KeyMatch : std::uint8_t { no, same, other };  // other: same key, different content
-using KeyKnown = KeyMatch;  // released name
+using KeyKnown = KeyMatch;                               // released name
 
 template <class Content, std::size_t Bound>  // Content::text() must cover every field
 class PermanentDedupeIndex {
@@ -31,8 +31,9 @@ class PermanentDedupeIndex {
 
   // A known key keeps its first content.
   void remember(const ScopedKey& key, Time at, Content content) {
-    lately_.remember(key, at, std::move(content),
-                     [this](const ScopedKey& old, const Content& said) { before_.add(fingerprint_of(old), short_fingerprint_of(said)); });
+    lately_.remember(key, at, std::move(content), [this](const ScopedKey& old, const Content& said) {
+      before_.add(fingerprint_of(old), short_fingerprint_of(said));
+    });
   }
 
   PermanentDedupeIndex shown() const {  // for display

@@ -1,5 +1,5 @@
-// How often training finds an edge where there is none, and where there is one (docs/reference/models.md): series of noise, and series with
-// a rule in them that is weak, clear or strong.
+// How often training finds an edge where there is none, and where there is one (docs/reference/models.md): series of noise, and
+// series with a rule in them that is weak, clear or strong.
 //
 //   bench_honest_models [LABEL [NOISE [EACH]]]       barrier(60m,1.25) 120 20
 #include <cstdio>

@@ -24,7 +24,9 @@ inline std::string money_text(Money amount, Money unit = Money::from_units(Money
   Money rounded = amount - Money::from_units(remainder);
   if (2 * (remainder < 0 ? -remainder : remainder) >= unit.units()) rounded += remainder < 0 ? -unit : unit;
 
-  const auto decimals_of = [](const std::string& number) { return number.size() - std::min(number.find('.') + 1, number.size()); };
+  const auto decimals_of = [](const std::string& number) {
+    return number.size() - std::min(number.find('.') + 1, number.size());
+  };
   const std::string unit_text = unit.text();
   std::string text = rounded.text();
   if (unit_text.find('.') != std::string::npos) {

@@ -31,7 +31,7 @@ ModelOfRun model_of(const std::string& text, const std::filesystem::path& direct
   const std::vector<ModelHash> meant = models_like(directory, beginning);
   if (meant.empty())
     throw CommandFailed(exit_not_found, "no model in " + directory.string() + " has a hash that starts with '" + beginning +
-                        "'. Use the hash that `tally model train` printed.");
+                                            "'. Use the hash that `tally model train` printed.");
   if (meant.size() > 1)
     throw CommandFailed(exit_usage, "--model: '" + beginning + "' matches " + std::to_string(meant.size()) +
                                         " models. Pass more characters of the hash.");

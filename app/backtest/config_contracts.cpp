@@ -80,7 +80,8 @@ BarsByName read_contract_bars(const ContractFile& file, const ContractBinding& b
   if (file.universe) words.columns = "time=file_date";
   BarRows rows(file.path, file.side, words);
   if (const auto usual = rows.usual_length_ns(); usual && *usual > length && !file.universe)
-    throw TextFileError(file.path.string() + ": its bars are longer than the backtest's timeframe. Use shorter bars or raise "
+    throw TextFileError(file.path.string() +
+                        ": its bars are longer than the backtest's timeframe. Use shorter bars or raise "
                         "'timeframe'.");
   const Time machine = wall_time();
   const bool at_end = file.universe;
@@ -106,7 +107,8 @@ BarsByName read_contract_bars(const ContractFile& file, const ContractBinding& b
     std::ranges::stable_sort(bars, {}, &BarObserved::closed_at);
     for (std::size_t i = 1; i < bars.size(); ++i)
       if (bars[i].closed_at - bars[i - 1].closed_at < length)
-        throw TextFileError(file.path.string() + ": bars of " + name + " are less than one timeframe apart. Remove duplicate "
+        throw TextFileError(file.path.string() + ": bars of " + name +
+                            " are less than one timeframe apart. Remove duplicate "
                             "rows, or set 'timeframe' to the length of the bars.");
   }
   return all;

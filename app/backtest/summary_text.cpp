@@ -128,12 +128,18 @@ std::string statistic_text(const Figure& figure, const std::string& currency) {
   if (!std::isfinite(value)) return "–";
   const StatisticStyle* style = statistic_style(figure.name);
   switch (style ? style->kind : StatisticStyle::ratio) {
-    case StatisticStyle::share: return percent(value);
-    case StatisticStyle::small_share: return grouped(value * 100, 4) + " %";
-    case StatisticStyle::amount: return grouped(value, 2) + (currency.empty() ? "" : ' ' + currency);
-    case StatisticStyle::count: return grouped(value, 0);
-    case StatisticStyle::seconds: return holding_time_text(value);
-    case StatisticStyle::ratio: break;
+    case StatisticStyle::share:
+      return percent(value);
+    case StatisticStyle::small_share:
+      return grouped(value * 100, 4) + " %";
+    case StatisticStyle::amount:
+      return grouped(value, 2) + (currency.empty() ? "" : ' ' + currency);
+    case StatisticStyle::count:
+      return grouped(value, 0);
+    case StatisticStyle::seconds:
+      return holding_time_text(value);
+    case StatisticStyle::ratio:
+      break;
   }
   return grouped(value, 2);
 }

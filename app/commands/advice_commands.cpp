@@ -81,7 +81,7 @@ Command add_decision(Command group, CommandLine& line, const std::string& name, 
           name == "adopt" ? "MODEL" : "NAME", wish.model,
           name == "adopt"
               ? "NAME=HASH: the name used in a strategy's damper (model filter) setting and a prefix of the model's hash, e.g. "
-                  "calm=a1b2c3"
+                "calm=a1b2c3"
               : "Model name, as used in a strategy's damper (model filter) setting")
       .required();
   return command;
@@ -100,7 +100,8 @@ void add_advice_commands(Command group, CommandLine& line) {
   Command adopted = add_decision(
       group, line, "adopt",
       "Deploy a model to filter the entry signals of a node's strategies. Exits with code 3 if the model's evaluation showed no "
-      "edge", *wish);
+      "edge",
+      *wish);
   adopted.add_flag("--shadow", wish->shadow, "Record the model's predictions without blocking entry signals (default)");
   adopted.add_flag("--live", wish->live, "Let the model block entry signals, starting with the next bar");
   adopted.example("tally model adopt calm=a1b2c3 --shadow");
@@ -116,8 +117,12 @@ void add_advice_commands(Command group, CommandLine& line) {
   Command switched =
       add_decision(group, line, "switch",
                    "Set a model's mode. Mode off is the kill switch: no entry signals are blocked from the next bar on", *wish);
-  switched.add_option("TO", wish->to, "New mode: off, shadow (only record predictions) or live (block entry "
-                      "signals)").required().one_of({"off", "shadow", "live"});
+  switched
+      .add_option("TO", wish->to,
+                  "New mode: off, shadow (only record predictions) or live (block entry "
+                  "signals)")
+      .required()
+      .one_of({"off", "shadow", "live"});
   switched.example("tally model switch calm live");
   switched.example("tally model switch calm off --reason 'feature drift'");
   finish(switched, [](const CommandLine& to, const Wish& what) {

@@ -23,8 +23,10 @@ void add_bar_source(AnchorFeed& feed, std::uint32_t role, const std::string& sou
   const bool trending = source.starts_with("trending:");
   if (!trending && !source.starts_with(generate)) return feed.add_file(role, source, std::move(stamp));
   if (anchor != "1m")
-    throw CommandFailed(exit_usage, "--bars: synthetic bars are one minute long. Pass a file of bars instead, because the base "
-                        "(anchor) timeframe is " + anchor);
+    throw CommandFailed(exit_usage,
+                        "--bars: synthetic bars are one minute long. Pass a file of bars instead, because the base "
+                        "(anchor) timeframe is " +
+                            anchor);
   std::vector<std::string> parts;
   std::stringstream text(source.substr(generate.size()));
   for (std::string part; std::getline(text, part, ':');) parts.push_back(part);

@@ -23,8 +23,9 @@ void run(const CommandLine& line, ConsoleOptions asked) {
     throw CommandFailed(exit_usage, "--certificate and --certificate-key must be used together");
   for (const auto& folder : asked.settings.data_files)
     if (std::error_code error; !std::filesystem::is_directory(folder, error))
-      throw CommandFailed(exit_usage, "--data-files: " + folder.string() + " is not an accessible directory. Check the path and "
-                          "its permissions.");
+      throw CommandFailed(exit_usage, "--data-files: " + folder.string() +
+                                          " is not an accessible directory. Check the path and "
+                                          "its permissions.");
   asked.settings.certificate = asked.certificate;
   asked.settings.key = asked.key;
   const DataDirectory data = data_directory(line.where);
@@ -46,8 +47,10 @@ void add_console_command(Command app, CommandLine& line) {
   Command command = add_command(app, "console", "Serve the web console and the HTTP API for a running node", line);
   command.example("tally console --data data").example("tally console --data data --data-files /srv/prices");
   const auto asked = std::make_shared<ConsoleOptions>();
-  command.add_option("--listen", asked->settings.listen, "HOST:PORT to listen on. The console uses TLS on any address other "
-                     "than loopback.")
+  command
+      .add_option("--listen", asked->settings.listen,
+                  "HOST:PORT to listen on. The console uses TLS on any address other "
+                  "than loopback.")
       .shows_default();
   command.add_option("--name", asked->settings.names,
                      "Additional host name that browsers may use for this machine. May be repeated.");

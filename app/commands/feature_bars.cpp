@@ -39,7 +39,7 @@ std::vector<AnchorBar> read(const FeatureBarsOptions& asked, const advice::Featu
   const auto [role, source] = pair_of(asked.bars, "--bars");
   if (role != definition.role)
     throw CommandFailed(exit_usage, "--bars: the feature file uses the role " + definition.role + ", not " + role +
-                        ". Pass --bars " + definition.role + "=FILE");
+                                        ". Pass --bars " + definition.role + "=FILE");
   AnchorFeed feed(features.anchor_ns());
   add_bar_source(feed, 0, source, definition.anchor, {asked.stamp == "end", side_of(asked.side), asked.words});
   std::vector<AnchorBar> bars, piece;
@@ -57,8 +57,9 @@ void refuse(const std::optional<SeesAhead>& found) {
   if (!found) return;
   throw CommandFailed(exit_differs, "SEES_AHEAD: look-ahead bias in '" + found->feature + "'. Its value at " +
                                         iso_time(Time{found->at}) + " changes when the bars are cut off at " +
-                                        iso_time(Time{found->cut_at}) + ", so it depends on future data. Change the feature to "
-                                            "use only earlier bars");
+                                        iso_time(Time{found->cut_at}) +
+                                        ", so it depends on future data. Change the feature to "
+                                        "use only earlier bars");
 }
 
 }  // namespace
@@ -88,8 +89,9 @@ FeatureBars read_feature_bars(const FeatureBarsOptions& asked, const advice::Fea
     const auto [name, command] = pair_of(text, "--column");
     const auto found = std::find(names.begin(), names.end(), name);
     if (found == names.end())
-      throw CommandFailed(exit_usage, "--column: the feature file does not declare the column '" + name + "'. Declare it there, "
-                          "or remove the option");
+      throw CommandFailed(exit_usage, "--column: the feature file does not declare the column '" + name +
+                                          "'. Declare it there, "
+                                          "or remove the option");
     commands[static_cast<std::size_t>(found - names.begin())] = command;
   }
   for (std::size_t i = 0; i < names.size(); ++i) {

@@ -152,14 +152,17 @@ void import(CommandLine& line, const Asked& asked) {
 void show(const CommandLine& line, const std::string& models, const std::string& beginning) {
   const std::vector<ModelHash> found = models_like(models, beginning);
   if (found.empty())
-    throw CommandFailed(exit_not_found, "no model in " + models + " has a hash that starts with '" + beginning + "'. Use the "
-                        "hash that `tally model train` printed");
+    throw CommandFailed(exit_not_found, "no model in " + models + " has a hash that starts with '" + beginning +
+                                            "'. Use the "
+                                            "hash that `tally model train` printed");
   if (found.size() > 1)
     throw CommandFailed(exit_usage, std::to_string(found.size()) + " models in " + models + " have a hash that starts with '" +
                                         beginning + "'. Specify a longer prefix");
   const advice::ModelPtr model = load_model(models, found.front());
-  if (!model) throw CommandFailed(exit_not_found, "the model file was removed while it was being read. Train or import the "
-                                  "model again");
+  if (!model)
+    throw CommandFailed(exit_not_found,
+                        "the model file was removed while it was being read. Train or import the "
+                        "model again");
   tell(line, model->hash(), model->facts());
 }
 
@@ -182,15 +185,16 @@ void add_common_options(Command command, CommandLine& line, Asked& asked) {
 }  // namespace
 
 Command add_model_commands(Command app, CommandLine& line) {
-  Command group =
-      add_group(app, "model", "Train, evaluate and deploy models that filter a strategy's entry signals "
-                "(docs/reference/models.md)");
+  Command group = add_group(app, "model",
+                            "Train, evaluate and deploy models that filter a strategy's entry signals "
+                            "(docs/reference/models.md)");
   group.example("tally model train --features features.yaml --bars main=bars.csv");
   group.example("tally model adopt calm=a1b2c3 --shadow");
   const auto to_train = std::make_shared<Asked>(), to_import = std::make_shared<Asked>();
 
   Command trained = group.add_subcommand(
-      "train", "Train a model and evaluate it out of sample. Exits with code 6 if the model shows no predictive edge, which is "
+      "train",
+      "Train a model and evaluate it out of sample. Exits with code 6 if the model shows no predictive edge, which is "
       "the usual result");
   add_common_options(trained, line, *to_train);
   trained.add_option("--seed", to_train->seed, "Random seed for training and evaluation").shows_default();

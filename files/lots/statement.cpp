@@ -93,7 +93,8 @@ void Statement::find_side() {
     }
   });
   if (sold || !traded) return;
-  const auto column = std::ranges::find_if(columns, [](const Words& of) { return of.all && (of.plain || (of.buys && of.sells)); });
+  const auto column =
+      std::ranges::find_if(columns, [](const Words& of) { return of.all && (of.plain || (of.buys && of.sells)); });
   if (column == columns.end()) {
     rows_.also_say("no side column or negative quantity found, so all rows are treated as buys");
     return;
@@ -155,8 +156,8 @@ Written<Money> Statement::fee_in(const std::string& currency, const Trade& trade
   Written<Money> fee = Written<Money>::parse(amount.text);
   if (!of.empty() && of != currency && fee.value != Money{}) {
     if (of != base_ && !std::string_view(trade.key.symbol).starts_with(of))
-      rows_.fail(InputProblem::doubt, "the fee is in " + of + " and cannot be converted to " + currency +
-                                          ". Pass --columns fee=none to ignore fees");
+      rows_.fail(InputProblem::doubt,
+                 "the fee is in " + of + " and cannot be converted to " + currency + ". Pass --columns fee=none to ignore fees");
     fee = notional(trade.price, Written<Quantity>::parse(amount.text), 1);
   }
   return costs_below_zero_ ? -fee : fee;

@@ -1,5 +1,5 @@
-// A drift shared out by what each subscription holds of its product. Those carry it who are on the side that the account holds: the
-// provider never saw the others.
+// A drift shared out by what each subscription holds of its product. Those carry it who are on the side that the account holds:
+// the provider never saw the others.
 //
 // Laws
 //  - The shares are the whole drift, to the last unit, or there are none.

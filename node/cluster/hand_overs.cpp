@@ -16,7 +16,7 @@ namespace {
 
 using replication::NodeId;
 
-constexpr Offset behind_max = 1'024;          // entries: whoever lacks more had better catch up first
+constexpr Offset behind_max = 1'024;  // entries: whoever lacks more had better catch up first
 
 std::int64_t elapsed() { return std::chrono::steady_clock::now().time_since_epoch().count(); }
 

@@ -69,15 +69,17 @@ TEST_CASE("What an answer means for an order") {
     PlacementResult fate;
   };
   for (const Row& row :
-       {Row{400, -1013, "Filter failure: NOTIONAL", PlacementResult::never_arrived}, Row{400, -1021, "", PlacementResult::never_arrived},
-        Row{400, -1022, "", PlacementResult::refused}, Row{400, -1102, "", PlacementResult::refused}, Row{400, -1111, "", PlacementResult::refused},
+       {Row{400, -1013, "Filter failure: NOTIONAL", PlacementResult::never_arrived},
+        Row{400, -1021, "", PlacementResult::never_arrived}, Row{400, -1022, "", PlacementResult::refused},
+        Row{400, -1102, "", PlacementResult::refused}, Row{400, -1111, "", PlacementResult::refused},
         Row{400, -2014, "", PlacementResult::refused}, Row{401, -2015, "", PlacementResult::refused},
         Row{400, -1015, "Too many new orders.", PlacementResult::refused},
         Row{400, -2010, "Account has insufficient balance for requested action.", PlacementResult::refused},
         Row{400, -2010, "Duplicate order sent.", PlacementResult::in_doubt}, Row{400, -1006, "", PlacementResult::in_doubt},
-        Row{400, -1007, "", PlacementResult::in_doubt}, Row{400, -1000, "", PlacementResult::in_doubt}, Row{400, -1001, "", PlacementResult::in_doubt},
-        Row{503, -1008, "", PlacementResult::in_doubt}, Row{500, -2010, "whatever it says", PlacementResult::in_doubt},
-        Row{429, -1003, "", PlacementResult::in_doubt}, Row{0, 0, "no answer in time", PlacementResult::in_doubt},
+        Row{400, -1007, "", PlacementResult::in_doubt}, Row{400, -1000, "", PlacementResult::in_doubt},
+        Row{400, -1001, "", PlacementResult::in_doubt}, Row{503, -1008, "", PlacementResult::in_doubt},
+        Row{500, -2010, "whatever it says", PlacementResult::in_doubt}, Row{429, -1003, "", PlacementResult::in_doubt},
+        Row{0, 0, "no answer in time", PlacementResult::in_doubt},
         Row{400, -9999, "a code of tomorrow", PlacementResult::in_doubt}}) {
     CAPTURE(row.status, row.code, row.text);
     CHECK(fate_of(refusal(row.status, row.code, row.text)) == row.fate);

@@ -50,7 +50,8 @@ TEST_CASE("The documented settings are read, every key of them, and no other") {
   CHECK(settings.currency == "USDT");
   CHECK(settings.rules.recv_window_ms == BinanceRules{}.recv_window_ms);
   CHECK_THROWS_WITH(settings_of(replaced(example(), "selfTrade:", "selftrade:")), ContainsSubstring("selfTrade"));
-  CHECK_THROWS_WITH(settings_of(replaced(example(), "recvWindowMs: 5000", "recvWindowMs: 60001")), ContainsSubstring("recvWindowMs"));
+  CHECK_THROWS_WITH(settings_of(replaced(example(), "recvWindowMs: 5000", "recvWindowMs: 60001")),
+                    ContainsSubstring("recvWindowMs"));
   CHECK_THROWS_WITH(settings_of(replaced(example(), "keyFile: binance.key", "keyFile: \"\"")), ContainsSubstring("keyFile"));
 }
 

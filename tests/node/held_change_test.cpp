@@ -51,7 +51,7 @@ TEST_CASE("A start is refused where the profile changes what is held, or which m
   CHECK(refusal_of(journal, other_multiplier)
             .starts_with("the profile sets a multiplier of 100 for SPY (previously 1), but ada-spy holds "));
   CHECK(refusal_of(journal, coarser_lot)
-        .starts_with("the profile sets a lot size of 1000000 for SPY (previously 1), but ada-spy holds "));
+            .starts_with("the profile sets a lot size of 1000000 for SPY (previously 1), but ada-spy holds "));
   CHECK(refusal_of(journal, left_out).starts_with("the profile omits SPY, but ada-spy holds "));
   CHECK(refusal_of(journal, other_currency).starts_with("the profile changes the account currency to EUR from USD, "));
   CHECK(refusal_of(journal, nothing) == "");

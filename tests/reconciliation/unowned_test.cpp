@@ -278,7 +278,8 @@ TEST_CASE("Shares are the whole drift, each of its sign and of somebody who trad
   CHECK_THAT(refused(give({share("sub-1", -3), share("sub-2", -3)})), ContainsSubstring("more than the drift"));
   CHECK_THAT(refused(give({share("sub-1", 1), share("sub-2", -6)})), ContainsSubstring("same sign"));
   CHECK_THAT(refused(give({share("sub-1", -3), share("sub-1", -2)})), ContainsSubstring("twice"));
-  CHECK_THAT(refused(give({share("sub-1", -3), share("other", -2)})), ContainsSubstring("other: That subscription trades another"));
+  CHECK_THAT(refused(give({share("sub-1", -3), share("other", -2)})),
+             ContainsSubstring("other: That subscription trades another"));
   CHECK_THAT(refused(give({{SubscriptionId("sub-1"), {}, Money::whole(-5)}})), ContainsSubstring("not an amount"));
   command.subscription = SubscriptionId("sub-1");
   CHECK_THAT(refused(give({share("sub-2", -5)})), ContainsSubstring("not both"));

@@ -72,7 +72,8 @@ ExecutionReported EntryBuilder::acceptance(const ClientOrderId& order, Quantity 
   return accepted;
 }
 
-OrderCommanded EntryBuilder::command(const ClientOrderId& order, std::uint64_t batch, Quantity ordered, Time now, Side side) const {
+OrderCommanded EntryBuilder::command(const ClientOrderId& order, std::uint64_t batch, Quantity ordered, Time now,
+                                     Side side) const {
   OrderCommanded command;
   command.order = order;
   command.batch = {place_.product.product, BatchKind::shared, batch};

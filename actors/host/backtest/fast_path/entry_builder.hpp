@@ -81,7 +81,8 @@ struct Kind {
 class EntryBuilder {
  public:
   // `key` is the idempotency key of the strategy's signals, without the trailing time.
-  EntryBuilder(const Rules& rules, const TradedProduct& place, Symbol venue, const std::string& price_source, const std::string& key)
+  EntryBuilder(const Rules& rules, const TradedProduct& place, Symbol venue, const std::string& price_source,
+               const std::string& key)
       : rules_(rules), place_(place), venue_(venue), price_source_(price_source), key_(key) {}
 
   std::vector<Entry> of(const SignalValues& said, const Kind& kind) const;

@@ -64,7 +64,7 @@ std::optional<Form> form_of(const Said& like, const EntriesOf& entries_of) {
 }  // namespace
 
 EntryWriter::EntryWriter(const Account& account, DeterministicHost& of_account, DeterministicHost& of_venue, Keeper keeper,
-         std::string price_source)
+                         std::string price_source)
     : account_(account),
       shard_(of_account.core().shard()),
       venue_(of_venue.core().shard()),
@@ -161,10 +161,10 @@ void EntryWriter::trade(std::size_t which, const Traded& traded, const BarObserv
   const Kind kind{0, traded.quantity > Quantity{} ? Side::buy : Side::sell};
   say(venue_, lane.bars, which, kind,
       BarValues{of_venue_, of_exchange_, bar.open, bar.high, bar.low, bar.close, bar.volume, bar.opened_at, bar.closed_at,
-              traded.at, traded.price, ordered, traded.fee, lane.order});
+                traded.at, traded.price, ordered, traded.fee, lane.order});
   say(shard_, lane.fills, which, kind,
       FillValues{of_account_, lane.of_book, of_session_, place.intents, place.batches, bar.closed_at, traded.at, traded.price,
-               ordered, traded.quantity, traded.fee, traded.cash, traded.residual, lane.order});
+                 ordered, traded.quantity, traded.fee, traded.cash, traded.residual, lane.order});
   of_account_ += 3;
   of_venue_ += 2;
   ++lane.of_book;

@@ -22,7 +22,7 @@ class EntryWriter {
  public:
   // Continues from the current offsets and sequence numbers of the two hosts.
   EntryWriter(const Account& account, DeterministicHost& of_account, DeterministicHost& of_venue, Keeper keeper,
-      std::string price_source);
+              std::string price_source);
 
   void signal(std::size_t place, const SizedIntent& wished, const StrategyIntent& intent, Quantity held);
   void trade(std::size_t place, const Traded& traded, const BarObserved& bar);
