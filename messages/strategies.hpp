@@ -1,5 +1,5 @@
 // What strategies are made of and what they say. A strategy wishes for a position in a role of its universe and names neither
-// order nor venue nor account; its intents become signals of its source. Grammar: docs/strategies.md.
+// order nor venue nor account; its intents become signals of its source. Grammar: docs/reference/strategy-language.md.
 #pragma once
 
 #include <vector>

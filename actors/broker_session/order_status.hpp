@@ -88,8 +88,6 @@ inline constexpr OrderTransition table[] = {
     {initialized, expire, expired},
     {initialized, trigger, triggered},
 
-
-
     {commanded, submit, submitted},
     {commanded, doubt, unknown},
     {commanded, ask_cancel, pending_cancel},

@@ -1,4 +1,4 @@
-// What a backtest is told: one YAML file (docs/backtesting.md is its reference; cfg/backtests/ has examples).
+// What a backtest is told: one YAML file (docs/reference/backtest-reference.md is its reference; cfg/backtests/ has examples).
 //
 // Strict like a profile: a key that is not known, missing or there twice is refused with file, line and column, and so is a
 // name that nothing else mentions (a role, a product, an investor, a source of signals). Files are found from where the

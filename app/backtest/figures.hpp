@@ -1,5 +1,5 @@
 // What a backtest came to, as numbers with names: the record of its equity (docs/reference/statistics.md), how it used its money, and its
-// trades (docs/backtesting.md). Floating point, for people and comparisons; no amount is made of them.
+// trades (docs/reference/backtest-reference.md). Floating point, for people and comparisons; no amount is made of them.
 #pragma once
 
 #include <cstdint>

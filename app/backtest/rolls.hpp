@@ -54,7 +54,7 @@ class Rolls {
 
 // "main of crossing from ES-2013-12-20 to ES-2014-03-21, 2013-12-20T05:00:00Z, cost 12.50 USD"
 std::string text_of(const Roll& roll, const std::string& currency);
-// "no contract found for TWX, once (CHAIN_INCOMPLETE): 2014-06-05T12:44:00Z, the chain has 0 contracts, of 1 expected"
+// "no contract found for TWX, once (CHAIN_INCOMPLETE): 2014-06-05T12:44:00Z, ..."
 std::string text_of(const NoContract& none);
 
 }  // namespace tally::backtest

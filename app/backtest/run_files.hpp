@@ -1,4 +1,4 @@
-// The files of one run (docs/backtesting.md tells every column and key). Nothing in them depends on the machine, the clock or
+// The files of one run (docs/reference/backtest-reference.md tells every column and key). Nothing in them depends on the machine, the clock or
 // where files lie: the same inputs give the same bytes.
 #pragma once
 

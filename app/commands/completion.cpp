@@ -121,7 +121,7 @@ std::string fish_completion(const CommandText& program) {
     const std::string here = "complete -c " + program.name + " -n " + word(at + " \"" + command.name + '"');
     for (const CommandText& below : command.commands)
       for (const std::string& name : accepted_words(below))
-        text += here + " -f -a " + name + " -d " + word(first_sentence(below.what)) + '\n';
+        text.append(here).append(" -f -a ").append(name).append(" -d ").append(word(first_sentence(below.what))) += '\n';
     for (const OptionText& option : command.options) {
       if (option.positional) continue;
       text += here;

@@ -20,7 +20,7 @@ class RowTime {
     bool epochs = false;         // our own files have them, too
   };
   RowTime() = default;
-  explicit RowTime(Habit habit) : habit_(std::move(habit)) {}
+  explicit RowTime(Habit habit) : habit_(habit) {}
 
   // `of_day`: the cell of a second column, or empty. Throws TimeError. Once a row told its zone, all must.
   Time at(std::string_view cell, std::string_view of_day = {});

@@ -1,4 +1,4 @@
-// The models of a simulated venue in a profile's section `venue`, or in a backtest's `models` (docs/backtesting.md lists the
+// The models of a simulated venue in a profile's section `venue`, or in a backtest's `models` (docs/reference/simulated-exchange.md lists the
 // keys). All of them may be left out.
 #pragma once
 

@@ -1,4 +1,4 @@
-// What a model reads of the bars: named numbers in the grammar of strategies (docs/strategies.md), computed by their code.
+// What a model reads of the bars: named numbers in the grammar of strategies (docs/reference/strategy-language.md), computed by their code.
 //
 // Laws
 //   no look-ahead   a row depends on bars that closed no later

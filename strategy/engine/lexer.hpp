@@ -1,4 +1,4 @@
-// The tokens of an expression, each with its place. See docs/strategies.md.
+// The tokens of an expression, each with its place. See docs/reference/strategy-language.md.
 #pragma once
 
 #include <string_view>

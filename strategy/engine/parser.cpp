@@ -1,5 +1,5 @@
 // A Pratt parser: each binary operator has a binding power, and an operand takes what binds tighter. The table below is the
-// precedence table of docs/strategies.md.
+// precedence table of docs/reference/strategy-language.md.
 #include <utility>
 
 #include "strategy/engine/expression.hpp"

@@ -29,7 +29,7 @@ inline std::uint8_t* put_varint(std::uint64_t value, std::uint8_t* to) {
     return to + 2;
   }
   if (value >> 56 == 0) {
-    const int size = (std::bit_width(value) * 9 + 64) / 64;  // a group for each seven bits
+    const int size = (static_cast<int>(std::bit_width(value)) * 9 + 64) / 64;  // a group for each seven bits
     put_groups(value, size, to);
     return to + size;
   }
