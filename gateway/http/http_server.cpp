@@ -1,3 +1,7 @@
+#ifdef __clang__  // with concepts, clang finds two async_teardown overloads for the ssl_stream of Boost 1.81
+#define BOOST_ASIO_DISABLE_CONCEPTS
+#endif
+
 #include "gateway/http/http_server.hpp"
 
 #include <spdlog/spdlog.h>

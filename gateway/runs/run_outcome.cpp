@@ -74,7 +74,7 @@ std::string figure_text(const json::value& figure) {
 
 // An amount from the result, rounded for display. Text that is not a decimal is returned unchanged.
 std::string rounded_amount_in(const json::value& result, const char* name) {
-  const std::string text = text_in(result, name);
+  std::string text = text_in(result, name);
   try {
     return money_text(Money::parse(text));
   } catch (const DecimalError&) {

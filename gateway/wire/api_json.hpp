@@ -16,9 +16,7 @@ template <class T>
 boost::json::value json_of(const T& value) {
   using namespace shape;
   namespace json = boost::json;
-  if constexpr (std::same_as<T, json::value>)
-    return value;
-  else if constexpr (std::same_as<T, bool>)
+  if constexpr (std::same_as<T, json::value> || std::same_as<T, bool>)
     return value;
   else if constexpr (std::same_as<T, std::string>)
     return json::value(as_utf8(value));

@@ -78,9 +78,7 @@ class OptionContracts final : public ContractRule {
  public:
   using ChainAt = std::function<OptionChain(Time)>;
   OptionContracts(std::string underlying, std::string text, OptionRule rule, Zone zone, Holidays holidays, ChainAt chain)
-      : ContractRule(std::move(underlying), std::move(text), zone, std::move(holidays)),
-        rule_(std::move(rule)),
-        chain_(std::move(chain)) {}
+      : ContractRule(std::move(underlying), std::move(text), zone, std::move(holidays)), rule_(rule), chain_(std::move(chain)) {}
 
   Answer meant(Time at) const override;
   bool stays(std::string_view contract, Time at) const override;

@@ -209,7 +209,7 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
   for (const DenialsOfRule& denied : denials.by_rule())
     if (!commands.contains(denied.rule)) remarks.push_back("denied " + text_of(denied));
   if (exit_outlives_denied_entry(answer))
-    remarks.push_back("only the new position was denied. The exit from the current position goes ahead");
+    remarks.emplace_back("only the new position was denied. The exit from the current position goes ahead");
   std::set<EntityRef> stopped;  // each once, however much waits for it
   for (const Waiting& waiting : waits_in(answer))
     if (stopped.insert(waiting.entity).second)

@@ -49,7 +49,8 @@ class ServedVenue {
   virtual bool simulated() const = 0;                    // nobody's money is there
   virtual std::string standing() const { return "{}"; }  // how it is, as JSON, for an operator
   virtual void settle() = 0;                             // returns when all that was taken is answered
-  virtual void ring(VenueListener) {}                    // by which its door hears from it; an empty one ends that
+  // Registers the listener; an empty one removes it. Overrides store it, so it is passed by value.
+  virtual void ring(VenueListener) {}  // NOLINT(performance-unnecessary-value-param)
 };
 
 }  // namespace tally

@@ -46,8 +46,9 @@ std::string falling(double least) {
     const std::string open = std::to_string(price).substr(0, 5);
     if (i >= 10 && price > least) price *= 0.99;
     const std::string close = std::to_string(price).substr(0, 5);
-    text += iso_time(job::default_start + i * job::ns_per_minute) + ',' + open + ',' + open + ',' + close + ',' + close +
-            ",1000000\n";
+    text += iso_time(job::default_start + i * job::ns_per_minute);
+    for (const std::string& field : {open, open, close, close}) text += ',' + field;
+    text += ",1000000\n";
   }
   return text;
 }

@@ -172,7 +172,8 @@ TEST_CASE("child: the desk of a broker", "[.child]") {
                      "\nlines: {}\nproducts:\n";
   std::vector<LineAdapter::Product> symbols;
   for (const std::string& product : products) {
-    text += "  - {product: " + product + ", symbol: " + product + ", lot: 0.001, tick: 0.01, multiplier: 1}\n";
+    text += "  - {product: " + product;
+    text += ", symbol: " + product + ", lot: 0.001, tick: 0.01, multiplier: 1}\n";
     symbols.push_back({ProductId(product), product});
   }
   const BrokerProcess process(DataDirectory{directory}, read_broker_config_text(text, "child"),

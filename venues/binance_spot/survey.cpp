@@ -49,7 +49,7 @@ void Session::ask(const VenueStateRequested& question, Time now) {
 }
 
 void Session::begin_survey(Time now) {
-  survey_.emplace();
+  survey_ = Survey{};
   survey_->question = questions_.front();
   survey_->until = now + settings_.rules.ask_within_ms * ns_per_ms;
   questions_.pop_front();
