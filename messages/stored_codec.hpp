@@ -233,7 +233,8 @@ inline void read(StoreReader& in, T& value) {
   else if constexpr (AnyToken<T>) read_token(in, value);
   else if constexpr (std::same_as<T, std::string>) value = in.take_text(in.take_varint());
   else if constexpr (AnyOptional<T>) {
-    if (read_bool(in)) read(in, value.emplace());
+    // Not emplace(): clang takes a nested struct with member initializers for one that has no default constructor.
+    if (read_bool(in)) read(in, value.emplace(typename T::value_type{}));
     else value.reset();
   } else if constexpr (AnyPair<T>) {
     read(in, value.first);

@@ -214,7 +214,8 @@ inline std::string difference(const Left& one, const Left& other) {
   if (one.lines.size() != other.lines.size()) return "one has more lines";
   if (!one.journal.empty() && !other.journal.empty())
     for (const auto& [shard, entries] : one.journal)
-      if (std::string differs = difference(entries, other.journal.at(shard)); !differs.empty()) return shard + ", " + differs;
+      if (std::string differs = difference(entries, other.journal.at(shard)); !differs.empty())
+        return differs.insert(0, shard + ", ");
   for (const auto& [name, state] : one.states)
     if (!other.states.contains(name) || other.states.at(name) != state) return "the state of " + name;
   return one.states.size() == other.states.size() ? "" : "one has more entities";

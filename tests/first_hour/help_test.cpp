@@ -45,7 +45,8 @@ void collect_help(const Shell& shell, const std::string& arguments, HelpPages& p
   const Ended help = shell.tally(arguments + " --help");
   REQUIRE(help.code == exit_done);
   const HelpPage& page = pages["tally" + arguments] = parse_help(help.out);
-  for (const std::string& name : page.subcommands) collect_help(shell, arguments + ' ' + name, pages);
+  const std::string prefix = arguments + ' ';
+  for (const std::string& name : page.subcommands) collect_help(shell, prefix + name, pages);
 }
 
 void check_example(const std::string& example, const HelpPages& pages) {
@@ -55,7 +56,7 @@ void check_example(const std::string& example, const HelpPages& pages) {
   words >> command;
   REQUIRE(command == "tally");
   for (std::string word; words >> word && word != "|";) {
-    if (pages.contains(command + ' ' + word)) command += ' ' + word;
+    if (const std::string more = ' ' + word; pages.contains(command + more)) command += more;
     if (!word.starts_with("--")) continue;
     CAPTURE(command, word);
     CHECK(pages.at(command).options.contains(word.substr(0, word.find('='))));

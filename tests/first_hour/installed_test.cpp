@@ -41,7 +41,7 @@ TEST_CASE("The installed program works from a current directory that it may not 
     return;
   }
   const auto from_closed_directory = [&](const std::string& command) {
-    const Ended ended = run_command("cd " + root + "/home && chmod 0 . && " + as_user + command, root);
+    Ended ended = run_command("cd " + root + "/home && chmod 0 . && " + as_user + command, root);
     fs::permissions(shell.path() / "home", fs::perms::owner_all);
     return ended;
   };
