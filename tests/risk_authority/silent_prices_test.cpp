@@ -66,8 +66,8 @@ class WatchedAccount : public Account {
     if (!has<RiskApproved>(judge(product, {{0, quantity > Quantity{} ? 1 : -1}}))) return false;
     const Side side = quantity > Quantity{} ? Side::buy : Side::sell;
     give(OrderFilled{order_of(last.batch), last.batch, {}, side, abs(quantity), price, fee, abs(quantity), {}, now});
-    give(
-        FillSplit{last.batch, order_of(last.batch), {}, price, quantity, fee, 1, {{SignalSourceId("alpha"), quantity}}, {}, now});
+    give(FillSplit{
+        {last.batch, order_of(last.batch), {}, price, quantity, fee, 1, {{SignalSourceId("alpha"), quantity}}, {}, now}});
     tell();
     return true;
   }
