@@ -35,7 +35,7 @@ struct OneOrder {
     profile.account.reconcile_every_ms = 0;
     node = std::make_unique<AccountNode>(remote(std::move(profile), address), journal, "a", std::move(right));
   }
-  void say(Message message) { REQUIRE(node->command(std::move(message), "test").accepted); }
+  void say(const Message& message) { REQUIRE(node->command(message, "test").accepted); }
   void fund() {
     DepositFunds deposit;
     deposit.key = IdempotencyKey("d");
