@@ -1,4 +1,4 @@
-// What a model reads of the bars: named numbers in the grammar of strategies (docs/reference/strategy-language.md), computed by their code.
+// A model's features: named numbers, written in the strategy language (docs/reference/strategy-language.md).
 //
 // Laws
 //   no look-ahead   a row depends on bars that closed no later
