@@ -22,7 +22,7 @@ const char* side_words(Side side) { return side == Side::buy ? "buy " : "sell ";
 const char* intent_cause_words(IntentReason reason) {
   switch (reason) {
     case IntentReason::signal: return "caused by a signal";
-    case IntentReason::forced_flat: return "caused by a forced exit";
+    case IntentReason::forced_flat: return "caused by a request to go flat";
     case IntentReason::late_fill: return "caused by a late fill";
     case IntentReason::withdrawal: return "caused by a withdrawal";
     case IntentReason::operator_command: return "caused by an operator's command";

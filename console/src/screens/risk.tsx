@@ -133,14 +133,14 @@ function Profit(): JSX.Element {
             columns={[
               { head: 'Investor', cell: (row) => row.investor },
               {
-                head: 'Realized P&L',
+                head: 'Realized',
                 cell: (row) => <Gain of={row.realized} />,
                 figure: true,
                 wide: true,
                 title: 'P&L of closed trades, before fees',
               },
               { head: 'Fees', cell: (row) => <Gain of={negative(row.fees)} />, figure: true, wide: true },
-              { head: 'Total P&L', cell: (row) => <Gain of={row.result} />, figure: true },
+              { head: 'Total', cell: (row) => <Gain of={row.result} />, figure: true },
               { head: '', cell: (row) => <Bar part={Number(ratio(row.result, most, 4) ?? 0)} />, grow: true },
             ]}
           />

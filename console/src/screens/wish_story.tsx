@@ -67,7 +67,7 @@ export function WishStory({ intent }: { intent: string }): JSX.Element {
 
 const triggers: Record<IntentRow['reason'], string> = {
   signal: 'A signal',
-  forced_flat: 'A forced exit',
+  forced_flat: 'A request to go flat',
   late_fill: 'A late fill',
   withdrawal: 'A withdrawal',
   operator_command: 'An operator command',
