@@ -39,7 +39,7 @@ export function SteerActor({ actor }: { actor: ActorState }): JSX.Element | null
               {poison && <button onClick={() => set_open('aside')}>Quarantine entry {poison}…</button>}
             </div>
           )}
-          {!operates(me) && ' An operator can resume the actor.'}
+          {!operates(me) && ' Ask an operator to resume this stopped component.'}
         </div>
       )}
       {open === 'resume' && <Resume actor={actor} doing={resume} close={close} />}

@@ -86,7 +86,7 @@ function Story({
       <section>
         <h2>Effects</h2>
         {followed.length > 0 ? <Lines of={followed} /> : <p className="muted">This journal entry caused no others.</p>}
-        {more_followed && <p className="muted">This journal entry caused more journal entries than this list can show.</p>}
+        {more_followed && <p className="muted">The list is truncated. Open the Journal screen for the rest.</p>}
       </section>
     </div>
   );

@@ -40,7 +40,7 @@ export function SignalStory({ source, name }: { source: string; name: string }):
       )}
       <Shown
         watch={{ ...intents, rows: wishes }}
-        empty="This signal created no intents. Every subscription was already at its target or could not open a position."
+        empty="This signal led to no trade. Every subscription was already at its target or could not open a position."
       >
         {({ rows }) => <WishTable rows={rows} />}
       </Shown>

@@ -88,7 +88,10 @@ function Send(): JSX.Element {
       {send.answer && direction === undefined && <p role="status">Signal sent.</p>}
       {send.problem && <Refused problem={send.problem} />}
       {needs_stop && (
-        <p className="muted">The stop ratio only sizes the position. No stop order is placed, so send a flat signal to exit.</p>
+        <p className="muted">
+          No stop order is placed, so send a flat signal to exit. The stop ratio (the stop distance as a fraction of the price) is
+          used only to calculate the position size.
+        </p>
       )}
     </form>
   );
