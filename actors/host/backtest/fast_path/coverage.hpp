@@ -19,15 +19,22 @@ template <std::size_t Size>
 struct FieldNames {
   constexpr FieldNames(const char (&names)[Size]) { std::copy_n(names, Size, text); }
 
+  // Plain loops: under UBSan, g++ cannot evaluate string_view::find on a template argument at compile time.
   constexpr bool contains(std::string_view name) const {
-    for (std::string_view rest(text, Size - 1); !rest.empty();) {
-      const std::size_t length = std::min(rest.find(' '), rest.size());
-      if (rest.substr(0, length) == name) return true;
-      rest.remove_prefix(std::min(length + 1, rest.size()));
+    for (std::size_t begin = 0, end = 0; end < Size; ++end) {
+      if (text[end] != ' ' && text[end] != '\0') continue;
+      bool same = end - begin == name.size();
+      for (std::size_t i = 0; same && i < name.size(); ++i) same = text[begin + i] == name[i];
+      if (same) return true;
+      begin = end + 1;
     }
     return false;
   }
-  constexpr std::size_t size() const { return static_cast<std::size_t>(std::ranges::count(text, ' ')) + 1; }
+  constexpr std::size_t size() const {
+    std::size_t count = 1;
+    for (std::size_t i = 0; i < Size; ++i) count += text[i] == ' ';
+    return count;
+  }
 
   char text[Size]{};
 };
