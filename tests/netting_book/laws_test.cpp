@@ -131,7 +131,7 @@ TEST_CASE("Over random histories nothing is created, lost or left hanging") {
     hold(book.cell.state().open.empty() && book.cell.state().shared.waiting.empty(), "no batch is left open");
     fills += world.fills();
   });
-  if (std::getenv("TALLY_SEED")) return;
+  if (!Seeds::complete()) return;
   // The histories reach everything that a book can decide, often.
   CHECK(fills > 1'000'000);
   for (const char* what : {"NettingBatchFormed", "InternalNettingSettled", "NetOrderRequested", "CancelRequested", "FillSplit",
@@ -169,7 +169,7 @@ TEST_CASE("Without the withdrawals every other event is the same, byte for byte"
       return events;
     });
   });
-  CHECK((withdrawals > 10'000 || std::getenv("TALLY_SEED")));
+  CHECK((withdrawals > 10'000 || !Seeds::complete()));
 }
 
 TEST_CASE("A book rebuilt from its inputs and its own events is the same, at every step") {

@@ -33,9 +33,18 @@ struct Seeds {
   std::uint64_t first = 1;
   std::uint64_t histories = 1;
 
+#ifdef __SANITIZE_ADDRESS__
+  static constexpr std::uint64_t divisor = 200;  // histories are far slower under ASan
+#else
+  static constexpr std::uint64_t divisor = 1;
+#endif
+
+  // Whether all histories run. Only then can a test demand that they reach every case.
+  static bool complete() { return divisor == 1 && !std::getenv("TALLY_SEED"); }
+
   static Seeds of(std::uint64_t histories) {
     const char* only = std::getenv("TALLY_SEED");
-    return only ? Seeds{std::strtoull(only, nullptr, 10), 1} : Seeds{1, histories};
+    return only ? Seeds{std::strtoull(only, nullptr, 10), 1} : Seeds{1, (histories + divisor - 1) / divisor};
   }
   static std::string replay(std::uint64_t seed, const char* title) {
     return "replay with: TALLY_SEED=" + std::to_string(seed) + " test_netting_book \"" + title + "\"";
