@@ -59,7 +59,7 @@ TEST_CASE("A million random fills are split exactly, in quota, without a lot tak
     }
   }
   INFO(fills << " fills");
-  CHECK((fills >= 1'000'000 || seeds.histories == 1));
+  CHECK((fills >= 1'000'000 || !Seeds::complete()));
 }
 
 namespace {
