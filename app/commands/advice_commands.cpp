@@ -116,7 +116,7 @@ void add_advice_commands(Command group, CommandLine& line) {
 
   Command switched =
       add_decision(group, line, "switch",
-                   "Set a model's mode. Mode off is the kill switch: no entry signals are blocked from the next bar on", *wish);
+                   "Set a model's mode. In the mode off, the model stops blocking entry signals from the next bar on", *wish);
   switched
       .add_option("TO", wish->to,
                   "New mode: off, shadow (only record predictions) or live (block entry "

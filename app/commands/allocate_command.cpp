@@ -122,7 +122,8 @@ BudgetPlan planned_budgets(const CommandLine& line) {
 
 // Every strategy's weight as its source's budget. Budgets of sources without a weight stay as they are.
 void allocate_budgets(const CommandLine& line, const AllocateAsked& asked) {
-  if (!asked.investor.empty()) throw CommandFailed(exit_usage, "--budgets applies to the whole account. Omit INVESTOR.");
+  if (!asked.investor.empty()) throw CommandFailed(exit_usage, "--budgets sets risk budgets for the whole account, so it cannot "
+      "be combined with an INVESTOR. Omit one of them.");
   const BudgetPlan plan = planned_budgets(line);
   const auto text = [](const auto& value) { return value ? value->text() : std::string("none"); };
   ChangeBudgets command{fresh_key(), parsed<OperatorId>(line.by, "--by")};
@@ -180,9 +181,9 @@ void allocate(const CommandLine& line, const AllocateAsked& asked) {
 void add_allocate_command(Command app, CommandLine& line) {
   Command command = add_account_command(app, "allocate",
                                         "Rebalance capital or risk budgets across strategies, using the weights from `tally "
-                                        "scoreboard`. With INVESTOR, it "
-                                        "spreads that investor's capital over the strategies they follow. It only prints the "
-                                        "plan unless you pass --apply.",
+                                        "scoreboard`. With INVESTOR, the command spreads that investor's capital over the "
+                                            "strategies that the investor follows. The command only prints its plan unless you "
+                                            "pass --apply.",
                                         line);
   command.example("tally allocate ann")
       .example("tally allocate --budgets --apply");
@@ -190,10 +191,10 @@ void add_allocate_command(Command app, CommandLine& line) {
   command.add_option("INVESTOR", asked->investor, "Investor whose capital is rebalanced");
   command.add_flag(
       "--budgets", asked->budgets,
-      "Set each signal source's exposure budget to its weight times the risk limit grossNotionalMax (see `tally risk budget`)");
+      "Limit each signal source's exposure to its weight times the account's maximum gross exposure (see `tally risk budget`)");
   command.add_flag("--apply", asked->apply,
-                   "Apply the plan. Capital is first released from the subscriptions that shrink and then added to those that "
-                   "grow.");
+                   "Apply the plan. Capital is first taken from the strategies whose share shrinks, and then given to those "
+                       "whose share grows.");
   command.callback([asked, &line] { allocate(line, *asked); });
 }
 

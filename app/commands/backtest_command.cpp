@@ -29,8 +29,8 @@ void add_backtest_command(Command app, CommandLine& line) {
   command.add_option("--seed", asked->seed,
                      "Random seed for the simulated exchange and for synthetic bars without their own seed");
   command.add_option("--mode", asked->mode,
-                     "Output mode. The mode matches-only writes the trades and their FIFO lot matches, but no equity curve, "
-                     "journal or report.")
+                     "Output mode. The mode matches-only writes only the trades and the FIFO pairs of buys and sells, with no "
+                         "equity curve, journal or report.")
       .one_of({"full", "matches-only"});
   command.add_option("--from", asked->from,
                      "Use only bars that open at or after this UTC time, e.g. 2024-01-02 or 2024-01-02T12:00:00Z");

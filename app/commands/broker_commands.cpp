@@ -217,9 +217,9 @@ void add_broker_commands(Command app, CommandLine& line) {
   group.example("tally broker check --config fix.yaml --data data").example("tally broker fix --config fix.yaml --data broker");
   const auto asked = std::make_shared<BrokerOptions>();
   for (const BrokerKind& kind : broker_kinds()) {
-    Command running =
-        add_command(group, kind.name,
-                    kind.what + ". Runs the adapter until SIGTERM or Ctrl-C. No orders are sent unless you pass --live.", line);
+    Command running = add_command(
+        group, kind.name,
+        kind.what + ". The broker adapter runs until SIGTERM or Ctrl-C. No orders are sent unless you pass --live.", line);
     const std::string start = "tally broker " + kind.name + " --config " + kind.name + ".yaml --data broker";
     running.example(start).example(start + " --live --by ada --reason 'checks passed'");
     running.add_option("--config", asked->config, "Broker configuration file (YAML); see docs/live-trading.md").required();
@@ -229,7 +229,7 @@ void add_broker_commands(Command app, CommandLine& line) {
                      "Send orders to the broker. Without this flag, each order is printed and then rejected.");
     running.add_option("--by", asked->by,
                        "Name of the person who approves live trading. Required the first time a data directory goes live.");
-    running.add_option("--reason", asked->reason, "Reason for the approval, recorded together with --by");
+    running.add_option("--reason", asked->reason, "Reason for approving live trading, recorded together with the name in --by");
     running.callback([asked, &line, name = kind.name] { run_broker(line, name, *asked); });
   }
   Command checked =
@@ -240,11 +240,11 @@ void add_broker_commands(Command app, CommandLine& line) {
   checked.example("tally broker check --config fix.yaml --data data");
   checked.add_option("--config", asked->config, "Broker configuration file (YAML)").required();
   checked.callback([asked, &line] { check_broker(line, *asked); });
-  Command repaired = add_command(
-      group, "repair",
-      "Set the sequence numbers of a FIX session. Use it if the broker refuses the logon because of a sequence mismatch. "
-      "Stop the broker adapter first.",
-      line);
+  Command repaired = add_command(group, "repair",
+                                 "Set the sequence numbers of a FIX session. Use this command if the broker refuses the logon "
+                                 "because of a sequence mismatch. "
+                                 "Stop the broker adapter first.",
+                                 line);
   repaired.example("tally broker repair --config fix.yaml --next-in 1 --next-out 1 --by ada --reason 'broker reset the session'");
   repaired.add_option("--config", asked->config, "Broker configuration file (YAML)").required();
   repaired.add_option("--next-in", asked->next_in, "Next sequence number expected from the broker (default: unchanged)")

@@ -84,7 +84,8 @@ Command node_command(Command group, const char* name, const char* what, CommandL
   command.add_option("--authority,--ca", asked->authority,
                      "Directory of the certificate authority, created by `tally certs init`").shows_default();
   command.add_option("--out", asked->out,
-                     "The node's certificate directory. It holds ca.pem and node.pem (certificate and private key).")
+                     "The node's certificate directory. The command writes ca.pem and node.pem (certificate and private key) "
+                         "there.")
       .required();
   days_option(command, *asked, 365);
   command.add_flag("--json", line.json, "Print JSON instead of text");
@@ -101,7 +102,8 @@ void add_certs_commands(Command app, CommandLine& line) {
   const auto init = std::make_shared<CertsAsked>();
   Command making =
       group.add_subcommand("init",
-                           "Create the cluster's certificate authority (EC P-256). It writes ca.pem and the private key ca.key."
+                           "Create the cluster's certificate authority (EC P-256). The command writes the certificate ca.pem "
+                               "and the private key ca.key."
                            " Keep ca.key off the nodes.");
   making.example("tally certs init --cluster tallystick");
   making.add_option("--authority,--ca", init->authority,

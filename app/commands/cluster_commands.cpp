@@ -351,8 +351,8 @@ void add_cluster_commands(Command& app, CommandLine& line) {
 
   Command join_command =
       add_command(group, "join",
-                  "Add a new node to a cluster. Its data directory must be empty. The node becomes a voter when it has "
-                  "caught up.", line);
+                  "Add a new node to a cluster. The new node's data directory must be empty. The node starts to vote in leader "
+                      "elections when it has caught up.", line);
   join_command.example("tally cluster join --data b --name b --listen 127.0.0.1:7472 --via 127.0.0.1:7471");
   add_node(join_command);
   join_command.add_option("--via", arguments->via, "HOST:PORT of an existing node of the cluster").required();
@@ -371,7 +371,8 @@ void add_cluster_commands(Command& app, CommandLine& line) {
                              "else a new one)");
   certify_command.callback([&line, arguments] { certify(line, *arguments); });
 
-  Command status_command = add_command(group, "status", "Show the nodes, shards and leaders as this node sees them", line);
+  Command status_command = add_command(group, "status", "Show the cluster's nodes and the leader of each account, as this node "
+      "sees them", line);
   status_command.example("tally cluster status --data a");
   status_command.callback([&line] { status(line); });
 
@@ -396,8 +397,8 @@ void add_cluster_commands(Command& app, CommandLine& line) {
       .callback([&line] { list_accounts(line); });
 
   Command spread_command = add_command(group, "rebalance",
-                                       "Turn automatic rebalancing of accounts on or off. When it is on, accounts move to"
-                                       " nodes that lead fewer of them.", line);
+                                       "Turn automatic rebalancing of accounts on or off. With rebalancing on, the leadership "
+                                           "of accounts moves to nodes that lead fewer accounts.", line);
   spread_command.example("tally cluster rebalance off --node b --data a");
   spread_command.alias("spread");
   spread_command.add_option("SWITCH", arguments->spread, "New setting").required().one_of({"on", "off"});
@@ -430,7 +431,8 @@ void add_cluster_commands(Command& app, CommandLine& line) {
 
   Command promote_command =
       add_command(group, "promote",
-                  "Change a node's role. A voter can host accounts. A witness only votes and stores the log.", line);
+                  "Change a node's role. A node with the role voter votes in leader elections and can run accounts. A witness "
+                      "only votes and stores the log.", line);
   promote_command.example("tally cluster promote c --to voter --data a");
   promote_command.add_option("NODE", arguments->node, "Node name or id").required();
   promote_command.add_option("--to", arguments->duty, "New role").one_of({"voter", "witness"}).shows_default();

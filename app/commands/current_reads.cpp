@@ -12,7 +12,7 @@ std::shared_ptr<const bool> add_current(Command command) {
   const auto wanted = std::make_shared<bool>(false);
   command.add_flag(
       "--current", *wanted,
-      "In a cluster, first wait until this node has every journal entry committed so far (a linearizable read)");
+      "In a cluster, first wait until this node has caught up with the leader, so that the result is up to date");
   return wanted;
 }
 

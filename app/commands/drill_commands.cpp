@@ -116,7 +116,8 @@ void add_drill_commands(Command app, CommandLine& line) {
   held.add_option("NAME", asked->name, "Drill name (see `tally drill list`), or all").required();
   held.add_option("--nodes", asked->settings.nodes, "Number of nodes").within(1, 9).shows_default();
   held.add_option("--faults", asked->faults,
-                  "Inject this many faults in a row into one cluster. With NAME all, repeatable faults are picked at random.")
+                  "Inject this many faults in a row into one cluster. If the drill's name is 'all', each fault is picked at "
+                      "random.")
       .within(1, 10'000);
   held.add_option("--old-tallyd", asked->settings.means.old_tallyd, "Path of an older tallyd, for the mixed-versions drill");
   held.add_option("--seed", asked->settings.seed, "Random seed for the bars and for the timing of the fault").shows_default();

@@ -56,8 +56,8 @@ void add_entry_options(Command command, EntryOptions& entry) {
                   "Order type for entry orders. Limit and stop orders are priced --enter-ticks away from the mark price.")
       .one_of({"market", "limit", "stop", "stop-limit"});
   command.add_option("--enter-ticks", entry.ticks,
-                     "Offset of the limit or stop price from the mark price, in ticks. Positive values give a worse price, e.g."
-                     " 2 or -1.");
+                     "Offset of the limit or stop price from the mark price, in ticks. A positive offset such as 2 gives a worse "
+                     "price (higher for a buy), and a negative offset gives a better price.");
   command.add_option("--enter-limit-ticks", entry.limit_ticks,
                      "For stop-limit orders, the offset of the limit price from the stop price, in ticks");
   command.add_option("--timeout,--patience", entry.patience,

@@ -66,13 +66,14 @@ void refuse(const std::optional<SeesAhead>& found) {
 
 void add_feature_bar_options(Command command, FeatureBarsOptions& asked) {
   command.add_option("--bars", asked.bars,
-                     "Bars in the feature file's base (anchor) timeframe, for the product role that the file names: ROLE=FILE, "
-                     "or ROLE=generate:PRODUCT:COUNT:SEED for synthetic bars");
+                     "Price bars in the feature file's timeframe, as ROLE=FILE. ROLE is the name that the feature file gives to "
+                     "the product. Use ROLE=generate:PRODUCT:COUNT:SEED for synthetic bars");
   command.add_option("--until", asked.until,
-                     "Use only bars that close by this UTC time, e.g. 2024-01-31T00:00:00Z. Keep later bars for a backtest");
-  command.add_option(
-      "--column", asked.columns,
-      "NAME=COMMAND that computes an imported column. It reads bars from stdin and writes known_at,value to stdout");
+                     "Use only bars that close by this UTC time, e.g. 2024-01-31T00:00:00Z. The later bars remain unseen, so you "
+                     "can use them for a backtest");
+  command.add_option("--column", asked.columns,
+                     "External program that computes an extra model input, as NAME=COMMAND. The program reads bars from stdin "
+                     "and writes CSV rows of known_at,value to stdout");
   command.add_option("--side", asked.side, "Price to use for quote bars: bid, ask or mid (default: mid)")
       .one_of({"bid", "ask", "mid"});
   command.add_option("--stamp", asked.stamp, "Whether timestamps mark the open or the end of a bar (default: open)")

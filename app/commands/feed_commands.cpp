@@ -191,7 +191,8 @@ void add_feed_commands(Command app, CommandLine& line) {
   Command group = add_group(app, "feed", "Record and monitor live market data (docs/reference/market-data.md)");
   group.example("tally feed run --config binance.yaml --tape tape/");
   group.example("tally feed status");
-  Command command = group.add_subcommand("run", "Record a venue's public market data to a tape until you press Ctrl-C");
+  Command command = group.add_subcommand("run", "Record an exchange's public market data to a tape (an append-only log on disk) "
+      "until you press Ctrl-C");
   const auto asked = std::make_shared<FeedAsked>();
   command.add_option("--config", asked->config, "Feed configuration file (YAML), e.g. cfg/feeds/binance.yaml").required();
   command.add_option("--tape", asked->tape, "Tape directory (default: as set in the configuration)");
@@ -202,7 +203,8 @@ void add_feed_commands(Command app, CommandLine& line) {
   command.example("tally feed run --config binance.yaml --tape tape/ --for 10m");
   command.callback([asked, &line] { with_tape([&] { run(line, *asked); }); });
   add_account_command(group, "status",
-                      "Show a node's market data feeds, their tape offsets and the delay until bars are evaluated", line)
+                      "Show a node's market data feeds, how much of each has been recorded, and the delay until bars are "
+                          "evaluated", line)
       .example("tally feed status")
       .callback([&line] { feed_status(line); });
 }

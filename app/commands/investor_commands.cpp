@@ -78,7 +78,8 @@ void add_investor_commands(Command app, CommandLine& line) {
   Command group = add_group(app, "investor", "Record deposits and withdrawals, and print statements");
   group.example("tally investor deposit ann 10000")
       .example("tally investor statement ann");
-  Command in = add_account_command(group, "deposit", "Record a deposit. The first deposit creates the investor.", line);
+  Command in = add_account_command(group, "deposit", "Record a deposit. If the investor does not exist yet, the first deposit "
+      "adds them to the account.", line);
   in.example("tally investor deposit ann 10000");
   const auto paid = std::make_shared<FundsAsked>();
   in.add_option("INVESTOR", paid->investor, "Investor name").required();

@@ -176,7 +176,8 @@ void add_journal_commands(Command app, CommandLine& line) {
               "offset and exits with code 6.", line)
       .example("tally journal verify --data data")
       .callback([&line] { verify_journal(line); });
-  Command stat_command = add_command(group, "stats", "Count the journal's entries and events, by shard and by event type", line);
+  Command stat_command = add_command(group, "stats", "Count the journal's entries and events, by account or venue and by event "
+      "type", line);
   stat_command.example("tally journal stats");
   stat_command.alias("stat");
   stat_command.callback([current = add_current(stat_command), &line] {
@@ -208,7 +209,7 @@ void add_journal_commands(Command app, CommandLine& line) {
   last.example("tally journal tail --count 50 --follow");
   const auto asked = std::make_shared<TailAsked>();
   last.add_option("--count", asked->count, "Number of journal entries (default: 20)");
-  last.add_option("--shard", asked->shard, "Shard (journal partition) to read (default: the account's shard)");
+  last.add_option("--shard", asked->shard, "Account or venue whose journal to read (default: the account)");
   last.add_flag("--follow", asked->follow, "Keep printing new journal entries while the node is running");
   last.callback([asked, &line] { tail(line, *asked); });
 }

@@ -146,23 +146,26 @@ void add_order_commands(Command app, CommandLine& line) {
   });
 
   Command bust = add_account_command(
-      group, "bust", "Reverse a fill that the venue cancelled. Every subscription that shared the fill is adjusted.", line);
+      group, "bust", "Reverse a fill that the venue cancelled. The position and cash of every investor who shared the fill are "
+          "adjusted.", line);
   bust.example("tally order bust ORDER_ID EXECUTION_ID --reason 'notice 4711'");
   add_correction(bust, line);
   Command price = add_account_command(
       group, "correct",
-      "Book the venue's correction of a fill price. Every subscription that shared the fill is adjusted.", line);
+      "Book the venue's correction of a fill price. The position and cash of every investor who shared the fill are "
+          "adjusted.", line);
   price.example("tally order correct ORDER_ID EXECUTION_ID --price 42013.5 --reason 'notice 4712'");
   price.add_option("--price", add_correction(price, line)->price, "Corrected price").required();
 
   Command one = add_account_command(app, "trace",
-                                    "Trace an intent through netting, risk checks, execution and allocation. An intent is"
-                                    " the position change that a signal requests for one subscription.", line);
+                                    "Trace one trade from its signal through netting, risk checks, execution and allocation. "
+                                        "The command follows an intent, which is the position change that a signal requests for "
+                                        "one investor.", line);
   one.example("tally trace 'ann-btc#1'")
       .example("tally trace --all --export traces.html");
   const auto asked = std::make_shared<TraceAsked>();
   one.add_option("INTENT", asked->intent, "Intent id in the form SUBSCRIPTION#NUMBER, e.g. ann-btc#12");
-  one.add_flag("--all", asked->all, "List all intents, one per line");
+  one.add_flag("--all", asked->all, "List all intents (requested position changes), one per line");
   one.add_option("--export", asked->file,
                  "Write an anonymized copy to FILE.html or FILE.json. The copy omits real symbols, venues and accounts.");
   one.callback([asked, &line] { trace(line, *asked); });

@@ -38,7 +38,8 @@ void play(const CommandLine& line, const PlayAsked& asked) {
   node.about(line.where.account);
   const Profile profile = read_profile(profile_file(line.where.profile, data_directory(line.where).path, line.where.account));
   if (profile.clock != ClockChoice::bars)
-    throw CommandFailed(exit_usage, "cannot play bars to a node that uses the system clock. Set `clock: bars` in its profile.");
+    throw CommandFailed(exit_usage, "cannot replay price bars to a node that uses the system clock. Set `clock: bars` in its "
+        "profile (configuration file).");
   const Time now{node.ask({{"op", "ping"}}).at("now").to_number<std::int64_t>()};
   const auto moments = job::moments_of(profile.products, asked.bars, asked.count, asked.words);
   const auto first =
@@ -70,7 +71,8 @@ void play(const CommandLine& line, const PlayAsked& asked) {
 void add_play_command(Command app, CommandLine& line) {
   Command command = add_account_command(
       app, "play",
-      "Play recorded or synthetic bars to a running node. The node treats the bars as a live feed: strategies evaluate them and "
+      "Send recorded or synthetic price bars to a running node. The node treats the bars as a live feed: strategies evaluate "
+          "them and "
       "the simulated venue fills orders against them.",
       line);
   command.example("tally play --bars BTC-USD=btc.csv --speed 60")

@@ -141,9 +141,10 @@ void add_reconciliation_commands(Command app, CommandLine& line) {
 
   Command group = add_group(app, "drift",
                             "List and resolve reconciliation breaks (drift). A break is a difference between the books and the "
-                            "broker's records. It is held in a suspense account until you assign it.");
+                            "broker's records. The difference is held in a suspense account until you assign it to investors.");
   group.example("tally drift list");
-  Command list = add_account_command(group, "list", "List open breaks with their size, age and suggested next step", line);
+  Command list = add_account_command(group, "list", "List open reconciliation breaks (differences from the broker's records) "
+      "with their size, age and suggested next step", line);
   list.example("tally drift list --all");
   const auto all = std::make_shared<bool>(false);
   list.add_flag("--all", *all, "Include resolved breaks");

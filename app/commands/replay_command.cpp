@@ -185,8 +185,8 @@ void add_replay_command(Command app, CommandLine& line) {
       "--play", asked->play,
       "Print journal entries as they are replayed. Control the playback on standard input with: pause, resume, step N, seek "
       "OFFSET or TIME, speed N, state ENTITY, where, quit");
-  command.add_option("--shard", asked->shard, "With --play, the shard (journal partition) to replay (default: the account's "
-                     "shard)");
+  command.add_option("--shard", asked->shard, "With --play, the journal to replay, by the name of its account or venue "
+      "(default: the account's journal)");
   command.add_option("--from", asked->from, "With --play, the journal offset or time to start from");
   command.add_option("--speed", asked->speed,
                      "With --play, the speed as a multiple of real time (default: 0, as fast as possible)")

@@ -277,7 +277,7 @@ void resolve_instrument(const CommandLine& line, const ResolveAsked& asked) {
 void add_option_terms(Command command, ResolveAsked& asked) {
   Command of = command.add_option_group("Option contracts");
   of.add_option("--chain", asked.files.chain,
-                "CSV file of minute option quotes, or a universe file with one option chain per day (plain or gzip)");
+                "CSV file of one-minute option quotes, or of one option chain per day (plain or gzip)");
   of.add_option("--underlying-bars", asked.files.underlying,
                 "Minute bars of the underlying. If --chain has daily chains, pass daily prices with the columns file_date and "
                 "close instead");
@@ -297,22 +297,25 @@ void add_option_terms(Command command, ResolveAsked& asked) {
   of.add_option("--max-spread", asked.words.spread_max, "Maximum spread as (ask - bid) / mid, e.g. 0.10");
   of.add_option("--max-quote-age", asked.words.quote_age_s_max, "Maximum age of a quote, in seconds").not_negative();
   of.add_option("--max-underlying-age", asked.words.underlying_age_s_max,
-                "Maximum age of the underlying price, in seconds (default: 300, or one day for a universe file)")
+                "Maximum age of the underlying price, in seconds (default: 300, or one day for daily option chains)")
       .not_negative();
   of.add_flag("--one-sided", asked.words.one_sided, "Accept contracts that have no bid or no ask");
   of.add_option("--expect-expiries", asked.words.expiries, "Treat an option chain with fewer expiries than this as incomplete");
-  of.add_option("--min-quoted", asked.words.quoted_min, "Minimum fraction of contracts quoted today (default: 0.9)");
+  of.add_option("--min-quoted", asked.words.quoted_min, "Treat an option chain as incomplete if a smaller fraction of its "
+      "contracts has a quote today (default: 0.9)");
   of.add_option("--min-greeks", asked.words.greeks_min,
-                "With --delta: minimum fraction of contracts that have a delta (default: 0.9)");
+                "With --delta, treat an option chain as incomplete if a smaller fraction of its contracts has a delta (default: "
+                    "0.9)");
 }
 
 void add_future_terms(Command command, ResolveAsked& asked) {
   Command of = command.add_option_group("Futures contracts");
-  of.add_option("--futures", asked.futures, "CSV file that lists the available futures contracts for each day (a universe file)");
+  of.add_option("--futures", asked.futures, "CSV file that lists the available futures contracts for each day");
   of.add_option("--roll", asked.words.roll,
                 "When to roll to the next futures contract: days:N (N days before expiry), or volume or open-interest (when the "
                 "next contract has more of it). The default is days:0");
-  of.add_option("--held", asked.words.held, "Expiry currently held, as YYYYMM or a date. A contract that expires before the "
+  of.add_option("--held", asked.words.held, "Expiry of the futures contract that you hold now, as YYYYMM or a date. A contract "
+      "that expires before the "
                 "held one is never selected");
   of.add_option("--behind", asked.words.behind, "Select the Nth futures contract after the front (nearest) contract (default: "
                 "0)").not_negative();
@@ -337,8 +340,8 @@ void add_resolve_command(Command app, CommandLine& line) {
                   "Tie-break between two equally close contracts (default: lower, or reject with --delta)")
       .one_of({"lower", "higher", "reject"});
   command.add_option("--holidays", asked->holidays, "CSV file of holidays with the columns market, date and kind");
-  command.add_option("--market", asked->market, "Value of the market column to look up in the --holidays file (default: "
-                     "Equity-usa-[*])");
+  command.add_option("--market", asked->market, "Use the rows of the --holidays file that have this value in their market "
+      "column (default: Equity-usa-[*])");
   command.add_flag("--json", line.json, "Print JSON instead of a table");
   command.add_option("--tape", asked->tape, "Record the option chain and the selected contract to this tape (a market data "
                      "recording)");

@@ -162,8 +162,8 @@ void add_risk_commands(Command app, CommandLine& line) {
   const auto asked = std::make_shared<Asked>();
   Command set_command =
       add_account_command(group, "set",
-                          "Change risk limits. Limits that you omit keep their values. Setting a limit to none denies all entry "
-                          "orders.", line);
+                          "Change risk limits. Limits that you omit keep their values. If you set a limit to none, all orders "
+                              "that would open a position are denied.", line);
   set_command.example("tally risk set positionMax=10 maxOpenPositions=3");
   set_command
       .add_option("LIMIT=VALUE", asked->assignments,
@@ -173,8 +173,9 @@ void add_risk_commands(Command app, CommandLine& line) {
   set_command.callback([asked, &line] { set(line, asked->assignments, asked->key); });
 
   Command budget_command = add_account_command(group, "budget",
-                                               "Set an exposure budget for each signal source. A budget is a fraction of "
-                                               "grossNotionalMax. Sources that you omit keep their budgets. While budgets are "
+                                               "Set an exposure budget for each signal source. A budget is a fraction of the "
+                                                   "account's maximum gross exposure (the limit grossNotionalMax). Sources that "
+                                                   "you omit keep their budgets. While budgets are "
                                                "on, a source without a budget cannot enter positions. Exits are always allowed.",
                                                line);
   budget_command.example("tally risk budget crossing=0.4 breakout=0.3 --on");
@@ -205,8 +206,8 @@ void add_risk_commands(Command app, CommandLine& line) {
 
   Command rearm_command = add_account_command(
       group, "resume",
-      "Resume trading after a halt. This takes two steps: request the resume, then confirm it with the number that is "
-      "printed. Use the same scope option as for the halt.", line);
+      "Resume trading after a halt. Resuming takes two steps: request it with --reason, then pass the printed number to "
+          "--confirm. If you halted only one investor, strategy or source, pass the same option here.", line);
   rearm_command.example("tally risk resume --reason 'market data is back'")
       .example("tally risk resume --confirm 1");
   rearm_command.alias("rearm");

@@ -75,14 +75,15 @@ void switch_strategy(const CommandLine& line, const SwitchAsked& asked) {
 
 void add_running_strategy_commands(Command group, CommandLine& line) {
   add_account_command(group, "list",
-                      "List a node's strategies with their versions, target directions and suppressed signals", line)
+                      "List the running strategies with their versions, current directions (long, short or flat) and counts of "
+                          "blocked signals", line)
       .example("tally strategy list")
       .callback([&line] { show(line, ask(line, {{"op", "strategies"}})); });
   const auto asked = std::make_shared<SwitchAsked>();
   Command to = add_account_command(
       group, "switch",
-      "Switch a running strategy on or off. When it is off, it sends no entry signals from the next bar on, but still "
-      "sends exit signals.", line);
+      "Switch a running strategy on or off. A strategy that is off sends no entry signals from the next bar on, but still sends "
+          "exit signals.", line);
   to.example("tally strategy switch crossing off");
   to.add_option("NAME", asked->strategy, "Strategy name").required();
   to.add_option("TO", asked->to, "New state").required().one_of({"on", "off"});

@@ -23,7 +23,8 @@ void list_scenarios(const CommandLine& line) {
 void add_scenario_commands(Command app, CommandLine& line) {
   Command group = add_group(app, "scenario", "Run scripted trading scenarios that check their own outcome");
   group.example("tally scenario run partial-fill");
-  Command one = group.add_subcommand("run", "Run one scenario. Exits with code 6 if an expectation fails.");
+  Command one = group.add_subcommand("run", "Run one scenario. The command exits with code 6 if one of the scenario's checks "
+      "fails.");
   one.example("tally scenario run partial-fill");
   const auto name = std::make_shared<std::string>();
   one.add_option("NAME", *name, "Scenario name (see `tally scenario list`)").required();

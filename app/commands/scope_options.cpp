@@ -11,7 +11,8 @@ std::shared_ptr<ScopeOptions> add_scope(Command command) {
   command.add_option("--strategy", asked->strategy, "Apply only to this strategy");
   command.add_option("--source", asked->source, "Apply only to this signal source");
   command.add_option("--investor", asked->investor, "Apply only to this investor");
-  command.add_option("--subscription", asked->subscription, "Apply only to this subscription");
+  command.add_option("--subscription", asked->subscription,
+                     "Apply only to this subscription (one investor following one signal source on one product)");
   return asked;
 }
 

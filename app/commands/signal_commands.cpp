@@ -43,8 +43,9 @@ void add_signal_commands(Command app, CommandLine& line) {
   group.example("tally signal send --source crossing --product BTC-USD --direction long --stop 0.02")
       .example("tally signal list");
   Command send_command = add_account_command(group, "send",
-                                             "Send one signal. A signal gives a direction for a product. Each "
-                                             "subscription sizes its own position.", line);
+                                             "Send one signal. A signal gives a direction for a product. The signal has no "
+                                                 "quantity: each investor who follows the source gets a position sized from "
+                                                 "their own capital.", line);
   send_command.example("tally signal send --source crossing --product BTC-USD --direction long --stop 0.02")
       .example("tally signal send --source crossing --product BTC-USD --direction flat");
   const auto asked = std::make_shared<SignalOptions>();
@@ -54,15 +55,16 @@ void add_signal_commands(Command app, CommandLine& line) {
       .required()
       .one_of({"long", "flat", "short"}, {"1", "0", "-1"});
   send_command.add_option("--stop", asked->stop,
-                          "Stop distance as a fraction of the price, e.g. 0.02. It only sizes the position. No stop order is "
+                          "Stop distance as a fraction of the price, e.g. 0.02. The stop distance only sizes the position. No "
+                              "stop order is "
                           "placed.");
   add_key(send_command, line, asked->key);
   send_command.callback([asked, &line] { submit_and_print(line, signal_of(*asked)); });
 
   Command queue =
       add_account_command(group, "queue",
-                          "Send a stream of signals, one JSON object per line. One line of JSON is printed in response to"
-                          " each.", line);
+                          "Send a stream of signals, one JSON object per line. The command prints one line of JSON in response "
+                              "to each signal.", line);
   queue.example("tally signal queue --source desk < signals.jsonl");
   const auto file = std::make_shared<std::string>();
   const auto source = std::make_shared<std::string>();

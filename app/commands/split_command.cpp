@@ -57,14 +57,14 @@ void split(const CommandLine& line, const SplitAsked& asked) {
 
 void add_split_command(Command app, CommandLine& line) {
   Command command =
-      app.add_subcommand("split", "Divide a quantity among subscriptions by weight, in the same way that fills are allocated");
+      app.add_subcommand("split", "Divide a quantity pro rata by weight, in the same way that fills are allocated to investors");
   command.example("tally split --quantity 11 --step 1 --weights weights.csv --fill-id f1");
   const auto asked = std::make_shared<SplitAsked>();
   command.add_option("--quantity", asked->quantity, "Quantity to allocate. Use a negative value for a sale.").required();
-  command.add_option("--step", asked->step, "Lot size. Every allocation is a multiple of this step.").required();
+  command.add_option("--step", asked->step, "Lot size. Every allocated quantity is a multiple of this lot size.").required();
   command.add_option("--weights", asked->weights, "CSV file with the columns subscription,weight").required();
-  command.add_option("--fill-id", asked->fill_id, "Fill id, which decides who gets a leftover step when subscriptions are "
-                     "tied").required();
+  command.add_option("--fill-id", asked->fill_id, "Fill id, which breaks ties when the rounding remainder is "
+      "allocated").required();
   command.add_flag("--json", line.json, "Print JSON instead of text");
   add_table_options(command, asked->words);
   command.callback([asked, &line] { split(line, *asked); });

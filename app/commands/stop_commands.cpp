@@ -160,11 +160,10 @@ std::shared_ptr<StopOptions> add_options(Command command, CommandLine& line, con
 }  // namespace
 
 void add_stop_commands(Command app, CommandLine& line) {
-  Command halt = add_account_command(
-      app, "halt",
-      "Stop opening new positions and cancel open entry orders. Existing positions are kept. Use `tally flatten` "
-      "to close them.",
-      line);
+  Command halt = add_account_command(app, "halt",
+                                     "Stop opening new positions and cancel open entry orders. Existing positions are kept. Use "
+                                     "`tally flatten` to close open positions.",
+                                     line);
   halt.alias("stop").example("tally halt").example("tally halt --strategy crossing --reason 'bad market data'");
   const auto stopped = add_options(halt, line, "no reason given");
   halt.callback([stopped, &line] { stop(line, *stopped); });

@@ -251,21 +251,23 @@ void add_strategy_commands(Command app, CommandLine& line) {
       .callback([] { std::cout << strategy_schema() << '\n'; });
 
   Command ran = group.add_subcommand("run",
-                                     "Run a strategy over bars and print its intents. No orders are simulated; use `tally "
+                                     "Run a strategy over price bars and print its signals. No orders are simulated; use `tally "
                                      "backtest` for that.");
   ran.example("tally strategy run my-strategy.yaml --bars main=btc.csv --out intents.csv")
       .example("tally strategy run my-strategy.yaml --bars main=generate:BTC-USD:5000:1");
   const auto to_run = std::make_shared<RunAsked>();
   ran.add_option("FILE", to_run->file, "Strategy file (YAML or JSON)").required();
   ran.add_option("--bars", to_run->bars,
-                 "Bars for each role (product placeholder) of the strategy, in its base (anchor) timeframe: ROLE=FILE, or "
+                 "Price bars in the strategy's timeframe, as ROLE=FILE. ROLE is the name that the strategy file gives to the "
+                     "product. Use "
                  "ROLE=generate:PRODUCT:COUNT:SEED for synthetic bars");
-  ran.add_option("--product", to_run->products, "Product that a role trades, as ROLE=PRODUCT (default: the role's name)");
+  ran.add_option("--product", to_run->products, "Product to trade for a product name in the strategy file, as ROLE=PRODUCT "
+      "(default: that name)");
   ran.add_option("--param", to_run->params, "Override a parameter, as NAME=VALUE. May be repeated.");
   ran.add_option("--side", to_run->side, "Price to use if the file contains quotes (default: mid)").one_of({"bid", "ask", "mid"});
   ran.add_option("--stamp", to_run->stamp, "Whether timestamps mark the open or the end of a bar (default: open)")
       .one_of({"open", "end"});
-  ran.add_option("--run-id", to_run->run_id, "Run id to tag the intents with");
+  ran.add_option("--run-id", to_run->run_id, "Run id to write next to each signal");
   ran.add_option("--out", to_run->out, "CSV file to write (default: standard output)");
   ran.add_flag("--json", line.json, "Print the intents as JSON. With --out, print the summary as JSON.");
   add_table_options(ran, to_run->words);

@@ -26,16 +26,19 @@ struct SubscriptionAsked {
 void add_terms(Command command, SubscriptionAsked& asked, bool adding) {
   TermsAsked& terms = asked.terms;
   Option risk = command.add_option("--risk", terms.risk,
-                                   "Risk fraction for position sizing, e.g. 0.02: notional = capital * risk / stop ratio. It "
-                                   "does not limit the loss, because no stop order is placed.");
+                                   "Risk fraction for position sizing, e.g. 0.02: notional = capital * risk / stop ratio (the "
+                                       "signal's stop distance as a fraction of the price). The risk fraction does not limit "
+                                       "the loss, because no stop order is placed.");
   Option leverage = command.add_option("--leverage", terms.leverage,
                                        "Maximum leverage: the position's notional divided by the subscription's capital, e.g. 2");
   if (adding) risk.required();
   if (adding) leverage.required();
   command.add_option("--loss-max", terms.loss,
-                     "Cap on capital * risk in the sizing formula, as an amount, or none. It does not limit the actual loss.");
+                     "Cap on capital * risk in the sizing formula, as an amount, or none. The cap only sizes the position and "
+                         "does not limit the actual loss.");
   command.add_option("--notional-max", terms.notional_cap, "Maximum notional of the position, or none");
-  command.add_option("--stop-required", terms.stop_required, "Whether entry signals must have a stop ratio")
+  command.add_option("--stop-required", terms.stop_required, "Whether entry signals must specify a stop distance, which sizes "
+      "the position")
       .one_of({"true", "false"});
   command.add_option("--active", terms.active,
                      "Whether to follow entry signals. Exit signals are always followed.").one_of({"true", "false"});
@@ -160,10 +163,11 @@ void add_capital_command(Command group, const char* name, const char* what, Comm
 
 void add_subscription_commands(Command app, CommandLine& line) {
   Command group = add_group(app, "subscription",
-                            "Manage subscriptions. A subscription lets one investor follow one signal source on one product, "
-                            "with its own capital and position.");
+                            "Manage subscriptions. Manage subscriptions. In a subscription, one investor follows one signal "
+                                "source on one product, with separate capital.");
   group.example("tally subscription list");
-  Command add_one = add_account_command(group, "add", "Subscribe an investor to a source's signals for one product", line);
+  Command add_one = add_account_command(group, "add", "Let an investor follow the trading signals of one strategy or signal "
+      "provider on one product", line);
   add_one.example("tally subscription add ann-btc --investor ann --source crossing --product BTC-USD --capital 5000 "
                "--risk 0.02 --leverage 2");
   const auto adding = std::make_shared<SubscriptionAsked>();

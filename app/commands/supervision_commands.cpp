@@ -148,21 +148,23 @@ void fail(const CommandLine& line, const EntityAsked& asked) {
 
 void add_supervision_commands(Command app, CommandLine& line) {
   add_account_command(app, "tree",
-                      "Show the supervision tree. The tree lists each entity (a component such as a subscription) with its "
-                      "state, restarts and queued inputs.", line)
+                      "Show the supervision tree. The tree lists each running component of the account with its state, its "
+                          "restarts and its queued messages.", line)
       .example("tally tree")
       .callback([&line] { tree(line); });
 
-  Command group = add_group(app, "entity", "Inspect, resume or test one entity (a component of the account, such as a "
-                            "subscription)");
+  Command group = add_group(app, "entity", "Inspect, resume or test one entity (a running component of the account, such as its "
+      "risk checks)");
   group.example("tally entity show subscription/ann-btc");
-  Command one = add_account_command(group, "show", "Print an entity's full state from the journal", line);
+  Command one = add_account_command(group, "show", "Print the full state of an entity (a component listed by `tally "
+      "tree`)", line);
   one.example("tally entity show subscription/ann-btc");
   const auto shown = std::make_shared<std::string>();
   one.add_option("ENTITY", *shown, "Entity as kind/key, e.g. subscription/ann-btc").required();
   one.callback([shown, &line] { show(line, *shown); });
 
-  Command past = add_account_command(group, "history", "Print the latest journal entries that involve an entity", line);
+  Command past = add_account_command(group, "history", "Print the latest journal entries that involve an entity (a component "
+      "listed by `tally tree`)", line);
   past.example("tally entity history subscription/ann-btc --count 5");
   const auto count = std::make_shared<std::uint64_t>(20);
   past.add_option("ENTITY", *shown, "Entity as kind/key, e.g. subscription/ann-btc").required();
@@ -170,8 +172,9 @@ void add_supervision_commands(Command app, CommandLine& line) {
   past.callback([shown, count, &line] { history(line, *shown, *count); });
 
   Command go_on = add_account_command(group, "resume",
-                                      "Resume a stopped entity and process its queued inputs. Entry signals that are too "
-                                      "old are denied as STALE.", line);
+                                      "Restart an entity (a component listed by `tally tree`) that stopped after repeated "
+                                          "failures, and process its queued messages. Queued entry signals that are too old are "
+                                          "denied with the code STALE.", line);
   go_on.example("tally entity resume subscription/ann-btc");
   const auto asked = std::make_shared<EntityAsked>();
   go_on.add_option("ENTITY", asked->entity, "Entity as kind/key, e.g. subscription/ann-btc").required();
@@ -179,15 +182,17 @@ void add_supervision_commands(Command app, CommandLine& line) {
   go_on.callback([asked, &line] { resume(line, *asked); });
 
   Command drill = add_account_command(
-      group, "fail", "Inject failures into an entity of a running node to test its recovery", line);
+      group, "fail", "Make an entity (a component listed by `tally tree`) of a running node fail, to test its recovery", line);
   drill.example("tally entity fail subscription/ann-btc --times 1");
   drill.add_option("ENTITY", asked->entity, "Entity as kind/key, e.g. subscription/ann-btc").required();
-  drill.add_option("--times", asked->times, "Number of failures. Three in a row stop the entity.").shows_default();
+  drill.add_option("--times", asked->times, "Number of failures. After three failures in a row, the component is stopped "
+      "instead of restarted.").shows_default();
   asked->cause = "drill";
   drill.add_option("--cause", asked->cause, "Error message of the injected failure (default: drill)");
   drill.callback([asked, &line] { fail(line, *asked); });
 
-  Command aside = add_account_command(group, "quarantine", "Permanently skip an input that makes a stopped entity fail", line);
+  Command aside = add_account_command(group, "quarantine", "Permanently skip a queued message that makes an entity (a component "
+      "listed by `tally tree`) fail", line);
   aside.example("tally entity quarantine subscription/ann-btc 1042 --cause 'crashes on this signal'");
   aside.add_option("ENTITY", asked->entity, "Entity as kind/key, e.g. subscription/ann-btc").required();
   aside.add_option("INPUT", asked->input, "Journal offset of the input").required();

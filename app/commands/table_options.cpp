@@ -12,7 +12,8 @@ void add_table_options(Command command, TableOptions& words) {
   of.add_option("--columns", words.columns,
                 "Column mapping, e.g. close=Last,time=Date+Time. For a file without a header, list the columns in order: "
                 "time,open,high,low,close");
-  of.add_option("--time", words.time, "Order of day and month in dates such as 02/01/2024").one_of({"day-first", "month-first"});
+  of.add_option("--time", words.time, "Whether the day or the month comes first in dates such as 02/01/2024")
+      .one_of({"day-first", "month-first"});
   of.add_option("--file-zone", words.file_zone, "Time zone of timestamps that have none, e.g. America/New_York (default: UTC)");
   of.add_option("--symbol", words.symbol, "Symbol to read from a file that contains several");
   // Once, however often the file is read: a sweep does so on several threads.

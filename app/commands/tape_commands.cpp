@@ -301,7 +301,8 @@ void add_read(Command group) {
 
 void add_record(Command group, CommandLine& line) {
   Command command = add_tape_command(group, "record",
-                                     "Write market data files to a tape, merged by receive time (docs/reference/market-data.md)");
+                                     "Merge market data files by receive time into a tape (a market data recording) "
+                                         "(docs/reference/market-data.md)");
   const auto asked = std::make_shared<RecordAsked>();
   add_tape_option(command, asked->words);
   command.add_option("--venue", asked->venue, "Venue name to store with the records (default: recorded)");
@@ -313,7 +314,8 @@ void add_record(Command group, CommandLine& line) {
   command.add_option("--universe", asked->universes, "UNDERLYING=FILE with daily option chains");
   command.add_option("--underlying-prices", asked->prices,
                      "UNDERLYING=FILE with the columns file_date and close, for --universe");
-  command.add_option("--zone", asked->zone, "Time zone of the dates in a universe file (default: America/New_York)");
+  command.add_option("--zone", asked->zone, "Time zone of the dates in a --universe file of daily option chains (default: "
+      "America/New_York)");
   add_writing_options(command, asked->words);
   add_table_options(command, asked->table);
   command.add_flag("--json", line.json, "Print JSON instead of a table");
@@ -336,7 +338,7 @@ void add_tape_commands(Command app, CommandLine& line) {
     Command command = add_tape_command(
         group, every_record ? "verify" : "stat",
         every_record ? "Verify every record. If the tape is damaged, the command prints the position and exits with code 6"
-                     : "List a tape's segments with their offsets, sizes and time ranges");
+                     : "List the files (segments) of a market data recording with their record numbers, sizes and time ranges");
     const auto words = std::make_shared<TapeWords>();
     add_tape_option(command, *words);
     command.add_flag("--json", line.json, "Print JSON instead of a table");
@@ -345,7 +347,8 @@ void add_tape_commands(Command app, CommandLine& line) {
   }
   add_read(group);
   add_record(group, line);
-  Command command = add_tape_command(group, "keep", "Compress and delete old segments of a tape that is not being written");
+  Command command = add_tape_command(group, "keep", "Compress and delete old files (segments) of a market data recording that "
+      "is not being written");
   const auto words = std::make_shared<TapeWords>();
   add_tape_option(command, *words);
   add_retention_options(command, *words);

@@ -23,7 +23,7 @@ void add_retention_options(Command command, TapeWords& words) {
 
 void add_writing_options(Command command, TapeWords& words) {
   command.add_option("--sync", words.sync,
-                     "Interval between disk syncs. A power failure can lose this much data (default: 10ms)");
+                     "Interval between disk syncs. A power failure can lose the data of one such interval (default: 10ms)");
   command.add_option("--segment-mb", words.segment_mb, "Start a new segment at this size in MB (default: 64)")
       .within(1, 4'096);
   command.add_option("--reserve-mb", words.reserve_mb,

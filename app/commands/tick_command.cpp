@@ -219,13 +219,15 @@ void add_tick_command(Command app, CommandLine& line) {
       .one_of({"bid", "ask", "mid"});
   command
       .add_option("--open", asked->open,
-                  "Open price of a bar: first (its first tick, the default) or standing (the last price before it)")
+                  "Open price of a bar: 'first' uses the bar's first tick (the default), and 'standing' uses the last price "
+                      "before the bar")
       .one_of({"first", "standing"});
   command.add_option("--lateness", asked->lateness, "How long a bar waits for late ticks, e.g. 0s (default: 5s)");
   command.add_option("--volume-only", asked->volume_only,
-                     "Hexadecimal condition flags. Trades that have any of these flags count toward volume but not price");
-  command.add_option("--leave-out", asked->leave_out, "Hexadecimal condition flags. Ticks that have any of these flags are "
-                     "ignored");
+                     "Hexadecimal condition flags. Trades with any of these condition flags (a hexadecimal mask) count toward a "
+                         "bar's volume but not its prices");
+  command.add_option("--leave-out", asked->leave_out, "Hexadecimal condition flags. Ignore ticks with any of these condition "
+      "flags (a hexadecimal mask)");
   command.add_option("--stale", asked->stale, "Count the feed as stale after this long without a tick (default: 1m)");
   command.add_flag("--negative-prices", asked->negative_prices,
                    "Accept zero and negative prices, as seen in oil and power markets");

@@ -51,7 +51,8 @@ void time(const CommandLine& line) {
 
 void add_time_command(Command app, CommandLine& line) {
   Command command =
-      add_account_command(app, "time", "Show the node's clock mode, current time and offset from the system clock", line);
+      add_account_command(app, "time", "Show the node's current time, its source (system clock or price bars), and its offset "
+          "from the system clock", line);
   command.example("tally time");
   command.callback([&line] { time(line); });
 }

@@ -200,9 +200,11 @@ void add_reading(Command& command, TopicAsked& asked, const char* from) {
   command.add_option("TOPIC", asked.patterns, "Topic names or wildcard patterns such as 'order.*'").required();
   command.add_option("--from", asked.wanted.from, from);
   command.add_option("--cursor", asked.wanted.cursor,
-                     "Named cursor to resume from and advance. It is created if it does not exist and works on any node.");
+                     "Name of a saved read position (cursor) to resume from and advance. The cursor is created if it does not "
+                         "exist, and it works on any node.");
   command.add_option("--shard", asked.wanted.shard,
-                     "Read only this shard (default: the shards of the account, its venue and the cluster)");
+                     "Read only the journal of this account or venue (default: the journals of the account, its venue and the "
+                         "cluster)");
   command.add_option("--count", asked.count, "Stop after this many events, at the end of a journal entry (default: no limit)");
 }
 
@@ -238,7 +240,7 @@ void add_topic_commands(Command app, CommandLine& line) {
   follow_command.add_flag("--reconnect", asked->reconnect, "If the connection is lost, wait for the node and continue");
   follow_command.callback([&line, asked] { follow(line, *asked); });
 
-  add_account_command(group, "cursors", "List the cursors with their positions and lag", line)
+  add_account_command(group, "cursors", "List the cursors (saved read positions) and how far each is behind", line)
       .example("tally topic cursors")
       .callback([&line] { cursors(line); });
   Command move_command = add_account_command(group, "seek", "Move a cursor (a saved read position) forward or back. The "
@@ -247,13 +249,13 @@ void add_topic_commands(Command app, CommandLine& line) {
   move_command.alias("move");
   move_command.add_option("NAME", asked->name, "Cursor name").required();
   move_command.add_option("--to", asked->to, "New position: start, end, the next offset to read, or a time").required();
-  move_command.add_option("--shard", asked->wanted.shard, "Apply only to this shard");
+  move_command.add_option("--shard", asked->wanted.shard, "Apply only to the journal of this account or venue");
   move_command.callback([&line, asked] { move(line, *asked); });
   Command drop_command = add_account_command(group, "delete", "Delete a cursor", line);
   drop_command.example("tally topic delete books");
   drop_command.alias("drop");
   drop_command.add_option("NAME", asked->name, "Cursor name").required();
-  drop_command.add_option("--shard", asked->wanted.shard, "Apply only to this shard");
+  drop_command.add_option("--shard", asked->wanted.shard, "Apply only to the journal of this account or venue");
   drop_command.callback([&line, asked] { drop(line, *asked); });
 }
 

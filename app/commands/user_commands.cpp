@@ -131,7 +131,8 @@ void add_user_commands(Command app, CommandLine& line) {
   Command group = add_group(app, "user", "Manage the users, roles and API tokens of the console");
   group.example("tally user add ada --role operator").example("tally user list");
   const auto asked = std::make_shared<UserOptions>();
-  constexpr const char* of = "Investor name (for role investor) or signal source (for role provider) that the user is limited to";
+  constexpr const char* of =
+      "Investor (for the role investor) or signal source (for the role provider) whose data the user may access";
 
   Command add = people_command(group, "add", "Add a user", line, asked, [](const auto& cli, People& people, const auto& who) {
     std::optional<std::string> password;
@@ -149,16 +150,18 @@ void add_user_commands(Command app, CommandLine& line) {
     list_people(cli, people);
   }).example("tally user list");
 
-  Command remove = people_command(group, "remove", "Remove a user. Their sessions and tokens are revoked.", line, asked,
-                                  [](const auto& cli, People& people, const auto& who) {
-                                    people.remove(who.name, cli.by);
-                                    list_people(cli, people);
-                                  });
+  Command remove =
+      people_command(group, "remove", "Remove a user. The user is logged out everywhere, and the user's API tokens are revoked.",
+                     line, asked, [](const auto& cli, People& people, const auto& who) {
+                       people.remove(who.name, cli.by);
+                       list_people(cli, people);
+                     });
   remove.example("tally user remove bob");
   name_option(remove, *asked);
 
-  Command role = people_command(group, "role", "Change a user's role. Their sessions and tokens are revoked.", line, asked,
-                                [](const auto& cli, People& people, const auto& who) {
+  Command role = people_command(group, "role",
+                                "Change a user's role. The user is logged out everywhere, and the user's API tokens are revoked.",
+                                line, asked, [](const auto& cli, People& people, const auto& who) {
                                   people.change_role(who.name, *role_of(who.role), who.of, cli.by);
                                   say(cli, people, who.name);
                                 });
@@ -166,8 +169,8 @@ void add_user_commands(Command app, CommandLine& line) {
   name_option(role, *asked);
   scope_options(role, *asked, "New role", of).required();
 
-  Command password = people_command(group, "password", "Change a user's password. Their sessions are logged out.", line, asked,
-                                    [](const auto& cli, People& people, const auto& who) {
+  Command password = people_command(group, "password", "Change a user's password. The user is logged out everywhere.", line,
+                                    asked, [](const auto& cli, People& people, const auto& who) {
                                       person_called(people, who.name);
                                       people.set_password(who.name, asked_password(who.name, who.password_file), cli.by);
                                       say(cli, people, who.name);
@@ -176,17 +179,17 @@ void add_user_commands(Command app, CommandLine& line) {
   name_option(password, *asked);
   password_option(password, *asked);
 
-  Command token = people_command(group, "token",
-                                 "Create, revoke or list a user's API tokens. Without --description or --revoke, it lists "
-                                 "them.",
-                                 line, asked, user_token);
+  Command token = people_command(
+      group, "token",
+      "Create, revoke or list a user's API tokens. Without --description or --revoke, the command lists the tokens.", line, asked,
+      user_token);
   token.example("tally user token charts --description 'charting site alerts' --expires 90")
       .example("tally user token charts --revoke a9ad086b4a67");
   name_option(token, *asked);
   token.add_option("--description,--what", asked->what, "Create a token with this description. The token is printed only once.");
   token.add_option("--expires", asked->days, "Lifetime of the new token in days").within(1, People::days_max).shows_default();
   scope_options(token, *asked, "Restrict an operator's token to this role",
-                "Investor or signal source that the restricted token is limited to");
+                "With --role, the investor or signal source whose data the token may access");
   token.add_option("--revoke", asked->revoke, "Revoke the token with this id");
 }
 

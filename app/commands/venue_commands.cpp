@@ -153,20 +153,21 @@ void add_venue_commands(Command app, CommandLine& line) {
 
   Command running =
       add_command(group, "run",
-                  "Run the simulated venue defined in a profile, until SIGTERM or Ctrl-C. It needs its own data "
-                  "directory.", line);
+                  "Run the simulated venue defined in a profile, until SIGTERM or Ctrl-C. The venue needs its own data "
+                      "directory.", line);
   running.example("tally venue run --data venue --listen 127.0.0.1:7470 --profile profile.yaml");
   running.add_option("--listen", asked->listen,
                      "HOST:PORT to listen on. Port 0 picks a free port, which is written to the file `address` in the data "
                      "directory.").shows_default();
   running.add_flag("--unencrypted-simulated", asked->unencrypted,
-                   "Allow listening on a non-loopback address, without encryption or authentication. Use it only with simulated"
-                   " money.");
+                   "Allow listening on a non-loopback address, without encryption or authentication. Use this option only with "
+                       "simulated money.");
   running.callback([asked, &line] { run(line, *asked); });
 
   Command shown =
       add_command(group, "bars",
-                  "Send bars to a running venue. It fills orders against them and forwards them to the accounts.", line);
+                  "Send bars to a running venue. The venue fills orders against the bars and forwards the bars to the "
+                      "accounts.", line);
   shown.example("tally venue bars --data venue --bars BTC-USD=generate:2000:5 --speed 600");
   shown.add_option("--bars", asked->bars,
                    "Bars to send: PRODUCT=FILE (CSV, optionally gzipped) or PRODUCT=generate:COUNT:SEED for synthetic bars. May "
@@ -184,7 +185,7 @@ void add_venue_commands(Command app, CommandLine& line) {
 
   Command audited = add_command(
       group, "audit",
-      "Print the venue's own record of orders and positions. Exits with code 6 if it received a duplicate order.", line);
+      "Print the venue's own record of orders and positions. Exits with code 6 if the venue received a duplicate order.", line);
   audited.example("tally venue audit --data venue");
   audited.callback([&line] { audit(line); });
 }
