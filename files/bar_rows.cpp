@@ -25,7 +25,8 @@ auto blaming_rows(const std::string& name, Read read) {
     return read();
   } catch (const InputError& error) {
     const std::string file = std::filesystem::path(name).filename();
-    if (error.problem == InputProblem::no_header) throw TextFileError(name + ": the file is empty");
+    if (error.problem == InputProblem::no_header) throw TextFileError(name + ": the file is empty. Check the path, or export "
+        "the data again");
     if (error.cause == "cannot open the file. Check that it exists and is readable")
       throw TextFileError("cannot open " + name + ". Check that the file exists and is readable");
     if (error.problem == InputProblem::unreadable) throw TextFileError(error.cause);
@@ -209,7 +210,7 @@ WrittenDecimal BarRows::offered() const {
 Price price_of(const WrittenDecimal& written, bool middle) {
   const Int128 units = written.value.units();
   const Int128 rest = ((units % units_per_unit) + units_per_unit) % units_per_unit;
-  if (rest != 0 && !middle) throw DecimalError(written.text() + " has more than nine decimal places");
+  if (rest != 0 && !middle) throw DecimalError(written.text() + " has more than nine decimal places. Round it to nine");
   const Int128 whole = (units - rest) / units_per_unit;
   if (static_cast<std::int64_t>(whole) != whole) decimal_text::overflow("a price");
   return Price::from_units(static_cast<std::int64_t>(whole));

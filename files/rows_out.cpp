@@ -38,7 +38,8 @@ void RowsOut::row(const std::vector<RowCell>& cells) {
 void RowsOut::finish() {
   if (form_ == Form::json) out() << "]}\n";
   if (!file_) {
-    if (!std::cout.flush()) throw std::runtime_error("cannot write to standard output");
+    if (!std::cout.flush()) throw std::runtime_error("cannot write to standard output. Check the free disk space, or the "
+        "program that reads the output");
     return;
   }
   file_->finish();

@@ -149,9 +149,10 @@ class ShardImport {
 
   void take(Line line) {
     if (piece_.empty() && read_ == 0) begin(line.shard);
-    if (line.shard != shard_) throw JournalError("the line belongs to another shard");
+    if (line.shard != shard_) throw JournalError("the line belongs to another shard (the journal of another account or venue). "
+        "Export the journal again");
     if (line.entry->offset != read_ + 1)
-      throw JournalError("offset " + std::to_string(line.entry->offset) + " is out of sequence");
+      throw JournalError("offset " + std::to_string(line.entry->offset) + " is out of sequence. Export the journal again");
     ++read_;
     report_.events += line.entry->events.size();
     piece_.push_back(std::move(line.entry));
@@ -267,7 +268,8 @@ ExportReport import_journal(const fs::path& from, Journal& into) {
     }
   }
   if (report.files == 0)
-    throw JournalError(from.string() + " is not a journal export: it contains no */entries.jsonl or */entries.jsonl.zst");
+    throw JournalError(from.string() + " is not a journal export: it contains no */entries.jsonl or */entries.jsonl.zst. "
+        "Specify a directory written by `tally journal export`");
   compare_with_list(from, into);
   return report;
 }

@@ -77,7 +77,8 @@ RocksDbJournal::Parts::Shard& RocksDbJournal::Parts::shard_of(Symbol name, bool 
 RocksDbJournal::Parts::Shard& RocksDbJournal::Parts::begin(Symbol name, std::optional<Founding> founding) {
   std::unique_lock lock(mutex);
   if (const auto it = shards.find(name); it != shards.end()) return *it->second;
-  if (next_number >= Watermark::shards_max) throw JournalError("a journal cannot have more than 4096 shards");
+  if (next_number >= Watermark::shards_max) throw JournalError("a journal cannot have more than 4096 shards (one per account or "
+      "venue). Use another data directory");
   StoredReplica stored;
   stored.fresh = true;
   // A log that was here and is gone: the database was replaced by one from before it. Nobody founds another one by itself in its

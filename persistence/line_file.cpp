@@ -99,8 +99,10 @@ void read_lines(const std::filesystem::path& path, const std::function<void(std:
       more = in.pos < in.size || (out.pos == out.size && open_frame != 0);
     }
   }
-  if (open_frame != 0) throw std::runtime_error(path.string() + ": the file is truncated (incomplete zstd frame)");
-  if (!rest.empty()) throw std::runtime_error(path.string() + ": the file is truncated (incomplete last line)");
+  if (open_frame != 0) throw std::runtime_error(path.string() + ": the file is truncated (incomplete zstd frame). Copy or "
+      "export it again");
+  if (!rest.empty()) throw std::runtime_error(path.string() + ": the file is truncated (incomplete last line). Copy or export "
+      "it again");
 }
 
 }  // namespace tally

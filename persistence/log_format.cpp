@@ -51,7 +51,8 @@ void append_entry_value(Symbol shard, std::uint64_t term, Offset offset, std::sp
 std::uint64_t term_of(std::string_view value) { return wire::read_be<std::uint64_t>(value.data() + 5); }
 
 std::span<const std::byte> entry_bytes(Symbol shard, Offset offset, std::string_view value) {
-  if (value.size() < entry_head_size) throw JournalDamaged(shard, offset, "the row is too short");
+  if (value.size() < entry_head_size) throw JournalDamaged(shard, offset, "the stored journal entry is too short. Restore a "
+      "backup");
   if (static_cast<std::uint8_t>(value[0]) != format)
     throw JournalDamaged(shard, offset, "the row has unknown format " + std::to_string(static_cast<std::uint8_t>(value[0])));
   const auto bytes = wire::bytes_of(value);
@@ -59,7 +60,7 @@ std::span<const std::byte> entry_bytes(Symbol shard, Offset offset, std::string_
   if (!fits && !replication::defective(replication::Defect::trusts_any_checksum))
     throw JournalDamaged(shard, offset, "checksum mismatch");
   if (wire::read_be<std::uint64_t>(value.data() + 13) != offset)
-    throw JournalDamaged(shard, offset, "the row contains a different offset");
+    throw JournalDamaged(shard, offset, "the stored journal entry has the wrong sequence number (offset). Restore a backup");
   return bytes.subspan(entry_head_size);
 }
 
@@ -76,7 +77,8 @@ void read_entry_value(Symbol shard, Offset offset, std::string_view value, Entry
   } catch (const StoredError& error) {
     throw JournalDamaged(shard, offset, error.what());
   }
-  if (entry.offset != offset) throw JournalDamaged(shard, offset, "the row header does not match the entry");
+  if (entry.offset != offset) throw JournalDamaged(shard, offset, "the stored journal entry does not match its header. Restore "
+      "a backup");
 }
 
 std::string link_value(Symbol shard, const Link& link) {

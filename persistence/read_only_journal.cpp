@@ -66,7 +66,7 @@ const ReadOnlyJournal::Shard* ReadOnlyJournal::find(Symbol shard) const {
 }
 
 void ReadOnlyJournal::append(Symbol, Offset, std::span<const EntryPtr>, Commit) {
-  throw JournalError("cannot append: the journal is open read-only");
+  throw JournalError("cannot append: the journal is open read-only. Start tallyd to record commands");
 }
 
 Offset ReadOnlyJournal::end(Symbol shard) const {

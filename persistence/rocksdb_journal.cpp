@@ -83,7 +83,8 @@ std::uint64_t RocksDbJournal::take_over(Symbol name) { return parts_->shard_of(n
 
 Offset RocksDbJournal::read_barrier(Symbol name, std::chrono::milliseconds patience) {
   auto* shard = parts_->find(name);
-  if (!shard) throw LeadershipLost(std::string(name.text()) + ": this node has no replica of the shard");
+  if (!shard) throw LeadershipLost(std::string(name.text()) + ": this node has no copy of that journal. Run the command on "
+      "another node");
   return shard->replica->read_barrier(patience);
 }
 

@@ -13,7 +13,7 @@ struct Sha256::Context {
 
 namespace {
 void must(int ok) {
-  if (ok != 1) throw std::runtime_error("OpenSSL could not compute SHA-256");
+  if (ok != 1) throw std::runtime_error("OpenSSL could not compute SHA-256. Check the OpenSSL installation");
 }
 
 // Looked up once: EVP_sha256() is looked up anew at each use, which costs more than a short digest.

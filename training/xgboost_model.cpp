@@ -88,7 +88,7 @@ class TreeReader {
         places_(places) {
     const std::size_t size = left_.size();
     if (size == 0 || right_.size() != size || indices_.size() != size || conditions_.size() != size)
-      refuse("the arrays of a tree have different lengths");
+      refuse("the model file is invalid: the arrays of a decision tree have different lengths. Train or import the model again");
     if (const json::value* types = find(tree, "split_type"); types && types->is_array())
       for (const json::value& type : types->get_array())
         if (type != json::value(0)) refuse("categorical splits are not supported");

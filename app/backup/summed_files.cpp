@@ -72,7 +72,7 @@ std::map<std::string, std::string> listed_sums(const fs::path& directory) {
   };
   for (const auto& [name, sum] : sums)
     if (there.erase(name) == 0) throw damaged(name + " is missing");
-  if (!there.empty()) throw damaged(*there.begin() + " is not in the checksum list");
+  if (!there.empty()) throw damaged(*there.begin() + " is missing from the backup's checksum list. Restore from another backup");
   return sums;
 }
 

@@ -29,7 +29,7 @@ std::unique_ptr<BrokerAdapter> make_binance_spot(const BrokerConfig& config, con
 
 const std::vector<BrokerKind>& broker_kinds() {
   static const std::vector<BrokerKind> all{
-      {"fix", "Broker or exchange with a FIX 4.4 interface", make_fix, repair_fix},
+      {"fix", "Connect to a broker or exchange over FIX 4.4", make_fix, repair_fix},
       {"binance", "Binance spot", make_binance_spot},
   };
   return all;

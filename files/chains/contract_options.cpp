@@ -29,7 +29,7 @@ std::optional<D> decimal(const char* word, const std::string& text) {
 Ties ties_of(const std::string& text) { return text == "higher" ? Ties::higher : text == "reject" ? Ties::reject : Ties::lower; }
 
 std::int64_t ms_of(const char* word, std::int64_t seconds) {
-  if (seconds > 1'000'000'000) throw ContractWordError(word, "the value exceeds the maximum of 30 years");
+  if (seconds > 1'000'000'000) throw ContractWordError(word, "the value exceeds the maximum of 30 years. Use a shorter duration");
   return seconds * 1'000;
 }
 

@@ -203,7 +203,7 @@ class LayoutSearch {
     cells_ = RowCells(found_.separator);
     found_.header_line = rows_.held_line(0);
     if (!cells_.split(rows_.held(0)))
-      fail(InputProblem::broken_quotes, found_.header_line, "a quoted field has no closing quote");
+      fail(InputProblem::broken_quotes, found_.header_line, "a quoted field has no closing quote. Add the closing quote");
     found_.rows_before = 1;
     found_.names.clear();
     for (const std::string_view cell : cells_) {

@@ -48,7 +48,7 @@ void RowTexts::join() {
   for (bool open = true; open;) {
     std::string_view more;
     if (joined_.size() > TextLines::line_max || !lines_.next(more))
-      throw InputError(InputProblem::broken_quotes, file_, line_, "a quoted field has no closing quote");
+      throw InputError(InputProblem::broken_quotes, file_, line_, "a quoted field has no closing quote. Add the closing quote");
     open = open_after(more, true);
     joined_ += '\n';
     joined_ += more;

@@ -81,7 +81,7 @@ class RunningNode final : public NodeAccess {
     const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(10);
     for (;; std::this_thread::sleep_for(std::chrono::milliseconds(20))) {
       auto client = ControlClient::connect(socket_);
-      if (!client) throw Unreachable("lost the connection to the node");
+      if (!client) throw Unreachable("lost the connection to the node. Check that tallyd is running, then try again");
       auto log = std::make_shared<RemoteJournal>(socket_, std::move(*client));
       if (log->end(account_) >= offset || std::chrono::steady_clock::now() > until) return log;
     }
@@ -90,7 +90,8 @@ class RunningNode final : public NodeAccess {
   // Of a long cascade the answer has the beginning.
   void read_rest(std::vector<EntryPtr>& cascade, Offset through) {
     const auto log = journal_up_to(through);
-    if (log->end(account_) < through) throw Unreachable("this node has not yet received the whole result from the leader");
+    if (log->end(account_) < through) throw Unreachable("this node has not yet received the whole result from the leader. Try "
+        "again in a moment");
     const Offset first = cascade.front()->offset;
     for (Offset next = cascade.back()->offset + 1; next <= through;) {
       const auto entries = log->read(account_, next, 256);
@@ -249,7 +250,8 @@ void await_end_of_node(const DataDirectory& data) {
 OpenedJournal open_journal(const Where& where) {
   OpenedJournal opened = open_whole_journal(where);
   const auto accounts = accounts_in(*opened.journal);
-  if (accounts.empty()) throw NotFound("the journal is empty: nothing has been recorded yet");
+  if (accounts.empty()) throw NotFound("the journal is empty: nothing has been recorded yet. Start tallyd or run `tally demo` "
+      "first");
   opened.account = chosen_account(accounts, where.account);
   for (const Symbol shard : opened.journal->shards())
     if (is_venue_shard(shard)) opened.venue = shard;

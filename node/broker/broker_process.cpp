@@ -39,7 +39,7 @@ std::optional<BrokerStatus> standing_of_running(const DataDirectory& data) {
     socket->give_up_after(protocol::silence_seconds);
     socket->write_line(protocol::text_of(protocol::ToVenue(protocol::AskStanding{})));
     const auto line = socket->read_line(LineSocket::line_max);
-    if (!line) throw Unreachable("lost the connection to the broker process");
+    if (!line) throw Unreachable("lost the connection to the broker process. Check that it is running, then try again");
     const protocol::FromVenue said = protocol::read_from_venue(*line);
     const auto* answer = std::get_if<protocol::Audited>(&said);
     if (!answer || answer->json == "{}")

@@ -38,7 +38,7 @@ void read_secret(const std::string& file, Secret& secret) {
   struct stat about {};
   if (opened.number < 0 || ::fstat(opened.number, &about) != 0)
     throw std::runtime_error("key file " + file + ": " + std::strerror(errno));
-  if (!S_ISREG(about.st_mode)) throw std::runtime_error("key file " + file + " is not a regular file");
+  if (!S_ISREG(about.st_mode)) throw std::runtime_error("key file " + file + " is not a regular file. Check the path");
   if (about.st_uid != ::geteuid())
     throw std::runtime_error("key file " + file +
                              " is owned by another user. Use chown to give it to the user who runs the broker");
@@ -73,7 +73,7 @@ std::string signature(EVP_PKEY* key, std::string_view text) {
   std::size_t size = made.size();
   if (EVP_DigestSignInit(context.get(), nullptr, nullptr, nullptr, key) != 1 ||
       EVP_DigestSign(context.get(), made.data(), &size, reinterpret_cast<const unsigned char*>(text.data()), text.size()) != 1)
-    throw std::runtime_error("OpenSSL failed to sign the request");
+    throw std::runtime_error("OpenSSL failed to sign the request. Check the private key in the key file");
   std::array<unsigned char, 90> base64{};
   const int length = EVP_EncodeBlock(base64.data(), made.data(), static_cast<int>(size));
   return {reinterpret_cast<const char*>(base64.data()), static_cast<std::size_t>(length)};

@@ -47,7 +47,8 @@ Authority read_authority(const fs::path& directory) {
   }
   authority.facts = cluster::facts_of(authority.pem);
   if (!authority.facts.authority)
-    throw CertificateError((directory / cluster::authority_file).string() + ": not a CA certificate");
+    throw CertificateError((directory / cluster::authority_file).string() + ": not the certificate of a certificate authority. "
+        "Create one with `tally certs init`");
   return authority;
 }
 

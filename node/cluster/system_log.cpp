@@ -25,7 +25,8 @@ bool is_report(const Message& message) {
 Symbol SystemLog::shard() { return Symbol(system_name); }
 
 void SystemLog::add(const std::vector<Message>& reports, const std::string& producer) {
-  if (reports.size() > reports_max) throw BadRequest("too many reports in one request");
+  if (reports.size() > reports_max) throw BadRequest("too many link or clock reports in one request between nodes. Check that "
+      "all nodes run the same version");
   if (!std::all_of(reports.begin(), reports.end(), is_report))
     throw BadRequest("the system log accepts only link and clock reports. This is a bug in Tallystick. Please report it");
   std::lock_guard lock(adding_);

@@ -127,7 +127,7 @@ std::string LineSocket::local_address() const {
   if (::getsockname(fd_, reinterpret_cast<sockaddr*>(&bound), &size) != 0 ||
       ::getnameinfo(reinterpret_cast<sockaddr*>(&bound), size, host, sizeof host, port, sizeof port,
                     NI_NUMERICHOST | NI_NUMERICSERV) != 0)
-    throw SocketError("cannot determine the socket's address");
+    throw SocketError("cannot determine the socket's address. Check the address that the program listens on");
   return (bound.ss_family == AF_INET6 ? "[" + std::string(host) + "]" : std::string(host)) + ":" + port;
 }
 

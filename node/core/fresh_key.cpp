@@ -10,7 +10,8 @@ namespace tally {
 
 IdempotencyKey fresh_key() {
   unsigned char random[10];
-  if (getrandom(random, sizeof random, 0) != sizeof random) throw std::runtime_error("cannot get random bytes from the kernel");
+  if (getrandom(random, sizeof random, 0) != sizeof random) throw std::runtime_error("cannot get random bytes from the kernel. "
+      "Check that the getrandom system call is allowed");
   unsigned __int128 bits = static_cast<std::uint64_t>(wall_clock().ns / ns_per_ms);
   for (const unsigned char byte : random) bits = bits << 8 | byte;
   std::string text(26, '0');

@@ -54,7 +54,8 @@ FeedOutlet::Known FeedOutlet::known(const std::vector<ProductId>& products) {
 FeedOutlet::Known FeedOutlet::known_elsewhere(const std::vector<ProductId>& products) {
   BarTape& tape = node_.tape();
   const auto end = tape.end();
-  if (!end) throw TapeUnavailable("the venue has not yet reported the end of its journal");
+  if (!end) throw TapeUnavailable("the simulated venue has not yet reported how many journal entries it has. Try again in a "
+      "moment");
   const std::string own = "tape:" + node_.name() + '/' + feed_;
   Known known;
   const auto take = [&](const Entry& entry) {
@@ -97,7 +98,8 @@ Outcome FeedOutlet::show(const BarObserved& bar, Offset record) {
     if (outcome.accepted) node_.settle();
     return outcome;
   }
-  if (!node_.may_act()) throw std::runtime_error("this node's leader lease has expired");
+  if (!node_.may_act()) throw std::runtime_error("this node can no longer confirm that it is the cluster's leader. Check `tally "
+      "cluster status`");
   BarShower venue(node_.profile().venue_reach.address, answer_seconds);  // a new one: it closes what is silent between two bars
   try {
     venue.show({&bar, 1}, source);

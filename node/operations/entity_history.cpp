@@ -69,7 +69,7 @@ std::vector<Offset> newest_entries(const OpenedJournal& opened, const Where& whe
                                    std::size_t count) {
   if (!opened.running) return EntityHistory(*opened.journal).newest(shard, entity, count);
   auto node = ControlClient::connect(data_directory(where).socket());
-  if (!node) throw Unreachable("lost the connection to the node");
+  if (!node) throw Unreachable("lost the connection to the node. Check that tallyd is running, then try again");
   const boost::json::object said =
       node->ask({{"op", "history"}, {"shard", shard.text()}, {"entity", text_of(entity)}, {"count", count}});
   std::vector<Offset> offsets;

@@ -48,7 +48,8 @@ json::object shards_of(const Journal& journal) {
 
 json::object checkpoint(const Journal& journal) {
   const auto* on_disk = dynamic_cast<const RocksDbJournal*>(&journal);
-  if (!on_disk) throw Failure("cannot create a checkpoint: this journal is not stored on disk");
+  if (!on_disk) throw Failure("cannot create a checkpoint: this journal is not stored on disk. Only a data directory can be "
+      "backed up");
   json::object committed;
   for (const auto& [shard, offset] : on_disk->checkpoint()) committed[shard.text()] = offset;
   return {{"committed", std::move(committed)}};
@@ -84,7 +85,7 @@ json::object kept_row(const Journal& journal, const json::object& request) {
 }
 json::object keep_row(const Journal& journal, const json::object& request) {
   const auto value = from_hex(text_at(request, "value"));
-  if (!value) throw BadRequest("value must be hexadecimal text");
+  if (!value) throw BadRequest("the request's field 'value' must be hexadecimal text");
   const CacheRow row{fold_key_in(request), std::string(wire::text_of(*value))};
   journal.cache().write({&row, 1}, {});
   return {};

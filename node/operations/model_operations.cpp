@@ -54,7 +54,9 @@ void add_model_operations(ControlServer::Operations& operations, AccountNode& no
     ModelRequest wish = wish_of(request);
     wish.hash = text_at(request, "hash");
     wish.mode = mode_at(request);
-    if (wish.mode == ModelMode::off) throw BadRequest("a model must be adopted in shadow or live mode");
+    if (wish.mode == ModelMode::off)
+      throw BadRequest(
+          "a model must be deployed in shadow mode (its advice is only recorded) or live mode (its advice filters signals)");
     advised_strategies(node).change_model(Change::adopt, wish);
     return models(node);
   };

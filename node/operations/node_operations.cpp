@@ -164,7 +164,7 @@ json::object drill(AccountNode& node, const json::object& request) {
       {{"begun", "DRILL_BEGUN"}, {"fault", "DRILL_FAULT"}, {"healed", "DRILL_HEALED"}, {"verdict", "DRILL_VERDICT"}}};
   const std::string what = text_at(request, "what");
   const auto rule = std::find_if(rules.begin(), rules.end(), [&](const auto& row) { return row.first == what; });
-  if (rule == rules.end()) throw BadRequest("'what' must be begun, fault, healed or verdict");
+  if (rule == rules.end()) throw BadRequest("the field 'what' of a drill record must be begun, fault, healed or verdict");
   const Outcome outcome = node.record(rule->second, Severity::info, text_at(request, "drill"), text_at(request, "text"));
   throw_if_not_recorded(outcome);
   return {{"offset", outcome.offset}};
@@ -174,7 +174,8 @@ json::object drill(AccountNode& node, const json::object& request) {
 // that no rule of the account goes by.
 json::object note(AccountNode& node, const json::object& request) {
   const std::string rule = text_at(request, "rule"), severity = text_at(request, "severity");
-  if (!rule.starts_with("CONSOLE_") && rule != "DEPOSIT_ANNOUNCED") throw BadRequest("rule must be CONSOLE_... or DEPOSIT_ANNOUNCED");
+  if (!rule.starts_with("CONSOLE_") && rule != "DEPOSIT_ANNOUNCED") throw BadRequest("the field 'rule' of an alert from the "
+      "console must start with CONSOLE_ or be DEPOSIT_ANNOUNCED");
   const Severity level = severity == "info" ? Severity::info : severity == "critical" ? Severity::critical : Severity::warning;
   const Outcome outcome = node.record(rule, level, text_at(request, "subject"), text_at(request, "text"));
   throw_if_not_recorded(outcome);
@@ -183,13 +184,13 @@ json::object note(AccountNode& node, const json::object& request) {
 
 json::object show(AccountNode& node, const json::object& request) {
   const json::value* listed = request.if_contains("bars");
-  if (!listed || !listed->is_array()) throw BadRequest("bars must be an array");
+  if (!listed || !listed->is_array()) throw BadRequest("the request's field 'bars' must be an array");
   if (node.venue_is_remote()) throw BadRequest("the venue runs as a separate process. Send it the bars with tally venue bars");
   std::vector<BarObserved> bars;
   for (const json::value& value : listed->get_array()) {
     const Message message = message_from_json(value);
     const auto* bar = std::get_if<BarObserved>(&message);
-    if (!bar) throw BadRequest("bars must contain only BarObserved messages");
+    if (!bar) throw BadRequest("the request's field 'bars' must contain only price bars (BarObserved messages)");
     bars.push_back(*bar);
   }
   std::mutex mutex;

@@ -44,7 +44,7 @@ void RemoteJournal::look() {
 }
 
 void RemoteJournal::append(Symbol, Offset, std::span<const EntryPtr>, Commit) {
-  throw JournalError("the journal of a running node is read-only for other processes");
+  throw JournalError("the journal of a running node is read-only for other processes. Send the command to the node instead");
 }
 
 Offset RemoteJournal::end(Symbol shard) const {

@@ -224,7 +224,7 @@ ModelAdopted ModelRegistry::adoption(const ModelRequest& wish) const {
   } catch (const advice::ModelError& error) {
     throw Damaged(error.what());
   }
-  if (!model) throw NotFound("the model file was removed while it was being loaded");
+  if (!model) throw NotFound("the model file was removed while it was being loaded. Train or import the model again");
   const advice::ModelFacts& facts = model->facts();
   if (facts.verdict != advice::Verdict::edge)
     throw Denied("NO_EDGE: " + (facts.why.empty() ? "the model did no better than chance on out-of-sample bars" : facts.why));

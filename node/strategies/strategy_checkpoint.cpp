@@ -22,7 +22,7 @@ std::string hex_of(const std::string& bytes) { return to_hex(std::as_bytes(std::
 
 std::vector<std::byte> bytes_at(const json::value& row, const char* key) {
   auto bytes = from_hex(std::string_view(row.at(key).as_string()));
-  if (!bytes) throw std::invalid_argument("invalid hexadecimal text in the saved strategy state");
+  if (!bytes) throw std::invalid_argument("the saved strategy state is damaged (invalid hexadecimal text)");
   return *std::move(bytes);
 }
 

@@ -91,7 +91,7 @@ StrategyMember* StrategyRunner::member_of(SignalSourceId strategy) {
 bool StrategyRunner::begin() {
   const auto end = ports_.bars->end();
   if (!end) {
-    say_trouble("the venue has not yet reported the end of its journal");
+    say_trouble("the simulated venue has not yet reported how many journal entries it has. Try again in a moment");
     return false;
   }
   if (!settled_log_) settled_log_ = ports_.journal->end(ports_.account);

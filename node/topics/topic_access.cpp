@@ -26,7 +26,7 @@ class RunningTopics final : public TopicAccess {
   // Asked anew each time: the node has few connections for commands, and a follower stays for long.
   json::object ask(const json::object& request) override {
     auto control = ControlClient::connect(data_.socket());
-    if (!control) throw Unreachable("lost the connection to the node");
+    if (!control) throw Unreachable("lost the connection to the node. Check that tallyd is running, then try again");
     return control->ask(request);
   }
 

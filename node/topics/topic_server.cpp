@@ -138,13 +138,14 @@ void TopicServer::take_line(Follower& follower, const std::string& line, Clock::
       cursors_.acknowledge(text_at(row, "name"), shard, number_at(row, "epoch"), offset, mark, wall_time());
     return;
   }
-  if (follower.stream) throw BadRequest("this connection is already following topics");
+  if (follower.stream) throw BadRequest("this connection is already following topics. Open another connection to follow more");
   std::vector<TopicPlace> places;
   for (const json::value& value : said.at("places").as_array()) {
     const json::object& place = value.as_object();
     places.push_back({Symbol(text_at(place, "shard")), number_at(place, "offset"), number_at(place, "mark")});
   }
-  if (places.empty() || places.size() > places_max) throw BadRequest("specify between 1 and 64 shards to follow");
+  if (places.empty() || places.size() > places_max) throw BadRequest("specify between 1 and 64 shards (journals of accounts or "
+      "venues) to follow");
   follower.stream = std::make_unique<TopicStream>(topic_filter_of(text_at(said, "topics")), std::move(places),
                                                   said.at("until_end").as_bool(), settings_, now);
 }

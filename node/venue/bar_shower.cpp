@@ -21,7 +21,7 @@ protocol::FromVenue BarShower::ask(const protocol::ToVenue& line) {
   try {
     socket_.write_line(protocol::text_of(line));
     const auto answer = socket_.read_line(LineSocket::line_max);
-    if (!answer) throw Unreachable("lost the connection to the venue");
+    if (!answer) throw Unreachable("lost the connection to the venue. Check that `tally venue run` is running, then try again");
     protocol::FromVenue said = protocol::read_from_venue(*answer);
     if (const auto* failed = std::get_if<protocol::Failed>(&said)) throw Failure("the venue reported an error: " + failed->error);
     return said;

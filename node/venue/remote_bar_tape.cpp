@@ -64,7 +64,7 @@ void RemoteBarTape::connect() {
 RemoteBarTape::Answer RemoteBarTape::ask(const std::string& line) {
   socket_.write_line(line);
   const auto answer = socket_.read_line(LineSocket::line_max);
-  if (!answer) throw SocketError("the connection closed or timed out");
+  if (!answer) throw SocketError("the connection closed or timed out. Check the network and that the other process is running");
   return {protocol::read_from_venue(*answer)};
 }
 
@@ -122,7 +122,8 @@ BarTape::Piece RemoteBarTape::read(Offset from) {
     throw TapeUnavailable("the venue at " + address_ + " has no bar history for " + std::string(venue_.text()));
   for (const EntryPtr& entry : taped->entries) {
     if (entry->offset < from || entry->offset > taped->through)
-      throw TapeUnavailable("the venue at " + address_ + " returned journal entries outside the requested range");
+      throw TapeUnavailable("the venue at " + address_ + " returned journal entries outside the requested range. Check that it "
+          "runs the same version of Tallystick");
     if (entry->offset > end) break;
     piece.entries.push_back(entry);
   }
@@ -138,7 +139,8 @@ void RemoteBarTape::ask_end() {
   std::lock_guard lock(reading_);
   const Answer answer = ask_again(protocol::text_of(protocol::ToVenue(protocol::Ping{})));
   const auto* pong = std::get_if<protocol::Pong>(&answer.said);
-  if (!pong) throw TapeUnavailable("the venue at " + address_ + " sent an unexpected response");
+  if (!pong) throw TapeUnavailable("the venue at " + address_ + " sent an unexpected response. Check that it runs the same "
+      "version of Tallystick");
   told(pong->number);
 }
 

@@ -272,7 +272,7 @@ std::string RemoteVenueLink::why_not(const Message& message) {
     if (!worth) return "the final pre-send check has no price for the product";
     if (!cap_.admit(now_ns(), *worth)) return "the send rate limit is reached (ordersPerSecondMax or notionalPerSecondMax)";
   }
-  return permitted() ? "" : "this node's leader lease has expired";
+  return permitted() ? "" : "this node can no longer confirm that it is the cluster's leader. Check `tally cluster status`";
 }
 
 void RemoteVenueLink::send(Connection& connection, Hop hop) {
@@ -357,7 +357,8 @@ void RemoteVenueLink::answered(Connection& connection, std::uint64_t number, boo
   {
     std::lock_guard lock(mutex_);
     const auto it = connection.in_flight.find(number);
-    if (it == connection.in_flight.end()) throw SocketError("the venue responded to an unknown request");
+    if (it == connection.in_flight.end()) throw SocketError("the venue responded to an unknown request. Check that it runs the "
+        "same version of Tallystick");
     if (it->second.doubted) node_.port_work_begun();  // its end was told already
     message = std::move(it->second.message);
     connection.in_flight.erase(it);

@@ -35,7 +35,7 @@ std::optional<VenueAudit> audit_of_running(const DataDirectory& data) {
     socket->give_up_after(60);
     socket->write_line(protocol::text_of(protocol::ToVenue(protocol::AskAudit{})));
     const auto line = socket->read_line(LineSocket::line_max);
-    if (!line) throw Unreachable("lost the connection to the venue");
+    if (!line) throw Unreachable("lost the connection to the venue. Check that `tally venue run` is running, then try again");
     const protocol::FromVenue said = protocol::read_from_venue(*line);
     const auto* audited = std::get_if<protocol::Audited>(&said);
     if (!audited)

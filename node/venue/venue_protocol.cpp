@@ -47,12 +47,12 @@ json::array bars_out(const std::vector<BarObserved>& bars) {
 
 std::vector<BarObserved> bars_in(const json::object& line) {
   const json::value& listed = field(line, "bars");
-  if (!listed.is_array() || listed.get_array().empty()) throw BadLine("bars must be a non-empty array");
+  if (!listed.is_array() || listed.get_array().empty()) throw BadLine("the request's field 'bars' must be a non-empty array");
   std::vector<BarObserved> bars;
   for (const json::value& one : listed.get_array()) {
     const Message message = message_from_json(one);
     const auto* bar = std::get_if<BarObserved>(&message);
-    if (!bar) throw BadLine("bars must contain only BarObserved messages");
+    if (!bar) throw BadLine("the request's field 'bars' must contain only price bars (BarObserved messages)");
     const bool apart = std::any_of(bars.begin(), bars.end(), [&](const BarObserved& other) {
       return other.product == bar->product || other.closed_at != bar->closed_at;
     });
@@ -76,11 +76,11 @@ json::array entries_out(const std::vector<std::shared_ptr<const Entry>>& entries
 
 std::vector<std::shared_ptr<const Entry>> entries_in(const json::object& line) {
   const json::value& listed = field(line, "entries");
-  if (!listed.is_array()) throw BadLine("entries must be an array");
+  if (!listed.is_array()) throw BadLine("the request's field 'entries' must be an array");
   std::vector<std::shared_ptr<const Entry>> entries;
   for (const json::value& one : listed.get_array()) {
     const auto bytes = one.is_string() ? from_hex(std::string_view(one.get_string())) : std::nullopt;
-    if (!bytes) throw BadLine("entries must contain only hexadecimal text");
+    if (!bytes) throw BadLine("the request's field 'entries' must contain only hexadecimal text");
     entries.push_back(std::make_shared<const Entry>(read_entry(*bytes)));
   }
   return entries;
@@ -91,7 +91,7 @@ Login login_in(const json::object& line) {
     throw BadLine("this venue supports only protocol version " + std::to_string(version));
   Login login;
   login.account = AccountId(text_in(line, "account"));
-  if (login.account.empty()) throw BadLine("account must not be empty");
+  if (login.account.empty()) throw BadLine("the request's field 'account' must not be empty");
   login.node = text_in(line, "node");
   login.term = number_in(line, "term");
   if (line.if_contains("after")) login.after = number_in(line, "after");

@@ -155,7 +155,8 @@ void VenueServer::serve_visitor(LineSocket& socket, protocol::ToVenue asked) {
     else if (std::holds_alternative<protocol::AskAudit>(asked)) socket.write_line(said(protocol::Audited{audit_()}));
     else if (std::holds_alternative<protocol::AskStanding>(asked)) socket.write_line(said(protocol::Audited{node_.standing()}));
     else if (std::holds_alternative<protocol::Ping>(asked)) socket.write_line(said(protocol::Pong{node_.end()}));
-    else throw protocol::BadLine("this request requires a login on a separate connection");
+    else throw protocol::BadLine("this request requires a login on a separate connection. Open a new connection and log in "
+        "first");
     const auto line = socket.read_line(protocol::request_bytes_max);
     if (!line) return;
     asked = protocol::read_to_venue(*line);
@@ -171,7 +172,7 @@ protocol::Taken VenueServer::shown(const protocol::Show& show) {
 }
 
 protocol::Taped VenueServer::tape_from(Offset from) const {
-  if (from == 0) throw protocol::BadLine("from must be at least 1");
+  if (from == 0) throw protocol::BadLine("the request's field 'from' must be at least 1");
   const Offset end = node_.end();
   BarTape::Piece piece = taped_piece(node_.journal(), node_.shard(), from, end);
   return {std::string(node_.shard().text()), std::move(piece.entries), piece.through, end};
@@ -251,10 +252,11 @@ void VenueServer::take_line(const SessionPtr& session, protocol::ToVenue line) {
 
 // Written to the history and handed in under the session's lock: a login of another falls before or after both.
 void VenueServer::take(const SessionPtr& session, protocol::Send send) {
-  if (account_of(send.message) != session->login.account) throw protocol::BadLine("the session belongs to another account");
+  if (account_of(send.message) != session->login.account) throw protocol::BadLine("the session belongs to another account. Give "
+      "each account its own connection to the venue");
   std::lock_guard lock(session->mutex);
   if (!session->fenced && session->in_flight >= protocol::in_flight_max)
-    throw protocol::BadLine("too many requests are in flight");
+    throw protocol::BadLine("too many requests are in flight. Wait for responses before you send more");
   VenueHistoryLine arrival = of_session(arrival_of(send.message), session->number, session->login);
   arrival.fenced = session->fenced;
   history_.add(std::move(arrival));

@@ -34,7 +34,8 @@ GroupRows read_group_rows(const LogRows& log, ShardNumber number, Symbol shard) 
   if (auto base = base_row(log, shard, base_key(number), "the log's base record")) rows.base = std::move(*base);
   if (const auto value = side_row(log, shard, commit_key(number))) {
     const auto committed = read_commit(shard, *value);
-    if (!committed) throw JournalDamaged(shard, 1, "the saved commit index is corrupt");
+    if (!committed) throw JournalDamaged(shard, 1, "the saved Raft commit index is corrupt. Restore a backup, or rejoin the "
+        "cluster with an empty data directory");
     rows.committed = *committed;
   }
   rows.committed = std::max(rows.committed, rows.base.index);
@@ -46,7 +47,8 @@ GroupRows read_group_rows(const LogRows& log, ShardNumber number, Symbol shard) 
              [&](std::string_view key, std::string_view value) {
                const auto parsed = log_format::parse_key('m', key);
                const auto mark = parsed ? read_mark(shard, parsed->offset, value) : std::nullopt;
-               if (!mark) throw JournalDamaged(shard, 1, "a consensus log marker is corrupt");
+               if (!mark) throw JournalDamaged(shard, 1, "a consensus log marker is corrupt. Restore a backup, or rejoin the "
+                   "cluster with an empty data directory");
                rows.marks.add(mark->index, mark->before);
                return true;
              });

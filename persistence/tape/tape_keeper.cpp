@@ -38,12 +38,12 @@ Bytes packed(const Bytes& plain, const Seal& seal) {
 
 void compress(const fs::path& tape, const SegmentFile& segment) {
   const auto seal = seal_of(segment);
-  if (!seal) throw TapeError(segment.path.string() + " is not sealed, so it cannot be compressed yet");
+  if (!seal) throw TapeError(segment.path.string() + " is still open for writing, so it cannot be compressed yet");
   const Bytes plain = segment_bytes(segment);
   const fs::path target = segment_path(tape, segment.first, true);
   write_file_atomically(target, wire::text_of(packed(plain, *seal)));
   if (segment_bytes({segment.first, target, true}) != plain)
-    throw TapeError(target.string() + " does not match the original segment after compression");
+    throw TapeError(target.string() + " does not match the original segment after compression. Check the disk");
   fs::remove(segment.path);
   sync_directory(tape);
 }

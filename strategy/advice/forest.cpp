@@ -17,7 +17,8 @@ Forest::Forest(float begin, const std::vector<Tree>& trees, std::size_t features
 void Forest::add(const Tree& tree, std::size_t features) {
   const std::size_t size = tree.feature.size(), root = nodes_.size();
   if (size == 0 || tree.value.size() != size || tree.yes.size() != size)
-    throw ModelError("the arrays of a tree have different lengths");
+    throw ModelError(
+        "the model file is invalid: the arrays of a decision tree have different lengths. Train or import the model again");
   if (root + size > nodes_max) throw ModelError("the model has more than " + std::to_string(nodes_max) + " nodes");
   roots_.push_back(static_cast<std::uint32_t>(root));
   for (std::size_t i = 0; i < size; ++i) {
@@ -28,7 +29,8 @@ void Forest::add(const Tree& tree, std::size_t features) {
     const std::int64_t yes = tree.yes[i];
     const bool inside = yes > static_cast<std::int64_t>(i) && yes + 1 < static_cast<std::int64_t>(size);
     if (!inside || static_cast<std::size_t>(tree.feature[i]) >= features)
-      throw ModelError("a tree node refers to a missing node or feature");
+      throw ModelError(
+          "the model file is invalid: a tree node refers to a missing node or feature. Train or import the model again");
     nodes_.push_back({tree.feature[i], tree.value[i], static_cast<std::uint32_t>(root + static_cast<std::size_t>(yes))});
   }
 }

@@ -115,7 +115,8 @@ class Check {
       const std::string place = "rules." + rules.role;
       if (!holds(definition_.roles, rules.role)) {
         const std::vector<std::string_view> known(definition_.roles.begin(), definition_.roles.end());
-        wrong(place, "'" + rules.role + "' is not a role listed under universe", nearest_name(rules.role, known));
+        wrong(place, "'" + rules.role + "' is not a product name (role) listed under 'universe' in the strategy "
+            "file", nearest_name(rules.role, known));
       } else if (!taken.insert(rules.role).second) {
         wrong(place, "'" + rules.role + "' has more than one set of rules");
       } else if (rules.long_when.empty() && rules.short_when.empty()) {

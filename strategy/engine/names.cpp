@@ -56,7 +56,8 @@ void Names::unknown(const Word& word, bool may_be_role) const {
     throw ExpressionError(word.at, quoted(word.text) + " requires arguments",
                           kind_named(word.text) ? Spec::parse(word.text).text() : word.text + "(a, b)");
   if (may_be_role && role_named(word))
-    throw ExpressionError(word.at, quoted(word.text) + " is a role, not a series", word.text + ".close");
+    throw ExpressionError(word.at, quoted(word.text) + " is a role (a strategy's name for a product), not a price "
+        "series", word.text + ".close");
   for (const StrategyParameter& parameter : definition_.parameters)
     if (parameter.name == word.text) throw ExpressionError(word.at, quoted(word.text) + " is not defined", '$' + word.text);
   std::vector<std::string_view> known(field_names.begin(), field_names.end());
@@ -82,7 +83,8 @@ Meant Names::meant_by_call(const Expression& of, std::uint32_t role) const {
     const auto named = role_named(of.names[0]);
     if (!named) {
       const std::vector<std::string_view> known(definition_.roles.begin(), definition_.roles.end());
-      throw ExpressionError(of.names[0].at, quoted(of.names[0].text) + " is not a role listed under universe",
+      throw ExpressionError(of.names[0].at, quoted(of.names[0].text) + " is not a product name (role) listed under 'universe' "
+          "in the strategy file",
                             nearest_name(of.names[0].text, known));
     }
     role = *named;

@@ -18,7 +18,7 @@ struct Range {
 
 void check(std::span<const Candidate> candidates, const WeightLimits& limits) {
   const double count = static_cast<double>(candidates.size());
-  if (candidates.empty()) throw WeightError("there are no candidates to weight");
+  if (candidates.empty()) throw WeightError("there are no strategies to weight. Add a strategy first");
   if (!(limits.floor >= 0 && limits.floor <= limits.cap && limits.change >= 0))
     throw WeightError("the weight floor must be between zero and the cap, and the maximum change must not be negative");
   if (count * limits.floor > 1 + rounding) throw WeightError("the weight floors add up to more than 100%");

@@ -34,7 +34,7 @@ Standing standing_of(std::string_view status) {
 }
 
 Side side_of(std::string_view side) {
-  if (side != "BUY" && side != "SELL") throw std::runtime_error("invalid side: expected BUY or SELL");
+  if (side != "BUY" && side != "SELL") throw std::runtime_error("invalid order side: expected BUY or SELL");
   return side == "BUY" ? Side::buy : Side::sell;
 }
 

@@ -30,7 +30,8 @@ FixAdapter::~FixAdapter() { stop(); }
 std::filesystem::path FixAdapter::directory_of(bool drop_copy) const { return directory_ / (drop_copy ? "drop-copy" : "orders"); }
 
 const FixLineSettings& FixAdapter::line_settings(bool drop_copy) const {
-  if (drop_copy && !settings_.drop_copy) throw NameError("no drop copy session is configured");
+  if (drop_copy && !settings_.drop_copy)
+    throw NameError("no FIX drop copy session is configured. Add one to the broker's configuration");
   return drop_copy ? *settings_.drop_copy : settings_.orders;
 }
 
@@ -409,7 +410,8 @@ FixNumbers FixAdapter::numbers(bool drop_copy) {
 std::optional<std::string> FixAdapter::repair(const SequenceRepair& repair, BrokerDesk& desk) {
   if (repair.by.empty() || repair.why.empty()) return "setting sequence numbers requires a user name and a reason";
   if (repair.in.value_or(1) < 1 || repair.out.value_or(1) < 1) return "sequence numbers must be at least 1";
-  if (repair.drop_copy && !settings_.drop_copy) return "no drop copy session is configured";
+  if (repair.drop_copy && !settings_.drop_copy)
+    return "no FIX drop copy session is configured. Add one to the broker's configuration";
   std::unique_ptr<FixLine> own;
   FixLine* line = repair.drop_copy ? copy_.get() : orders_.get();
   if (!line) {

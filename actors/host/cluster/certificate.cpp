@@ -101,7 +101,7 @@ std::string read_file(const std::filesystem::path& file) {
 std::string random_nonce() {
   std::string nonce(Credentials::nonce_bytes, '\0');
   if (RAND_bytes(reinterpret_cast<unsigned char*>(nonce.data()), static_cast<int>(nonce.size())) != 1)
-    throw CertificateError("cannot get random bytes from the kernel");
+    throw CertificateError("cannot get random bytes from the kernel. Check that the getrandom system call is allowed");
   return nonce;
 }
 
@@ -163,7 +163,8 @@ class Certified : public Credentials {
     Key key = key_of(text);
     if (!authority) throw CertificateError((directory_ / authority_file).string() + ": contains no certificate");
     if (!own) throw CertificateError(file.string() + ": contains no certificate");
-    if (!key) throw CertificateError(file.string() + ": contains no unencrypted private key");
+    if (!key) throw CertificateError(file.string() + ": contains no unencrypted private key. Issue a new certificate and key "
+        "with `tally certs rotate`");
     if (X509_check_private_key(own.get(), key.get()) != 1) {
       ERR_clear_error();
       throw CertificateError(file.string() + ": the private key does not match the certificate. Issue a new pair with `tally "

@@ -277,8 +277,10 @@ class Hub : public caf::event_based_actor {
 };
 
 std::unique_ptr<Credentials> credentials_for(const TransportSettings& settings) {
-  if (settings.self == 0) throw TransportError("cannot join a cluster: this node has no id");
-  if (settings.cluster.empty()) throw TransportError("cannot join a cluster: the cluster name is empty");
+  if (settings.self == 0) throw TransportError("cannot join a cluster: this node has no id. Run `tally cluster join` on an "
+      "empty data directory");
+  if (settings.cluster.empty()) throw TransportError("cannot join a cluster: the cluster name is empty. Create the cluster with "
+      "`tally cluster init`");
   if (settings.certificates.empty()) return uncertified();
   try {
     return certified(settings.certificates, settings.self, settings.cluster);

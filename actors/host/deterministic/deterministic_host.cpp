@@ -44,11 +44,12 @@ HostState DeterministicHost::known() {
 }
 
 void DeterministicHost::know(const HostState& state) {
-  if (state.version != core_version) throw StoredError("the shard snapshot was written by an incompatible version");
+  if (state.version != core_version) throw StoredError("the saved state (snapshot) was written by an incompatible version. It "
+      "must be rebuilt from the journal");
   for (const HostState::Entity& entity : state.entities) {
     AnyCell& known = cell(entity.entity);
     if (entity.reducer_version != known.reducer_version())
-      throw StoredError("the entity snapshot was written by an incompatible version");
+      throw StoredError("the entity snapshot was written by an incompatible version. It must be rebuilt from the journal");
     known.restore(std::as_bytes(std::span(entity.state)), entity.sequence);
     note_watch(known);
   }
