@@ -4,8 +4,8 @@ target_link_libraries(tally_stage PUBLIC tally_actors tally_persistence)
 
 tally_library(app
   "-O1 commands/command.cpp"  # the only source that includes CLI11
-  "commands/[a-l]*.cpp"
-  "commands/*.cpp"
+  "-O1 commands/[a-l]*.cpp"
+  "-O1 commands/*.cpp"
   "backtest/*.cpp"
   "-O1 drill/*.cpp job/job.cpp"  # job.cpp has a using-directive, so it must come last in its unit
   "-O1 job/*.cpp job/scenarios/*.cpp"

@@ -1,4 +1,4 @@
-tally_library(gateway console/page_files.cpp "http/*.cpp" "mirror/*.cpp reads/*.cpp stream/*.cpp metrics/*.cpp" "*/*.cpp")
+tally_library(gateway console/page_files.cpp "http/*.cpp" "mirror/*.cpp reads/*.cpp stream/*.cpp metrics/*.cpp" "-O1 */*.cpp")
 target_link_libraries(tally_gateway PUBLIC tally_node PRIVATE prometheus-cpp::core)
 
 add_dependencies(tally_gateway console_page)

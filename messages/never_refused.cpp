@@ -1,0 +1,16 @@
+#include "messages/never_refused.hpp"
+
+namespace tally {
+
+bool from_venue(const Message& input) {
+  return std::visit(
+      []<class M>(const M&) {
+        if constexpr (requires { M::about; })
+          return M::about.speaker == Speaker::venue;
+        else
+          return false;
+      },
+      input);
+}
+
+}  // namespace tally
