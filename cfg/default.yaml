@@ -98,3 +98,4 @@ cluster:                       # applies only in a cluster
 console:                       # the web console; tallyd starts it if listen is set
   listen: ""                   # HOST:PORT, e.g. 127.0.0.1:9480
   names: []                    # additional host names that browsers use for this machine
+  # publicOrigin: https://trade.example.com   # the address that users type, if a reverse proxy serves the console
