@@ -18,6 +18,7 @@
 #include "gateway/metrics/retrying_metrics_server.hpp"
 #include "node/cluster/cluster_node.hpp"
 #include "node/cluster/sleep_notice.hpp"
+#include "node/config/public_origin.hpp"
 #include "node/control/control_client.hpp"
 #include "app/exit_code.hpp"
 #include "node/feeds/feed_view.hpp"
@@ -80,6 +81,7 @@ std::unique_ptr<ConsoleProcess> serve_console(const DataDirectory& data, const C
   if (console.listen.empty()) return nullptr;
   std::vector<std::string> arguments{"--data", data.path.string(), "--listen", console.listen};
   for (const std::string& name : console.names) arguments.insert(arguments.end(), {"--name", name});
+  if (!console.public_origin.empty()) arguments.insert(arguments.end(), {"--public-origin", console.public_origin});
   return std::make_unique<ConsoleProcess>(std::move(arguments));
 }
 
@@ -98,7 +100,7 @@ std::unique_ptr<RetryingMetricsServer> serve_metrics(const std::optional<std::st
 
 // A node of a cluster: it hosts its account only while it leads.
 int run_in_cluster(ClusterSettings settings, const DataDirectory& data, const std::optional<std::string>& metrics_address,
-                   const std::string& console_address,
+                   const ConsoleHabits& console_settings,
                    std::optional<DirectoryLock>& turn) {
   log_to(data.log(), settings.name);
   const sigset_t signals = block_signals();
@@ -108,7 +110,7 @@ int run_in_cluster(ClusterSettings settings, const DataDirectory& data, const st
   const JournalScrubber check(node.shared_journal(), nullptr);   // other nodes have what is damaged here
   const auto metrics = serve_metrics(metrics_address, node, check);
   ControlServer control(data.socket(), node.operations());
-  const auto console = serve_console(data, {console_address, {}});
+  const auto console = serve_console(data, console_settings);
   turn.reset();
   std::optional<SleepNotice> sleep;
   sleep.emplace(SleepNotice::Calls{[&node] { node.step_aside(); }, [&node] { node.step_back(); }});
@@ -130,7 +132,8 @@ void want_existing(const DataDirectory& data) {
                       " --existing.");
 }
 
-int run(const Where& where, const std::optional<std::string>& metrics_address, const std::string& console_address, bool existing) {
+int run(const Where& where, const std::optional<std::string>& metrics_address, const ConsoleHabits& console_settings,
+        bool existing) {
   const DataDirectory data = data_directory(where);
   if (existing) want_existing(data);
   make_directory(data);
@@ -140,12 +143,15 @@ int run(const Where& where, const std::optional<std::string>& metrics_address, c
     if (where.profile)
       throw CommandFailed(exit_usage,
                           "--profile cannot be used on a cluster node. Add the account with `tally cluster account add`.");
-    return run_in_cluster(std::move(*cluster), data, metrics_address, console_address, turn);
+    return run_in_cluster(std::move(*cluster), data, metrics_address, console_settings, turn);
   }
   if (metrics_address)
     throw CommandFailed(exit_usage,
                         "--metrics is only for cluster nodes. On a single node, set monitoring.listen in the profile.");
-  if (!console_address.empty())
+  if (!console_settings.public_origin.empty())
+    throw CommandFailed(exit_usage,
+                        "--public-origin is only for cluster nodes. On a single node, set console.publicOrigin in the profile.");
+  if (!console_settings.listen.empty())
     throw CommandFailed(exit_usage, "--console is only for cluster nodes. On a single node, set console.listen in the profile.");
   log_to(data.log());
   const sigset_t signals = block_signals();
@@ -202,7 +208,7 @@ int main(int argc, char** argv) {
                         "journal and accepts commands from tally on a local socket.", "tallyd");
   Where where;
   std::optional<std::string> metrics_address;
-  std::string console_address;
+  ConsoleHabits console;
   bool existing = false;
   parser.add_section("Notes", "Stop the node with SIGTERM or Ctrl-C. Run `tally --help` for the list of exit codes.");
   Command app = parser.root();
@@ -212,12 +218,19 @@ int main(int argc, char** argv) {
                  "Profile, a YAML configuration file (default: the copy in the data directory, or else cfg/default.yaml)");
   app.add_option("--metrics", metrics_address,
                  "HOST:PORT on which a cluster node serves Prometheus metrics at /metrics (default: off)");
-  app.add_option("--console", console_address, "HOST:PORT on which a cluster node serves the web console (default: off)");
+  app.add_option("--console", console.listen, "HOST:PORT on which a cluster node serves the web console (default: off)");
+  app.add_option("--public-origin", console.public_origin,
+                 "Address that users type into their browser if a reverse proxy serves a cluster node's console");
   app.add_flag("--existing", existing,
                "Refuse to start if the data directory has no journal, for example because its disk is not mounted");
   try {
     if (!parser.parse(argc, argv)) return exit_done;
-    const int code = run(where, metrics_address, console_address, existing);
+    try {
+      if (!console.public_origin.empty()) console.public_origin = canonical_origin(console.public_origin);
+    } catch (const std::invalid_argument& error) {
+      throw CommandFailed(exit_usage, std::string("--public-origin ") + error.what());
+    }
+    const int code = run(where, metrics_address, console, existing);
     spdlog::info("stopped");
     return code;
   } catch (const std::exception& error) {

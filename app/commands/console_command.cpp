@@ -9,6 +9,7 @@
 #include "app/stop_signal.hpp"
 #include "gateway/console/console.hpp"
 #include "node/access/node_access.hpp"
+#include "node/config/public_origin.hpp"
 
 namespace tally {
 namespace {
@@ -26,6 +27,11 @@ void run(const CommandLine& line, ConsoleOptions asked) {
       throw CommandFailed(exit_usage, "--data-files: " + folder.string() +
                                           " is not an accessible directory. Check the path and "
                                           "its permissions.");
+  try {
+    if (!asked.settings.public_origin.empty()) asked.settings.public_origin = canonical_origin(asked.settings.public_origin);
+  } catch (const std::invalid_argument& error) {
+    throw CommandFailed(exit_usage, std::string("--public-origin ") + error.what());
+  }
   asked.settings.certificate = asked.certificate;
   asked.settings.key = asked.key;
   const DataDirectory data = data_directory(line.where);
@@ -45,7 +51,9 @@ void run(const CommandLine& line, ConsoleOptions asked) {
 
 void add_console_command(Command app, CommandLine& line) {
   Command command = add_command(app, "console", "Serve the web console and the HTTP API for a running node", line);
-  command.example("tally console --data data").example("tally console --data data --data-files /srv/prices");
+  command.example("tally console --data data")
+      .example("tally console --data data --data-files /srv/prices")
+      .example("tally console --data data --public-origin https://trade.example.com");
   const auto asked = std::make_shared<ConsoleOptions>();
   command
       .add_option("--listen", asked->settings.listen,
@@ -54,6 +62,9 @@ void add_console_command(Command app, CommandLine& line) {
       .shows_default();
   command.add_option("--name", asked->settings.names,
                      "Additional host name that browsers may use for this machine. May be repeated.");
+  command.add_option(
+      "--public-origin", asked->settings.public_origin,
+      "Address that users type into their browser if a reverse proxy serves the console, such as https://trade.example.com");
   command.add_option("--certificate", asked->certificate, "TLS certificate in PEM format (default: generate one)");
   command.add_option("--certificate-key", asked->key, "Private key for --certificate");
   command.add_option("--data-files", asked->settings.data_files,

@@ -65,7 +65,7 @@ void say(const CommandLine& line, People& people, const std::string& name) {
   if (line.json)
     print_json(person_json(person));
   else
-    std::cout << "User " << name << " has role " << text_of(person.role, person.of)
+    std::cout << "User " << name << " has the role " << role_in_words(person.role, person.of)
               << (person.password ? " and logs in with a password.\n"
                                   : " and needs an API token (see `tally user token --help`).\n");
 }
@@ -89,7 +89,7 @@ void make_token(const CommandLine& line, People& people, const UserOptions& aske
   }
   std::cout << made.secret << '\n' << std::flush;
   std::cerr << "tally: store this token now, because it is not shown again. It grants the role "
-            << text_of(made.token.role, made.token.of) << " until " << iso_date(made.token.expires)
+            << role_in_words(made.token.role, made.token.of) << " until " << iso_date(made.token.expires)
             << ". To revoke it, run: tally user token " << asked.name << " --revoke " << made.token.id << '\n';
 }
 

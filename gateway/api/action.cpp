@@ -7,7 +7,7 @@ namespace tally {
 const std::vector<Action>& actions() {
   static const std::vector<Action> all = [] {
     std::vector<Action> rows;
-    for (auto part : {people_actions, command_actions, stop_actions, node_actions, run_actions})
+    for (auto part : {people_actions, command_actions, webhook_actions, stop_actions, node_actions, run_actions})
       for (Action& action : part()) rows.push_back(std::move(action));
     return rows;
   }();
@@ -18,11 +18,6 @@ HttpAnswer json_answer(const boost::json::value& value, int status) {
   return {status, "application/json", boost::json::serialize(value), {{"Cache-Control", "no-store"}}};
 }
 
-Symbol account_in(const RequestContext& context) {
-  const std::string& name = context.named.text("account");
-  for (const Symbol account : context.mirrors.accounts())
-    if (account.text() == name) return account;
-  throw NotFound("account '" + name.substr(0, 64) + "' not found. GET /v1/accounts lists the accounts");
-}
+Symbol account_in(const RequestContext& context) { return context.mirrors.account_named(context.named.text("account")); }
 
 }  // namespace tally

@@ -51,6 +51,7 @@ const std::vector<Action>& actions();
 // The sections of the table.
 std::vector<Action> people_actions();
 std::vector<Action> command_actions();
+std::vector<Action> webhook_actions();
 std::vector<Action> stop_actions();
 std::vector<Action> node_actions();
 std::vector<Action> run_actions();
@@ -71,7 +72,7 @@ Takes parse_body(const RequestContext& context) {
   return api::value_of<Takes>(context.body, "$");
 }
 
-// The account named in the path. Throws NotFound.
+// The account named in the path. Throws as Mirrors::account_named does.
 Symbol account_in(const RequestContext& context);
 
 }  // namespace tally

@@ -98,6 +98,8 @@ json::object operation_of(const Read& read) {
   if (read.list) parameters.push_back(query_parameter("limit", "Maximum number of rows"));
   for (const Parameter& parameter : read.parameters) parameters.push_back(query_parameter(parameter.name, parameter.what));
   json::object row{{"offset", {{"type", "string"}}}, {"at", {{"type", "string"}, {"format", "date-time"}}}};
+  row["stale"] = json::object{{"type", "boolean"},
+                              {"description", "True if the node is unreachable, so that the data is the last known state"}};
   if (read.list)
     row["rows"] = json::object{{"type", "array"}, {"items", schema_of(read.row)}};
   else

@@ -8,6 +8,7 @@
 
 #include "gateway/api/api_description.hpp"
 #include "gateway/api/session_cookie.hpp"
+#include "gateway/people/peer_address.hpp"
 #include "gateway/wire/problem.hpp"
 #include "messages/json_text.hpp"
 #include "messages/utf8.hpp"
@@ -16,6 +17,7 @@ namespace tally {
 namespace {
 
 constexpr std::string_view bearer = "Bearer ";
+constexpr std::string_view webhook_prefix = "/v1/hooks/";
 
 // "console.lan:8443" becomes "console.lan", and "[::1]:8443" becomes "[::1]".
 std::string without_port(std::string host) {
@@ -38,17 +40,6 @@ bool matches(std::string_view pattern, std::string_view path, Named& named) {
       return false;
   }
   return true;
-}
-
-// CSRF protection. Browsers send Origin with every state-changing request, so a missing or foreign Origin is refused.
-void refuse_foreign_origin(const HttpRequest& request) {
-  const std::string own = (request.secure ? "https://" : "http://") + request.host;
-  if (request.origin != own)
-    throw Forbidden(
-        request.origin.empty()
-            ? "the request has no Origin header, which is required without a token. From a script, send a token (Authorization: "
-              "Bearer TOKEN). To get one, run `tally user add`, then `tally user token NAME --description TEXT`"
-            : "cross-origin requests are not allowed. Open the console at " + own + ", or send a token");
 }
 
 Problem problem_here(const std::exception& error) {
@@ -74,7 +65,11 @@ void ApiRouter::answer(HttpRequest request, HttpServer::Respond respond) {
   if (waiting_ >= waiting_max)
     return respond(Problem{503, "Server is busy", "too many requests are queued. Retry in a second", {}, "again", 1}.answer());
   ++waiting_;
-  boost::asio::post(pool_, [this, request = std::move(request), respond = std::move(respond)] {
+  // Failed logins are throttled by address, so a reverse proxy on this machine must not make all users look alike.
+  if (!settings_.public_origin.empty() && request.from_loopback && is_ip_address(request.forwarded_for))
+    request.peer = request.forwarded_for;
+  const bool webhook = request.path.starts_with(webhook_prefix);
+  auto handle = [this, request = std::move(request), respond = std::move(respond)] {
     HttpAnswer answer;
     try {
       answer = answer_now(request);
@@ -84,13 +79,34 @@ void ApiRouter::answer(HttpRequest request, HttpServer::Respond respond) {
     --waiting_;
     answer.headers.emplace_back("X-Content-Type-Options", "nosniff");
     respond(std::move(answer));
-  });
+  };
+  if (webhook)
+    boost::asio::post(webhooks_, std::move(handle));
+  else
+    boost::asio::post(pool_, std::move(handle));
 }
 
 // DNS rebinding protection: only the configured host names are served.
 void ApiRouter::refuse_strange_host(const HttpRequest& request) const {
-  if (std::ranges::find(settings_.hosts, without_port(request.host)) == settings_.hosts.end())
-    throw BadRequest("host name '" + request.host.substr(0, 80) + "' is not allowed. Add it with tally console --name");
+  const std::string host = without_port(request.host);
+  const std::string& origin = settings_.public_origin;
+  if (!origin.empty() && host == without_port(origin.substr(origin.find("//") + 2))) return;
+  if (std::ranges::find(settings_.hosts, host) == settings_.hosts.end())
+    throw BadRequest("the console does not accept the host name '" + request.host.substr(0, 80) +
+                     "'. Allow the name with tally console --name, or with --public-origin behind a reverse proxy");
+}
+
+// CSRF protection. Browsers send Origin with every state-changing request, so a missing or foreign Origin is refused.
+void ApiRouter::refuse_foreign_origin(const HttpRequest& request) const {
+  if (request.origin.empty())
+    throw Forbidden(
+        "the request has no Origin header, which is required without a token. From a script, send a token (Authorization: "
+        "Bearer TOKEN). To get one, run `tally user add`, then `tally user token NAME --description TEXT`");
+  const std::string own = (request.secure ? "https://" : "http://") + request.host;
+  if (request.origin == own || request.origin == settings_.public_origin) return;
+  throw Forbidden("cross-origin requests from " + request.origin.substr(0, 120) + " are not allowed. Open the console at " +
+                  (settings_.public_origin.empty() ? own : settings_.public_origin) +
+                  ". If a reverse proxy serves the console, pass the proxy's address to tally console --public-origin");
 }
 
 std::optional<Principal> ApiRouter::who(const HttpRequest& request) const {
@@ -107,9 +123,13 @@ HttpAnswer ApiRouter::answer_now(const HttpRequest& request) {
                                 : HttpAnswer{503, "text/plain", "the node is unreachable\n"};
   if (!request.path.starts_with("/v1/")) {
     if (request.method != "GET" && request.method != "HEAD")
-      return Problem{405, "Method not allowed", "this path supports only GET and HEAD"}.answer();
+      return Problem{405, "Method not allowed", "the console's pages support only GET and HEAD. API paths start with /v1/"}
+          .answer();
     if (auto file = settings_.page(request.path)) return std::move(*file);
-    return Problem{404, "Not found", "no such file: " + as_utf8(request.path.substr(0, 120))}.answer();
+    return Problem{
+        404, "Not found",
+        "no such file: " + as_utf8(request.path.substr(0, 120)) + ". The console is at /, and API paths start with /v1/"}
+        .answer();
   }
   if (request.path == "/v1/openapi.json") return json_answer(openapi());
   const std::optional<Principal> caller = who(request);
@@ -122,8 +142,12 @@ HttpAnswer ApiRouter::answer_now(const HttpRequest& request) {
   }
   if (!caller) return Problem{401, "Unauthorized", "log in, or send a token (Authorization: Bearer TOKEN)"}.answer();
   if (request.method == "GET" || request.method == "HEAD") return read(request, *caller);
-  if (!path_known) throw NotFound("no such endpoint: " + request.method + ' ' + as_utf8(request.path.substr(0, 120)));
-  return Problem{405, "Method not allowed", "this path does not support " + request.method}.answer();
+  if (!path_known)
+    throw NotFound("no such endpoint: " + request.method + ' ' + as_utf8(request.path.substr(0, 120)) +
+                   ". See /v1/openapi.json for the endpoints");
+  return Problem{405, "Method not allowed",
+                 "this endpoint does not support " + request.method + ". See /v1/openapi.json for its methods"}
+      .answer();
 }
 
 HttpAnswer ApiRouter::act(const Action& action, const HttpRequest& request, const Named& named,
@@ -134,11 +158,11 @@ HttpAnswer ApiRouter::act(const Action& action, const HttpRequest& request, cons
     if ((action.whom == Access::operators && rights.changes != Reach::all) ||
         (action.whom == Access::all_seeing && rights.sees != Reach::all) ||
         (action.whom == Access::some && rights.changes == Reach::nothing))
-      throw Forbidden("your role does not permit this request. Ask an operator");
+      throw Forbidden("your role does not permit this request. Ask an operator to make the request for you");
   }
   const bool changes = request.method != "GET";
   const bool by_browser = !request.authorization.starts_with(bearer);
-  if (changes && by_browser && !request.path.starts_with("/v1/hooks/")) refuse_foreign_origin(request);
+  if (changes && by_browser && !request.path.starts_with(webhook_prefix)) refuse_foreign_origin(request);
   boost::json::value body = boost::json::object{};
   if (!request.body.empty()) body = parse_json_text(request.body);
   static const Principal nobody;
@@ -148,8 +172,10 @@ HttpAnswer ApiRouter::act(const Action& action, const HttpRequest& request, cons
 
 HttpAnswer ApiRouter::read(const HttpRequest& request, const Principal& who) {
   const Target target = target_of(request.path, request.query, who, mirrors_);
+  const bool stale = target.moment.now() && mirrors_.require_loaded(target.account) == Freshness::last_known;
   const QueryResult result = read_now(target, mirrors_);
   boost::json::object out{{"offset", std::to_string(result.offset)}, {"at", exact_iso_time(result.at)}};
+  if (stale) out["stale"] = true;
   if (target.read->list) {
     boost::json::array rows;
     for (const KeyedRow& row : result.rows) rows.push_back(row.row);

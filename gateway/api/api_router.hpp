@@ -2,6 +2,7 @@
 // tables of actions and reads on a bounded worker pool. It does no socket I/O.
 #pragma once
 
+#include <boost/asio/strand.hpp>
 #include <boost/asio/thread_pool.hpp>
 
 #include "gateway/api/action.hpp"
@@ -12,11 +13,12 @@ namespace tally {
 class ApiRouter {
  public:
   static constexpr std::size_t waiting_max = 64;  // queued requests; further ones get HTTP 503
-  static constexpr std::size_t workers = 2;
+  static constexpr std::size_t workers = 4;
 
   struct Settings {
     std::vector<std::string> hosts;  // accepted Host names, in lower case and without a port
     std::function<std::optional<HttpAnswer>(const std::string& path)> page;  // serves the console's static files
+    std::string public_origin{};  // in canonical form; empty if there is no reverse proxy
   };
 
   ApiRouter(const DataDirectory& data, Mirrors& mirrors, People& people, Watches& watches, Runs& runs, Settings settings);
@@ -31,6 +33,7 @@ class ApiRouter {
   HttpAnswer act(const Action& action, const HttpRequest& request, const Named& named, const std::optional<Principal>& who);
   HttpAnswer read(const HttpRequest& request, const Principal& who);
   void refuse_strange_host(const HttpRequest& request) const;
+  void refuse_foreign_origin(const HttpRequest& request) const;
   std::optional<Principal> who(const HttpRequest& request) const;
 
   const DataDirectory data_;
@@ -41,6 +44,8 @@ class ApiRouter {
   const Settings settings_;
   std::atomic<std::size_t> waiting_{0};
   boost::asio::thread_pool pool_{workers};
+  // Webhook alerts run one at a time, so that an exit and the entry that follows it keep their order.
+  boost::asio::strand<boost::asio::thread_pool::executor_type> webhooks_{pool_.get_executor()};
 };
 
 }  // namespace tally

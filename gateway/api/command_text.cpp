@@ -9,7 +9,7 @@
 namespace tally {
 
 Message command_in(const boost::json::value& body, const std::string& by, const std::string& key) {
-  if (!body.is_object()) throw BadRequest("$: expected a JSON object");
+  if (!body.is_object()) throw BadRequest("$: expected a JSON object as the request body");
   boost::json::object command = body.get_object();
   const boost::json::value* name = command.if_contains("message");
   if (!name || !name->is_string()) throw BadRequest("$.message: expected a command name. Run tally schema to list the commands");
@@ -19,7 +19,8 @@ Message command_in(const boost::json::value& body, const std::string& by, const 
   if (fields.contains("key")) {
     boost::json::value& own = command["key"];
     if (!key.empty()) {
-      if (own.is_string() && own.get_string() != key) throw BadRequest("$.key: does not match the Idempotency-Key header");
+      if (own.is_string() && own.get_string() != key)
+        throw BadRequest("$.key: does not match the Idempotency-Key header. Send the key in only one of the two places");
       own = key;
     } else if (own.is_null()) {
       own = fresh_key().text();

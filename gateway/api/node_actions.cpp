@@ -42,6 +42,30 @@ struct HandOver {
 };
 BOOST_DESCRIBE_STRUCT(HandOver, (), (to, account))
 
+struct AccountClock {
+  AccountId account;
+  std::string mode;  // live, backtest (the time of the bars) or replay
+  Time now;
+  std::int64_t now_ns = 0;
+  std::int64_t offset_ns = 0;  // from the node's system clock
+};
+BOOST_DESCRIBE_STRUCT(AccountClock, (), (account, mode, now, now_ns, offset_ns))
+
+HttpAnswer clock_response(RequestContext& context, Symbol account) {
+  const json::object clock = context.mirrors.journal().ask({{"op", "time"}}, std::string(account.text()));
+  const auto now = clock.at("now").to_number<std::int64_t>();
+  return json_response(AccountClock{AccountId(account), std::string(clock.at("mode").as_string()), Time{now}, now,
+                                    clock.at("offset_ns").to_number<std::int64_t>()});
+}
+
+HttpAnswer clock_of_named_account(RequestContext& context) { return clock_response(context, account_in(context)); }
+
+HttpAnswer clock_of_first_account(RequestContext& context) {
+  const auto all = context.mirrors.accounts();
+  if (all.empty()) throw NotFound("this node has no account yet. Start tallyd, or create an account");
+  return clock_response(context, all.front());
+}
+
 HttpAnswer accounts(RequestContext& context) {
   AccountsHere here;
   for (const Symbol account : context.mirrors.accounts()) {
@@ -104,6 +128,10 @@ std::vector<Action> node_actions() {
   const api::TypePtr any = type_of<json::value>();
   return {
       {"GET", "/v1/accounts", "List the accounts on this node", Access::everybody, nullptr, type_of<AccountsHere>(), accounts},
+      {"GET", "/v1/time", "Get the account's clock. On a node with several accounts, this is the first account's",
+       Access::everybody, nullptr, type_of<AccountClock>(), clock_of_first_account},
+      {"GET", "/v1/accounts/{account}/time", "Get one account's clock", Access::everybody, nullptr, type_of<AccountClock>(),
+       clock_of_named_account},
       {"GET", "/v1/cluster", "Get the cluster's nodes and the leader of each account", Access::all_seeing, nullptr, any, cluster},
       {"POST", "/v1/cluster/leader", "Transfer leadership of one account or all accounts", Access::operators, type_of<HandOver>(),
        any, hand_over},

@@ -82,7 +82,7 @@ BOOST_DESCRIBE_STRUCT(TokenMade, (), (secret, token))
 
 Role role_named(const std::string& text) {
   if (const auto role = role_of(text)) return *role;
-  throw BadRequest("role must be operator, auditor, investor or provider");
+  throw BadRequest("the role must be operator, auditor, investor or provider");
 }
 
 Me me_of(const Principal& who) { return {who.name, std::string(text_of(who.role)), who.of, who.expires}; }
@@ -91,9 +91,19 @@ TokenRow row_of(const People::Token& token) {
   return {token.id, token.what, std::string(text_of(token.role)), token.of, token.made, token.expires};
 }
 
+// Behind a TLS proxy the request itself is unencrypted. The router has checked its Origin header.
+bool browser_uses_tls(const HttpRequest& request) { return request.secure || request.origin.starts_with("https://"); }
+
+// A restricted token acts in its role only. It does not act as the user who owns it, whose rights are greater.
+void refuse_restricted_token(const Principal& who, const std::string& request) {
+  if (who.restricted)
+    throw Forbidden("a token that is restricted to the role " + std::string(text_of(who.role)) + " cannot " + request +
+                    ". Log in with your password instead");
+}
+
 HttpAnswer let_in(const RequestContext& context, const People::LetIn& in) {
   HttpAnswer answer = json_response(me_of(in.who));
-  answer.headers.emplace_back("Set-Cookie", session_cookie(in.cookie, context.request.secure));
+  answer.headers.emplace_back("Set-Cookie", session_cookie(in.cookie, browser_uses_tls(context.request)));
   return answer;
 }
 
@@ -110,24 +120,29 @@ HttpAnswer first(RequestContext& context) {
 HttpAnswer log_out(RequestContext& context) {
   context.people.log_out(context.who);
   HttpAnswer answer = json_answer(boost::json::object{});
-  answer.headers.emplace_back("Set-Cookie", session_cookie("", context.request.secure));
+  answer.headers.emplace_back("Set-Cookie", session_cookie("", browser_uses_tls(context.request)));
   return answer;
 }
 
 HttpAnswer change_password(RequestContext& context) {
+  refuse_restricted_token(context.who, "change a password");
   const auto change = parse_body<NewPassword>(context);
   context.people.change_password(context.who, change.old, change.fresh, context.request.peer);
   return json_answer(boost::json::object{});
 }
 
-// Investors and providers see only their own user and tokens.
+// Investors and providers see only their own user and tokens. A token that is restricted to such a role sees only itself.
 HttpAnswer list(RequestContext& context) {
-  const bool all = rights_of(context.who.role).sees == Reach::all;
+  const Principal& who = context.who;
+  const bool all = sees_everything(who);
   PeopleRow people;
   for (const People::Person& one : context.people.list()) {
-    if (!all && one.name != context.who.name) continue;
+    if (!all && one.name != who.name) continue;
     PersonRow row{one.name, std::string(text_of(one.role)), one.of, one.password, one.since, one.last_login, {}};
-    for (const People::Token& token : one.tokens) row.tokens.push_back(row_of(token));
+    const bool token_only = !all && who.restricted;
+    if (token_only) row = {who.name, std::string(text_of(who.role)), who.of, false, one.since, {}, {}};
+    for (const People::Token& token : one.tokens)
+      if (!token_only || token.id == who.session) row.tokens.push_back(row_of(token));
     people.rows.push_back(std::move(row));
   }
   return json_response(people);
@@ -148,20 +163,23 @@ HttpAnswer remove(RequestContext& context) {
 // Operators manage any user's tokens. Other users manage only their own.
 void refuse_others(const RequestContext& context) {
   if (context.who.role != Role::operator_ && context.named.text("name") != context.who.name)
-    throw Forbidden("only an operator can manage another user's tokens");
+    throw Forbidden("you cannot manage another user's tokens. Ask an operator to create or revoke the token");
 }
 
 HttpAnswer make_token(RequestContext& context) {
   refuse_others(context);
+  refuse_restricted_token(context.who, "create tokens");
   const auto asked = parse_body<TokenAsked>(context);
   People::TokenWish wish{asked.what, asked.days.value_or(90), {}, asked.of.value_or("")};
   if (asked.role) wish.role = role_named(*asked.role);
+  if (context.who.by_token) wish.expires_by = context.who.expires;  // a token cannot extend its own lifetime
   const People::MadeToken made = context.people.make_token(context.named.text("name"), wish, context.who.name);
   return json_response(TokenMade{made.secret, row_of(made.token)}, 201);
 }
 
 HttpAnswer revoke_token(RequestContext& context) {
   refuse_others(context);
+  if (context.named.text("id") != context.who.session) refuse_restricted_token(context.who, "revoke other tokens");
   context.people.revoke_token(context.named.text("name"), context.named.text("id"), context.who.name);
   return json_answer(boost::json::object{});
 }

@@ -65,8 +65,9 @@ struct ClosedRow {
   ProductId product;
   Quantity held;
   Quantity left;
+  bool closed = false;  // nothing is left, or only dust that the venue does not accept
 };
-BOOST_DESCRIBE_STRUCT(ClosedRow, (), (subscription, product, held, left))
+BOOST_DESCRIBE_STRUCT(ClosedRow, (), (subscription, product, held, left, closed))
 
 struct FlattenTold {
   std::string key;
@@ -90,7 +91,8 @@ TradingScope scope_in(const std::optional<ScopeAsked>& asked) {
     if (asked->kind == e.name) scope.kind = e.value, known = true;
   });
   if (!known) throw BadRequest("$.scope.kind: must be account, source, investor or subscription");
-  if (!asked->name || asked->name->empty()) throw BadRequest("$.scope.name: required field is missing");
+  if (!asked->name || asked->name->empty())
+    throw BadRequest("$.scope.name: required field is missing. Send the name of the " + asked->kind);
   scope.name = Symbol(*asked->name);
   return scope;
 }
@@ -148,22 +150,28 @@ HttpAnswer flatten(RequestContext& context) {
   const auto asked = parse_body<FlattenAsked>(context);
   if (!asked.confirm) throw BadRequest("$.confirm: must be true to close positions at market");
   const FlattenPositions command{key_in(context), operator_in(context), asked.reason.value_or("flatten"), scope_in(asked.scope)};
+  const bool positions_known = context.mirrors.synchronize(account) != Freshness::behind;  // the command is sent either way
   ClosedPositions held = context.mirrors.with(
       account, {}, [&](AccountMirror& mirror) { return positions_held(mirror.states(), account, command.scope); });
   const auto node = access_running_node(context.data, std::string(account.text()));
   const CommandAnswer answer = node->submit(command, "console:" + context.who.name);
   Flattened flattened = told_of(std::move(held), answer);
+  if (!positions_known)
+    throw OutcomeUnknown(
+        "the positions are being closed, but the console is still loading and cannot list them. Check the positions in a moment");
   watch(context.mirrors, account, answer.cascade.back()->offset, [&](AccountMirror& mirror) {
     bool over = true;
     for (auto& [id, position] : flattened.positions) {
-      position.left = mirror.states().state<Subscription>(id.symbol()).position;
-      over = over && position.left == Quantity{};
+      const Subscription::State& state = mirror.states().state<Subscription>(id.symbol());
+      position.left = state.position;
+      position.dust = state.dust;
+      over = over && is_closed(position);
     }
     return over;
   });
   FlattenTold response{std::string(command.key.text()), text_of(command.scope), {}, flattened.remarks};
   for (const auto& [id, position] : flattened.positions)
-    response.positions.push_back({id, position.product, position.held, position.left});
+    response.positions.push_back({id, position.product, position.held, position.left, is_closed(position)});
   return tally::json_response(response);
 }
 

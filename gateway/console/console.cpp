@@ -40,7 +40,7 @@ class Console::Components {
         people_(data, {.record = [this](const AlertTriggered& alert) { record(alert); }}),
         watches_(mirrors_, [this](const Principal& who) { return people_.still_in(who); }),
         runs_(data, {{}, settings.data_files}),
-        router_(data, mirrors_, people_, watches_, runs_, {names_of(settings), page_file}),
+        router_(data, mirrors_, people_, watches_, runs_, {names_of(settings), page_file, settings.public_origin}),
         tls_(tls_of(data, settings)),
         server_(std::make_unique<HttpServer>(
             settings.listen, tls_, HttpServer::Bounds{},

@@ -14,6 +14,7 @@ struct ConsoleSettings {
   std::vector<std::string> names;          // by which browsers call this machine, beside its own
   std::filesystem::path certificate, key;  // the person's own; empty: made here, where the address is not of this machine alone
   std::vector<std::filesystem::path> data_files;  // folders whose files a backtest may name
+  std::string public_origin{};                    // the address behind a reverse proxy, from canonical_origin; empty: none
 };
 
 class Console {

@@ -74,6 +74,10 @@ HttpRequest request_of(Message message, const tcp::endpoint& peer, bool secure) 
   request.authorization = only(message, "Authorization");
   request.content_type = only(message, "Content-Type");
   request.idempotency_key = only(message, "Idempotency-Key");
+  for (auto [header, end] = message.equal_range("X-Forwarded-For"); header != end; ++header) {
+    const std::string addresses(header->value());
+    request.forwarded_for = addresses.substr(addresses.find_last_of(", ") + 1);
+  }
   request.body = std::move(message.body());
   return request;
 }
@@ -261,8 +265,8 @@ class HttpSession : public std::enable_shared_from_this<HttpSession<Stream>> {
       status = 400;
     if (status == 0) return;  // the socket is gone, or its time was over
     write({status, "text/plain; charset=utf-8",
-           status == 413   ? "the request body is too large\n"
-           : status == 431 ? "the request headers are too large\n"
+           status == 413   ? "the request body is too large. Send at most 1 MiB\n"
+           : status == 431 ? "the request headers are too large. Send at most 16 KiB\n"
                            : "malformed HTTP request\n"},
           11, false, false, false);
   }
@@ -414,7 +418,7 @@ HttpServer::HttpServer(const std::string& address, const std::optional<TlsFiles>
   try {
     sockets_ = std::make_unique<Sockets>(address, tls, bounds, std::move(answer), std::move(upgrade));
   } catch (const boost::system::system_error& error) {  // what() names a line of a library, too
-    throw std::runtime_error("cannot listen on " + address + ": " + error.code().message());
+    throw std::runtime_error("cannot listen on " + address + ": " + error.code().message() + ". Choose another address or port");
   } catch (const std::exception& error) {
     throw std::runtime_error("cannot listen on " + address + " (" + error.what() + ")");
   }

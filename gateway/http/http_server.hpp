@@ -28,6 +28,7 @@ struct HttpRequest {
 
   // Each is empty if the header is missing or repeated.
   std::string host, origin, cookie, authorization, content_type, idempotency_key;
+  std::string forwarded_for;  // the last address in X-Forwarded-For, which the nearest proxy added; not validated
 };
 
 struct HttpAnswer {

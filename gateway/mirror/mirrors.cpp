@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/json.hpp>
 #include <charconv>
+#include <utility>
 
 #include "files/time_text.hpp"
 #include "node/core/failure.hpp"
@@ -13,6 +14,8 @@ namespace tally {
 namespace {
 
 constexpr std::chrono::milliseconds between_prices{200};
+constexpr std::chrono::seconds synchronize_timeout{10};
+constexpr std::chrono::seconds loading_timeout{1};  // a long journal takes minutes, and each wait occupies a worker
 
 }  // namespace
 
@@ -29,35 +32,61 @@ AsOf as_of(std::string_view text) {
 }
 
 std::vector<Symbol> Mirrors::follow() {
+  std::uint64_t round = 0;
+  bool requested = false;
+  {
+    std::lock_guard lock(rounds_mutex_);
+    round = ++rounds_started_;
+    requested = std::exchange(round_requested_, false);
+  }
   try {
     journal_.look();
-    connected_ = true;
   } catch (...) {
+    std::lock_guard lock(rounds_mutex_);
     connected_ = false;
+    rounds_changed_.notify_all();
     throw;
   }
-  const auto now = std::chrono::steady_clock::now();
-  const bool prices = now - prices_heard_ >= between_prices;
-  if (prices) prices_heard_ = now;
-  std::vector<Symbol> moved;
-  for (const Symbol account : accounts_in(journal_)) {
-    Held* held = nullptr;
-    {
-      std::lock_guard lock(accounts_mutex_);
-      auto& there = accounts_[account];
-      if (!there) there = std::make_unique<Held>(journal_, account);
-      held = there.get();
-    }
-    std::lock_guard lock(held->mutex);
-    const Offset before = held->mirror.offset();
-    held->behind = !held->mirror.follow(journal_.committed(account), entries_at_once);
-    const bool new_prices = prices && !held->behind && hear_prices(account, *held);
-    if (new_prices || held->mirror.offset() != before) moved.push_back(account);
+  const std::vector<Symbol> listed = accounts_in(journal_);
+  {
+    std::lock_guard lock(accounts_mutex_);
+    for (const Symbol account : listed)
+      if (auto& held = accounts_[account]; !held) held = std::make_unique<Held>(journal_, account);
   }
+  accounts_known_ = true;
+  connected_ = true;
+
+  const auto now = std::chrono::steady_clock::now();
+  const bool with_prices = requested || now - prices_heard_ >= between_prices;
+  if (with_prices) prices_heard_ = now;
+  std::vector<Symbol> moved;
+  for (const Symbol account : listed)
+    if (follow_account(account, round, with_prices)) moved.push_back(account);
   return moved;
 }
 
-bool Mirrors::hear_prices(Symbol account, Held& held) {
+// Returns whether the mirror changed. A mirror that was behind counts as caught up only once it has the present prices too.
+bool Mirrors::follow_account(Symbol account, std::uint64_t round, bool with_prices) {
+  Held& held = held_of(account);
+  std::lock_guard lock(held.mutex);
+  const Offset before = held.mirror.offset();
+  const bool complete = held.mirror.follow(journal_.committed(account), entries_at_once);
+  const bool moved = held.mirror.offset() != before;
+  if (moved) held.prices.clear();  // a mirror that had to start over has lost them
+  if (!complete) held.behind = true;
+  if (!complete || (!with_prices && !held.behind)) return moved;
+
+  const std::optional<bool> new_prices = hear_prices(account, held);
+  std::lock_guard rounds(rounds_mutex_);
+  held.behind = false;
+  held.caught_up_in = round;
+  held.has_leader = new_prices.has_value();
+  rounds_changed_.notify_all();
+  return moved || new_prices.value_or(false);
+}
+
+// Returns whether the prices changed, or nothing if the account has no leader to ask.
+std::optional<bool> Mirrors::hear_prices(Symbol account, Held& held) {
   try {
     const boost::json::object answer = journal_.ask({{"op", "prices"}}, std::string(account.text()));
     std::string text = boost::json::serialize(answer);
@@ -65,9 +94,44 @@ bool Mirrors::hear_prices(Symbol account, Held& held) {
     held.prices = std::move(text);
     held.mirror.see(prices_in(answer));
     return true;
-  } catch (const Failure&) {  // nobody leads it at the moment: its own log's prices have to do
-    return false;
+  } catch (const Failure&) {
+    return std::nullopt;
   }
+}
+
+void Mirrors::pause(std::chrono::milliseconds duration) {
+  std::unique_lock lock(rounds_mutex_);
+  rounds_changed_.wait_for(lock, duration, [this] { return round_requested_; });
+}
+
+Freshness Mirrors::synchronize(Symbol account) {
+  const Held& held = held_of(account);
+  std::unique_lock lock(rounds_mutex_);
+  const std::uint64_t next_round = rounds_started_ + 1;
+  round_requested_ = true;
+  rounds_changed_.notify_all();
+  // Without a leader, a round can take as long as the node's timeout, so there is little point in waiting.
+  const bool slow = held.behind || !held.has_leader;
+  const bool synchronized = rounds_changed_.wait_for(lock, slow ? loading_timeout : synchronize_timeout,
+                                                     [&] { return held.caught_up_in >= next_round || !connected_; });
+  if (held.caught_up_in >= next_round) return held.has_leader ? Freshness::current : Freshness::last_known;
+  return !held.behind && (synchronized || !held.has_leader) ? Freshness::last_known : Freshness::behind;
+}
+
+Freshness Mirrors::require_loaded(Symbol account) {
+  const Freshness freshness = synchronize(account);
+  if (freshness == Freshness::behind)
+    throw TryAgain("the console is still loading the history of account '" + std::string(account.text()) +
+                   "' from the node. Try again in a moment");
+  return freshness;
+}
+
+Symbol Mirrors::account_named(std::string_view name) const {
+  const bool known = accounts_known_;
+  for (const Symbol account : accounts())
+    if (account.text() == name) return account;
+  if (!known) throw TryAgain("the console has not reached the node yet. Check that tallyd is running, and try again");
+  throw NotFound("account '" + std::string(name.substr(0, 64)) + "' not found. GET /v1/accounts lists the accounts");
 }
 
 bool Mirrors::caught_up(Symbol account) const { return !held_of(account).behind; }
@@ -82,7 +146,8 @@ std::vector<Symbol> Mirrors::accounts() const {
 Mirrors::Held& Mirrors::held_of(Symbol account) const {
   std::lock_guard lock(accounts_mutex_);
   const auto held = accounts_.find(account);
-  if (held == accounts_.end()) throw NotFound("account '" + std::string(account.text()) + "' not found");
+  if (held == accounts_.end())
+    throw NotFound("account '" + std::string(account.text()) + "' not found. GET /v1/accounts lists the accounts");
   return *held->second;
 }
 
@@ -102,8 +167,8 @@ AccountMirror& Mirrors::past_of(Symbol account, const AsOf& moment) {
     }
   }
   if (upto == 0 || upto > last)
-    throw NotFound("no journal entry at the requested point. Account " + std::string(account.text()) + " has entries 1 to " +
-                   std::to_string(last));
+    throw NotFound("the parameter 'at' is outside the recorded history. Account " + std::string(account.text()) +
+                   " has journal entries 1 to " + std::to_string(last));
   auto best = past_.end();
   for (auto one = past_.begin(); one != past_.end(); ++one)
     if ((*one)->account() == account && (*one)->offset() <= upto && (best == past_.end() || (*one)->offset() > (*best)->offset()))
@@ -116,7 +181,9 @@ AccountMirror& Mirrors::past_of(Symbol account, const AsOf& moment) {
     past_.splice(past_.begin(), past_, best);
   }
   AccountMirror& mirror = *past_.front();
-  if (!mirror.follow(upto)) throw Failure("cannot read the journal up to entry " + std::to_string(upto));
+  if (!mirror.follow(upto))
+    throw Failure("cannot read the journal up to entry " + std::to_string(upto) +
+                  ". Run tally journal verify to check the journal");
   return mirror;
 }
 

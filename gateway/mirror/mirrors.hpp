@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <condition_variable>
 #include <list>
 #include <mutex>
 
@@ -21,6 +22,13 @@ struct AsOf {
 // "13974" or "2024-01-02T03:04:05Z"; empty: now. Throws BadRequest.
 AsOf as_of(std::string_view text);
 
+// How recent a mirror is.
+enum class Freshness : std::uint8_t {
+  current,     // it has every entry and price that the node had when the caller asked
+  last_known,  // it was current until the node, or the account's leader, became unreachable
+  behind,      // it is still reading the journal
+};
+
 class Mirrors {
  public:
   static constexpr std::size_t past_max = 6;  // mirrors of past moments, of all accounts
@@ -36,7 +44,17 @@ class Mirrors {
   // Whether it has all that was committed when it looked last.
   bool caught_up(Symbol account) const;
 
+  // The follower's sleep between two calls of follow(). It ends early if a thread waits in synchronize().
+  void pause(std::chrono::milliseconds duration);
+
+  // Waits, for a few seconds at most, for a call of follow() that starts after this call. Not for the follower's thread.
+  Freshness synchronize(Symbol account);
+  // The same, but throws TryAgain instead of returning `behind`.
+  Freshness require_loaded(Symbol account);
+
   std::vector<Symbol> accounts() const;
+  // Throws NotFound, or TryAgain if the node has not yet listed its accounts.
+  Symbol account_named(std::string_view name) const;
   // Calls `use(mirror)` while nothing else does. Throws NotFound where there is no such account.
   template <class Use>
   auto with(Symbol account, const AsOf& moment, Use use) {
@@ -57,17 +75,25 @@ class Mirrors {
     AccountMirror mirror;
     std::string prices{};  // as they were heard last
     std::atomic<bool> behind{true};
+    std::uint64_t caught_up_in = 0;  // the last round that left it with all entries and prices; guarded by rounds_mutex_
+    bool has_leader = true;          // in that round
   };
 
   Held& held_of(Symbol account) const;
   AccountMirror& past_of(Symbol account, const AsOf& moment);
-  bool hear_prices(Symbol account, Held& held);
+  bool follow_account(Symbol account, std::uint64_t round, bool with_prices);
+  std::optional<bool> hear_prices(Symbol account, Held& held);
 
   RemoteJournal journal_;
   std::atomic<bool> connected_{false};
   mutable std::mutex accounts_mutex_;
   std::map<Symbol, std::unique_ptr<Held>> accounts_;
   std::chrono::steady_clock::time_point prices_heard_{};
+  std::atomic<bool> accounts_known_{false};
+  std::mutex rounds_mutex_;  // a round is one call of follow()
+  std::condition_variable rounds_changed_;
+  std::uint64_t rounds_started_ = 0;
+  bool round_requested_ = false;
   std::mutex past_mutex_;
   std::list<std::unique_ptr<AccountMirror>> past_;  // used last first
 };

@@ -1,12 +1,15 @@
 #include "gateway/mirror/recent_activity.hpp"
 
+#include "gateway/mirror/rule_causes.hpp"
+
 namespace tally {
 
 class RecentActivity::Taking {
  public:
   Taking(RecentActivity& all, const Entry& entry, std::uint32_t number) : all_(all), entry_(entry), number_(number) {}
 
-  void operator()(const SubscriptionUpdated& now) { all_.owners_[now.subscription] = {now.investor, now.source}; }
+  // The first investor keeps the name. An attempt by another one is denied.
+  void operator()(const SubscriptionUpdated& now) { all_.owners_.try_emplace(now.subscription, now.investor, now.source); }
 
   void operator()(const SignalReceived& signal) {
     all_.signals_.add({signal.key, signal.product}) = {entry_.offset,
@@ -42,6 +45,7 @@ class RecentActivity::Taking {
     row->released += released.quantity;
     row->rule = released.rule;
     row->why = released.reason;
+    row->cause = cause_of_rule(released.rule);
     settle(*row);
   }
   void operator()(const FillSplit& split) {

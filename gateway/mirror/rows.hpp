@@ -54,12 +54,13 @@ struct IntentRow {
   Quantity released;  // given back: it will not be traded
   Price price;        // sized with
   IntentState state = IntentState::working;
-  RuleId rule;      // why something was given back, last
-  std::string why;  // the same in English
+  RuleId rule;        // why something was given back, last
+  std::string why;    // the recorded reason, with its figures
+  std::string cause;  // the rule in a few words, without figures
 };
 BOOST_DESCRIBE_STRUCT(IntentRow, (),
                       (offset, at, intent, subscription, investor, source, product, reason, signal, target, wanted, filled,
-                       released, price, state, rule, why))
+                       released, price, state, rule, why, cause))
 
 struct SignalRow {
   Offset offset = 0;

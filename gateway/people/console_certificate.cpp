@@ -46,7 +46,7 @@ void refuse_unless_host(const std::string& name) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '.' || c == '_';
   });
   if (!fits && kind_of_name(name) == NameKind::dns)
-    throw cluster::CertificateError("'" + name + "' is not a valid host name or IP address");
+    throw cluster::CertificateError("'" + name + "' is not a valid host name or IP address. Correct --name or console.names");
 }
 
 std::string permitted(const std::string& name) {
@@ -191,7 +191,7 @@ std::vector<std::string> machine_names() {
 }
 
 TlsFiles console_certificate(const DataDirectory& data, const std::vector<std::string>& names, Time now) {
-  if (names.empty()) throw cluster::CertificateError("cannot create a certificate without a host name");
+  if (names.empty()) throw cluster::CertificateError("cannot create a certificate without a host name. Pass a name with --name");
   for (const std::string& name : names) refuse_unless_host(name);
   if (!fs::exists(data.path)) make_directory(data);
   const AsOwnerOf owner(data.path);
@@ -218,13 +218,15 @@ TlsFiles console_certificate(const DataDirectory& data, const std::vector<std::s
 
 TlsFiles own_certificate(const fs::path& certificate, const fs::path& key, Time now) {
   const Certificate read = drafting::certificate_in(read_pem(certificate));
-  if (!read) throw cluster::CertificateError(certificate.string() + ": no PEM certificate found");
+  if (!read) throw cluster::CertificateError(certificate.string() + ": no PEM certificate found. Convert the file to PEM format");
   const Key read_key = drafting::key_in(read_pem(key));
-  if (!read_key) throw cluster::CertificateError(key.string() + ": no unencrypted PEM private key found");
+  if (!read_key)
+    throw cluster::CertificateError(key.string() + ": no unencrypted PEM private key found. Use a key without a passphrase");
   const bool fits = X509_check_private_key(read.get(), read_key.get()) == 1;
   ERR_clear_error();
   if (!fits)
-    throw cluster::CertificateError(key.string() + ": the private key does not match the certificate " + certificate.string());
+    throw cluster::CertificateError(key.string() + ": the private key does not match the certificate " + certificate.string() +
+                                    ". Pass the key that belongs to the certificate");
   if (end_of(read.get()) <= now.ns / ns_per_s)
     spdlog::warn("certificate {} has expired, so browsers will reject it. Renew it, or omit it to use a generated certificate",
                  certificate.string());

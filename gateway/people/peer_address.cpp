@@ -27,6 +27,8 @@ bool is_version_4(const AddressBytes& bytes) {
 
 }  // namespace
 
+bool is_ip_address(const std::string& address) { return bytes_of(address).has_value(); }
+
 bool is_this_machine(const std::string& address) {
   const auto bytes = bytes_of(address);
   if (!bytes) return false;

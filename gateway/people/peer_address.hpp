@@ -5,6 +5,9 @@
 
 namespace tally {
 
+// Whether the text is an IPv4 or IPv6 address.
+bool is_ip_address(const std::string& address);
+
 // Whether it is this machine itself.
 bool is_this_machine(const std::string& address);
 

@@ -23,7 +23,7 @@ PeopleSettings with_clock(PeopleSettings settings) {
 
 Role role_in(const std::string& text) {
   if (const auto role = role_of(text)) return *role;
-  throw Damaged("the user file contains the unknown role '" + text + "'");
+  throw Damaged("the user file contains the unknown role '" + text + "'. Restore console/people.json from a copy");
 }
 
 void refuse_unless_name(std::string_view name, const std::string& what) {
@@ -45,10 +45,11 @@ void refuse_unless_scope(Role role, const std::string& of) {
   const std::string text(text_of(role));
   const bool own = rights_of(role).sees == Reach::own;
   if (own && of.empty())
-    throw BadRequest("role " + text + " requires 'of', the name of the " +
-                     (role == Role::investor ? "investor" : "signal source"));
-  if (own) return refuse_unless_name(of, "'of'");
-  if (!of.empty()) throw BadRequest("role " + text + " does not take 'of', which applies only to investors and providers");
+    throw BadRequest("role " + text + " requires the name of the " + (role == Role::investor ? "investor" : "signal source") +
+                     " that the user represents. Give the name with --of, or in the API field 'of'");
+  if (own) return refuse_unless_name(of, role == Role::investor ? "the investor's name" : "the signal source's name");
+  if (!of.empty())
+    throw BadRequest("role " + text + " cannot be limited to one investor or signal source. Omit --of, or the API field 'of'");
 }
 
 void refuse_unless_what(std::string_view what) {
@@ -59,7 +60,7 @@ void refuse_unless_what(std::string_view what) {
 
 StoredUser& known(PeopleBook& book, std::string_view name) {
   if (StoredUser* person = person_in(book, name)) return *person;
-  throw NotFound("user '" + std::string(name) + "' not found");
+  throw NotFound("user '" + std::string(name) + "' not found. Run `tally user list` to see all users");
 }
 
 std::ptrdiff_t operators_in(const PeopleBook& book) {
@@ -69,11 +70,11 @@ std::ptrdiff_t operators_in(const PeopleBook& book) {
 
 void refuse_last_operator(const PeopleBook& book, const StoredUser& person) {
   if (person.role == text_of(Role::operator_) && operators_in(book) == 1)
-    throw Denied("'" + person.name + "' is the last operator. Add another operator first");
+    throw Denied("'" + person.name + "' is the last operator, and someone must keep full access. Add another operator first");
 }
 
 void insert_person(PeopleBook& book, StoredUser person) {
-  if (person_in(book, person.name)) throw Denied("user '" + person.name + "' already exists");
+  if (person_in(book, person.name)) throw Denied("user '" + person.name + "' already exists. Choose another username");
   if (book.people.size() >= People::people_max) throw Denied("the limit of 1,000 users is reached. Remove a user first");
   const auto at =
       std::find_if(book.people.begin(), book.people.end(), [&](const StoredUser& other) { return other.name > person.name; });
@@ -81,7 +82,13 @@ void insert_person(PeopleBook& book, StoredUser person) {
 }
 
 Principal principal_of(const StoredUser& person, const StoredToken& token) {
-  return {person.name, role_in(token.role), token.of, token.expires, id_of_secret(token.hash)};
+  return {person.name,
+          role_in(token.role),
+          token.of,
+          token.expires,
+          id_of_secret(token.hash),
+          true,
+          token.role != person.role || token.of != person.of};
 }
 
 People::Token shown(const StoredToken& token) {
@@ -299,7 +306,7 @@ PasswordHash People::prove(const std::string& name, std::string_view password, c
     failures_.add(person ? std::optional(name) : std::nullopt, address, now());
   }
   tell_failures();
-  throw NotLetIn("incorrect username or password");
+  throw NotLetIn("incorrect username or password. If you forgot the password, ask an operator to reset it");
 }
 
 People::LetIn People::log_in(const std::string& name, std::string_view password, const std::string& address) {
@@ -332,7 +339,8 @@ std::string People::first_token() {
 
 People::LetIn People::first(std::string_view token, const std::string& name, std::string_view password,
                             const std::string& address) {
-  if (!is_this_machine(address)) throw Denied("the first operator must be created from the machine that runs the console");
+  if (!is_this_machine(address))
+    throw Denied("the first operator cannot be created remotely. Open the setup link on the machine that runs the console");
   {
     const std::scoped_lock lock(mutex_);
     if (first_.empty() || first_ != hash_of_secret(token))
@@ -345,7 +353,7 @@ People::LetIn People::first(std::string_view token, const std::string& name, std
         if (operators_in(book) > 0) throw Denied("an operator already exists. Ask them to add you as a user");
         insert_person(book, {name, std::string(text_of(Role::operator_)), {}, now(), {}, kept, {}, {}});
       },
-      told("PERSON_ADDED", name, "User " + name + " added as the first operator."));
+      told("PERSON_ADDED", name, "User " + name + " was added as the first operator."));
   {
     const std::scoped_lock lock(mutex_);
     first_.clear();
@@ -370,11 +378,13 @@ void People::add(const std::string& name, Role role, const std::string& of, std:
                  std::string_view by) {
   refuse_unless_name(name, "the username");
   refuse_unless_scope(role, of);
-  if (!password && role == Role::operator_) throw BadRequest("an operator must have a password");
+  if (!password && role == Role::operator_)
+    throw BadRequest("an operator must have a password. Enter a password of at least 8 characters, and omit --no-password");
   StoredUser person{name, std::string(text_of(role)), of, now(), {}, {}, {}, {}};
   if (password) person.password = hashed(*password);
   change([&](PeopleBook& book) { insert_person(book, person); },
-         told("PERSON_ADDED", name, "User " + name + " added with role " + text_of(role, of) + " (by " + std::string(by) + ")."));
+         told("PERSON_ADDED", name,
+              "User " + name + " was added by " + std::string(by) + " with the role " + role_in_words(role, of) + "."));
 }
 
 void People::remove(const std::string& name, std::string_view by) {
@@ -384,7 +394,7 @@ void People::remove(const std::string& name, std::string_view by) {
         refuse_last_operator(book, person);
         book.people.erase(book.people.begin() + (&person - book.people.data()));
       },
-      told("PERSON_REMOVED", name, "User " + name + " removed (by " + std::string(by) + ")."));
+      told("PERSON_REMOVED", name, "User " + name + " was removed by " + std::string(by) + "."));
 }
 
 void People::change_role(const std::string& name, Role role, const std::string& of, std::string_view by) {
@@ -394,14 +404,15 @@ void People::change_role(const std::string& name, Role role, const std::string& 
       [&](PeopleBook& book) {
         StoredUser& person = known(book, name);
         if (role == Role::operator_ && !person.password)
-          throw Denied("an operator must have a password. Set one for '" + name + "' first");
+          throw Denied("an operator must have a password. First run `tally user password " + name + "`");
         if (role != Role::operator_) refuse_last_operator(book, person);
         person.role = text;
         person.of = of;
         person.sessions.clear();
         person.tokens.clear();
       },
-      told("ROLE_CHANGED", name, "Role of user " + name + " changed to " + text_of(role, of) + " (by " + std::string(by) + ")."));
+      told("ROLE_CHANGED", name,
+           "The role of user " + name + " was changed by " + std::string(by) + " to " + role_in_words(role, of) + "."));
 }
 
 void People::set_password(const std::string& name, std::string_view password, std::string_view by) {
@@ -412,7 +423,7 @@ void People::set_password(const std::string& name, std::string_view password, st
         person.password = kept;
         person.sessions.clear();
       },
-      told("PASSWORD_CHANGED", name, "Password of user " + name + " changed (by " + std::string(by) + ")."));
+      told("PASSWORD_CHANGED", name, "The password of user " + name + " was changed by " + std::string(by) + "."));
 }
 
 People::MadeToken People::make_token(const std::string& name, const TokenWish& wish, std::string_view by) {
@@ -421,10 +432,10 @@ People::MadeToken People::make_token(const std::string& name, const TokenWish& w
   if (wish.role) refuse_unless_scope(*wish.role, wish.of);
   if (!wish.role && !wish.of.empty())
     throw BadRequest(
-        "the field 'of' (the investor or signal source of the token) also requires 'role'. Omit both to give the token its "
-        "owner's role");
+        "a token that is limited to one investor or signal source also needs a role. Specify the role investor or provider");
   std::string secret = std::string(token_prefix) + fresh_secret();
-  const Time made = now(), expires = made + wish.days * ns_per_day;
+  const Time made = now(), requested = made + wish.days * ns_per_day;
+  const Time expires = std::min(requested, wish.expires_by.value_or(requested));
   StoredToken token{hash_of_secret(secret), wish.what, {}, {}, made, expires};
   change(
       [&](PeopleBook& book) {
@@ -432,15 +443,16 @@ People::MadeToken People::make_token(const std::string& name, const TokenWish& w
         token.role = wish.role ? std::string(text_of(*wish.role)) : person.role;
         token.of = wish.role ? wish.of : person.of;
         if (person.role != text_of(Role::operator_) && (token.role != person.role || token.of != person.of))
-          throw Denied("a token of user '" + name + "' must have that user's role: " + text_of(role_in(person.role), person.of));
+          throw Denied("a token cannot have a different role than user '" + name + "', who has the role " +
+                       role_in_words(role_in(person.role), person.of) + ". Omit the role");
         std::erase_if(person.tokens, [&](const StoredToken& one) { return one.expires <= made; });
         if (person.tokens.size() >= tokens_max)
           throw Denied("user '" + name + "' has reached the limit of 32 tokens. Revoke an unused token first");
         person.tokens.push_back(token);
       },
       told("TOKEN_MADE", name,
-           "Token " + id_of_secret(token.hash) + " (" + wish.what + ") created for user " + name + ", valid until " +
-               iso_date(expires) + " (by " + std::string(by) + ")."));
+           "API token " + id_of_secret(token.hash) + " (" + wish.what + ") was created by " + std::string(by) + " for user " +
+               name + ", and expires on " + iso_date(expires) + "."));
   return {secret, shown(token)};
 }
 
@@ -448,9 +460,10 @@ void People::revoke_token(const std::string& name, const std::string& id, std::s
   change(
       [&](PeopleBook& book) {
         const auto is_it = [&](const StoredToken& token) { return id_of_secret(token.hash) == id; };
-        if (std::erase_if(known(book, name).tokens, is_it) == 0) throw NotFound("user '" + name + "' has no token '" + id + "'");
+        if (std::erase_if(known(book, name).tokens, is_it) == 0)
+          throw NotFound("user '" + name + "' has no token '" + id + "'. Run `tally user token " + name + "` to list the tokens");
       },
-      told("TOKEN_REVOKED", name, "Token " + id + " of user " + name + " revoked (by " + std::string(by) + ")."));
+      told("TOKEN_REVOKED", name, "API token " + id + " of user " + name + " was revoked by " + std::string(by) + "."));
 }
 
 }  // namespace tally

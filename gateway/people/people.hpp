@@ -113,6 +113,7 @@ class People {
     // An operator's token may reach less than they do; anybody else's is as its owner.
     std::optional<Role> role = {};
     std::string of = {};
+    std::optional<Time> expires_by = {};  // shortens the lifetime, if needed
   };
   struct MadeToken {
     std::string secret;  // shown once: only its hash is kept

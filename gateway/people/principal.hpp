@@ -20,6 +20,8 @@ struct Principal {
   std::string of;       // the investor whom an investor stands for, the signal source that a provider sends for; else empty
   Time expires;         // of the session or token
   std::string session;  // which session or token of theirs it is; no secret
+  bool by_token = false;
+  bool restricted = false;  // a token with fewer rights than the user who owns it
 };
 
 enum class Reach : std::uint8_t {
@@ -42,6 +44,7 @@ constexpr std::array<Rights, 4> rights_by_role = {{
 }};
 
 constexpr const Rights& rights_of(Role role) { return rights_by_role[static_cast<std::size_t>(role)]; }
+constexpr bool sees_everything(const Principal& who) { return rights_of(who.role).sees == Reach::all; }
 constexpr std::string_view text_of(Role role) { return rights_of(role).role; }
 
 constexpr std::optional<Role> role_of(std::string_view text) {
@@ -54,6 +57,13 @@ constexpr std::optional<Role> role_of(std::string_view text) {
 inline std::string text_of(Role role, std::string_view of) {
   std::string text(text_of(role));
   if (!of.empty()) text.append(" ").append(of);
+  return text;
+}
+
+// "operator", "investor (for investor bea)", "provider (for signal source tv-btc)".
+inline std::string role_in_words(Role role, std::string_view of) {
+  std::string text(text_of(role));
+  if (!of.empty()) text.append(role == Role::investor ? " (for investor " : " (for signal source ").append(of).append(")");
   return text;
 }
 

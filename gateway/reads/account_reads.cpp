@@ -35,11 +35,14 @@ struct Overview {
   Money difference;
   std::optional<Time> prices_at;  // of the newest price
   std::optional<AlertRow> last_alert;
+  Money shortfall;     // owed by investors whose equity is negative
+  Money cash_missing;  // at the broker
+  std::optional<InvestorId> guarantor;
 };
 BOOST_DESCRIBE_STRUCT(Overview, (),
                       (account, currency, worth, deposits, withdrawals, result, investors, cash, working_orders, open_positions,
-                       open_drifts, stopped_entities, armed, halted, halts, conservation_holds, difference, prices_at,
-                       last_alert))
+                       open_drifts, stopped_entities, armed, halted, halts, conservation_holds, difference, prices_at, last_alert,
+                       shortfall, cash_missing, guarantor))
 
 struct LimitRow {
   std::string name;
@@ -147,6 +150,9 @@ Keyed<Overview> overview(QueryContext& query) {
   row.halts = halts_of(risk);
   row.halted = !row.halts.empty();
   row.conservation_holds = all.conservation.holds;
+  row.shortfall = all.shortfall;
+  row.cash_missing = all.cash_missing;
+  row.guarantor = all.guarantor;
   row.difference = all.conservation.difference;
   for (const auto& [product, mark] : query.account.books().marks)
     if (!row.prices_at || *row.prices_at < mark.at) row.prices_at = mark.at;

@@ -1,8 +1,8 @@
 // The actors behind an account: what each is doing, what it knows, what it heard and said, and what restarted it.
 #include <boost/json.hpp>
 
-#include "actors/subscription/subscription.hpp"
 #include "gateway/reads/read.hpp"
+#include "gateway/reads/reader_text.hpp"
 #include "messages/catalog.hpp"
 #include "messages/event_line.hpp"
 #include "messages/json.hpp"
@@ -44,14 +44,6 @@ struct HistoryRow {
 };
 BOOST_DESCRIBE_STRUCT(HistoryRow, (), (offset, number, at, said, message, topic, body))
 
-// Whose an entity is. Only investors and their subscriptions are anybody's.
-Owner owner_of(QueryContext& query, const EntityRef& entity) {
-  if (entity.kind == EntityKind::investor) return {Role::investor, entity.key.text()};
-  if (entity.kind != EntityKind::subscription) return {};
-  const auto& state = query.account.states().state<Subscription>(entity.key);
-  return {query.who.role, query.who.role == Role::provider ? state.source.text() : state.investor.text()};
-}
-
 // What a running node adds to what the journal says, by entity.
 std::map<std::string, boost::json::object> live_rows(const QueryContext& query) {
   std::map<std::string, boost::json::object> rows;
@@ -82,7 +74,7 @@ Keyed<ActorRow> actors(QueryContext& query) {
   const auto kind = query.named.given("kind");
   for (const auto& [entity, life] : query.account.happenings().lives()) {
     if (kind && *kind != shape::enumerator_name(entity.kind)) continue;
-    if (!query.sees_all() && !may_see(query.who, owner_of(query, entity))) continue;
+    if (!may_see_entity(query.who, query.account.states(), entity)) continue;
     const std::vector<Offset>* waiting = waiting_for(query, entity);
     ActorRow row{entity,
                  entity.kind,
@@ -108,16 +100,19 @@ Keyed<ActorRow> actors(QueryContext& query) {
 EntityRef named_entity(QueryContext& query) {
   const std::string name = query.named.text("kind") + '/' + query.named.text("key");
   for (const auto& [entity, life] : query.account.happenings().lives())
-    if (text_of(entity) == name && (query.sees_all() || may_see(query.who, owner_of(query, entity)))) return entity;
-  throw NotFound("actor '" + name + "' not found. Use a name from the list of actors, in the form KIND/KEY");
+    if (text_of(entity) == name && may_see_entity(query.who, query.account.states(), entity)) return entity;
+  throw NotFound("no actor (server component) is named '" + name + "'. Choose a name from the list of actors");
 }
 
 Keyed<ActorState> state(QueryContext& query) {
   const EntityRef entity = named_entity(query);
   const std::vector<Offset>* waiting = waiting_for(query, entity);
+  std::vector<RestartRow> restarts;
+  for (const RestartRow& restart : query.account.happenings().lives().at(entity).last)
+    restarts.push_back(for_reader(query.who, restart));
   return {{"",
            {entity, query.account.states().state_json_of(entity), waiting != nullptr, waiting ? *waiting : std::vector<Offset>{},
-            query.account.happenings().lives().at(entity).last}}};
+            std::move(restarts)}}};
 }
 
 std::vector<Offset> newest_entries(const QueryContext& query, const EntityRef& entity, std::size_t count) {
@@ -140,10 +135,11 @@ Keyed<HistoryRow> history(QueryContext& query) {
       for (std::uint32_t number = 0; number < entry->events.size(); ++number) {
         const Event& event = entry->events[number];
         const bool said = event.stream == entity;
-        if (!said && (!query.sees_all() || event.stream.kind == entity.kind)) continue;  // what it heard may be of others
+        if (!said && (!query.sees_all() || event.stream.kind == entity.kind)) continue;  // inputs may concern other investors
+        if (!may_see_event(query.who, query.account.states(), event)) continue;
         rows.push_back({std::to_string(entry->offset) + '.' + std::to_string(number),
                         {entry->offset, number, entry->at, said, std::string(row_of(event.body).name),
-                         std::string(topic_of(event.body)), to_json(event.body)}});
+                         std::string(topic_of(event.body)), to_json(for_reader(query.who, event.body))}});
       }
   }
   return rows;

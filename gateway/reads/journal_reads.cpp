@@ -110,7 +110,9 @@ Keyed<EntryStory> story(QueryContext& query) {
   const Offset last = query.account.offset();
   const Offset offset = query.named.number("entry", 0, UINT64_MAX);
   const EntryPtr entry = offset == 0 || offset > last ? nullptr : entry_at(query, offset);
-  if (!entry) throw NotFound("journal entry " + std::to_string(offset) + " not found. The last entry is " + std::to_string(last));
+  if (!entry)
+    throw NotFound("journal entry " + std::to_string(offset) + " not found. The last journal entry is number " +
+                   std::to_string(last));
   EntryStory story;
   story.events_in_all = entry->events.size();
   for (std::uint32_t number = 0; number < std::min(entry->events.size(), events_max); ++number)

@@ -3,6 +3,7 @@
 
 #include "actors/subscription/subscription.hpp"
 #include "gateway/reads/read.hpp"
+#include "gateway/reads/reader_text.hpp"
 
 namespace tally {
 namespace {
@@ -107,20 +108,18 @@ Keyed<StatementRow> statement(QueryContext& query) {
   const AccountStatement& all = query.account.statement();
   const std::string investor = *query.investor();
   const auto one = std::ranges::find(all.investors, investor, [](const InvestorStatement& row) { return row.investor.text(); });
-  if (one == all.investors.end()) throw NotFound("investor '" + investor + "' not found");
-  return {{"", {*one, all.currency}}};
+  if (one == all.investors.end())
+    throw NotFound("investor '" + investor + "' not found. An investor exists from their first deposit on");
+  StatementRow row{*one, all.currency};
+  if (!row.withdrawal_hold.empty())
+    row.withdrawal_hold_reason = reason_for_reader(query.who, RuleId(row.withdrawal_hold), row.withdrawal_hold_reason);
+  return {{"", std::move(row)}};
 }
 
 Keyed<WorthRow> worth(QueryContext& query) {
   Keyed<WorthRow> rows;
   for (const WorthRow& point : query.account.worth().points(query.investor())) rows.emplace_back(exact_iso_time(point.at), point);
   return rows;
-}
-
-// An investor is told by which rule something was not traded, not with which numbers of the account.
-IntentRow as_seen(const QueryContext& query, IntentRow row) {
-  if (!query.sees_all()) row.why.clear();
-  return row;
 }
 
 HoldingRow holding_of(SubscriptionId id, const Subscription::State& state) {
@@ -157,7 +156,7 @@ Keyed<HoldingRow> subscriptions(QueryContext& query) {
   query.account.happenings().intents().for_each([&](const IntentRow& intent) {
     const auto row = wanted.find(intent.subscription);
     if (row != wanted.end()) {
-      row->second->intent = as_seen(query, intent);
+      row->second->intent = for_reader(query.who, intent);
       wanted.erase(row);
     }
     return !wanted.empty();

@@ -14,7 +14,7 @@ bool Named::flag(const std::string& name) const {
   const std::string& value = text(name);
   if (value.empty() || value == "false") return false;
   if (value == "true") return true;
-  throw BadRequest(name + " must be true or false");
+  throw BadRequest("the parameter '" + name + "' must be true or false");
 }
 
 std::uint64_t Named::number(const std::string& name, std::uint64_t otherwise, std::uint64_t most) const {
@@ -23,7 +23,7 @@ std::uint64_t Named::number(const std::string& name, std::uint64_t otherwise, st
   std::uint64_t number = 0;
   const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), number);
   if (error != std::errc() || end != value.data() + value.size() || number > most)
-    throw BadRequest(name + " must be an integer from 0 to " + std::to_string(most));
+    throw BadRequest("the parameter '" + name + "' must be an integer from 0 to " + std::to_string(most));
   return number;
 }
 
@@ -35,14 +35,16 @@ std::optional<std::string> Named::given(const std::string& name) const {
 std::optional<std::string> QueryContext::investor() const {
   auto named_one = named.given("investor");
   if (who.role != Role::investor) return named_one;
-  if (named_one && *named_one != who.of) throw NotFound("investor '" + *named_one + "' not found");
+  if (named_one && *named_one != who.of)
+    throw NotFound("investor '" + *named_one + "' not found. You can see only investor " + who.of);
   return who.of;
 }
 
 std::optional<std::string> QueryContext::source() const {
   auto named_one = named.given("source");
   if (who.role != Role::provider) return named_one;
-  if (named_one && *named_one != who.of) throw NotFound("signal source '" + *named_one + "' not found");
+  if (named_one && *named_one != who.of)
+    throw NotFound("signal source '" + *named_one + "' not found. You can see only source " + who.of);
   return who.of;
 }
 

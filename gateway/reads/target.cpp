@@ -51,14 +51,14 @@ void take_query(std::string_view query, Target& target) {
     const bool known =
         name == "at" || (target.read->list && name == "limit") ||
         std::ranges::any_of(target.read->parameters, [&](const Parameter& parameter) { return parameter.name == name; });
-    if (!known) throw BadRequest("unknown query parameter '" + name.substr(0, 48) + "'");
+    if (!known) throw BadRequest("unknown query parameter '" + name.substr(0, 48) + "'. See /v1/openapi.json for the parameters");
     if (name == "at")
       target.moment = as_of(value);
     else
       target.named.set(name, std::move(value));
   }
   if (target.read->now_only && !target.moment.now())
-    throw BadRequest("this path has no historical data. Remove the parameter 'at'");
+    throw BadRequest("this endpoint has no historical data. Remove the parameter 'at'");
 }
 
 }  // namespace
@@ -73,12 +73,13 @@ std::string unescaped(std::string_view text) {
     } else {
       const int high = i + 2 < text.size() ? hex_digit(text[i + 1]) : -1;
       const int low = high < 0 ? -1 : hex_digit(text[i + 2]);
-      if (low < 0) throw BadRequest("the URL contains an invalid percent-escape");
+      if (low < 0) throw BadRequest("the URL contains an invalid percent-escape. Write a percent sign as %25");
       out += static_cast<char>(high * 16 + low);
       i += 2;
     }
   }
-  if (as_utf8(out) != out || out.find('\0') != std::string::npos) throw BadRequest("the URL is not valid UTF-8 text");
+  if (as_utf8(out) != out || out.find('\0') != std::string::npos)
+    throw BadRequest("the URL is not valid UTF-8 text. Encode names as UTF-8 before you percent-escape them");
   return out;
 }
 
@@ -93,17 +94,16 @@ std::string Target::text() const {
 }
 
 Target target_of(std::string_view path, std::string_view query, const Principal& who, const Mirrors& mirrors) {
-  const auto missing = [&] { return NotFound("no such endpoint: " + std::string(path.substr(0, 120))); };
+  const auto missing = [&] {
+    return NotFound("no such endpoint for your role: " + std::string(path.substr(0, 120)) +
+                    ". See /v1/openapi.json for the endpoints");
+  };
   if (!path.starts_with(below)) throw missing();
   std::vector<std::string_view> parts = parts_of(path.substr(below.size()));
   if (parts.empty()) throw missing();
   Target target;
   target.who = who;
-  const std::string account = unescaped(parts.front());
-  for (const Symbol one : mirrors.accounts())
-    if (one.text() == account) target.account = one;
-  if (target.account.empty())
-    throw NotFound("account '" + account.substr(0, 64) + "' not found. GET /v1/accounts lists the accounts");
+  target.account = mirrors.account_named(unescaped(parts.front()));
   parts.erase(parts.begin());
   for (const Read& read : reads())
     if (may_read(read, who.role) && matches(read, parts, target.named)) {

@@ -1,5 +1,6 @@
 // What was signalled, wished, ordered and filled.
 #include "gateway/reads/read.hpp"
+#include "gateway/reads/reader_text.hpp"
 #include "messages/money_text.hpp"
 #include "node/views/trace.hpp"
 
@@ -72,10 +73,7 @@ Keyed<IntentRow> intents(QueryContext& query) {
   query.account.happenings().intents().for_each([&](const IntentRow& intent) {
     const bool wanted = (!investor || *investor == intent.investor.text()) && (!source || *source == intent.source.text()) &&
                         (!subscription || *subscription == intent.subscription.text());
-    if (wanted) {
-      rows.emplace_back(text_of(intent.intent), intent);
-      if (!query.sees_all()) rows.back().second.why.clear();  // it may name sums of the whole account
-    }
+    if (wanted) rows.emplace_back(text_of(intent.intent), for_reader(query.who, intent));
     return rows.size() < limit;
   });
   return rows;
@@ -143,7 +141,7 @@ IntentTrace own_trace(const QueryContext& query, const IntentRow& intent) {
                             {{intent.offset,
                               intent.at,
                               "IntentReleased",
-                              intent.released.text() + " released unfilled: " + std::string(intent.rule.text()),
+                              abs(intent.released).text() + " not traded, because " + intent.cause,
                               "",
                               {}}}});
   return trace;
@@ -152,7 +150,9 @@ IntentTrace own_trace(const QueryContext& query, const IntentRow& intent) {
 Keyed<IntentTrace> trace(QueryContext& query) {
   const std::string name = query.named.text("subscription") + '#' + query.named.text("number");
   const IntentRow* intent = known(query, name);
-  const auto missing = [&] { return NotFound("intent '" + name + "' not found"); };
+  const auto missing = [&] {
+    return NotFound("intent (requested position change) '" + name + "' not found. Choose one from the list of intents");
+  };
   if (!query.sees_all()) {
     if (!intent || !may_see(query.who, {Role::investor, intent->investor.text()})) throw missing();
     return {{"", own_trace(query, *intent)}};

@@ -37,10 +37,12 @@ void each_line(std::string_view text, Take take) {
 }
 
 std::string why(const RunEnd& end) {
-  if (end.code == no_program) return "The tally executable was not found in the console's program directory";
-  if (end.code < 0) return "The run was killed by signal " + std::to_string(-end.code) + ". It may have run out of memory";
+  if (end.code == no_program)
+    return "The tally executable was not found in the console's program directory. Reinstall Tallystick";
+  if (end.code < 0)
+    return "The run was killed by signal " + std::to_string(-end.code) + ", possibly because memory ran out. Try a smaller run";
   const auto lines = lines_in(end.said, 1);
-  if (lines.empty()) return "The run exited with code " + std::to_string(end.code) + " and printed no error";
+  if (lines.empty()) return "The run exited with code " + std::to_string(end.code) + " and printed no error. Start the run again";
   constexpr std::string_view speaker = "tally: ";
   return lines.front().starts_with(speaker) ? lines.front().substr(speaker.size()) : lines.front();
 }
@@ -103,10 +105,10 @@ void tell_drill(const json::value& result, RunOutcome& outcome) {
   for (const json::value& verdict : rows_in(in(result, "verdicts"))) {
     const std::string finding = text_in(verdict, "finding");
     held += finding == "held";
-    if (finding == "broken") broken += (broken.empty() ? "Invariants violated: " : "; ") + text_in(verdict, "claim");
+    if (finding == "broken") broken += (broken.empty() ? "Safety checks that failed: " : "; ") + text_in(verdict, "claim");
   }
   outcome.sentence =
-      broken.empty() ? std::to_string(held) + (held == 1 ? " invariant check passed" : " invariant checks passed") : broken;
+      broken.empty() ? std::to_string(held) + (held == 1 ? " safety check passed" : " safety checks passed") : broken;
 }
 
 void tell_replay(const json::value& result, RunOutcome& outcome) {

@@ -122,7 +122,7 @@ void Runs::read_kept() {
       held.kept = std::move(kept);
       if (held.kept.run.state != RunState::running) continue;
       held.kept.run.state = RunState::lost;
-      held.kept.run.outcome = "The console exited during this run, so there is no result";
+      held.kept.run.outcome = "The console was stopped during the run, so there is no result. Start the run again";
       keep(held);
     } catch (const std::exception& failed) {
       runs_.erase(number);
@@ -224,7 +224,8 @@ RunOutcome Runs::play(int number, const RunAsked& asked, const std::atomic<bool>
   while (!process.ended() && !stops && !closing_) std::this_thread::sleep_for(10ms);
   const bool wished = !process.ended();
   if (wished) process.stop(closing_ ? 1s : patience);
-  if (closing_ && wished) return {RunState::lost, "The console exited during this run, so there is no result", {}};
+  if (closing_ && wished)
+    return {RunState::lost, "The console was stopped during the run, so there is no result. Start the run again", {}};
   return outcome_of(kind, {process.code(), wished, text_of_file(room.result(kind)), end_of_file(room.said())});
 }
 
@@ -252,7 +253,7 @@ void Runs::drop_oldest() {
 
 std::map<int, Runs::Held>::iterator Runs::named(const std::string& id) {
   const auto found = std::ranges::find(runs_, id, [](const auto& each) { return each.second.kept.run.id; });
-  if (found == runs_.end()) throw NotFound("run " + id.substr(0, 20) + " not found");
+  if (found == runs_.end()) throw NotFound("run " + id.substr(0, 20) + " not found. Only the newest 40 finished runs are kept");
   return found;
 }
 
@@ -306,7 +307,7 @@ std::string Runs::content(const std::string& id, const std::string& name) {
   const RunFolder room{directory_ / named(id)->second.kept.run.id};
   const std::vector<RunFile> files = files_of(room);
   const auto file = std::ranges::find(files, name, &RunFile::name);
-  if (file == files.end()) throw NotFound("run " + id + " has no file of that name");
+  if (file == files.end()) throw NotFound("run " + id + " has no file of that name. Open the run to see its files");
   const fs::path path = room.files() / file->name;
   if (static_cast<std::uintmax_t>(file->bytes) > file_bytes_max)
     throw Refused("the file is too large to download. Copy it from the server: " + path.string());

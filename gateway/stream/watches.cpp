@@ -66,7 +66,7 @@ class Watches::Viewer final : public WebSocketHandler {
   void hear(std::string text) override {
     try {
       const json::value value = parse_json_text(text);
-      if (!value.is_object()) throw BadRequest("expected a JSON object");
+      if (!value.is_object()) throw BadRequest("expected a JSON object with the field watch or unwatch");
       const json::object& message = value.get_object();
       if (const json::value* ids = message.if_contains("unwatch"))
         for (const json::value& id : ids->as_array()) unwatch(id.to_number<std::int64_t>());
@@ -146,7 +146,8 @@ class Watches::Viewer final : public WebSocketHandler {
       Target target = target_of(path.substr(0, mark), path.substr(std::min(mark + 1, path.size())), who_, all_.mirrors_);
       std::lock_guard lock(all_.mutex_);
       if (seen_.size() >= watches_max)
-        throw BadRequest("too many watches on this connection (the maximum is " + std::to_string(watches_max) + ")");
+        throw BadRequest("too many watches on this connection (the maximum is " + std::to_string(watches_max) +
+                         "). Unwatch one, or open another connection");
       Seen seen{all_.watch_of(std::move(target))};
       if (const json::value* since = wanted.if_contains("since"); since && since->is_string())
         if (const auto place = place_of(std::string_view(since->get_string())); place && seen.watch->rows.knows(*place)) {
@@ -249,7 +250,7 @@ void Watches::follow(const std::stop_token& stop) {
       pause = between_tries;
     }
     tick();
-    std::this_thread::sleep_for(pause);
+    mirrors_.pause(pause);
   }
 }
 
@@ -266,7 +267,9 @@ void Watches::look(const std::vector<Symbol>& moved) {
       }
       if (one.target.moment.now()) {
         one.moved = one.moved || one.target.read->now_only || std::ranges::find(moved, one.target.account) != moved.end();
-        if (one.viewers > 0 && one.moved && now - one.looked >= std::chrono::milliseconds(one.target.read->pause_ms)) {
+        // A mirror that is behind would present old figures as live.
+        if (one.viewers > 0 && one.moved && mirrors_.caught_up(one.target.account) &&
+            now - one.looked >= std::chrono::milliseconds(one.target.read->pause_ms)) {
           one.looked = now;
           one.moved = false;
           due.push_back(watch->second);
@@ -340,7 +343,7 @@ void Watches::tick() {
   std::lock_guard lock(mutex_);
   for (Viewer* viewer : viewers_) {
     if (out.contains(viewer->who().name + '\n' + viewer->who().session))
-      viewer->say_bye("you are logged out");
+      viewer->say_bye("your session has ended. Log in again");
     else
       viewer->say(
           "{\"ping\":" + std::to_string(std::chrono::duration_cast<std::chrono::seconds>(now.time_since_epoch()).count()) + '}');

@@ -41,14 +41,16 @@ T value_of(const boost::json::value& value, const std::string& path) {
         ++known;
         out.*(member.pointer) = value_of<Field>(*field, path + '.' + member.name);
       } else if constexpr (!is_optional<Field>) {
-        throw BadRequest(path + '.' + member.name + ": required field is missing");
+        throw BadRequest(path + '.' + member.name + ": required field is missing. Add the field to the request");
       }
     });
     if (known == object.size()) return out;
     for (const auto& field : object) {
       bool found = false;
       for_each_member<T>([&](auto member) { found = found || field.key() == member.name; });
-      if (!found) throw BadRequest(path + '.' + std::string(field.key().substr(0, 48)) + ": unknown field");
+      if (!found)
+        throw BadRequest(path + '.' + std::string(field.key().substr(0, 48)) +
+                         ": unknown field. See /v1/openapi.json for the fields");
     }
     return out;
   }

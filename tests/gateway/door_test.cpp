@@ -70,15 +70,6 @@ void live(AccountStory& story, bool others) {
   for (const char* price : {"42013.37", "42100.07", "42050.53"}) story.minute(price, "474.77");
 }
 
-// Bars come by a way of their own, and are no part of what catch_up() waits for.
-void await_last_price(const RunningConsole& console, const std::string& token) {
-  for (int tries = 0; tries < 6'000; ++tries) {
-    if (console.get("/v1/accounts/demo/prices", token).body.find("42050.53") != std::string::npos) return;
-    std::this_thread::sleep_for(std::chrono::milliseconds(10));
-  }
-  FAIL("the last price did not come");
-}
-
 }  // namespace
 
 TEST_CASE("An investor's answers are those of a world without the others") {
@@ -88,8 +79,6 @@ TEST_CASE("An investor's answers are those of a world without the others") {
   const std::string here = with_others.token("ann", Role::investor, "ann"), there = alone.token("ann", Role::investor, "ann");
   with_others.catch_up(here);
   alone.catch_up(there);
-  await_last_price(with_others, here);
-  await_last_price(alone, there);
   std::size_t seen = 0;
   for (const std::string& path : paths_of("ann", "ann-btc", "trend")) {
     CAPTURE(path);

@@ -27,11 +27,11 @@ struct HttpReply {
 
 class RunningConsole {
  public:
-  RunningConsole()
+  explicit RunningConsole(const std::string& public_origin = "")
       : data_{directory_.path()},
         control_(data_.socket(), node_operations(story.node(), [] {})),
         people(data_, quick()),
-        console_(data_, settings()) {
+        console_(data_, settings(public_origin)) {
     address_ = console_.url().substr(7);
     address_.pop_back();
   }
@@ -89,9 +89,10 @@ class RunningConsole {
   const std::string& address() const { return address_; }
 
  private:
-  static ConsoleSettings settings() {
+  static ConsoleSettings settings(const std::string& public_origin) {
     ConsoleSettings settings;
     settings.listen = "127.0.0.1:0";
+    settings.public_origin = public_origin;
     return settings;
   }
   static PeopleSettings quick() {

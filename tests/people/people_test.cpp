@@ -309,9 +309,9 @@ TEST_CASE("What cannot be somebody is refused in words") {
   const std::vector<Row> rows = {
       {"", Role::auditor, "", good, "username must not be empty"},
       {"b a", Role::auditor, "", good, "outside"},
-      {"cyd", Role::investor, "", good, "requires 'of'"},
+      {"cyd", Role::investor, "", good, "requires the name of the investor"},
       {"cyd", Role::provider, "a b", good, "outside"},
-      {"cyd", Role::auditor, "bea", good, "does not take 'of'"},
+      {"cyd", Role::auditor, "bea", good, "cannot be limited to one investor"},
       {"cyd", Role::operator_, "", std::nullopt, "must have a password"},
       {"cyd", Role::auditor, "", "1234567", "at least 8"},
       {"cyd", Role::auditor, "", std::string(1'025, 'x'), "not exceed 1,024"},

@@ -64,7 +64,7 @@ TEST_CASE("People come and go by command, and a console goes by them") {
   const Users user;
   CHECK(user("list").out.find("There are no users yet") == 0);
   CHECK(user("add ada --role operator" + user.with_password()).out ==
-        "User ada has role operator and logs in with a password.\n");
+        "User ada has the role operator and logs in with a password.\n");
   People console(user.data());
   const People::LetIn in = console.log_in("ada", "correct horse", "127.0.0.1");
   CHECK(user("remove ada").code == exit_denied);

@@ -252,7 +252,7 @@ TEST_CASE("An exit code and a result are told in words") {
   const RunOutcome broke = told(
       RunKind::drill, {6, false, R"({"verdicts":[{"finding":"broken","claim":"no command is lost"},{"finding":"held"}]})", ""});
   CHECK(broke.state == RunState::found);
-  CHECK(broke.sentence == "Invariants violated: no command is lost");
+  CHECK(broke.sentence == "Safety checks that failed: no command is lost");
   CHECK(told(RunKind::drill, {0, false, R"({"skipped":"the fault did not strike","verdicts":[]})", ""}).state ==
         RunState::failed);
   CHECK(told(RunKind::backtest, {-9, false, "", ""}).sentence.find("signal 9") != std::string::npos);

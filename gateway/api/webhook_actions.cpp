@@ -1,0 +1,78 @@
+// Webhook for charting sites, which cannot set headers and so send the token in the body.
+#include <algorithm>
+#include <boost/algorithm/string/predicate.hpp>
+
+#include "files/wall_time.hpp"
+#include "gateway/api/command_response.hpp"
+#include "gateway/api/webhook_alert.hpp"
+
+namespace tally {
+namespace {
+
+// The body, for the API description. parse_alert accepts more than this.
+struct ChartSignal {
+  std::string token;
+  std::string product;
+  std::optional<std::string> action;
+  std::optional<std::string> market_position;
+  std::optional<std::string> key;
+  std::optional<std::string> stop_loss_ratio;
+};
+BOOST_DESCRIBE_STRUCT(ChartSignal, (), (token, product, action, market_position, key, stop_loss_ratio))
+
+// An exact match wins. Otherwise letter case is ignored, if that leaves exactly one product.
+ProductId product_of_alert(const AccountBooks& books, const std::string& name) {
+  std::vector<ProductId> matches;
+  for (const auto& [product, definition] : books.products) {
+    if (product.text() == name) return product;
+    if (boost::algorithm::iequals(product.text(), name)) matches.push_back(product);
+  }
+  return matches.size() == 1 ? matches.front() : ProductId(name);
+}
+
+// A charting site does not reliably resend a refused alert. If the earlier signals are not known, because the mirror is behind
+// or they are queued for a stopped entity, the alert is therefore sent as a new signal, even though it may be a duplicate.
+SendSignal signal_of_alert(Mirrors& mirrors, Symbol account, SignalSourceId source, const WebhookAlert& alert) {
+  const bool current = mirrors.synchronize(account) == Freshness::current;
+  return mirrors.with(account, {}, [&](AccountMirror& mirror) {
+    const ProductId product = product_of_alert(mirror.books(), alert.product);
+    std::vector<SignalRow> history;
+    mirror.happenings().signals().for_each([&](const SignalRow& signal) {
+      if (signal.source == source && signal.product == product) history.push_back(signal);
+      return true;
+    });
+    const bool known = current && !mirror.states().core().stopped.contains({EntityKind::signal, product.symbol()});
+    const IdempotencyKey key = known ? key_for_alert(alert, history, wall_time()) : unique_key_for_alert(alert, wall_time());
+    return SendSignal{key, source, product, alert.direction, alert.stop_loss_ratio};
+  });
+}
+
+HttpAnswer receive_alert(RequestContext& context) {
+  const auto who = context.people.by_token(token_in_alert(context.body));
+  if (!who) throw NotLetIn("the token is invalid or has expired. Create a new one with `tally user token`");
+  if (who->role != Role::provider)
+    throw Forbidden(
+        "a webhook requires a signal provider's token. Create one with `tally user token NAME --role provider --of SOURCE`");
+  const WebhookAlert alert = parse_alert(context.body);
+  const Symbol account = account_in(context);
+  const RequestContext as_provider{context.request, context.body,   context.named, *who,
+                                   context.mirrors, context.people, context.data,  context.runs};
+  SendSignal signal = signal_of_alert(context.mirrors, account, SignalSourceId(who->of), alert);
+  try {
+    return json_response(submit_command(as_provider, account, signal));
+  } catch (const Denied& denied) {
+    if (!std::string_view(denied.what()).starts_with("denied KEY_REUSED")) throw;
+  }
+  // The key belongs to a different signal that is not in the mirror: an old one, or one that another console just sent.
+  signal.key = unique_key_for_alert(alert, wall_time());
+  return json_response(submit_command(as_provider, account, signal));
+}
+
+}  // namespace
+
+std::vector<Action> webhook_actions() {
+  return {{"POST", "/v1/hooks/{account}", "Send a signal by webhook, with a signal provider's token in the body", Access::anybody,
+           api::type_of<ChartSignal>(), api::type_of<CommandTold>(), receive_alert}};
+}
+
+}  // namespace tally

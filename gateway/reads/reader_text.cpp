@@ -1,0 +1,92 @@
+#include "gateway/reads/reader_text.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "actors/subscription/rules.hpp"
+#include "actors/subscription/subscription.hpp"
+#include "gateway/mirror/rule_causes.hpp"
+
+namespace tally {
+namespace {
+
+// Rules whose recorded reason describes only the reader's own command, cash or position.
+constexpr auto rules_with_own_data = std::to_array<std::string_view>({"AMOUNT_NOT_POSITIVE",
+                                                                      "AMOUNT_NOT_WHOLE_UNITS",
+                                                                      "AMOUNT_TOO_LARGE",
+                                                                      "CEILING_EXCEEDED",
+                                                                      "DIRECTION_OUT_OF_RANGE",
+                                                                      "ENTRY_OUT_OF_RANGE",
+                                                                      "INSUFFICIENT_CASH",
+                                                                      "INSUFFICIENT_FREE_CASH",
+                                                                      "KEY_REUSED",
+                                                                      "LOSS_LIMIT_OUT_OF_RANGE",
+                                                                      "LOSS_LIMIT_REACHED",
+                                                                      "NAME_MISSING",
+                                                                      "OPERATOR_REQUIRED",
+                                                                      "POSITION_OPEN",
+                                                                      "PRODUCT_SAME",
+                                                                      "STOP_LOSS_CROSSED",
+                                                                      "STOP_LOSS_RATIO_OUT_OF_RANGE",
+                                                                      "SUBSCRIPTION_EXISTS",
+                                                                      "TERMS_OUT_OF_RANGE",
+                                                                      "UNKNOWN_PRODUCT",
+                                                                      "UNKNOWN_SUBSCRIPTION",
+                                                                      "WITHDRAWAL_IN_PROGRESS"});
+
+template <class Field>
+void replace_free_text([[maybe_unused]] const Principal& who, [[maybe_unused]] RuleId rule, [[maybe_unused]] Field& field) {
+  if constexpr (std::same_as<Field, std::string>)
+    if (!field.empty()) field = reason_for_reader(who, rule, field);
+}
+
+}  // namespace
+
+bool may_see_entity(const Principal& who, ShardReading& states, const EntityRef& entity) {
+  if (sees_everything(who)) return true;
+  if (entity.kind == EntityKind::investor) return may_see(who, {Role::investor, entity.key.text()});
+  return entity.kind == EntityKind::subscription &&
+         may_see(who, {Role::investor, states.state<Subscription>(entity.key).investor.text()});
+}
+
+bool may_see_event(const Principal& who, ShardReading& states, const Event& event) {
+  if (sees_everything(who)) return true;
+  // A subscription also denies commands that name it on behalf of another investor. Those belong to the other investor.
+  if (const auto* denied = std::get_if<CommandDenied>(&event.body))
+    if (denied->rule == rules::subscription_taken || denied->rule == rules::other_investor) return false;
+  if (const auto* held = std::get_if<PayoutHeld>(&event.body)) return may_see(who, {Role::investor, held->investor.text()});
+  if (const auto* cleared = std::get_if<PayoutCleared>(&event.body))
+    return may_see(who, {Role::investor, cleared->investor.text()});
+  return may_see_entity(who, states, event.stream);
+}
+
+std::string reason_for_reader(const Principal& who, RuleId rule, const std::string& recorded) {
+  const bool own_data = std::ranges::find(rules_with_own_data, rule.text()) != rules_with_own_data.end();
+  return sees_everything(who) || own_data ? recorded : cause_of_rule(rule);
+}
+
+Message for_reader(const Principal& who, Message message) {
+  if (sees_everything(who)) return message;
+  std::visit(
+      [&](auto& body) {
+        [[maybe_unused]] RuleId rule;
+        if constexpr (requires { rule = body.rule; }) rule = body.rule;
+        if constexpr (requires { body.reason; }) replace_free_text(who, rule, body.reason);
+        if constexpr (requires { body.text; }) replace_free_text(who, rule, body.text);
+        if constexpr (requires { body.cause; }) replace_free_text(who, rule, body.cause);
+      },
+      message);
+  return message;
+}
+
+IntentRow for_reader(const Principal& who, IntentRow intent) {
+  replace_free_text(who, intent.rule, intent.why);
+  return intent;
+}
+
+RestartRow for_reader(const Principal& who, RestartRow restart) {
+  if (!sees_everything(who)) restart.cause = "internal error";
+  return restart;
+}
+
+}  // namespace tally

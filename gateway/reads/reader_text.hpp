@@ -1,0 +1,31 @@
+// Free text as one user may read it.
+//
+// A recorded reason is written for operators, and may contain other investors' names and the account's totals. Investors and
+// signal providers receive it only if its rule is known to describe nothing but their own command or position. For every other
+// rule, including any that is added later, they receive the fixed explanation from rule_causes.hpp.
+#pragma once
+
+#include <string>
+
+#include "gateway/mirror/rows.hpp"
+#include "gateway/people/principal.hpp"
+#include "messages/entry.hpp"
+#include "node/storage/shard_reading.hpp"
+
+namespace tally {
+
+// Whether `who` may see an entity. An investor sees their own investor entity and subscriptions, and a provider sees none.
+bool may_see_entity(const Principal& who, ShardReading& states, const EntityRef& entity);
+
+// The same for an event, which belongs to the entity that emitted it. The verdict on a payout belongs to its investor.
+bool may_see_event(const Principal& who, ShardReading& states, const Event& event);
+
+// `recorded` is the reason that was recorded under `rule`.
+std::string reason_for_reader(const Principal& who, RuleId rule, const std::string& recorded);
+
+// Copies in which every free text is replaced as above.
+Message for_reader(const Principal& who, Message message);
+IntentRow for_reader(const Principal& who, IntentRow intent);
+RestartRow for_reader(const Principal& who, RestartRow restart);
+
+}  // namespace tally

@@ -1,0 +1,58 @@
+// Logging in through a reverse proxy that terminates TLS.
+#include "node/config/public_origin.hpp"
+#include "tests/gateway/running_console.hpp"
+
+using namespace tally;
+
+namespace {
+
+const std::string public_origin = "https://trade.example.com";
+
+HttpReply log_in(const RunningConsole& console, const std::string& host, const std::string& origin,
+                 const std::string& name = "ada", const std::string& client = "192.0.2.1") {
+  const std::string body = R"({"name":")" + name + R"(","password":"correct horse"})";
+  return console.raw("POST /v1/login HTTP/1.1\r\nHost: " + host + "\r\nOrigin: " + origin + "\r\nX-Forwarded-For: 127.0.0.1, " +
+                     client + "\r\nConnection: close\r\nContent-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body);
+}
+
+}  // namespace
+
+TEST_CASE("A public origin is normalized to the form that browsers send") {
+  CHECK(canonical_origin("https://Trade.Example.com:443/") == public_origin);
+  CHECK(canonical_origin("http://trade.lan:8080") == "http://trade.lan:8080");
+  CHECK(canonical_origin("https://[::1]") == "https://[::1]");
+  CHECK(canonical_origin("https://[::1]:8443") == "https://[::1]:8443");
+  for (const char* wrong : {"trade.example.com", "ftp://a", "https://", "https://a/console", "https://a:0", "https://a:70000",
+                            "https://a:", "https://user@a", "https://*.example.com"})
+    CHECK_THROWS_WITH(canonical_origin(wrong), ContainsSubstring("such as https://"));
+}
+
+TEST_CASE("Login from the public origin works, and sets a secure cookie") {
+  RunningConsole console(public_origin);
+  console.people.add("ada", Role::operator_, "", "correct horse", "test");
+  for (const std::string& host : {std::string("trade.example.com"), console.address()}) {
+    const HttpReply reply = log_in(console, host, public_origin);
+    CHECK(reply.status == 200);
+    CHECK(reply.head.find("; Secure") != std::string::npos);
+  }
+  const HttpReply local = log_in(console, console.address(), "http://" + console.address());
+  CHECK(local.status == 200);
+  CHECK(local.head.find("; Secure") == std::string::npos);
+  CHECK(log_in(console, console.address(), "https://trade.example.com.evil.example").status == 403);
+  CHECK(log_in(console, "evil.example", public_origin).status == 400);
+}
+
+TEST_CASE("Without a public origin, the refusal of a proxied login names the setting") {
+  const RunningConsole console;
+  const HttpReply reply = log_in(console, console.address(), public_origin);
+  CHECK(reply.status == 403);
+  CHECK_THAT(reply.body, ContainsSubstring("--public-origin"));
+}
+
+TEST_CASE("Behind a proxy, one client's failed logins do not lock out the others") {
+  RunningConsole console(public_origin);
+  console.people.add("ada", Role::operator_, "", "correct horse", "test");
+  for (int attempt = 0; attempt < 14; ++attempt)
+    CHECK(log_in(console, console.address(), public_origin, "guess" + std::to_string(attempt), "192.0.2.66").status != 200);
+  CHECK(log_in(console, console.address(), public_origin).status == 200);
+}
