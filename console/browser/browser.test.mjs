@@ -45,6 +45,26 @@ test('An investor sees what the statement says, to the last unit, after a hundre
   }, 'ann');
 });
 
+test('A withdrawal refuses a decimal comma, and moves no money before it is confirmed', { timeout: 60_000 }, async () => {
+  const withdrawn = () => Number(world.json('statement', 'bob').investors[0].withdrawals);
+  world.tally('investor', 'deposit', 'bob', '5000');
+  const before = withdrawn();
+  const page = await world.page('bob');
+  await page.getByRole('button', { name: 'Withdraw…' }).click();
+  const amount = page.getByLabel('Amount');
+  await amount.fill('12,50');
+  await amount.press('Enter');
+  await page.getByText('is ambiguous').waitFor();
+  await page.getByRole('button', { name: 'Use 12.50' }).click();
+  await amount.press('Enter');
+  await page.keyboard.press('Enter');
+  await page.getByText('Withdraw 12.50 USD from the funds of bob?').waitFor();
+  assert.equal(withdrawn(), before);
+  await page.getByRole('button', { name: 'Confirm withdrawal' }).click();
+  await page.getByText('Paid 12.50').waitFor();
+  assert.equal((withdrawn() - before).toFixed(2), '12.50');
+});
+
 test('Halt cancels an open entry order and reports it', { timeout: 60_000 }, async () => {
   const page = await world.page('ada');
   const orders = () => world.json('order', 'list', '--open');

@@ -41,7 +41,7 @@ export function Age(): JSX.Element {
     return (
       <div className="age cut" role="status" title={link.node_gone}>
         <i />
-        Node unreachable{last && `: data as of ${clock(last)}`}
+        Trading server unreachable{last && `: data as of ${clock(last)}`}
       </div>
     );
   }

@@ -61,6 +61,7 @@ export interface ClosedRow {
   product: string;
   held: Decimal;
   left: Decimal;
+  closed: boolean;
 }
 
 export interface CommandTold {
@@ -119,7 +120,7 @@ export interface DrillOffered {
   what: string;
 }
 
-export type EntityKind = "none" | "signal" | "investor" | "subscription" | "netting_book" | "risk_authority" | "broker_session" | "reconciliation" | "simulated_exchange" | "strategy";
+export type EntityKind = "none" | "signal" | "investor" | "subscription" | "netting_book" | "risk_authority" | "broker_session" | "reconciliation" | "simulated_exchange" | "strategy" | "treasury";
 
 export interface EntryStory {
   events: EventRow[];
@@ -263,6 +264,7 @@ export interface IntentRow {
   state: IntentState;
   rule: string;
   why: string;
+  cause: string;
 }
 
 export type IntentState = "working" | "done" | "released";
@@ -382,6 +384,9 @@ export interface Overview {
   difference: Decimal;
   prices_at?: Instant;
   last_alert?: AlertRow;
+  shortfall: Decimal;
+  cash_missing: Decimal;
+  guarantor?: string;
 }
 
 export interface PeopleRow {
@@ -561,6 +566,14 @@ export interface StatementRow {
   result: Decimal;
   subscriptions: SubscriptionStatement[];
   currency: string;
+  shortfall: Decimal;
+  held_back: Decimal;
+  shortfall_share: Decimal;
+  withdrawal_hold: string;
+  withdrawal_hold_reason: string;
+  pending_withdrawal?: Decimal;
+  leverage_ceiling?: Decimal;
+  risk_ceiling?: Decimal;
 }
 
 export interface StopAsked {
@@ -599,6 +612,11 @@ export interface StrategySource {
   fired: FiredRow[];
 }
 
+export interface SubscriptionTerms {
+  risk_fraction: Decimal;
+  leverage_max: Decimal;
+}
+
 export interface SubscriptionStatement {
   subscription: string;
   source: string;
@@ -614,6 +632,8 @@ export interface SubscriptionStatement {
   cash: Decimal;
   buffer: Decimal;
   virtual_capital: Decimal;
+  loss_limit?: Decimal;
+  ceiling: SubscriptionTerms;
 }
 
 export interface SwitchAsked {

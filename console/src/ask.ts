@@ -13,7 +13,8 @@ export function new_key(): string {
 const unheard: Problem = {
   title: 'No response',
   status: 504,
-  detail: 'The server did not respond, so the request may or may not have been applied. It is safe to retry.',
+  detail:
+    'The server did not respond, so the request may or may not have been applied. Send the same request again, which is safe.',
   kind: 'unknown',
 };
 
@@ -37,7 +38,7 @@ export async function ask<Result>(
     : {
         title: answer.statusText || 'Request failed',
         status: answer.status,
-        detail: `The server returned HTTP ${answer.status}.`,
+        detail: `The server returned HTTP status ${answer.status}. Try again, and tell an operator if the error persists.`,
       };
 }
 

@@ -9,6 +9,7 @@ export type Feature = {
   value: number;
   tenth: number; // of its values in training, 0 the lowest
   psi?: number; // how far the last five days are from training
+  psi_limit?: number; // above this, the feature counts as drifted
 };
 
 export type ModelProduct = {

@@ -24,14 +24,14 @@ export type Figure = { name: string; title: string; as: Way; better?: 'more' | '
 
 /** In the order in which they matter. */
 export const figures: Figure[] = [
-  { name: 'total_return', title: 'Total return', as: 'share', better: 'more', means: 'Net of all costs' },
+  { name: 'total_return', title: 'Total return', as: 'share', better: 'more', means: 'Return after all costs' },
   { name: 'excess_return', title: 'Excess return over buy and hold', as: 'share', better: 'more' },
   {
     name: 'max_drawdown_daily_close',
     title: 'Max drawdown',
     as: 'share',
     better: 'more',
-    means: 'Measured on daily closes',
+    means: 'Largest decline from a peak, measured on daily closing equity',
   },
   { name: 'sharpe', title: 'Sharpe ratio', as: 'plain', better: 'more', means: 'Annualized return divided by volatility' },
   {

@@ -36,7 +36,10 @@ export function First({ token, entered }: { token: string; entered: (me: Me) => 
   };
   return (
     <LoginForm title="Create the first operator" submit={submit}>
-      <p>No users exist yet. Choose a username and a password. As an operator, you have full access and can add other users.</p>
+      <p>
+        No users exist yet. Choose a username and a password. You will be an operator, a user who has full access and can add
+        other users.
+      </p>
       <NameAndPassword name={name} set_name={set_name} password={password} set_password={set_password} />
       {first.problem && <Refused problem={first.problem} />}
       <button className="main" disabled={first.busy}>

@@ -2,7 +2,6 @@
 import { useState } from 'react';
 import type { FlattenTold } from './api';
 import { below, useAsk } from './ask';
-import { sign } from './decimal';
 import { Quantity } from './parts/figures';
 import { Refused } from './parts/shown';
 
@@ -15,15 +14,17 @@ export function Flatten({ scope }: { scope?: Scope }): JSX.Element {
     const { positions, remarks } = close.answer;
     return (
       <div role="status">
-        <p>{positions.length ? 'Closing these positions at market:' : 'There are no open positions.'}</p>
+        <p>
+          {positions.length ? 'The following positions are being closed at the market price:' : 'There are no open positions.'}
+        </p>
         <ul className="plain">
-          {positions.map(({ subscription, product, held, left }) => (
+          {positions.map(({ subscription, product, held, left, closed }) => (
             <li key={subscription}>
               <span>
                 {subscription}: <Quantity of={held} way /> {product}
               </span>
               <span className="muted">
-                {sign(left) ? (
+                {!closed ? (
                   <>
                     <Quantity of={left} way /> still to close
                   </>

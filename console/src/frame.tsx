@@ -1,13 +1,13 @@
 // What is always there: menu, account, search, age of the data, Stop, the time bar. The screen is in the middle.
 import { useEffect, useRef, useState } from 'react';
-import type { AccountHere, Decimal } from './api';
+import type { AccountHere } from './api';
 import { Age } from './age';
 import { useAsked } from './ask';
 import { places_of } from './decimal';
 import { Mark } from './enter';
 import { Help, useKeys } from './keys';
 import { useMe } from './me';
-import { MoneyPlaces } from './parts/figures';
+import { Currency, MoneyPlaces } from './parts/figures';
 import { Empty, Loading, Refused } from './parts/shown';
 import { go, to, useRoute } from './route';
 import { screens_of } from './screens';
@@ -20,15 +20,22 @@ import type { Problem } from './wire';
 export function Frame({ leave }: { leave: () => void }): JSX.Element {
   const me = useMe();
   const route = useRoute();
-  const accounts = useAsked<{ rows: (AccountHere & { minimum_unit: Decimal })[] }>('/accounts', 15_000);
+  const [loading, set_loading] = useState(true);
+  const accounts = useAsked<{ rows: AccountHere[] }>('/accounts', loading ? 1000 : 15_000);
   const all = accounts.answer?.rows ?? [];
-  const unit = all.find(({ account }) => account === route.account)?.minimum_unit;
+  const { minimum_unit: unit, currency = '' } = all.find(({ account }) => account === route.account) ?? {};
   const screens = screens_of(me.role);
   const screen = screens.find(({ name }) => name === route.screen) ?? screens[0];
   const [open, set_open] = useState<'search' | 'help' | 'menu'>();
   const main = useRef<HTMLElement>(null);
   const close = (): void => set_open(undefined);
   useKeys(screens, set_open);
+
+  // An account that is still loading has no currency yet.
+  useEffect(
+    () => set_loading(!all.some(({ account, caught_up }) => account === route.account && caught_up)),
+    [all, route.account],
+  );
 
   const first = all[0]?.account;
   useEffect(() => {
@@ -120,7 +127,9 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
         <Halted />
         {route.account && screen ? (
           <MoneyPlaces.Provider value={unit && unit !== '0' ? places_of(unit) : 2}>
-            <screen.view key={`${route.account}/${screen.name}`} />
+            <Currency.Provider value={currency}>
+              <screen.view key={`${route.account}/${screen.name}`} />
+            </Currency.Provider>
           </MoneyPlaces.Provider>
         ) : (
           <NoAccount known={accounts.answer !== undefined} problem={accounts.problem} />
@@ -137,7 +146,7 @@ function NoAccount({ known, problem }: { known: boolean; problem: Problem | unde
   if (known)
     return (
       <Empty>
-        No account exists yet. Start a node with <code>tallyd</code> to create one.
+        No trading account exists yet. To create an account, start the trading server with <code>tallyd</code>.
       </Empty>
     );
   return problem ? <Refused problem={problem} /> : <Loading />;

@@ -45,20 +45,20 @@ export const Help = ({ screens, close }: { screens: Screen[]; close: () => void 
           <kbd>j</kbd> <kbd>k</kbd>
         </dt>
         <dd>
-          Next or previous row (<kbd>Enter</kbd> opens it)
+          Next or previous row (<kbd>Enter</kbd> opens the row)
         </dd>
       </div>
       <div>
         <dt>
           <kbd>[</kbd> <kbd>]</kbd>
         </dt>
-        <dd>Step one journal entry back or forward</dd>
+        <dd>Step back or forward through the account’s history</dd>
       </div>
       <div>
         <dt>
           <kbd>?</kbd>
         </dt>
-        <dd>Show these shortcuts</dd>
+        <dd>Show keyboard shortcuts</dd>
       </div>
       {screens.map(({ name, key, title }) => (
         <div key={name}>

@@ -32,8 +32,7 @@ export function Search({ close }: { close: () => void }): JSX.Element {
   const hits = useMemo(() => {
     const wanted = text.trim().toLowerCase();
     const found = all.filter(({ name, what }) => `${name} ${what}`.toLowerCase().includes(wanted));
-    if (/^\S+#\d+$/.test(wanted))
-      found.unshift({ name: text.trim(), what: 'trace of this intent', href: to('why', text.trim()) });
+    if (/^\S+#\d+$/.test(wanted)) found.unshift({ name: text.trim(), what: 'trade trace', href: to('why', text.trim()) });
     if (/^\d+$/.test(wanted) && sees_all(me)) found.unshift({ name: wanted, what: 'journal entry', href: to('journal', wanted) });
     return found
       .sort((a, b) => Number(!a.name.toLowerCase().startsWith(wanted)) - Number(!b.name.toLowerCase().startsWith(wanted)))
@@ -55,7 +54,7 @@ export function Search({ close }: { close: () => void }): JSX.Element {
         aria-controls="hits"
         aria-activedescendant={`hit-${chosen}`}
         aria-label="Search"
-        placeholder="Investor, subscription, screen or intent (such as ann-btc#2)"
+        placeholder="Investor, subscription, screen or trade (such as ann-btc#2)"
         value={text}
         autoFocus
         onKeyDown={key}

@@ -23,7 +23,11 @@ export function Stop(): JSX.Element | null {
   };
   return (
     <>
-      <button className="stop" onClick={press} title="Block new positions and cancel open entry orders. Open positions are kept.">
+      <button
+        className="stop"
+        onClick={press}
+        title="Block new positions and cancel the orders that would open them. Existing positions are kept."
+      >
         Halt
       </button>
       {open && (
@@ -55,9 +59,12 @@ function WhatStopped({ answer }: { answer: StopTold }): JSX.Element {
     <>
       <p>
         New positions are blocked. Existing positions are kept and can still be closed.{' '}
-        {answer.orders.length === 0 && 'There were no open entry orders to cancel.'}
+        {answer.orders.length === 0 && 'No orders needed to be cancelled.'}
         {answer.working > 0 && (
-          <strong>{answer.working === 1 ? '1 order is' : `${answer.working} orders are`} still open. Press Halt again.</strong>
+          <strong>
+            {answer.working === 1 ? '1 order is' : `${answer.working} orders are`} still open. To retry the cancellation, press
+            Halt again.
+          </strong>
         )}
       </p>
       {answer.orders.length > 0 && (
@@ -150,7 +157,9 @@ export function Halted(): JSX.Element | null {
       <button onClick={() => set_open(true)}>Resume…</button>
       {open && (
         <Dialog title="Resume trading" close={() => set_open(false)}>
-          <p>Resuming does not execute signals that arrived during the halt. Trading restarts with the next signal.</p>
+          <p>
+            Trading signals that arrived during the halt are not executed afterwards. Trading restarts with the next new signal.
+          </p>
           <Rearm done={() => set_open(false)} />
         </Dialog>
       )}

@@ -73,7 +73,7 @@ export function TimeBar(): JSX.Element | null {
       <button
         className="quiet"
         onClick={() => step(-1)}
-        title="Previous journal entry (shortcut: [)"
+        title="Step back one event in the account’s history (shortcut: [)"
         aria-label="Previous journal entry"
       >
         ‹
@@ -81,7 +81,7 @@ export function TimeBar(): JSX.Element | null {
       <button
         className="quiet"
         onClick={() => step(1)}
-        title="Next journal entry (shortcut: ])"
+        title="Step forward one event in the account’s history (shortcut: ])"
         aria-label="Next journal entry"
         disabled={at === undefined}
       >
@@ -89,13 +89,13 @@ export function TimeBar(): JSX.Element | null {
       </button>
       <select
         className="wide"
-        aria-label="Playback speed in journal entries per second"
+        aria-label="Playback speed in recorded events per second"
         value={speed}
         onChange={(event) => set_speed(Number(event.target.value))}
       >
         {speeds.map((each) => (
           <option key={each} value={each}>
-            {each} entries/s
+            {each} events/s
           </option>
         ))}
       </select>

@@ -1,7 +1,6 @@
 // A short explanation of a subscription's current position. Pure.
 import type { HoldingRow } from './api';
 import { compare, grouped, percent, price, ratio, sign, size } from './decimal';
-import { because } from './rules';
 import { clock, day } from './time';
 
 export type Why = { sentence: string; more?: string; worry: boolean };
@@ -17,39 +16,39 @@ export function why_held(holding: HoldingRow): Why {
   const amount = `${grouped(size(position))} ${product}`;
   const holds = `The position is ${side(held)} ${amount}.`;
   const working = intent?.state === 'working';
-  const refusal = intent?.state === 'released' && intent.rule ? `: ${because(intent.rule, intent.why)}` : '';
+  const refusal = intent?.state === 'released' && intent.cause ? `: ${intent.cause}` : '';
 
-  if (!active && !held) return calm('This subscription is disabled and has no position.');
-  if (!active) return calm(`This subscription is disabled and opens no new positions. ${holds}`);
+  if (!active && !held) return calm(`Copying the signals of ${source} is disabled, and there is no position.`);
+  if (!active) return calm(`Copying the signals of ${source} is disabled, so no new positions are opened. ${holds}`);
   if (!heard && !held) return calm(`There is no position, because ${source} has not sent a signal for ${product} yet.`);
   if (heard?.by_operator && !held)
-    return calm('An operator closed the position. The subscription stays flat until the next signal.');
-  if (!heard || heard.by_operator) return calm(`An operator assigned ${amount} to this subscription.`);
+    return calm('An operator closed the position. No new position is opened until the next trading signal.');
+  if (!heard || heard.by_operator) return calm(`An operator assigned a position of ${amount} to the investor.`);
 
   if (!heard.direction) {
-    if (!held) return calm(`There is no position, because ${source} signalled flat.`);
-    if (working) return calm(`${amount} is being closed, because ${source} signalled flat.`);
-    return worry(`${source} signalled flat, but ${amount} could not be closed yet${refusal}.`);
+    if (!held) return calm(`There is no position, because ${source} sent an exit signal.`);
+    if (working) return calm(`${amount} is being closed, because ${source} sent an exit signal.`);
+    return worry(`${source} sent an exit signal, but ${amount} could not be closed yet${refusal}.`);
   }
 
   const when = `${day(heard.at).slice(0, -5)} at ${clock(heard.at, false)}`;
   const signal = `On ${when}, ${source} signalled ${side(heard.direction)}`;
-  if (!held && working) return calm(`${signal}. The entry order is open.`);
+  if (!held && working) return calm(`${signal}. The order to open the position is waiting to be filled.`);
   if (!held && refusal) return worry(`${signal}, but no position was opened${refusal}.`);
-  if (!held) return calm(`${signal}, but no position was opened. A limit denied the order, or its size was too small.`);
+  if (!held) return calm(`${signal}, but no position was opened. A risk limit blocked the order, or the order was too small.`);
   if (held !== heard.direction && working) return calm(`${signal}. The position is being reversed.`);
-  if (held !== heard.direction) return worry(`${signal}, but the reversal is incomplete${refusal}. ${holds}`);
-  return calm(`${signal}. ${holds}`, working ? 'An order to increase the position is open.' : size_of(holding));
+  if (held !== heard.direction) return worry(`${signal}, but the position is not fully reversed yet${refusal}. ${holds}`);
+  return calm(`${signal}. ${holds}`, working ? 'An order to increase the position is waiting to be filled.' : size_of(holding));
 }
 
 /** The term that sets the size. The stop ratio places no order, so this must not read as a limit on the loss. */
 function size_of({ heard, risk_fraction, leverage_max }: HoldingRow): string {
-  const by_leverage = `The size is capped by the maximum leverage of ${grouped(leverage_max)}×.`;
+  const by_leverage = `The position size is capped by the maximum leverage of ${grouped(leverage_max)}×.`;
   const stop = heard?.stop_loss_ratio;
   const wished = stop && ratio(risk_fraction, stop, 9);
   if (!stop || !wished || compare(wished, leverage_max) > 0) return by_leverage;
-  const terms = `a risk fraction of ${percent(risk_fraction, 2)} and a stop ratio of ${percent(stop, 2)}`;
-  return `The size is based on ${terms}. No stop order is placed.`;
+  const terms = `${percent(risk_fraction, 2)} of the capital, divided by the signal’s stop distance of ${percent(stop, 2)}`;
+  return `The position was sized as ${terms}. No stop-loss order is placed.`;
 }
 
 /** "sold at 41,851.37", "bought at 471.09" */

@@ -44,6 +44,7 @@ const intent = (state: IntentRow['state'], why = ''): IntentRow => ({
   state,
   rule: why && 'A_RULE',
   why,
+  cause: why,
 });
 const said = (change: Partial<HoldingRow>): string => why_held({ ...holding, ...change }).sentence;
 
@@ -53,32 +54,35 @@ test('A position is explained by the last signal', () => {
 });
 
 test('The term that sets the size is named, and no loss limit is promised', () => {
-  assert.equal(why_held(holding).more, 'The size is capped by the maximum leverage of 2×.');
+  assert.equal(why_held(holding).more, 'The position size is capped by the maximum leverage of 2×.');
   assert.match(
     why_held({ ...holding, heard: { ...heard, stop_loss_ratio: '0.05' } }).more ?? '',
-    /risk fraction of 1 % and a stop ratio of 5 %\. No stop order is placed\.$/,
+    /1 % of the capital, divided by the signal’s stop distance of 5 %\. No stop-loss order is placed\.$/,
   );
-  assert.equal(why_held({ ...holding, intent: intent('working') }).more, 'An order to increase the position is open.');
+  assert.equal(
+    why_held({ ...holding, intent: intent('working') }).more,
+    'An order to increase the position is waiting to be filled.',
+  );
 });
 
 test('A flat subscription is explained too', () => {
   assert.match(said({ position: '0', heard: undefined }), /^There is no position, because crossing has not sent a signal/);
   assert.match(
     said({ position: '0', heard: { ...heard, direction: 0 } }),
-    /^There is no position, because crossing signalled flat/,
+    /^There is no position, because crossing sent an exit signal/,
   );
   assert.match(
     said({ position: '0', intent: intent('released', 'trading was halted by ada: drill') }),
     /no position was opened: trading was halted by ada: drill\.$/,
   );
-  assert.match(said({ position: '0', active: false }), /disabled and has no position/);
+  assert.match(said({ position: '0', active: false }), /disabled, and there is no position/);
 });
 
 test('A failed exit is flagged', () => {
   const stuck = why_held({ ...holding, heard: { ...heard, direction: 0 }, intent: intent('released', 'rejected by the venue') });
   assert.deepEqual(
     [stuck.worry, stuck.sentence],
-    [true, 'crossing signalled flat, but 0.318 BTC-USD could not be closed yet: rejected by the venue.'],
+    [true, 'crossing sent an exit signal, but 0.318 BTC-USD could not be closed yet: rejected by the venue.'],
   );
   assert.equal(why_held({ ...holding, heard: { ...heard, direction: 1 }, intent: intent('working') }).worry, false);
 });

@@ -12,15 +12,16 @@ import { When } from './when';
 
 /** What each kind does, for people. */
 const duties: Record<string, string> = {
-  signal: 'receives signals and forwards them to subscriptions',
-  subscription: 'sizes the position for each signal',
-  investor: 'holds the investor’s free cash',
-  netting_book: 'nets intents into orders and allocates the fills',
+  signal: 'forwards trading signals to the investors who follow them',
+  subscription: 'turns each trading signal into a position size for one investor',
+  investor: 'holds one investor’s unallocated cash',
+  netting_book: 'combines the investors’ trades into one net order and divides the fills among them',
   risk_authority: 'checks each order against the risk limits before it is sent',
   broker_session: 'sends orders to the broker and tracks their status',
-  reconciliation: 'reconciles the books with the broker’s records',
+  reconciliation: 'compares the account’s positions and cash with the broker’s records',
+  treasury: 'checks that no withdrawal takes another investor’s money',
 };
-export const duty_of = (entity: string): string => duties[entity.split('/')[0] ?? ''] ?? 'an actor of this account';
+export const duty_of = (entity: string): string => duties[entity.split('/')[0] ?? ''] ?? 'a component of the trading server';
 
 /** The address that opens an actor beside what is there now. */
 export function beside(entity: string): string {
@@ -81,7 +82,7 @@ function Panel({ entity }: { entity: string }): JSX.Element {
       <p className="muted">
         {kind.replace(/_/g, ' ')}: {duty_of(entity)}
       </p>
-      <Shown watch={view} empty="This actor did not exist at the selected time.">
+      <Shown watch={view} empty="The component did not exist yet at the selected time. Select a later time in the time bar.">
         {({ row }) =>
           row && (
             <>
@@ -95,7 +96,7 @@ function Panel({ entity }: { entity: string }): JSX.Element {
                   <li key={`${restart.offset}/${restart.attempt}`}>
                     <span>
                       {restart.cause}, <EntryLink entry={restart.input} />
-                      {restart.stopped && <span className="loss"> (actor stopped)</span>}
+                      {restart.stopped && <span className="loss"> (the component stopped)</span>}
                     </span>
                     <span className="muted">
                       <When at={restart.at} date />

@@ -7,6 +7,7 @@ const none = <span className="faint">–</span>;
 
 /** The decimal places of the account currency's smallest unit. Money is rounded to them for display. */
 export const MoneyPlaces = createContext(2);
+export const Currency = createContext('');
 
 /** An amount of money. With `way`, it has a sign but no colour, because a cash flow is not a gain. */
 export function Money({ of, way = false }: Of & { way?: boolean }): JSX.Element {
@@ -18,6 +19,13 @@ export function Money({ of, way = false }: Of & { way?: boolean }): JSX.Element 
     </data>
   );
 }
+
+/** An amount that the user is about to confirm, with its currency. */
+export const Amount = ({ of }: { of: string }): JSX.Element => (
+  <strong>
+    <Money of={of} /> {useContext(Currency)}
+  </strong>
+);
 
 /** A profit or a loss. */
 export function Gain({ of }: Of): JSX.Element {

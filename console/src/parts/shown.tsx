@@ -1,9 +1,10 @@
 // What a screen says while it has nothing to show: loading, refused, cut off, empty. One look for all of them.
 import type { ReactNode } from 'react';
+import { capitalized } from '../rules';
 import type { Watch } from '../watch';
 import type { Problem } from '../wire';
 
-const no_data = 'The connection is down. The data will load when the console reconnects.';
+const no_data = 'The connection to the server is down. The data will load as soon as the page reconnects.';
 
 /** <Shown watch={orders} empty="No open orders.">{() => <Table .../>}</Shown> */
 export function Shown<Row>({
@@ -34,7 +35,9 @@ export function Asked<Answer>({
   return (
     <>
       {problem && !unanswered && <Refused problem={problem} />}
-      {unanswered && <Empty>{answer ? 'The connection is down. The data shown may be out of date.' : no_data}</Empty>}
+      {unanswered && (
+        <Empty>{answer ? 'The connection to the server is down. The data shown may be out of date.' : no_data}</Empty>
+      )}
       {answer ? children(answer) : !problem && <Loading />}
     </>
   );
@@ -55,7 +58,7 @@ export const Loading = (): JSX.Element => (
 function in_words({ detail, rule }: Problem): string {
   const code_at = rule ? detail.indexOf(`${rule}: `) : -1;
   const plain = code_at < 0 ? detail : detail.slice(code_at + `${rule}: `.length);
-  return `${plain.slice(0, 1).toUpperCase()}${plain.slice(1)}${/[.!?]$/.test(plain) ? '' : '.'}`;
+  return `${capitalized(plain)}${/[.!?]$/.test(plain) ? '' : '.'}`;
 }
 
 export const Refused = ({ problem }: { problem: Problem }): JSX.Element => (

@@ -25,7 +25,7 @@ export function SteerActor({ actor }: { actor: ActorState }): JSX.Element | null
       <Said by={[resume, aside]} />
       {actor.stopped && (
         <div className="refused">
-          <strong>This actor stopped</strong>
+          <strong>The component stopped</strong>
           {last && (
             <>
               {' '}
@@ -35,11 +35,11 @@ export function SteerActor({ actor }: { actor: ActorState }): JSX.Element | null
           {waits(actor.waiting.length)}
           {operates(me) && !at && (
             <div className="row">
-              <button onClick={() => set_open('resume')}>Resume actor…</button>
-              {poison && <button onClick={() => set_open('aside')}>Quarantine entry {poison}…</button>}
+              <button onClick={() => set_open('resume')}>Resume component…</button>
+              {poison && <button onClick={() => set_open('aside')}>Quarantine (skip) message {poison}…</button>}
             </div>
           )}
-          {!operates(me) && ' Ask an operator to resume this stopped component.'}
+          {!operates(me) && ' Ask an operator to resume the stopped component.'}
         </div>
       )}
       {open === 'resume' && <Resume actor={actor} doing={resume} close={close} />}
@@ -49,7 +49,9 @@ export function SteerActor({ actor }: { actor: ActorState }): JSX.Element | null
 }
 
 const waits = (count: number): string =>
-  count === 0 ? 'Its queue is empty.' : `${count} journal ${count === 1 ? 'entry is' : 'entries are'} queued for it.`;
+  count === 0
+    ? 'No messages are waiting for the stopped component.'
+    : `${count} ${count === 1 ? 'message is' : 'messages are'} waiting for the stopped component.`;
 
 const Said = ({ by }: { by: { answer: CommandTold | undefined }[] }): JSX.Element => (
   <div role="status">
@@ -72,13 +74,13 @@ function Resume({ actor, doing, close }: Acts<[]>): JSX.Element {
     <Dialog title={`Resume ${actor.entity}`} close={close}>
       <form className="fields" onSubmit={submit}>
         <p>
-          After resuming, the actor processes its queued messages in order. The actor closes positions as requested, but does not
-          open positions for stale signals.
+          A resumed component processes its waiting messages in order. Signals that waited for a stopped component can close
+          positions, but cannot open new ones.
         </p>
-        <p className="muted">If the actor fails on the same journal entry again, quarantine that journal entry.</p>
+        <p className="muted">If a component keeps failing on the same message, quarantine (skip) the message.</p>
         {doing.problem && <Refused problem={doing.problem} />}
         <button className="main" disabled={doing.busy}>
-          Resume actor
+          Resume component
         </button>
       </form>
     </Dialog>
@@ -92,18 +94,21 @@ function Aside({ actor, input, doing, close }: Acts<[string, string]> & { input:
     if (await doing.run(input, cause)) close();
   };
   return (
-    <Dialog title={`Quarantine journal entry ${input}`} close={close}>
+    <Dialog title={`Quarantine (skip) message ${input}`} close={close}>
       <form className="fields" onSubmit={submit}>
         <p>
-          {actor.entity} will skip this journal entry permanently. <strong>This halts trading for the whole account</strong>: no
-          position is opened until the account is reconciled with the broker and an operator resumes trading.
+          The component {actor.entity} will skip message {input} permanently.{' '}
+          <strong>Skipping a message halts trading for the whole account.</strong> No position is opened until the account is
+          reconciled with the broker and an operator resumes trading.
         </p>
         <label>
           {' '}
           Reason
           <input value={cause} onChange={(event) => set_cause(event.target.value)} required />
         </label>
-        <p className="muted">After the quarantine, resume the actor so that it processes the rest of its queue.</p>
+        <p className="muted">
+          After you skip the failing message, resume the component so that it processes its remaining messages.
+        </p>
         {doing.problem && <Refused problem={doing.problem} />}
         <button className="stop" disabled={doing.busy || !cause.trim()}>
           Quarantine

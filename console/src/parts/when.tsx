@@ -13,7 +13,7 @@ export function When({ at, date = false, seconds = true, entry }: Props): JSX.El
     <time
       className="figure"
       dateTime={at}
-      title={entry ? 'View the account as of this time' : `${at} (${local.format(ms_of(at))} local time)`}
+      title={entry ? 'View the account as it was at the time shown' : `${at} (${local.format(ms_of(at))} local time)`}
     >
       {date && <span className="muted">{day(at).slice(0, -5)} </span>}
       {clock(at, seconds)}

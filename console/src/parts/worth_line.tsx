@@ -96,7 +96,7 @@ export function WorthLine({ rows, at }: { rows: WorthRow[]; at: string | undefin
         {pointed ? (
           <>
             {moment(pointed.row.at)}: equity <strong>{money(pointed.row.worth, places)}</strong>, P&amp;L{' '}
-            {signed(minus(pointed.row.worth, pointed.row.paid_in), places)}. Click to view the account as of this time.
+            {signed(minus(pointed.row.worth, pointed.row.paid_in), places)}. Click the chart to view the account as of that time.
           </>
         ) : (
           ' '

@@ -14,6 +14,7 @@ const single: Partial<Record<EntityKind, string>> = {
   risk_authority: 'Risk authority',
   broker_session: 'Broker session',
   reconciliation: 'Reconciliation',
+  treasury: 'Treasury',
 };
 const many: Partial<Record<EntityKind, string>> = {
   netting_book: 'Netting books',
@@ -65,7 +66,10 @@ export function Actors(): JSX.Element {
         <h1>Actors</h1>
         {filter}
       </header>
-      <Shown watch={actors} empty="No actors have started yet.">
+      <p className="lead muted">
+        An actor is a component of the trading server that has one job and restarts by itself after a failure.
+      </p>
+      <Shown watch={actors} empty="No server components have started yet.">
         {() => (
           <Table
             label="Actors"
@@ -102,7 +106,7 @@ const columns: Column<Line>[] = [
     head: 'Queued',
     cell: ({ actor }) => actor && count(actor.mailbox),
     figure: true,
-    title: 'Journal entries that the actor has not processed yet',
+    title: 'Messages that the component has not processed yet',
   },
   { head: 'Restarts', cell: ({ actor }) => actor && count(actor.restarts), figure: true, wide: true },
   {
@@ -110,13 +114,13 @@ const columns: Column<Line>[] = [
     cell: ({ actor }) => actor && count(actor.version),
     figure: true,
     wide: true,
-    title: 'Events that the actor has emitted',
+    title: 'Events that the component has recorded',
   },
   {
     head: 'Last input',
     cell: ({ actor }) => actor && actor.last_input !== '0' && <EntryLink entry={actor.last_input} />,
     wide: true,
-    title: 'The last journal entry that the actor processed',
+    title: 'The last message that the component processed',
   },
 ];
 const duties: Column<Line> = { head: '', cell: ({ duty }) => <span className="muted">{duty}</span>, wide: true, grow: true };

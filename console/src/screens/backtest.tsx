@@ -82,11 +82,11 @@ const tone = (value: unknown): string => (typeof value !== 'number' || value ===
 
 /** Labels for the counts whose keys are not the usual terms. */
 const activity: Record<string, string> = {
-  crosses: 'Internal crosses',
+  crosses: 'Trades matched between investors',
   risk_rejections: 'Denied by risk checks',
-  venue_rejections: 'Rejected by the venue',
-  releases: 'Released intents',
-  rows_without_price: 'Rows without a price',
+  venue_rejections: 'Rejected by the simulated exchange',
+  releases: 'Trades not fully executed',
+  rows_without_price: 'Data rows without a price',
 };
 
 function Earned({ of: detail, result }: { of: RunDetail; result: Result }): JSX.Element {
@@ -200,7 +200,7 @@ function Against({ here: first, other }: { here: RunDetail; other: string }): JS
   const curves = [useCurve(first), useCurve(second)].filter((curve): curve is Curve => curve !== undefined);
   if (!second) return problem ? <Refused problem={problem} /> : <Loading />;
   if (!is_result(first.result) || !is_result(second.result))
-    return <p className="empty">Run {other} has no statistics to compare.</p>;
+    return <p className="empty">Run {other} has no statistics to compare. Choose another run.</p>;
   const { differ, same } = differences(first.result.statistics, second.result.statistics);
   const lines = compared(first.asked.config ?? '', second.asked.config ?? '');
   return (

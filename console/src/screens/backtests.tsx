@@ -38,7 +38,9 @@ function All(): JSX.Element {
       {runs?.length === 0 && (
         <Empty>
           No backtests yet. A backtest runs your strategies on historical prices, including costs.{' '}
-          {operates(me) ? 'The example backtests need no price files.' : 'Only an operator can start a backtest.'}
+          {operates(me)
+            ? 'To try a backtest without price files, start from one of the examples.'
+            : 'Only an operator can start a backtest.'}
         </Empty>
       )}
       {runs && runs.length > 0 && (

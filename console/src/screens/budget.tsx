@@ -1,10 +1,11 @@
 // What may be open in the whole account because of one source: a share of all that may be. The risk authority knows both.
 import { useState, type FormEvent } from 'react';
 import { command, useAsk } from '../ask';
-import { is_number, percent, ratio, rounded, sign, times } from '../decimal';
+import { percent, rounded, times } from '../decimal';
 import { operates, useMe } from '../me';
 import { Dialog } from '../parts/dialog';
 import { Money } from '../parts/figures';
+import { NumberField, usePercentage } from '../parts/number_field';
 import { Refused } from '../parts/shown';
 import { useRoute } from '../route';
 import { useWatch } from '../watch';
@@ -52,12 +53,12 @@ export function Budget({ source, budgets }: { source: string; budgets: Budgets }
             The exposure budget is <Money of={budgets.of(source)} />, or {percent(share)} of the account’s gross exposure limit.
           </>
         ) : (
-          'No budget is set.'
+          'No exposure budget (a limit on the value of open positions) is set.'
         )}{' '}
         <span className="muted">
           {budgets.on
-            ? !share && 'This signal source cannot open positions until it has a budget.'
-            : 'Budgets are not enforced. The account’s risk limits still apply.'}
+            ? !share && 'A strategy or signal provider cannot open positions until it has an exposure budget.'
+            : 'Exposure budgets are switched off, so only the account’s risk limits apply.'}
         </span>
       </p>
       {operates(me) && !at && (
@@ -71,31 +72,27 @@ export function Budget({ source, budgets }: { source: string; budgets: Budgets }
 }
 
 function Change({ source, budgets, close }: { source: string; budgets: Budgets; close: () => void }): JSX.Element {
-  const before = budgets.share(source);
-  const [share, set_share] = useState(before ? times(before, '100') : '');
+  const share = usePercentage(budgets.share(source), 'not negative');
   const [on, set_on] = useState(budgets.on);
-  const right = share === '' || (is_number(share) && sign(share) >= 0);
+  const right = share.problem === undefined;
   const change = useAsk((key, weight: string | undefined, binds: boolean) =>
     command({ message: 'ChangeBudgets', on: binds, budgets: [{ source, ...(weight !== undefined && { weight }) }] }, key),
   );
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
-    if (right && (await change.run(share === '' ? undefined : ratio(share, '100', 9), on))) close();
+    if (right && (await change.run(share.value, on))) close();
   };
   return (
     <Dialog title={`Exposure budget for ${source}`} close={close}>
       <form className="fields" onSubmit={submit}>
-        <label>
-          Share of the account’s gross exposure limit (%)
-          <input inputMode="decimal" value={share} onChange={(event) => set_share(event.target.value)} placeholder="none" />
-        </label>
+        <NumberField of={share}>Share of the account’s gross exposure limit (%)</NumberField>
         <p className="muted">
-          {right && share !== '' && budgets.all ? (
+          {share.value && budgets.all ? (
             <>
-              This equals <Money of={times(budgets.all, ratio(share, '100', 9) ?? '0')} />.
+              The budget allows positions worth up to <Money of={times(budgets.all, share.value)} />.
             </>
           ) : (
-            'Leave the field empty to give this source no budget.'
+            'Leave the percentage empty to remove the exposure budget.'
           )}
         </p>
         <label className="check">

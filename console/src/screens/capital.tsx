@@ -1,12 +1,13 @@
-// An investor's free money: put it to work, take it back, or follow somebody new.
-import { useState, type FormEvent } from 'react';
+// Dialogs that move an investor's cash into a subscription and back, and that add a subscription.
+import { useState } from 'react';
 import type { CommandTold } from '../api';
 import { command, useAsk } from '../ask';
-import { compare, is_number, ratio, sign } from '../decimal';
+import { percent } from '../decimal';
 import { fresh_name } from '../fresh_name';
+import { ConfirmedForm } from '../parts/confirmed_form';
 import { Dialog } from '../parts/dialog';
-import { Money } from '../parts/figures';
-import { Refused } from '../parts/shown';
+import { Amount, Money } from '../parts/figures';
+import { NumberField, useAmount, useNumber, usePercentage } from '../parts/number_field';
 import { useWatch } from '../watch';
 import { Pay } from './pay';
 
@@ -16,12 +17,22 @@ export function PutToWork({ investor, free, subscriptions, close }: Props & { su
   const [subscription, choose] = useState(subscriptions[0] ?? '');
   const pay = useAsk((key, amount: string) => command({ message: 'AllotCapital', investor, subscription, amount }, key));
   return (
-    <Pay title="Allocate capital" button="Allocate" done="Capital allocated." pay={pay} close={close}>
+    <Pay
+      title="Allocate capital"
+      summary={(amount) => (
+        <>
+          Allocate {amount} of the cash of {investor} for trading in subscription {subscription}?
+        </>
+      )}
+      confirm="Confirm allocation"
+      done="Capital allocated."
+      pay={pay}
+      close={close}
+    >
       <p className="muted">
         Available cash: <Money of={free} />
       </p>
       <label>
-        {' '}
         Subscription
         <select value={subscription} onChange={(event) => choose(event.target.value)}>
           {subscriptions.map((each) => (
@@ -44,8 +55,19 @@ export function TakeBack({
 }): JSX.Element {
   const pay = useAsk((key, amount: string) => command({ message: 'ReleaseCapital', investor, subscription, amount }, key));
   return (
-    <Pay title={`Release capital from ${subscription}`} button="Release" done="Capital released." pay={pay} close={close}>
-      <p className="muted">Positions stay open. You can release only cash that is not needed as margin.</p>
+    <Pay
+      title={`Release capital from ${subscription}`}
+      summary={(amount) => (
+        <>
+          Move {amount} from subscription {subscription} back to the free cash of {investor}?
+        </>
+      )}
+      confirm="Confirm release"
+      done="Capital released."
+      pay={pay}
+      close={close}
+    >
+      <p className="muted">Releasing capital closes no position, so you can release only cash that is not needed as margin.</p>
     </Pay>
   );
 }
@@ -53,72 +75,63 @@ export function TakeBack({
 /** Shown wherever a user sets the risk fraction, which is easily mistaken for a loss limit. */
 export const SizingNote = (): JSX.Element => (
   <p className="muted">
-    Position size = capital × risk fraction ÷ the signal’s stop ratio, capped by the maximum leverage. No stop order is placed, so
-    a trade can lose more than the risk fraction.
+    Position size = capital × risk fraction ÷ the stop distance that the trading signal states, up to the maximum leverage. No
+    stop-loss order is placed, so a trade can lose more than the percentage that was used to size the position.
   </p>
 );
 
 export function Follow({ investor, free, close }: Props): JSX.Element {
   const known = useWatch('subscriptions').rows;
   const prices = useWatch('prices').rows;
-  const [wish, set_wish] = useState({ source: '', product: '', capital: '', risk: '1', leverage: '1' });
-  const product = wish.product || prices[0]?.product || '';
+  const [source, set_source] = useState('');
+  const [chosen, choose] = useState('');
+  const product = chosen || prices[0]?.product || '';
+  const capital = useAmount();
+  const risk = usePercentage('0.01');
+  const leverage = useNumber('1');
   const follow = useAsk<CommandTold, [object]>((key, body) => command({ message: 'AddSubscription', ...body }, key));
-  const numbers = [wish.capital, wish.risk, wish.leverage].every((text) => is_number(text) && sign(text) > 0);
-  const right = wish.source !== '' && product !== '' && numbers && compare(wish.capital, free) <= 0;
-  const submit = async (event: FormEvent): Promise<void> => {
-    event.preventDefault();
-    if (!right) return;
+  // The name is fixed at the first attempt, so that a retry cannot add a second subscription.
+  const [attempt, set_attempt] = useState<{ product: string; name: string }>();
+  const send = async (): Promise<void> => {
     const names = known.map(({ subscription }) => subscription);
-    const terms = { risk_fraction: ratio(wish.risk, '100', 9), leverage_max: wish.leverage, stop_required: true, active: true };
-    const body = { subscription: fresh_name(investor, product, names), investor, source: wish.source, product };
-    if (await follow.run({ ...body, capital: wish.capital, terms })) close();
+    const subscription = attempt?.product === product ? attempt.name : fresh_name(investor, product, names);
+    set_attempt({ product, name: subscription });
+    const terms = { risk_fraction: risk.value, leverage_max: leverage.value, stop_required: true, active: true };
+    if (await follow.run({ subscription, investor, source, product, capital: capital.value, terms })) close();
   };
-  const field = (name: keyof typeof wish): { value: string; onChange: (event: { target: { value: string } }) => void } => ({
-    value: wish[name],
-    onChange: (event) => set_wish({ ...wish, [name]: event.target.value.trim() }),
-  });
+  const summary = source && product && capital.value && risk.value && leverage.value && (
+    <>
+      Allocate <Amount of={capital.value} /> of the cash of {investor} to copy the {product} signals of {source}, with a risk
+      fraction of {percent(risk.value, 7)} and a maximum leverage of {leverage.value}×?
+    </>
+  );
   return (
     <Dialog title={`New subscription for ${investor}`} close={close}>
-      <form className="fields" onSubmit={submit}>
+      <ConfirmedForm summary={summary} confirm="Confirm subscription" send={() => void send()} request={follow}>
         <label>
           Signal source (strategy or signal provider)
-          <input list="sources" {...field('source')} autoComplete="off" />
+          <input list="sources" value={source} onChange={(event) => set_source(event.target.value.trim())} autoComplete="off" />
           <datalist id="sources">
-            {[...new Set(known.map(({ source }) => source))].map((source) => (
-              <option key={source} value={source} />
+            {[...new Set(known.map((each) => each.source))].map((each) => (
+              <option key={each} value={each} />
             ))}
           </datalist>
         </label>
         <label>
-          {' '}
           Product
-          <select {...field('product')} value={product}>
+          <select value={product} onChange={(event) => choose(event.target.value)}>
             {prices.map((price) => (
               <option key={price.product}>{price.product}</option>
             ))}
           </select>
         </label>
-        <label>
-          <span>
-            Capital (<Money of={free} /> available)
-          </span>
-          <input inputMode="decimal" {...field('capital')} />
-        </label>
-        <label>
-          Risk fraction (% of capital)
-          <input inputMode="decimal" {...field('risk')} />
-        </label>
-        <label>
-          Maximum leverage
-          <input inputMode="decimal" {...field('leverage')} />
-        </label>
+        <NumberField of={capital}>
+          Capital (<Money of={free} /> available)
+        </NumberField>
+        <NumberField of={risk}>Risk fraction (% of capital)</NumberField>
+        <NumberField of={leverage}>Maximum leverage</NumberField>
         <SizingNote />
-        {follow.problem && <Refused problem={follow.problem} />}
-        <button className="main" disabled={!right || follow.busy}>
-          Subscribe
-        </button>
-      </form>
+      </ConfirmedForm>
     </Dialog>
   );
 }

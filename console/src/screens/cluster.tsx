@@ -52,8 +52,9 @@ export function Cluster(): JSX.Element {
             <>
               <h1>Cluster</h1>
               <Empty>
-                A single node hosts {answer.accounts.join(', ')}. If its machine fails, trading stops. A cluster of three machines
-                tolerates the failure of any one. To create a cluster, run <code>tally cluster init</code>.
+                Account {answer.accounts.join(', ')} runs on a single node (server). If the only server fails, trading stops. A
+                cluster of three servers keeps trading if any one server fails. To create a cluster, run{' '}
+                <code>tally cluster init</code>.
               </Empty>
             </>
           ) : (
@@ -61,7 +62,7 @@ export function Cluster(): JSX.Element {
           )
         }
       </Asked>
-      {at && <p className="muted">This screen shows the cluster as it is now, not at the time selected in the time bar.</p>}
+      {at && <p className="muted">The Cluster screen always shows the present state, even if an earlier time is selected.</p>}
     </>
   );
 }
@@ -79,7 +80,10 @@ function Nodes({ of: cluster, again }: { of: Together; again: () => void }): JSX
       <header className="head">
         <h1>Cluster {cluster.cluster}</h1>
         {operates(me) && nodes.length > 1 && (
-          <button onClick={() => set_open(null)} title="Do this before you shut down or suspend a machine">
+          <button
+            onClick={() => set_open(null)}
+            title="Move all accounts to another server before you shut down or suspend a machine"
+          >
             Transfer all leadership…
           </button>
         )}
@@ -90,18 +94,18 @@ function Nodes({ of: cluster, again }: { of: Together; again: () => void }): JSX
         </li>
         <li className={spare < 1 ? 'bad' : ''}>
           {spare < 0
-            ? 'No quorum: trading has stopped'
+            ? 'Trading has stopped, because too few nodes are reachable. Restart or reconnect the unreachable nodes'
             : spare === 0
               ? 'No redundancy: one node failure would stop trading'
               : spare === 1
-                ? 'Tolerates 1 node failure'
-                : `Tolerates ${spare} node failures`}
+                ? 'Trading continues if 1 node fails'
+                : `Trading continues if ${spare} nodes fail`}
         </li>
         {ahead !== undefined && (
           <li className={Math.abs(ahead) >= 250 ? 'bad' : ''}>
             {ahead === 0
               ? 'Clocks are in sync'
-              : `The clock of ${cluster.name} is ${Math.abs(ahead)} ms ${ahead > 0 ? 'ahead' : 'behind'}`}
+              : `The clock of node ${cluster.name} is ${Math.abs(ahead)} ms ${ahead > 0 ? 'ahead' : 'behind'}`}
           </li>
         )}
         {cluster.unfit && <li className="bad">{cluster.unfit}</li>}
@@ -180,7 +184,7 @@ const by_name = <Named extends { name: string }>(all: Named[]): Named[] => [...a
 const own_logs: { [shard: string]: string } = { accounts: 'account registry', system: 'cluster system log' };
 const duties: { [duty: string]: string } = {
   voter: 'voter',
-  witness: 'witness (never the leader)',
+  witness: 'witness (votes, but never leads)',
   learner: 'learner (catching up)',
 };
 
@@ -236,8 +240,8 @@ function HandOver({
     return (
       <Dialog title={`Transferring leadership of ${what} to ${to}`} close={close}>
         <p role="status">
-          Leadership is transferred once the status of every order is known, usually within a second. The transfer never loses an
-          order or sends one twice.
+          The new leader (the node that trades for the account) takes over once the status of every order is known, usually within
+          a second. Changing the leader never loses an order or sends an order twice.
         </p>
         <button className="main" onClick={close}>
           Close
@@ -258,7 +262,9 @@ function HandOver({
             ))}
           </select>
         </label>
-        {able.length === 0 && <p className="muted">No other voting node is reachable.</p>}
+        {able.length === 0 && (
+          <p className="muted">No other node that can become the leader is reachable. Start or reconnect another node first.</p>
+        )}
         {hand.problem && <Refused problem={hand.problem} />}
         <button className="main" disabled={!to || hand.busy}>
           Transfer leadership

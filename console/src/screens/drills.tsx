@@ -43,8 +43,9 @@ function All(): JSX.Element {
     <>
       <h1>Drills</h1>
       <p className="lead">
-        A drill starts its own nodes and simulated exchange, puts them under load and injects a fault. The drill then checks
-        that no command was lost, no order was sent twice and no risk limit was exceeded. Drills never affect your accounts.
+        A drill is a failure test that starts its own servers and simulated exchange, puts them under load and injects a fault.
+        Each failure test checks that no command was lost, no order was sent twice and no risk limit was exceeded. Failure tests
+        never affect your real accounts.
       </p>
       {problem && <Refused problem={problem} />}
       {start.problem && <Refused problem={start.problem} />}

@@ -33,7 +33,10 @@ export function EntryPage({ entry }: { entry: string }): JSX.Element {
           </a>
         )}
       </header>
-      <Shown watch={story} empty="This journal entry does not exist.">
+      <Shown
+        watch={story}
+        empty="The journal (the account’s event log) has no entry with that number. Choose an entry on the Journal screen."
+      >
         {({ row }) => row && <Story of={row} entry={entry} />}
       </Shown>
       <ActorPanel />
@@ -57,7 +60,7 @@ function Story({
           <Lines of={causes} />
         ) : (
           <p className="muted">
-            This journal entry is an external input
+            The event came from outside the account
             {first?.producer && (
               <>
                 {' '}
@@ -73,7 +76,7 @@ function Story({
         <p className="muted">
           <When at={first?.at} date />.{' '}
           <a className="link" href={write({ ...here(), at: entry })}>
-            View the account as of this journal entry
+            View the account as it was at that time
           </a>
         </p>
         {events.map((event) => (
@@ -85,8 +88,10 @@ function Story({
       </section>
       <section>
         <h2>Effects</h2>
-        {followed.length > 0 ? <Lines of={followed} /> : <p className="muted">This journal entry caused no others.</p>}
-        {more_followed && <p className="muted">The list is truncated. Open the Journal screen for the rest.</p>}
+        {followed.length > 0 ? <Lines of={followed} /> : <p className="muted">The event caused no further events.</p>}
+        {more_followed && (
+          <p className="muted">Only the first 100 resulting events are listed. To see all events, open the Journal screen.</p>
+        )}
       </section>
     </div>
   );

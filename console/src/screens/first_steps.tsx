@@ -24,9 +24,9 @@ export function FirstSteps({ of: row }: { of: Overview }): JSX.Element | null {
     {
       done: follows,
       what: <a href={to('investors')}>Add a subscription</a>,
-      how: 'to a strategy or signal provider for one product.',
+      how: 'so that an investor copies the trades of a strategy or signal provider.',
     },
-    { done: signalled, what: 'Wait for a signal', how: 'or send one: ', or: <code>tally signal send</code> },
+    { done: signalled, what: 'Wait for a trading signal', how: 'or send one with ', or: <code>tally signal send</code> },
   ];
   return (
     <section className="steps">

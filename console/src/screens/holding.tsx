@@ -37,7 +37,7 @@ export function HoldingRow({ line, holding, investor, open }: Props): JSX.Elemen
           <>
             <span>{entered(line.position, line.average_price)}</span>
             <span>
-              mark <Price of={line.mark} />
+              last price <Price of={line.mark} />
             </span>
           </>
         )}
@@ -90,7 +90,6 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
             </tr>
           </tbody>
         </table>
-        {!at && (me.role === 'operator' || me.role === 'investor') && <TermsOf holding={holding} />}
       </section>
       <section>
         <h4>{holding.lots.length ? `Open lots (${holding.lots.length})` : 'No open position'}</h4>
@@ -148,9 +147,10 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
           )}
         </Shown>
       </section>
+      {!at && (me.role === 'operator' || me.role === 'investor') && <TermsOf line={line} holding={holding} />}
       {involved.length > 0 && (
         <section className="actors">
-          <h4>Actors involved{at && ' at the selected time'}</h4>
+          <h4>Server components involved{at && ' at the selected time'}</h4>
           {involved.map((actor) => (
             <ActorLink key={actor.entity} actor={actor} />
           ))}

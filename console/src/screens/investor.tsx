@@ -14,6 +14,7 @@ import { Follow, PutToWork } from './capital';
 import { HoldingRow } from './holding';
 import { Payments } from './payments';
 import { PayIn, TakeOut } from './pay';
+import { Ceiling, WithdrawalNotices } from './solvency';
 
 export function Investor({ name }: { name: string }): JSX.Element {
   const me = useMe();
@@ -49,6 +50,7 @@ export function Investor({ name }: { name: string }): JSX.Element {
         {({ row: have }) =>
           have && (
             <>
+              <WithdrawalNotices of={have} />
               <div className="have">
                 <section aria-label="Equity">
                   <p className="muted">{at && statement.at ? `Equity as of ${moment(statement.at)}` : 'Equity'}</p>
@@ -74,9 +76,9 @@ export function Investor({ name }: { name: string }): JSX.Element {
                 </section>
               </div>
               <section>
-                <h2>Subscriptions and positions</h2>
+                <h2>Subscriptions (strategies followed) and positions</h2>
                 {have.subscriptions.length === 0 && (
-                  <p className="empty">{name} has no subscriptions, so all funds are held as free cash.</p>
+                  <p className="empty">{name} follows no strategy or signal provider yet, so all funds are held as cash.</p>
                 )}
                 <div className="holdings">
                   <div className="holding heads muted" aria-hidden>
@@ -115,22 +117,23 @@ export function Investor({ name }: { name: string }): JSX.Element {
                   </div>
                 </div>
               </section>
+              <Ceiling of={have} />
               <Payments investor={name} />
               {paying === 'to work' && (
                 <PutToWork
                   investor={name}
-                  free={have.withdrawable}
+                  free={have.unallotted}
                   subscriptions={have.subscriptions.map(({ subscription }) => subscription)}
                   close={() => set_paying(undefined)}
                 />
               )}
-              {paying === 'follow' && <Follow investor={name} free={have.withdrawable} close={() => set_paying(undefined)} />}
+              {paying === 'follow' && <Follow investor={name} free={have.unallotted} close={() => set_paying(undefined)} />}
             </>
           )
         }
       </Shown>
       {paying === 'in' && <PayIn investor={name} close={() => set_paying(undefined)} />}
-      {paying === 'out' && <TakeOut investor={name} free={statement.row?.withdrawable} close={() => set_paying(undefined)} />}
+      {paying === 'out' && statement.row && <TakeOut of={statement.row} close={() => set_paying(undefined)} />}
       <ActorPanel />
     </>
   );

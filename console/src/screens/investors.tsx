@@ -31,7 +31,7 @@ function Everybody(): JSX.Element {
         {operates(me) && !at && <button onClick={() => take_in(true)}>New investor…</button>}
       </header>
       {taking_in && <NewInvestor close={() => take_in(false)} />}
-      <Shown watch={investors} empty="No investors yet. The first deposit creates an investor.">
+      <Shown watch={investors} empty="No investors yet. To add an investor, an operator records the investor’s first deposit.">
         {({ rows }) => (
           <Table
             label="Investors"

@@ -17,7 +17,7 @@ export function Journal(): JSX.Element {
 
 const topics = {
   all: 'All',
-  strategy: 'Signals and intents',
+  strategy: 'Signals',
   risk: 'Risk',
   order: 'Orders',
   pnl: 'Cash and P&L',
@@ -40,13 +40,14 @@ function All(): JSX.Element {
   return (
     <>
       <h1>Journal</h1>
+      <p className="lead muted">The journal is the account’s permanent log of every command, decision and fill.</p>
       {tabs}
       <Shown
         watch={entries}
         empty={
           topic === 'all'
-            ? 'The journal is empty.'
-            : 'None of the last 20,000 journal entries matches this topic. To see older journal entries, use the time bar.'
+            ? 'No events have been recorded yet.'
+            : 'None of the last 20,000 recorded events is in the selected category. To see older events, drag the time bar.'
         }
       >
         {() => (

@@ -36,12 +36,14 @@ function One({ of: model }: { of: Model }): JSX.Element {
       </header>
       {model.trouble && (
         <p className="refused">
-          <strong>The model is unavailable on this node.</strong> {model.trouble}. Strategies trade without it.
+          <strong>The prediction model cannot be loaded.</strong> {model.trouble}. Strategies keep trading without the prediction
+          model.
         </p>
       )}
       {model.switched && !model.switched.by && (
         <p className="refused">
-          <strong>The model was automatically switched to shadow mode.</strong> {model.switched.why}.
+          <strong>The prediction model switched itself to shadow mode, in which it does not affect trading.</strong>{' '}
+          {model.switched.why}.
         </p>
       )}
       <dl className="figures">
@@ -68,8 +70,8 @@ function One({ of: model }: { of: Model }): JSX.Element {
       </dl>
       {model.strategies.length === 0 && (
         <p className="muted">
-          No strategy uses this model. To filter a strategy’s entry signals with it, add this line to the strategy file:{' '}
-          <code>{`damper: {model: ${model.model}, least: 0.45}`}</code>
+          No strategy uses the model {model.model}. To let the model block a strategy’s new positions, add the following line to
+          the strategy file: <code>{`damper: {model: ${model.model}, least: 0.45}`}</code>
         </p>
       )}
       {model.products.map((product) => (
@@ -93,9 +95,14 @@ function Switches({ of: { model, mode, before } }: { of: Model }): JSX.Element |
     <>
       {change.problem && <Refused problem={change.problem} />}
       {before && button('back', 'Roll back', `Restore the previous model: ${before.slice(0, 12)}`)}
-      {mode !== 'live' && button('live', 'Go live', 'From the next bar, the model can block new positions, but never exits.')}
+      {mode !== 'live' &&
+        button(
+          'live',
+          'Go live',
+          'From the next price bar, the model can block new positions. The model never prevents a position from being closed.',
+        )}
       {mode !== 'shadow' && button('shadow', 'Run in shadow mode', 'Predictions are recorded but do not affect trading')}
-      {mode !== 'off' && button('off', 'Disable', 'From the next bar, the model is not evaluated')}
+      {mode !== 'off' && button('off', 'Disable', 'From the next price bar, the model makes no predictions')}
     </>
   );
 }
@@ -109,7 +116,7 @@ function Missed({ of, live }: { of: Damped; live: boolean }): JSX.Element {
     : [of.would_withhold, of.would_withhold_open, of.would_withhold_moved];
   const saves = moved <= 0;
   return (
-    <div title={`Entries of ${of.strategy} with confidence below ${of.least}. Their returns are summed, before costs.`}>
+    <div title={`Summed return before costs of the trades of ${of.strategy} with a model confidence below ${of.least}`}>
       <dt>
         {live ? 'Blocked for' : 'Would have blocked for'} {of.strategy}
       </dt>
@@ -146,7 +153,7 @@ function Eyes({ of: product, model }: { of: ModelProduct; model: Model }): JSX.E
             ))}
           </ul>
         ) : (
-          <p className="muted">No predictions yet. The model starts once all its features have warmed up.</p>
+          <p className="muted">No predictions yet. The model starts predicting once all its inputs have enough price history.</p>
         )}
         {product.doubt && <p className="loss">{product.doubt}.</p>}
       </section>
@@ -160,7 +167,7 @@ function Eyes({ of: product, model }: { of: ModelProduct; model: Model }): JSX.E
 }
 
 /** Where the value lies among those of its training: ten cells, the lowest first. */
-const Seen = ({ of: { feature, value, tenth, psi } }: { of: Feature }): JSX.Element => (
+const Seen = ({ of: { feature, value, tenth, psi, psi_limit = 0.25 } }: { of: Feature }): JSX.Element => (
   <li title={`${feature} is ${value.toPrecision(4)}, in decile ${tenth + 1} of the training data`}>
     <span>{feature}</span>
     <svg viewBox="0 0 100 8" preserveAspectRatio="none" aria-hidden>
@@ -170,7 +177,7 @@ const Seen = ({ of: { feature, value, tenth, psi } }: { of: Feature }): JSX.Elem
     </svg>
     <span className="muted">
       {heights[tenth]}
-      {psi !== undefined && psi > 0.25 && <span className="loss">, drifted</span>}
+      {psi !== undefined && psi > psi_limit && <span className="loss">, unlike the training data</span>}
     </span>
   </li>
 );
@@ -182,14 +189,14 @@ function Word({ of, base_rate }: { of: ModelProduct; base_rate: string | undefin
   if (of.answers < answers_wanted)
     return (
       <p className="muted">
-        {of.answers} of {answers_wanted} live outcomes needed for an evaluation are known.
+        The model’s accuracy is evaluated after {answers_wanted} live predictions, and {of.answers} have a known outcome so far.
       </p>
     );
   const better = of.loss <= of.loss_of_base_rate;
   return (
     <p className={better ? 'muted' : 'loss'}>
-      Over its last {answers_wanted} predictions, the model performed {better ? 'better' : 'worse'} than always predicting{' '}
-      {base_rate ?? 'the base rate'}.
+      Over its last {answers_wanted} predictions, the model performed {better ? 'better' : 'worse'} than always predicting the
+      average probability{base_rate && ` of ${base_rate}`}.
     </p>
   );
 }

@@ -30,7 +30,7 @@ export function NewBacktest(): JSX.Element {
     if (!like && choices) set_config((before) => before ?? choices.configs.find(({ name }) => name === 'crossing')?.text ?? '');
   }, [like, choices]);
 
-  if (!operates(me)) return <Empty>Only an operator can start a backtest.</Empty>;
+  if (!operates(me)) return <Empty>Your role cannot start a backtest. Ask an operator to start the backtest for you.</Empty>;
   const trouble = problem ?? refused;
   if (trouble) return <Refused problem={trouble} />;
   if (!choices || config === undefined) return <Loading />;
@@ -80,15 +80,21 @@ function DataFiles({ of: { data_folder, data_files } }: { of: RunChoices }): JSX
   if (!data_folder)
     return (
       <p className="muted">
-        Only synthetic prices are available. To use your own files, start the console with{' '}
+        Only synthetic prices are available. To backtest on your own price files, start the console with{' '}
         <code>tally console --data-files DIR</code>.
       </p>
     );
-  if (data_files.length === 0) return <p className="muted">Copy your price files into the data folder, which is empty.</p>;
+  if (data_files.length === 0)
+    return (
+      <p className="muted">
+        The folder for price files is empty. Copy your price files into the folder that was passed to{' '}
+        <code>tally console --data-files</code>.
+      </p>
+    );
   return (
     <>
       <p className="muted">
-        To use a file, replace <code>generate</code> with one of these lines:
+        To use a price file, replace the <code>generate</code> line in the configuration with one of the following lines:
       </p>
       <ul className="data-files">
         {data_files.map(({ name }) => (

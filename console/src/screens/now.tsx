@@ -17,7 +17,7 @@ export function Now(): JSX.Element {
   const { at } = useRoute();
   const overview = useWatch('');
   return (
-    <Shown watch={overview} empty="This account has no data yet.">
+    <Shown watch={overview} empty="The account has no data yet.">
       {({ row }) =>
         row && (
           <>
@@ -80,35 +80,40 @@ function Health({ of: row }: { of: Overview }): JSX.Element {
   const { at } = useRoute();
   const gone = useLink().node_gone !== undefined && !at;
   const checks: { good: boolean; text: JSX.Element | string }[] = [
-    { good: !gone, text: gone ? 'Node unreachable: start it with tallyd' : 'Node connected' },
+    { good: !gone, text: gone ? 'The trading server is unreachable: start the server with tallyd' : 'Trading server connected' },
     {
       good: !row.halted && row.armed,
       text: row.halted
         ? `New positions are blocked for ${[...new Set(row.halts.map(({ scope }) => scope))].join(', ')}`
         : row.armed
           ? 'Trading is enabled'
-          : 'New positions are blocked until the first reconciliation',
+          : 'New positions are blocked until the account is reconciled with the broker',
     },
     {
       good: row.conservation_holds,
       text: row.conservation_holds ? (
-        'The books balance'
+        'Investors’ balances add up to the account total'
       ) : (
         <>
-          The books are out of balance by <Quantity of={row.difference} way /> {row.currency}
+          Investors’ balances differ from the account total by <Quantity of={row.difference} way /> {row.currency}
         </>
       ),
     },
     {
       good: row.open_drifts === 0,
-      text: row.open_drifts === 0 ? 'No reconciliation breaks' : `Reconciliation breaks: ${row.open_drifts} (see below)`,
+      text:
+        row.open_drifts === 0
+          ? 'No differences from the broker’s records'
+          : `Unresolved differences from the broker’s records: ${row.open_drifts}`,
     },
+    ...(sign(row.cash_missing) > 0 ? [{ good: false, text: <CashMissing of={row} /> }] : []),
+    ...(sign(row.shortfall) > 0 ? [{ good: false, text: <Shortfall of={row} /> }] : []),
     {
       good: row.stopped_entities === 0,
       text:
         row.stopped_entities === 0
-          ? 'All actors are running'
-          : `Stopped actors: ${row.stopped_entities} (resume them under Actors)`,
+          ? 'All server components are running'
+          : `Stopped server components: ${row.stopped_entities} (resume them on the Actors screen)`,
     },
     { good: true, text: row.prices_at ? `Last price at ${clock(row.prices_at)}` : 'No prices received yet' },
   ];
@@ -125,6 +130,20 @@ function Health({ of: row }: { of: Overview }): JSX.Element {
     </ul>
   );
 }
+
+const CashMissing = ({ of: row }: { of: Overview }): JSX.Element => (
+  <>
+    <Money of={row.cash_missing} /> {row.currency} is missing at the broker, so nobody can withdraw. Compare the broker’s
+    statement with the recorded deposits and withdrawals.
+  </>
+);
+
+const Shortfall = ({ of: row }: { of: Overview }): JSX.Element => (
+  <>
+    Investors with negative equity owe the account <Money of={row.shortfall} /> {row.currency}. Until a deposit covers the debt,
+    the amount is held back from {row.guarantor ? `the guarantor ${row.guarantor} first, and then from ` : ''}the other investors.
+  </>
+);
 
 function OverTime(): JSX.Element | null {
   const { at } = useRoute();

@@ -25,7 +25,7 @@ export function Orders(): JSX.Element {
         empty={
           which === 'open'
             ? 'No open orders.'
-            : 'No orders yet. An order is sent when a signal changes a subscription’s target position.'
+            : 'No orders yet. An order is sent when a trading signal changes an investor’s position.'
         }
       >
         {() => (

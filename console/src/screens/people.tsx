@@ -10,7 +10,7 @@ import { Table } from '../parts/table';
 import { to, useRoute } from '../route';
 import { day } from '../time';
 import { PersonPage } from './person';
-import { is_of, reach, Role } from './role';
+import { is_of, reach, Role, role_text } from './role';
 
 export function People(): JSX.Element {
   const me = useMe();
@@ -56,7 +56,7 @@ function All({ people, again }: { people: PersonRow[]; again: () => void }): JSX
               </>
             ),
           },
-          { head: 'Role', cell: ({ role, of }) => `${role}${of && ` ${of}`}` },
+          { head: 'Role', cell: ({ role, of }) => role_text(role, of) },
           { head: 'Last login', cell: ({ last_login }) => (last_login ? day(last_login) : <span className="faint">never</span>) },
           {
             head: 'API tokens',
@@ -85,7 +85,7 @@ function Add({ close, again }: { close: () => void; again: () => void }): JSX.El
     return (
       <Dialog title={`User ${name} added`} close={close}>
         <div role="status">
-          <p>Send these details to the user over a private channel:</p>
+          <p>Send the following login details to the new user over a private channel:</p>
           <dl className="state">
             <div>
               <dt>URL</dt>
@@ -107,7 +107,7 @@ function Add({ close, again }: { close: () => void; again: () => void }): JSX.El
           <p className="muted">
             {password
               ? 'The password will not be shown again. The user can change the password after logging in.'
-              : 'This user has no password. Create an API token to give the user access.'}
+              : 'The new user has no password. Create an API token to give the user access.'}
           </p>
         </div>
         <button className="main" onClick={close}>
@@ -134,7 +134,9 @@ function Add({ close, again }: { close: () => void; again: () => void }): JSX.El
             required={role === 'operator'}
           />
         </label>
-        <p className="muted">A password needs at least 8 characters. Leave the password empty for an API-only user.</p>
+        <p className="muted">
+          A password needs at least 8 characters. Leave the password empty if the user is a program that only uses an API token.
+        </p>
         {add.problem && <Refused problem={add.problem} />}
         <button className="main" disabled={add.busy}>
           Add user

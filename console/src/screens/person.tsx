@@ -7,7 +7,7 @@ import { Dialog } from '../parts/dialog';
 import { Empty, Refused } from '../parts/shown';
 import { go, to } from '../route';
 import { day } from '../time';
-import { reach, Role } from './role';
+import { reach, Role, role_text } from './role';
 
 type Props = { name: string; person: PersonRow | undefined; again: () => void };
 
@@ -33,9 +33,8 @@ export function PersonPage({ name, person, again }: Props): JSX.Element {
       {person ? (
         <>
           <p className="lead muted">
-            Role: {person.role}
-            {person.of && ` ${person.of}`} ({reach[person.role]}). Added on {day(person.since)}. Last login:{' '}
-            {person.last_login ? day(person.last_login) : 'never'}.
+            {name} has the role {role_text(person.role, person.of)} and {reach[person.role]}. Added on {day(person.since)}. Last
+            login: {person.last_login ? day(person.last_login) : 'never'}.
           </p>
           <div className="two">
             <Tokens person={person} again={again} />
@@ -43,7 +42,7 @@ export function PersonPage({ name, person, again }: Props): JSX.Element {
           </div>
         </>
       ) : (
-        <Empty>This user does not exist.</Empty>
+        <Empty>No user is named {name}. Choose a user on the Users screen.</Empty>
       )}
     </>
   );
@@ -56,7 +55,7 @@ function Tokens({ person, again }: { person: PersonRow; again: () => void }): JS
   return (
     <section>
       <h2>API tokens</h2>
-      <p className="muted">A token lets a program use the API as {person.name} without a password.</p>
+      <p className="muted">An API token lets a program use the API as {person.name} without a password.</p>
       {person.tokens.length > 0 && (
         <ul className="plain">
           {person.tokens.map((token) => (
@@ -89,7 +88,7 @@ function Token({ of: token, owner, may, again }: TokenProps): JSX.Element {
       <span>
         <strong>{token.what}</strong>{' '}
         <span className="muted">
-          {less && `role ${token.role}${token.of && ` ${token.of}`}, `}expires {day(token.expires)}
+          {less && `restricted to the role ${role_text(token.role, token.of)}, `}expires {day(token.expires)}
         </span>
         {end.problem && <Refused problem={end.problem} />}
       </span>
@@ -159,7 +158,7 @@ function Once({ made: { secret, token }, close }: { made: TokenMade; close: () =
         {'clipboard' in navigator && <button onClick={copy}>{copied ? 'Copied' : 'Copy'}</button>}
       </div>
       <p className="muted">
-        Send the token in this header with every request: <code>Authorization: Bearer …</code>
+        Send the API token with every request, in the HTTP header <code>Authorization: Bearer …</code>
       </p>
       <button className="main" onClick={close}>
         Done

@@ -9,13 +9,13 @@ const checks: { kind: RunKind & ('replay' | 'journal'); title: string; what: str
   {
     kind: 'replay',
     title: 'Verify by replay',
-    what: 'This check replays every recorded signal, fill and command. Each recomputed decision must match the journal exactly.',
+    what: 'A replay processes all recorded signals, fills and commands again, and checks that every decision is the same.',
     button: 'Replay',
   },
   {
     kind: 'journal',
     title: 'Verify journal integrity',
-    what: 'This check verifies the journal’s checksums and hash chain to detect corruption or tampering.',
+    what: 'The integrity check verifies the event log’s checksums and hash chain to detect corruption or tampering.',
     button: 'Verify',
   },
 ];
@@ -35,8 +35,9 @@ function Checks(): JSX.Element {
     <>
       <h1>Replay</h1>
       <p className="lead">
-        Every event is recorded in the journal. To view any screen as of an earlier time, drag the time bar below or press{' '}
-        <kbd>[</kbd> and <kbd>]</kbd>. The checks on this page verify the journal while the node keeps running.
+        Every event is recorded in the journal, the account’s permanent log. To view any screen as of an earlier time, drag the
+        time bar at the bottom of the page or press <kbd>[</kbd> and <kbd>]</kbd>. You can verify the recorded history without
+        interrupting trading.
       </p>
       {problem}
       {start.problem && <p className="refused">{start.problem.detail}</p>}

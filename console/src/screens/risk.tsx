@@ -1,15 +1,13 @@
 // How much room is left under each limit, what is open, and who won and lost.
-import { useContext, useState, type FormEvent } from 'react';
+import { useContext } from 'react';
 import type { RiskRow } from '../api';
-import { command, useAsk } from '../ask';
 import { compare, is_number, minus, money, negative, percent, ratio, size, sum } from '../decimal';
-import { operates, useMe } from '../me';
-import { Dialog } from '../parts/dialog';
 import { Gain, Money, MoneyPlaces, Price, Quantity } from '../parts/figures';
-import { Refused, Shown } from '../parts/shown';
+import { Shown } from '../parts/shown';
 import { Table } from '../parts/table';
 import { to, useRoute } from '../route';
 import { useWatch } from '../watch';
+import { ChangeLimits } from './limits';
 
 export function Risk(): JSX.Element {
   const risk = useWatch('risk');
@@ -88,7 +86,7 @@ function Room({ of: row }: { of: RiskRow }): JSX.Element {
               <span className={`figure${full ? ' loss' : ''}`}>{as(now)}</span>
               <span className="muted figure">
                 {' '}
-                {limit === undefined ? 'no limit set, so new positions are denied' : `of ${as(limit)}`}
+                {limit === undefined ? 'no limit is set, so no position can be opened' : `of ${as(limit)}`}
               </span>
               <svg className={`meter${full ? ' full' : ''}`} viewBox="0 0 100 4" preserveAspectRatio="none" aria-hidden>
                 <rect width={Math.min(100, 100 * Number(part ?? 1))} height={4} />
@@ -156,65 +154,3 @@ const Bar = ({ part }: { part: number }): JSX.Element => (
     <path d="M100,0V10" />
   </svg>
 );
-
-const changeable: { name: string; title: string }[] = [
-  { name: 'gross_notional_max', title: 'Maximum gross exposure' },
-  { name: 'order_notional_max', title: 'Maximum order notional' },
-  { name: 'leverage_max', title: 'Maximum leverage' },
-  { name: 'drawdown_max', title: 'Maximum drawdown (0.2 means 20 %)' },
-  { name: 'daily_loss_max', title: 'Maximum daily loss' },
-  { name: 'open_positions_max', title: 'Maximum open positions' },
-];
-
-type Limits = { [name: string]: string | number | boolean };
-
-/** The whole set goes back: what is left out of it would not be set, and deny. */
-function ChangeLimits(): JSX.Element | null {
-  const me = useMe();
-  const { account, at } = useRoute();
-  const judge = useWatch(operates(me) && 'actors/{kind}/{key}', { kind: 'risk_authority', key: account }, 'now').row?.state;
-  const limits = (judge as { limits?: Limits } | undefined)?.limits;
-  const [wanted, want] = useState<Record<string, string>>();
-  const change = useAsk((key, next: Limits) => command({ message: 'ChangeLimits', limits: next }, key));
-  if (!operates(me) || at || !limits) return null;
-  const right = Object.values(wanted ?? {}).every((value) => value === '' || is_number(value));
-  const submit = async (event: FormEvent): Promise<void> => {
-    event.preventDefault();
-    const next = { ...limits };
-    for (const [name, value] of Object.entries(wanted ?? {})) {
-      if (value === '') delete next[name];
-      else next[name] = name === 'open_positions_max' ? Number(value) : value;
-    }
-    if (right && (await change.run(next))) want(undefined);
-  };
-  return (
-    <>
-      <button onClick={() => want(Object.fromEntries(changeable.map(({ name }) => [name, String(limits[name] ?? '')])))}>
-        Edit limits…
-      </button>
-      {wanted && (
-        <Dialog title="Account risk limits" close={() => want(undefined)}>
-          <form className="fields" onSubmit={submit}>
-            {changeable.map(({ name, title }) => (
-              <label key={name}>
-                {title}
-                <input
-                  inputMode="decimal"
-                  value={wanted[name]}
-                  onChange={(event) => want({ ...wanted, [name]: event.target.value })}
-                />
-              </label>
-            ))}
-            <p className="muted">
-              New limits apply from the next entry order. An empty limit blocks all new positions. Limits never block exits.
-            </p>
-            {change.problem && <Refused problem={change.problem} />}
-            <button className="main" disabled={!right || change.busy}>
-              Save
-            </button>
-          </form>
-        </Dialog>
-      )}
-    </>
-  );
-}

@@ -3,11 +3,13 @@ import { useWatch } from '../watch';
 
 /** What a role means, in a few words. */
 export const reach: { [role: string]: string } = {
-  operator: 'full access',
-  auditor: 'read-only access to everything',
-  investor: 'views their own portfolio and edits their subscriptions',
-  provider: 'sends signals for their own signal source',
+  operator: 'has full access',
+  auditor: 'can read everything and change nothing',
+  investor: 'can view and manage one investor’s portfolio',
+  provider: 'can send trading signals for one signal source',
 };
+/** "investor (for bob)" */
+export const role_text = (role: string, of: string): string => (of ? `${role} (for ${of})` : role);
 export const is_of = (role: string): boolean => role === 'investor' || role === 'provider';
 
 /** A role, and whose: an investor or a source of the account that is open, or any other by its name. */

@@ -100,10 +100,10 @@ export const Progress = ({ of: run }: { of: Run }): JSX.Element => (
     <progress max={100} value={run.state === 'waiting' ? 0 : run.percent} aria-label="Progress" />
     <p className="muted">
       {run.state === 'waiting'
-        ? 'This run is queued. The run starts when the earlier runs finish.'
+        ? 'The job is queued and starts when the earlier jobs finish.'
         : run.percent === undefined
-          ? 'The run is in progress. The run continues if you leave this page.'
-          : `${run.percent} % complete. The run continues if you leave this page.`}
+          ? 'The job is running, and continues if you leave the page.'
+          : `The job is ${run.percent} % complete, and continues if you leave the page.`}
     </p>
   </div>
 );

@@ -20,8 +20,20 @@ export const SignalTable = ({ rows }: { rows: SignalRow[] }): JSX.Element => (
       { head: 'Product', cell: (row) => row.product },
       { head: 'Direction', cell: (row) => says(row.direction) },
       { head: 'Price', cell: (row) => <Price of={sign(row.price) ? row.price : undefined} />, figure: true, wide: true },
-      { head: 'Subscriptions', cell: (row) => row.subscriptions, figure: true, wide: true },
-      { head: 'Intents', cell: (row) => row.intents, figure: true, wide: true },
+      {
+        head: 'Subscriptions',
+        title: 'Number of investor subscriptions that received the signal',
+        cell: (row) => row.subscriptions,
+        figure: true,
+        wide: true,
+      },
+      {
+        head: 'Intents',
+        title: 'Number of intents (requested position changes) that the signal caused',
+        cell: (row) => row.intents,
+        figure: true,
+        wide: true,
+      },
       { head: '', cell: () => null, grow: true, wide: true },
     ]}
   />

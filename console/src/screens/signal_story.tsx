@@ -35,12 +35,13 @@ export function SignalStory({ source, name }: { source: string; name: string }):
               at <Price of={signal.price} />
             </>
           )}
-          . Subscriptions reached: {signal.subscriptions}. Intents created: {signal.intents}.
+          . Investor subscriptions that received the signal: {signal.subscriptions}. Intents (requested position changes) that the
+          signal caused: {signal.intents}.
         </p>
       )}
       <Shown
         watch={{ ...intents, rows: wishes }}
-        empty="This signal led to no trade. Every subscription was already at its target or could not open a position."
+        empty="The signal led to no trade. Every subscribed investor already had the signalled position or could not open it."
       >
         {({ rows }) => <WishTable rows={rows} />}
       </Shown>

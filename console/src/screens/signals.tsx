@@ -2,9 +2,9 @@
 import { useState, type FormEvent } from 'react';
 import type { CommandTold } from '../api';
 import { below, useAsk } from '../ask';
-import { is_number, ratio } from '../decimal';
 import { useMe } from '../me';
 import { useFilter } from '../parts/filter';
+import { NumberField, usePercentage } from '../parts/number_field';
 import { Refused, Shown } from '../parts/shown';
 import { useRoute } from '../route';
 import { useWatch } from '../watch';
@@ -19,7 +19,10 @@ export function Signals(): JSX.Element {
     <>
       <h1>{me.of}</h1>
       {!at && <Send />}
-      <Shown watch={signals} empty="You have not sent any signals yet. Your subscribers trade on each signal that you send.">
+      <Shown
+        watch={signals}
+        empty="You have not sent any signals yet. Investors who subscribe to you copy each trading signal that you send."
+      >
         {() => (
           <>
             <h2>Sent signals</h2>
@@ -42,15 +45,15 @@ function Send(): JSX.Element {
   const prices = useWatch('prices').rows;
   const [product, set_product] = useState('');
   const [direction, set_direction] = useState<number>();
-  const [stop, set_stop] = useState('1');
+  const stop = usePercentage('0.01');
   const send = useAsk<CommandTold, [object]>((key, signal) => below('/signals', signal, key));
   const chosen = product || prices[0]?.product;
   const needs_stop = direction !== 0;
-  const right = chosen !== undefined && direction !== undefined && (!needs_stop || is_number(stop));
+  const right = chosen !== undefined && direction !== undefined && (!needs_stop || stop.value !== undefined);
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     if (!right) return;
-    const signal = { product: chosen, direction, ...(needs_stop && { stop_loss_ratio: ratio(stop, '100', 9) }) };
+    const signal = { product: chosen, direction, ...(needs_stop && { stop_loss_ratio: stop.value }) };
     if (await send.run(signal)) set_direction(undefined);
   };
   return (
@@ -76,12 +79,7 @@ function Send(): JSX.Element {
           </button>
         ))}
       </div>
-      {needs_stop && (
-        <label title="A smaller stop ratio gives your subscribers a larger position">
-          Stop ratio (%)
-          <input inputMode="decimal" value={stop} onChange={(event) => set_stop(event.target.value)} />
-        </label>
-      )}
+      {needs_stop && <NumberField of={stop}>Stop ratio (% of price)</NumberField>}
       <button className="main" disabled={!right || send.busy}>
         Send signal
       </button>
@@ -89,8 +87,8 @@ function Send(): JSX.Element {
       {send.problem && <Refused problem={send.problem} />}
       {needs_stop && (
         <p className="muted">
-          No stop order is placed, so send a flat signal to exit. The stop ratio (the stop distance as a fraction of the price) is
-          used only to calculate the position size.
+          The stop ratio (the assumed stop-loss distance) only sets the position size: a smaller ratio gives a larger position. No
+          stop-loss order is placed, so send the signal Flat to close a position.
         </p>
       )}
     </form>

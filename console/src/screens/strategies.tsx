@@ -30,7 +30,7 @@ function All(): JSX.Element {
           <button
             onClick={() => void again.run()}
             disabled={again.busy}
-            title="The node also reloads changed files automatically, unless the account runs in a cluster"
+            title="Changed strategy files are also reloaded automatically, unless the account runs in a cluster"
           >
             Reload strategy files
           </button>
@@ -40,11 +40,11 @@ function All(): JSX.Element {
       <div role="status">{again.answer !== undefined && <p className="muted">Strategy files reloaded.</p>}</div>
       {strategies.problem?.status === 404 ? (
         <Empty>
-          This account runs no strategies and trades only on external signals. To add a strategy, list it under{' '}
-          <code>strategies:</code> in the profile.
+          The account runs no strategies and trades only on external signals. To add a strategy, list its file under{' '}
+          <code>strategies:</code> in the profile (the server’s configuration file).
         </Empty>
       ) : (
-        <Shown watch={strategies} empty="This account runs no strategies.">
+        <Shown watch={strategies} empty="The account runs no strategies.">
           {({ rows }) => (
             <Table
               label="Strategies"
@@ -59,21 +59,21 @@ function All(): JSX.Element {
                   head: 'Exposure',
                   cell: ({ strategy }) => <Money of={budgets?.open_of(strategy)} />,
                   figure: true,
-                  title: 'Gross exposure of its subscriptions at the last price',
+                  title: 'Market value of all long and short positions that follow the strategy',
                 },
                 {
                   head: 'Budget',
                   cell: ({ strategy }) => <Money of={budgets?.of(strategy)} />,
                   figure: true,
                   wide: true,
-                  title: 'Maximum gross exposure for this strategy',
+                  title: 'Limit on the market value of the positions that follow the strategy',
                 },
                 {
                   head: 'Blocked entry signals',
                   cell: (row) => held_back(row),
                   figure: true,
                   wide: true,
-                  title: 'Entry signals that were suppressed',
+                  title: 'Signals to open a position that were not sent',
                 },
                 {
                   head: '',

@@ -36,7 +36,10 @@ export function StrategyPage({ name }: { name: string }): JSX.Element {
       <div className="two">
         <section>
           <h2>Rules and latest decisions</h2>
-          <Shown watch={source} empty="The strategy file cannot be read.">
+          <Shown
+            watch={source}
+            empty="The strategy file cannot be read. Check that the file exists and that the server may read it."
+          >
             {({ row: text }) => text && <Source of={text} />}
           </Shown>
         </section>
@@ -57,7 +60,11 @@ function Switch({ of: { strategy, running } }: { of: Strategy }): JSX.Element | 
       <button
         onClick={() => void change.run(strategy, !running)}
         disabled={change.busy}
-        title={running ? 'Block new positions from the next bar. Exits continue.' : 'Allow new positions from the next bar'}
+        title={
+          running
+            ? 'Stop the strategy from opening positions. The strategy can still close positions.'
+            : 'Allow the strategy to open positions from the next price bar'
+        }
       >
         {running ? 'Disable' : 'Enable'}
       </button>
@@ -69,10 +76,10 @@ function Standing({ of: row }: { of: Strategy }): JSX.Element {
   const budgets = useBudgets();
   const kept: [number, string][] = [
     [row.withheld_switched_off, 'while disabled'],
-    [row.withheld_rate_limit, 'by the entry rate limit'],
-    [row.withheld_stop, 'without a stop ratio'],
+    [row.withheld_rate_limit, 'by the limit on new positions per period'],
+    [row.withheld_stop, 'without a stop distance for sizing'],
     [row.withheld_by_model, 'by a model'],
-    [row.late_openings, 'as stale'],
+    [row.late_openings, 'as too late'],
   ];
   return (
     <>
@@ -112,7 +119,8 @@ function Standing({ of: row }: { of: Strategy }): JSX.Element {
       </dl>
       {row.mistakes.length > 0 && (
         <div className="refused" role="alert">
-          <strong>The strategy file has errors and was not loaded.</strong> Version {row.version} is still running.
+          <strong>The strategy file has errors and was not loaded.</strong> Version {row.version} of the strategy keeps running
+          until you fix the errors in the file.
           <ul>
             {row.mistakes.map((mistake) => (
               <li key={mistake}>{mistake}</li>
@@ -129,7 +137,7 @@ function Source({ of: { file, text, version, taken, fired } }: { of: StrategySou
   for (const one of fired) if (one.line) by_line.set(one.line, [...(by_line.get(one.line) ?? []), one]);
   return (
     <>
-      {fired.length === 0 && <p className="muted">No rule has fired yet.</p>}
+      {fired.length === 0 && <p className="muted">No rule of the strategy has triggered yet.</p>}
       <ul className="decided">
         {fired.map((one) => (
           <li key={one.decision.role}>
@@ -149,7 +157,7 @@ function Source({ of: { file, text, version, taken, fired } }: { of: StrategySou
             return (
               <li key={index} className={here && 'fired'}>
                 <code>{line || ' '}</code>
-                {here && <span className="unseen">This rule fired last.</span>}
+                {here && <span className="unseen">The rule on this line triggered most recently.</span>}
               </li>
             );
           })}
@@ -194,7 +202,10 @@ function Around({ name }: { name: string }): JSX.Element {
       </section>
       <section>
         <h2>Subscriptions</h2>
-        <Shown watch={{ ...followers, rows: mine }} empty="No subscriptions. The strategy’s signals are recorded but not traded.">
+        <Shown
+          watch={{ ...followers, rows: mine }}
+          empty="No investor subscribes to the strategy, so its signals are recorded but not traded."
+        >
           {() => (
             <Table
               label="Subscriptions"

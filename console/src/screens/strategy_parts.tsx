@@ -2,7 +2,9 @@
 import type { Strategy } from '../ask_strategy';
 
 export const OfNow = (): JSX.Element => (
-  <p className="muted">Strategy status is shown as of now. Amounts and positions are shown as of the selected time.</p>
+  <p className="muted">
+    A strategy’s status is always the current one, but amounts and positions are shown as of the time selected in the time bar.
+  </p>
 );
 
 export const Switched = ({ of: { running } }: { of: Strategy }): JSX.Element =>

@@ -1,43 +1,46 @@
-// A subscription's sizing terms, and whether it is enabled. The terms size each entry. They do not limit its loss.
+// A subscription's settings: its sizing terms, its loss limit, and whether it is enabled. Only the loss limit closes a position.
 import { useState, type FormEvent } from 'react';
-import type { CommandTold, HoldingRow as Holding } from '../api';
-import { command, useAsk } from '../ask';
-import { is_number, percent, ratio, times } from '../decimal';
+import type { CommandTold, HoldingRow as Holding, SubscriptionStatement } from '../api';
+import { command, useAsk, type Doing } from '../ask';
+import { compare, percent } from '../decimal';
 import { operates, useMe } from '../me';
+import { ConfirmedForm } from '../parts/confirmed_form';
 import { Dialog } from '../parts/dialog';
-import { Money } from '../parts/figures';
+import { Amount, Money } from '../parts/figures';
+import { NumberField, useAmount, useNumber, usePercentage } from '../parts/number_field';
 import { Refused } from '../parts/shown';
 import { SizingNote, TakeBack } from './capital';
 
-type Terms = { [name: string]: string | boolean };
+/** The settings to change. A loss limit of null switches the limit off. */
+type Edits = { risk_fraction?: string; leverage_max?: string; active?: boolean; loss_limit?: string | null };
+type Props = { line: SubscriptionStatement; holding: Holding };
 
-const terms_of = ({ risk_fraction, leverage_max, loss_max, notional_max, stop_required, active }: Holding): Terms => ({
-  risk_fraction,
-  leverage_max,
-  stop_required,
-  active,
-  ...(loss_max && { loss_max }),
-  ...(notional_max && { notional_max }),
-});
-
-export function TermsOf({ holding }: { holding: Holding }): JSX.Element {
-  const me = useMe();
-  const [open, set_open] = useState(false);
-  const [taking, set_taking] = useState(false);
-  const change = useAsk<CommandTold, [Terms]>((key, terms) =>
-    command(
+/** The server takes only the fields named in `only`, so a page that is out of date cannot undo another change. */
+function useChange({ subscription, investor, risk_fraction, leverage_max }: Holding): Doing<CommandTold, [Edits]> {
+  return useAsk((key, edits: Edits) => {
+    const { loss_limit, ...terms } = edits;
+    return command(
       {
         message: 'ChangeSubscription',
-        subscription: holding.subscription,
-        investor: holding.investor,
-        terms,
-        ...(holding.entry && { entry: holding.entry }),
+        subscription,
+        investor,
+        terms: { risk_fraction, leverage_max, ...terms },
+        only: Object.keys(edits),
+        ...(loss_limit && { loss_limit }),
       },
       key,
-    ),
-  );
+    );
+  });
+}
+
+export function TermsOf({ line, holding }: Props): JSX.Element {
+  const me = useMe();
+  const [open, set_open] = useState<'sizing' | 'loss limit' | 'release'>();
+  const change = useChange(holding);
+  const close = (): void => set_open(undefined);
   return (
-    <div className="terms">
+    <section className="terms">
+      <h4>Settings</h4>
       <p className="muted">
         Position sizing: risk fraction {percent(holding.risk_fraction, 2)}
         {holding.loss_max && (
@@ -49,70 +52,103 @@ export function TermsOf({ holding }: { holding: Holding }): JSX.Element {
         , maximum leverage {holding.leverage_max}×
         {holding.notional_max && (
           <>
-            , maximum notional <Money of={holding.notional_max} />
+            , maximum position value <Money of={holding.notional_max} />
           </>
         )}
-        . These terms set the size of a position and do not limit its loss.
+        . The sizing settings determine how large a position is, and do not limit its loss.
         {holding.entry && ` Positions are opened with ${holding.entry.type.replace('_', '-')} orders.`}
       </p>
+      <p className="muted">
+        {line.loss_limit ? (
+          <>
+            Loss limit: if the equity in {line.subscription} falls below <Money of={line.loss_limit} />, the position is closed
+            and the remaining money is withdrawn.
+          </>
+        ) : (
+          'No loss limit is set, so a losing position stays open until a trading signal closes it.'
+        )}
+      </p>
       <div className="row">
-        <button onClick={() => void change.run({ ...terms_of(holding), active: !holding.active })} disabled={change.busy}>
+        <button onClick={() => void change.run({ active: !holding.active })} disabled={change.busy}>
           {holding.active ? 'Disable' : 'Enable'}
         </button>
-        <button onClick={() => set_open(true)}>Edit sizing…</button>
-        {operates(me) && <button onClick={() => set_taking(true)}>Release capital…</button>}
+        <button onClick={() => set_open('sizing')}>Edit sizing…</button>
+        <button onClick={() => set_open('loss limit')}>Loss limit…</button>
+        {operates(me) && <button onClick={() => set_open('release')}>Release capital…</button>}
       </div>
       {change.problem && <Refused problem={change.problem} />}
-      {taking && <TakeBack investor={holding.investor} subscription={holding.subscription} close={() => set_taking(false)} />}
-      {open && (
-        <Change
-          holding={holding}
-          close={() => set_open(false)}
-          run={change.run}
-          problem={change.problem && <Refused problem={change.problem} />}
-        />
-      )}
-    </div>
+      {open === 'sizing' && <Sizing line={line} holding={holding} close={close} />}
+      {open === 'loss limit' && <LossLimit line={line} holding={holding} close={close} />}
+      {open === 'release' && <TakeBack investor={holding.investor} subscription={holding.subscription} close={close} />}
+    </section>
   );
 }
 
-function Change({
-  holding,
-  close,
-  run,
-  problem,
-}: {
-  holding: Holding;
-  close: () => void;
-  run: (terms: Terms) => Promise<CommandTold | undefined>;
-  problem: JSX.Element | undefined;
-}): JSX.Element {
-  const [risk, set_risk] = useState(times(holding.risk_fraction, '100'));
-  const [leverage, set_leverage] = useState(holding.leverage_max);
-  const right = is_number(risk) && is_number(leverage);
+function Sizing({ line: { ceiling }, holding, close }: Props & { close: () => void }): JSX.Element {
+  const me = useMe();
+  const [before] = useState(holding);
+  const risk = usePercentage(before.risk_fraction);
+  const leverage = useNumber(before.leverage_max);
+  const change = useChange(holding);
+  const edits: Edits = {
+    ...(risk.value !== before.risk_fraction && { risk_fraction: risk.value }),
+    ...(leverage.value !== before.leverage_max && { leverage_max: leverage.value }),
+  };
+  const above = (value: string | undefined, most: string): boolean => value !== undefined && compare(value, most) > 0;
+  const too_high = !operates(me) && (above(risk.value, ceiling.risk_fraction) || above(leverage.value, ceiling.leverage_max));
+  const ready = !too_high && risk.value !== undefined && leverage.value !== undefined && Object.keys(edits).length > 0;
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
-    if (right && (await run({ ...terms_of(holding), risk_fraction: ratio(risk, '100', 9) ?? '0', leverage_max: leverage })))
-      close();
+    if (ready && (await change.run(edits))) close();
   };
   return (
     <Dialog title={`Position sizing for ${holding.subscription}`} close={close}>
       <form className="fields" onSubmit={submit}>
-        <label>
-          Risk fraction (% of capital)
-          <input inputMode="decimal" value={risk} onChange={(event) => set_risk(event.target.value)} />
-        </label>
-        <label>
-          Maximum leverage
-          <input inputMode="decimal" value={leverage} onChange={(event) => set_leverage(event.target.value)} />
-        </label>
+        <NumberField of={risk}>Risk fraction (% of capital)</NumberField>
+        <NumberField of={leverage}>Maximum leverage</NumberField>
+        <p className={too_high ? 'loss' : 'muted'}>
+          {operates(me)
+            ? 'A value that you set as an operator also becomes the highest value that the investor may choose.'
+            : `The operator allows you a risk fraction of up to ${percent(ceiling.risk_fraction, 7)} and a leverage of up to ` +
+              `${ceiling.leverage_max}×.`}{' '}
+          New sizing settings apply from the next position that is opened.
+        </p>
         <SizingNote />
-        <p className="muted">Changes apply to the next position that the subscription opens.</p>
-        {problem}
-        <button className="main" disabled={!right}>
+        {change.problem && <Refused problem={change.problem} />}
+        <button className="main" disabled={!ready || change.busy}>
           Save
         </button>
       </form>
+    </Dialog>
+  );
+}
+
+function LossLimit({ line, holding, close }: Props & { close: () => void }): JSX.Element {
+  const level = useAmount(line.loss_limit);
+  const change = useChange(holding);
+  const send = async (): Promise<void> => {
+    if (await change.run({ loss_limit: level.value ?? null })) close();
+  };
+  const summary = level.value ? (
+    <>
+      Close the position and withdraw the remaining money if the equity in {line.subscription} falls below{' '}
+      <Amount of={level.value} />?
+    </>
+  ) : (
+    !level.problem && line.loss_limit && `Remove the loss limit of ${line.subscription}?`
+  );
+  return (
+    <Dialog title={`Loss limit for ${line.subscription}`} close={close}>
+      <ConfirmedForm summary={summary} confirm="Confirm" send={() => void send()} request={change}>
+        <NumberField of={level}>
+          Withdraw if equity falls below (now <Money of={line.virtual_capital} />)
+        </NumberField>
+        <p className="muted">
+          When the loss limit is reached, the position is closed at the market price, signals are no longer copied, and the
+          remaining money is withdrawn. If the price jumps, the position can be closed well below the loss limit. Leave the amount
+          empty to have no loss limit.
+        </p>
+      </ConfirmedForm>
     </Dialog>
   );
 }

@@ -31,8 +31,9 @@ function Begin(): JSX.Element {
     <>
       <h1>Trade trace</h1>
       <p className="lead muted">
-        A signal creates an intent (a requested position change) for each subscription. Intents are netted into orders, and fills
-        are allocated back to the subscriptions. Select a row to trace the trade from signal to fill.
+        A trading signal creates an intent (a requested position change) for each investor who follows the signal’s source. All
+        investors’ buys and sells are combined into one net order, and the fills are divided among the investors. Select a row to
+        trace a trade from its signal to its fills.
       </p>
       {tabs}
       {list === 'trades' ? <Trades /> : list === 'wishes' ? <Wishes /> : <Signals />}
@@ -70,7 +71,7 @@ function Trades(): JSX.Element {
                 cell: (row) => <Money of={row.cash} way />,
                 figure: true,
                 wide: true,
-                title: 'Change in the subscription’s cash',
+                title: 'Change in the investor’s cash',
               },
               { head: 'Execution', cell: (row) => kinds[row.kind], wide: true, grow: true },
             ]}
@@ -88,7 +89,10 @@ function Wishes(): JSX.Element {
     (row) => `${row.intent} ${row.investor} ${row.source} ${row.product} ${row.at} ${row.state} ${row.why}`,
   );
   return (
-    <Shown watch={intents} empty="No intents yet. Intents are created when a signal arrives.">
+    <Shown
+      watch={intents}
+      empty="There are no intents (requested position changes) yet, because no trading signal has led to a trade."
+    >
       {() => (
         <>
           {filter}
@@ -110,7 +114,7 @@ function Signals(): JSX.Element {
       watch={signals}
       empty={
         <>
-          No signals yet. To send one, run <code>tally signal send</code>.
+          No trading signals yet. To send a signal, run <code>tally signal send</code>.
         </>
       }
     >

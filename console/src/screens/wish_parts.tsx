@@ -5,12 +5,11 @@ import { Quantity } from '../parts/figures';
 import { Table } from '../parts/table';
 import { When } from '../parts/when';
 import { to } from '../route';
-import { because } from '../rules';
 
 export const kinds: Record<FillRow['kind'], string> = {
   market: 'filled at the broker',
-  internal: 'internal cross, no fees',
-  drift: 'reconciliation break assigned by an operator',
+  internal: 'matched between investors, no fees',
+  drift: 'difference from the broker’s records, assigned by an operator',
   correction: 'broker correction',
 };
 
@@ -31,7 +30,7 @@ export const WishTable = ({ rows }: { rows: IntentRow[] }): JSX.Element => (
   />
 );
 
-export const outcome = ({ state, filled, rule, why }: IntentRow): JSX.Element =>
+export const outcome = ({ state, filled, cause, why }: IntentRow): JSX.Element =>
   state === 'working' ? (
     <>open</>
   ) : state === 'done' ? (
@@ -39,7 +38,7 @@ export const outcome = ({ state, filled, rule, why }: IntentRow): JSX.Element =>
   ) : (
     <span className={sign(filled) ? 'muted' : ''} title={why}>
       {sign(filled) ? 'partially filled' : 'not filled'}
-      {rule && `: ${because(rule, why)}`}
+      {cause && `: ${cause}`}
     </span>
   );
 

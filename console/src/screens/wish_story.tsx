@@ -11,7 +11,7 @@ import { kinds, outcome, turn } from './wish_parts';
 
 /** The heading of each stage of a trace. */
 const headings: Record<string, string> = {
-  S01: 'Intent',
+  S01: 'Intent (requested position change)',
   S02: 'Target position',
   S03: 'Risk check',
   S04: 'Order',
@@ -46,7 +46,10 @@ export function WishStory({ intent }: { intent: string }): JSX.Element {
           </a>
         </span>
       </header>
-      <Shown watch={trace} empty="This intent did not exist at the selected time.">
+      <Shown
+        watch={trace}
+        empty="The trade had not been requested yet at the selected time. Select a later time in the time bar."
+      >
         {({ row }) =>
           row && (
             <div className="story">
@@ -67,7 +70,7 @@ export function WishStory({ intent }: { intent: string }): JSX.Element {
 
 const triggers: Record<IntentRow['reason'], string> = {
   signal: 'A signal',
-  forced_flat: 'A request to go flat',
+  forced_flat: 'A request to close the position',
   late_fill: 'A late fill',
   withdrawal: 'A withdrawal',
   operator_command: 'An operator command',

@@ -1,0 +1,58 @@
+// A form that moves money, in two steps: the user fills it in, then confirms a summary. Nothing is sent before the confirmation.
+import { useEffect, useRef, useState, type FormEvent, type ReactNode } from 'react';
+import type { Problem } from '../wire';
+import { Refused } from './shown';
+
+export function ConfirmedForm({
+  summary,
+  confirm,
+  send,
+  request,
+  children,
+}: {
+  summary: ReactNode; // exactly what will be sent; nothing while the fields are incomplete
+  confirm: string; // the label of the second step's button
+  send: () => void;
+  request: { busy: boolean; problem: Problem | undefined; forget: () => void };
+  children: ReactNode;
+}): JSX.Element {
+  const [reviewing, set_reviewing] = useState(false);
+  const question = useRef<HTMLParagraphElement>(null);
+  // The focus goes to the summary and not to the button, so that pressing Enter twice confirms nothing.
+  useEffect(() => question.current?.focus(), [reviewing]);
+  const submit = (event: FormEvent): void => {
+    event.preventDefault();
+    if (!summary || request.busy) return;
+    if (reviewing) send();
+    else set_reviewing(true);
+  };
+  const back = (): void => {
+    request.forget();
+    set_reviewing(false);
+  };
+  if (!reviewing)
+    return (
+      <form key="fields" className="fields" onSubmit={submit}>
+        {children}
+        <button className="main" disabled={!summary}>
+          Review…
+        </button>
+      </form>
+    );
+  return (
+    <form key="summary" className="fields" onSubmit={submit}>
+      <p ref={question} className="summary" tabIndex={-1}>
+        {summary}
+      </p>
+      {request.problem && <Refused problem={request.problem} />}
+      <div className="row">
+        <button type="button" onClick={back} disabled={request.busy}>
+          Back
+        </button>
+        <button className="main" disabled={request.busy} onClick={(event) => event.detail > 1 && event.preventDefault()}>
+          {confirm}
+        </button>
+      </div>
+    </form>
+  );
+}

@@ -1,0 +1,71 @@
+// The dialog that edits the account's risk limits.
+import { useState, type FormEvent } from 'react';
+import { command, useAsk } from '../ask';
+import { operates, useMe } from '../me';
+import { Dialog } from '../parts/dialog';
+import { NumberField, useAmount, useNumber, usePercentage } from '../parts/number_field';
+import { Refused } from '../parts/shown';
+import { useRoute } from '../route';
+import { useWatch } from '../watch';
+
+type Limits = { [name: string]: string | number | boolean };
+
+export function ChangeLimits(): JSX.Element | null {
+  const me = useMe();
+  const { account, at } = useRoute();
+  const state = useWatch(operates(me) && 'actors/{kind}/{key}', { kind: 'risk_authority', key: account }, 'now').row?.state;
+  const limits = (state as { limits?: Limits } | undefined)?.limits;
+  const [opened_with, open] = useState<Limits>();
+  if (!operates(me) || at || !limits) return null;
+  return (
+    <>
+      <button onClick={() => open(limits)}>Edit limits…</button>
+      {opened_with && <LimitsDialog limits={opened_with} close={() => open(undefined)} />}
+    </>
+  );
+}
+
+/** Only the edited limits are sent, so that a change that someone else made in the meantime is kept. */
+function LimitsDialog({ limits, close }: { limits: Limits; close: () => void }): JSX.Element {
+  const before = (name: string): string => String(limits[name] ?? '');
+  const sign = 'not negative';
+  const inputs = {
+    gross_notional_max: { title: 'Maximum gross exposure', input: useAmount(before('gross_notional_max'), sign) },
+    order_notional_max: { title: 'Maximum order value', input: useAmount(before('order_notional_max'), sign) },
+    leverage_max: { title: 'Maximum leverage', input: useNumber(before('leverage_max'), { sign }) },
+    drawdown_max: { title: 'Maximum drawdown (%)', input: usePercentage(before('drawdown_max'), sign) },
+    daily_loss_max: { title: 'Maximum daily loss', input: useAmount(before('daily_loss_max'), sign) },
+    open_positions_max: { title: 'Maximum open positions', input: useNumber(before('open_positions_max'), { sign, places: 0 }) },
+  };
+  const fields = Object.entries(inputs).map(([name, field]) => ({ name, ...field }));
+  const edited = fields.filter(({ name, input }) => (input.value ?? '') !== before(name));
+  const ready = edited.length > 0 && fields.every(({ input }) => input.problem === undefined);
+  const change = useAsk((key, next: Limits, only: string[]) => command({ message: 'ChangeLimits', limits: next, only }, key));
+  const submit = async (event: FormEvent): Promise<void> => {
+    event.preventDefault();
+    const next: Limits = {};
+    for (const { name, input } of edited)
+      if (input.value !== undefined) next[name] = name === 'open_positions_max' ? Number(input.value) : input.value;
+    const names = edited.map(({ name }) => name);
+    if (ready && (await change.run(next, names))) close();
+  };
+  return (
+    <Dialog title="Account risk limits" close={close}>
+      <form className="fields" onSubmit={submit}>
+        {fields.map(({ name, title, input }) => (
+          <NumberField key={name} of={input}>
+            {title}
+          </NumberField>
+        ))}
+        <p className="muted">
+          Risk limits block new positions, but never close a position or prevent closing one. If you leave a risk limit empty, no
+          position can be opened.
+        </p>
+        {change.problem && <Refused problem={change.problem} />}
+        <button className="main" disabled={!ready || change.busy}>
+          Save
+        </button>
+      </form>
+    </Dialog>
+  );
+}

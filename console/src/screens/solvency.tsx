@@ -1,0 +1,142 @@
+// The rules that protect other investors' money, on one investor's page: shortfalls, held withdrawals and ceilings.
+import { useState, type FormEvent } from 'react';
+import type { StatementRow } from '../api';
+import { command, useAsk, type Command } from '../ask';
+import { minus, percent, sign } from '../decimal';
+import { operates, useMe } from '../me';
+import { Dialog } from '../parts/dialog';
+import { Money, Price } from '../parts/figures';
+import { NumberField, useNumber, usePercentage } from '../parts/number_field';
+import { Refused } from '../parts/shown';
+import { useRoute } from '../route';
+import { sentence } from '../rules';
+
+type Props = { of: StatementRow };
+
+/** Everything that delays or reduces a withdrawal. Nothing is shown if there is no such thing. */
+export function WithdrawalNotices({ of: statement }: Props): JSX.Element {
+  const { investor, shortfall, held_back, shortfall_share, withdrawal_hold, pending_withdrawal } = statement;
+  const me = useMe();
+  const { at } = useRoute();
+  const request = useAsk((key, body: Command) => command(body, key));
+  const [checked, check] = useState<string>(); // the product whose price awaits a second click
+  const other_holdback = minus(held_back, shortfall_share);
+  const held = statement.subscriptions.filter(({ position }) => sign(position) !== 0);
+  const marks = new Map(held.map(({ product, mark }) => [product, mark]));
+  return (
+    <>
+      {sign(shortfall) > 0 && (
+        <p className="refused">
+          <strong>
+            {investor} has lost more than all their funds and owes the account <Money of={shortfall} />.
+          </strong>{' '}
+          An investor with negative equity cannot open positions until a deposit covers the debt.
+        </p>
+      )}
+      {sign(shortfall_share) > 0 && (
+        <p className="refused">
+          <Money of={shortfall_share} /> cannot be withdrawn until another investor’s negative balance is covered.
+        </p>
+      )}
+      {sign(other_holdback) > 0 && (
+        <p className="refused">
+          <Money of={other_holdback} /> cannot be withdrawn yet, because a cost from the broker is not yet assigned to an
+          investor, or because a deposit has not yet reached the broker.
+        </p>
+      )}
+      {(withdrawal_hold || pending_withdrawal) && (
+        <div className="refused">
+          {pending_withdrawal && (
+            <strong>
+              A withdrawal of <Money of={pending_withdrawal} /> is waiting to be paid.{' '}
+            </strong>
+          )}
+          {withdrawal_hold && sentence(`Withdrawals are on hold: ${statement.withdrawal_hold_reason}`)}
+          {!at && me.role !== 'auditor' && (
+            <div className="row">
+              {pending_withdrawal && withdrawal_hold && (
+                <button disabled={request.busy} onClick={() => void request.run({ message: 'CancelWithdrawal', investor })}>
+                  Cancel withdrawal
+                </button>
+              )}
+              {operates(me) &&
+                withdrawal_hold === 'PRICE_JUMP' &&
+                [...marks].map(([product, mark]) => (
+                  <button
+                    key={product}
+                    disabled={request.busy}
+                    className={checked === product ? 'main' : ''}
+                    onClick={() =>
+                      checked === product ? void request.run({ message: 'ConfirmPrice', product }) : check(product)
+                    }
+                  >
+                    {checked === product ? 'Confirm: pay withdrawals with' : 'No stock split: accept'} {product} at{' '}
+                    <Price of={mark} />
+                    {checked !== product && '…'}
+                  </button>
+                ))}
+            </div>
+          )}
+        </div>
+      )}
+      {request.problem && <Refused problem={request.problem} />}
+    </>
+  );
+}
+
+/** The highest leverage and risk fraction that the investor may choose. */
+export function Ceiling({ of: statement }: Props): JSX.Element | null {
+  const { investor, leverage_ceiling, risk_ceiling } = statement;
+  const me = useMe();
+  const { at } = useRoute();
+  const [open, set_open] = useState(false);
+  const limits = [
+    leverage_ceiling && `a leverage of up to ${leverage_ceiling}×`,
+    risk_ceiling && `a risk fraction (the share of capital that sizes each trade) of up to ${percent(risk_ceiling, 7)}`,
+  ].filter(Boolean);
+  const editable = operates(me) && !at;
+  if (limits.length === 0 && !editable) return null;
+  return (
+    <div className="row ceiling">
+      <span className="muted">
+        {limits.length > 0
+          ? `The operator allows ${investor} ${limits.join(' and ')}.`
+          : `${investor} can lower the leverage and risk that an operator has set, but cannot raise them.`}
+      </span>
+      {editable && <button onClick={() => set_open(true)}>Edit ceiling…</button>}
+      {open && <CeilingDialog of={statement} close={() => set_open(false)} />}
+    </div>
+  );
+}
+
+function CeilingDialog({ of: statement, close }: Props & { close: () => void }): JSX.Element {
+  const [{ investor, leverage_ceiling, risk_ceiling }] = useState(statement);
+  const leverage = useNumber(leverage_ceiling);
+  const risk = usePercentage(risk_ceiling);
+  const edits = {
+    ...(leverage.value && leverage.value !== leverage_ceiling && { leverage_max: leverage.value }),
+    ...(risk.value && risk.value !== risk_ceiling && { risk_fraction: risk.value }),
+  };
+  const ready = !leverage.problem && !risk.problem && Object.keys(edits).length > 0;
+  const change = useAsk((key, fields: object) => command({ message: 'SetInvestorCeiling', investor, ...fields }, key));
+  const submit = async (event: FormEvent): Promise<void> => {
+    event.preventDefault();
+    if (ready && (await change.run(edits))) close();
+  };
+  return (
+    <Dialog title={`Leverage and risk ceiling for ${investor}`} close={close}>
+      <form className="fields" onSubmit={submit}>
+        <NumberField of={leverage}>Highest leverage</NumberField>
+        <NumberField of={risk}>Highest risk fraction (% of capital)</NumberField>
+        <p className="muted">
+          Leverage above 1 borrows from the other investors in the account. If an investor’s current leverage or risk is above the
+          new ceiling, the setting is lowered to the ceiling. Leave a field empty to keep its present ceiling.
+        </p>
+        {change.problem && <Refused problem={change.problem} />}
+        <button className="main" disabled={!ready || change.busy}>
+          Save
+        </button>
+      </form>
+    </Dialog>
+  );
+}

@@ -1,0 +1,53 @@
+// Reader for numbers that a user types. It never guesses: a comma is a decimal mark in half the world. Pure.
+
+/** Either `value`, a plain decimal, or a `problem` with the `readings` that the user may have meant. Blank text has neither. */
+export type TypedNumber = { value?: string; problem?: string; readings: string[] };
+
+export type NumberRules = {
+  places?: number; // the most decimal places, such as those of the currency
+  sign?: 'positive' | 'not negative' | 'any'; // default: positive
+};
+
+const decimal_places = (plain: string): number => plain.split('.')[1]?.length ?? 0;
+const without_leading_zeros = (plain: string): string => plain.replace(/^(-?)0+(?=\d)/, '$1');
+
+/** The number under one convention, if the text fits it. Thousands separators must stand between groups of three digits. */
+function reading(text: string, thousands: ',' | '.', point: ',' | '.'): string | undefined {
+  const whole = `\\d*|[1-9]\\d{0,2}(?:[${thousands}]\\d{3})+|[1-9]\\d{0,2}(?:[\\s'’]\\d{3})+`;
+  const found = new RegExp(`^(-?)(${whole})(?:[${point}](\\d+))?$`).exec(text);
+  if (!found || !/\d/.test(text)) return undefined;
+  const [, sign = '', digits = '', fraction] = found;
+  return without_leading_zeros(`${sign}${digits.replace(/\D/g, '') || '0'}${fraction === undefined ? '' : `.${fraction}`}`);
+}
+
+const trimmed = (plain: string): string => (plain.includes('.') ? plain.replace(/\.?0+$/, '') : plain);
+
+export function read_number(typed: string, { places = 9, sign = 'positive' }: NumberRules = {}): TypedNumber {
+  const text = typed.trim().replace('−', '-').replace(/^\+/, '');
+  if (text === '') return { readings: [] };
+  const refuse = (problem: string, readings: string[] = []): TypedNumber => ({ problem, readings });
+  const with_point = reading(text, ',', '.');
+  const with_comma = reading(text, '.', ',');
+  const fits = (plain: string): boolean => decimal_places(plain) <= places;
+
+  // The console writes a decimal point, so 1.250 is 1.25, unless the field has no room for three decimal places.
+  const plain_point = !text.includes(',') && with_point !== undefined && fits(with_point);
+  const ambiguous = with_comma !== undefined && with_comma !== with_point && !plain_point;
+  if (ambiguous) {
+    const readings = [with_point, with_comma].flatMap((plain) =>
+      plain === undefined ? [] : fits(plain) ? plain : trimmed(plain),
+    );
+    return refuse(
+      `“${text}” is ambiguous, so type the number with a decimal point and no thousands separator.`,
+      readings.filter(fits),
+    );
+  }
+  if (with_point === undefined) return refuse(`“${text}” is not a number, so type digits with an optional decimal point.`);
+  if (!fits(trimmed(with_point)))
+    return refuse(places === 0 ? 'Enter a whole number.' : `Enter a number with at most ${places} decimal places.`);
+  const zero = !/[1-9]/.test(with_point);
+  const negative = with_point.startsWith('-') && !zero;
+  if (sign === 'positive' && (zero || negative)) return refuse('Enter a number above zero.');
+  if (sign === 'not negative' && negative) return refuse('Enter zero or a positive number.');
+  return { value: trimmed(zero ? '0' : with_point), readings: [] };
+}
