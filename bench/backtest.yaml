@@ -1,5 +1,5 @@
-# The benchmark's SMA(10/30) as a backtest; bench/backtest.cpp brings the bars. A stop one point away and 1.5 at risk make one lot
-# at every price.
+# The benchmark's SMA(10/30) as a backtest; bench/backtest.cpp brings the bars. A stop distance of one point and a risk amount of
+# 1.5 size the position to one lot at every price.
 backtest: w1-sma
 profile: backtest_profile.yaml
 timeframe: 1m

@@ -163,7 +163,7 @@ std::string profile_text() {
   return text.replace(most, 19, "maxOpenPositions: 10");
 }
 
-// A role a symbol, the same rules in each. A stop one point away and 1.5 at risk make one lot at every price.
+// A role a symbol, the same rules in each. A stop distance of one point and a risk amount of 1.5 give one lot.
 std::string strategy_text(const Rule& rule) {
   std::string text = "strategy: " + rule.name() + "\nuniverse: [";
   for (int symbol = 0; symbol < symbols; ++symbol) text += (symbol ? ", s" : "s") + std::to_string(symbol);

@@ -25,7 +25,7 @@ RiskLimits wide_limits() {  // a limit that is not set denies
 
 AddSubscription subscribe(const char* key, const char* name, const char* investor, Money capital) {
   SubscriptionTerms terms;
-  terms.risk_fraction = Ratio::parse("0.01");  // of its capital, lost where the stop is met
+  terms.risk_fraction = Ratio::parse("0.01");  // sizes the position; it does not limit the loss
   terms.leverage_max = Ratio::whole(1);
   return {IdempotencyKey(key), SubscriptionId(name), InvestorId(investor), SignalSourceId("trend"), btc, capital, terms};
 }

@@ -2,7 +2,7 @@
 //
 // Promises: pure integer arithmetic on closes, so the same bars give the same signals anywhere; one signal for a change
 // of mind, none for repeating it. A stop ratio goes with every opening: ten times the mean range of the last bars as a
-// share of the price, within [0.02, 0.2]. With 1 % at risk, a position is then at most half of the subscription's capital.
+// share of the price, within [0.02, 0.2]. With a risk fraction of 1 %, a position is at most half of the capital.
 //
 //   crossing    the mean of the last 15 closes above that of the last 60: long; below: short            (moving averages)
 //   breakout    a close above the highest of the 40 before: long; below the lowest: short; between the two quarters
