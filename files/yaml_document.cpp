@@ -3,6 +3,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "files/yaml_load.hpp"
 #include "files/yaml_section.hpp"
 
 namespace tally {
@@ -21,7 +22,7 @@ std::string yaml_text_of(const std::filesystem::path& file) {
 
 YAML::Node yaml_root(const std::string& text, const std::string& name) {
   try {
-    return YAML::Load(text);
+    return load_yaml(text);
   } catch (const YAML::ParserException& error) {
     throw ProfileError(name + ':' + std::to_string(error.mark.line + 1) + ':' + std::to_string(error.mark.column + 1) +
                        ": invalid YAML: " + error.msg);

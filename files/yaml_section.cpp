@@ -16,8 +16,8 @@ std::string closest(std::string_view key, const std::vector<std::string>& known)
 }  // namespace
 
 bool yaml_text::read_bool(std::string_view text, bool& out) {
-  out = text == "true";
-  return text == "true" || text == "false";
+  out = text == "true" || text == "True" || text == "TRUE";
+  return out || text == "false" || text == "False" || text == "FALSE";
 }
 
 std::string camel_case(std::string_view snake) {

@@ -8,6 +8,7 @@
 
 #include "market/bars/timeframe.hpp"
 #include "strategy/engine/damping.hpp"
+#include "files/yaml_load.hpp"
 #include "messages/nearest_name.hpp"
 #include "node/config/scalar_place.hpp"
 #include "persistence/atomic_file.hpp"
@@ -272,7 +273,7 @@ class Reader {
 
 YAML::Node parsed_yaml(const std::string& text, const std::string& file) {
   try {
-    const YAML::Node root = YAML::Load(text);
+    const YAML::Node root = load_yaml(text);
     if (!root.IsMap()) throw StrategyFileError(file, {{1, 1, "a strategy must be a mapping of keys to values", {}}});
     return root;
   } catch (const YAML::ParserException& error) {

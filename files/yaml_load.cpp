@@ -1,0 +1,76 @@
+#include "files/yaml_load.hpp"
+
+#include <yaml-cpp/yaml.h>
+
+#include <cctype>
+#include <optional>
+#include <string_view>
+
+namespace tally {
+namespace {
+
+constexpr std::string_view no_break_space = "\xC2\xA0";
+
+// The first place that `find` returns for a line. Lines of a block scalar are free text, and are not searched.
+template <class Find>
+std::optional<YAML::Mark> find_in_yaml_lines(std::string_view text, Find find) {
+  std::size_t block_indent = std::string_view::npos;
+  for (int number = 0; !text.empty(); ++number) {
+    const std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    const std::size_t indent = line.find_first_not_of(" \r");
+    if (indent == std::string_view::npos || indent > block_indent) continue;
+    const std::string_view bare = line.substr(0, line.find_last_not_of(" \r+-") + 1);
+    block_indent = bare.ends_with(": |") || bare.ends_with(": >") ? indent : std::string_view::npos;
+    const std::size_t column = find(line);
+    if (column == std::string_view::npos) continue;
+    YAML::Mark mark;
+    mark.line = number;
+    mark.column = static_cast<int>(column);
+    return mark;
+  }
+  return std::nullopt;
+}
+
+// A no-break space is text to YAML. It is intended only in quotes, in a comment or between two words.
+std::size_t misplaced_no_break_space(std::string_view line) {
+  const auto is_word = [&](std::size_t at) {
+    return at < line.size() && std::isalnum(static_cast<unsigned char>(line[at])) != 0;
+  };
+  char quote = '\0';
+  for (std::size_t i = 0; i < line.size(); ++i) {
+    const bool after_word = i > 0 && is_word(i - 1);
+    if (quote != '\0') {
+      if (line[i] == quote) quote = '\0';
+    } else if ((line[i] == '"' || line[i] == '\'') && !after_word) {
+      quote = line[i];
+    } else if (line[i] == '#' && !after_word) {
+      break;
+    } else if (line.substr(i).starts_with(no_break_space) && !(after_word && is_word(i + no_break_space.size()))) {
+      return i;
+    }
+  }
+  return std::string_view::npos;
+}
+
+std::size_t indenting_tab(std::string_view line) {
+  const std::size_t content = line.find_first_not_of(" \t\r");
+  if (content == std::string_view::npos || line[content] == '#') return std::string_view::npos;
+  return line.substr(0, line.find_first_not_of(" \t-")).find('\t');
+}
+
+}  // namespace
+
+YAML::Node load_yaml(const std::string& text) {
+  if (const auto mark = find_in_yaml_lines(text, misplaced_no_break_space))
+    throw YAML::ParserException(*mark, "this line contains a no-break space (U+00A0). Replace it with an ordinary space");
+  try {
+    return YAML::Load(text);
+  } catch (const YAML::ParserException& error) {
+    const auto mark = find_in_yaml_lines(text, indenting_tab);
+    if (!mark || mark->line > error.mark.line) throw;
+    throw YAML::ParserException(*mark, "this line is indented with a tab. Indent it with spaces");
+  }
+}
+
+}  // namespace tally
