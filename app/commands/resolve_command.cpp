@@ -3,6 +3,7 @@
 #include <iostream>
 
 #include "app/noun_count.hpp"
+#include "market/calendar/local_time.hpp"
 #include "market/instrument_resolver/facts.hpp"
 #include "app/commands/parsed.hpp"
 #include "app/commands/table_options.hpp"
@@ -11,6 +12,7 @@
 #include "files/chains/future_chain_file.hpp"
 #include "files/chains/holiday_file.hpp"
 #include "files/chains/option_chain_files.hpp"
+#include "files/tables/written_time.hpp"
 #include "files/text_lines.hpp"
 #include "files/time_text.hpp"
 
@@ -25,6 +27,7 @@ struct ResolveAsked {
   OptionChainFiles files;
   std::string futures;
   std::string tape;
+  std::string last_trading_time = "16:00";
   ContractOptions words;
 };
 
@@ -49,6 +52,14 @@ Time moment_of(const ResolveAsked& asked, const Zone& zone) {
   return read("--at", [&] {
     return asked.at.find('T') == std::string::npos ? Time{zone.start_of(day_of(asked.at))} : time_of_iso(asked.at);
   });
+}
+
+Time last_trading_time_of(const ResolveAsked& asked, const Zone& zone, Time at) {
+  const std::string& text = asked.last_trading_time;
+  const auto time = text.find(':') == std::string::npos ? std::nullopt : written_time(text);
+  if (!time || time->day || !time->of_day || time->east_ns || !time->zone.empty())
+    throw CommandFailed(exit_usage, "--last-trading-time: '" + text + "' is not a time of day. Use a value such as 16:15");
+  return {instants_of(zone, zone.day_number(at.ns) * ns_per_day + *time->of_day).earlier_ns};
 }
 
 Holidays holidays_of(const ResolveAsked& asked) {
@@ -211,7 +222,8 @@ void resolve_option(const CommandLine& line, const ResolveAsked& asked) {
   const Time at = moment_of(asked, zone);
   const bool universe = is_universe(asked.files);
   check_files(asked, universe);
-  const OptionRule rule = ruled([&] { return option_rule_of(asked.words, universe); });
+  OptionRule rule = ruled([&] { return option_rule_of(asked.words, universe); });
+  rule.last_trading_time = last_trading_time_of(asked, zone, at);
   const OptionChain chain = universe ? read_universe_chain(asked.files, asked.underlying, at, zone)
                                      : read_minute_chain(asked.files, asked.underlying, at, zone);
   const OptionResolution resolution = resolve(chain, rule, holidays_of(asked));
@@ -294,6 +306,8 @@ void add_option_terms(Command command, ResolveAsked& asked) {
   of.add_option("--expiry", asked.words.expiry,
                 "Comma-separated rules that select the expiry: nearest, monthly, weekly, on:DATE, min-days:N (at least N days "
                 "ahead) or roll:N (switch to the next expiry N days before the current one)");
+  of.add_option("--last-trading-time", asked.last_trading_time,
+                "Time of day in --zone at which an option stops trading on its last day (default: 16:00)");
   of.add_option("--max-spread", asked.words.spread_max, "Maximum spread as (ask - bid) / mid, e.g. 0.10");
   of.add_option("--max-quote-age", asked.words.quote_age_s_max, "Maximum age of a quote, in seconds").not_negative();
   of.add_option("--max-underlying-age", asked.words.underlying_age_s_max,

@@ -143,7 +143,8 @@ class Resolving {
       : chain_(chain), rule_(rule), holidays_(holidays), rows_(in_order(chain)) {}
 
   OptionResolution run() {
-    count(rows_, chain_.today, holidays_, seen());
+    const bool closed = rule_.last_trading_time && chain_.at >= *rule_.last_trading_time;
+    count(rows_, closed ? chain_.today + 1 : chain_.today, holidays_, seen());
     if (check_chain() && find_expiry()) choose();
     return std::move(out_);
   }

@@ -57,6 +57,8 @@ struct OptionRule {
   Liquidity liquidity;
   Completeness completeness;
   std::int64_t underlying_age_ms_max = 300'000;
+  // When options stop trading on the chain's day. From then on, contracts whose last trading day it is have expired.
+  std::optional<Time> last_trading_time = {};
 };
 
 // A contract of the chosen expiry and right, and why it would not do.

@@ -134,6 +134,22 @@ TEST_CASE("Volume is the sum of the trades that were complete") {
   CHECK(desk.asked("--rank itm:1 --min-volume 8" + trades).code == 3);
 }
 
+TEST_CASE("An option is not offered after its last trading time on the day of expiry") {
+  const Workplace here;
+  const std::string chain = here.file("chain.csv",
+                                      "file_date,expiry,strike,right,volume,open_interest,implied_volatility,delta\n"
+                                      "2014-06-20,2014-06-20,70,P,1,1,0.2,-0.5\n2014-06-20,2014-06-27,70,P,1,1,0.2,-0.5\n");
+  const std::string command = "resolve --json --underlying TWX --right put --rank atm --chain " + chain + " --underlying-bars " +
+                              here.file("prices.csv", "file_date,close\n2014-06-20,70\n") + " --at 2014-06-20T";
+  const auto expiry = [&](const std::string& rest) {
+    return boost::json::parse(here.tally(command + rest).out).at("instrument").at("expiry");
+  };
+  CHECK(expiry("19:59:59Z") == "2014-06-20");
+  CHECK(expiry("20:00:00Z") == "2014-06-27");
+  CHECK(expiry("20:00:00Z --last-trading-time 16:15") == "2014-06-20");
+  CHECK(here.tally(command + "20:00:00Z --last-trading-time noon").code == 2);
+}
+
 TEST_CASE("Delta is chosen from a universe file, where the greeks are known") {
   const Desk desk;
   const auto chosen = [&](const std::string& more) {
