@@ -1,0 +1,126 @@
+// The simulation of a whole account (docs/internals/account-simulation.md).
+#include <algorithm>
+#include <cstdlib>
+#include <iostream>
+
+#include "messages/catalog.hpp"
+#include "tests/account_simulation/generators.hpp"
+#include "tests/account_simulation/runner.hpp"
+#include "tests/catch.hpp"
+#include "tests/places.hpp"
+#include "tests/simulation/seeds.hpp"
+
+using namespace tally;
+using namespace tally::account_simulation;
+
+namespace {
+
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+constexpr std::uint64_t seeds_by_default = 30;
+#else
+constexpr std::uint64_t seeds_by_default = 300;
+#endif
+constexpr std::uint64_t seeds_for_coverage = 300;
+
+SeedRange seeds_from_environment() {
+  using simulation::number_from;
+  SeedRange range{number_from("TALLY_SIMULATION_FIRST", 1), number_from("TALLY_SIMULATION_SEEDS", seeds_by_default)};
+  if (std::getenv("TALLY_SEED")) range = {number_from("TALLY_SEED", 1), 1};
+  if (std::getenv("TALLY_SIMULATION_TRACE")) range.detail = LogDetail::everything;
+  return range;
+}
+
+std::vector<std::string_view> commands_and_reports() {
+  std::vector<std::string_view> names;
+  for (const CatalogRow& type : catalog())
+    if (type.about.speaker != Speaker::shard) names.push_back(type.name);
+  return names;
+}
+
+// A simulation that passes because nothing happens proves nothing.
+void check_coverage(const Coverage& coverage, std::uint64_t seeds) {
+  const auto check_reached = [&](const std::vector<std::string_view>& names, std::uint64_t least) {
+    for (const std::string_view name : names) {
+      INFO(name);
+      CHECK(coverage.of(name) >= least);
+    }
+  };
+  check_reached(commands_and_reports(), 3);
+  check_reached(
+      {"FillSplit", "CommandDenied", "withdrawal paid in full", "books compared with the true balances", "exports checked"},
+      seeds);
+  check_reached({"InternalNettingSettled",
+                 "partial fill",
+                 "fee in kind",
+                 "limit or stop entry",
+                 "position rolled",
+                 "position flattened",
+                 "position reduced for a withdrawal",
+                 "withdrawal paid in part",
+                 "funds held back",
+                 "liquidation",
+                 "fill busted",
+                 "price corrected",
+                 "cash drift assigned",
+                 "position drift assigned",
+                 "duplicate report",
+                 "report out of order",
+                 "restart from a new snapshot",
+                 "TradingHalted",
+                 "LossLimitReached",
+                 "NEGATIVE_EQUITY",
+                 "CEILING_EXCEEDED",
+                 "SHORT_NOT_ALLOWED",
+                 "WITHDRAWAL_WAITING"},
+                seeds / 20);
+  check_reached(
+      {"payout held: DRIFT_OPEN", "payout held: CASH_MISSING", "payout held: PRICE_JUMP", "payout held: ENTITY_STOPPED",
+       "WithdrawalCancelled", "LossLimitClosed", "OPERATOR_REQUIRED", "SUBSCRIPTION_TAKEN", "KEY_REUSED", "shares of both signs",
+       "stock split", "transfer in transit", "report rejected", "report canceled", "report expired", "report cancel_rejected"},
+      2);
+}
+
+}  // namespace
+
+TEST_CASE("No investor can spend, lose or withdraw another investor's money, in random histories of a whole account") {
+  const SeedRange range = seeds_from_environment();
+  const RunSummary summary = run_seeds(range, TALLY_BINARY_DIR "/test_account_simulation 'No investor*'", std::cout);
+  if (std::getenv("TALLY_SIMULATION_COVERAGE")) {
+    for (const CatalogRow& type : catalog())
+      if (const std::uint64_t count = summary.coverage.of(type.name); count > 0) std::cout << count << ' ' << type.name << '\n';
+    for (const auto& [situation, count] : summary.coverage.situations) std::cout << count << ' ' << situation << '\n';
+  }
+  REQUIRE(summary.failures.size() == 0);
+  if (range.count >= seeds_for_coverage) check_coverage(summary.coverage, range.count);
+}
+
+TEST_CASE("Every command and every venue report has a generator in the account simulation") {
+  for (const std::string_view name : commands_and_reports()) {
+    INFO(name << " has no generator. Add one to tests/account_simulation, and teach the oracle what it does");
+    CHECK(std::ranges::any_of(generators(), [&](const Generator& one) { return std::ranges::count(one.produces, name) > 0; }));
+  }
+}
+
+TEST_CASE("A seed of the account simulation always gives the same history") {
+  for (std::uint64_t seed = 1; seed <= 3; ++seed) {
+    HistoryLog first(LogDetail::everything);
+    HistoryLog second(LogDetail::everything);
+    run_scenario(scenario_of(seed), first);
+    run_scenario(scenario_of(seed), second);
+    CHECK(first.text.size() > 10'000);
+    CHECK((first.text == second.text));
+  }
+}
+
+TEST_CASE("Shrinking reduces a history to the few steps that matter") {
+  const auto has_fill = [](const Scenario& scenario) {
+    HistoryLog log(LogDetail::none);
+    run_scenario(scenario, log);
+    return log.coverage.of("FillSplit") > 0;
+  };
+  const Scenario whole = scenario_of(1);
+  REQUIRE(has_fill(whole));
+  const Scenario shrunk = shrink(whole, has_fill);
+  CHECK(has_fill(shrunk));
+  CHECK(shrunk.steps.size() <= 8);
+}

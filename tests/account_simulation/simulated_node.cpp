@@ -1,0 +1,99 @@
+#include "tests/account_simulation/simulated_node.hpp"
+
+#include "actors/host/shard/replayer.hpp"
+#include "actors/programs.hpp"
+#include "messages/stored_codec.hpp"
+#include "node/account/complete_command.hpp"
+#include "node/account/recorded_fill.hpp"
+
+namespace tally::account_simulation {
+
+SimulatedNode::SimulatedNode(const Time& clock) : clock_(clock), host_(make_host()) { host_->watch_prices(); }
+
+std::unique_ptr<DeterministicHost> SimulatedNode::make_host() {
+  const auto append = [this](const Entry& entry) { journal_.append(shard(), entry); };
+  return std::make_unique<DeterministicHost>(account_program(), shard(), append, &journal_);
+}
+
+bool SimulatedNode::complete(Message& input) {
+  if (const auto* revision = std::get_if<TradeRevisionReported>(&input)) {
+    std::optional<CorrectFill> correction = correction_of(*revision, journal_, shard());
+    if (correction) input = *std::move(correction);
+    return correction.has_value();
+  }
+  if (auto* correction = std::get_if<CorrectFill>(&input)) return complete_correction(*correction, journal_, shard());
+  complete_command(input, journal_, shard(), universe().products, names_);
+  return true;
+}
+
+void SimulatedNode::sequence(Message input) {
+  std::vector<Message> messages;
+  market_.capture(input, messages);
+  host_->watches().complete(input, messages);
+  messages.push_back(std::move(input));
+  host_->submit(std::move(messages), clock_);
+}
+
+void SimulatedNode::submit(Message input) {
+  if (const auto* resumed = std::get_if<EntityResumed>(&input)) resumed_.insert(resumed->entity);
+  sequence(std::move(input));
+  run_due_inputs();
+}
+
+void SimulatedNode::run_due_inputs() {
+  constexpr int inputs_max = 200;
+  for (int count = 0; count < inputs_max; ++count) {
+    if (std::vector<Message> reached = host_->reached(); !reached.empty()) {
+      host_->submit(std::move(reached), clock_);
+      continue;
+    }
+    const std::optional<Deadline> deadline = next_deadline();
+    if (!deadline || deadline->at > clock_) return;
+    sequence(DeadlineReached{deadline->target, deadline->name, deadline->at});
+  }
+  violate("the account comes to rest", "deadlines or price watches keep firing at one moment");
+}
+
+void SimulatedNode::show_price(ProductId product, Price price, BookState book) {
+  const MarkCaptured mark{product, price, "feed", clock_, {}};
+  const Price tick = universe().definition(product).tick;
+  market_.set(mark);
+  market_.set(MidPriceCaptured{product, book, price - tick, price + tick, price, "feed", 0, clock_});
+  host_->watches().see({&mark, 1});
+  run_due_inputs();
+}
+
+void SimulatedNode::restart(bool from_new_snapshot) {
+  std::vector<Journal::SnapshotRow> rows;
+  const Offset end = journal_.end(shard());
+  if (stopped().empty())
+    host_->for_each_cell([&](AnyCell& cell) {
+      rows.push_back({cell.ref(), end, cell.reducer_version(), cell.sequence(), cell.state_bytes()});
+    });
+  if (from_new_snapshot && !rows.empty()) {
+    rows.push_back({core_row(shard()), end, core_version, 0, store_state(host_->core().state())});
+    journal_.put_snapshots(shard(), rows);
+    rows.pop_back();
+    resumed_.clear();
+  }
+
+  host_ = make_host();
+  host_->recover();
+  // A replay folds all inputs that waited for a resumed entity before its own events, while the host interleaved them. Its
+  // bookkeeping can therefore differ. Its money is still compared with the oracle's.
+  for (const Journal::SnapshotRow& row : rows)
+    if (!resumed_.contains(row.entity) && host_->cell(row.entity).state_bytes() != row.state)
+      violate("a restart restores every entity", text_of(row.entity), "has another state");
+  host_->watch_prices();
+  host_->watches().see(market_.marks());
+}
+
+void SimulatedNode::inject_failure(const EntityRef& entity, std::uint32_t times) {
+  host_->on_fault([entity, times, input = Offset{}](const EntityRef& running, Offset offset, std::uint32_t attempt) mutable {
+    if (running != entity) return std::string();
+    if (input == 0) input = offset;
+    return offset == input && attempt <= times ? std::string(injected_failure) : std::string();
+  });
+}
+
+}  // namespace tally::account_simulation

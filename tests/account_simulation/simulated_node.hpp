@@ -1,0 +1,53 @@
+// The account's real entities on the deterministic host, with a journal in memory. It does what a node does around them: it
+// completes commands, captures prices beside inputs, wakes entities that watch prices, and fires deadlines.
+#pragma once
+
+#include <memory>
+#include <set>
+
+#include "actors/host/deterministic/deterministic_host.hpp"
+#include "node/account/subscription_names.hpp"
+#include "node/core/market_view.hpp"
+#include "persistence/memory_journal.hpp"
+#include "tests/account_simulation/scenario.hpp"
+
+namespace tally::account_simulation {
+
+class SimulatedNode {
+ public:
+  static constexpr std::string_view injected_failure = "injected failure";
+
+  explicit SimulatedNode(const Time& clock);
+
+  // Writes the fields that a node's command queue writes, and turns a revision into a correction. False if it names no fill.
+  bool complete(Message& input);
+  // Runs the input's cascade, and then everything that falls due at the same moment.
+  void submit(Message input);
+  void show_price(ProductId product, Price price, BookState book);
+  void run_due_inputs();
+  std::optional<Deadline> next_deadline() const { return host_->core().next_deadline(); }
+
+  // Replaces the host with one that recovers from the journal, and checks that it has the same state.
+  void restart(bool from_new_snapshot);
+  // The entity throws this many times on its next input. Three failures stop it.
+  void inject_failure(const EntityRef& entity, std::uint32_t times);
+  void end_injected_failure() { host_->on_fault(nullptr); }
+  const auto& stopped() const { return host_->core().state().stopped; }
+
+  std::vector<MarkCaptured> marks() const { return market_.marks(); }
+  const MemoryJournal& journal() const { return journal_; }
+  Symbol shard() const { return universe().account.symbol(); }
+
+ private:
+  std::unique_ptr<DeterministicHost> make_host();
+  void sequence(Message input);
+
+  const Time& clock_;
+  MemoryJournal journal_;
+  MarketView market_;
+  SubscriptionNames names_;
+  std::set<EntityRef> resumed_;  // since the newest snapshot
+  std::unique_ptr<DeterministicHost> host_;
+};
+
+}  // namespace tally::account_simulation
