@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "market/boundary/possible.hpp"
+#include "files/bars/contract_columns.hpp"
 #include "files/tables/table_file.hpp"
 #include "files/time_text.hpp"
 #include "files/wall_time.hpp"
@@ -16,6 +17,12 @@ constexpr Int128 units_per_unit = 1'000'000'000;  // of 1e-18 in 1e-9
 void append(std::string& list, std::string_view cell) {
   if (!list.empty()) list += ',';
   list += cell;
+}
+
+// Much faster than an assignment if the size stays the same.
+void overwrite(std::string& text, std::string_view with) {
+  if (text.size() != with.size()) text.resize(with.size());
+  with.copy(text.data(), with.size());
 }
 
 // Bars are blamed by the file's name and line, as they are wherever they come from.
@@ -36,29 +43,30 @@ auto blaming_rows(const std::string& name, Read read) {
 }
 
 // As our own files write a time; another one is written so.
-bool is_documented(std::string_view cell) {
-  return cell.size() == 10 ? cell[4] == '-' && cell[7] == '-' : cell.size() >= 20 && cell[10] == 'T' && cell.back() == 'Z';
+bool is_documented(std::string_view cell, bool dated) {
+  if (dated) return cell.size() == 10 && cell[4] == '-' && cell[7] == '-';
+  return cell.size() >= 20 && cell[10] == 'T' && cell.back() == 'Z';
 }
 
-// Whether a column before the prices is part of the key. Of other programs' columns there only those are whose names say so.
-bool tells_contracts(const TableFile& rows, std::size_t column) {
-  constexpr std::string_view contracts =
-      "symbol expirycode expiry expiration right strike contract timeframe per period resolution";
-  constexpr std::string_view figures = "volume turnover change index unnamed0 bidsize asksize";
-  const std::string key = name_key(rows.header()[column]);
-  if (place_among(contracts, key) != std::string::npos) return true;
-  return rows.documented() && !key.empty() && !key.starts_with("adj") && place_among(figures, key) == std::string::npos &&
-         place_among(time_names, key) == std::string::npos;
+// The errors of a single row that --bad-bars gets past.
+bool is_bad_bar(const InputError& error) {
+  using enum InputProblem;
+  return error.line > 0 && (error.problem == no_number || error.problem == out_of_range || error.problem == wrong_width ||
+                            error.problem == out_of_order);
 }
 
 std::string missing_price_columns_text(const TableFile& rows) {
   const bool quotes = std::ranges::any_of(price_names, [&](const auto& name) {
     return rows.column(std::string("bid_") + name) || rows.column(std::string("ask_") + name);
   });
+  // Without any other price, a column such as "price" is not a close.
+  const auto close = rows.column("close");
+  const bool lone_price = close && !rows.column("open") && name_key(rows.written()[*close]) != "close";
   std::string missing, found;
   for (const std::string& prefix : quotes ? std::vector<std::string>{"bid_", "ask_"} : std::vector<std::string>{""})
     for (const auto& name : price_names)
-      if (!rows.column(prefix + name)) missing += (missing.empty() ? "" : ", ") + prefix + name;
+      if (!rows.column(prefix + name) || (lone_price && prefix + name == "close"))
+        missing += (missing.empty() ? "" : ", ") + prefix + name;
   for (const std::string& name : rows.written()) found += (found.empty() ? "" : ", ") + name;
   if (found.size() > 200) found = found.substr(0, found.rfind(", ", 200)).substr(0, 200) + ", ...";
   return "cannot find the price columns. Missing: " + missing + ". The file has: " + found +
@@ -70,7 +78,21 @@ std::string missing_price_columns_text(const TableFile& rows) {
 BarRows::BarRows(const std::filesystem::path& file, std::optional<QuoteSide> side, const TableOptions& words, Late late)
     : name_(file.string()),
       machine_(wall_time()),
-      rows_(blaming_rows(name_, [&] { return std::make_unique<TableFile>(file, bar_table, words); })) {
+      rows_(blaming_rows(name_, [&] { return std::make_unique<TableFile>(file, bar_table, words); })),
+      bad_bars_(words.bad_bars),
+      traded_(!words.product.empty()) {
+  find_prices(side);
+  if (!rows_->time_column())
+    throw TextFileError(name_ + ": cannot find a time column such as ts_utc or date. Use --columns time=NAME to select one");
+  find_keys();
+  blaming_rows(name_, [&] { rows_->expect_order(false, late == Late::given); });
+  find_calendar();
+  if (closes_only_ && calendar_.timeframe().empty()) throw TextFileError(name_ + ": " + missing_price_columns_text(*rows_));
+  if (closes_only_) rows_->also_say("the file has only closes, so each one is also used as the open, high and low");
+  inspect_first_prices();
+}
+
+void BarRows::find_prices(std::optional<QuoteSide> side) {
   const auto refuse = [&](const std::string& why) { throw TextFileError(name_ + ": " + why); };
   const auto prices = [&](const std::string& prefix) -> std::optional<PriceCells> {
     PriceCells at{};
@@ -81,7 +103,14 @@ BarRows::BarRows(const std::filesystem::path& file, std::optional<QuoteSide> sid
     }
     return at;
   };
-  const auto trades = prices(""), bid = prices("bid_"), ask = prices("ask_");
+  auto trades = prices("");
+  const auto bid = prices("bid_"), ask = prices("ask_");
+  // A wider file probably has the other prices under unknown names.
+  if (const auto close = rows_->column("close"); close && rows_->header().size() <= 4 && rows_->time_column())
+    if (!rows_->column("open") && !rows_->column("high") && !rows_->column("low")) {
+      closes_only_ = true;
+      trades = PriceCells{*close, *close, *close, *close};
+    }
   if (!trades && !(bid && ask)) refuse(missing_price_columns_text(*rows_));
   if (trades && side) refuse("the file contains trade bars, which have no bid or ask side. Remove the side setting");
   trades_ = trades.has_value();
@@ -90,20 +119,47 @@ BarRows::BarRows(const std::filesystem::path& file, std::optional<QuoteSide> sid
   else if (side == QuoteSide::ask) sides_ = {*ask};
   else sides_ = {*bid, *ask};
   if (trades) volume_ = rows_->column("volume");
-  if (!rows_->time_column()) refuse("cannot find a time column such as ts_utc or date. Use --columns time=NAME to select one");
-  find_keys();
-  if (contract_header_.empty()) rows_->expect_order(false, late == Late::given);
+  if (bid && ask) quotes_ = {*bid, *ask};
+}
+
+// Files of daily or longer bars are small, and some start with longer bars than they end with, so all of their rows decide.
+void BarRows::find_calendar() {
+  constexpr std::size_t bytes_max = std::size_t{1} << 23;
+  const std::size_t close = sides_.front().back();
+  const bool days_allowed = rows_->dated() || rows_->written()[*rows_->time_column()] != "ts_utc";
+  calendar_ = BarCalendar(rows_->first_local_times(close), days_allowed);
+  if (calendar_.median_step_ns() < ns_per_day / 2) return;
+  calendar_ = BarCalendar(rows_->first_local_times(close, bytes_max), days_allowed);
+  if (traded_ && calendar_.longer_than_months())
+    throw TextFileError(name_ + ": the bars are longer than a month. Use monthly or shorter bars");
+  if (const std::string note = calendar_.note(); !note.empty()) rows_->also_say(note);
+}
+
+void BarRows::inspect_first_prices() {
   rows_->look_ahead([&](const RowCells& cells) {
-    const std::string_view open = cells[sides_.front().front()];
-    zeros_are_none_ |= open.find_first_of("123456789") != std::string_view::npos;
+    const auto is_nonzero = [](std::string_view cell) { return cell.find_first_of("123456789") != std::string_view::npos; };
+    const std::string_view open = cells[sides_.front()[0]], low = cells[sides_.front()[2]];
+    zeros_are_none_ = zeros_are_none_ || is_nonzero(open);
+    negative_prices_ = negative_prices_ || (low.starts_with('-') && is_nonzero(low));
   });
+  // A bid, an option or a spread can really be at zero.
+  zero_is_missing_ = trades_ && !negative_prices_ && contract_header_.find("expir") == std::string::npos;
 }
 
 BarRows::~BarRows() = default;
 BarRows::BarRows(BarRows&&) noexcept = default;
 
 bool BarRows::daily() const { return rows_->dated(); }
-std::optional<std::int64_t> BarRows::usual_length_ns() const { return rows_->usual_step_ns(); }
+
+std::optional<std::int64_t> BarRows::usual_length_ns() const {
+  const std::string_view timeframe = calendar_.timeframe();
+  if (timeframe == "1w" || timeframe == "1mo") return bars::bar_length_of(timeframe);
+  // The first rows may be further apart than most, and quarters and years vary too much to have a usual length.
+  const std::int64_t median = calendar_.median_step_ns();
+  if (timeframe == "1d" && median <= ns_per_day && rows_->usual_step_ns()) return ns_per_day;
+  return calendar_.longer_than_months() ? median : rows_->usual_step_ns();
+}
+
 void BarRows::say_taken() { rows_->say_taken(); }
 
 // What stands before the prices tells contracts apart, but for a row's number, another time, and figures.
@@ -121,14 +177,23 @@ void BarRows::find_keys() {
       keys_.push_back(i);
       continue;
     }
-    if (i < first_price && time < first_price && tells_contracts(*rows_, i)) {
+    if (i < first_price && time < first_price && identifies_contract(*rows_, i)) {
       append(key_header_, name);
       append(contract_header_, name);
       keys_.push_back(i);
     }
   }
-  if (const auto symbol = rows_->column("symbol"); symbol && std::find(keys_.begin(), keys_.end(), *symbol) == keys_.end())
+  std::vector<std::size_t> series = keys_;
+  std::erase(series, time);
+  if (const auto symbol = rows_->column("symbol"); symbol && std::find(keys_.begin(), keys_.end(), *symbol) == keys_.end()) {
     rows_->expect_one_symbol();
+    series.push_back(*symbol);
+  }
+  // Stooq ends a row after the close if it has no volume.
+  const std::size_t last_required = std::max(time, std::ranges::max(sides_.front()));
+  if (trades_ && rows_->written()[time] != "ts_utc" && series.empty() && volume_ > last_required && time < first_price)
+    rows_->allow_short_rows(last_required);
+  rows_->group_by(std::move(series));
 }
 
 std::string BarRows::where() const {
@@ -137,22 +202,81 @@ std::string BarRows::where() const {
 
 bool BarRows::next(BarRow& row) {
   return blaming_rows(name_, [&] {
-    if (!rows_->next()) return false;
-    row.at = rows_->time();
-    read_key(row);
-    row.priced = read_prices(row);
-    if (row.priced) judge(row);
-    return true;
+    for (;;) {
+      try {
+        ++rows_read_;
+        if (!rows_->next()) break;
+        if (read_row(row)) return true;
+      } catch (const InputError& error) {
+        if (!is_bad_bar(error)) throw;
+        if (bad_bars_.empty())
+          rows_->fail(error.problem, error.cause + ". To continue past such rows, pass --bad-bars skip or --bad-bars repair");
+        ++rows_invalid_;
+        rows_->leave_out("with invalid data");
+      }
+    }
+    if (rows_invalid_ > 10 && rows_invalid_ * 2 >= rows_read_)
+      throw TextFileError(name_ + ": " + std::to_string(rows_invalid_) + " rows are invalid, more than half of the file. " +
+                          "Check that the header matches the columns, or map them with --columns");
+    return false;
   });
 }
 
+// Returns false if the row is skipped.
+bool BarRows::read_row(BarRow& row) {
+  row.at = rows_->time();
+  read_key(row);
+  if (traded_) align_late_stamp(row);
+  row.period.reset();
+  row.quoted = false;
+  row.priced = read_prices(row);
+  if (!row.priced) {
+    count_missing_prices();
+    return true;
+  }
+  if (!calendar_.timeframe().empty() && !accept_period(row)) return false;
+  validate(row);
+  if (row.period) {
+    previous_period_ = row.period->start;
+    previous_contract_ = row.contract;
+  }
+  return true;
+}
+
+// Some brokers stamp the first bar of a session with its first trade, such as 22:05 among hourly bars. It would overlap the next.
+void BarRows::align_late_stamp(BarRow& row) {
+  if (const std::int64_t late = calendar_.lateness_ns(rows_->local_time_ns()); late > 0 && row.at + -late > previous_at_) {
+    row.at = row.at + -late;
+    rows_->count_row("moved to the start of the interval");
+  }
+  previous_at_ = row.at;
+}
+
+bool BarRows::accept_period(BarRow& row) {
+  const bars::Bucket period = calendar_.period_of(rows_->local_time_ns());
+  row.period = period;
+  if (traded_ && boundary::is_future({period.end}, machine_) &&
+      !boundary::is_future({period.start - ns_per_day}, machine_)) {
+    rows_->leave_out("of a period that has not ended");
+    return false;
+  }
+  if (previous_period_ != period.start || previous_contract_ != row.contract) return true;
+  rows_->leave_out("within the period of the previous bar");
+  return false;
+}
+
 void BarRows::read_key(BarRow& row) const {
-  row.key.clear();
   row.contract.clear();
+  if (const std::string_view cell = rows_->cell(keys_.front()); keys_.size() == 1 && is_documented(cell, rows_->dated())) {
+    overwrite(row.stamp, cell);
+    overwrite(row.key, cell);
+    return;
+  }
+  row.key.clear();
   for (const std::size_t i : keys_) {
     const std::string_view cell = rows_->cell(i);
     if (i == *rows_->time_column()) {
-      if (is_documented(cell))
+      if (is_documented(cell, rows_->dated()))
         row.stamp = cell;
       else
         row.stamp = rows_->dated() ? iso_date(row.at) : exact_iso_time(row.at);
@@ -165,40 +289,65 @@ void BarRows::read_key(BarRow& row) const {
 }
 
 bool BarRows::read_prices(BarRow& row) {
-  bool empty = false, word = false;
-  for (const PriceCells& side : sides_)
-    for (const std::size_t cell : side) {
-      if (!rows_->blank(cell)) continue;
-      empty = true;
-      word |= !rows_->cell(cell).empty();
-    }
-  if (word) rows_->leave_out("without a price");
-  if (empty) return false;
-  bool zeros = zeros_are_none_;
-  for (std::size_t i = 0; i < row.prices.size(); ++i) {
-    row.prices[i] = rows_->number<Money>(sides_.front()[i]);
-    if (sides_.size() == 2) row.prices[i] = middle(row.prices[i], rows_->number<Money>(sides_.back()[i]));
-    zeros = zeros && row.prices[i].value == Money{};
+  if (middles()) {
+    read_quotes(row);
+    if (!row.quoted) return false;
+    for (std::size_t i = 0; i < row.prices.size(); ++i) row.prices[i] = middle(row.bid[i], row.ask[i]);
+  } else {
+    if (!read_side(sides_.front(), row.prices)) return false;
+    read_quotes(row);
   }
-  row.volume = volume_ && !rows_->blank(*volume_) ? rows_->number<Money>(*volume_) : WrittenDecimal();
-  if (!zeros || row.volume.value != Money{}) return true;
+  if (!volume_ || !rows_->read_plain(*volume_, row.volume))
+    row.volume = volume_ && !rows_->blank(*volume_) ? rows_->measurement(*volume_) : WrittenDecimal();
+  const bool zeros = std::ranges::all_of(row.prices, [](const WrittenDecimal& price) { return price.value == Money{}; });
+  if (!zeros || !zeros_are_none_ || (negative_prices_ && row.volume.value != Money{})) return true;
   rows_->leave_out("without a price");
   return false;
 }
 
+void BarRows::read_quotes(BarRow& row) {
+  row.quoted = quotes_ && read_side(quotes_->front(), row.bid) && read_side(quotes_->back(), row.ask);
+}
+
+// Returns false if a price is missing.
+bool BarRows::read_side(const PriceCells& cells, BarPrices& prices) {
+  for (std::size_t i = 0; i < prices.size(); ++i) {
+    if (rows_->read_plain(cells[i], prices[i])) continue;
+    if (std::ranges::any_of(cells, [&](std::size_t cell) { return rows_->blank(cell); })) return false;
+    prices[i] = rows_->measurement(cells[i]);
+  }
+  if (rounding_.apply(prices)) rows_->also_say("long floating-point prices rounded to at most 9 decimals");
+  return true;
+}
+
+// A word such as null is counted. An empty cell is how the standard format writes a missing price.
+void BarRows::count_missing_prices() {
+  const auto is_word = [&](std::size_t cell) { return rows_->blank(cell) && !rows_->cell(cell).empty(); };
+  if (std::ranges::any_of(sides_, [&](const PriceCells& side) { return std::ranges::any_of(side, is_word); }))
+    rows_->leave_out("without a price");
+}
+
 // Exact to the last decimal that was written, of which an account knows fewer.
-void BarRows::judge(const BarRow& row) const {
+void BarRows::validate(BarRow& row) {
   if (boundary::is_future(row.at, machine_))
     rows_->fail(InputProblem::no_time, "'" + row.stamp + "' is in the future. Check the timestamp and its time zone");
-  if (const Quantity volume = volume_of(row.volume); volume < Quantity{} || volume > boundary::quantity_max)
+  // Dividing 128 bits is slow, and nearly every volume is far from both limits.
+  const bool plausible = row.volume.value >= Money{} && row.volume.value.units() < Int128{1} << 110;
+  if (!plausible && (volume_of(row.volume) < Quantity{} || volume_of(row.volume) > boundary::quantity_max))
     rows_->fail(InputProblem::out_of_range, "volume " + row.volume.text() + " is negative or too large");
   const auto& [open, high, low, close] = row.prices;
-  const bool high_is = !(high < low || high < open || high < close);
-  if (high_is && !(open < low || close < low)) return;
-  rows_->fail(InputProblem::out_of_range, (high_is ? "invalid bar: the low is not the lowest price (open "
-                                                   : "invalid bar: the high is not the highest price (open ") +
-                                              open.text() + ", high " + high.text() + ", low " + low.text() + ", close " +
-                                              close.text() + ")");
+  if (has_valid_range(row.prices) && !(low.value == Money{} && zero_is_missing_ && high.value != Money{})) return;
+  if (bad_bars_ != "repair" || !repair(row)) rows_->fail(InputProblem::out_of_range, flaw_text(row.prices));
+  ++rows_invalid_;
+  rows_->count_row("repaired");
+}
+
+bool BarRows::repair(BarRow& row) const {
+  if (row.quoted) {
+    repair_prices(row.bid, false);
+    repair_prices(row.ask, false);
+  }
+  return repair_prices(row.prices, zero_is_missing_);
 }
 
 WrittenDecimal BarRows::offered() const {

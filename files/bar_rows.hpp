@@ -5,6 +5,7 @@
 // key: the time, and whatever tells contracts apart (expiry_code). Further columns do not matter. A quote's volume is 0: sizes
 // that are offered are not trades. A row without one of its prices has none at all. A bar that cannot have been is refused
 // (market/boundary/possible.hpp): a high that is not its highest price, a volume below zero, a time that has not come.
+// TableOptions::bad_bars skips or repairs such bars instead. Rows are sorted by time if necessary, and long floats are rounded.
 #pragma once
 
 #include <array>
@@ -12,6 +13,8 @@
 #include <optional>
 #include <vector>
 
+#include "files/bars/bar_calendar.hpp"
+#include "files/bars/bar_prices.hpp"
 #include "files/tables/table_options.hpp"
 #include "files/text_lines.hpp"
 #include "files/written_decimal.hpp"
@@ -31,11 +34,24 @@ struct BarRow {
   bool priced = false;   // what follows is there
   std::array<WrittenDecimal, 4> prices;  // open, high, low, close
   WrittenDecimal volume;
+  std::optional<bars::Bucket> period = {};  // the day, week or month that it covers, if BarRows::calendar_timeframe() is known
+  BarPrices bid = {}, ask = {};             // if `quoted`, whichever side or trade columns `prices` came from
+  bool quoted = false;
 };
+
+// When a bar of `length` opens and closes. `at_end`: the user specified that its time is its end.
+inline bars::Bucket span_of(const BarRow& row, bool at_end, std::int64_t length) {
+  if (row.period) {
+    const std::int64_t days = (row.period->end - row.period->start) / ns_per_day;
+    const bool fits = std::min<std::int64_t>(days, 28) * ns_per_day == length;
+    if (fits && !(at_end && (days == 1 || row.at.ns == row.period->start))) return *row.period;
+  }
+  return at_end ? bars::Bucket{row.at.ns - length, row.at.ns} : bars::Bucket{row.at.ns, row.at.ns + length};
+}
 
 class BarRows {
  public:
-  // Of a file that is one series: whether a bar that opens no later than the one before it is refused or given.
+  // Of a file that is one series: whether a bar with the same time as the one before it is refused or given.
   enum class Late { refused, given };
 
   // `side`: of quotes, the middle where nothing is said. Throws TextFileError where the file cannot be opened, its header is
@@ -53,6 +69,8 @@ class BarRows {
   bool middles() const { return sides_.size() == 2; }  // prices are halfway between bid and ask
   // How long the bars are, where enough of them tell.
   std::optional<std::int64_t> usual_length_ns() const;
+  // "1d", "1w" or "1mo" if each bar covers such a period, and otherwise empty.
+  std::string calendar_timeframe() const { return std::string(calendar_.timeframe()); }
 
   // The next row; false after the last. Throws TextFileError with file and line where a row cannot be read.
   bool next(BarRow& row);
@@ -66,9 +84,19 @@ class BarRows {
   using PriceCells = std::array<std::size_t, 4>;
 
   void find_keys();
+  void find_prices(std::optional<QuoteSide> side);
+  void find_calendar();
+  void inspect_first_prices();
+  bool read_row(BarRow& row);
   void read_key(BarRow& row) const;
   bool read_prices(BarRow& row);
-  void judge(const BarRow& row) const;
+  void read_quotes(BarRow& row);
+  bool read_side(const PriceCells& cells, BarPrices& prices);
+  void count_missing_prices();
+  void align_late_stamp(BarRow& row);
+  bool accept_period(BarRow& row);
+  void validate(BarRow& row);
+  bool repair(BarRow& row) const;
 
   std::string name_;
   Time machine_;  // the machine's own clock
@@ -79,6 +107,18 @@ class BarRows {
   std::vector<std::size_t> keys_;  // columns, the time's among them
   std::optional<std::size_t> volume_;
   std::string key_header_, contract_header_;
+  std::optional<std::array<PriceCells, 2>> quotes_;  // bid and ask
+  std::string bad_bars_;
+  bool traded_ = false;  // TableOptions::product is set
+  bool closes_only_ = false;
+  bool zero_is_missing_ = false;  // in a single price, too
+  bool negative_prices_ = false;  // among the first rows
+  PriceRounding rounding_;
+  BarCalendar calendar_;
+  std::optional<std::int64_t> previous_period_;
+  std::string previous_contract_;
+  Time previous_at_{INT64_MIN};
+  std::size_t rows_read_ = 0, rows_invalid_ = 0;
 };
 
 // A recorded price as one that is traded at, to 1e-9. The middle of two is rounded down; another one that has more decimals

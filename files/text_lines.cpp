@@ -55,6 +55,17 @@ bool TextLines::next(std::string& line) {
   return true;
 }
 
+std::string_view TextLines::peek() {
+  if (rest_.empty()) more();
+  return rest_;
+}
+
+std::string TextLines::read_all() {
+  std::string all(rest_);
+  while (more()) all += rest_;
+  return all;
+}
+
 std::string TextLines::where() const { return name_ + " line " + std::to_string(number_); }
 
 void split_cells(std::string_view line, std::vector<std::string_view>& cells) {

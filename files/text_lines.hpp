@@ -28,6 +28,9 @@ class TextLines {
   // zero byte.
   bool next(std::string_view& line);
   bool next(std::string& line);
+  // Before the first line only: the beginning of the text, which stays unread, and the whole text, however long its lines are.
+  std::string_view peek();
+  std::string read_all();
   std::string where() const;  // "bars.csv.gz line 17"
   std::size_t number() const { return number_; }  // of the line read last, from 1
   const Utf8Text& text() const { return *text_; }

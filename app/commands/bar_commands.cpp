@@ -156,6 +156,13 @@ void indicators_of(const CommandLine& line, const IndicatorsAsked& asked) {
     out.row(cells);
   }
   out.finish();
+  for (std::size_t i = 0; i < specs.size(); ++i) {
+    if (given[i].values > 0) continue;
+    std::cerr << "tally: " << specs[i].text() << " has no values, because its warm-up needs more bars. The file has "
+              << noun_count(rows - left_out, "bar");
+    if (contracts.size() > 1) std::cerr << " in " << contracts.size() << " series, one for each " << bars.contract_header();
+    std::cerr << '\n';
+  }
   if (!asked.out.empty()) summarize(line, specs, given, rows, left_out);
 }
 

@@ -16,6 +16,10 @@ void add_table_options(Command command, TableOptions& words) {
       .one_of({"day-first", "month-first"});
   of.add_option("--file-zone", words.file_zone, "Time zone of timestamps that have none, e.g. America/New_York (default: UTC)");
   of.add_option("--symbol", words.symbol, "Symbol to read from a file that contains several");
+  of.add_option("--bad-bars", words.bad_bars,
+                "Skip invalid bars, or repair those whose high or low does not cover the other prices (default: stop with an "
+                "error)")
+      .one_of({"skip", "repair"});
   // Once, however often the file is read: a sweep does so on several threads.
   const auto said = std::make_shared<std::set<std::string>>();
   const auto guard = std::make_shared<std::mutex>();

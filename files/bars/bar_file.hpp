@@ -1,9 +1,9 @@
 // Recorded minute bars from a CSV file of any form that BarRows reads, for one product.
 //
 // Of quotes the price is the middle of bid and ask (rounded down by at most 1e-9) and the volume the smaller size; where a file
-// knows no sizes, volume_assumed_lots. Prices must fit 1e-9 exactly; of a volume what is below 1e-9 is cut off, because
+// knows no sizes, volume_assumed_lots. Prices are rounded to 1e-9; of a volume what is below 1e-9 is cut off, because
 // recordings carry artefacts of binary fractions there. Rows without a price are left out and counted. A row that cannot be read,
-// a bar that cannot be (market/boundary/possible.hpp) or opens no later than the one before it is an error that names its line.
+// a bar that cannot be (market/boundary/possible.hpp) or has the time of another one is an error that names its line.
 #pragma once
 
 #include <filesystem>

@@ -38,10 +38,15 @@ FillFile::FillFile(const std::filesystem::path& file, bool negative_prices, cons
   rows_.require_time("ts_utc");
   if (!trade_) trade_ = fill_;
   if (!fill_) fill_ = trade_;
-  if (rows_.documented()) {
-    for (const char* const name : {"side", "fee", "currency"}) rows_.required_column(name);
+  if (rows_.documented() && side_) {
+    for (const char* const name : {"fee", "currency"}) rows_.required_column(name);
     if (!trade_) fail(InputProblem::missing_column, "the file needs a 'trade_id' or 'fill_id' column");
     if (!multiplier_) rows_.also_say("multiplier 1 assumed");
+    std::vector<std::size_t> book{symbol_};
+    for (const auto& owner : {account_, strategy_})
+      if (owner) book.push_back(*owner);
+    rows_.group_by(std::move(book));
+    rows_.sort_if_needed();
   } else {
     rows_.sort_by_time();
     statement_.emplace(rows_);

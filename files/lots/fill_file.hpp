@@ -7,7 +7,8 @@
 //   account_id, strategy_id                     whose book; without them there is one book a symbol
 //
 // The last four may be spelled orderId, fillId, accountId, strategyId, too. Other columns are left unread, and named. Rows stand
-// in the order of execution, or in its reverse. Brokers' statements (statement.hpp) are put into the order of time.
+// in the order of execution; if those of a book do not, the file is sorted by time. Brokers' statements (statement.hpp) are
+// always sorted. A file without a side column is read like a statement, so a negative quantity is a sale.
 #pragma once
 
 #include "market/lots/trade_book.hpp"

@@ -8,35 +8,37 @@ namespace {
 constexpr KnownColumn bar_columns[] = {
     {"open",
      "o openprice openingprice opening first priceopen erffnung eroeffnung erffnungskurs anfang ouverture ouv apertura abertura "
-     "pning ppning startkurs bnen 始値 开盘价 开盘 открытие",
+     "pning ppning startkurs bnen 始値 开盘价 开盘 открытие otwarcie 1open 1aopen* pxopen 24hopen* adjopen al 시가 開盤價",
      true},
     {"high",
      "h highprice max maximum dayhigh hoch hchst hoechst hchstkurs tageshoch haut plushaut mximo maximo massimo hy hgst hgsta "
-     "hoogste 高値 最高价 最高 максимум",
+     "hoogste 高値 最高价 最高 максимум najwyzszy najwyszy mxima maxima pricehigh 2high 2ahigh* pxhigh 24hhigh* adjhigh yksek "
+     "고가 最高價",
      true},
     {"low",
      "l lowprice min minimum daylow tief tiefst tiefstkurs tagestief bas plusbas mnimo minimo lav lgst lgsta laagste 安値 最低价 "
-     "最低 минимум",
+     "最低 минимум najnizszy najniszy mnima minima pricelow 3low 3alow* pxlow 24hlow* adjlow dk 저가 最低價",
      true},
     {"close",
      "c closeprice closingprice closelast last lastprice latest price schluss schlu schlusskurs schlukurs letzter kurs clture "
      "cloture dernier cierre ltimo ultimo chiusura fechamento slutt sluttkurs slutkurs siste sist senast slot 終値 收盘价 收盘 "
-     "закрытие adjclose",
+     "закрытие zamkniecie zamknicie priceclose 4close 4aclose* pxlast closingprice* imdi 종가 收盤價 adjclose",
      true},
     {"volume",
-     "vol v volumen volym volum totalvolume tradedvolume volumetraded volumebtc volume* tickvol tickvolume 出来高 成交量 объем",
+     "vol v volumen volym volum totalvolume tradedvolume volumetraded volumebtc volume* tickvol tickvolume 出来高 成交量 объем "
+     "wolumen 5volume 6volume pxvolume sharestraded totaltradedquantity 거래량",
      true},
-    {"bid_open", "openbid", true},
-    {"bid_high", "highbid", true},
-    {"bid_low", "lowbid", true},
-    {"bid_close", "closebid", true},
+    {"bid_open", "openbid bido", true},
+    {"bid_high", "highbid bidh", true},
+    {"bid_low", "lowbid bidl", true},
+    {"bid_close", "closebid bidc", true},
     {"bid_size", "bidvolume", true},
-    {"ask_open", "openask", true},
-    {"ask_high", "highask", true},
-    {"ask_low", "lowask", true},
-    {"ask_close", "closeask", true},
+    {"ask_open", "openask asko", true},
+    {"ask_high", "highask askh", true},
+    {"ask_low", "lowask askl", true},
+    {"ask_close", "closeask askc", true},
     {"ask_size", "askvolume", true},
-    {"symbol", "ticker instrument pair market product sym productid"},
+    {"symbol", "ticker instrument pair market product sym productid stock tic tscode"},
 };
 constexpr std::string_view bar_needs[] = {"open high low close",
                                           "bid_open bid_high bid_low bid_close ask_open ask_high ask_low ask_close"};
@@ -63,15 +65,17 @@ constexpr KnownColumn fill_columns[] = {
      "sens"},
     {"qty",
      "quantity executed executedqty filledqty filledquantity fillqty filled size shares units quantitytransacted amount volume "
-     "menge anzahl stck antall antal",
+     "noofshares menge anzahl stck antall antal",
      true},
     {"price",
      "tradeprice tprice fillprice filledprice executionprice avgprice averageprice averagefilledprice avgfillprice "
-     "priceattransaction spotpriceattransaction px kurs preis",
+     "priceattransaction spotpriceattransaction priceshare px kurs preis",
      true},
     {"fee", "ibcommission commfee commission comm* fees feesandorspread tradingfee gebhr gebhren provision courtage kurtasje",
      true},
-    {"currency", "currencyprimary pricefeetotalunit pricecurrency spotpricecurrency quotecurrency quoteasset ccy whrung valuta"},
+    {"currency",
+     "currencyprimary pricefeetotalunit pricecurrency spotpricecurrency quotecurrency quoteasset currencypriceshare ccy whrung "
+     "valuta"},
     {"fee_currency", "ibcommissioncurrency commissionasset commissioncurrency feecoin feeasset"},
     {"multiplier", "contractmultiplier contractsize pointvalue", true},
     {"trade_id", "execid executionid ibexecid transactionid dealid deal ticket id"},

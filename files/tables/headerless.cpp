@@ -38,35 +38,56 @@ bool has_time(const std::string& cell, bool of_day_alone) {
   return time && (of_day_alone ? !time->day && time->of_day : time->day.has_value());
 }
 
-// Whether `high` and `low` are so in every row, among the four columns from `from` on.
+// Whether `high` and `low` are the extremes of the four columns from `from` on. One row in twenty may be invalid.
 bool are_bars(const std::vector<Row>& rows, std::size_t from, std::size_t high, std::size_t low) {
-  return std::all_of(rows.begin(), rows.end(), [&](const Row& row) {
-    if (row.size() < from + 4) return false;
+  if (rows[0].size() < from + 4) return false;
+  const auto valid = std::ranges::count_if(rows, [&](const Row& row) {
     std::array<double, 4> values{};
     for (std::size_t i = 0; i < 4; ++i) {
       const auto value = value_of(row[from + i]);
-      if (!value && !says_nothing(row[from + i])) return false;
-      if (!value) return true;
+      if (!value) return says_nothing(row[from + i]);
       values[i] = *value;
     }
     const auto [least, most] = std::minmax_element(values.begin(), values.end());
     return values[high] == *most && values[low] == *least;
   });
+  return static_cast<std::size_t>(valid) * 20 >= rows.size() * 19;
 }
 
+// Kraken puts the average price between the close and the volume.
+bool is_average_price(const std::vector<Row>& rows, std::size_t column, std::size_t high, std::size_t low) {
+  bool traded = false;
+  for (const Row& row : rows) {
+    const double value = value_of(row[column]).value_or(0);
+    if (value == 0) continue;
+    if (value > value_of(row[high]).value_or(0) || value < value_of(row[low]).value_or(0)) return false;
+    traded = true;
+  }
+  return traded;
+}
+
+struct PriceOrder {
+  std::array<const char*, 4> names;
+  std::size_t high, low;
+};
+constexpr std::array<PriceOrder, 3> price_orders = {{{{"open", "high", "low", "close"}, 1, 2},
+                                                     {{"low", "high", "open", "close"}, 1, 0},
+                                                     {{"open", "close", "high", "low"}, 2, 3}}};
+
 std::optional<Row> bar_names(const std::vector<Row>& rows) {
-  if (!has_time(rows[0][0], false)) return std::nullopt;
+  if (!has_time(rows[0][0], false) && !serial_date(rows[0][0])) return std::nullopt;
   Row names(rows[0].size());
   for (const std::size_t from : {1U, 2U}) {
     if (from == 2 && !has_time(rows[0][1], true)) continue;
-    const bool plain = are_bars(rows, from, 1, 2);
-    if (!plain && !are_bars(rows, from, 1, 0)) continue;
+    const auto order =
+        std::ranges::find_if(price_orders, [&](const PriceOrder& one) { return are_bars(rows, from, one.high, one.low); });
+    if (order == price_orders.end()) continue;
     names[0] = from == 1 ? "time" : "date";
     if (from == 2) names[1] = "time";
-    const std::array<const char*, 4> order =
-        plain ? std::array{"open", "high", "low", "close"} : std::array{"low", "high", "open", "close"};
-    std::copy(order.begin(), order.end(), names.begin() + static_cast<std::ptrdiff_t>(from));
-    if (names.size() > from + 4) names[from + 4] = "volume";
+    std::ranges::copy(order->names, names.begin() + static_cast<std::ptrdiff_t>(from));
+    std::size_t volume = from + 4;
+    if (names.size() > volume + 1 && is_average_price(rows, volume, from + order->high, from + order->low)) ++volume;
+    if (names.size() > volume) names[volume] = "volume";
     return names;
   }
   return std::nullopt;

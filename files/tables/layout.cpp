@@ -2,11 +2,14 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
+#include "market/calendar/zone.hpp"
 #include "files/tables/headerless.hpp"
 #include "files/tables/input_error.hpp"
 #include "files/tables/number_text.hpp"
 #include "files/tables/row_cells.hpp"
+#include "files/tables/symbol_header.hpp"
 
 namespace tally {
 
@@ -19,7 +22,7 @@ std::optional<std::size_t> Layout::column(std::string_view name) const {
 namespace {
 
 constexpr std::size_t first_bytes = std::size_t{1} << 16, most_bytes = std::size_t{1} << 23;  // looked at, at most
-constexpr std::size_t title_rows_max = 60, looked_at_max = 400;
+constexpr std::size_t title_rows_max = 60, looked_at_max = 400, listed_symbols_max = 10;
 constexpr std::string_view separators = ",;\t|";
 
 // What --columns says: "close=Last,time=Date+Time", or the names of the columns in their order.
@@ -64,6 +67,7 @@ class LayoutSearch {
     if (kind_.timed) find_time();
     find_decimal();
     if (kind_.timed) find_date_order();
+    if (kind_.timed) find_scaled_prices();
     return std::move(found_);
   }
 
@@ -91,10 +95,16 @@ class LayoutSearch {
       for (const char separator : separators) {
         if (rows_.held(row).find(separator) == std::string_view::npos) continue;
         cells_ = RowCells(separator);
-        if (!cells_.split(rows_.held(row)) || !name_columns()) continue;
+        if (!cells_.split(rows_.held(row))) continue;
+        const std::vector<std::string> header(cells_.begin(), cells_.end());
+        const bool complete = name_columns(header);
+        std::optional<SymbolHeader> symbols;
+        if (&kind_ == &bar_table) symbols = complete ? multi_row_header(rows_, row, separator) : flattened_header(header);
+        if (!complete && !symbols) continue;
         found_.separator = separator;
         found_.rows_before = row + 1;
         found_.header_line = rows_.held_line(row);
+        if (symbols) select_symbol(*symbols);
         find_section();
         note_columns();
         return true;
@@ -102,11 +112,30 @@ class LayoutSearch {
     return false;
   }
 
-  // True where the cells are a header of this kind.
-  bool name_columns() {
-    const std::size_t count = cells_.size();
+  void select_symbol(const SymbolHeader& header) {
+    const std::vector<std::string>& symbols = header.symbols;
+    const std::string& symbol = !words_.symbol.empty() ? words_.symbol : symbols.size() == 1 ? symbols.front() : words_.product;
+    if (std::ranges::find(symbols, symbol) == symbols.end()) {
+      std::string list;
+      for (std::size_t i = 0; i < std::min(symbols.size(), listed_symbols_max); ++i) list += (i == 0 ? "" : ", ") + symbols[i];
+      if (symbols.size() > listed_symbols_max) list += ", ...";
+      fail(InputProblem::doubt, found_.header_line,
+           (words_.symbol.empty() ? "the file contains more than one symbol (" : "the file has no symbol " + symbol + " (only ") +
+               list + "). Select one with --symbol");
+    }
+    name_columns(header.names_for(symbol));
+    found_.rows_before += header.rows_after;
+    found_.symbol_in_header = true;
+    found_.documented = false;
+    found_.taken.push_back("prices read from the columns of " + symbol);
+  }
+
+  // Names the columns that are known. Returns true if the header has all that this kind of table needs.
+  bool name_columns(const std::vector<std::string>& header) {
+    const std::size_t count = header.size();
     std::vector<std::string> keys;
-    for (const std::string_view cell : cells_) keys.push_back(name_key(cell));
+    keys.reserve(count);
+    for (const std::string& cell : header) keys.push_back(name_key(cell));
     found_.names.assign(count, "");
     for (const bool told : {true, false})  // what --columns says comes first
       for (const KnownColumn& column : kind_.columns)
@@ -120,15 +149,14 @@ class LayoutSearch {
       }
       return true;
     };
-    if (std::none_of(kind_.needs.begin(), kind_.needs.end(), there)) return false;
-    found_.written.clear();
+    const bool complete = std::any_of(kind_.needs.begin(), kind_.needs.end(), there);
+    found_.written = header;
     for (std::size_t i = 0; i < count; ++i) {
-      found_.written.emplace_back(cells_[i]);
       if (!found_.names[i].empty()) continue;
-      found_.names[i] = cells_[i];
+      found_.names[i] = header[i];
       if (is_known(i)) found_.names[i] += '*';  // our name, but --columns says another one
     }
-    return true;
+    return complete;
   }
 
   // The column that is `column`: as --columns says, by our name, or by the best of others' that is not another one's already.
@@ -188,7 +216,7 @@ class LayoutSearch {
     if (!form) return false;
     found_.separator = form->separator;
     found_.names = form->names;
-    found_.written.resize(found_.names.size());
+    found_.written.assign(found_.names.size(), "");
     found_.documented = false;
     std::string order;
     for (const std::string& name : found_.names)
@@ -199,6 +227,8 @@ class LayoutSearch {
 
   // As it stands: whoever asks for a column says what is missing.
   void take_first_row() {
+    if (const std::string_view row = rows_.held(0); row.starts_with('<') && row.find_first_of("=/!") != std::string_view::npos)
+      fail(InputProblem::missing_column, 0, "the file is XML or HTML. Export it as CSV");
     found_.separator = most_frequent_separator(rows_.held(0));
     cells_ = RowCells(found_.separator);
     found_.header_line = rows_.held_line(0);
@@ -212,6 +242,9 @@ class LayoutSearch {
       found_.names.emplace_back(cell);
     }
     found_.written = found_.names;
+    if (!kind_.timed) return;
+    name_columns({cells_.begin(), cells_.end()});
+    note_columns();
   }
 
   static char most_frequent_separator(std::string_view row) {
@@ -259,18 +292,68 @@ class LayoutSearch {
         place = time_names.size();
       if (place != std::string_view::npos && (told || !is_known(i))) candidates.emplace_back(place, i);
     }
-    if (candidates.empty()) return;
     std::sort(candidates.begin(), candidates.end());
     std::optional<std::size_t> date, of_day;
     for (const auto& [place, i] : candidates) {
       const Says what = says(i);
       if (what == Says::moment) return take_time(i, std::nullopt);
       if (what == Says::date && !date) date = i;
-      if (what == Says::time_of_day && !of_day) of_day = i;
+      if (what == Says::time_of_day && !of_day && place < time_names.size()) of_day = i;
     }
     if (date) return take_time(*date, of_day);
-    if (candidates.front().first < time_names.size()) take_time(candidates.front().second, std::nullopt);
+    std::vector<std::size_t> named;  // the unnamed first column may hold row numbers
+    for (const auto& [place, i] : candidates)
+      if (place < time_names.size()) named.push_back(i);
+    if (find_serial_dates(named) || (!told && find_time_by_content(of_day))) return;
+    if (!named.empty()) take_time(named.front(), std::nullopt);
   }
+
+  // Whether the first rows have cells in this column, and `fits` accepts all of them.
+  template <class Fits>
+  bool all_cells(std::size_t column, Fits fits) {
+    bool any = false, all = true;
+    look_at_rows(0, 20, [&] {
+      if (says_nothing(cells_[column])) return true;
+      any = true;
+      return all = fits(cells_[column]);
+    });
+    return any && all;
+  }
+
+  bool find_serial_dates(const std::vector<std::size_t>& candidates) {
+    const auto date = std::ranges::find_if(candidates, [&](std::size_t i) {
+      return all_cells(i, [](std::string_view cell) { return serial_date(cell).has_value(); });
+    });
+    if (date == candidates.end()) return false;
+    const auto of_day = std::ranges::find_if(candidates, [&](std::size_t i) {
+      return i != *date && (says(i) == Says::time_of_day ||
+                            all_cells(i, [](std::string_view cell) { return serial_time_of_day(cell).has_value(); }));
+    });
+    take_time(*date, of_day == candidates.end() ? std::nullopt : std::optional(*of_day));
+    found_.serial_dates = true;
+    found_.serial_times =
+        !all_cells(*date, [](std::string_view cell) { return !serial_date(cell).value_or(WrittenTime{}).of_day; });
+    found_.taken.emplace_back("numbers in the time column read as Excel serial dates");
+    return true;
+  }
+
+  // Bars only: the first column of dates, unless its name shows that they do not mark the start of a bar.
+  bool find_time_by_content(std::optional<std::size_t> of_day) {
+    if (&kind_ != &bar_table) return false;
+    for (std::size_t i = 0; i < found_.names.size(); ++i) {
+      const std::string key = name_key(found_.written[i]);
+      const auto mentions = [&](const char* word) { return key.find(word) != std::string::npos; };
+      if (is_known(i) || std::ranges::any_of(std::array{"expir", "matur", "clos", "end", "file"}, mentions)) continue;
+      if (all_cells(i, [](std::string_view cell) { return cell.find_first_not_of("0123456789.") == std::string_view::npos; }))
+        continue;  // any large number passes for a Unix time
+      const Says what = says(i);
+      if (what < Says::date) continue;
+      take_time(i, what == Says::date ? of_day : std::nullopt);
+      return true;
+    }
+    return false;
+  }
+
   // "Date+Time"
   static std::size_t names_in(std::string_view told, std::string_view key) {
     for (std::size_t place = 0;; ++place) {
@@ -320,11 +403,44 @@ class LayoutSearch {
         }
       }
     } while (doubt && rows_.hold(most_bytes));
-    if (doubt)
+    if (doubt && !find_monthly_date_order(*found_.time))
       fail(InputProblem::doubt, doubt_line, "'" + *doubt + "' is an ambiguous date. Pass --time day-first or --time month-first");
   }
 
+  // Monthly rows never show the order by a day above 12. Read the wrong way, they are 1 to 12 January of each year.
+  bool find_monthly_date_order(std::size_t column) {
+    for (const DateOrder order : {DateOrder::day_first, DateOrder::month_first}) {
+      std::set<std::int64_t> months;
+      bool first_days = true;
+      look_at_rows(0, looked_at_max, [&] {
+        const auto time = written_time(cells_[column], order);
+        if (!time || !time->day) return true;
+        months.insert(*time->day);
+        return first_days = date_text(*time->day).ends_with("-01");
+      });
+      if (!first_days || months.size() <= 12) continue;
+      found_.dates = order;
+      found_.taken.emplace_back("dates read as the first day of each month");
+      return true;
+    }
+    return false;
+  }
+
   // ---- numbers
+
+  // Databento writes prices as integers in units of 1e-9, unless the download asks for decimals.
+  void find_scaled_prices() {
+    if (!found_.column("ts_event") && !found_.column("rtype")) return;
+    std::vector<std::size_t> prices;
+    for (const char* const name : {"open", "high", "low", "close", "price", "bid", "ask"})
+      if (const auto column = found_.column(name)) prices.push_back(*column);
+    const auto is_scaled = [](std::string_view cell) {
+      return cell == "0" || (cell.size() >= 7 && cell.find_first_not_of("-0123456789") == std::string_view::npos);
+    };
+    if (prices.empty() || !std::ranges::all_of(prices, [&](std::size_t column) { return all_cells(column, is_scaled); })) return;
+    found_.scaled_columns = std::move(prices);
+    found_.taken.emplace_back("integer prices read in units of 1e-9");
+  }
 
   void find_decimal() {
     if (const std::string* const told = said_.of("decimal")) {

@@ -17,28 +17,31 @@ inline constexpr auto powers_of_ten = [] {
 
 // False where the text is something else, which may be a number nevertheless.
 template <class D>
-bool quick_decimal(std::string_view text, Written<D>& number, char decimal = '.') {
+[[gnu::always_inline]] inline bool quick_decimal(std::string_view text, Written<D>& number, char decimal = '.') {
   const bool negative = text.starts_with('-');
   if (negative) text.remove_prefix(1);
   if (text.empty() || text.size() > 18) return false;
+  const char* at = text.data();
+  const char* const end = at + text.size();
   std::int64_t value = 0;
-  std::size_t point = text.size();
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const unsigned digit = static_cast<unsigned char>(text[i]) - unsigned{'0'};
-    if (digit < 10)
-      value = value * 10 + digit;
-    else if (text[i] == decimal && i > 0 && point == text.size() && i + 1 < text.size())
-      point = i;
-    else
-      return false;
+  const auto read_digits = [&] {
+    for (; at != end && *at >= '0' && *at <= '9'; ++at) value = value * 10 + (*at - '0');
+  };
+  read_digits();
+  int decimals = 0;
+  if (at != end) {
+    if (at == text.data() || *at != decimal || ++at == end) return false;
+    decimals = static_cast<int>(end - at);
+    read_digits();
+    if (at != end) return false;
   }
-  const int decimals = point == text.size() ? 0 : static_cast<int>(text.size() - point - 1);
   if (decimals > D::scale) return false;
   const Int128 units = static_cast<Int128>(value) * powers_of_ten[static_cast<std::size_t>(D::scale - decimals)];
   using Rep = typename D::rep;
   const auto fits = static_cast<Rep>(units);
   if (static_cast<Int128>(fits) != units) return false;
-  number = {D::from_units(negative ? -fits : fits), decimals};
+  number.value = D::from_units(negative ? -fits : fits);
+  number.decimals = decimals;
   return true;
 }
 

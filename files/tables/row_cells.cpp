@@ -1,8 +1,20 @@
 #include "files/tables/row_cells.hpp"
 
+#include <bit>
+#include <cstdint>
 #include <cstring>
 
 namespace tally {
+namespace {
+
+// The highest bit of each byte of `word` that equals `byte`.
+std::uint64_t bytes_equal_to(std::uint64_t word, char byte) {
+  constexpr std::uint64_t ones = 0x0101010101010101, low_bits = 0x7F * ones;
+  const std::uint64_t difference = word ^ (static_cast<unsigned char>(byte) * ones);
+  return ~(((difference & low_bits) + low_bits) | difference | low_bits);
+}
+
+}  // namespace
 
 std::string_view trimmed(std::string_view text) {
   constexpr std::string_view unbroken = "\xC2\xA0";
@@ -22,22 +34,34 @@ std::string_view trimmed(std::string_view text) {
 }
 
 bool RowCells::split(std::string_view row) {
-  cells_.clear();
   if (std::memchr(row.data(), '"', row.size())) {
+    cells_.clear();
     unquoted_ = row;
     return split_quoted();
   }
+  std::size_t count = 0;
   const char* begin = row.data();
-  const char* const end = begin + row.size();
-  for (;;) {
-    const char* const found = static_cast<const char*>(std::memchr(begin, separator_, static_cast<std::size_t>(end - begin)));
-    std::string_view cell(begin, static_cast<std::size_t>((found ? found : end) - begin));
-    // A char is signed: those of other alphabets, of which one is a blank, are looked at, too.
+  const auto end_cell = [&](const char* end) __attribute__((always_inline)) {
+    if (count == cells_.size()) cells_.resize(count + 1);
+    cells_[count++] = {begin, end};
+    begin = end + 1;
+  };
+  // Cells are too short for one memchr each to pay off, so eight bytes are compared at a time.
+  std::size_t at = 0;
+  if constexpr (std::endian::native == std::endian::little)
+    for (std::uint64_t word = 0; at + sizeof word <= row.size(); at += sizeof word) {
+      std::memcpy(&word, row.data() + at, sizeof word);
+      for (std::uint64_t found = bytes_equal_to(word, separator_); found != 0; found &= found - 1)
+        end_cell(row.data() + at + std::countr_zero(found) / 8);
+    }
+  for (; at < row.size(); ++at)
+    if (row[at] == separator_) end_cell(row.data() + at);
+  end_cell(row.data() + row.size());
+  cells_.resize(count);
+  // A char is signed: those of other alphabets, of which one is a blank, are looked at, too.
+  for (std::string_view& cell : cells_)
     if (!cell.empty() && (cell.front() <= ' ' || cell.back() <= ' ')) cell = trimmed(cell);
-    cells_.push_back(cell);
-    if (!found) return true;
-    begin = found + 1;
-  }
+  return true;
 }
 
 // Cells are unquoted where they stand in the copy: that never makes them longer.

@@ -15,6 +15,8 @@ class RowCells {
   // one.
   bool split(std::string_view row);
 
+  void pad(std::size_t size) { cells_.resize(size); }  // with empty cells
+
   std::size_t size() const { return cells_.size(); }
   std::string_view operator[](std::size_t i) const { return cells_[i]; }
   auto begin() const { return cells_.begin(); }

@@ -24,6 +24,11 @@ class RowMemory {
     next_ = (next_ + 1) % rows_max;
   }
 
+  void clear() {
+    rows_.clear();
+    next_ = 0;
+  }
+
   // Whether a row of that time had the same text.
   bool knows(Time at, std::string_view row) const {
     const std::size_t begin = rows_.size() < rows_max ? 0 : next_;

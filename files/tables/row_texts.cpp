@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "files/tables/input_error.hpp"
+#include "files/tables/json_rows.hpp"
 
 namespace tally {
 namespace {
@@ -23,6 +24,15 @@ bool open_after(std::string_view line, bool open) {
 }
 
 }  // namespace
+
+RowTexts::RowTexts(const std::filesystem::path& file) : file_(file.string()), lines_(file) {
+  if (!starts_like_json(lines_.peek())) return;
+  convert_json_table(lines_.read_all(), file.filename().string(), [&](std::string_view row) {
+    held_.push_back({kept_.size(), row.size(), held_.size() + 1});
+    kept_ += row;
+  });
+  holds_all_ = true;
+}
 
 bool RowTexts::next() {
   if (next_held_ < held_.size()) {
@@ -60,7 +70,9 @@ bool RowTexts::hold(std::size_t bytes) {
   if (after_held_) return false;
   const std::size_t before = held_.size();
   try {
-    while (kept_.size() < bytes && read()) {
+    while (kept_.size() < bytes) {
+      holds_all_ = holds_all_ || !read();
+      if (holds_all_) break;
       held_.push_back({kept_.size(), text_.size(), line_});
       kept_ += text_;
     }

@@ -13,7 +13,7 @@ namespace tally {
 
 class RowTexts {
  public:
-  explicit RowTexts(const std::filesystem::path& file) : file_(file.string()), lines_(file) {}
+  explicit RowTexts(const std::filesystem::path& file);  // JSON is converted and held at once, and its rows count as lines
 
   // The next row; false after the last. Throws TextFileError, as TextLines does, and where a quote is never closed.
   bool next();
@@ -24,6 +24,7 @@ class RowTexts {
   // thrown when its turn comes.
   bool hold(std::size_t bytes);
   std::size_t held() const { return held_.size(); }
+  bool holds_all() const { return holds_all_; }  // no row of the file is unread
   std::string_view held(std::size_t i) const { return std::string_view(kept_).substr(held_[i].at, held_[i].size); }
   std::size_t held_line(std::size_t i) const { return held_[i].line; }
   void skip(std::size_t first) { next_held_ = first; }  // held rows that do not come
@@ -50,6 +51,7 @@ class RowTexts {
   std::vector<Place> held_;
   std::size_t next_held_ = 0;
   std::exception_ptr after_held_;
+  bool holds_all_ = false;
 };
 
 }  // namespace tally

@@ -1,5 +1,7 @@
 #include "files/tables/row_time.hpp"
 
+#include <cstring>
+
 #include "market/calendar/local_time.hpp"
 #include "files/time_text.hpp"
 
@@ -28,13 +30,13 @@ bool RowTime::read_documented(std::string_view cell) {
     }
   }
   if (hour > 23 || minute > 59 || second > 59) return false;
-  if (date_.size() != 10 || cell.substr(0, 10) != date_) {
+  if (date_.size() != 10 || std::memcmp(cell.data(), date_.data(), 10) != 0) {
     const auto date = written_time(cell.substr(0, 10));
     if (!date || !date->day || cell[4] != '-') return false;
     date_ns_ = *date->day * ns_per_day;
     date_ = cell.substr(0, 10);
   }
-  last_ns_ = date_ns_ + ((hour * 60 + minute) * 60 + second) * ns_per_s + fraction;
+  local_ns_ = last_ns_ = date_ns_ + ((hour * 60 + minute) * 60 + second) * ns_per_s + fraction;
   zoned_ = true;
   dated_ = false;
   return true;
@@ -42,20 +44,24 @@ bool RowTime::read_documented(std::string_view cell) {
 
 Time RowTime::at(std::string_view cell, std::string_view of_day) {
   if (of_day.empty() && read_documented(cell)) return {last_ns_};
-  auto time = written_time(cell, habit_.dates);
+  auto time = habit_.serial_dates ? serial_date(cell) : written_time(cell, habit_.dates);
   if (!time || !time->day || (zoned_ && !time->east_ns && time->zone.empty())) refuse(cell);
+  day_first_ |= time->order == DateOrder::day_first;
+  month_first_ |= time->order == DateOrder::month_first;
+  if (habit_.serial_times && !time->of_day) time->of_day = 0;
   if (!of_day.empty()) {
-    const auto second = written_time(of_day, habit_.dates);
+    auto second = habit_.serial_dates ? serial_time_of_day(of_day) : std::nullopt;
+    if (!second) second = written_time(of_day, habit_.dates);
     if (!second || !second->of_day || second->day) refuse(of_day);
     time->of_day = second->of_day;
     time->east_ns = second->east_ns;
     time->zone = second->zone;
   }
   if (!time->of_day && (habit_.instants_only || !dated_)) refuse(cell);
-  const std::int64_t local_ns = *time->day * ns_per_day + time->of_day.value_or(0);
-  if (!time->of_day) return {last_ns_ = local_ns};
+  local_ns_ = *time->day * ns_per_day + time->of_day.value_or(0);
+  if (!time->of_day) return {last_ns_ = local_ns_};
   dated_ = false;
-  return {last_ns_ = utc_of(*time, local_ns, cell)};
+  return {last_ns_ = utc_of(*time, local_ns_, cell)};
 }
 
 // The hour that comes twice in autumn is told by the order of the rows.

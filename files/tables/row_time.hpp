@@ -18,6 +18,8 @@ class RowTime {
     bool utc_known = false;      // that is not assumed: the column's name says so
     bool instants_only = false;  // the column's name promises a moment in UTC: a date alone is none
     bool epochs = false;         // our own files have them, too
+    bool serial_dates = false;   // dates are a spreadsheet's serial numbers
+    bool serial_times = false;   // they have fractions, so a whole number is midnight
   };
   RowTime() = default;
   explicit RowTime(Habit habit) : habit_(habit) {}
@@ -27,6 +29,10 @@ class RowTime {
 
   bool dated() const { return dated_; }      // dates alone, so far: Time is their beginning in UTC
   bool assumed() const { return assumed_; }  // some time told no zone
+  // The last time as the file shows it, before conversion to UTC.
+  std::int64_t local_ns() const { return local_ns_; }
+  // Some dates had the day first and others the month.
+  bool mixed_date_orders() const { return day_first_ && month_first_; }
 
  private:
   bool read_documented(std::string_view cell);
@@ -38,6 +44,8 @@ class RowTime {
   std::int64_t date_ns_ = 0;
   std::int64_t last_ns_ = INT64_MIN;
   bool zoned_ = false, dated_ = true, assumed_ = false;
+  std::int64_t local_ns_ = 0;
+  bool day_first_ = false, month_first_ = false;
 };
 
 }  // namespace tally

@@ -5,6 +5,7 @@
 #include <numeric>
 
 #include "files/tables/number_text.hpp"
+#include "files/tables/row_order.hpp"
 #include "files/time_text.hpp"
 
 namespace tally {
@@ -26,7 +27,10 @@ RowTime::Habit habit_of(const Layout& layout, const TableKind& kind, const Table
   habit.epochs = &kind == &tick_table;
   if (!words.file_zone.empty()) habit.zone.emplace(words.file_zone);
   habit.utc_known = layout.utc_named;
-  habit.instants_only = layout.time && layout.written[*layout.time] == "ts_utc" && !layout.time_of_day;
+  const bool events = &kind == &tick_table || &kind == &fill_table;
+  habit.instants_only = events && layout.time && layout.written[*layout.time] == "ts_utc" && !layout.time_of_day;
+  habit.serial_dates = layout.serial_dates;
+  habit.serial_times = layout.serial_times;
   return habit;
 }
 
@@ -65,7 +69,7 @@ TableFile::TableFile(const std::filesystem::path& file, const TableKind& kind, c
   first_held_ = layout_.rows_before;
   rows_.skip(first_held_);
   symbol_ = column("symbol");
-  if (!words.symbol.empty() && !symbol_)
+  if (!words.symbol.empty() && !symbol_ && !layout_.symbol_in_header)
     throw InputError(InputProblem::missing_column, name_, layout_.header_line,
                      "cannot apply --symbol: the file has no symbol column. Omit --symbol");
   if (layout_.time) find_order();
@@ -81,7 +85,13 @@ void TableFile::require_time(const char* column) const {
     throw InputError(InputProblem::missing_column, name_, layout_.header_line, missing_column_text(column, layout_.written));
 }
 
+void TableFile::group_by(std::vector<std::size_t> columns) {
+  series_columns_ = std::move(columns);
+  series_.resize(series_columns_.size());
+}
+
 void TableFile::expect_order(bool twice, bool late) {
+  sort_if_needed();
   ordered_ = layout_.time.has_value();
   twice_ = twice;
   late_ = late;
@@ -104,13 +114,15 @@ std::vector<Time> TableFile::held_times() {
   RowTime reading = times_;
   for (std::size_t i = first_held_; i < rows_.held(); ++i) {
     times.push_back(times.empty() ? Time{INT64_MIN} : times.back());
-    if (!cells_.split(rows_.held(i)) || cells_.size() < layout_.names.size() || !in_section(cells_)) continue;
+    if (!cells_.split(rows_.held(i)) || cells_.size() < std::min(width_min_, layout_.names.size()) || !in_section(cells_))
+      continue;
     try {
       times.back() = reading.at(cells_[*layout_.time], layout_.time_of_day ? cells_[*layout_.time_of_day] : std::string_view());
     } catch (const TimeError&) {  // said when its turn comes
     }
   }
   const bool any = !times.empty() && times.back() != Time{INT64_MIN};
+  mixed_date_orders_ = reading.mixed_date_orders();
   dated_ = any ? reading.dated() : layout_.written[*layout_.time] == "date";
   return times;
 }
@@ -156,7 +168,54 @@ void TableFile::sort_by_time() {
   first_held_ = 0;
 }
 
+void TableFile::sort_if_needed() {
+  constexpr std::size_t pipe_bytes_max = std::size_t{1} << 26;  // a pipe cannot be read twice
+  if (std::error_code error; !std::filesystem::is_regular_file(name_, error)) rows_.hold(pipe_bytes_max);
+  const RowOrderScan scan(rows_, first_held_, name_, layout_, times_);
+  const RowOrder order = scan.overall();
+  increasing_ = order == RowOrder::increasing && (rows_.holds_all() || std::filesystem::is_regular_file(name_));
+  if (order == RowOrder::increasing) return;
+  bool sorted = order != RowOrder::unsorted;
+  const bool product_selects = symbol_ && words_.symbol.empty() && !words_.product.empty();
+  if (!series_columns_.empty() && (!sorted || product_selects)) {
+    const RowOrderScan::Series series = scan.by_series(series_columns_);
+    sorted = series.sorted;
+    if (product_selects && series.symbols.size() > 1 && series.symbols.contains(words_.product)) {
+      words_.symbol = words_.product;
+      also_say("only the rows of " + words_.symbol + " read");
+    }
+  }
+  if (sorted) return;
+  sort_by_time();
+  if (mixed_date_orders_)
+    throw InputError(
+        InputProblem::doubt, name_, 0,
+        "some dates have the day first and others the month, as after editing in a spreadsheet. Export the file again");
+  measure_step(held_times());
+  also_say("rows sorted by time");
+}
+
+std::vector<std::int64_t> TableFile::first_local_times(std::size_t column, std::size_t bytes) {
+  std::vector<std::int64_t> times;
+  if (!layout_.time) return times;
+  rows_.hold(bytes);
+  RowTime reading = times_;
+  RowCells cells(layout_.separator);
+  const std::size_t width = std::min(width_min_, layout_.names.size());
+  for (std::size_t i = first_held_; i < rows_.held(); ++i) {
+    if (!cells.split(rows_.held(i)) || cells.size() < width || says_nothing(cells[column])) continue;
+    try {
+      reading.at(cells[*layout_.time], layout_.time_of_day ? cells[*layout_.time_of_day] : std::string_view());
+    } catch (const TimeError&) {
+      continue;  // reported when the row is read
+    }
+    times.push_back(reading.local_ns());
+  }
+  return times;
+}
+
 void TableFile::measure_step(const std::vector<Time>& times) {
+  usual_step_ns_.reset();
   std::map<std::int64_t, std::size_t> steps;
   std::size_t all = 0;
   for (std::size_t i = 1; i < times.size(); ++i)
@@ -168,10 +227,21 @@ void TableFile::measure_step(const std::vector<Time>& times) {
     if (all >= 10 && count * 2 > all) usual_step_ns_ = step;
 }
 
+// Order is checked within each run of rows of one series.
+void TableFile::track_series() {
+  for (std::size_t i = 0; i < series_columns_.size(); ++i) {
+    if (cells_[series_columns_[i]] == series_[i]) continue;
+    series_[i] = cells_[series_columns_[i]];
+    last_ = Time{INT64_MIN};
+    memory_.clear();
+  }
+}
+
 bool TableFile::in_order() {
+  if (!increasing_) track_series();
   if (at_ > last_ || (twice_ && at_ == last_)) {
     last_ = at_;
-    memory_.remember(at_, rows_.text());
+    if (!increasing_) memory_.remember(at_, rows_.text());
     return true;
   }
   if (memory_.knows(at_, rows_.text())) {
@@ -192,6 +262,8 @@ bool TableFile::next() {
     if (!in_section(cells_) || !has_width() || !has_time() || !is_wanted_symbol()) continue;
     if (!ordered_ || in_order()) return true;
   }
+  if (symbol_ && !words_.symbol.empty() && !symbol_found_)
+    throw InputError(InputProblem::no_value, name_, 0, "the file has no rows of symbol " + words_.symbol + ". Check --symbol");
   say_taken();
   return false;
 }
@@ -216,6 +288,11 @@ bool TableFile::has_width() {
   const auto behind = cells_.begin() + static_cast<std::ptrdiff_t>(std::min(width, cells_.size()));
   if (cells_.size() > width && std::all_of(behind, cells_.end(), [](std::string_view cell) { return cell.empty(); })) return true;
   if (is_no_row()) return false;
+  if (cells_.size() >= width_min_ && cells_.size() < width) {
+    cells_.pad(width);
+    count_row("without the last columns");
+    return true;
+  }
   fail(InputProblem::wrong_width, std::to_string(cells_.size()) + (cells_.size() == 1 ? " column" : " columns") +
                                       " found, but the header has " + std::to_string(width));
 }
@@ -227,6 +304,13 @@ bool TableFile::has_time() {
     return true;
   } catch (const TimeError& error) {
     if (is_no_row()) return false;
+    // Nasdaq.com adds the running session to its daily bars.
+    const std::string_view cell = cells_[*layout_.time];
+    if (const auto time = written_time(cell);
+        &kind_ == &bar_table && dated_ && time && !time->day && cell.size() > 2 && cell[2] == ':') {
+      leave_out("with a time but no date");
+      return false;
+    }
     fail(InputProblem::no_time, error.what());
   }
 }
@@ -256,7 +340,10 @@ bool TableFile::is_no_row() {
 bool TableFile::is_wanted_symbol() {
   if (!symbol_) return true;
   const std::string_view symbol = cells_[*symbol_];
-  if (!words_.symbol.empty()) return symbol == words_.symbol;
+  if (!words_.symbol.empty()) {
+    symbol_found_ |= symbol == words_.symbol;
+    return symbol == words_.symbol;
+  }
   if (!one_symbol_ || symbol == first_symbol_) return true;
   if (!first_symbol_.empty())
     fail(InputProblem::doubt, "the file contains more than one symbol (" + first_symbol_ + " and " + std::string(symbol) +
@@ -269,10 +356,19 @@ bool TableFile::is_wanted_symbol() {
 
 // The cell itself where it is no number: then the error shows it.
 std::string TableFile::number_text_of(std::size_t column) const {
-  const auto number = number_text(cells_[column], layout_.decimal);
+  const bool scaled = std::ranges::find(layout_.scaled_columns, column) != layout_.scaled_columns.end();
+  const std::string with_exponent = scaled ? std::string(cells_[column]) + "e-9" : "";
+  const auto number = number_text(scaled ? std::string_view(with_exponent) : cells_[column], layout_.decimal);
   if (number && number->unit == "%")
     fail(InputProblem::no_number, "'" + std::string(cells_[column].substr(0, 48)) + "' is a percentage. Expected an amount");
   return number && number->unit.empty() ? number->text : std::string(cells_[column]);
+}
+
+Written<Money> TableFile::measurement(std::size_t column) const {
+  std::string text = number_text_of(column);
+  if (const std::size_t point = text.find('.'); point != std::string::npos && number_text(text, '.'))
+    text.resize(std::min(text.size(), point + 1 + Money::scale));
+  return parse_number<Money>(text);
 }
 
 NumberText TableFile::amount(std::size_t column) const {
@@ -318,7 +414,7 @@ void TableFile::say_taken() {
   if (headers_ > 0) taken_.push_back(counted(headers_, "repeated header", "repeated headers") + " skipped");
   if (totals_ > 0) taken_.push_back(counted(totals_, "row", "rows") + " with totals skipped");
   if (remarks_ > 0) taken_.push_back(counted(remarks_, "comment line", "comment lines") + " skipped");
-  for (const auto& [which, count] : left_out_) taken_.push_back(counted(count, "row ", "rows ") + which + " skipped");
+  for (const auto& [what, count] : counted_rows_) taken_.push_back(counted(count, "row ", "rows ") + what);
   if (taken_.empty() || !words_.say) return;
   std::string sentence = name_ + ": ";
   for (const std::string& part : taken_) sentence += (&part == &taken_.front() ? "" : "; ") + part;

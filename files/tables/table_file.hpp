@@ -1,4 +1,4 @@
-// The one reader of tables that people have: CSV of any program, packed or not, a row at a time.
+// The one reader of tables that people have: CSV of any program or JSON, packed or not, a row at a time.
 //
 // It finds out how the file is written (layout.hpp), names its columns as our own files do, and gives every row's time and
 // numbers whatever their writing. A file in the documented form is streamed; memory is that of a row and of the rows that it is
@@ -37,9 +37,15 @@ class TableFile {
   // ---- what the caller knows of such tables, before the first row
 
   void require_time(const char* column) const;  // there is a column that says when; it is missed under this name
-  // Rows are one series: one that comes again is left out, one that goes back is refused, unless the caller takes `late` ones.
-  // `twice`: two of one time may differ, and the later one counts.
+  // Rows with equal cells in these columns form a series. Without this call, all rows form one.
+  void group_by(std::vector<std::size_t> columns);
+  // Sorts the rows in memory, with a note, if a series is out of order.
+  void sort_if_needed();
+  // The same, and a repeated row is skipped. Two different rows of one series and time are refused, unless the caller accepts
+  // `late` rows or a time `twice`.
   void expect_order(bool twice = false, bool late = false);
+  // Rows may end after this column. Their other cells are empty.
+  void allow_short_rows(std::size_t last_required) { width_min_ = last_required + 1; }
   void expect_one_symbol();  // else --symbol must say which
   void sort_by_time();       // statements go by symbol; the whole file is held
   // A column that goes by no name we know, but whose cells say what it is.
@@ -58,22 +64,24 @@ class TableFile {
   template <class D>
   Written<D> number(std::size_t column) const {
     Written<D> value;
-    if (quick_decimal(cells_[column], value, layout_.decimal)) return value;
-    const std::string text = number_text_of(column);
-    try {
-      return Written<D>::parse(text);
-    } catch (const DecimalError& error) {
-      fail(InputProblem::no_number, error.what());
-    }
+    if (layout_.scaled_columns.empty() && quick_decimal(cells_[column], value, layout_.decimal)) return value;
+    return parse_number<D>(number_text_of(column));
   }
+  // The fast path for a number that is written plainly. Returns false for any other cell.
+  bool read_plain(std::size_t column, Written<Money>& value) const {
+    return layout_.scaled_columns.empty() && quick_decimal(cells_[column], value, layout_.decimal);
+  }
+  // A number that may be a printed binary float: decimals beyond the eighteenth are dropped.
+  Written<Money> measurement(std::size_t column) const;
   template <class D>
   std::optional<D> number_if(std::size_t column) const {
     if (blank(column)) return std::nullopt;
     return number<D>(column).value;
   }
-  NumberText amount(std::size_t column) const;  // with the coin or currency behind it: "0.5BTC"
-  Time time() const { return at_; }             // of the column that says when
-  bool dated() const { return dated_; }         // it holds dates alone: time() is where the day begins in UTC
+  NumberText amount(std::size_t column) const;                      // with the coin or currency behind it: "0.5BTC"
+  Time time() const { return at_; }                                 // of the column that says when
+  std::int64_t local_time_ns() const { return times_.local_ns(); }  // as the file shows it, before conversion to UTC
+  bool dated() const { return dated_; }                             // it holds dates alone: time() is where the day begins in UTC
   std::optional<std::size_t> time_column() const { return layout_.time; }
   Time time_of(std::size_t column) const;         // of another column, which tells its zone or is in UTC
   std::int64_t day_of(std::size_t column) const;  // since 1970
@@ -91,18 +99,30 @@ class TableFile {
     for (std::size_t i = first_held_; i < rows_.held(); ++i)
       if (cells.split(rows_.held(i)) && cells.size() >= layout_.names.size() && in_section(cells)) see(cells);
   }
+  // The times of the first rows that have a value in `column`, as the file shows them. Reads ahead by at least `bytes`.
+  std::vector<std::int64_t> first_local_times(std::size_t column, std::size_t bytes = 0);
   // How long the bars of a file are: the step between most of its first rows; nothing where they are too few to tell.
   std::optional<std::int64_t> usual_step_ns() const { return usual_step_ns_; }
   // For a reader that takes something for something, or makes nothing of the row: "without a price".
   void also_say(const std::string& what) { taken_.push_back(what); }
-  void leave_out(const std::string& which) { ++left_out_[which]; }
-  void say_taken();  // once; next() does so after the last row
+  void leave_out(const std::string& which) { count_row(which + " skipped"); }
+  void count_row(const std::string& what) { ++counted_rows_[what]; }  // "repaired"
+  void say_taken();                                                   // once; next() does so after the last row
 
  private:
   bool in_section(const RowCells& cells) const {
     return !layout_.section || (cells[0] == layout_.section->first && cells[1] == layout_.section->second);
   }
+  template <class D>
+  Written<D> parse_number(const std::string& text) const {
+    try {
+      return Written<D>::parse(text);
+    } catch (const DecimalError& error) {
+      fail(InputProblem::no_number, error.what());
+    }
+  }
   std::string number_text_of(std::size_t column) const;
+  void track_series();
   std::vector<Time> held_times();
   void find_order();
   void turn_round();
@@ -129,10 +149,15 @@ class TableFile {
   RowMemory memory_;
   std::optional<std::int64_t> usual_step_ns_;
   std::size_t repeats_ = 0, headers_ = 0, totals_ = 0, remarks_ = 0;
-  std::map<std::string, std::size_t> left_out_;
+  std::map<std::string, std::size_t> counted_rows_;
   std::vector<std::string> taken_;
   bool dated_ = false;
   bool started_ = false, said_ = false;
+  std::vector<std::size_t> series_columns_;
+  std::vector<std::string> series_;  // their cells in the previous row
+  std::size_t width_min_ = SIZE_MAX;
+  bool increasing_ = false;  // no time repeats, so no row has to be remembered
+  bool mixed_date_orders_ = false, symbol_found_ = false;
 };
 
 }  // namespace tally

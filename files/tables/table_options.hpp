@@ -1,5 +1,5 @@
-// Options that resolve ambiguities in a tabular input file: --columns, --time, --file-zone and --symbol. Every command that reads
-// a table accepts them.
+// Options that resolve ambiguities in a tabular input file: --columns, --time, --file-zone, --symbol and --bad-bars. Every
+// command that reads a table accepts them.
 #pragma once
 
 #include <functional>
@@ -16,6 +16,13 @@ struct TableOptions {
 
   // Called once per file with a one-line note, if reading it required assumptions or skipped rows.
   std::function<void(const std::string&)> say;
+
+  // "skip" or "repair": how to treat an invalid bar. If it is empty, such a bar is an error.
+  std::string bad_bars = {};
+  // Set by callers that trade on the bars. If the file contains several symbols and `symbol` is empty, the symbol of this name is
+  // read. A daily, weekly or monthly bar that has not ended yet is skipped, and a late intraday stamp is moved to the start of
+  // its interval.
+  std::string product = {};
 };
 using TableWords = TableOptions;  // released name
 

@@ -96,6 +96,10 @@ int month_named(std::string_view word) {
 // A date of three numbers, the year in front or at the end.
 bool read_numbered_date(std::string_view first, char separator, Reading& text, DateOrder order, WrittenTime& time) {
   const std::string_view second = text.digits();
+  if (first.size() == 4 && second.size() == 2 && separator == '-' && text.done()) {
+    time.day = day_number(number(first), number(second), 1);
+    return time.day.has_value();
+  }
   if (second.empty() || second.size() > 2 || !text.take(separator)) return false;
   const std::string_view third = text.digits();
   if (third.empty() || third.size() > 4) return false;
@@ -135,7 +139,8 @@ bool read_named_date(Reading& text, WrittenTime& time) {
     day = text.digits();
     text.skip(" ,");
   }
-  const std::string_view year = text.digits();
+  std::string_view year = text.digits();
+  if (day.size() == 4 && year.empty() && text.done()) year = std::exchange(day, "1");
   if (day.empty() || day.size() > 2 || (year.size() != 4 && year.size() != 2)) return false;
   time.day = day_number(number(year), month, number(day));
   return time.day.has_value();
@@ -269,7 +274,37 @@ std::optional<WrittenTime> written_number(std::string_view digits, std::string_v
   return epoch(digits, fraction);
 }
 
+// Reads the rest of a serial number after its whole days. The result is at most one day.
+std::optional<std::int64_t> read_day_fraction(Reading& text) {
+  if (text.done()) return 0;
+  if (!text.take_one_of(".,")) return std::nullopt;
+  const std::string_view digits = text.digits();
+  if (digits.empty() || !text.done()) return std::nullopt;
+  const std::int64_t unit = digits.size() < 6 ? minute_ns : ns_per_s;
+  return (fraction_ns(digits) * 86'400 + unit / 2) / unit * unit;
+}
+
 }  // namespace
+
+std::optional<WrittenTime> serial_date(std::string_view whole) {
+  constexpr std::int64_t first = 10'000, last = 73'050, of_1970 = 25'569;
+  Reading text(whole);
+  const std::int64_t days = number(text.digits());
+  const auto fraction = read_day_fraction(text);
+  if (!fraction || days < first || days > last) return std::nullopt;
+  WrittenTime time;
+  time.day = days - of_1970 + *fraction / ns_per_day;
+  if (*fraction > 0) time.of_day = *fraction % ns_per_day;
+  return time;
+}
+
+std::optional<WrittenTime> serial_time_of_day(std::string_view whole) {
+  Reading text(whole);
+  if (text.digits() != "0") return std::nullopt;
+  WrittenTime time;
+  time.of_day = read_day_fraction(text);
+  return time.of_day ? std::optional(time) : std::nullopt;
+}
 
 std::optional<WrittenTime> written_time(std::string_view whole, DateOrder order) {
   Reading text(whole);

@@ -32,6 +32,13 @@ std::int64_t length_of(std::string_view text) {
   return count * ns;
 }
 
+std::int64_t bar_length_of(std::string_view text) {
+  if (text == "1d") return ns_per_day;
+  if (text == "1w") return 7 * ns_per_day;
+  if (text == "1mo") return 28 * ns_per_day;
+  return length_of(text);
+}
+
 Timeframe Timeframe::parse(std::string_view text, const std::optional<Zone>& zone) {
   if (text == "1d") {
     const Zone of_days = zone.value_or(Zone("UTC"));

@@ -40,4 +40,8 @@ class Timeframe {
 // "1m", "90s", "4h" in ns; any positive count up to a day. Throws TimeframeError.
 std::int64_t length_of(std::string_view text);
 
+// The length of a bar in ns: what length_of() accepts, "1d", "1w" or "1mo". Months differ, so "1mo" is the shortest one, 28 days.
+// Throws TimeframeError.
+std::int64_t bar_length_of(std::string_view text);
+
 }  // namespace tally::bars

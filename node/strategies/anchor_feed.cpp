@@ -29,8 +29,7 @@ void AnchorFeed::add_file(std::uint32_t role, const std::string& file, BarStamp 
     throw TextFileError(
         file + ": the bars are longer than the strategy's anchor timeframe (the timeframe on which its rules are evaluated): " +
         std::to_string(*rows->usual_length_ns() / ns_per_s) + " s");
-  const std::int64_t shift = stamp.at_end ? 0 : anchor_ns_;
-  add(role, [left_out = left_out_, rows, shift, length = anchor_ns_, row = BarRow(),
+  add(role, [left_out = left_out_, rows, at_end = stamp.at_end, length = anchor_ns_, row = BarRow(),
              contract = std::optional<std::string>()](AnchorBar& bar) mutable {
     do {
       if (!rows->next(row)) return false;
@@ -41,7 +40,7 @@ void AnchorFeed::add_file(std::uint32_t role, const std::string& file, BarStamp 
       if (!row.priced) ++*left_out;
     } while (!row.priced);
     const std::int64_t before = bar.closed_at;
-    bar.closed_at = row.at.ns + shift;
+    bar.closed_at = span_of(row, at_end, length).end;
     if (before < bar.closed_at && bar.closed_at - before < length)
       throw TextFileError(rows->where() + ": the interval between bars is shorter than the strategy's anchor timeframe (the "
                           "timeframe on which its rules are evaluated). Use bars of that timeframe");

@@ -28,7 +28,7 @@ class Compiler {
     mistakes_ = check_definition(program_->definition);
     if (!mistakes_.empty()) throw Mistakes(mistakes_);
     const StrategyDefinition& definition = program_->definition;
-    program_->anchor_ns = definition.anchor == "1d" ? ns_per_day : bars::length_of(definition.anchor);
+    program_->anchor_ns = bars::bar_length_of(definition.anchor);
     layout_.emplace(*program_);
     for (const StrategyIndicator& indicator : definition.indicators) read_indicator(indicator);
     for (std::uint32_t role = 0; role < definition.roles.size(); ++role) {

@@ -64,8 +64,9 @@ class Check {
   void timeframes() {
     std::int64_t anchor = 0;
     try {
-      bars::Timeframe::parse(definition_.anchor);
-      anchor = definition_.anchor == "1d" ? ns_per_day : bars::length_of(definition_.anchor);
+      const std::int64_t length = bars::bar_length_of(definition_.anchor);
+      if (length <= ns_per_day) bars::Timeframe::parse(definition_.anchor);  // it must divide a day
+      anchor = length;
     } catch (const bars::TimeframeError& error) {
       wrong("timeframes.anchor", error.what());
     }
@@ -81,7 +82,7 @@ class Check {
       const std::string place = "timeframes.coarser[" + std::to_string(i) + ']';
       try {
         bars::Timeframe::parse(text);
-        const std::int64_t length = text == "1d" ? ns_per_day : bars::length_of(text);
+        const std::int64_t length = bars::bar_length_of(text);
         if (!taken.insert(text).second) wrong(place, "'" + text + "' is listed twice");
         else if (anchor > 0 && (length <= anchor || length % anchor != 0))
           wrong(place, "'" + text + "' must be a higher multiple of the anchor timeframe " + definition_.anchor);

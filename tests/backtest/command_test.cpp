@@ -155,7 +155,7 @@ TEST_CASE("A run that fails half-way leaves nothing") {
   CHECK_FALSE(fs::exists(here.path("out")));
   here.write("cfg/backtests/spy.csv",
              "ts_utc,open,high,low,close,volume\n2024-01-02T00:01:00Z,1,1,1,1,5\n2024-01-02T00:00:00Z,1,1,1,1,5\n");
-  CHECK(here.backtest("--out out").err.find("not sorted by time") != std::string::npos);
+  CHECK(here.backtest("--out sorted").err.find("rows sorted by time") != std::string::npos);
   here.write("cfg/backtests/spy.csv", "ts_utc,open,high,low,close,volume\n2024-01-02T00:01:00Z,1,1,0.5,2,5\n");
   CHECK(here.backtest("--out out").err.find("the high is not the highest price") != std::string::npos);
 }

@@ -115,7 +115,8 @@ TEST_CASE("A row that cannot be read names its file and line, and nothing is gue
   const std::string header = "ts_utc,open,high,low,close,volume\n";
   for (const std::string row :
        {"2016-10-07T00:01:00Z,1,2,3\n", "2016-13-07T00:01:00Z,1,1,1,1,1\n", "2016-10-07T00:61:00,1,1,1,1,1\n",
-        "2016-10-07T00:01:00Z,1e3,1,1,1,1\n", "2016-10-07T00:01:00Z,1.0000000001,1,1,1,1\n", "2099-10-07T00:01:00Z,1,1,1,1,1\n",
+        "2016-10-07T00:01:00Z,1e3,1,1,1,1\n", "2016-10-07T00:01:00Z,0.0000000004,1,0.0000000004,1,1\n",
+        "2099-10-07T00:01:00Z,1,1,1,1,1\n",
         "2016-10-07T00:01:00Z,-1,-1,-1,-1,1\n", "2016-10-07T00:01:00Z,1,2,3,1,1\n", "2016-10-07T00:01:00Z,1,1,1,1,-1\n"}) {
     TemporaryFile file("bad.csv");
     file.write(header + row);
@@ -127,7 +128,7 @@ TEST_CASE("A row that cannot be read names its file and line, and nothing is gue
     }
   }
   TemporaryFile back("back.csv");
-  back.write(header + "2016-10-07T00:01:00Z,1,1,1,1,1\n2015-10-07T00:02:00Z,1,1,1,1,1\n");
+  back.write(header + "2016-10-07T00:01:00Z,1,1,1,1,1\n2016-10-07T00:01:00Z,2,2,2,2,1\n");
   CHECK_THROWS_AS(read_bars(back.path(), product_of("SPY"), 10), BarFileError);
   TemporaryFile file("header.csv");
   file.write("time,price\n");

@@ -125,16 +125,24 @@ TEST_CASE("Bars stamped with their end belong to the bucket of their opening") {
   CHECK(first_of("").find("5m,2024-01-02T00:05:00Z,1,2,1,2,2,2") != std::string::npos);
 }
 
-TEST_CASE("Bars that come late are left out, counted and said so") {
+TEST_CASE("Resampling sorts the bars, and counts a second bar of the same time as late") {
   Workplace here;
   const std::string bars =
-      here.file("bars.csv", std::string(minutes) + "2024-01-02T00:05:00Z,9,9,9,9,9\n2024-01-02T00:02:00Z,9,9,9,9,9\n");
+      here.file("bars.csv", std::string(minutes) + "2024-01-02T00:05:00Z,9,9,9,9,9\n2024-01-02T00:02:00Z,1.4,8,1,1.4,1\n");
   const Ended ended = here.tally("resample --json --to 5m --bars " + bars + " --out " + here.path("out.csv").string());
   CHECK(ended.code == 0);
-  CHECK(ended.err == "tally: 2 bars were skipped as duplicate or out of order\n");
-  CHECK(boost::json::parse(ended.out).at("late") == 2);
+  CHECK(ended.err == "tally: " + bars + ": rows sorted by time\ntally: 1 bar was skipped as duplicate or out of order\n");
+  CHECK(boost::json::parse(ended.out).at("late") == 1);
+  CHECK(here.text("out.csv").find(",1.10,8,") != std::string::npos);
   CHECK(boost::json::parse(ended.out).at("bars") == 2);
   CHECK(here.text("out.csv").find(",9") == std::string::npos);
+}
+
+TEST_CASE("An indicator that gets no value is reported") {
+  Workplace here;
+  const Ended ended = here.tally("indicators --spec 'sma(2)' --spec 'sma(9)' --bars " + here.file("bars.csv", minutes));
+  CHECK(ended.code == 0);
+  CHECK(ended.err == "tally: sma(9) has no values, because its warm-up needs more bars. The file has 4 bars\n");
 }
 
 TEST_CASE("A mistake is one line on standard error, and leaves no file behind") {
@@ -153,6 +161,7 @@ TEST_CASE("A mistake is one line on standard error, and leaves no file behind") 
   for (int i = 0; i < 1'000; ++i)
     gzprintf(file, "2024-01-02T%02d:%02d:00Z,1,%d,1,1,%d\n", i / 60, i % 60, 2 + i * i % 977, i * i % 983);
   gzclose(file);
+  const std::string remedy = ". To continue past such rows, pass --bad-bars skip or --bad-bars repair";
   const std::string zipped = here.text("whole.csv.gz"), cut = here.file("cut.csv.gz", zipped.substr(0, zipped.size() / 2));
   struct Row {
     std::string arguments;
@@ -171,10 +180,11 @@ TEST_CASE("A mistake is one line on standard error, and leaves no file behind") 
       {"indicators --bars " + ticks + " --spec ema", 1,
        ticks + ": cannot find the price columns. Missing: open, high, low, close. The file has: ts_utc, price, size. "
                "Correct the header, or map other names with --columns"},
-      {"indicators --bars " + empty + " --spec ema", 1, empty + ": the file is empty"},
+      {"indicators --bars " + empty + " --spec ema", 1,
+       empty + ": the file is empty. Check the path, or export the data again"},
       {"indicators --bars /nowhere.csv --spec ema", 1, "cannot open /nowhere.csv. Check that the file exists and is readable"},
-      {"indicators --bars " + bad + " --spec ema", 1, "bad.csv line 6: '1.x' is not a decimal number"},
-      {"indicators --bars " + brief + " --spec ema", 1, "brief.csv line 6: 3 columns found, but the header has 6"},
+      {"indicators --bars " + bad + " --spec ema", 1, "bad.csv line 6: '1.x' is not a decimal number" + remedy},
+      {"indicators --bars " + brief + " --spec ema", 1, "brief.csv line 6: 3 columns found, but the header has 6" + remedy},
       {"indicators --bars " + bytes + " --spec ema", 1,
        "bytes.csv line 6: the line contains binary data. Expected a text file"},
       {"indicators --bars " + wide + " --spec ema", 1, "wide.csv line 6: the line is longer than 65536 characters"},

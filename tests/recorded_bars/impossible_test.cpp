@@ -14,10 +14,11 @@ struct Row {
 
 TEST_CASE("A bar of a time that has not come or of an impossible volume is refused, whatever is made of it") {
   const Workplace here;
+  const std::string remedy = ". To continue past such rows, pass --bad-bars skip or --bad-bars repair";
   const Row rows[] = {
       {"2099-01-02T00:01:00Z,1,1,1,1,1", "'2099-01-02T00:01:00Z' is in the future. Check the timestamp and its time zone"},
-      {"2024-01-02T00:01:00Z,1,1,1,1,-1", "volume -1 is negative or too large"},
-      {"2024-01-02T00:01:00Z,1,1,1,1,1000000000000000001", "volume 1000000000000000001 is negative or too large"},
+      {"2024-01-02T00:01:00Z,1,1,1,1,-1", "volume -1 is negative or too large" + remedy},
+      {"2024-01-02T00:01:00Z,1,1,1,1,1000000000000000001", "volume 1000000000000000001 is negative or too large" + remedy},
   };
   for (const Row& row : rows) {
     const std::string bars =

@@ -34,20 +34,18 @@ TEST_CASE("Titles, blank rows, the header again, totals and remarks are no rows"
   CHECK(said.empty());
 }
 
-TEST_CASE("A row that comes again is counted once, and one that goes back is refused") {
+TEST_CASE("A row that comes again is counted once, and one that differs at the same time is refused") {
   std::string said;
   CHECK(bars_in(head + minutes(0, 40) + minutes(30, 60), {}, &said) == bars_in(head + minutes(0, 60)));
   CHECK(says(said, "10 duplicate rows skipped"));
-  CHECK(says(refusal_of(head + minutes(0, 4) + minute(2, "7,8,6,7,1")), "line 6: rows are not sorted by time"));
+  CHECK(says(refusal_of(head + minutes(0, 4) + minute(2, "7,8,6,7,1")), "line 6: duplicate timestamp"));
   CHECK(says(refusal_of(head + minutes(0, 4) + minute(3, "7,8,6,7,1")), "appears twice with different values"));
-  CHECK(says(refusal_of(head + minutes(5, 9) + minutes(0, 3)), "not sorted by time"));
 }
 
-TEST_CASE("A file that begins with its newest row is turned round, but two rows do not tell that") {
+TEST_CASE("A file that begins with its newest row is reversed") {
   std::string said;
   CHECK(bars_in(head + minute(2) + minute(1) + minute(0), {}, &said) == bars_in(head + minute(0) + minute(1) + minute(2)));
   CHECK(says(said, "rows reversed (the file is sorted newest first)"));
-  CHECK(says(refusal_of(head + minute(1) + minute(0)), "not sorted by time"));
 }
 
 TEST_CASE("Bars that cannot be are refused with their line") {

@@ -93,12 +93,27 @@ TEST_CASE("Alpaca's activities: no fees, long ids, shares sold short") {
   CHECK(said.find("no fees found") != std::string::npos);
 }
 
-TEST_CASE("Fills of our own form are streamed, so one that comes too late is refused") {
+TEST_CASE("Fills of the standard format are sorted, with a note, if those of one book are out of order") {
   const std::string head = "trade_id,ts_utc,symbol,side,qty,price,fee,currency,multiplier\n";
   const std::string february = "2,2024-02-01T10:00:00Z,A,sell,1,6,0,USD,1\n",
                     january = "1,2024-01-02T10:00:00Z,A,buy,1,5,0,USD,1\n";
   CHECK(fills_in(head + january + february).size() == 2);
-  CHECK_THROWS_WITH(fills_in(head + february + january), ContainsSubstring("Sort the file by time"));
+  std::string note;
+  CHECK(fills_in(head + february + january, {}, &note) == fills_in(head + january + february));
+  CHECK_THAT(note, ContainsSubstring("rows sorted by time"));
+  CHECK_THAT(fills_in(head + february + "3,2024-01-02T10:00:00Z,B,buy,1,5,0,USD,1\n")[0], ContainsSubstring(" A sell "));
+}
+
+TEST_CASE("Without a side column, the sign of the quantity is the side") {
+  const Fills expected{"2024-01-02T10:00:00Z A buy 3 5 fee 0 USD x1", "2024-01-03T10:00:00Z A sell 2 6 fee 0 USD x1"};
+  CHECK(fills_in("ts_utc,symbol,qty,price,fee,currency,trade_id\n"
+                 "2024-01-02T10:00:00Z,A,3,5,0,USD,1\n2024-01-03T10:00:00Z,A,-2,6,0,USD,2\n") == expected);
+  CHECK(fills_in("Time,Ticker,Shares,Price\n2024-01-02 10:00,A,3,5\n2024-01-03 10:00,A,-2,6\n") == expected);
+}
+
+TEST_CASE("An unreadable statement is refused with its real cause") {
+  CHECK_THROWS_WITH(fills_in("Time,Ticker,Pieces,Price\n2024-01-02 10:00,A,3,5\n"), ContainsSubstring("column 'qty' is missing"));
+  CHECK_THROWS_WITH(fills_in("<Statement type=\"AF\">\n</Statement>\n"), ContainsSubstring("is XML"));
 }
 
 TEST_CASE("A trade that was taken back is a doubt") {

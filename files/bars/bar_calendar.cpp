@@ -1,0 +1,114 @@
+#include "files/bars/bar_calendar.hpp"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <map>
+
+#include "messages/decimal.hpp"
+#include "messages/ids.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::int64_t calendar_hour_ns = 3'600 * ns_per_s;
+constexpr std::int64_t weekday_friday = 4, weekday_saturday = 5;
+
+std::int64_t floor_modulo(std::int64_t value, std::int64_t divisor) { return (value % divisor + divisor) % divisor; }
+
+std::int64_t weekday_since_monday(std::int64_t day) { return floor_modulo(day + 3, 7); }
+
+template <class Key>
+std::int64_t most_frequent_key(const std::vector<std::int64_t>& times, Key key) {
+  std::map<std::int64_t, std::size_t> counts;
+  for (const std::int64_t time : times) ++counts[key(time)];
+  return std::ranges::max_element(counts, {}, [](const auto& entry) { return entry.second; })->first;
+}
+
+}  // namespace
+
+BarCalendar::BarCalendar(std::vector<std::int64_t> times, bool days_allowed) {
+  std::ranges::sort(times);
+  times.erase(std::unique(times.begin(), times.end()), times.end());
+  if (times.size() < 2) return;
+  std::vector<std::int64_t> steps;
+  for (std::size_t i = 1; i < times.size(); ++i)  // times can be further apart than 64 bits hold
+    steps.push_back(static_cast<std::int64_t>(std::min<Int128>(Int128{times[i]} - times[i - 1], INT64_MAX / 2)));
+  std::ranges::sort(steps);
+  median_step_ns_ = steps[(steps.size() - 1) / 2];
+  const std::int64_t days = (median_step_ns_ + calendar_hour_ns) / ns_per_day;  // daylight saving takes an hour from some
+  const bool regular = steps.size() >= 4;
+  if (days >= 1 && days <= 4 && days_allowed) timeframe_ = "1d";
+  if (days == 7 && regular) timeframe_ = "1w";
+  if (days >= 28 && days <= 31 && regular) timeframe_ = "1mo";
+  longer_than_months_ = days > 80 && regular;
+  if (days_allowed && steps.size() >= 10 && calendar_hour_ns % median_step_ns_ == 0) align_intraday(times);
+  if (timeframe_.empty()) return;
+  align_days(times);
+  if (timeframe_ == "1w") align_weeks(times);
+  // Yahoo appends the latest quote as a row of its own. More rows that share a period show that the bars are something else.
+  std::size_t shared = 0;
+  for (std::size_t i = 1; i < times.size(); ++i) shared += period_of(times[i]).start == period_of(times[i - 1]).start ? 1U : 0U;
+  if (shared > 1 + times.size() / 50) timeframe_ = {};
+}
+
+void BarCalendar::align_intraday(const std::vector<std::int64_t>& times) {
+  const auto phase = [&](std::int64_t time) { return floor_modulo(time, median_step_ns_); };
+  const std::int64_t usual = most_frequent_key(times, phase);
+  if (static_cast<std::size_t>(std::ranges::count(times, usual, phase)) * 5 >= times.size() * 4) phase_ns_ = usual;
+}
+
+std::int64_t BarCalendar::lateness_ns(std::int64_t local_ns) const {
+  return phase_ns_ ? floor_modulo(local_ns - *phase_ns_, median_step_ns_) : 0;
+}
+
+// A stamp in the afternoon or evening is either the close of its own day or the open of the next one. Weekends show which.
+void BarCalendar::align_days(const std::vector<std::int64_t>& times) {
+  const std::int64_t usual = most_frequent_key(times, [](std::int64_t time) { return floor_modulo(time, ns_per_day); });
+  at_midnight_ = usual == 0;
+  shift_ns_ = 12 * calendar_hour_ns - usual;
+  if (usual < 12 * calendar_hour_ns) return;
+  const auto on_weekends = [&](std::int64_t later) {
+    return std::ranges::count_if(
+        times, [&](std::int64_t time) { return weekday_since_monday(trading_day(time) + later) >= weekday_saturday; });
+  };
+  const auto same_day = on_weekends(0), next_day = on_weekends(1);
+  const bool weekends_differ = timeframe_ == "1d" && std::max(same_day, next_day) > 2 * std::min(same_day, next_day);
+  const bool late_evening = usual >= 22 * calendar_hour_ns && usual <= 23 * calendar_hour_ns;
+  if (weekends_differ ? next_day < same_day : late_evening) shift_ns_ += ns_per_day;
+}
+
+// Friday and Saturday end a week. Any other day starts one.
+void BarCalendar::align_weeks(const std::vector<std::int64_t>& times) {
+  const std::int64_t usual = most_frequent_key(times, [&](std::int64_t time) { return weekday_since_monday(trading_day(time)); });
+  first_weekday_ = usual == weekday_friday || usual == weekday_saturday ? 0 : usual;
+}
+
+std::int64_t BarCalendar::trading_day(std::int64_t local_ns) const {
+  const std::int64_t shifted = local_ns + shift_ns_;
+  return (shifted - floor_modulo(shifted, ns_per_day)) / ns_per_day;
+}
+
+bars::Bucket BarCalendar::period_of(std::int64_t local_ns) const {
+  namespace chrono = std::chrono;
+  std::int64_t first = trading_day(local_ns), days = 1;
+  if (timeframe_ == "1w") {
+    first -= floor_modulo(weekday_since_monday(first) - first_weekday_, 7);
+    days = 7;
+  } else if (timeframe_ == "1mo") {
+    const chrono::year_month_day date{chrono::sys_days(chrono::days(first))};
+    first -= static_cast<unsigned>(date.day()) - 1;
+    days = static_cast<unsigned>((date.year() / date.month() / chrono::last).day());
+  }
+  return {first * ns_per_day, (first + days) * ns_per_day};
+}
+
+std::string BarCalendar::note() const {
+  constexpr std::array weekdays = {"Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"};
+  if (timeframe_ == "1w")
+    return std::string("weekly bars that start on ") + weekdays.at(static_cast<std::size_t>(first_weekday_));
+  if (timeframe_ == "1mo") return "monthly bars";
+  return timeframe_.empty() || at_midnight_ ? "" : "daily bars, each assigned to its trading day";
+}
+
+}  // namespace tally

@@ -1,0 +1,43 @@
+#include "files/bars/contract_columns.hpp"
+
+#include <set>
+
+namespace tally {
+namespace {
+
+bool cells_identify_contract(TableFile& rows, std::size_t column, std::size_t time, bool named_like_an_id) {
+  std::map<std::string, std::string> value_at;  // the first one of each time
+  std::set<std::string> values;
+  std::string previous;
+  std::size_t count = 0, runs = 0;
+  bool numeric = true, separates_rows = false;
+  rows.look_ahead([&](const RowCells& cells) {
+    const std::string value(cells[column]);
+    if (says_nothing(value)) return;
+    ++count;
+    values.insert(value);
+    if (value != previous) ++runs;
+    previous = value;
+    numeric = numeric && number_text(value, rows.decimal());
+    separates_rows |= value_at.try_emplace(std::string(cells[time]), value).first->second != value;
+  });
+  const bool repeats = values.size() == 1 || (count > 0 && values.size() * 2 <= count);
+  if (numeric && !named_like_an_id) return separates_rows && (repeats || count < 8);
+  return separates_rows || (repeats && runs == values.size());
+}
+
+}  // namespace
+
+bool identifies_contract(TableFile& rows, std::size_t column) {
+  constexpr std::string_view contracts = "symbol expir* right strike contract timeframe per period resolution";
+  constexpr std::string_view figures = "volume turnover change index unnamed0 bidsize asksize adj*";
+  const std::string key = name_key(rows.header()[column]);
+  const auto is_among = [&](std::string_view names) { return place_among(names, key) != std::string::npos; };
+  if (is_among(contracts)) return true;
+  const std::optional<std::size_t> time = rows.time_column();
+  if (!time || !rows.documented() || key.empty() || is_among(figures) || is_among(time_names)) return false;
+  if (key.find("time") != std::string::npos || key.ends_with("utc")) return false;
+  return cells_identify_contract(rows, column, *time, key.ends_with("id") || key.ends_with("code"));
+}
+
+}  // namespace tally

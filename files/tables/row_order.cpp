@@ -1,0 +1,136 @@
+#include "files/tables/row_order.hpp"
+
+#include <algorithm>
+#include <cstring>
+#include <unordered_map>
+
+#include "files/tables/row_cells.hpp"
+#include "files/time_text.hpp"
+
+namespace tally {
+namespace {
+
+bool is_stamp_digit(char c) { return c >= '0' && c <= '9'; }
+
+// True if the text alone shows that `stamp` is later: both have one format, and the first digit that differs is greater. That
+// holds anywhere in a time that starts with its year or is a plain number, and otherwise only within the time of day.
+bool is_later_as_text(std::string_view stamp, std::string_view before) {
+  if (stamp.size() != before.size() || stamp.size() < 4 || (stamp.back() | ' ') == 'm') return false;  // AM and PM
+  const auto [digit, earlier] = std::mismatch(stamp.begin(), stamp.end(), before.begin());
+  if (digit == stamp.end() || *digit < *earlier || !is_stamp_digit(*digit) || !is_stamp_digit(*earlier)) return false;
+  return std::all_of(stamp.begin(), stamp.begin() + 4, is_stamp_digit) ||
+         static_cast<std::size_t>(digit - stamp.begin()) + 2 >= stamp.find(':');
+}
+
+// The previous time of one series.
+class StampSequence {
+ public:
+  // The fast path for a row that starts with a later time of the standard format. Returns false for any other row.
+  bool add_standard(std::string_view row) {
+    constexpr std::size_t size = 20;  // 2024-01-02T14:30:00Z
+    const auto is_standard = [](std::string_view text) { return text.size() >= size && text[10] == 'T' && text[19] == 'Z'; };
+    if (!is_standard(row) || !is_standard(date_) || std::memcmp(row.data(), date_.data(), size) <= 0) return false;
+    std::memcpy(date_.data(), row.data(), size);
+    return true;
+  }
+
+  RowOrder add(std::string_view date, std::string_view of_day, const RowTime& times) {
+    RowOrder order = RowOrder::increasing;
+    if (of_day.empty() ? !is_later_as_text(date, date_) : date != date_ || !is_later_as_text(of_day, of_day_)) {
+      if (date == date_ && of_day == of_day_) return RowOrder::with_ties;
+      RowTime reader = times;
+      const std::optional<Time> before = date_.empty() ? std::nullopt : parse(reader, date_, of_day_);
+      const std::optional<Time> at = parse(reader, date, of_day);
+      if (!at) return order;
+      if (before && *at <= *before) order = *at < *before ? RowOrder::unsorted : RowOrder::with_ties;
+    }
+    if (date_.size() != date.size()) date_.resize(date.size());
+    date.copy(date_.data(), date.size());  // much faster than an assignment
+    if (!of_day.empty()) of_day_ = of_day;
+    return order;
+  }
+
+ private:
+  static std::optional<Time> parse(RowTime& reader, std::string_view date, std::string_view of_day) {
+    try {
+      return reader.at(date, of_day);
+    } catch (const TimeError&) {
+      return std::nullopt;
+    }
+  }
+
+  std::string date_, of_day_;
+};
+
+// One cell of a row, without splitting the cells after it. `cells` is used only if there are quotes up to there.
+std::string_view cell_in_row(std::string_view row, std::size_t column, char separator, RowCells& cells) {
+  std::size_t begin = 0;
+  for (std::size_t i = 0; i < column; ++i) {
+    begin = row.find(separator, begin);
+    if (begin == std::string_view::npos) return {};
+    ++begin;
+  }
+  const std::string_view cell = row.substr(begin, row.find(separator, begin) - begin);
+  if (!cell.empty() && is_stamp_digit(cell.front()) && (begin == 0 || row.substr(0, begin).find('"') == std::string_view::npos))
+    return cell;
+  return cells.split(row) && column < cells.size() ? cells[column] : std::string_view();
+}
+
+}  // namespace
+
+// Stops when `visit` returns false.
+template <class Visit>
+void RowOrderScan::for_each_row(Visit visit) const {
+  if (first_ >= rows_.held()) return;
+  if (std::error_code error; rows_.holds_all() || !std::filesystem::is_regular_file(file_, error)) {
+    for (std::size_t i = first_; i < rows_.held(); ++i)
+      if (!visit(rows_.held(i))) return;
+    return;
+  }
+  try {
+    const std::size_t first_line = rows_.held_line(first_);
+    TextLines lines(file_);
+    for (std::string_view line; lines.next(line);)
+      if (lines.number() >= first_line && !line.empty() && !visit(line)) return;
+  } catch (const TextFileError&) {
+    return;  // the reader reports it when it gets there
+  }
+}
+
+RowOrder RowOrderScan::overall() const {
+  RowOrder order = RowOrder::increasing;
+  if (!layout_.time) return order;
+  StampSequence stamps;
+  RowCells date_cells(layout_.separator), clock_cells(layout_.separator);
+  for_each_row([&, column = *layout_.time](std::string_view row) {
+    if (column == 0 && stamps.add_standard(row)) return true;
+    const std::string_view date = cell_in_row(row, column, layout_.separator, date_cells);
+    const std::string_view of_day =
+        layout_.time_of_day ? cell_in_row(row, *layout_.time_of_day, layout_.separator, clock_cells) : std::string_view();
+    if (!date.empty()) order = std::max(order, stamps.add(date, of_day, times_));
+    return order != RowOrder::unsorted;
+  });
+  return order;
+}
+
+RowOrderScan::Series RowOrderScan::by_series(std::span<const std::size_t> columns) const {
+  Series found;
+  if (!layout_.time) return found;
+  const std::optional<std::size_t> symbol = layout_.column("symbol");
+  std::unordered_map<std::string, StampSequence> series;
+  RowCells cells(layout_.separator);
+  std::string key;
+  for_each_row([&, time = *layout_.time](std::string_view row) {
+    if (!cells.split(row) || cells.size() < layout_.names.size()) return true;
+    key.clear();
+    for (const std::size_t column : columns) key.append(cells[column]).append(1, ',');
+    const auto [entry, is_new] = series.try_emplace(key);
+    if (is_new && symbol) found.symbols.emplace(cells[*symbol]);
+    const std::string_view of_day = layout_.time_of_day ? cells[*layout_.time_of_day] : std::string_view();
+    if (entry->second.add(cells[time], of_day, times_) == RowOrder::unsorted) found.sorted = false;
+    return true;
+  });
+  return found;
+}
+
+}  // namespace tally
