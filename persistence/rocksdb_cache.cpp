@@ -6,6 +6,8 @@
 #include <rocksdb/write_batch.h>
 #include <spdlog/spdlog.h>
 
+#include "persistence/guarded_files.hpp"
+
 namespace tally {
 namespace {
 
@@ -13,6 +15,7 @@ rocksdb::Slice slice_of(std::string_view text) { return {text.data(), text.size(
 
 rocksdb::Options cache_options(const std::filesystem::path& log_directory) {
   rocksdb::Options options;
+  options.env = guarded_environment();
   options.create_if_missing = true;
   options.paranoid_checks = true;
   options.wal_recovery_mode = rocksdb::WALRecoveryMode::kPointInTimeRecovery;  // rows may vanish
@@ -56,7 +59,7 @@ RocksDbCache::RocksDbCache(const std::filesystem::path& where, const std::filesy
     return status.ok() ? db_->VerifyChecksum() : status;
   };
   rocksdb::Status status = open();
-  if (!status.ok()) {
+  if (!status.ok() && !status.IsNoSpace()) {
     spdlog::warn("cannot open the cache in {}, recreating it: {}", directory.string(), status.ToString());
     db_.reset();
     std::error_code ignored;

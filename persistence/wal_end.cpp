@@ -3,6 +3,7 @@
 #include <fcntl.h>
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -83,6 +84,17 @@ std::uint64_t end_of_wal(const std::filesystem::path& file) {
     }
   }
   return end.value_or(size);
+}
+
+void invalidate_recycled_records(std::span<char> bytes, std::uint64_t position) {
+  constexpr std::array<std::uint8_t, 6> recycled_kinds{5, 6, 7, 8, 11, 131};
+  constexpr char unknown_kind = 0x40;
+  const std::size_t first_block = (wal_block_size - position % wal_block_size) % wal_block_size;
+  for (std::size_t block = first_block; block < bytes.size(); block += wal_block_size) {
+    const std::size_t end = std::min(bytes.size(), block + wal_block_size);
+    for (std::size_t at = block; at + wal_head_size <= end; at += wal_head_size + little_endian({&bytes[at + 4], 2}))
+      if (std::ranges::count(recycled_kinds, static_cast<std::uint8_t>(bytes[at + 6])) > 0) bytes[at + 6] = unknown_kind;
+  }
 }
 
 }  // namespace tally

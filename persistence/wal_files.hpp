@@ -13,11 +13,13 @@
 #include <mutex>
 #include <string>
 
+#include "persistence/guarded_files.hpp"
+
 namespace tally {
 
 class WalFiles final : public rocksdb::FileSystemWrapper {
  public:
-  WalFiles() : FileSystemWrapper(rocksdb::FileSystem::Default()) {}
+  WalFiles() : FileSystemWrapper(guarded_files()) {}
   const char* Name() const override { return "WalFiles"; }
 
   // From now on zeros are written ahead.
