@@ -1,6 +1,7 @@
 #include "app/exit_code.hpp"
 
 #include "files/yaml_section.hpp"
+#include "persistence/disk_space.hpp"
 #include "persistence/journal_opening.hpp"
 #include "persistence/staged_directory.hpp"
 
@@ -18,7 +19,7 @@ ExitCode exit_code_of(const std::exception& error) {
   if (const auto* failed = dynamic_cast<const CommandFailed*>(&error)) return failed->code;
   if (is<BadRequest, ProfileError>(error)) return exit_usage;
   if (is<Denied>(error)) return exit_denied;
-  if (is<Refused, DirectoryTaken>(error)) return exit_refused;
+  if (is<Refused, DirectoryTaken, DiskFull>(error)) return exit_refused;
   if (is<NotFound>(error)) return exit_not_found;
   if (is<Damaged, JournalDamaged, JournalCorrupt>(error)) return exit_differs;
   if (is<Unreachable, JournalLocked>(error)) return exit_busy;

@@ -3,6 +3,7 @@
 #include <rocksdb/utilities/checkpoint.h>
 
 #include "persistence/atomic_file.hpp"
+#include "persistence/disk_space.hpp"
 #include "persistence/journal_parts.hpp"
 
 namespace tally {
@@ -14,6 +15,7 @@ std::map<Symbol, Offset> RocksDbJournal::checkpoint() const {
   std::map<Symbol, Offset> committed_before;
   parts_->each([&](Parts::Shard& shard) { committed_before[shard.log.name] = shard.log.committed(); });
   std::filesystem::remove_all(where);
+  if (!has_room_to_flush(parts_->directory)) throw DiskFull(parts_->directory);   // a failed flush would end the node
   std::filesystem::create_directories(where);
   rocksdb::Checkpoint* made = nullptr;
   rocksdb::Status status = rocksdb::Checkpoint::Create(&parts_->log.db(), &made);

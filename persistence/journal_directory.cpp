@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "persistence/atomic_file.hpp"
+#include "persistence/disk_space.hpp"
 #include "persistence/journal_opening.hpp"
 #include "persistence/private_directory.hpp"
 #include "persistence/rocksdb_journal.hpp"
@@ -52,6 +53,7 @@ LogDatabase open_log(const fs::path& directory, std::size_t write_buffer_bytes) 
       return LogDatabase(directory, mode, write_buffer_bytes);
     } catch (const JournalError& error) {
       if (is_journal_held(directory)) throw JournalLocked(error.what());
+      if (dynamic_cast<const DiskFull*>(&error)) throw;
       if (first) continue;  // whoever held it may have let go before this was asked
       if (mode == LogDatabase::Mode::write)
         for (const ShardReport& shard : verify(directory).shards)

@@ -7,6 +7,7 @@
 #include <rocksdb/table.h>
 #include <spdlog/spdlog.h>
 
+#include "persistence/disk_space.hpp"
 #include "persistence/fatal.hpp"
 #include "persistence/journal_opening.hpp"
 #include "persistence/wal_files.hpp"
@@ -98,9 +99,11 @@ LogDatabase::LogDatabase(const fs::path& directory, Mode mode, std::size_t write
   };
   rocksdb::DB* opened = nullptr;
   const bool reading = mode == Mode::read || mode == Mode::salvage;
+  if (!reading && !has_room_to_open(directory)) throw DiskFull(directory);
   const rocksdb::Status status = reading ? rocksdb::DB::OpenForReadOnly(options, data, families, &families_, &opened)
                                          : rocksdb::DB::Open(options, data, families, &families_, &opened);
   const std::string why = "cannot open the journal in " + directory.string() + ": " + status.ToString();
+  if (status.IsNoSpace()) throw DiskFull(directory);
   if (status.IsCorruption() || status.IsPathNotFound()) throw JournalCorrupt(why);
   if (!status.ok()) throw JournalError(why);
   db_.reset(opened);

@@ -4,6 +4,7 @@
 #include <spdlog/spdlog.h>
 #include <unistd.h>
 
+#include "persistence/disk_space.hpp"
 #include "persistence/open_file.hpp"
 #include "persistence/private_directory.hpp"
 
@@ -25,6 +26,7 @@ VisitedCache::~VisitedCache() {
 // One at a time: who finds the cache in use would take it for damaged.
 void VisitedCache::leave() const {
   const AsOwnerOf owner(journal_);
+  if (!has_room_to_open(journal_)) return;
   const std::filesystem::path directory = journal_ / "cache";
   std::filesystem::create_directories(directory);
   if (::faccessat(AT_FDCWD, directory.c_str(), W_OK, AT_EACCESS) != 0) return;

@@ -18,6 +18,7 @@
 #include "node/config/profile.hpp"
 #include "node/topics/topic_files.hpp"
 #include "persistence/atomic_file.hpp"
+#include "persistence/disk_space.hpp"
 #include "persistence/open_file.hpp"
 #include "persistence/replication/recovery.hpp"
 #include "persistence/rocksdb_journal.hpp"
@@ -98,9 +99,39 @@ auto refused_where_full(Does does) {
   } catch (const std::system_error& error) {
     const bool full = error.code() == std::errc::no_space_on_device;
     throw CommandFailed(full ? exit_refused : exit_failed, error.what());
+  } catch (const DiskFull&) {
+    throw;
   } catch (const JournalError& error) {
     throw CommandFailed(exit_failed, error.what());
   }
+}
+
+// Copies `parts` of a journal directory or of its checkpoint.
+void copy_log(const DataDirectory& data, const fs::path& from, const std::vector<fs::path>& parts, const fs::path& to,
+              SummedFiles& files) {
+  require_room(from, to, parts, on_one_disk(to, data.path) ? reserve_of(data) : 0);
+  for (const fs::path& part : parts) files.copy(from / part, to, log_name / part);
+}
+
+Committed copy_checkpoint(const DataDirectory& data, const fs::path& to, SummedFiles& files) {
+  Committed committed = make_checkpoint(data);
+  const fs::path checkpoint = RocksDbJournal::checkpoint_of(data.journal());
+  copy_log(data, checkpoint, files_in(checkpoint), to, files);
+  fs::remove_all(checkpoint);
+  return committed;
+}
+
+// For a disk that has no room for a checkpoint. No node can start during the copy. If a running node changes the files in the
+// meantime, the verification of the copy fails.
+Committed copy_in_place(const DataDirectory& data, const fs::path& to, SummedFiles& files) {
+  const OpenedJournal opened = open_whole_journal({data.path, {}});
+  Committed committed;
+  for (const Symbol shard : opened.journal->shards()) committed[shard] = opened.journal->committed(shard);
+  std::vector<fs::path> parts{"JOURNAL"};
+  for (const fs::path& file : files_in(data.journal() / "data"))
+    if (file != "LOCK") parts.push_back("data" / file);
+  copy_log(data, data.journal(), parts, to, files);
+  return committed;
 }
 
 BackupReport verified(const fs::path& journal, const Committed& at_least) {
@@ -156,12 +187,8 @@ BackupReport make_backup(const DataDirectory& data, const fs::path& to) {
       if (fs::exists(file)) files.copy(file, staged.path(), file.lexically_relative(data.path));
     };
     take(cursors_file(data));   // before the log: what a consumer has done with is in it
-    const Committed committed = make_checkpoint(data);
-    const fs::path checkpoint = RocksDbJournal::checkpoint_of(data.journal());
-    const std::vector<fs::path> parts = files_in(checkpoint);
-    require_room(checkpoint, staged.path(), parts, on_one_disk(staged.path(), data.path) ? reserve_of(data) : 0);
-    for (const fs::path& part : parts) files.copy(checkpoint / part, staged.path(), log_name / part);
-    fs::remove_all(checkpoint);
+    const Committed committed = has_room_to_flush(data.journal()) ? copy_checkpoint(data, staged.path(), files)
+                                                                  : copy_in_place(data, staged.path(), files);
     take(data.profile());
     for (const Symbol account : accounts_kept(data)) take(data.account_profile(account));
     BackupReport report = verified(staged.path() / log_name, committed);

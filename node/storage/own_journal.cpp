@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "node/core/failure.hpp"
+#include "persistence/disk_space.hpp"
 #include "persistence/read_only_journal.hpp"
 #include "persistence/journal_opening.hpp"
 #include "persistence/private_directory.hpp"
@@ -49,7 +50,9 @@ std::shared_ptr<RocksDbJournal> open_own_journal(const DataDirectory& data, std:
 }
 
 std::shared_ptr<const Journal> open_resting_journal(const DataDirectory& data) {
-  if (untabled_bytes(data.journal()) > untabled_bytes_max && may_write(data.journal() / "data")) open_own_journal(data, 0);
+  if (untabled_bytes(data.journal()) > untabled_bytes_max && may_write(data.journal() / "data") &&
+      has_room_to_flush(data.journal()))
+    open_own_journal(data, 0);
   return told(data, [&] { return std::make_shared<const ReadOnlyJournal>(data.journal()); });
 }
 
