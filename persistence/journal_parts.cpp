@@ -4,6 +4,7 @@
 #include <time.h>
 
 #include "persistence/checked_part.hpp"
+#include "persistence/fatal.hpp"
 #include "persistence/journal_directory.hpp"
 #include "persistence/log_walk.hpp"
 #include "persistence/replication/identity.hpp"
@@ -152,6 +153,10 @@ RocksDbJournal::Parts::Shard& RocksDbJournal::Parts::add(Symbol name, ShardNumbe
   hands.clocks = options.replication.clocks ? options.replication.clocks : machine_clocks;
   hands.read = [this, &shard](consensus::Index from, consensus::Index to, std::size_t bytes) {
     return replication::read_log_entries(log, shard.log.number, shard.log.name, shard.replica->marks_inside(), from, to, bytes);
+  };
+  // The files are intact. A restart rebuilds the replica from them, and another node leads in the meantime.
+  hands.broken = [name](const LawBroken& broken) {
+    storage_failed(std::string(name.text()) + ": " + broken.what() + ". This is a bug in Tallystick. Please report it");
   };
   shard.replica = std::make_unique<Replica>(shard.log, settings, std::move(stored), std::move(hands));
   shard.log.durable_call = [&shard](std::uint64_t ticket) { shard.replica->durable(ticket); };

@@ -57,7 +57,7 @@ void ReadOnlyJournal::open(log_format::ShardNumber number, Symbol name, const re
   const bool only = self && members.size() == 1 && members.front() == consensus::Member{*self, consensus::Duty::voter};
   const Offset committed = only ? opened.end : std::min(opened.end, opened.stored.marks.offset_at(opened.stored.committed));
   shards_[name] = {number, opened.end, committed};
-  snapshot_rows::remove_foreign(cache_, name, opened.end, [&](Offset offset) { return read(name, offset, 1).at(0); });
+  snapshot_rows::remove_foreign(cache_, name, committed, [&](Offset offset) { return read(name, offset, 1).at(0); });
 }
 
 const ReadOnlyJournal::Shard* ReadOnlyJournal::find(Symbol shard) const {
@@ -69,10 +69,8 @@ void ReadOnlyJournal::append(Symbol, Offset, std::span<const EntryPtr>, Commit) 
   throw JournalError("cannot append: the journal is open read-only. Start tallyd to record commands");
 }
 
-Offset ReadOnlyJournal::end(Symbol shard) const {
-  const Shard* found = find(shard);
-  return found ? found->end : 0;
-}
+// An entry that is not known to be committed may still be replaced by another leader's, so readers do not see it.
+Offset ReadOnlyJournal::end(Symbol shard) const { return committed(shard); }
 
 Offset ReadOnlyJournal::committed(Symbol shard) const {
   const Shard* found = find(shard);
@@ -85,15 +83,15 @@ void ReadOnlyJournal::wait_committed(Symbol shard, Offset offset) {
 
 std::vector<EntryPtr> ReadOnlyJournal::read(Symbol shard, Offset from, std::size_t count) const {
   const Shard* found = find(shard);
-  if (!found || from == 0 || from > found->end || count == 0) return {};
-  const Offset beyond = count <= found->end - from ? from + count : found->end + 1;
+  if (!found || from == 0 || from > found->committed || count == 0) return {};
+  const Offset beyond = count <= found->committed - from ? from + count : found->committed + 1;
   return read_entries(log_, found->number, shard, from, beyond, resting_read_bytes_max);
 }
 
 void ReadOnlyJournal::visit(Symbol shard, Offset from, Offset to, const Visit& visit) const {
   const Shard* found = find(shard);
-  if (!found || from == 0 || from > std::min(to, found->end)) return;
-  visit_entries(log_, found->number, shard, from, std::min(to, found->end) + 1, SIZE_MAX, visit);
+  if (!found || from == 0 || from > std::min(to, found->committed)) return;
+  visit_entries(log_, found->number, shard, from, std::min(to, found->committed) + 1, SIZE_MAX, visit);
 }
 
 std::vector<Symbol> ReadOnlyJournal::shards() const {

@@ -45,6 +45,7 @@ Core::Core(Settings settings, Stored stored, Nanoseconds now, bool lost)
     save_hard_state();
   }
   election_at_ = now_ + jitter();
+  asserted_hard_ = hard_;
 }
 
 const Progress* Core::progress_of(NodeId id) const {
@@ -142,6 +143,7 @@ Output Core::take_output() {
     unsaved_ = false;
     base_moved_ = false;
   }
+  assert_invariants();
   return std::exchange(out_, {});
 }
 

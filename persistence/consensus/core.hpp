@@ -51,6 +51,9 @@ class Core {
   // `lost`: this start found less on disk than had been reported durable (a second record says so, not the core).
   Core(Settings settings, Stored stored, Nanoseconds now, bool lost = false);
 
+  // Before any input: the commit index that was saved on disk. Entries up to it are never truncated.
+  void restore_commit(Index index) { restored_commit_ = std::min(index, log_.last()); }
+
   void tick(Nanoseconds now);  // at least every heartbeat / 2, and before other inputs
   void step(const Message& message);
   void durable(Ticket ticket);
@@ -70,7 +73,7 @@ class Core {
   // already goes on until somebody hands leadership over.
   void stand_aside(bool aside) { aside_ = aside; }
 
-  Output take_output();
+  Output take_output();  // throws LawBroken if an invariant does not hold; the core must not be used after that
   // A group of one hashes what it appends while its disk is at work, not before: its driver calls this once it has handed out
   // what take_output() said, and before any other input. Settings::chains_later; nobody else needs it.
   void chain_up() { log_.chain_up(); }
@@ -83,6 +86,8 @@ class Core {
   NodeId self() const { return settings_.self; }
   bool suspect() const { return hard_.suspect; }
   Index commit() const { return commit_; }
+  // commit() starts again at the log's base after a restart. This index does not, so it is the one to save.
+  Index known_commit() const { return std::max(commit_, restored_commit_); }
   Index applied_index() const { return applied_; }
   const Log& log() const { return log_; }
   const std::vector<Member>& members() const { return membership_.newest(); }
@@ -130,6 +135,11 @@ class Core {
   void commit_to(Index index);
   void trim(std::size_t kept);
   bool room_for(std::size_t entry_bytes, std::size_t bytes_max);
+
+  // invariants.cpp
+  void assert_invariants();
+  void assert_role_invariants() const;
+  void assert_output_invariants() const;
 
   // election.cpp
   void campaign(bool pre, bool forced);
@@ -214,6 +224,11 @@ class Core {
   Transfer transfer_;
 
   Output out_;
+
+  Index restored_commit_ = 0;
+  // As of the previous output.
+  HardState asserted_hard_;
+  Index asserted_commit_ = 0;
 };
 
 }  // namespace tally::consensus

@@ -70,7 +70,7 @@ bool Core::take_entries(const Append& append, Index& matched) {
         matched = entry.index;
         continue;
       }
-      if (entry.index <= commit_)
+      if (entry.index <= known_commit())
         return stop("the leader's log conflicts with the committed entry at index " + std::to_string(entry.index)), false;
       truncate_from(entry.index);
     }

@@ -74,6 +74,9 @@ OpenedShard open_shard(const LogRows& log, ShardNumber number, Symbol name, cons
   if (opened.end < opened.link.last)
     throw JournalDamaged(name, opened.end + 1, "the entry is missing, and the hash chain extends beyond it");
   opened.stored = read_replica(log, number, name, opened.end);
+  // Only committed entries are chained. Earlier releases could overwrite the saved commit index with a lower one.
+  if (opened.link.last > 0)
+    opened.stored.committed = std::max(opened.stored.committed, opened.stored.marks.index_of(opened.link.last));
   opened.stored.unchained = std::move(unchained);
   opened.loss = loss_of(opened.end, opened.stored.saves, records);
   return opened;

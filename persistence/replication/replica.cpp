@@ -44,6 +44,8 @@ Replica::Replica(ShardLog& shard, Settings settings, StoredReplica stored, Hands
       founding_(std::move(stored.founding)),
       on_disk_(!stored.fresh),
       unchained_(stored.unchained) {
+  core_.restore_commit(stored.committed);
+  noted_commit_ = core_.known_commit();
   chain_up_to(shard_.committed());
 }
 
@@ -174,6 +176,7 @@ void Replica::receive(const GroupFrame& frame) {
     const consensus::Index before = core_.log().last();
     core_.step({frame.generation, frame.term, frame.from, frame.to, *body});
     if (fetching_ && core_.log().last() != before) asked_at_ = 0;
+    note_contact(frame, *body);
   } else if (const auto* request = std::get_if<HistoryRequest>(&frame.body)) {
     answer_history(frame.from, *request);
   } else if (const auto& founding = std::get<Founding>(frame.body); fetching_ && core_.log().last() == 0) {
@@ -184,6 +187,16 @@ void Replica::receive(const GroupFrame& frame) {
   pump(Commit::now);
 }
 
+// A heartbeat announces only the commits that this follower has, so it cannot show that the follower is behind.
+void Replica::note_contact(const GroupFrame& frame, const consensus::Body& body) {
+  if (frame.from != core_.leader() || frame.term != core_.term()) return;
+  if (const auto* append = std::get_if<consensus::Append>(&body))
+    leader_commit_ = std::max(leader_commit_.value_or(0), append->commit);
+  if (const auto* install = std::get_if<consensus::Install>(&body))
+    leader_commit_ = std::max(leader_commit_.value_or(0), install->base.index);
+  if (leader_commit_ && core_.known_commit() >= *leader_commit_) current_at_ = hands_.clocks().boottime;
+}
+
 void Replica::tick(bool aside) {
   const Telling telling{changed_};
   Lock lock(mutex_);
@@ -192,13 +205,13 @@ void Replica::tick(bool aside) {
   look_at_clocks();
   pump(Commit::now);
   const consensus::Nanoseconds now = hands_.clocks().monotonic;
-  if (core_.commit() == noted_commit_) noted_at_ = now;
+  if (core_.known_commit() == noted_commit_) noted_at_ = now;
   else if (now - noted_at_ > note_after) write_commit();
 }
 
 void Replica::note_commit() {
   Lock lock(mutex_);
-  if (!settings_.alone && !stopped_ && core_.commit() != noted_commit_) write_commit();
+  if (!settings_.alone && !stopped_ && core_.known_commit() != noted_commit_) write_commit();
 }
 
 // By itself, where nothing else is written that it could ride on: whoever opens this disk alone sees as far as this.
@@ -211,8 +224,11 @@ void Replica::write_commit() {
 }
 
 void Replica::add_commit(GroupWrite& write) {
-  write.side.emplace_back(commit_key(shard_.number), commit_value(shard_.name, core_.commit()));
-  noted_commit_ = core_.commit();
+  const consensus::Index commit = core_.known_commit();
+  // Readers of the stopped node see only what the saved index covers.
+  TALLY_ASSERT(commit >= noted_commit_ && marks_.offset_at(commit) >= shard_.committed());
+  write.side.emplace_back(commit_key(shard_.number), commit_value(shard_.name, commit));
+  noted_commit_ = commit;
 }
 
 // Before other inputs, as the core demands. Where the machine slept, nothing that it believes of its leadership holds.
@@ -284,6 +300,7 @@ ReplicaStatus Replica::status() {
                        core_.log().last(),
                        {}};
   status.lease = settings_.alone ? settled() : settled() && lease_.may_act(hands_.clocks());
+  if (current_at_) status.current_ago = hands_.clocks().boottime - *current_at_;
   for (const consensus::Member& member : core_.members()) {
     const consensus::Progress* progress = core_.progress_of(member.id);
     const Offset match = member.id == core_.self() ? shard_.end() : progress ? marks_.offset_at(progress->match) : 0;
@@ -295,7 +312,25 @@ ReplicaStatus Replica::status() {
 // ---- what the core wants ----
 
 void Replica::pump(Commit when) {
-  consensus::Output out = core_.take_output();
+  try {
+    act_on(core_.take_output(), when);
+    assert_invariants();
+  } catch (const LawBroken& broken) {
+    if (hands_.broken) hands_.broken(broken);
+    throw;
+  }
+}
+
+// The consensus log and the journal are two views of the same entries.
+void Replica::assert_invariants() const {
+  if (stopped_) return;
+  TALLY_ASSERT(marks_.offset_at(core_.log().last()) == shard_.end());
+  TALLY_ASSERT(marks_.offset_at(core_.commit()) <= shard_.committed() && shard_.committed() <= shard_.end());
+  TALLY_ASSERT(noted_commit_ <= core_.known_commit());
+  TALLY_ASSERT(writing_term_ == 0 || (leads() && writing_term_ == core_.term()));
+}
+
+void Replica::act_on(consensus::Output out, Commit when) {
   if (out.diverged) {
     stopped_ = true;
     spdlog::critical("{}: this replica diverged from the leader and has stopped. Its files are left unchanged. Cause: {}",
@@ -309,6 +344,7 @@ void Replica::pump(Commit when) {
   for (const consensus::RoleChange& change : out.changes) take_role(change);
   if (out.round_begun) lease_.round_sent(*out.round_begun, hands_.clocks());
   if (out.round_confirmed) lease_.round_confirmed(*out.round_confirmed);
+  if (out.round_confirmed && settled()) current_at_ = hands_.clocks().boottime;
   release();
   take_committed();
   for (const consensus::ReadDone& done : out.reads)

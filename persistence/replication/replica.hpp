@@ -53,6 +53,8 @@ struct ReplicaStatus {
   Digest chain{};               // at the last entry in memory's base or after: equal chains, equal histories
   consensus::Index chained = 0;
   std::vector<MemberStatus> members;
+  // Time since this replica last knew that it had every committed entry, including time asleep. None: not since it started.
+  std::optional<consensus::Nanoseconds> current_ago{};
 };
 
 // What was found on disk, or the founding of a new group.
@@ -77,6 +79,8 @@ class Replica {
     std::function<consensus::Clocks()> clocks;
     // Entries of the log from `from` up to `to`, at least one, then as many as `bytes` allow; without their chains.
     std::function<std::vector<consensus::LogEntry>(consensus::Index from, consensus::Index to, std::size_t bytes)> read;
+    // An invariant does not hold, so the replica must not be used again. If this call returns, the error is thrown.
+    std::function<void(const LawBroken&)> broken{};
   };
   struct Settings {
     consensus::Settings core;
@@ -126,6 +130,9 @@ class Replica {
   bool settled() const { return leads() && core_.log().term_at(core_.commit()) == core_.term(); }
   void look_at_clocks();
   void pump(Commit when);
+  void act_on(consensus::Output out, Commit when);
+  void assert_invariants() const;
+  void note_contact(const GroupFrame& frame, const consensus::Body& body);
   void persist(consensus::Persist wanted, Commit when);
   void take_entry(const consensus::LogEntry& entry, GroupWrite& write, ValueBlock& block);
   void truncate_from(consensus::Index index, GroupWrite& write);
@@ -169,6 +176,9 @@ class Replica {
   // Catching up from the leader's disk.
   std::optional<consensus::Base> fetching_;
   consensus::Nanoseconds asked_at_ = 0;
+
+  std::optional<consensus::Index> leader_commit_;       // the highest commit index that any leader has announced
+  std::optional<consensus::Nanoseconds> current_at_;    // on the boot clock; see ReplicaStatus::current_ago
 };
 
 }  // namespace tally::replication
