@@ -73,6 +73,9 @@ class Journal {
   // Which log it is by now, where it goes on from a backup or without its majority: what it has lost since, others may have seen.
   // 0: it is as it was founded.
   virtual std::uint64_t later_generation(Symbol) const { return 0; }
+  // Identifies this log among all logs of the same name: it is drawn when the journal is created, restored or imported, and it is
+  // the same on every replica. 0 if the journal has no such identity.
+  virtual std::uint64_t generation(Symbol) const { return 0; }
 
   virtual Offset end(Symbol shard) const = 0;         // last sequenced; 0 when empty
   virtual Offset committed(Symbol shard) const = 0;   // last durable

@@ -79,6 +79,7 @@ std::uint64_t RocksDbJournal::later_generation(Symbol name) const {
   const consensus::Generation generation = parts_->existing(name).replica->generation();
   return replication::count_of(generation) > 1 ? generation : 0;
 }
+std::uint64_t RocksDbJournal::generation(Symbol name) const { return parts_->existing(name).replica->generation(); }
 std::uint64_t RocksDbJournal::take_over(Symbol name) { return parts_->shard_of(name, parts_->alone()).replica->take_over(); }
 
 Offset RocksDbJournal::read_barrier(Symbol name, std::chrono::milliseconds patience) {

@@ -83,6 +83,7 @@ class RocksDbJournal final : public Journal {
 
   std::uint64_t take_over(Symbol shard) override;
   std::uint64_t later_generation(Symbol shard) const override;
+  std::uint64_t generation(Symbol shard) const override;
   bool resign(Symbol shard, const char* why) override;
 
   // ---- as a member of a cluster ----
