@@ -1,8 +1,10 @@
 #include "app/drill/judge.hpp"
-#include "app/noun_count.hpp"
 
 #include <algorithm>
 #include <set>
+
+#include "app/drill/outage.hpp"
+#include "app/noun_count.hpp"
 
 namespace tally::drill {
 namespace {
@@ -249,13 +251,11 @@ Verdict available_again(const Evidence& evidence) {
   constexpr auto id = "I10", claim = "commands are acknowledged again after the fault";
   if (evidence.faults.empty()) return not_judged(id, claim, "there was no fault");
   Ms worst = 0;
-  for (const FaultSeen& fault : evidence.faults) {
-    Ms first = -1;
-    for (const CommandSeen& command : evidence.commands)
-      if (command.fate == Fate::acknowledged && command.answered >= fault.service_from && (first < 0 || command.answered < first))
-        first = command.answered;
-    if (first < 0) return broken(id, claim, "nothing was acknowledged after: " + fault.what);
-    worst = std::max(worst, first - fault.service_from);
+  for (std::size_t n = 0; n < evidence.faults.size(); ++n) {
+    const FaultSeen& fault = evidence.faults[n];
+    const Ms outage = longest_outage(evidence, fault.service_from, next_fault_at(evidence, n));
+    if (outage < 0) return broken(id, claim, "nothing was acknowledged after: " + fault.what);
+    worst = std::max(worst, outage);
   }
   const std::string why = std::to_string(worst) + " ms to recover; the goal is " +
                           std::to_string(evidence.goals.available_again) + " ms";

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <boost/json.hpp>
-#include <limits>
 #include <map>
 
+#include "app/drill/outage.hpp"
 #include "app/noun_count.hpp"
 #include "messages/json_codec.hpp"
 
@@ -84,10 +84,7 @@ Timings timings_of(const Evidence& evidence) {
     timings.hosted = hosts->at - fault.at;
     timings.replay = hosts->took;
   }
-  for (const CommandSeen& command : evidence.commands)
-    if (command.fate == Fate::acknowledged && command.answered > fault.at &&
-        (timings.acknowledged < 0 || command.answered - fault.at < timings.acknowledged))
-      timings.acknowledged = command.answered - fault.at;
+  timings.acknowledged = longest_outage(evidence, fault.at);
   for (const VenueHistoryLine& line : evidence.door) {
     const Ms at = (line.monotonic_ns - evidence.began_ns) / 1'000'000;
     if (line.what == VenueSight::order && at > fault.at && timings.first_effect < 0) timings.first_effect = at - fault.at;
@@ -96,24 +93,16 @@ Timings timings_of(const Evidence& evidence) {
 }
 
 Pauses outages_of(const Evidence& evidence) {
-  constexpr Ms before = 200;   // the last acknowledgement that the fault let through
-  std::vector<Ms> acknowledged;
-  for (const CommandSeen& command : evidence.commands)
-    if (command.fate == Fate::acknowledged) acknowledged.push_back(command.answered);
-  std::sort(acknowledged.begin(), acknowledged.end());
+  constexpr Ms before = 200;   // an outage starts at the last acknowledgement, if that was at most this long before the fault
   std::vector<Ms> pauses;
   for (std::size_t n = 0; n < evidence.faults.size(); ++n) {
     const FaultSeen& fault = evidence.faults[n];
     if (!fault.takes_leader) continue;
-    const Ms end = n + 1 < evidence.faults.size() ? evidence.faults[n + 1].at : std::numeric_limits<Ms>::max();
-    Ms longest = 0, last = -1;
-    for (auto at = std::lower_bound(acknowledged.begin(), acknowledged.end(), fault.at - before); at != acknowledged.end();
-         ++at) {
-      if (*at > end) break;
-      if (last >= 0) longest = std::max(longest, *at - last);
-      last = *at;
-    }
-    pauses.push_back(longest);
+    Ms from = -1;
+    for (const CommandSeen& command : evidence.commands)
+      if (command.fate == Fate::acknowledged && command.answered <= fault.at) from = std::max(from, command.answered);
+    if (from < 0 || from < fault.at - before) from = fault.at;
+    pauses.push_back(std::max<Ms>(0, longest_outage(evidence, from, next_fault_at(evidence, n))));
   }
   return ranked(std::move(pauses));
 }
@@ -177,8 +166,8 @@ std::string report_text(const DrillReport& report) {
   const Timings& timings = report.timings;
   text += "  time after the fault: detected " + ms_text(timings.detection) + ", leader elected " + ms_text(timings.election) +
           ", account hosted " + ms_text(timings.hosted) + " (replay and reconciliation " + ms_text(timings.replay) +
-          "), command acknowledged " + ms_text(timings.acknowledged) + ", order at the venue " + ms_text(timings.first_effect) +
-          '\n';
+          "), order at the venue " + ms_text(timings.first_effect) + '\n';
+  text += "  longest outage that clients saw: " + ms_text(timings.acknowledged) + '\n';
   text += pauses_text("time without acknowledgements", report.outages);
   text += pauses_text("time until the new leader reached the venue", report.takeovers);
   const Counts& counts = report.counts;

@@ -16,7 +16,7 @@ struct Timings {
   Ms election = -1;       // until a node came to lead
   Ms replay = -1;         // not from the fault on: from leading to having the account ready, the venue asked
   Ms hosted = -1;         // until another node hosted the account
-  Ms acknowledged = -1;   // until the next command was acknowledged
+  Ms acknowledged = -1;   // not from the fault on: the longest time after it in which no command was acknowledged
   Ms first_effect = -1;   // until the next order reached the venue
 };
 BOOST_DESCRIBE_STRUCT(Timings, (), (detection, election, replay, hosted, acknowledged, first_effect))

@@ -1,4 +1,7 @@
 // Times in a report, from logs and from what the drill itself saw.
+#include <algorithm>
+
+#include "app/drill/judge.hpp"
 #include "app/drill/node_log.hpp"
 #include "app/drill/report.hpp"
 #include "tests/catch.hpp"
@@ -38,6 +41,22 @@ TEST_CASE("Times count from the fault on, and what came before it is none of the
   CHECK(timings.replay == 90);
   CHECK(timings.acknowledged == 950);
   CHECK(timings.first_effect == -1);
+}
+
+TEST_CASE("A response that was in flight at the fault does not hide the outage that follows") {
+  DrillReport report;
+  Evidence evidence;
+  evidence.faults.push_back({"freeze", 1'000, 9'000, 1'000, "a", true, false});
+  for (const Ms at : {990, 1'002, 7'502, 7'520})
+    evidence.commands.push_back({"k", "deposit", Fate::acknowledged, "a", at - 5, at, 5, 1, 1, ""});
+  report.timings = timings_of(evidence);
+  CHECK(report.timings.acknowledged == 6'500);
+  CHECK(report_text(report).find("longest outage that clients saw: 6500 ms") != std::string::npos);
+  const std::vector<Verdict> verdicts = judge(evidence);
+  CHECK(std::ranges::find(verdicts, "I10", &Verdict::invariant)->finding == Finding::broken);
+
+  evidence.commands.push_back({"k", "deposit", Fate::refused, "a", 15'000, 15'520, 5, 0, 1, ""});
+  CHECK(timings_of(evidence).acknowledged == 8'000);  // it lasted until the load stopped
 }
 
 TEST_CASE("An outage is the longest pause around a fault that took the leader, up to the next fault") {

@@ -1,0 +1,29 @@
+#include "app/drill/outage.hpp"
+
+#include <algorithm>
+
+namespace tally::drill {
+
+Ms longest_outage(const Evidence& evidence, Ms from, Ms until) {
+  std::vector<Ms> acknowledged;
+  Ms last_attempt = from;
+  for (const CommandSeen& command : evidence.commands) {
+    last_attempt = std::max({last_attempt, command.sent, command.answered});
+    if (command.fate == Fate::acknowledged && command.answered >= from) acknowledged.push_back(command.answered);
+  }
+  if (acknowledged.empty()) return -1;
+  std::sort(acknowledged.begin(), acknowledged.end());
+  acknowledged.push_back(last_attempt);  // an outage may last until the load stops
+  Ms longest = 0, previous = from;
+  for (const Ms at : acknowledged) {
+    longest = std::max(longest, std::min(at, until) - previous);
+    previous = at;
+  }
+  return longest;
+}
+
+Ms next_fault_at(const Evidence& evidence, std::size_t index) {
+  return index + 1 < evidence.faults.size() ? evidence.faults[index + 1].at : end_of_drill;
+}
+
+}  // namespace tally::drill

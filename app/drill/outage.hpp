@@ -1,0 +1,20 @@
+// Outages as a drill's clients saw them: periods in which no command was acknowledged.
+#pragma once
+
+#include <cstddef>
+#include <limits>
+
+#include "app/drill/evidence.hpp"
+
+namespace tally::drill {
+
+inline constexpr Ms end_of_drill = std::numeric_limits<Ms>::max();
+
+// The longest time between `from` and `until` without an acknowledgement. The first acknowledgement after a fault says little,
+// because it may have been in flight already. Returns -1 if nothing was acknowledged after `from`.
+Ms longest_outage(const Evidence& evidence, Ms from, Ms until = end_of_drill);
+
+// The time of the fault that follows fault number `index`, or end_of_drill.
+Ms next_fault_at(const Evidence& evidence, std::size_t index);
+
+}  // namespace tally::drill
