@@ -17,6 +17,7 @@
 #include "app/commands/model_commands.hpp"
 #include "app/commands/replay_command.hpp"
 #include "app/commands/scoreboard_command.hpp"
+#include "app/commands/stale_notice.hpp"
 #include "app/commands/tape_commands.hpp"
 #include "app/commands/topic_commands.hpp"
 #include "app/commands/user_commands.hpp"
@@ -84,6 +85,7 @@ int main(int argc, char** argv) {
       .example("tally statement");
   CommandLine line;
   line.by = user();
+  line.where.on_stale = [&line](const std::vector<StaleRead>& reads) { report_stale_reads(reads, line.json); };
   add_job_commands(app, line);
   add_scenario_commands(app, line);
   add_signal_commands(app, line);

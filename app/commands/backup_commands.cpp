@@ -8,6 +8,7 @@
 #include "app/commands/current_reads.hpp"
 #include "app/noun_count.hpp"
 #include "node/access/node_access.hpp"
+#include "node/config/cluster_settings.hpp"
 #include "node/core/shard_names.hpp"
 
 namespace tally {
@@ -39,7 +40,9 @@ void add_backup_commands(Command app, CommandLine& line) {
   backup.add_option("--to", *place, "Destination directory. The directory must be empty or not exist yet.").required();
   backup.callback([place, current = add_current(backup), &line] {
     await_current(*current, line.where, true);
-    print_report(line, make_backup(data_directory(line.where), *place), *place, "");
+    const DataDirectory data = data_directory(line.where);
+    if (data.has_journal() && std::filesystem::exists(cluster_file(data))) open_whole_journal(line.where);   // warns if stale
+    print_report(line, make_backup(data, *place), *place, "");
   });
   Command restore = add_command(
       app, "restore",

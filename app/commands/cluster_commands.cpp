@@ -6,6 +6,7 @@
 #include <set>
 
 #include "app/cluster/certificates.hpp"
+#include "app/commands/cluster_address_command.hpp"
 #include "node/cluster/account_directory.hpp"
 #include "node/config/cluster_settings.hpp"
 #include "node/control/control_client.hpp"
@@ -199,6 +200,10 @@ void print_remarks(const json::object& said) {
               << " when every node is reachable and supports it.\n";
   if (const json::value* certified = said.if_contains("certified"); certified && !certified->as_bool())
     std::cout << '\n' << without_certificates;
+  if (const json::value* certificates = said.if_contains("certificates"))
+    for (const json::value& certificate : certificates->as_array())
+      if (const std::string warning = text_at(certificate.as_object(), "warning"); !warning.empty())
+        std::cout << "\nWarning: " << warning << ".\n";
   std::string stays;
   for (const json::value& value : said.at("nodes").as_array())
     if (const json::object& row = value.as_object(); !row.at("spreads").as_bool() && !row.at("gone").as_bool())
@@ -420,7 +425,8 @@ void add_cluster_commands(Command& app, CommandLine& line) {
   recover_command.add_flag("--yes", *sure, "Confirm that the majority will not return and accept the possible loss of data");
   recover_command.callback([&line, sure] { recover(line, *sure); });
 
-  Command leave_command = add_command(group, "remove", "Remove a node from the cluster permanently", line);
+  Command leave_command = add_command(
+      group, "remove", "Remove a node from the cluster permanently. A majority of the remaining voters must be reachable.", line);
   leave_command.example("tally cluster remove c --data a");
   leave_command.alias("leave");
   leave_command.add_option("NODE", arguments->node, "Node name or id").required();
@@ -428,6 +434,8 @@ void add_cluster_commands(Command& app, CommandLine& line) {
     ask(line, {{"op", "cluster_leave"}, {"node", arguments->node}}, arguments->node + " leaves",
         "node " + arguments->node + " is being removed from the cluster");
   });
+
+  add_cluster_address_command(group, line);
 
   Command promote_command =
       add_command(group, "promote",

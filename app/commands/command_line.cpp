@@ -5,6 +5,8 @@
 #include <boost/json/serialize.hpp>
 #include <iostream>
 
+#include "app/commands/stale_notice.hpp"
+
 namespace tally {
 
 namespace json = boost::json;
@@ -37,7 +39,15 @@ void add_key(Command command, CommandLine& line, std::string& key) {
   command.add_option("--by", line.by, "Name to record as the sender of the command (default: $USER)");
 }
 
-void print_json(const json::value& value) { std::cout << json::serialize(value) << '\n'; }
+void print_json(const json::value& value) {
+  if (stale_accounts().empty() || !value.is_object()) {
+    std::cout << json::serialize(value) << '\n';
+    return;
+  }
+  json::object marked = value.get_object();
+  marked.emplace("stale", stale_accounts());
+  std::cout << json::serialize(marked) << '\n';
+}
 
 bool on_terminal() { return ::isatty(STDOUT_FILENO) == 1; }
 

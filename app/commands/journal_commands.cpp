@@ -112,6 +112,7 @@ void print_export(const CommandLine& line, const ExportReport& report, const std
 
 void export_to(const CommandLine& line, const std::string& out, bool compressed) {
   const OpenedJournal opened = open_whole_journal(line.where);
+  for (const Symbol account : accounts_in(*opened.journal)) require_committed_entries(*opened.journal, account);
   print_export(line, export_journal(*opened.journal, out, compressed ? Compression::zstd : Compression::none), out);
 }
 

@@ -29,6 +29,16 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} entries were denied in five minutes by rule {{ $labels.code }}"
+      - alert: CashMissing
+        expr: tally_cash_missing > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The broker's balance of {{ $labels.account }} is {{ $value }} lower than the books. No withdrawal is paid."
+      - alert: NegativeEquity
+        expr: tally_insolvent_investors > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} investors of {{ $labels.account }} have negative equity. Run `tally statement`."
       - alert: CommitLag
         # No order is sent until its journal entry is on disk.
         expr: tally_commit_lag_entries > 1000
@@ -103,6 +113,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Final bars of {{ $labels.symbol }} are arriving late"
+      - alert: CertificateExpiring
+        expr: floor((tally_certificate_expiry_timestamp_seconds - time()) / 86400) < 30
+        labels: {severity: warning}
+        annotations:
+          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} expires in {{ $value }} days"
       - alert: NodeDown
         expr: up{job="tallystick"} == 0
         for: 15s

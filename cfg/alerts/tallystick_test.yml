@@ -181,3 +181,35 @@ tests:
           - exp_labels: {severity: critical, shard: acme}
             exp_annotations:
               summary: "The journal of acme is damaged. Run `tally journal verify`."
+  - interval: 1m
+    input_series:
+      - series: 'tally_certificate_expiry_timestamp_seconds{certificate="node",instance="c"}'
+        values: '1000000x5'
+      - series: 'tally_certificate_expiry_timestamp_seconds{certificate="authority",instance="c"}'
+        values: '3000000x5'
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: CertificateExpiring
+        exp_alerts:
+          - exp_labels: {severity: warning, certificate: node, instance: c}
+            exp_annotations: {summary: "The node certificate of c expires in 11 days"}
+  - interval: 1m
+    input_series:
+      - series: 'tally_cash_missing{account="acme"}'
+        values: '0x5 300x10'
+      - series: 'tally_insolvent_investors{account="acme"}'
+        values: '0x5 2x10'
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: CashMissing
+        exp_alerts: []
+      - eval_time: 10m
+        alertname: CashMissing
+        exp_alerts:
+          - exp_labels: {severity: critical, account: acme}
+            exp_annotations: {summary: "The broker's balance of acme is 300 lower than the books. No withdrawal is paid."}
+      - eval_time: 10m
+        alertname: NegativeEquity
+        exp_alerts:
+          - exp_labels: {severity: critical, account: acme}
+            exp_annotations: {summary: "2 investors of acme have negative equity. Run `tally statement`."}

@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "messages/json.hpp"
+#include "node/access/stale_reads.hpp"
 #include "node/core/account_choice.hpp"
 #include "node/account/account_node.hpp"
 #include "node/config/cluster_settings.hpp"
@@ -247,12 +248,31 @@ void await_end_of_node(const DataDirectory& data) {
   });
 }
 
+namespace {
+
+OpenedJournal open_for_reading(const DataDirectory& data) {
+  return patiently([&] {
+    if (auto client = ControlClient::connect(data.socket()))
+      return OpenedJournal{std::make_shared<RemoteJournal>(data.socket(), std::move(*client)), {}, {}, true};
+    let_nodes_go_first(data);
+    if (!data.has_journal())
+      throw NotFound("no journal found in " + data.path.string() + ". Specify a data directory with --data, or create one with "
+                     "tally demo");
+    return OpenedJournal{open_resting_journal(data), {}, {}, false};
+  });
+}
+
+}  // namespace
+
 OpenedJournal open_journal(const Where& where) {
-  OpenedJournal opened = open_whole_journal(where);
+  const DataDirectory data = data_directory(where);
+  OpenedJournal opened = open_for_reading(data);
   const auto accounts = accounts_in(*opened.journal);
   if (accounts.empty()) throw NotFound("the journal is empty: nothing has been recorded yet. Start tallyd or run `tally demo` "
       "first");
   opened.account = chosen_account(accounts, where.account);
+  require_committed_entries(*opened.journal, opened.account);
+  if (where.on_stale) where.on_stale(stale_reads(data, opened, {opened.account}));
   for (const Symbol shard : opened.journal->shards())
     if (is_venue_shard(shard)) opened.venue = shard;
   return opened;
@@ -265,17 +285,17 @@ std::vector<Symbol> accounts_in(const Journal& journal) {
   return accounts;
 }
 
+void require_committed_entries(const Journal& journal, Symbol account) {
+  if (journal.committed(account) > 0) return;
+  throw NotFound("this node has no committed entries of account '" + std::string(account.text()) +
+                 "' yet. Let it connect to the cluster, or use another node");
+}
+
 OpenedJournal open_whole_journal(const Where& where) {
   const DataDirectory data = data_directory(where);
-  return patiently([&] {
-    if (auto client = ControlClient::connect(data.socket()))
-      return OpenedJournal{std::make_shared<RemoteJournal>(data.socket(), std::move(*client)), {}, {}, true};
-    let_nodes_go_first(data);
-    if (!data.has_journal())
-      throw NotFound("no journal found in " + data.path.string() + ". Specify a data directory with --data, or create one with "
-                     "tally demo");
-    return OpenedJournal{open_resting_journal(data), {}, {}, false};
-  });
+  OpenedJournal opened = open_for_reading(data);
+  if (where.on_stale) where.on_stale(stale_reads(data, opened, accounts_in(*opened.journal)));
+  return opened;
 }
 
 }  // namespace tally

@@ -67,6 +67,8 @@ OpenedJournal open_journal(const Where& where);
 // The same where it is about all shards: no account is chosen.
 OpenedJournal open_whole_journal(const Where& where);
 std::vector<Symbol> accounts_in(const Journal& journal);
+// Throws NotFound if a cluster node has received no committed entry of the account yet.
+void require_committed_entries(const Journal& journal, Symbol account);
 
 // A node of this process on a data directory; throws as open_node does.
 std::unique_ptr<AccountNode> start_node(const Where& where, const std::string& name);

@@ -2,6 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
 #include <boost/json.hpp>
 #include <utility>
 
@@ -81,11 +82,36 @@ void AddressBook::change(std::vector<ClusterMember> rows, const std::function<vo
   changed_ = true;
 }
 
+void AddressBook::set_address(const std::string& name_or_id, const std::string& address) {
+  std::lock_guard lock(mutex_);
+  ClusterSettings changed = settings_;
+  const consensus::NodeId node = change_address(changed, self_, name_or_id, address);
+  if (node == self_) throw Unreachable("cannot change the address of '" + name() + "' while it is running. Stop it first");
+  write_cluster_settings(data_, changed);
+  settings_.book = std::move(changed.book);
+  settings_.via = std::move(changed.via);
+  settings_.reach = std::move(changed.reach);
+  transport_.add_peer(node, address_of(address));
+  changed_ = true;
+}
+
+// A running node knows where it listens. If another node claims otherwise, it publishes a newer row.
+bool AddressBook::correct_own_address(const std::vector<ClusterMember>& rows) {
+  ClusterMember own = *settings_.find(self_);
+  const bool disputed = std::any_of(rows.begin(), rows.end(), [&](const ClusterMember& row) {
+    return row.id == self_ && row.version >= own.version && row.address != settings_.listen;
+  });
+  own.address = settings_.listen;
+  ++own.version;
+  return disputed && settings_.merge({own});
+}
+
 void AddressBook::take(const std::string& text) {
   const std::vector<ClusterMember> rows = book_of(text);
   std::lock_guard lock(mutex_);
   for (const ClusterMember& row : rows) address_of(row.address);
-  if (!settings_.merge(rows)) return;
+  const bool merged = settings_.merge(rows);
+  if (!correct_own_address(rows) && !merged) return;
   for (const ClusterMember& member : settings_.book) {
     if (member.id == self_) continue;
     if (member.gone)

@@ -41,6 +41,8 @@ class AddressBook {
   // Changes the row of one node, or of all. What `change` throws leaves all as it was.
   void change(const std::string& name_or_id, const std::function<void(ClusterMember&)>& change);
   void change_all(const std::function<void(ClusterMember&)>& change);
+  // Of another node; this node's own address changes only while it is stopped. Throws Failure.
+  void set_address(const std::string& name_or_id, const std::string& address);
   void take(const std::string& text);  // what another node passed on; throws Failure
 
   // One thread's: to everybody who can be reached, where anything changed since, or somebody came.
@@ -51,12 +53,13 @@ class AddressBook {
   // With mutex_ held.
   const ClusterMember& find(const std::string& name_or_id) const;
   void change(std::vector<ClusterMember> rows, const std::function<void(ClusterMember&)>& change);
+  bool correct_own_address(const std::vector<ClusterMember>& rows);
 
   const DataDirectory data_;
   const consensus::NodeId self_;
   cluster::CafTransport& transport_;
   mutable std::mutex mutex_;
-  ClusterSettings settings_;  // of it only the book changes
+  ClusterSettings settings_;  // of it only the book and the addresses of other nodes change
   bool changed_ = true;
 };
 

@@ -88,6 +88,9 @@ std::vector<MetricFamilyOf> cluster_metrics(const ClusterFigures& figures) {
                  "0 if free disk space is below the reserve",
                  Kind::gauge,
                  {{{}, figures.accepts_commands ? 1.0 : 0.0}}});
+  all.push_back({"tally_certificate_expiry_timestamp_seconds", "Unix time at which the certificate expires", Kind::gauge, {}});
+  for (const CertificateExpiry& expiry : figures.certificates)
+    all.back().samples.push_back({{{"certificate", expiry.kind()}}, static_cast<double>(expiry.not_after.ns) / 1e9});
   return all;
 }
 

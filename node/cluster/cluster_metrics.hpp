@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "node/certificates/expiry.hpp"
 #include "node/cluster/link_watch.hpp"
 #include "node/core/metric_family.hpp"
 #include "persistence/replication/replica.hpp"
@@ -20,6 +21,7 @@ struct ClusterFigures {
   std::map<consensus::NodeId, std::string> names;
   bool accepts_commands = true;
   std::int64_t clock_ahead_ms = 0;      // of the median of the nodes'
+  std::vector<CertificateExpiry> certificates{};
 };
 
 std::vector<MetricFamilyOf> cluster_metrics(const ClusterFigures& figures);

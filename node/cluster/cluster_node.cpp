@@ -113,7 +113,8 @@ ClusterNode::ClusterNode(ClusterSettings settings, DataDirectory data, std::func
       hand_overs_(habits.spread, *journal_, book_, accounts_, fitness_, calls_),
       reports_(system_log_, leaders_, calls_),
       founding_(data_, *journal_, directory_, leaderships_, accounts_, [this](Symbol account) { return host(account); }),
-      view_{book_, transport_, *journal_, accounts_, format_, fitness_, clocks_, links_} {
+      certificates_(certificates_in(data_, settings), book_.name()),
+      view_{book_, transport_, *journal_, accounts_, format_, fitness_, clocks_, links_, &certificates_} {
   try {
     if (book_.founds())
       for (const Symbol shard : own_logs()) journal_->found(shard);
@@ -214,6 +215,7 @@ void ClusterNode::keep() {
     journal_->write_format(directory_.format());
     attempt([this] { keep_members(*journal_, book_, calls_); });
     attempt([this] { watch(); });
+    attempt([this] { watch_certificates(); });
     attempt_quietly([this] { reports_.tell(directory_.format()); });
     attempt([this] { hand_overs_.spread(); });
   }
@@ -230,6 +232,13 @@ void ClusterNode::watch() {
     reports_.add(*changed);
   }
   if (apart) hand_on_own_logs(*journal_, leaderships_, fitness_);
+}
+
+void ClusterNode::watch_certificates() {
+  certificates_.warn(clocks_.now(), accounts_.names(), [this](Symbol account, bool critical, const std::string& text) {
+    leaders_.run_once(account, "certificate_alert",
+                      {{"op", "certificate_alert"}, {"node", book_.name()}, {"critical", critical}, {"text", text}});
+  });
 }
 
 void ClusterNode::step_aside() {
@@ -356,8 +365,12 @@ ControlServer::Operations ClusterNode::operations() {
   operations["cluster_transfer"] = [this](const json::object& request) { return transfer(request); };
   operations["cluster_status"] = [this](const json::object&) { return view_.status(); };
   operations["cluster_accounts"] = [this](const json::object&) { return view_.leaders(); };
-  operations["cluster_leave"] =
-      nothing([this](const json::object& request) { let_leave(text_at(request, "node"), book_, *journal_); });
+  operations["cluster_leave"] = nothing([this](const json::object& request) {
+    require_majority_without(text_at(request, "node"), book_, *journal_, calls_);
+    let_leave(text_at(request, "node"), book_, *journal_);
+  });
+  operations["cluster_address"] =
+      nothing([this](const json::object& request) { book_.set_address(text_at(request, "node"), text_at(request, "address")); });
   operations["cluster_promote"] = nothing([this](const json::object& request) {
     const bool witness = text_at(request, "duty") == "witness";
     give_duty(text_at(request, "node"), witness ? consensus::Duty::witness : consensus::Duty::voter, book_, *journal_);

@@ -21,6 +21,7 @@
 #include "node/cluster/account_directory.hpp"
 #include "node/cluster/account_founding.hpp"
 #include "node/cluster/address_book.hpp"
+#include "node/cluster/certificate_watch.hpp"
 #include "node/cluster/cluster_accounts.hpp"
 #include "node/config/cluster_settings.hpp"
 #include "node/cluster/cluster_view.hpp"
@@ -78,6 +79,7 @@ class ClusterNode {
   void end();
   void keep();
   void watch();
+  void watch_certificates();
 
   Answers answers();                                   // to other nodes
   boost::json::object lead(Symbol shard, const std::string& name, const boost::json::object& request, bool for_node);
@@ -107,6 +109,7 @@ class ClusterNode {
   HandOvers hand_overs_;
   PendingReports reports_;
   AccountFounding founding_;
+  CertificateWatch certificates_;
   const ClusterView view_;
   std::unique_ptr<TopicServer> topics_;
 

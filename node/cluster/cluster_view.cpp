@@ -4,8 +4,10 @@
 #include <map>
 #include <set>
 
+#include "files/time_text.hpp"
 #include "messages/hex.hpp"
 #include "node/cluster/address_book.hpp"
+#include "node/cluster/certificate_watch.hpp"
 #include "node/cluster/cluster_accounts.hpp"
 #include "node/cluster/cluster_metrics.hpp"
 #include "node/cluster/common_format.hpp"
@@ -64,11 +66,22 @@ json::object group_json(const replication::ReplicaStatus& replica, const HostedA
           {"lease", replica.lease},
           {"suspect", replica.suspect},
           {"fetching", replica.fetching},
+          {"current_ago_ms", replica.current_ago ? json::value(*replica.current_ago / ns_per_ms) : nullptr},
           {"hosted", account && account->hosts()},
           {"parked", account ? account->parked() : ""},
           {"chain", to_hex(replica.chain)},
           {"chained", replica.chained},
           {"members", std::move(members)}};
+}
+
+json::array certificates_json(const std::vector<CertificateExpiry>& expiries, const std::string& node) {
+  json::array rows;
+  for (const CertificateExpiry& expiry : expiries)
+    rows.push_back(json::object{{"kind", expiry.kind()},
+                                {"not_after", iso_time(expiry.not_after)},
+                                {"days_left", expiry.days_left},
+                                {"warning", expiry.warning(node)}});
+  return rows;
 }
 
 }  // namespace
@@ -79,9 +92,11 @@ json::object ClusterView::status() const {
   for (const ClusterMember& member : book.members()) nodes.push_back(node_json(member, member.id == book.self(), peers));
   for (const replication::ReplicaStatus& replica : journal.replicas())
     groups.push_back(group_json(replica, accounts.find(replica.shard).get(), book));
-  return {{"cluster", book.cluster()},  {"name", book.name()},         {"unfit", fitness.unfit()},
-          {"format", format.written()}, {"knows", format.knows()},     {"certified", book.certified()},
-          {"nodes", std::move(nodes)},  {"groups", std::move(groups)}, {"clock_ahead_ms", clocks.ahead_ms()}};
+  json::array expiries = certificates ? certificates_json(certificates->expiries(clocks.now()), book.name()) : json::array();
+  return {{"cluster", book.cluster()},          {"name", book.name()},         {"unfit", fitness.unfit()},
+          {"format", format.written()},         {"knows", format.knows()},     {"certified", book.certified()},
+          {"nodes", std::move(nodes)},          {"groups", std::move(groups)}, {"clock_ahead_ms", clocks.ahead_ms()},
+          {"certificates", std::move(expiries)}};
 }
 
 json::object ClusterView::leaders() const {
@@ -101,6 +116,7 @@ std::vector<MetricFamilyOf> ClusterView::metrics() const {
   figures.hosted = accounts.hosted();
   figures.accepts_commands = journal.accepts_commands();
   figures.clock_ahead_ms = clocks.ahead_ms();
+  if (certificates) figures.certificates = certificates->expiries(clocks.now());
   figures.links = links.seen();
   figures.link_intervals = links.intervals();
   for (const ClusterMember& member : book.members())

@@ -9,6 +9,7 @@
 namespace tally {
 
 class AddressBook;
+class CertificateWatch;
 class ClusterAccounts;
 class CommonFormat;
 class Fitness;
@@ -28,6 +29,7 @@ struct ClusterView {
   const Fitness& fitness;
   const PeerClocks& clocks;
   const PeerLinks& links;
+  const CertificateWatch* certificates = nullptr;
 
   boost::json::object status() const;
   boost::json::object leaders() const;  // of each account: who leads it, as this node knows

@@ -7,6 +7,7 @@
 
 #include "actors/host/shard/standby.hpp"
 #include "actors/programs.hpp"
+#include "node/core/request_fields.hpp"
 #include "node/feeds/feed_view.hpp"
 #include "node/operations/node_operations.hpp"
 #include "node/storage/starting_point.hpp"
@@ -139,6 +140,11 @@ void HostedAccount::start_hosting(std::uint64_t term) {
   hosting->feeds = follow_feeds(*hosting->node);
   hosting->operations = node_operations(*hosting->node, here_.stop);
   hosting->operations["feeds"] = [&feeds = hosting->feeds](const json::object&) { return feeds_json(feeds); };
+  hosting->operations["certificate_alert"] = [&node = *hosting->node](const json::object& request) {
+    const Severity severity = request.at("critical").as_bool() ? Severity::critical : Severity::warning;
+    throw_if_not_recorded(node.record("CERTIFICATE_EXPIRING", severity, text_at(request, "node"), text_at(request, "text")));
+    return json::object{};
+  };
   const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(steady_clock::now() - began);
   spdlog::info("{}: hosted in term {} after {} ms", account_.text(), term, took.count());
   record_failures(*hosting);

@@ -43,9 +43,7 @@ json::object LeaderCalls::run(Symbol shard, const std::string& name, const json:
     try {
       NodeId leader = leader_of(shard);
       if (leader == consensus::nobody) leader = leader_by_others(shard);
-      if (leader == self()) return here_(shard, name, request);
-      if (!calls_.reaches(leader)) throw no_leader(shard);
-      return calls_.ask(leader, {{"op", "control"}, {"shard", shard.text()}, {"request", request}}, patience_of_calls);
+      return run_at(leader, shard, name, request, patience_of_calls);
     } catch (const Refused& refused) {
       const bool again = dynamic_cast<const TryAgain*>(&refused) && std::chrono::steady_clock::now() <= until;
       if (!again && unknown) throw *unknown;
@@ -56,6 +54,17 @@ json::object LeaderCalls::run(Symbol shard, const std::string& name, const json:
     }
     std::this_thread::sleep_for(pause);
   }
+}
+
+json::object LeaderCalls::run_once(Symbol shard, const std::string& name, const json::object& request) const {
+  return run_at(leader_of(shard), shard, name, request, NodeCalls::patience_among_nodes);
+}
+
+json::object LeaderCalls::run_at(NodeId leader, Symbol shard, const std::string& name, const json::object& request,
+                                 std::chrono::milliseconds timeout) const {
+  if (leader == self()) return here_(shard, name, request);
+  if (!calls_.reaches(leader)) throw no_leader(shard);
+  return calls_.ask(leader, {{"op", "control"}, {"shard", shard.text()}, {"request", request}}, timeout);
 }
 
 NodeId LeaderCalls::self() const { return journal_.self(); }

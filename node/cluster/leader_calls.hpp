@@ -3,6 +3,7 @@
 #pragma once
 
 #include <boost/json/object.hpp>
+#include <chrono>
 #include <functional>
 #include <string>
 
@@ -26,10 +27,15 @@ class LeaderCalls {
   // Throws Failure: what the leader said, NO_LEADER where nobody came to lead in time, or UNKNOWN.
   boost::json::object run(Symbol shard, const std::string& name, const boost::json::object& request) const;
 
+  // One attempt with a short timeout, for callers that must not wait for an election.
+  boost::json::object run_once(Symbol shard, const std::string& name, const boost::json::object& request) const;
+
   consensus::NodeId self() const;
   consensus::NodeId leader_of(Symbol shard) const;  // as this node knows; nobody where it is no member
 
  private:
+  boost::json::object run_at(consensus::NodeId leader, Symbol shard, const std::string& name, const boost::json::object& request,
+                             std::chrono::milliseconds timeout) const;
   consensus::NodeId leader_by_others(Symbol shard) const;
 
   const RocksDbJournal& journal_;

@@ -3,6 +3,7 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <set>
 
 #include "node/cluster/address_book.hpp"
 #include "node/cluster/node_calls.hpp"
@@ -15,6 +16,28 @@ namespace {
 
 using consensus::Change;
 using consensus::Refusal;
+
+// The voters of a log after some of its members have left.
+struct RemainingVoters {
+  std::size_t count = 0;
+  std::vector<consensus::NodeId> unavailable;
+  bool can_lead = false;  // one of the available ones is not a witness
+
+  bool have_majority() const { return can_lead && 2 * unavailable.size() < count; }
+};
+
+RemainingVoters voters_without(const std::set<consensus::NodeId>& leaving, const replication::ReplicaStatus& replica,
+                               consensus::NodeId self, const NodeCalls& calls) {
+  RemainingVoters voters;
+  for (const replication::MemberStatus& member : replica.members) {
+    if (member.duty == consensus::Duty::learner || leaving.contains(member.id)) continue;
+    ++voters.count;
+    const bool available = member.id == self ? !replica.suspect : calls.reaches(member.id) && !member.suspect;
+    if (!available) voters.unavailable.push_back(member.id);
+    voters.can_lead |= available && member.duty == consensus::Duty::voter;
+  }
+  return voters;
+}
 
 }  // namespace
 
@@ -29,6 +52,8 @@ void keep_members(RocksDbJournal& journal, const AddressBook& book, const NodeCa
       Change change{Change::Kind::add_learner, wanted.id, wanted.duty == consensus::Duty::witness, false};
       if (wanted.gone && !member) continue;
       if (!member && !calls.reaches(wanted.id)) continue;
+      // Another voter may have gone down since the removal was accepted.
+      if (wanted.gone && !voters_without({wanted.id}, replica, book.self(), calls).have_majority()) continue;
       if (wanted.gone)
         change.kind = Change::Kind::remove;
       else if (member && (found->duty == wanted.duty || found->duty != consensus::Duty::learner))
@@ -43,6 +68,23 @@ void keep_members(RocksDbJournal& journal, const AddressBook& book, const NodeCa
                                                               : "is no longer a member");
       break;  // one at a time; the next round goes on
     }
+  }
+}
+
+void require_majority_without(const std::string& node, const AddressBook& book, const RocksDbJournal& journal,
+                              const NodeCalls& calls) {
+  const ClusterMember removed = book.named(node);
+  std::set<consensus::NodeId> leaving{removed.id};
+  for (const ClusterMember& member : book.members())
+    if (member.gone) leaving.insert(member.id);
+  for (const replication::ReplicaStatus& replica : journal.replicas()) {
+    const RemainingVoters voters = voters_without(leaving, replica, book.self(), calls);
+    if (voters.have_majority() || voters.unavailable.empty()) continue;  // let_leave() refuses if there are too few at all
+    std::string names;
+    for (const consensus::NodeId id : voters.unavailable) names += (names.empty() ? "" : ", ") + book.name_of(id);
+    throw Refused("cannot remove '" + removed.name + "': the remaining voters of '" + std::string(replica.shard.text()) +
+                  "' could not elect a leader, because this node cannot reach " + names +
+                  ". Bring the missing nodes back, or remove them first");
   }
 }
 

@@ -15,6 +15,10 @@ class RocksDbJournal;
 // One step of each log that this node leads. Who cannot be reached is not made a member: a name in a book proves nothing.
 void keep_members(RocksDbJournal& journal, const AddressBook& book, const NodeCalls& calls);
 
+// Throws Refused if any log would be left without a majority of voters that this node can reach.
+void require_majority_without(const std::string& node, const AddressBook& book, const RocksDbJournal& journal,
+                              const NodeCalls& calls);
+
 // By a person. Throws Failure where the logs would refuse it, too: a node that is gone by the book and still votes would be
 // missed once it is stopped.
 void let_leave(const std::string& node, AddressBook& book, const RocksDbJournal& journal);

@@ -28,6 +28,7 @@ constexpr std::array changes{
     Change{"model_rollback", same_key},
     Change{"cluster_transfer", see_cluster},
     Change{"cluster_leave", see_cluster},
+    Change{"cluster_address", see_cluster},
     Change{"cluster_promote", see_cluster},
     Change{"cluster_spread", see_cluster},
     Change{"account_add", "Check the result with tally cluster account list. It is safe to retry"},

@@ -8,14 +8,14 @@ using namespace tally;
 
 namespace {
 
-// Format 5 is the newest that added a message.
+// Format 5 added a field to a command.
 constexpr std::uint16_t older = 4, newer = 5;
 
 // A command that programs of the newer format alone know.
 json::object share_out(const std::string& key) {
   ResolveDrift command{IdempotencyKey(key), OperatorId("ada"), 1, "liquidated", {}, {}};
   command.pro_rata = true;
-  static_assert(ResolveDrift::about.since == newer);
+  REQUIRE(format_of(Message(command)) == newer);
   return {{"op", "submit"}, {"account", "one"}, {"message", to_json(Message(command))}, {"producer", "test"}};
 }
 
