@@ -7,21 +7,29 @@
 
 namespace tally {
 
+inline constexpr Ratio default_price_jump_factor = Ratio::from_units(1'500'000'000);
+inline constexpr std::int64_t default_cash_transit_ms = 5 * (ns_per_day / ns_per_ms);
+
 struct AccountConfigured {
-  static constexpr About about{10, 2, Layer::system, "system.account", "account", 5, Speaker::shard, 2, {{{1, 5}}}};
+  static constexpr About about{10, 3, Layer::system, "system.account", "account", 5, Speaker::shard, 6, {{{1, 5}, {2, 6}}}};
   AccountId account;
   VenueId venue;
   std::string currency;      // e.g. "USD"
   Money minimum_unit;        // smallest amount that can be paid out, e.g. 0.01
   std::int64_t reconcile_every_ms = 0;   // 0: only on start, reconnect and request
   std::int64_t reconcile_overlap_ms = 0; // asks for executions since the last clean comparison less this; 0: for all each time
+  std::optional<InvestorId> guarantor{};                   // bears other investors' shortfalls first
+  Ratio price_jump_factor = default_price_jump_factor;     // a move by this factor may be a stock split
+  std::int64_t cash_transit_ms = default_cash_transit_ms;  // how long a transfer may take to show in the broker's balance
 };
-BOOST_DESCRIBE_STRUCT(AccountConfigured, (), (account, venue, currency, minimum_unit, reconcile_every_ms, reconcile_overlap_ms))
+BOOST_DESCRIBE_STRUCT(AccountConfigured, (),
+                      (account, venue, currency, minimum_unit, reconcile_every_ms, reconcile_overlap_ms, guarantor,
+                       price_jump_factor, cash_transit_ms))
 
 // Reaches the product's signal and netting book, the risk authority and the venue. A book's own settings stand here,
 // because what one account has of them is one a product (a topology names entities, it cannot enumerate them).
 struct ProductDefined {
-  static constexpr About about{11, 2, Layer::system, "system.product", "product", 8, Speaker::shard, 3, {{{1, 8}}}};
+  static constexpr About about{11, 3, Layer::system, "system.product", "product", 8, Speaker::shard, 6, {{{1, 8}, {3, 9}}}};
   ProductId product;
   Quantity lot;              // smallest quantity step the venue accepts
   Price tick;
@@ -31,10 +39,11 @@ struct ProductDefined {
   std::int64_t mid_wait_ms = 5'000;      // netting.midWaitMs
   std::int64_t mid_age_ms_max = 5'000;   // an older mid is stale
   bool negative_prices = false;          // it may trade at zero and below, as oil and power do
+  std::int64_t dedupe_ttl_days = 7;      // dedupe.ttlDays: how long signal keys and executions are remembered
 };
 BOOST_DESCRIBE_STRUCT(ProductDefined, (),
                       (product, lot, tick, multiplier, minimum_unit, netting_window_ms, mid_wait_ms, mid_age_ms_max,
-                       negative_prices))
+                       negative_prices, dedupe_ttl_days))
 
 // The account's hard limits. A limit that is not set denies every opening it would have judged.
 struct RiskLimits {

@@ -33,9 +33,9 @@ BOOST_DESCRIBE_STRUCT(WithdrawFunds, (), (key, investor, amount, immediate, mini
 // How a subscription sizes its positions.
 struct SubscriptionTerms {
   static constexpr std::size_t required = 2;  // in JSON; what comes after may be absent
-  Ratio risk_fraction;                   // capital at risk per trade, as a share of virtual capital
+  Ratio risk_fraction;                   // sizes each entry: the risk amount as a share of virtual capital; no loss limit
   Ratio leverage_max;                    // notional / virtual capital
-  std::optional<Money> loss_max;         // capital at risk per trade, absolute
+  std::optional<Money> loss_max;         // cap on the risk amount that sizes an entry; no loss limit
   std::optional<Money> notional_max;     // of the position
   bool stop_required = true;             // an opening without stop_loss_ratio is rejected
   bool active = true;                    // false: openings are released, closings honoured
@@ -43,8 +43,36 @@ struct SubscriptionTerms {
 };
 BOOST_DESCRIBE_STRUCT(SubscriptionTerms, (), (risk_fraction, leverage_max, loss_max, notional_max, stop_required, active))
 
+// A setting of a subscription that can be changed by itself. Those that begin with `entry_` are the fields of EntryTerms.
+enum class SubscriptionField : std::uint8_t {
+  risk_fraction,
+  leverage_max,
+  loss_max,
+  notional_max,
+  stop_required,
+  active,
+  entry_type,
+  entry_ticks,
+  entry_limit_ticks,
+  entry_patience_ms,
+  entry_gives_up,
+  entry_time_in_force,
+  loss_limit
+};
+BOOST_DESCRIBE_ENUM(SubscriptionField, risk_fraction, leverage_max, loss_max, notional_max, stop_required, active, entry_type,
+                    entry_ticks, entry_limit_ticks, entry_patience_ms, entry_gives_up, entry_time_in_force, loss_limit)
+
+// An investor's standing instruction to close and withdraw a subscription when its equity falls below a level.
+struct LossLimit {
+  Money level;
+  Money minimum_unit = one_cent;  // the cash is released in whole units
+  bool operator==(const LossLimit&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(LossLimit, (), (level, minimum_unit))
+
 struct AddSubscription {
-  static constexpr About about{42, 2, Layer::command, "system.subscription", "subscription key", 7, Speaker::person, 4, {{{1, 8}}}};
+  static constexpr About about{42, 3, Layer::command, "system.subscription", "subscription key", 7, Speaker::person, 6,
+                               {{{1, 8}, {4, 9}}}};
   IdempotencyKey key;
   SubscriptionId subscription;
   InvestorId investor;
@@ -54,20 +82,30 @@ struct AddSubscription {
   SubscriptionTerms terms;
   Money minimum_unit = one_cent;
   std::optional<EntryTerms> entry{};       // none: market
+  std::optional<Money> loss_limit{};       // LossLimit::level; none: off
+  bool by_investor = false;                // written by the API. Ceilings bind an investor, and an operator's terms set them
+  bool name_taken = false;                 // written by the command queue: another investor has a subscription of this name
 };
 BOOST_DESCRIBE_STRUCT(AddSubscription, (),
-                      (key, subscription, investor, source, product, capital, terms, minimum_unit, entry))
+                      (key, subscription, investor, source, product, capital, terms, minimum_unit, entry, loss_limit, by_investor,
+                       name_taken))
 
 struct ChangeSubscription {
-  static constexpr About about{43, 2, Layer::command, "system.subscription", "subscription key", 4, Speaker::person, 4, {{{1, 4}}}};
+  static constexpr About about{43, 3, Layer::command, "system.subscription", "subscription key", 4, Speaker::person, 6,
+                               {{{1, 4}, {4, 6}}}};
   IdempotencyKey key;
   SubscriptionId subscription;
   InvestorId investor;
   SubscriptionTerms terms;  // from the next opening trade on
   std::optional<EntryTerms> entry{};       // none: market
   std::optional<ProductId> product{};      // another contract of the same underlying; only while it holds nothing
+  std::optional<std::vector<SubscriptionField>> only{};  // the settings to take from this command; none: all terms and the entry
+  std::optional<Money> loss_limit{};       // none: unchanged, or switched off if `only` lists it
+  bool by_investor = false;                // as in AddSubscription
+  Money minimum_unit = one_cent;
 };
-BOOST_DESCRIBE_STRUCT(ChangeSubscription, (), (key, subscription, investor, terms, entry, product))
+BOOST_DESCRIBE_STRUCT(ChangeSubscription, (),
+                      (key, subscription, investor, terms, entry, product, only, loss_limit, by_investor, minimum_unit))
 
 // Moves an investor's unallotted cash into a subscription.
 struct AllotCapital {
@@ -93,7 +131,8 @@ BOOST_DESCRIBE_STRUCT(ReleaseCapital, (), (key, investor, subscription, amount, 
 
 // ---- events ----
 struct SubscriptionUpdated {
-  static constexpr About about{50, 2, Layer::ledger, "system.subscription", "subscription version", 8, Speaker::shard, 4, {{{1, 8}}}};
+  static constexpr About about{50, 3, Layer::ledger, "system.subscription", "subscription version", 8, Speaker::shard, 6,
+                               {{{1, 8}, {4, 9}}}};
   IdempotencyKey key;
   SubscriptionId subscription;
   std::uint64_t version = 0;  // of its terms; 1 when added
@@ -103,8 +142,14 @@ struct SubscriptionUpdated {
   SubscriptionTerms terms;
   Time at{};
   std::optional<EntryTerms> entry{};       // none: market
+  std::optional<SubscriptionTerms> ceiling{};   // the most that the investor may choose; none: `terms`
+  std::optional<LossLimit> loss_limit{};
+  std::optional<ProductId> previous_product{};  // set if this update moved it to another contract
+  std::uint64_t change_digest = 0;              // of a change, to recognize its retry; 0: the change stated all terms
 };
-BOOST_DESCRIBE_STRUCT(SubscriptionUpdated, (), (key, subscription, version, investor, source, product, terms, at, entry))
+BOOST_DESCRIBE_STRUCT(SubscriptionUpdated, (),
+                      (key, subscription, version, investor, source, product, terms, at, entry, ceiling, loss_limit,
+                       previous_product, change_digest))
 
 enum class LedgerReason : std::uint8_t { deposit, withdrawal, fill, cross, drift };
 BOOST_DESCRIBE_ENUM(LedgerReason, deposit, withdrawal, fill, cross, drift)
@@ -206,7 +251,8 @@ struct WithdrawalRequested {
 };
 BOOST_DESCRIBE_STRUCT(WithdrawalRequested, (), (key, investor, amount, rows, minimum_unit, at))
 
-// The end of a withdrawal: `paid` left the account; less than asked only where the investor's whole capital fell short.
+// The end of a withdrawal: `paid` left the account; less than asked if the investor's equity fell short, a part of it
+// is held back, or the withdrawal was cancelled.
 struct WithdrawalSettled {
   static constexpr About about{57, 1, Layer::ledger, "pnl.ledger", "investor key"};
   IdempotencyKey key;

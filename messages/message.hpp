@@ -10,8 +10,10 @@
 #include "messages/advice.hpp"
 #include "messages/cluster.hpp"
 #include "messages/instruments.hpp"
+#include "messages/solvency.hpp"
 #include "messages/supervision.hpp"
 #include "messages/venue.hpp"
+#include "messages/venue_connection.hpp"
 
 namespace tally {
 
@@ -53,7 +55,13 @@ using AnyMessage = std::variant<
     // time and supervision
     DeadlineSet, DeadlineReached, PriceReached, ShardStarted, EntityRestarted, EntityStopped, EntityResumed, InputQuarantined,
     // a cluster of itself
-    LinkReported, ClockReported>;
+    LinkReported, ClockReported,
+    // solvency
+    SetInvestorCeiling, CancelWithdrawal, ConfirmPrice, VenuePermissionsReported, InvestorCeilingSet, WithdrawalCancelled,
+    PriceConfirmed, VenuePermissionsApplied, PayoutRequested, PayoutCleared, PayoutHeld, ShortfallUpdated, LossLimitReached,
+    LossLimitClosed,
+    // venues
+    VenueConnected, BarQuoted>;
 
 template <class M, class... Alternatives>
 constexpr bool is_alternative(const std::variant<Alternatives...>*) {

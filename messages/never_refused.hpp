@@ -6,16 +6,7 @@
 
 namespace tally {
 
-inline bool from_venue(const Message& input) {
-  return std::visit(
-      []<class M>(const M&) {
-        if constexpr (requires { M::about; })
-          return M::about.speaker == Speaker::venue;
-        else
-          return false;
-      },
-      input);
-}
+bool from_venue(const Message& input);
 
 template <class... Inputs>
 bool holds_one_of(const Message& input) {

@@ -355,8 +355,22 @@ BOOST_DESCRIBE_STRUCT(VenueStateFolded, (), (request, complete, positions, cash)
 enum class DriftKind : std::uint8_t { position, target_residual, cash };
 BOOST_DESCRIBE_ENUM(DriftKind, position, target_residual, cash)
 
+// The broker's reports behind a drift. A drift that changes is replaced by a new one, which continues its origin.
+struct DriftOrigin {
+  std::uint64_t replaces = 0;  // the drift that this one continues; 0: none
+  Time first_at;               // effective time of the oldest fact: the broker's timestamp, or else when it was found
+  Time last_at;                // the same of the newest fact
+  ExecutionId trade;           // set if the newest fact is the fee of this trade
+  // In the account's currency. Of a position drift: the cash that its trades moved. Of a cost in another currency: a pessimistic
+  // estimate. None: unknown.
+  std::optional<Money> cash;
+  Money unexplained;           // of a cash drift: the part that only the broker's balance shows
+  bool operator==(const DriftOrigin&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(DriftOrigin, (), (replaces, first_at, last_at, trade, cash, unexplained))
+
 struct DriftDetected {
-  static constexpr About about{134, 2, Layer::execution, "system.drift", "drift", 8, Speaker::shard, 3, {{{1, 8}}}};
+  static constexpr About about{134, 3, Layer::execution, "system.drift", "drift", 8, Speaker::shard, 6, {{{1, 8}, {3, 11}}}};
   std::uint64_t drift = 0;
   DriftKind kind = DriftKind::position;
   ProductId product;
@@ -368,21 +382,27 @@ struct DriftDetected {
   Money amount{};        // of cash drifts: what the provider added (> 0) or took
   std::string currency{};
   std::string cause{};   // what brought it, in the provider's words or ours
+  std::optional<DriftOrigin> origin{};  // from rules 6 on, of position and cash drifts
 };
 BOOST_DESCRIBE_STRUCT(DriftDetected, (),
-                      (drift, kind, product, expected, reported, difference, playbook, at, amount, currency, cause))
+                      (drift, kind, product, expected, reported, difference, playbook, at, amount, currency, cause, origin))
 
 // What one subscription takes of a drift.
 struct DriftShare {
   SubscriptionId subscription;
-  std::optional<Quantity> quantity;   // of a position drift, signed as it is
+  std::optional<Quantity> quantity;   // of a position drift, signed
   std::optional<Money> amount;        // of a cash drift, in its currency
 };
 BOOST_DESCRIBE_STRUCT(DriftShare, (), (subscription, quantity, amount))
 
+// Who shares a drift pro rata. all_holders: longs and shorts, with opposite signs, as for a dividend or funding. net_side: only
+// the side that the account holds, as for a tax, a fee or a liquidation.
+enum class ProRataBasis : std::uint8_t { all_holders, net_side };
+BOOST_DESCRIBE_ENUM(ProRataBasis, all_holders, net_side)
+
 // An operator gives a drift to who has to carry it, a position at a price, or sets a residual aside.
 struct ResolveDrift {
-  static constexpr About about{135, 3, Layer::command, "system.drift", "key", 4, Speaker::person, 5, {{{1, 6}, {3, 7}}}};
+  static constexpr About about{135, 4, Layer::command, "system.drift", "key", 4, Speaker::person, 6, {{{1, 6}, {3, 7}, {5, 9}}}};
   IdempotencyKey key;
   OperatorId by;
   std::uint64_t drift = 0;
@@ -391,9 +411,10 @@ struct ResolveDrift {
   std::optional<Price> price;
   std::optional<InvestorId> investor{};        // who takes a cash drift
   std::vector<DriftShare> shares{};            // where several take it: together the whole drift
-  bool pro_rata = false;                       // by what each holds: the node says the shares
+  bool pro_rata = false;                       // by what each held at the time: the node writes the shares
+  std::optional<ProRataBasis> among{};         // none: chosen by the drift's cause
 };
-BOOST_DESCRIBE_STRUCT(ResolveDrift, (), (key, by, drift, reason, subscription, price, investor, shares, pro_rata))
+BOOST_DESCRIBE_STRUCT(ResolveDrift, (), (key, by, drift, reason, subscription, price, investor, shares, pro_rata, among))
 
 // superseded: a later comparison or order says otherwise; a new drift stands for what is left.
 enum class DriftResolution : std::uint8_t { explained_by_fills, assigned, acknowledged, superseded };
@@ -420,13 +441,34 @@ BOOST_DESCRIBE_STRUCT(DriftResolved, (),
                       (drift, kind, resolution, product, quantity, price, subscription, reason, multiplier, at, key, amount,
                        currency, investor))
 
+struct DepositInTransit {
+  InvestorId investor;
+  Money amount;
+  Time at;  // of the investor's newest deposit
+  bool operator==(const DepositInTransit&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(DepositInTransit, (), (investor, amount, at))
+
+// The result of comparing the books' cash with the broker's balance. No amount is negative.
+struct CashCheck {
+  Money missing;                            // from the balance, and not explained by deposits in transit
+  Money awaited;                            // from the balance, and explained by them
+  Money surplus;                            // in the balance, and not explained by withdrawals in transit
+  Money deposits;                           // the most that may still be on its way to the broker
+  Money withdrawals;                        // the most that may still have to leave the broker
+  std::vector<DepositInTransit> depositors;  // whose deposits these may be
+  bool operator==(const CashCheck&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(CashCheck, (), (missing, awaited, surplus, deposits, withdrawals, depositors))
+
 // A comparison is finished. The first clean one after a start arms openings.
 struct ReconciliationCompleted {
-  static constexpr About about{137, 1, Layer::execution, "system.reconciliation", "request"};
+  static constexpr About about{137, 2, Layer::execution, "system.reconciliation", "request", 3, Speaker::shard, 6, {{{1, 3}}}};
   std::uint64_t request = 0;
   bool clean = false;
   std::uint64_t differences = 0;
+  std::optional<CashCheck> cash{};  // none: the balance was not compared, and the last result stands
 };
-BOOST_DESCRIBE_STRUCT(ReconciliationCompleted, (), (request, clean, differences))
+BOOST_DESCRIBE_STRUCT(ReconciliationCompleted, (), (request, clean, differences, cash))
 
 }  // namespace tally

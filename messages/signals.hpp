@@ -16,17 +16,18 @@ struct Direction {
 
 // A provider's signal. It can carry no size; its time is the moment it is received.
 struct SendSignal {
-  static constexpr About about{20, 1, Layer::command, "strategy.signal", "source key", 4, Speaker::person};
+  static constexpr About about{20, 2, Layer::command, "strategy.signal", "source key", 4, Speaker::person, 6, {{{1, 5}}}};
   IdempotencyKey key;
   SignalSourceId source;
   ProductId product;
   Direction direction;
-  std::optional<Ratio> stop_loss_ratio;  // distance of the stop as a share of the price, 0 < ratio <= 1
+  std::optional<Ratio> stop_loss_ratio;  // only sizes the position, and places no stop order; 0 < ratio <= 1
+  bool roll = false;  // part of a futures or options roll: it moves open positions to the next contract and opens no others
 };
-BOOST_DESCRIBE_STRUCT(SendSignal, (), (key, source, product, direction, stop_loss_ratio))
+BOOST_DESCRIBE_STRUCT(SendSignal, (), (key, source, product, direction, stop_loss_ratio, roll))
 
 struct SignalReceived {
-  static constexpr About about{21, 1, Layer::intent, "strategy.signal", "source key"};
+  static constexpr About about{21, 2, Layer::intent, "strategy.signal", "source key", 12, Speaker::shard, 6, {{{1, 12}}}};
   IdempotencyKey key;
   SignalSourceId source;
   ProductId product;
@@ -39,10 +40,11 @@ struct SignalReceived {
   Quantity lot;              // of the product, at this moment
   std::int64_t multiplier = 1;
   std::vector<SubscriptionId> subscriptions;  // whom it reaches, ascending
+  bool roll = false;  // part of a futures or options roll: it moves open positions to the next contract and opens no others
 };
 BOOST_DESCRIBE_STRUCT(SignalReceived, (),
                       (key, source, product, direction, stop_loss_ratio, received_at, mark, mark_source, mark_at, lot, multiplier,
-                       subscriptions))
+                       subscriptions, roll))
 
 // direction=0 was honoured by a subscription: closed, or already flat. Always a success.
 struct SignalForcedFlatHandled {

@@ -17,9 +17,10 @@ enum class EntityKind : std::uint8_t {
   reconciliation = 7,
   simulated_exchange = 8,
   strategy = 9,
+  treasury = 10,
 };
 BOOST_DESCRIBE_ENUM(EntityKind, none, signal, investor, subscription, netting_book, risk_authority, broker_session,
-                    reconciliation, simulated_exchange, strategy)
+                    reconciliation, simulated_exchange, strategy, treasury)
 
 struct EntityRef {
   EntityKind kind = EntityKind::none;

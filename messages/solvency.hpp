@@ -1,0 +1,164 @@
+// Messages that keep one investor from spending, losing or withdrawing another investor's money: ceilings, the clearance of
+// payouts, shortfalls, loss limits, and the venue's restrictions on shorts and credit.
+#pragma once
+
+#include "messages/ledger.hpp"
+
+namespace tally {
+
+// ---- commands ----
+// An operator sets the highest leverage and risk fraction that an investor may choose. Subscriptions above it are lowered.
+struct SetInvestorCeiling {
+  static constexpr About about{170, 1, Layer::command, "system.subscription", "investor key", 3, Speaker::person, 6};
+  IdempotencyKey key;
+  OperatorId by;
+  InvestorId investor;
+  std::optional<Ratio> leverage_max{};  // none: unchanged
+  std::optional<Ratio> risk_fraction{};
+};
+BOOST_DESCRIBE_STRUCT(SetInvestorCeiling, (), (key, by, investor, leverage_max, risk_fraction))
+
+// Ends a withdrawal that is waiting for its payout. Cash that was already raised stays in the investor's free cash.
+struct CancelWithdrawal {
+  static constexpr About about{171, 1, Layer::command, "pnl.ledger", "investor key", all_fields, Speaker::person, 6};
+  IdempotencyKey key;
+  InvestorId investor;
+};
+BOOST_DESCRIBE_STRUCT(CancelWithdrawal, (), (key, investor))
+
+// An operator states that a jump in a product's price was a market move and not a stock split.
+struct ConfirmPrice {
+  static constexpr About about{172, 1, Layer::command, "system.reconciliation", "key", all_fields, Speaker::person, 6};
+  IdempotencyKey key;
+  OperatorId by;
+  ProductId product;
+};
+BOOST_DESCRIBE_STRUCT(ConfirmPrice, (), (key, by, product))
+
+// Whether the account can be short or borrow cash at its venue. A venue that never reports this allows both.
+struct VenuePermissionsReported {
+  static constexpr About about{173, 1, Layer::command, "system.venue", "account", 1, Speaker::venue, 6};
+  AccountId account;
+  bool allows_short = true;
+  bool allows_credit = true;
+};
+BOOST_DESCRIBE_STRUCT(VenuePermissionsReported, (), (account, allows_short, allows_credit))
+
+// ---- events ----
+struct InvestorCeilingSet {
+  static constexpr About about{174, 1, Layer::ledger, "system.subscription", "investor key", all_fields, Speaker::shard, 6};
+  IdempotencyKey key;
+  OperatorId by;
+  InvestorId investor;
+  std::optional<Ratio> leverage_max;  // none: unchanged
+  std::optional<Ratio> risk_fraction;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(InvestorCeilingSet, (), (key, by, investor, leverage_max, risk_fraction, at))
+
+// Followed by the withdrawal's WithdrawalSettled, with nothing paid.
+struct WithdrawalCancelled {
+  static constexpr About about{175, 1, Layer::ledger, "pnl.ledger", "investor key", all_fields, Speaker::shard, 6};
+  IdempotencyKey key;
+  InvestorId investor;
+  IdempotencyKey withdrawal;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(WithdrawalCancelled, (), (key, investor, withdrawal, at))
+
+struct PriceConfirmed {
+  static constexpr About about{176, 1, Layer::ledger, "system.reconciliation", "key", all_fields, Speaker::shard, 6};
+  IdempotencyKey key;
+  OperatorId by;
+  ProductId product;
+  Price price;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(PriceConfirmed, (), (key, by, product, price, at))
+
+// The venue's permissions, passed to every subscription when they change, and to each new one while something is forbidden.
+struct VenuePermissionsApplied {
+  static constexpr About about{177, 1, Layer::ledger, "system.venue", "number", all_fields, Speaker::shard, 6};
+  std::uint64_t number = 0;  // the n-th of the account
+  bool allows_short = true;
+  bool allows_credit = true;
+  std::vector<SubscriptionId> subscriptions;  // ascending
+};
+BOOST_DESCRIBE_STRUCT(VenuePermissionsApplied, (), (number, allows_short, allows_credit, subscriptions))
+
+// An investor requests the treasury's clearance: before a withdrawal sells anything, and again before it is paid.
+struct PayoutRequested {
+  static constexpr About about{178, 1, Layer::ledger, "pnl.payout", "investor key", all_fields, Speaker::shard, 6};
+  IdempotencyKey key;  // of the withdrawal
+  InvestorId investor;
+  Money amount;
+  Money minimum_unit = one_cent;
+  bool immediate = false;
+  bool deniable = false;  // the command has had no effect so far
+};
+BOOST_DESCRIBE_STRUCT(PayoutRequested, (), (key, investor, amount, minimum_unit, immediate, deniable))
+
+struct ProductMark {
+  ProductId product;
+  Price price;
+};
+BOOST_DESCRIBE_STRUCT(ProductMark, (), (product, price))
+
+// Valid only within its own cascade.
+struct PayoutCleared {
+  static constexpr About about{179, 1, Layer::ledger, "pnl.payout", "investor key", all_fields, Speaker::shard, 6};
+  IdempotencyKey key;
+  InvestorId investor;
+  Money held_back;                 // the part of the investor's equity that must stay in the account
+  std::vector<ProductMark> marks;  // of the products that the investor holds
+};
+BOOST_DESCRIBE_STRUCT(PayoutCleared, (), (key, investor, held_back, marks))
+
+enum class PayoutHoldAction : std::uint8_t { deny, wait, query_broker };
+BOOST_DESCRIBE_ENUM(PayoutHoldAction, deny, wait, query_broker)
+
+// Unless the withdrawal is denied, it waits, and the treasury clears it when the cause has gone.
+struct PayoutHeld {
+  static constexpr About about{180, 1, Layer::ledger, "pnl.payout", "investor key", all_fields, Speaker::shard, 6};
+  IdempotencyKey key;
+  InvestorId investor;
+  RuleId rule;
+  std::string reason;
+  PayoutHoldAction action = PayoutHoldAction::wait;
+};
+BOOST_DESCRIBE_STRUCT(PayoutHeld, (), (key, investor, rule, reason, action))
+
+// An investor's equity has become negative, or is no longer negative.
+struct ShortfallUpdated {
+  static constexpr About about{181, 1, Layer::ledger, "pnl.shortfall", "investor at amount", all_fields, Speaker::shard, 6};
+  InvestorId investor;
+  Money amount;                               // > 0 at this moment; zero: covered
+  std::vector<SubscriptionId> subscriptions;  // the investor's, which open no position until then
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(ShortfallUpdated, (), (investor, amount, subscriptions, at))
+
+// A subscription's equity fell below its loss limit. It is inactive from here on, and closes its position.
+struct LossLimitReached {
+  static constexpr About about{182, 1, Layer::ledger, "pnl.ledger", "subscription key", all_fields, Speaker::shard, 6};
+  IdempotencyKey key;  // of the resulting withdrawal
+  InvestorId investor;
+  SubscriptionId subscription;
+  Money equity;
+  LossLimit limit;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(LossLimitReached, (), (key, investor, subscription, equity, limit, at))
+
+// The position is closed and the subscription's cash is released. The investor withdraws that amount.
+struct LossLimitClosed {
+  static constexpr About about{183, 1, Layer::ledger, "pnl.ledger", "subscription key", all_fields, Speaker::shard, 6};
+  IdempotencyKey key;
+  InvestorId investor;
+  SubscriptionId subscription;
+  Money amount;  // >= 0
+  Money minimum_unit = one_cent;
+};
+BOOST_DESCRIBE_STRUCT(LossLimitClosed, (), (key, investor, subscription, amount, minimum_unit))
+
+}  // namespace tally
