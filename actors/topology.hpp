@@ -14,6 +14,7 @@
 #include "actors/signal/signal.hpp"
 #include "actors/simulated_exchange/simulated_exchange.hpp"
 #include "actors/subscription/subscription.hpp"
+#include "actors/treasury/treasury.hpp"
 
 namespace tally::keys {
 
@@ -83,6 +84,22 @@ void of_position(const E& drift, Keys& out) {
 inline void to_flattened(const FlattenPositions& command, Keys& out) {
   for (std::uint32_t i = 0; i < command.subscriptions.size(); ++i) out(command.subscriptions[i], i);
 }
+template <class E>
+void to_listed_subscriptions(const E& event, Keys& out) {
+  for (const SubscriptionId subscription : event.subscriptions) out(subscription);
+}
+inline void to_both_contracts(const SubscriptionUpdated& moved, Keys& out) {
+  if (!moved.previous_product) return;
+  out(*moved.previous_product, NettingBook::row_of_left_contract);
+  out(moved.product);
+}
+// The treasury also decides on the prices that investors watch.
+inline void to_treasury(const PriceReached& reached, Keys& out) {
+  if (reached.target.kind == EntityKind::treasury || reached.target.kind == EntityKind::investor) out(out.shard());
+}
+inline void if_querying(const PayoutHeld& held, Keys& out) {
+  if (held.action == PayoutHoldAction::query_broker) out(out.shard());
+}
 
 }  // namespace tally::keys
 
@@ -90,7 +107,7 @@ namespace tally {
 
 // One trading account: everything of it is one shard.
 using AccountTopology = Topology<
-    entity_list<Signal, Investor, Subscription, NettingBook, RiskAuthority, BrokerSession, Reconciliation>,
+    entity_list<Signal, Investor, Subscription, NettingBook, RiskAuthority, BrokerSession, Reconciliation, Treasury>,
     route_list<
         // configuration
         folds<AccountConfigured, BrokerSession, keys::of_account>,
@@ -120,6 +137,7 @@ using AccountTopology = Topology<
         decides<CapitalReleased, Investor, keys::of_investor>,
         folds<SubscriptionUpdated, Signal, keys::of_product>,
         decides<SubscriptionUpdated, Subscription, keys::of_subscription>,
+        decides<SubscriptionUpdated, NettingBook, keys::to_both_contracts>,
         folds<SubscriptionUpdated, Reconciliation, keys::of_account>,
         decides<SubscriptionUpdated, RiskAuthority, keys::of_account>,
         folds<InvestorLedgerUpdated, Reconciliation, keys::of_account>,
@@ -204,6 +222,39 @@ using AccountTopology = Topology<
         folds<FillCorrected, BrokerSession, keys::of_account>,
         decides<FillCorrected, Reconciliation, keys::of_account>,
         folds<ReconciliationCompleted, RiskAuthority, keys::of_account>,
+        // solvency
+        decides<SetInvestorCeiling, Investor, keys::of_investor>,
+        decides<CancelWithdrawal, Investor, keys::of_investor>,
+        decides<LossLimitReached, Investor, keys::of_investor>,
+        decides<LossLimitClosed, Investor, keys::of_investor>,
+        decides<PayoutRequested, Treasury, keys::of_account>,
+        decides<PayoutCleared, Investor, keys::of_investor>,
+        decides<PayoutHeld, Investor, keys::of_investor>,
+        decides<PayoutHeld, Reconciliation, keys::if_querying>,
+        folds<WithdrawalSettled, Treasury, keys::of_account>,
+        decides<ConfirmPrice, Treasury, keys::of_account>,
+        decides<PriceReached, Treasury, keys::to_treasury>,
+        folds<ShortfallUpdated, Investor, keys::of_investor>,
+        folds<ShortfallUpdated, Subscription, keys::to_listed_subscriptions>,
+        decides<VenuePermissionsReported, Treasury, keys::of_account>,
+        folds<VenuePermissionsApplied, Subscription, keys::to_listed_subscriptions>,
+        // the treasury's books
+        folds<AccountConfigured, Treasury, keys::of_account>,
+        folds<ProductDefined, Treasury, keys::of_account>,
+        folds<MarkCaptured, Treasury, keys::of_account>,
+        folds<ReportMismatched, Treasury, keys::of_account>,
+        folds<DriftDetected, Treasury, keys::of_account>,
+        folds<VenueStateRequested, Treasury, keys::of_account>,
+        folds<EntityStopped, Treasury, keys::of_account>,
+        decides<ShardStarted, Treasury, keys::of_account>,
+        decides<SubscriptionUpdated, Treasury, keys::of_account>,
+        decides<InvestorLedgerUpdated, Treasury, keys::of_account>,
+        decides<FillSplit, Treasury, keys::of_account>,
+        decides<InternalNettingSettled, Treasury, keys::of_account>,
+        decides<FillCorrected, Treasury, keys::of_account>,
+        decides<DriftResolved, Treasury, keys::of_account>,
+        decides<ReconciliationCompleted, Treasury, keys::of_account>,
+        decides<EntityResumed, Treasury, keys::of_account>,
         // starts and deadlines
         decides<ShardStarted, BrokerSession, keys::of_account>,
         decides<ShardStarted, RiskAuthority, keys::of_account>,
@@ -224,6 +275,7 @@ using VenueTopology =
                         folds<VenueModelsConfigured, SimulatedExchange, keys::of_account>,
                         folds<ProductDefined, SimulatedExchange, keys::of_account>,
                         folds<ShardStarted, SimulatedExchange, keys::of_account>,
+                        folds<BarQuoted, SimulatedExchange, keys::of_account>,
                         decides<BarObserved, SimulatedExchange, keys::of_account>,
                         decides<DepthSnapshot, SimulatedExchange, keys::of_account>,
                         decides<DepthUpdate, SimulatedExchange, keys::of_account>,

@@ -83,6 +83,44 @@ void Investor::evolve(State& state, const DriftResolved& drift) {
   state.marks[holding.product] = drift.price;
 }
 
+void Investor::evolve(State& state, const PayoutCleared& cleared) {
+  for (const ProductMark& mark : cleared.marks) state.marks[mark.product] = mark.price;
+}
+
+void Investor::evolve(State& state, const PayoutHeld& held) {
+  if (!state.withdrawal || state.withdrawal->key != held.key) return;
+  if (held.action == PayoutHoldAction::deny) return state.withdrawal.reset();
+  state.withdrawal->waited = true;
+  state.withdrawal->exhausted.clear();  // the cause of the hold may be why they could not release more
+}
+
+void Investor::evolve(State& state, const ShortfallUpdated& updated) { state.insolvent = updated.amount > Money{}; }
+
+// Amounts that are queued together are paid as one withdrawal, under the first key.
+void Investor::evolve(State& state, const LossLimitClosed& closed) {
+  if (closed.amount == Money{}) return;
+  if (!state.queued) state.queued = Withdrawal{closed.key, {}, closed.minimum_unit, {}, {}, 0, false};
+  state.queued->asked += closed.amount;
+}
+
+void Investor::evolve(State& state, const InvestorCeilingSet& set) {
+  if (set.leverage_max) state.leverage_ceiling = set.leverage_max;
+  if (set.risk_fraction) state.risk_ceiling = set.risk_fraction;
+  remember(state, set.key, set.at,
+           {Asked::ceiling, {}, {}, {}, {}, false, {}, {}, digest_of_ceiling(set.leverage_max, set.risk_fraction)});
+}
+
+void Investor::evolve(State& state, const WithdrawalCancelled& cancelled) {
+  remember(state, cancelled.key, cancelled.at, {Asked::cancellation, {}, {}, {}, {}, false, {}});
+}
+
+void Investor::evolve(State& state, const PayoutRequested& request) {
+  if (!state.withdrawal)
+    state.withdrawal = Withdrawal{request.key, request.amount, request.minimum_unit, {}, {}, 0, request.immediate};
+  state.withdrawal->clearing = true;
+  if (state.queued && state.queued->key == request.key) state.queued.reset();
+}
+
 void Investor::evolve(State& state, const InvestorLedgerUpdated& updated) {
   state.unallotted += updated.amount;
   TALLY_ASSERT(state.unallotted >= Money{} || updated.amount > Money{});
@@ -100,10 +138,17 @@ void Investor::evolve(State& state, const SubscriptionUpdated& updated) {
   holding.product = updated.product;
   holding.terms = updated.terms;
   holding.version = updated.version;
+  holding.ceiling = updated.ceiling.value_or(updated.terms);
+  holding.entry = updated.entry;
+  holding.loss_limit = updated.loss_limit;
   // As it was asked: a change names no source, and a product only where that is another one; an addition's capital follows with CapitalAllotted.
   if (updated.version == 1)
     remember(state, updated.key, updated.at,
-             {Asked::subscription, updated.subscription, updated.source, updated.product, {}, false, updated.terms, updated.entry});
+             {Asked::subscription, updated.subscription, updated.source, updated.product, {}, false, updated.terms, updated.entry,
+              digest_of_loss_limit(updated.loss_limit ? std::optional(updated.loss_limit->level) : std::nullopt)});
+  else if (updated.change_digest != 0)
+    remember(state, updated.key, updated.at,
+             {Asked::terms, updated.subscription, {}, {}, {}, false, {}, {}, updated.change_digest});
   else
     remember(state, updated.key, updated.at, {Asked::terms, updated.subscription, {}, moved ? updated.product : ProductId{}, {}, false, updated.terms, updated.entry});
 }
@@ -121,6 +166,7 @@ void Investor::evolve(State& state, const CapitalAllotted& allotted) {
 void Investor::evolve(State& state, const WithdrawalRequested& requested) {
   if (!state.withdrawal) state.withdrawal = Withdrawal{requested.key, requested.amount, requested.minimum_unit, {}, {}, 0};
   ++state.withdrawal->requests;
+  state.withdrawal->clearing = false;
   for (const WithdrawalRow& row : requested.rows) state.withdrawal->awaited.emplace(row.subscription, row.amount);
   remember(state, requested.key, requested.at, {Asked::withdrawal, {}, {}, {}, requested.amount, true, {}});
 }

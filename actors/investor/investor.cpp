@@ -4,7 +4,9 @@
 #include <cstdlib>
 
 #include "actors/investor/legacy_wording.hpp"
+#include "actors/investor/payout.hpp"
 #include "actors/investor/plan.hpp"
+#include "actors/investor/settings.hpp"
 
 namespace tally {
 namespace {
@@ -27,6 +29,11 @@ void deny(const IdempotencyKey& key, Denial denial, Outlet& out) {
 bool repeats(const State& state, const IdempotencyKey& key, const Content& content, const Moment& moment, Outlet& out) {
   const ScopedKey scoped{content.subscription.symbol(), key};
   KeyMatch known = state.answered.look(scoped, content);
+  if (const auto& open = state.withdrawal; known == KeyMatch::no && open && scoped == ScopedKey{{}, open->key}) {
+    const bool same =
+        content.what == Investor::Asked::withdrawal && content.amount == open->asked && content.immediate == open->immediate;
+    known = same ? KeyMatch::same : KeyMatch::other;
+  }
   if (known == KeyMatch::no && moment.rules >= 5 && state.released.find(fingerprint_of(scoped))) known = KeyMatch::other;
   if (known == KeyMatch::other)
     deny(key,
@@ -85,8 +92,32 @@ Denial investor_cash_short(const State& state, const Moment& moment, LegacyText 
   return {"INSUFFICIENT_CASH", worded(moment.rules, legacy_text, pattern, moment.self, requested, std::max(available, Money{}))};
 }
 
+Price mark_of_holding(const State& state, const Investor::Holding& holding) {
+  const auto mark = state.marks.find(holding.product);
+  return mark == state.marks.end() ? Price{} : mark->second;
+}
+
+// Free cash that covers a debt is not the investor's to trade with. It may go into the subscription that has the debt.
+Denial judge_debts(const State& state, SubscriptionId target, Money amount) {
+  Money debts, repaid;
+  for (const auto& [subscription, holding] : state.holdings) {
+    const bool valued = state.insolvent || holding.stake.position == Quantity{};  // otherwise the mark may be old
+    const Money debt = valued ? -equity(holding.stake, mark_of_holding(state, holding)) - holding.buffer : Money{};
+    if (debt <= Money{}) continue;
+    debts += debt;
+    if (subscription == target) repaid = std::min(amount, debt);
+  }
+  if (amount == repaid) return {};
+  if (state.insolvent)
+    return {"SHORTFALL_OPEN", "the investor's equity is negative. Deposit enough to cover the shortfall first"};
+  if (amount - repaid <= state.unallotted - debts) return {};
+  return {"INSUFFICIENT_CASH", recorded_money_text(debts) +
+                                   " of the free cash covers subscriptions with negative equity, and cannot be used for another. "
+                                   "Allot less, or deposit more"};
+}
+
 // Cash that a withdrawal collects is not allotted away meanwhile.
-Denial judge_allotment(const State& state, Money amount, const Moment& moment) {
+Denial judge_allotment(const State& state, SubscriptionId target, Money amount, const Moment& moment) {
   if (amount > Money{} && state.withdrawal)
     return {"WITHDRAWAL_IN_PROGRESS",
             worded(moment.rules, legacy::cash_reserved, "the free cash is reserved for a withdrawal. Retry after it is paid")};
@@ -95,7 +126,36 @@ Denial judge_allotment(const State& state, Money amount, const Moment& moment) {
                                "{1} was requested, but {0} has only {2} in free cash. Deposit more, or move cash out of a "
                                "subscription with `tally subscription release`",
                                amount, state.unallotted);
-  return {};
+  return moment.rules >= 6 ? judge_debts(state, target, amount) : Denial{};
+}
+
+// A level above the equity would close the subscription at once, which is more likely a typing error.
+Denial judge_loss_limit(const std::optional<Money>& level, Money equity) {
+  if (!level || (*level > Money{} && *level <= equity)) return {};
+  return {"LOSS_LIMIT_OUT_OF_RANGE",
+          "the loss limit must be above zero and at most the subscription's equity of " + recorded_money_text(equity) +
+              ". It is the equity at which the subscription is closed, not the size of the loss"};
+}
+
+Denial judge_by_ceiling(const SubscriptionTerms& terms, const SubscriptionTerms& ceiling) {
+  auto breach = ceiling_breach(terms, ceiling);
+  return breach ? Denial{breach->rule, std::move(breach->reason)} : Denial{};
+}
+
+// For a subscription that the investor adds. Without an operator's consent, it borrows nothing.
+SubscriptionTerms ceiling_of_new(const State& state) {
+  return {state.risk_ceiling.value_or(Ratio::whole(1)), state.leverage_ceiling.value_or(Ratio::whole(1)), {}, {}, true, true};
+}
+
+// The next version of a subscription, with these terms and its other settings unchanged.
+SubscriptionUpdated next_version(const IdempotencyKey& key, SubscriptionId subscription, const Investor::Holding& held,
+                                 const SubscriptionTerms& terms, const SubscriptionTerms& ceiling, const Moment& moment) {
+  const InvestorId self(moment.self);
+  SubscriptionUpdated updated{key, subscription, held.version + 1, self, held.source, held.product, terms, moment.now};
+  updated.entry = held.entry;
+  if (ceiling != terms) updated.ceiling = ceiling;
+  updated.loss_limit = held.loss_limit;
+  return updated;
 }
 
 Content content_of(const DepositFunds& ask) {
@@ -114,10 +174,13 @@ Content content_of(const WithdrawFunds& ask) {
 }
 
 Content content_of(const AddSubscription& ask) {
-  return {Investor::Asked::subscription, ask.subscription, ask.source, ask.product, ask.capital, false, ask.terms, ask.entry};
+  return {Investor::Asked::subscription, ask.subscription, ask.source, ask.product, ask.capital, false, ask.terms, ask.entry,
+          digest_of_loss_limit(ask.loss_limit)};
 }
 
 Content content_of(const ChangeSubscription& ask) {
+  if (const std::uint64_t digest = change_digest(ask); digest != 0)
+    return {Investor::Asked::terms, ask.subscription, {}, {}, {}, false, {}, {}, digest};
   return {Investor::Asked::terms, ask.subscription, {}, ask.product.value_or(ProductId{}), {}, false, ask.terms, ask.entry};
 }
 
@@ -125,43 +188,24 @@ Content content_of(const AllotCapital& ask) {
   return {Investor::Asked::allotment, ask.subscription, {}, {}, ask.amount, false, {}};
 }
 
-// The whole units that leave the buffer, share by share in order of name.
-BufferAdjusted from_buffer(const State& state, const IdempotencyKey& key, const Moment& moment, Money amount) {
-  BufferAdjusted adjusted{key, InvestorId(moment.self), {}};
-  for (const auto& [subscription, holding] : state.holdings) {
-    const Money part = std::min(holding.buffer, amount);
-    if (part == Money{}) continue;
-    adjusted.shares.push_back({subscription, -part});
-    amount -= part;
-  }
-  return adjusted;
+Content content_of(const SetInvestorCeiling& ask) {
+  return {Investor::Asked::ceiling, {}, {}, {}, {}, false, {}, {}, digest_of_ceiling(ask.leverage_max, ask.risk_fraction)};
 }
 
-// `paid` is at most what is withdrawable.
-void pay(const State& state, const IdempotencyKey& key, Money asked, Money paid, bool immediate, const Moment& moment,
-         Outlet& out) {
-  const InvestorId self(moment.self);
-  if (paid > Money{} && paid > state.unallotted) out(from_buffer(state, key, moment, paid - state.unallotted));
-  if (paid > Money{}) out(InvestorLedgerUpdated{key, self, {}, LedgerReason::withdrawal, -paid, moment.now});
-  out(WithdrawalSettled{key, self, asked, paid, immediate, moment.now});
-}
-
-// What a withdrawal still lacks of what is theirs, of those who can free more. Without prices: each knows a newer one by now.
-std::vector<WithdrawalRow> ask_for_the_rest(const State& state, Money payable) {
-  const Investor::Withdrawal& due = *state.withdrawal;
-  const Money theirs = whole_units(std::max(virtual_capital(state), Money{}), due.minimum_unit).whole;
-  const Money missing = std::min(due.asked, theirs) - payable;
-  if (missing <= Money{} || due.requests >= Investor::withdrawal_requests_max) return {};
-  std::vector<WithdrawalRow> rows = plan_withdrawal(state, missing, due.minimum_unit);
-  for (WithdrawalRow& row : rows) row.mark = {};
-  return rows;
-}
+Content content_of(const CancelWithdrawal&) { return {Investor::Asked::cancellation, {}, {}, {}, {}, false, {}}; }
 
 }  // namespace
+
+std::uint64_t digest_of_loss_limit(const std::optional<Money>& level) { return level ? fingerprint_of(level->text()) | 1U : 0; }
+
+std::uint64_t digest_of_ceiling(const std::optional<Ratio>& leverage_max, const std::optional<Ratio>& risk_fraction) {
+  return fingerprint_of((leverage_max ? leverage_max->text() : "-") + ' ' + (risk_fraction ? risk_fraction->text() : "-"));
+}
 
 std::string Investor::Content::text() const {
   std::string text = std::to_string(static_cast<int>(what)) + (immediate ? " at-once " : " ") + amount.text();
   for (const Symbol name : {subscription.symbol(), source.symbol(), product.symbol()}) text += ' ' + std::string(name.text());
+  if (digest != 0) text += " #" + std::to_string(digest);
   if (!terms) return text;
   const auto cap = [](const std::optional<Money>& most) { return most ? most->text() : "-"; };
   text += ' ' + terms->risk_fraction.text() + ' ' + terms->leverage_max.text() + ' ' + cap(terms->loss_max) + ' ' +
@@ -197,8 +241,7 @@ void Investor::decide(const State& state, const WithdrawFunds& ask, const Moment
   if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit, moment)) return deny(ask.key, denial, out);
   if (state.withdrawal) return deny(ask.key, {"WITHDRAWAL_IN_PROGRESS", "another withdrawal is under way"}, out);
   const Money payable = withdrawable(state, ask.minimum_unit);
-  if (ask.amount <= payable) return pay(state, ask.key, ask.amount, ask.amount, ask.immediate, moment, out);
-  if (!ask.immediate)
+  if (ask.amount > payable && !ask.immediate)
     return deny(ask.key,
                 investor_cash_short(state, moment, legacy::withdrawable_cash_short,
                                     state.holdings.empty()
@@ -208,10 +251,12 @@ void Investor::decide(const State& state, const WithdrawFunds& ask, const Moment
                                           "from the subscriptions, which may reduce positions",
                                     ask.amount, payable),
                 out);
-  std::vector<WithdrawalRow> rows = plan_withdrawal(state, ask.amount - payable, ask.minimum_unit);
+  std::vector<WithdrawalRow> rows;
+  if (ask.amount > payable) rows = plan_withdrawal(state, ask.amount - payable, ask.minimum_unit);
   if (rows.empty() && payable <= Money{}) return deny(ask.key, {"INSUFFICIENT_CASH", "nothing is left to withdraw"}, out);
-  if (rows.empty()) return pay(state, ask.key, ask.amount, payable, true, moment, out);
 
+  if (moment.rules >= 6) return out(PayoutRequested{ask.key, ask.investor, ask.amount, ask.minimum_unit, ask.immediate, true});
+  if (rows.empty()) return payout::pay(state, ask.key, ask.amount, std::min(ask.amount, payable), ask.immediate, moment, out);
   out(WithdrawalRequested{ask.key, ask.investor, ask.amount, std::move(rows), ask.minimum_unit, moment.now});
 }
 
@@ -227,14 +272,22 @@ void Investor::decide(const State& state, const AddSubscription& ask, const Mome
                 {"SUBSCRIPTION_EXISTS",
                  worded(moment.rules, legacy::subscription_exists, "a subscription with this name already exists")},
                 out);
+  if (ask.name_taken)
+    return deny(ask.key, {"SUBSCRIPTION_TAKEN", "a subscription of this name belongs to another investor"}, out);
   if (const Denial denial = judge_terms(ask.terms, moment)) return deny(ask.key, denial, out);
+  const SubscriptionTerms ceiling = ask.by_investor ? ceiling_of_new(state) : ask.terms;
+  if (const Denial denial = judge_by_ceiling(ask.terms, ceiling)) return deny(ask.key, denial, out);
   if (const Denial denial = judge_entry(ask.entry, moment)) return deny(ask.key, denial, out);
   if (ask.capital != Money{})
     if (const Denial denial = judge_amount(ask.capital, ask.minimum_unit, moment)) return deny(ask.key, denial, out);
-  if (const Denial denial = judge_allotment(state, ask.capital, moment)) return deny(ask.key, denial, out);
+  if (const Denial denial = judge_loss_limit(ask.loss_limit, ask.capital)) return deny(ask.key, denial, out);
+  if (const Denial denial = judge_allotment(state, ask.subscription, ask.capital, moment)) return deny(ask.key, denial, out);
 
-  out(SubscriptionUpdated{ask.key, ask.subscription, 1, ask.investor, ask.source, ask.product, ask.terms, moment.now,
-                          ask.entry});
+  SubscriptionUpdated added{ask.key, ask.subscription, 1, ask.investor, ask.source, ask.product, ask.terms, moment.now};
+  added.entry = ask.entry;
+  if (ceiling != ask.terms) added.ceiling = ceiling;
+  if (ask.loss_limit) added.loss_limit = LossLimit{*ask.loss_limit, ask.minimum_unit};
+  out(added);
   if (ask.capital > Money{}) out(CapitalAllotted{ask.key, ask.investor, ask.subscription, ask.capital, moment.now});
 }
 
@@ -243,22 +296,88 @@ void Investor::decide(const State& state, const ChangeSubscription& ask, const M
   const auto holding = state.holdings.find(ask.subscription);
   if (holding == state.holdings.end())
     return deny(ask.key, {"UNKNOWN_SUBSCRIPTION", "this investor has no subscription of this name"}, out);
-  if (const Denial denial = judge_terms(ask.terms, moment)) return deny(ask.key, denial, out);
-  if (const Denial denial = judge_entry(ask.entry, moment)) return deny(ask.key, denial, out);
-
   const Holding& held = holding->second;
+  const SubscriptionTerms terms = merged_terms(held.terms, ask);
+  const SubscriptionTerms ceiling = ask.by_investor ? held.ceiling : merged_terms(held.ceiling, ask);
+  const std::optional<EntryTerms> entry = merged_entry(held.entry, ask);
+  if (const Denial denial = judge_terms(terms, moment)) return deny(ask.key, denial, out);
+  if (const Denial denial = judge_by_ceiling(terms, ceiling)) return deny(ask.key, denial, out);
+  if (const Denial denial = judge_entry(entry, moment)) return deny(ask.key, denial, out);
+  if (ask.loss_limit && changes_field(ask, SubscriptionField::loss_limit))
+    if (const Denial denial = judge_loss_limit(ask.loss_limit, equity(held.stake, mark_of_holding(state, held)) + held.buffer))
+      return deny(ask.key, denial, out);
+  if (ask.product && ask.by_investor)
+    return deny(ask.key, {"OPERATOR_REQUIRED", "only an operator can change a subscription's product"}, out);
   if (ask.product == held.product)
     return deny(ask.key,
                 {"PRODUCT_SAME", worded(moment.rules, legacy::product_unchanged, "the subscription already trades this product")},
                 out);
+  if (ask.product && moment.rules >= 6 && moment.since < moment.now)
+    return deny(ask.key, {"STALE", "the command was delayed, and a position may have been opened since. Send it again"}, out);
   if (ask.product && held.stake.position != Quantity{})
     return deny(
         ask.key,
         {"POSITION_OPEN", worded(moment.rules, legacy::position_still_open,
                                  "the subscription has an open position, which must be closed before its product can change")},
         out);
-  out(SubscriptionUpdated{ask.key, ask.subscription, held.version + 1, ask.investor, held.source,
-                          ask.product.value_or(held.product), ask.terms, moment.now, ask.entry});
+
+  SubscriptionUpdated updated = next_version(ask.key, ask.subscription, held, terms, ceiling, moment);
+  updated.product = ask.product.value_or(held.product);
+  if (moment.rules >= 6 && ask.product) updated.previous_product = held.product;
+  updated.entry = entry;
+  updated.loss_limit = merged_loss_limit(held.loss_limit, ask);
+  updated.change_digest = change_digest(ask);
+  out(updated);
+}
+
+void Investor::decide(const State& state, const SetInvestorCeiling& ask, const Moment& moment, Out<Events>& out) {
+  if (repeats(state, ask.key, content_of(ask), moment, out)) return;
+  if (ask.by.empty()) return deny(ask.key, {"OPERATOR_MISSING", "the command names no operator"}, out);
+  if (!ask.leverage_max && !ask.risk_fraction)
+    return deny(ask.key, {"TERMS_OUT_OF_RANGE", "specify a ceiling for leverage_max, risk_fraction or both"}, out);
+  const auto with_ceiling = [&](SubscriptionTerms terms) {
+    terms.leverage_max = ask.leverage_max.value_or(terms.leverage_max);
+    terms.risk_fraction = ask.risk_fraction.value_or(terms.risk_fraction);
+    return terms;
+  };
+  if (const Denial denial = judge_terms(with_ceiling(ceiling_of_new(state)), moment)) return deny(ask.key, denial, out);
+  if (state.holdings.empty() && state.unallotted == Money{})
+    return deny(ask.key,
+                {"UNKNOWN_INVESTOR", "the account holds no money for investor '" + std::string(ask.investor.text()) +
+                                         "'. Check the name, or deposit first with `tally investor deposit`"},
+                out);
+
+  out(InvestorCeilingSet{ask.key, ask.by, ask.investor, ask.leverage_max, ask.risk_fraction, moment.now});
+  for (const auto& [subscription, held] : state.holdings) {
+    const SubscriptionTerms ceiling = with_ceiling(held.ceiling);
+    if (ceiling == held.ceiling) continue;
+    SubscriptionTerms terms = held.terms;
+    terms.leverage_max = std::min(terms.leverage_max, ceiling.leverage_max);
+    terms.risk_fraction = std::min(terms.risk_fraction, ceiling.risk_fraction);
+    out(next_version(ask.key, subscription, held, terms, ceiling, moment));
+  }
+}
+
+// The ceiling stays, so the investor may activate the subscription again.
+void Investor::decide(const State& state, const LossLimitReached& reached, const Moment& moment, Out<Events>& out) {
+  const Holding& held = state.holdings.at(reached.subscription);
+  SubscriptionTerms terms = held.terms;
+  terms.active = false;
+  SubscriptionUpdated updated = next_version(reached.key, reached.subscription, held, terms, held.ceiling, moment);
+  updated.loss_limit.reset();
+  out(updated);
+}
+
+void Investor::decide(const State& state, const CancelWithdrawal& ask, const Moment& moment, Out<Events>& out) {
+  if (repeats(state, ask.key, content_of(ask), moment, out)) return;
+  if (!state.withdrawal) return deny(ask.key, {"NO_WITHDRAWAL", "the investor has no open withdrawal"}, out);
+  if (!state.withdrawal->clearing)
+    return deny(ask.key,
+                {"WITHDRAWAL_IN_PROGRESS", "the withdrawal is reducing positions. Only a payout that waits can be cancelled"},
+                out);
+
+  out(WithdrawalCancelled{ask.key, ask.investor, state.withdrawal->key, moment.now});
+  payout::settle(state, *state.withdrawal, {}, moment, out);
 }
 
 void Investor::decide(const State& state, const AllotCapital& ask, const Moment& moment, Out<Events>& out) {
@@ -266,19 +385,29 @@ void Investor::decide(const State& state, const AllotCapital& ask, const Moment&
   if (!state.holdings.contains(ask.subscription))
     return deny(ask.key, {"UNKNOWN_SUBSCRIPTION", "this investor has no subscription of this name"}, out);
   if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit, moment)) return deny(ask.key, denial, out);
-  if (const Denial denial = judge_allotment(state, ask.amount, moment)) return deny(ask.key, denial, out);
+  if (const Denial denial = judge_allotment(state, ask.subscription, ask.amount, moment)) return deny(ask.key, denial, out);
 
   out(CapitalAllotted{ask.key, ask.investor, ask.subscription, ask.amount, moment.now});
 }
 
-void Investor::decide(const State& state, const CapitalReleased&, const Moment& moment, Out<Events>& out) {
-  if (!state.withdrawal || !state.withdrawal->awaited.empty()) return;
-  const Withdrawal& due = *state.withdrawal;
-  const Money payable = std::max(Money{}, withdrawable(state, due.minimum_unit));
-  if (moment.rules >= 5)
-    if (auto rows = ask_for_the_rest(state, payable); !rows.empty())
-      return out(WithdrawalRequested{due.key, InvestorId(moment.self), due.asked, std::move(rows), due.minimum_unit, {}});
-  pay(state, due.key, due.asked, std::min(due.asked, payable), true, moment, out);
+void Investor::watches(const State& state, PriceWatch& out) {
+  Money cash = state.unallotted + state.buffer;
+  bool is_short = false;
+  for (const auto& [subscription, holding] : state.holdings) {
+    cash += holding.stake.cash;
+    is_short = is_short || holding.stake.position < Quantity{};
+  }
+  if (cash >= Money{} && !is_short && !state.insolvent) return;
+  for (const auto& [subscription, holding] : state.holdings) {
+    if (holding.stake.position == Quantity{}) continue;
+    auto place = std::ranges::lower_bound(out.held, holding.product, {}, &Watched::product);
+    if (place == out.held.end() || place->product != holding.product)
+      place = out.held.insert(place, {holding.product, {}, holding.stake.multiplier, mark_of_holding(state, holding)});
+    place->quantity += holding.stake.position;
+  }
+  if (out.held.empty()) return;
+  if (state.insolvent) out.worth_most = -cash - Money::from_units(1);
+  else out.worth_least = -cash;
 }
 
 Money withdrawable(const Investor::State& state, Money minimum_unit, Money virtual_capital) {
@@ -288,10 +417,7 @@ Money withdrawable(const Investor::State& state, Money minimum_unit, Money virtu
 
 Money virtual_capital(const Investor::State& state) {
   Money sum = state.unallotted + state.buffer;
-  for (const auto& [subscription, holding] : state.holdings) {
-    const auto mark = state.marks.find(holding.product);
-    sum += equity(holding.stake, mark == state.marks.end() ? Price{} : mark->second);
-  }
+  for (const auto& [subscription, holding] : state.holdings) sum += equity(holding.stake, mark_of_holding(state, holding));
   return sum;
 }
 

@@ -36,6 +36,11 @@ void fill_order(ReconciliationState& state, const OrderFilled& fill) {
   else if (fill.leaves_quantity == Quantity{}) state.orders.erase(order);
 }
 
+// The balance in a response that is still awaited may or may not include the movement, so it is not compared.
+void note_cash_moved(ReconciliationState& state) {
+  if (state.rules >= 6 && state.balance && state.request && state.request->asked) state.positions[ProductId{}].moved = true;
+}
+
 bool awaits(const ReconciliationState& state, const VenueStateFolded& report) {
   return report.complete && state.request && state.request->asked && state.request->number == report.request;
 }
@@ -48,6 +53,7 @@ void Reconciliation::evolve(State& state, const AccountConfigured& account) {
   state.overlap_ms = account.reconcile_overlap_ms;
   state.currency = account.currency;
   state.minimum_unit = account.minimum_unit;
+  state.transit_ms = account.cash_transit_ms;
 }
 
 void Reconciliation::evolve(State& state, const ProductDefined& defined) {
@@ -55,12 +61,16 @@ void Reconciliation::evolve(State& state, const ProductDefined& defined) {
 }
 
 void Reconciliation::evolve(State& state, const SubscriptionUpdated& updated) {
-  state.subscriptions.try_emplace(updated.subscription, DriftTaker{updated.product, updated.investor});
+  const auto taker = state.subscriptions.try_emplace(updated.subscription, DriftTaker{updated.product, updated.investor}).first;
+  if (taker->second.investor == updated.investor) taker->second.current_product = updated.product;
 }
 
 void Reconciliation::evolve(State& state, const InvestorLedgerUpdated& moved) {
   state.investors.insert(moved.investor);
-  if (moved.reason == LedgerReason::deposit || moved.reason == LedgerReason::withdrawal) state.cash += moved.amount;
+  if (moved.reason != LedgerReason::deposit && moved.reason != LedgerReason::withdrawal) return;
+  state.cash += moved.amount;
+  note_transfer(state.transit, moved, state.transit_ms);
+  note_cash_moved(state);
 }
 
 // The question died with the host that asked it.
@@ -115,6 +125,7 @@ void Reconciliation::evolve(State& state, const OrderFilled& fill) {
   ComparedPosition& position = state.positions[fill.batch.product];
   position.ours += fill.change();
   state.cash -= notional(fill.last_price, fill.change(), position.multiplier) + fill.fee;
+  position.last_fill = abs(notional(fill.last_price, fill.last_quantity, position.multiplier));
   position.moved = true;
   fill_order(state, fill);
 }
@@ -148,6 +159,7 @@ void Reconciliation::evolve(State& state, const ReportMismatched& report) {
 void Reconciliation::evolve(State& state, const VenueFactReported& fact) {
   const bool repeated = state.rules >= 5 && state.facts.find({{}, fact_key(fact)});
   if (fact.quantity != Quantity{} && !repeated) state.positions[fact.product].moved = true;
+  if (fact.amount != Money{} && !repeated) note_cash_moved(state);
 }
 
 // ---- own events ----
@@ -159,7 +171,8 @@ void Reconciliation::evolve(State& state, const VenueStateRequested& requested) 
 }
 
 void Reconciliation::evolve(State& state, const DriftDetected& drift) {
-  state.drifts[drift.drift] = OpenDrift{drift.kind, drift.product, drift.difference, drift.at, drift.amount, drift.currency};
+  state.drifts[drift.drift] =
+      OpenDrift{drift.kind, drift.product, drift.difference, drift.at, drift.amount, drift.currency, drift.origin};
   state.drift_count = std::max(state.drift_count, drift.drift);
 }
 
@@ -168,6 +181,7 @@ void Reconciliation::evolve(State& state, const DriftResolved& resolved) {
   if (!resolved.key.empty()) state.answered.remember({{}, resolved.key}, resolved.at, resolved.drift);
   if (resolved.resolution != DriftResolution::assigned) return;
   if (resolved.kind == DriftKind::cash) state.cash += resolved.amount;
+  if (assigns_account_cash(resolved)) state.transit.surplus = {};
   if (resolved.kind != DriftKind::position) return;
   state.positions[resolved.product].ours += resolved.quantity;
   state.cash -= notional(resolved.price, resolved.quantity, resolved.multiplier);
@@ -176,6 +190,7 @@ void Reconciliation::evolve(State& state, const DriftResolved& resolved) {
 void Reconciliation::evolve(State& state, const ReconciliationCompleted& completed) {
   state.request.reset();
   state.clean = completed.clean;
+  if (completed.cash) note_check(state.transit, *completed.cash);
 }
 
 void Reconciliation::evolve(State&, const CommandDenied&) {}

@@ -84,6 +84,58 @@ const char* playbook_of(const ReconciliationState& state, DriftKind kind) {
   return worded(state.rules, legacy::target_residual_playbook, "docs/operations.md#target-residual");
 }
 
+// What is known of the fact that changes a drift.
+struct DriftFact {
+  Time at{};                    // the broker's timestamp; ns 0: it was found just now
+  std::optional<Money> cash{};  // as DriftOrigin::cash
+  ExecutionId trade{};
+  Money unexplained{};
+};
+
+// The part of the account's own cash drift that only the broker's balance shows. A drift of older rules does not record it.
+Money unexplained_in(const OpenDrift& drift) {
+  if (drift.origin) return drift.origin->unexplained;
+  return drift.product.empty() && drift.currency.empty() ? drift.amount : Money{};
+}
+
+// `open` is the drift that the new one replaces, if any.
+std::optional<DriftOrigin> origin_after(const ReconciliationState& state, const NumberedDrift* open, const DriftFact& fact,
+                                        Time now) {
+  if (state.rules < 6) return std::nullopt;
+  const Time at = fact.at == Time{} ? now : fact.at;
+  DriftOrigin origin{0, at, at, fact.trade, fact.cash, fact.unexplained};
+  if (!open) return origin;
+  const std::optional<DriftOrigin>& before = open->second.origin;
+  origin.replaces = open->first;
+  origin.first_at = std::min(at, before ? before->first_at : open->second.first_seen);
+  origin.cash = before && before->cash && fact.cash ? std::optional(*before->cash + *fact.cash) : std::nullopt;
+  origin.unexplained += unexplained_in(open->second);
+  return origin;
+}
+
+const NumberedDrift* cash_drift_of(const ReconciliationState& state, ProductId product, const std::string& currency) {
+  const auto place = std::ranges::find_if(state.drifts, [&](const auto& drift) {
+    return drift.second.kind == DriftKind::cash && drift.second.product == product && drift.second.currency == currency;
+  });
+  return place == state.drifts.end() ? nullptr : &*place;
+}
+
+// A trade that no book has. A price of zero is one that the broker did not report.
+DriftFact trade_fact(const ReconciliationState& state, ProductId product, Quantity quantity, Price price, Time at) {
+  const auto position = state.positions.find(product);
+  const std::int64_t multiplier = position == state.positions.end() ? 1 : position->second.multiplier;
+  const auto paid = [&] { return notional(price, quantity, multiplier); };
+  return {at, price == Price{} || boundary::beyond_measure(paid) ? std::nullopt : std::optional(-paid())};
+}
+
+// A trade's fee. If it is in a currency that has no price here, it is taken to be at most 1 % of the trade.
+DriftFact fee_fact(const ReconciliationState& state, const ReportMismatched& report) {
+  const auto position = state.positions.find(report.product);
+  const Money most = position == state.positions.end() ? Money{} : Money::from_units(position->second.last_fill.units() / 100);
+  const bool estimated = !report.currency.empty() && report.currency != state.currency && most > Money{};
+  return {report.at, estimated ? std::optional(-most) : std::nullopt, report.execution};
+}
+
 // Makes the open drift of a product, where there is one, say `difference` from now on.
 struct Restatement {
   DriftKind kind;
@@ -94,6 +146,7 @@ struct Restatement {
   DriftResolution gone;     // why there is none any more
   const char* gone_reason;
   std::string cause{};  // what brought it, where that is known
+  DriftFact fact{};
 };
 
 // True where a new drift was reported. `numbered_up` counts those of this decision.
@@ -107,13 +160,14 @@ bool restate(const ReconciliationState& state, const Restatement& to, std::uint6
   DriftDetected drift{state.drift_count + ++numbered_up, to.kind, to.product, to.expected, to.reported, to.difference,
                       playbook_of(state, to.kind),       now};
   if (state.rules >= 2) drift.cause = to.cause;
+  if (to.kind == DriftKind::position) drift.origin = origin_after(state, open, to.fact, now);
   out(std::move(drift));
   return true;
 }
 
 // ---- what the provider did and nobody here owns: the account's own line, at once ----
 void take_quantity(const ReconciliationState& state, ProductId product, Quantity quantity, const std::string& cause,
-                   std::uint64_t& numbered_up, Time now, Output& out) {
+                   const DriftFact& fact, std::uint64_t& numbered_up, Time now, Output& out) {
   if (quantity == Quantity{} || product.empty()) return;
   const NumberedDrift* open = drift_of(state, DriftKind::position, product);
   const auto position = state.positions.find(product);
@@ -121,20 +175,17 @@ void take_quantity(const ReconciliationState& state, ProductId product, Quantity
   const Quantity difference = (open ? open->second.difference : Quantity{}) + quantity;
   restate(state,
           {DriftKind::position, product, difference, ours, ours + difference, DriftResolution::explained_by_fills,
-           explained_by_report(state), cause},
+           explained_by_report(state), cause, fact},
           numbered_up, now, out);
 }
 
 // `currency` empty: the account's.
 void take_cash(const ReconciliationState& state, ProductId product, Money amount, const std::string& currency,
-               const std::string& cause, std::uint64_t& numbered_up, Time now, Output& out) {
+               const std::string& cause, const DriftFact& fact, std::uint64_t& numbered_up, Time now, Output& out) {
   if (amount == Money{} || state.rules < 2) return;  // older rules have no word for it
-  const auto open = std::ranges::find_if(state.drifts, [&](const auto& drift) {
-    return drift.second.kind == DriftKind::cash && drift.second.product == product && drift.second.currency == currency;
-  });
-  const bool known = open != state.drifts.end();
-  const Money sum = amount + (known ? open->second.amount : Money{});
-  if (known)
+  const NumberedDrift* open = cash_drift_of(state, product, currency);
+  const Money sum = amount + (open ? open->second.amount : Money{});
+  if (open)
     out(sum == Money{} ? ended(*open, DriftResolution::explained_by_fills, explained_by_report(state), now)
                        : ended(*open, DriftResolution::superseded, replaced(state), now));
   if (sum == Money{}) return;
@@ -143,7 +194,34 @@ void take_cash(const ReconciliationState& state, ProductId product, Money amount
   drift.amount = sum;
   drift.currency = currency;
   drift.cause = cause;
+  drift.origin = origin_after(state, open, fact, now);
   out(std::move(drift));
+}
+
+// One report of the broker that no book has: a trade, a cash movement, or both.
+struct UnbookedReport {
+  ProductId product;
+  Quantity quantity;
+  DriftFact trade;
+  Money amount;
+  std::string currency;  // of the amount; empty: the account's
+  DriftFact movement;
+  std::string cause;
+};
+
+// If the trade takes the position drift back to zero, the profit or loss of the round trip remains as a cash drift.
+void take_report(const ReconciliationState& state, const UnbookedReport& report, Time now, Output& out) {
+  const NumberedDrift* open = drift_of(state, DriftKind::position, report.product);
+  const bool closes = open && open->second.difference == -report.quantity;
+  const bool priced = closes && open->second.origin && open->second.origin->cash && report.trade.cash;
+  const Money result = priced ? *open->second.origin->cash + *report.trade.cash : Money{};
+  std::uint64_t numbered_up = 0;
+  take_quantity(state, report.product, report.quantity, report.cause, report.trade, numbered_up, now, out);
+  if (!report.currency.empty() || result == Money{})
+    take_cash(state, report.product, report.amount, report.currency, report.cause, report.movement, numbered_up, now, out);
+  if (result != Money{})
+    take_cash(state, report.product, result + (report.currency.empty() ? report.amount : Money{}), {}, report.cause,
+              {open->second.origin->first_at}, numbered_up, now, out);
 }
 
 void restate_residual(const ReconciliationState& state, ProductId product, DriftResolution gone, const char* gone_reason,
@@ -214,24 +292,41 @@ void alert_unsettled(const ReconciliationState& state, ProductId product, Time n
 
 // What is in the venue's balance and in no ledger here: paid in without a word, charged, or earned. A trade that came since the
 // venue was asked leaves it for the next comparison.
-void compare_balance(const ReconciliationState& state, std::uint64_t& numbered_up, Time now, Output& out) {
-  if (!state.balance || has_moved(state)) return;
+std::optional<CashCheck> compare_balance(const ReconciliationState& state, std::uint64_t& numbered_up, Time now, Output& out) {
+  if (!state.balance || has_moved(state)) return std::nullopt;
   Money known = state.cash;
   for (const auto& [number, drift] : state.drifts)
     if (drift.kind == DriftKind::cash && drift.currency.empty()) known += drift.amount;
-  take_cash(state, {}, *state.balance - known, {}, "the venue's balance is " + state.balance->text(), numbered_up, now, out);
+  const Money found = *state.balance - known;
+  take_cash(state, {}, found, {}, "the venue's balance is " + state.balance->text(), {{}, {}, {}, found}, numbered_up, now, out);
+  if (state.rules < 6) return std::nullopt;
+
+  const NumberedDrift* open = cash_drift_of(state, {}, {});
+  const bool agrees = open && open->second.amount + found == Money{};
+  const Money unexplained = agrees ? Money{} : found + (open ? unexplained_in(open->second) : Money{});
+  CashCheck check = check_cash(state.transit, unexplained, state.minimum_unit, state.transit_ms, now);
+  if (check.missing > state.transit.missing)
+    out(AlertTriggered{RuleId("CASH_MISSING"), Severity::critical, state.currency,
+                       "The broker's cash balance is " + recorded_money_text(check.missing) +
+                           " lower than the books, after allowing for deposits in transit. No withdrawal is paid until the "
+                           "difference is explained. See docs/operations.md#missing-cash",
+                       now});
+  return check;
 }
 
 // What a trade fetched that nobody owns is in the balance, too, and goes to its owner with the position, by the price at which that
 // is given. Until then nobody can say what else the balance has.
-void set_balance_aside(const ReconciliationState& state, Time now, Output& out) {
-  if (!state.balance) return;
-  for (const NumberedDrift& drift : state.drifts)
-    if (drift.second.kind == DriftKind::cash && drift.second.product.empty() && drift.second.currency.empty())
-      out(ended(drift, DriftResolution::superseded,
-                worded(state.rules, legacy::balance_deferred,
-                       "A position drift is open. The cash balance is reconciled after that drift is resolved."),
-                now));
+// The part that the broker has reported is certain, and stays.
+void set_balance_aside(const ReconciliationState& state, std::uint64_t& numbered_up, Time now, Output& out) {
+  const NumberedDrift* drift = cash_drift_of(state, {}, {});
+  if (!state.balance || !drift) return;
+  if (const Money unexplained = unexplained_in(drift->second); state.rules >= 6 && unexplained != drift->second.amount)
+    return take_cash(state, {}, -unexplained, {}, "cash movements that the broker reported", {{}, {}, {}, -unexplained},
+                     numbered_up, now, out);
+  out(ended(*drift, DriftResolution::superseded,
+            worded(state.rules, legacy::balance_deferred,
+                   "A position drift is open. The cash balance is reconciled after that drift is resolved."),
+            now));
 }
 
 // Whether the positions agree.
@@ -252,10 +347,13 @@ bool compare(const ReconciliationState& state, const Moment& moment, Output& out
                 numbered_up, moment.now, out);
     if (anew) alert_drift(state, product, position, moment.now, out);
   }
-  if (differences == 0 || state.rules < 5) compare_balance(state, numbered_up, moment.now, out);
-  else set_balance_aside(state, moment.now, out);
-  out(ReconciliationCompleted{state.request->number, differences == 0, differences});
-  return differences == 0;
+  const bool positions_agree = differences == 0;
+  std::optional<CashCheck> cash;
+  if (positions_agree || state.rules < 5) cash = compare_balance(state, numbered_up, moment.now, out);
+  else set_balance_aside(state, numbered_up, moment.now, out);
+  if ((cash ? cash->missing : state.transit.missing) > Money{}) ++differences;
+  out(ReconciliationCompleted{state.request->number, differences == 0, differences, std::move(cash)});
+  return positions_agree;
 }
 
 // What the taker of a cash drift gets, in the account's currency; the price is that of one unit of another one.
@@ -312,7 +410,8 @@ std::string misfit(const ReconciliationState& state, const OpenDrift& drift, con
                   "Specify both a subscription and a price to assign a position drift.");
   const auto taker = state.subscriptions.find(*command.subscription);
   if (taker == state.subscriptions.end()) return "There is no subscription of that name.";
-  if (taker->second.product != drift.product) return "That subscription trades another product.";
+  const ProductId traded = state.rules >= 6 ? taker->second.current_product : taker->second.product;
+  if (traded != drift.product) return "That subscription trades another product.";
   const ComparedPosition& position = state.positions.at(drift.product);
   const Quantity all = abs(position.ours) + abs(drift.difference);  // the price is that of what is held, too
   if (state.rules >= 5 && boundary::beyond_measure([&] { return notional(*command.price, all, position.multiplier); }))
@@ -323,7 +422,8 @@ std::string misfit(const ReconciliationState& state, const OpenDrift& drift, con
 std::string misfit_of_several(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
   if (std::string why = misfit_of_shares(drift, command, state.rules); !why.empty()) return why;
   for (const DriftShare& share : command.shares)
-    if (const std::string why = misfit(state, drift, part_of(command, share)); !why.empty())
+    if (const std::string why = misfit(state, state.rules >= 6 ? part_of(drift, share) : drift, part_of(command, share));
+        !why.empty())
       return std::string(share.subscription.text()) + ": " + why;
   return "";
 }
@@ -361,11 +461,13 @@ void assign_shares(const ReconciliationState& state, const NumberedDrift& whole,
   out(std::move(shared));
   std::uint64_t next = state.drift_count;
   Quantity ours = drift.kind == DriftKind::position ? state.positions.at(drift.product).ours : Quantity{};
+  std::optional<DriftOrigin> origin;
+  if (drift.origin) origin = DriftOrigin{0, drift.origin->first_at, drift.origin->last_at, {}, {}, {}};
   for (const DriftShare& share : command.shares) {
     const OpenDrift part = part_of(drift, share);
     out(DriftDetected{++next, part.kind, part.product, ours, ours + part.difference, part.difference,
                       playbook_of(state, part.kind), now, part.amount, part.currency,
-                      "a share of drift " + std::to_string(number)});
+                      "a share of drift " + std::to_string(number), origin});
     out(assigned(state, {next, part}, part_of(command, share), now));
     ours += part.difference;
   }
@@ -442,7 +544,8 @@ void Reconciliation::decide(const State& state, const ResolveDrift& command, con
   if (drift->second.kind == DriftKind::target_residual) return out(acknowledged(*drift, command, moment.now));
   if (is_shared(command)) assign_shares(state, *drift, command, moment.now, out);
   else out(assigned(state, *drift, command, moment.now));
-  if (drift->second.kind == DriftKind::position && awaits_comparison(state, drift->first))
+  const bool explains_cash = state.transit.missing > Money{} && cash_drift_of(state, {}, {}) == &*drift;
+  if ((drift->second.kind == DriftKind::position || explains_cash) && awaits_comparison(state, drift->first))
     ask(state, "drift assigned", moment, out);
 }
 
@@ -473,9 +576,9 @@ void Reconciliation::decide(const State& state, const OrderCanceled& canceled, c
 // its trade: what became of the rest only the venue tells.
 void Reconciliation::decide(const State& state, const FillCorrected& corrected, const Moment& moment, Out<Events>& out) {
   if (corrected.rows.empty()) {  // nobody had it: it is real, and was never taken back
-    std::uint64_t numbered_up = 0;
-    take_quantity(state, corrected.product, corrected.quantity, corrected.reason, numbered_up, moment.now, out);
-    return take_cash(state, corrected.product, corrected.fee, {}, corrected.reason, numbered_up, moment.now, out);
+    const DriftFact trade = trade_fact(state, corrected.product, corrected.quantity, corrected.was, {});
+    return take_report(state, {corrected.product, corrected.quantity, trade, corrected.fee, {}, {}, corrected.reason}, moment.now,
+                       out);
   }
   if (state.rules >= 5) return ask_at_once(state, "fill corrected", moment, out);
   if (!state.clean && !state.request) ask(state, "fill corrected", moment, out);
@@ -486,10 +589,12 @@ void Reconciliation::decide(const State& state, const FillCorrected& corrected, 
 void Reconciliation::decide(const State& state, const ReportMismatched& report, const Moment& moment, Out<Events>& out) {
   const NumberedDrift* drift = drift_of(state, DriftKind::position, report.product);
   const bool explained = drift && drift->second.difference == -report.quantity;
-  std::uint64_t numbered_up = 0;
-  take_quantity(state, report.product, report.quantity, report.reason, numbered_up, moment.now, out);
-  take_cash(state, report.product, -report.fee, report.currency == state.currency ? "" : report.currency, report.reason, numbered_up,
-            moment.now, out);
+  // The remainder of a lot is booked with a later fill, at that fill's price: it is no round trip.
+  const bool completes_lot = explained && (report.rule.text() == "NOT_WHOLE_LOTS" || report.rule.text() == "FEE_IN_KIND");
+  const DriftFact trade = trade_fact(state, report.product, report.quantity, completes_lot ? Price{} : report.price, report.at);
+  const std::string currency = report.currency == state.currency ? "" : report.currency;
+  take_report(state, {report.product, report.quantity, trade, -report.fee, currency, fee_fact(state, report), report.reason},
+              moment.now, out);
   const bool unknown = report.rule == unknown_order && !report.product.empty();
   if (unknown) ask_at_once(state, "unknown order", moment, out);
   else if (state.rules >= 5 && told_in_part(report))
@@ -503,12 +608,18 @@ void Reconciliation::decide(const State& state, const VenueFactReported& fact, c
   std::string what = fact.cause;
   if (fact.quantity != Quantity{})
     what += ": " + fact.quantity.text() + " " + std::string(fact.product.text()) + " at " + fact.price.text();
-  std::uint64_t numbered_up = 0;
-  take_quantity(state, fact.product, fact.quantity, what, numbered_up, moment.now, out);
-  take_cash(state, fact.product, fact.amount, currency, what, numbered_up, moment.now, out);
+  const DriftFact trade = trade_fact(state, fact.product, fact.quantity, fact.price, fact.at);
+  take_report(state, {fact.product, fact.quantity, trade, fact.amount, currency, {fact.at}, what}, moment.now, out);
   out(AlertTriggered{venue_fact, fact.quantity == Quantity{} ? Severity::info : Severity::critical,
                      std::string(fact_key(fact).text()), what, moment.now});
-  if (fact.quantity != Quantity{}) ask_at_once(state, what, moment, out);
+  // If a comparison has already shown this amount, it now counts twice until the next one.
+  const NumberedDrift* balance = cash_drift_of(state, {}, {});
+  const bool may_explain = state.rules >= 6 && currency.empty() && balance && unexplained_in(balance->second) != Money{};
+  if (fact.quantity != Quantity{} || may_explain) ask_at_once(state, what, moment, out);
+}
+
+void Reconciliation::decide(const State& state, const PayoutHeld&, const Moment& moment, Out<Events>& out) {
+  ask_at_once(state, "withdrawal", moment, out);
 }
 
 }  // namespace tally

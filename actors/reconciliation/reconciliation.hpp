@@ -8,6 +8,7 @@
 //    one for each product and currency, until an operator gives it to a subscription or an investor.
 //  - Where the venue tells the account's balance, too: our cash + open cash drifts = that balance, while no position
 //    drift is open.
+//  - Cash that is missing from that balance, beyond deposits in transit (cash_transit.hpp), fails the reconciliation.
 //  - At every comparison, over the union of both sides' products: our position + open position drift = the venue's.
 //    The venue's truth wins; the drift is the account's own line until a fill explains it or an operator assigns it.
 //  - A report that is not complete is no flat venue: it is asked for again, with back-off, a bounded number of times,
@@ -26,6 +27,7 @@
 
 #include "actors/answered.hpp"
 #include "actors/entity.hpp"
+#include "actors/reconciliation/cash_transit.hpp"
 
 namespace tally {
 
@@ -43,8 +45,9 @@ struct ComparedPosition {
   Quantity reported;        // in the venue's last complete report
   bool moved = false;       // a fill came since the venue was asked
   std::int64_t multiplier = 1;
+  Money last_fill{};        // the notional of the newest fill, which bounds its fee
 };
-BOOST_DESCRIBE_STRUCT(ComparedPosition, (), (ours, reported, moved, multiplier))
+BOOST_DESCRIBE_STRUCT(ComparedPosition, (), (ours, reported, moved, multiplier, last_fill))
 
 struct OpenDrift {
   DriftKind kind = DriftKind::position;
@@ -53,8 +56,9 @@ struct OpenDrift {
   Time first_seen;
   Money amount{};           // of a cash drift
   std::string currency{};   // of the amount; empty: the account's
+  std::optional<DriftOrigin> origin{};
 };
-BOOST_DESCRIBE_STRUCT(OpenDrift, (), (kind, product, difference, first_seen, amount, currency))
+BOOST_DESCRIBE_STRUCT(OpenDrift, (), (kind, product, difference, first_seen, amount, currency, origin))
 
 // An order from its command to its end; one that ended short stays until the product's next order, for its residual and
 // its late fills.
@@ -72,8 +76,9 @@ BOOST_DESCRIBE_STRUCT(TrackedOrder, (), (product, side, filled, cancelled_by_us,
 struct DriftTaker {
   ProductId product;
   InvestorId investor;
+  ProductId current_product{};  // after the newest roll
 };
-BOOST_DESCRIBE_STRUCT(DriftTaker, (), (product, investor))
+BOOST_DESCRIBE_STRUCT(DriftTaker, (), (product, investor, current_product))
 
 struct ReconciliationState {
   std::int64_t every_ms = 0;
@@ -97,15 +102,17 @@ struct ReconciliationState {
   Answered<std::uint64_t, 1'024> answered;                           // ResolveDrift, by key: the drift
   Money cash;                                                        // of the account: what came in, went out, was paid and received
   std::optional<Money> balance;                                      // the venue's word of it, in its last complete report
+  CashTransit transit;
+  std::int64_t transit_ms = default_cash_transit_ms;
 };
 BOOST_DESCRIBE_STRUCT(ReconciliationState, (),
                       (every_ms, overlap_ms, schedule_at, request_count, request, clean, asked_at, folded_to, drift_count,
                        positions, drifts, orders, subscriptions, investors, currency, minimum_unit, facts, rules,
-                       answered, cash, balance))
+                       answered, cash, balance, transit, transit_ms))
 
 struct Reconciliation {
   static constexpr EntityKind kind = EntityKind::reconciliation;
-  static constexpr int reducer_version = 5;
+  static constexpr int reducer_version = 6;
 
   static constexpr std::uint32_t attempts_max = 6;
   static constexpr std::int64_t answer_wait_ms = 30'000;
@@ -115,7 +122,7 @@ struct Reconciliation {
   using Inputs = inputs<AccountConfigured, ProductDefined, SubscriptionUpdated, InvestorLedgerUpdated, ShardStarted,
                         RequestReconciliation, ResolveDrift, DeadlineReached, OrderCommanded, OrderInDoubt, OrderAccepted,
                         OrderCancelCommanded, OrderCancelRejected, OrderFilled, OrderRejected, OrderCanceled, FillCorrected,
-                        ReportMismatched, VenueFactReported, VenueStateFolded>;
+                        ReportMismatched, VenueFactReported, VenueStateFolded, PayoutHeld>;
   using Events = events<VenueStateRequested, DriftDetected, DriftResolved, ReconciliationCompleted, CommandDenied, AlertTriggered,
                         DeadlineSet>;
   using State = ReconciliationState;
@@ -134,6 +141,7 @@ struct Reconciliation {
   static void decide(const State&, const FillCorrected&, const Moment&, Out<Events>&);
   static void decide(const State&, const ReportMismatched&, const Moment&, Out<Events>&);
   static void decide(const State&, const VenueFactReported&, const Moment&, Out<Events>&);
+  static void decide(const State&, const PayoutHeld&, const Moment&, Out<Events>&);
 
   static void evolve(State&, const AccountConfigured&);
   static void evolve(State&, const ProductDefined&);

@@ -3,26 +3,42 @@
 #include <set>
 
 #include "actors/reconciliation/legacy_wording.hpp"
+#include "market/boundary/possible.hpp"
 
 namespace tally {
 namespace {
 
-// Each has the sign of the whole and fits into what is left of it, so that no sum leaves its numbers.
+Money as_amount(Money amount) { return amount; }
+Money as_amount(Quantity quantity) { return notional(Price::whole(1), quantity); }
+
+// A dividend is received by longs and paid by shorts, so shares may have either sign.
+template <class Size>
+std::string misfit_of_signed_sizes(Size whole, const std::vector<DriftShare>& shares, std::optional<Size> DriftShare::*size) {
+  Size sum;
+  for (const DriftShare& share : shares) {
+    const Size part = (share.*size).value_or(Size{});
+    if (part == Size{}) return "The share of " + std::string(share.subscription.text()) + " is zero. Omit it.";
+    if (boundary::beyond_measure([&] { return abs(as_amount(sum)) + abs(as_amount(part)); }))
+      return "The share of " + std::string(share.subscription.text()) + " exceeds the largest supported amount.";
+    sum += part;
+  }
+  return sum == whole ? "" : "The shares add up to " + sum.text() + ", but the drift is " + whole.text() + ".";
+}
+
+// Under rules 5 and earlier, each has the sign of the whole and fits into what is left of it.
 template <class Size>
 std::string misfit_of_sizes(Size whole, const std::vector<DriftShare>& shares, std::optional<Size> DriftShare::*size,
                             std::uint16_t rules) {
+  if (rules >= 6) return misfit_of_signed_sizes(whole, shares, size);
   Size left = whole;
   for (const DriftShare& share : shares) {
     const Size part = (share.*size).value_or(Size{});
     if (sign(part) != sign(whole))
-      return worded(rules, legacy::share_sign, "The share of {} must be nonzero and have the same sign as the drift of {}.",
-                    share.subscription, whole.text());
-    if (whole > Size{} ? part > left : part < left)
-      return worded(rules, legacy::shares_exceed_drift, "The shares add up to more than the drift of {}.", whole.text());
+      return fill_placeholders(legacy::share_sign.pattern, {std::string(share.subscription.text()), whole.text()});
+    if (whole > Size{} ? part > left : part < left) return fill_placeholders(legacy::shares_exceed_drift.pattern, {whole.text()});
     left -= part;
   }
-  return left == Size{} ? ""
-                        : worded(rules, legacy::shares_incomplete, "The shares leave {} of the drift unassigned.", left.text());
+  return left == Size{} ? "" : fill_placeholders(legacy::shares_incomplete.pattern, {left.text()});
 }
 
 }  // namespace
@@ -34,7 +50,7 @@ std::string misfit_of_shares(const OpenDrift& drift, const ResolveDrift& command
     return worded(rules, legacy::assignee_and_shares, "Specify either one assignee or shares, not both.");
   if (command.shares.empty())
     return worded(rules, legacy::no_pro_rata_basis,
-                  "No subscription holds a position to allocate this drift pro rata. Specify the shares.");
+                  "No subscription held a position by which to allocate this drift pro rata. Specify the shares.");
   const bool of_cash = drift.kind == DriftKind::cash;
   std::set<SubscriptionId> takers;
   for (const DriftShare& share : command.shares) {

@@ -1,6 +1,6 @@
 // A drift that several carry, such as a liquidation or a dividend: each share becomes a drift of its own, with one taker.
 //
-// Law: the shares are the whole drift, to the last unit, and nobody has two.
+// Law: the shares are the whole drift, to the last unit, and nobody has two. From rules 6 on they may have both signs.
 #pragma once
 
 #include "actors/reconciliation/reconciliation.hpp"

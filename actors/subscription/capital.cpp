@@ -10,6 +10,11 @@ namespace {
 
 Stake stake_of(const State& state) { return {state.cash, state.position, state.multiplier}; }
 
+// At a venue without credit, a loan could only come from the other investors.
+Ratio leverage_allowed(const State& state) {
+  return state.allows_credit ? state.terms.leverage_max : std::min(state.terms.leverage_max, Ratio::whole(1));
+}
+
 // The most it holds now or may hold once what works is filled.
 Quantity exposure_of(const State& state) { return std::max(abs(state.position), abs(state.position + outstanding(state))); }
 
@@ -20,7 +25,7 @@ Quantity reduction_for(const State& state, Money short_by) {
   if (state.lot == Quantity{} || state.withdrawal->rounds + 1 >= Subscription::withdrawal_rounds_max) return all;
   const Int128 lot_notional = abs(notional(state.price, state.lot, state.multiplier)).units();
   if (lot_notional == 0) return all;
-  const Int128 needed = scaled(short_by, state.terms.leverage_max, Ratio::whole(1), Rounding::up).units();
+  const Int128 needed = scaled(short_by, leverage_allowed(state), Ratio::whole(1), Rounding::up).units();
   const Int128 lots = needed / lot_notional + (needed % lot_notional == 0 ? 0 : 1);
   if (lots >= all.units() / state.lot.units()) return all;
   return Quantity::from_units(lots * state.lot.units());
@@ -28,9 +33,15 @@ Quantity reduction_for(const State& state, Money short_by) {
 
 Money left_to_release(const State& state) { return state.withdrawal->asked - state.withdrawal->released; }
 
+// A withdrawal goes on only when no intent is open. The end of the last one may not be folded yet, and rules 5 still counted it.
+Quantity exposure_to_keep(const State& state, const Moment& moment) {
+  return moment.rules >= 6 ? abs(state.position) : exposure_of(state);
+}
+
 // What is free of what is left, in whole minimum units.
-Money releasable(const State& state) {
-  return std::min(left_to_release(state), whole_units(free_cash(state), state.withdrawal->minimum_unit).whole);
+Money releasable(const State& state, const Moment& moment) {
+  const Money free = free_cash(stake_of(state), exposure_to_keep(state, moment), state.price, leverage_allowed(state));
+  return std::min(left_to_release(state), whole_units(free, state.withdrawal->minimum_unit).whole);
 }
 
 WithdrawalStep release(const State& state, Money amount, bool last, const Moment& moment, Outlet& out) {
@@ -41,20 +52,20 @@ WithdrawalStep release(const State& state, Money amount, bool last, const Moment
 }  // namespace
 
 WithdrawalStep finish_withdrawal(const State& state, const Moment& moment, Outlet& out) {
-  return release(state, releasable(state), true, moment, out);
+  return release(state, releasable(state, moment), true, moment, out);
 }
 
 WithdrawalStep continue_withdrawal(const State& state, const Moment& moment, Outlet& out) {
   const Subscription::Withdrawal& ask = *state.withdrawal;
   const Money left = left_to_release(state);
-  const Money free = releasable(state);
+  const Money free = releasable(state, moment);
   if (free == left || held(state) == Quantity{}) return finish_withdrawal(state, moment, out);
   if (ask.rounds >= Subscription::withdrawal_rounds_max) return finish_withdrawal(state, moment, out);
   if (equity(stake_of(state), state.price) <= Money{})
     return finish_withdrawal(state, moment, out);  // closing would free nothing
 
   const WithdrawalStep step = free > Money{} ? release(state, free, false, moment, out) : WithdrawalStep{};
-  const Money required = margin(exposure_of(state), state.price, state.multiplier, state.terms.leverage_max);
+  const Money required = margin(exposure_to_keep(state, moment), state.price, state.multiplier, leverage_allowed(state));
   const Quantity reduction = reduction_for(state, left + required - equity(stake_of(state), state.price));
   IntentCreated intent = next_intent(state, moment, IntentReason::withdrawal, ask.key);
   intent.virtual_capital = intent.virtual_capital - step.released;
@@ -77,7 +88,7 @@ Subscription::State Subscription::shown(State state) {
 Money virtual_capital(const Subscription::State& state, Price mark) { return equity(stake_of(state), mark) + state.buffer; }
 
 Money free_cash(const Subscription::State& state) {
-  return free_cash(stake_of(state), exposure_of(state), state.price, state.terms.leverage_max);
+  return free_cash(stake_of(state), exposure_of(state), state.price, leverage_allowed(state));
 }
 
 Quantity outstanding(const Subscription::State& state) {
@@ -98,8 +109,8 @@ bool unwanted(const Subscription::State& state) {
 }
 
 // An id belongs to the investor who added it first; another's subscription of that name never comes to be.
-void Subscription::decide(const State& state, const SubscriptionUpdated& updated, const Moment&, Out<Events>& out) {
-  if (updated.investor == state.investor) return;
+void Subscription::decide(const State& state, const SubscriptionUpdated& updated, const Moment& moment, Out<Events>& out) {
+  if (updated.investor == state.investor || (moment.rules >= 6 && updated.version > 1)) return;  // only the addition is denied
   out(CommandDenied{updated.key, rules::subscription_taken, "a subscription of this name belongs to another investor"});
 }
 
@@ -134,6 +145,9 @@ void Subscription::decide(const State& state, const ReleaseCapital& ask, const M
     const std::string text = worded(moment.rules, legacy::free_cash_short, reason, available);
     return deny(rules::insufficient_free_cash, text.c_str());
   }
+  if (state.loss_limit && virtual_capital(state, state.price) - ask.amount < state.loss_limit->level)
+    return deny(rules::loss_limit_out_of_range,
+                "the remaining equity would be below the subscription's loss limit. Lower or remove the limit first");
 
   out(CapitalReleased{ask.key, ask.investor, ask.subscription, ask.amount, true, moment.now});
 }

@@ -4,6 +4,7 @@
 #include "actors/given_back.hpp"
 #include "market/lots/correction.hpp"
 #include "actors/subscription/rules.hpp"
+#include "actors/subscription/wishes.hpp"
 #include "messages/assert.hpp"
 
 namespace tally {
@@ -45,6 +46,14 @@ void settle(State& state, const SplitRow& row, const LotFill& fill) {
   trade(state, fill, latest ? state.intent->stop_loss_ratio : std::nullopt);
 }
 
+// Holds it flat as a signal would, but on a person's instruction.
+void hold_flat(State& state, const IdempotencyKey& key) {
+  state.heard = Subscription::Heard{key, Direction{}, std::nullopt, state.price, state.price_source, state.price_at, {}, true};
+  state.flat_retries = 0;
+  state.rolling = false;
+  if (outstanding(state) != Quantity{}) state.intent->newer_signal = true;
+}
+
 }  // namespace
 
 void Subscription::evolve(State& state, const SubscriptionUpdated& updated) {
@@ -54,6 +63,7 @@ void Subscription::evolve(State& state, const SubscriptionUpdated& updated) {
   state.product = updated.product;
   state.terms = updated.terms;
   state.entry = updated.entry;
+  state.loss_limit = updated.loss_limit;
   state.version = updated.version;
   state.taken.add(fingerprint_of(ScopedKey{{}, updated.key}), 0);
 }
@@ -74,6 +84,10 @@ void Subscription::evolve(State& state, const SignalReceived& signal) {
   see_price(state, signal.mark, signal.mark_source, signal.mark_at);
   state.lot = signal.lot;
   state.multiplier = signal.multiplier;
+  if (state.loss_exit) return;  // no signal interrupts the exit
+  const bool exits = signal.direction.value == 0;
+  if (signal.roll && !exits && !state.rolling) return;  // the roll has nothing to move
+  state.rolling = signal.roll && exits && !held_flat(state) && (held(state) != Quantity{} || outstanding(state) != Quantity{});
   state.heard = Heard{signal.key,         signal.direction, signal.stop_loss_ratio, signal.mark,
                       signal.mark_source, signal.mark_at,   signal.received_at};
   state.heard->while_inactive = !state.terms.active;
@@ -82,11 +96,15 @@ void Subscription::evolve(State& state, const SignalReceived& signal) {
 }
 
 void Subscription::evolve(State& state, const FlattenPositions& command) {
-  if (state.investor.empty()) return;
-  state.heard = Heard{command.key, Direction{}, std::nullopt, state.price, state.price_source, state.price_at, {}, true};
-  state.flat_retries = 0;
-  if (outstanding(state) != Quantity{}) state.intent->newer_signal = true;
+  if (!state.investor.empty()) hold_flat(state, command.key);
 }
+
+void Subscription::evolve(State& state, const VenuePermissionsApplied& venue) {
+  state.allows_short = venue.allows_short;
+  state.allows_credit = venue.allows_credit;
+}
+
+void Subscription::evolve(State& state, const ShortfallUpdated& updated) { state.investor_insolvent = updated.amount > Money{}; }
 
 void Subscription::evolve(State& state, const FillSplit& split, Row row) {
   const SplitRow& mine = split.rows.at(row.index);
@@ -127,6 +145,11 @@ void Subscription::evolve(State& state, const FillCorrected& corrected, Row row)
   const CorrectedRow& mine = corrected.rows.at(row.index);
   state.cash += mine.cash;
   state.fees += mine.fee;
+  // A price in a contract that it has left. The book denies a bust of such a fill.
+  if (corrected.rules >= 6 && corrected.product != state.product) {
+    state.realized += mine.cash + mine.fee;
+    return;
+  }
   for (const LotFill& fill : trades_of(corrected, mine.quantity)) trade(state, fill, state.stop_loss_ratio);
 }
 
@@ -176,6 +199,17 @@ void Subscription::evolve(State& state, const AlertTriggered& alert) {
   if (alert.rule == rules::stop_loss_crossed) state.stop_alerted = true;
 }
 
-void Subscription::evolve(State& state, const DeadlineSet&) { ++state.flat_retries; }
+void Subscription::evolve(State& state, const DeadlineSet& set) {
+  if (set.name != wishes::loss_payout_deadline) ++state.flat_retries;
+}
+
+void Subscription::evolve(State& state, const LossLimitReached& reached) {
+  state.terms.active = false;
+  state.loss_limit.reset();
+  state.loss_exit = LossExit{reached.key, reached.limit.minimum_unit};
+  hold_flat(state, reached.key);
+}
+
+void Subscription::evolve(State& state, const LossLimitClosed&) { state.loss_exit.reset(); }
 
 }  // namespace tally

@@ -16,8 +16,10 @@ inline const RuleId mark_missing{"MARK_MISSING"};
 inline const RuleId vc_exhausted{"VC_EXHAUSTED"};
 inline const RuleId below_min_lot{"BELOW_MIN_LOT"};
 inline const RuleId size_out_of_range{"SIZE_OUT_OF_RANGE"};
+inline const RuleId short_not_allowed{"SHORT_NOT_ALLOWED"};
 inline bool leaves_unsized(RuleId rule) {
-  for (const RuleId known : {inactive, stale, stop_required, mark_missing, vc_exhausted, below_min_lot, size_out_of_range})
+  for (const RuleId known :
+       {inactive, stale, stop_required, mark_missing, vc_exhausted, below_min_lot, size_out_of_range, short_not_allowed})
     if (rule == known) return true;
   return false;
 }
@@ -31,11 +33,13 @@ inline const RuleId amount_not_positive{"AMOUNT_NOT_POSITIVE"};
 inline const RuleId amount_not_whole_units{"AMOUNT_NOT_WHOLE_UNITS"};
 inline const RuleId withdrawal_in_progress{"WITHDRAWAL_IN_PROGRESS"};
 inline const RuleId insufficient_free_cash{"INSUFFICIENT_FREE_CASH"};
+inline const RuleId loss_limit_out_of_range{"LOSS_LIMIT_OUT_OF_RANGE"};
 
 // An alert.
 inline const RuleId stop_loss_crossed{"STOP_LOSS_CROSSED"};
 inline const RuleId forced_flat_unfilled{"FORCED_FLAT_UNFILLED"};
 inline const RuleId reduction_unfilled{"REDUCTION_UNFILLED"};
+inline const RuleId loss_limit_reached{"LOSS_LIMIT_REACHED"};
 
 // Text of the STOP_LOSS_CROSSED alert. The backtest fast path records the same text.
 std::string stop_loss_crossed_text(std::uint16_t rules_version, Price mark);

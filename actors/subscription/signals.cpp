@@ -18,6 +18,10 @@ struct Sized {
   const char* reason = "";
 };
 
+Ratio entry_leverage(const State& state) {
+  return state.allows_credit ? state.terms.leverage_max : std::min(state.terms.leverage_max, Subscription::cash_entry_share);
+}
+
 Sized size_opening(const State& state, const Subscription::Heard& signal, Money virtual_capital, bool late,
                    const Moment& moment) {
   const auto refuse = [](RuleId rule, const char* reason) { return Sized{{}, rule, reason}; };
@@ -27,6 +31,8 @@ Sized size_opening(const State& state, const Subscription::Heard& signal, Money 
   if (late)
     return refuse(rules::stale, worded(moment.rules, legacy::signal_stale,
                                        "the signal is stale: it was delayed, or it arrived while the subscription was inactive"));
+  if (signal.direction.value < 0 && !state.allows_short)
+    return refuse(rules::short_not_allowed, "the venue does not allow short positions");
   if (state.terms.stop_required && !signal.stop_loss_ratio)
     return refuse(rules::stop_required,
                   worded(moment.rules, legacy::stop_required, "the subscription requires a stop_loss_ratio for every entry"));
@@ -34,10 +40,13 @@ Sized size_opening(const State& state, const Subscription::Heard& signal, Money 
     return refuse(rules::mark_missing,
                   worded(moment.rules, legacy::no_price_for_sizing, "no mark price was available to size the position"));
   if (virtual_capital <= Money{}) return refuse(rules::vc_exhausted, "no virtual capital is left");
+  if (state.investor_insolvent) return refuse(rules::vc_exhausted, "the investor's total equity is negative");
+  SubscriptionTerms terms = state.terms;
+  terms.leverage_max = entry_leverage(state);
   try {
     const Quantity size =
         size_of({virtual_capital, signal.stop_loss_ratio.value_or(Ratio::whole(1)), signal.price, state.lot, state.multiplier},
-                state.terms);
+                terms);
     if (size == Quantity{})
       return refuse(rules::below_min_lot, worded(moment.rules, legacy::size_below_lot, "the position size is less than one lot"));
     return {signal.direction.value > 0 ? size : -size, {}};
@@ -104,17 +113,31 @@ void go_flat(const State& state, const IdempotencyKey& cause, IntentReason reaso
 
 // A position that nobody wished for, while the latest signal wants none.
 void keep_flat(const State& state, const Moment& moment, Outlet& out) {
+  if (state.loss_exit && !works(state)) schedule_loss_payout(moment, out);  // the position may be gone
   if (!held_flat(state) || !closable(state, state.position + outstanding(state))) return;
   if (works(state)) return supersede_intent(state, moment, out);
   close_position(state, IntentReason::late_fill, moment, out);
 }
 
-// Wants again what an order would have brought that was cancelled for others: no more and no less.
+// As much of an entry as its leverage allows, at the last price and beside the position that it `keeps`.
+Quantity affordable_part(const State& state, Quantity entry, Quantity keeps) {
+  if (state.price <= Price{} || state.lot <= Quantity{}) return entry;
+  const Money equity = std::max(virtual_capital(state, state.price), Money{});
+  const Money budget = scaled(equity, entry_leverage(state), Ratio::whole(1), Rounding::down);
+  const Money left = std::max(budget - abs(notional(state.price, keeps, state.multiplier)), Money{});
+  const Int128 lots = left.units() / notional(state.price, state.lot, state.multiplier).units();
+  const Quantity most = Quantity::from_units(lots * state.lot.units());
+  return std::clamp(entry, -most, most);
+}
+
+// Wants again what an order would have brought that was cancelled for others, as far as its terms still allow.
 void ask_again(const State& state, const Moment& moment, Outlet& out) {
   const Quantity rest = outstanding(state);
   IntentCreated intent = next_intent(state, moment, IntentReason::signal, state.heard->key);
   if (sign(state.position) == -sign(rest)) intent.close = abs(state.position) < abs(rest) ? -state.position : rest;
-  if (state.terms.active) intent.open = rest - intent.close;
+  if (state.terms.active && !state.investor_insolvent && (state.allows_short || rest > Quantity{}))
+    intent.open = rest - intent.close;
+  if (moment.rules >= 6) intent.open = affordable_part(state, intent.open, state.position + intent.close);
   intent.target = state.position + intent.close + intent.open;
   if (intent.open != Quantity{}) {
     intent.stop_loss_ratio = state.intent->stop_loss_ratio;
@@ -170,7 +193,8 @@ void open_position(const State& state, Money released, bool late, const Moment& 
 
 void close_position(const State& state, IntentReason reason, const Moment& moment, Outlet& out) {
   // A book says when a withdrawal's intent is over, whatever became of it: what the withdrawal waits for.
-  IntentCreated intent = next_intent(state, moment, state.withdrawal ? IntentReason::withdrawal : reason, state.heard->key);
+  const bool withdraws = state.withdrawal || state.loss_exit;
+  IntentCreated intent = next_intent(state, moment, withdraws ? IntentReason::withdrawal : reason, state.heard->key);
   intent.close = -state.position;
   out(std::move(intent));
 }
@@ -180,7 +204,10 @@ void after_intent(const State& state, const RuleId& why, const Moment& moment, O
   const bool again = why == given_back::ask_again;
   const bool by_market = !again && why != given_back::openings_stopped && why != given_back::stale;
   const bool turns = !over.newer_signal && over.close != Quantity{} && !again;  // and its closing is not done
-  if (!given_back::is_dust(why) && closable(state, held(state)) && (held_flat(state) || (turns && unwanted(state)))) {
+  // Before its first signal a subscription does not know the lot size, so the book has to tell it that nothing can be sold.
+  const bool unsellable =
+      given_back::is_dust(why) || (moment.rules >= 6 && why == rules::below_min_lot && state.lot == Quantity{});
+  if (!unsellable && closable(state, held(state)) && (held_flat(state) || (turns && unwanted(state)))) {
     const bool refused = by_market && over.open == Quantity{} && over.filled == Quantity{} && !over.cancelling;
     const IntentReason reason = !held_flat(state)                 ? IntentReason::signal
                                 : state.heard->by_operator        ? IntentReason::operator_command
@@ -190,6 +217,7 @@ void after_intent(const State& state, const RuleId& why, const Moment& moment, O
     if (state.withdrawal) finish_withdrawal(state, moment, out);  // which does not wait for a market that refuses
     return retry_flat_later(state, moment, out);
   }
+  if (state.loss_exit) schedule_loss_payout(moment, out);
   WithdrawalStep step;
   const bool refused = why == given_back::order_unfilled && over.filled == Quantity{};
   if (state.withdrawal && refused && state.flat_retries < Subscription::reduction_retries_max) {
@@ -210,8 +238,11 @@ using namespace wishes;
 
 void Subscription::decide(const State& state, const SignalReceived& signal, const Moment& moment, Out<Events>& out) {
   if (!is_ours(state, signal)) return;
+  if (signal.roll && (!state.heard || state.heard->key != signal.key)) return;  // evolve ignored it
   warn_of_crossed_stop(state, moment, out);
   if (signal.direction.value == 0) return go_flat(state, signal.key, IntentReason::forced_flat, moment, out);
+  const bool valued = signal.mark != Price{} || state.position == Quantity{};
+  if (state.loss_exit || (valued && enforce_loss_limit(state, moment, out))) return;
   if (works(state) && sign(state.intent->open) == signal.direction.value) return;
   if (works(state)) return supersede_intent(state, moment, out);
   open_position(state, {}, is_late(signal, moment), moment, out);
@@ -259,6 +290,7 @@ void Subscription::decide(const State& state, const FillCorrected&, Row, const M
 }
 
 void Subscription::decide(const State& state, const DeadlineReached& deadline, const Moment& moment, Out<Events>& out) {
+  if (deadline.name == loss_payout_deadline) return release_for_loss_limit(state, moment, out);
   if (deadline.name == reduction_retry && state.withdrawal) {
     if (works(state)) supersede_intent(state, moment, out);  // a signal came in between
     else continue_withdrawal(state, moment, out);

@@ -1,12 +1,12 @@
 // How large a position one opening trade may take: sized by loss, under the terms' hard caps.
 //
-// Formula (issue of the signal trader, ST2; the same as fixed-fractional sizing by stop distance):
-//   lots = floor( capital at risk / (stop_loss_ratio x |price| x multiplier x lot) )
-//   capital at risk = min( risk_fraction x virtual capital, loss_max )
+// Formula (the same as fixed-fractional sizing by stop distance):
+//   lots = floor( risk amount / (stop_loss_ratio x |price| x multiplier x lot) )
+//   risk amount = min( risk_fraction x virtual capital, loss_max )
 // and then never more than
 //   leverage_max x virtual capital   of notional
 //   notional_max                     of notional
-// so that a stop that is met at its price loses at most the capital at risk. Laws: exact, as if computed with unbounded
+// No stop order is placed, so a trade can lose more than the risk amount. Laws: exact, as if computed with unbounded
 // rationals and rounded down once, to whole lots; more capital never gives fewer lots, a wider stop or a tighter cap never
 // more. Throws DecimalError where a number leaves its range, or the lots of a crowd of such openings would; never wraps.
 #pragma once

@@ -1,4 +1,6 @@
 // What a subscription does about the stop distance of its open position: marks alone never close, they warn, once a position.
+#include <algorithm>
+
 #include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/wishes.hpp"
 
@@ -14,7 +16,7 @@ std::string rules::stop_loss_crossed_text(std::uint16_t rules_version, Price mar
 namespace wishes {
 namespace {
 
-// What the position is worth, signed as it is, where its loss is as large as its stop allows; none where nothing guards it.
+// The position's signed market value at the stop distance, which only raises an alert; none if there is no stop ratio.
 std::optional<Money> worth_at_stop(const State& state) {
   if (state.stop_alerted || !state.stop_loss_ratio || state.lots.empty()) return std::nullopt;
   Money cost;
@@ -38,14 +40,19 @@ void warn_of_crossed_stop(const State& state, const Moment& moment, Outlet& out)
 using namespace wishes;
 
 void Subscription::watches(const State& state, PriceWatch& out) {
-  if (state.position == Quantity{} && outstanding(state) == Quantity{}) return;
+  const std::optional<Money> limit = value_at_loss_limit(state);
+  const bool flat_below_limit = limit > Money{};  // its bound holds at no price, so the host reports it at once
+  if (state.position == Quantity{} && outstanding(state) == Quantity{} && !flat_below_limit) return;
   out.held.push_back({state.product, state.position, state.multiplier, state.price});
   if (const auto stop = worth_at_stop(state)) out.worth_least = *stop + Money::from_units(1);
   if (state.withdrawal) out.worth_least = out.worth_most = worth(state);
+  out.worth_least = std::max(out.worth_least, limit);
 }
 
 void Subscription::decide(const State& state, const PriceReached& reached, const Moment& moment, Out<Events>& out) {
-  if (reached.product == state.product) warn_of_crossed_stop(state, moment, out);
+  if (reached.product != state.product) return;
+  warn_of_crossed_stop(state, moment, out);
+  enforce_loss_limit(state, moment, out);
 }
 
 }  // namespace tally

@@ -17,6 +17,8 @@
 //   flattened    an operator's FlattenPositions is as direction 0 of every source
 //   dust         what the venue's fee leaves below a lot, or what it would not trade for being worth too little, stays this
 //                subscription's, and is no position: the next opening begins as from flat
+//   loss limit   equity below the investor's loss limit deactivates it and closes its position at once (loss_limit.cpp)
+//   own means    at a venue without shorts it opens none, and at one without credit it spends and releases only its own cash
 //   no rounding  virtual capital is exact; sizing rounds down to lots, releases to whole minimum units, nothing else does
 //
 //              opening signal                    fills, returns                   direction 0
@@ -36,20 +38,22 @@ namespace tally {
 
 struct Subscription {
   static constexpr EntityKind kind = EntityKind::subscription;
-  static constexpr int reducer_version = 4;
+  static constexpr int reducer_version = 5;
   // Decided: SubscriptionUpdated, CapitalAllotted, SignalReceived, RiskRejected, IntentsReturned, ReleaseCapital,
   // WithdrawalRequested, DriftResolved, FillCorrected, DeadlineReached, PriceReached, FlattenPositions. Only folded:
-  // BufferAdjusted, FillSplit, InternalNettingSettled.
+  // BufferAdjusted, FillSplit, InternalNettingSettled, VenuePermissionsApplied, ShortfallUpdated.
   using Inputs = inputs<SubscriptionUpdated, CapitalAllotted, BufferAdjusted, SignalReceived, FillSplit, InternalNettingSettled,
                         RiskRejected, IntentsReturned, ReleaseCapital, WithdrawalRequested, DriftResolved, FillCorrected,
-                        DeadlineReached, PriceReached, FlattenPositions>;
+                        DeadlineReached, PriceReached, FlattenPositions, VenuePermissionsApplied, ShortfallUpdated>;
   using Events = events<IntentCreated, IntentReleased, IntentCancelRequested, SignalForcedFlatHandled, CapitalReleased,
-                        CommandDenied, AlertTriggered, DeadlineSet>;
+                        CommandDenied, AlertTriggered, DeadlineSet, LossLimitReached, LossLimitClosed>;
 
   static constexpr std::uint32_t withdrawal_rounds_max = 3;  // of reductions that were traded whole; the last one closes everything
   static constexpr std::uint32_t reduction_retries_max = 7;  // of one of which nothing is traded: about two minutes
   static constexpr std::int64_t flat_retry_min_ns = ns_per_s;
   static constexpr std::int64_t flat_retry_max_ns = 64 * ns_per_s;
+  // Of its equity, an entry at a venue without credit spends at most this share. The rest is for fees and slippage.
+  static constexpr Ratio cash_entry_share = Ratio::from_units(990'000'000);
 
   // The latest signal.
   struct Heard {
@@ -86,6 +90,12 @@ struct Subscription {
     std::uint32_t rounds = 0;              // reductions begun, without those that the market did not take whole
   };
 
+  // A loss limit that was reached, until the position is closed and the cash is released.
+  struct LossExit {
+    IdempotencyKey key;
+    Money minimum_unit;
+  };
+
   struct State {
     InvestorId investor;                   // empty: not added yet
     SignalSourceId source;
@@ -118,9 +128,15 @@ struct Subscription {
     std::optional<EntryTerms> entry;       // none: openings go to the market
     bool pays_in_kind = false;             // the venue has kept parts of what was bought
     Quantity dust;                         // a position that the venue would not take back; another one is none
+    bool rolling = false;                  // a roll closed its position, so the roll's entry signal reopens it
+    std::optional<LossLimit> loss_limit;
+    std::optional<LossExit> loss_exit;
+    bool allows_short = true;              // as the venue declared
+    bool allows_credit = true;
+    bool investor_insolvent = false;
   };
 
-  // A stop that is crossed; while a withdrawal waits for its cash, every price.
+  // A stop distance or loss limit that is crossed; while a withdrawal waits for its cash, every price.
   static void watches(const State&, PriceWatch& out);
 
   static void decide(const State&, const SubscriptionUpdated&, const Moment&, Out<Events>&);
@@ -148,6 +164,8 @@ struct Subscription {
   static void evolve(State&, const PriceReached&);
   static void evolve(State&, const FlattenPositions&);
   static void evolve(State&, const IntentsReturned&, Row);
+  static void evolve(State&, const VenuePermissionsApplied&);
+  static void evolve(State&, const ShortfallUpdated&);
 
   static void evolve(State&, const IntentCreated&);
   static void evolve(State&, const IntentReleased&);
@@ -157,6 +175,8 @@ struct Subscription {
   static void evolve(State&, const CommandDenied&) {}
   static void evolve(State&, const AlertTriggered&);
   static void evolve(State&, const DeadlineSet&);
+  static void evolve(State&, const LossLimitReached&);
+  static void evolve(State&, const LossLimitClosed&);
 
   static State shown(State state);   // for people: as it is, without each old key
 };
@@ -165,10 +185,12 @@ BOOST_DESCRIBE_STRUCT(Subscription::Heard, (),
 BOOST_DESCRIBE_STRUCT(Subscription::Intent, (),
                       (number, reason, close, open, filled, released, stop_loss_ratio, cancelling, newer_signal))
 BOOST_DESCRIBE_STRUCT(Subscription::Withdrawal, (), (key, asked, released, minimum_unit, rounds))
+BOOST_DESCRIBE_STRUCT(Subscription::LossExit, (), (key, minimum_unit))
 BOOST_DESCRIBE_STRUCT(Subscription::State, (),
                       (investor, source, product, terms, version, cash, buffer, position, lots, realized, fees, stop_loss_ratio,
                        stop_alerted, price, price_source, price_at, lot, multiplier, heard, intent, intents, flat_retries,
-                       withdrawal, answered, taken, entry, pays_in_kind, dust))
+                       withdrawal, answered, taken, entry, pays_in_kind, dust, rolling, loss_limit, loss_exit, allows_short,
+                       allows_credit, investor_insolvent))
 
 // Allotted cash, marked position and its share of the buffer, exact. Asking changes nothing.
 Money virtual_capital(const Subscription::State& state, Price mark);

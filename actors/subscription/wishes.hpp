@@ -50,4 +50,14 @@ WithdrawalStep continue_withdrawal(const State& state, const Moment& moment, Out
 // Ends it with what is free.
 WithdrawalStep finish_withdrawal(const State& state, const Moment& moment, Outlet& out);
 
+inline constexpr const char* loss_payout_deadline = "loss-limit";
+
+// The position's signed market value below which the loss limit is reached; none if no limit is armed.
+std::optional<Money> value_at_loss_limit(const State& state);
+// Starts the exit if equity at the last price is below the loss limit, and returns whether it did.
+bool enforce_loss_limit(const State& state, const Moment& moment, Outlet& out);
+// To be called when that exit may be complete. The deadline then calls release_for_loss_limit().
+void schedule_loss_payout(const Moment& moment, Outlet& out);
+void release_for_loss_limit(const State& state, const Moment& moment, Outlet& out);
+
 }  // namespace tally::wishes

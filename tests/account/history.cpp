@@ -147,8 +147,15 @@ void History::investor_command() {
     default: break;
   }
   const SubscriptionId added("t" + std::to_string(random_.below(12)));
-  command(AddSubscription{fresh_key(), added, investor, random_.one_of(sources_), random_.one_of(products_).product,
-                          some_money(3'000), some_terms(random_), one_cent, some_entry()});
+  AddSubscription add{fresh_key(), added, investor, random_.one_of(sources_), random_.one_of(products_).product,
+                      some_money(3'000), some_terms(random_), one_cent, some_entry()};
+  // As the command queue does. Without it, capital that is allotted to another's subscription comes back by a decision, which a
+  // quarantine would skip.
+  if (options_.stops)
+    add.name_taken = std::ranges::any_of(investors_, [&](const InvestorId& other) {
+      return other != investor && rig.state<Investor>(other.text()).holdings.contains(added);
+    });
+  command(add);
   if (!owners_.contains(added) && rig.state<Subscription>(added.text()).investor == investor) {
     owners_[added] = investor;
     subscriptions_.push_back(added);
@@ -436,7 +443,7 @@ void History::settle() {
   for (auto& [name, at] : rig.market) at.book = BookState::two_sided, at.age_ms = 0;
   while (stopped()) help_who_stopped();
   rig.host().on_fault(nullptr);
-  for (int round = 0; round < 200; ++round) {
+  for (int round = 0; round < 2'000; ++round) {  // a large intent may take many orders of the venue's maximum size
     if (round == 1) rig.restart();
     for (; !rig.to_venue.empty(); rig.to_venue.pop_front()) {
       const Message message = rig.to_venue.front();

@@ -153,11 +153,15 @@ TEST_CASE("The others are asked for the rest as far as it is the investor's, wit
   holds("has", 0, 10);
   state.marks[ProductId("BTC-USD")] = hundred;
   state.withdrawal = {IdempotencyKey("w1"), Money::whole(900), cent, {}, {SubscriptionId("owes")}, 1};
+  const std::uint16_t rules = GENERATE(std::uint16_t{5}, newest_rules);
+  state.withdrawal->clearing = rules >= 6;
   const auto last_decided = [&] {
     std::uint64_t sequence = 0;
     std::vector<Event> events;
     Out<Investor::Events> out({}, sequence, events);
-    Investor::decide(state, CapitalReleased{}, {{}, Symbol("ada"), {}, {}, newest_rules}, out);
+    const Moment moment{{}, Symbol("ada"), {}, {}, rules};
+    if (rules >= 6) Investor::decide(state, PayoutCleared{IdempotencyKey("w1"), InvestorId("ada"), {}, {}}, moment, out);
+    else Investor::decide(state, CapitalReleased{}, moment, out);
     REQUIRE_FALSE(events.empty());
     return events.back().body;
   };

@@ -263,7 +263,7 @@ TEST_CASE("After a correction the venue is asked: what of the trade was no whole
   CHECK(ours.state().drifts.empty());
 }
 
-TEST_CASE("Shares are the whole drift, each of its sign and of somebody who trades the product, or nothing is given") {
+TEST_CASE("Shares are the whole drift, each of somebody who trades the product, or nothing is given") {
   Today ours;
   ours.subscribe("sub-2", "BTC");
   ours.subscribe("other", "SPY");
@@ -274,9 +274,9 @@ TEST_CASE("Shares are the whole drift, each of its sign and of somebody who trad
     command.shares = std::move(shares);
     return ours.give(command);
   };
-  CHECK_THAT(refused(give({share("sub-1", -3), share("sub-2", -1)})), ContainsSubstring("leave -1"));
-  CHECK_THAT(refused(give({share("sub-1", -3), share("sub-2", -3)})), ContainsSubstring("more than the drift"));
-  CHECK_THAT(refused(give({share("sub-1", 1), share("sub-2", -6)})), ContainsSubstring("same sign"));
+  CHECK_THAT(refused(give({share("sub-1", -3), share("sub-2", -1)})), ContainsSubstring("add up to -4"));
+  CHECK_THAT(refused(give({share("sub-1", -3), share("sub-2", -3)})), ContainsSubstring("add up to -6"));
+  CHECK_THAT(refused(give({share("sub-1", 0), share("sub-2", -5)})), ContainsSubstring("is zero"));
   CHECK_THAT(refused(give({share("sub-1", -3), share("sub-1", -2)})), ContainsSubstring("twice"));
   CHECK_THAT(refused(give({share("sub-1", -3), share("other", -2)})),
              ContainsSubstring("other: That subscription trades another"));
@@ -285,7 +285,7 @@ TEST_CASE("Shares are the whole drift, each of its sign and of somebody who trad
   CHECK_THAT(refused(give({share("sub-2", -5)})), ContainsSubstring("not both"));
   command.subscription.reset();
   command.pro_rata = true;
-  CHECK_THAT(refused(give({})), ContainsSubstring("No subscription holds"));
+  CHECK_THAT(refused(give({})), ContainsSubstring("No subscription held"));
   REQUIRE(ours.state().drifts.size() == 1);
 
   const Money before = ours.state().cash;

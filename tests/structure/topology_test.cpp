@@ -68,10 +68,14 @@ TEST_CASE("A cascade ends: every cycle of deciders is one of those that spend so
   //  - WithdrawalRequested, CapitalReleased: a withdrawal asks each subscription a bounded number of times.
   //  - NetOrderRequested, OrderRejected: one refusal (NOT_APPROVED) for one request, and one request for one approval.
   //  - CancelRequested, OrderCanceled, OrderFilled: follow one order's life cycle, which has no cycle.
+  //  - PayoutCleared: answers one PayoutRequested, and leads to a payment or to one of the withdrawal's bounded rounds.
+  //  - PayoutHeld: ends the cascade for its withdrawal. It may query the broker, whose response is a new input.
+  //  - LossLimitReached, LossLimitClosed: spend the loss limit, which only a command can set again.
   static const std::set<std::string> spend = {
       "IntentCreated",   "IntentCancelRequested", "IntentsReturned", "RiskRejected",      "NettingBatchFormed",
       "RiskApproved",    "WithdrawalRequested",   "CapitalReleased", "NetOrderRequested", "OrderRejected",
-      "CancelRequested", "OrderCanceled",         "OrderFilled"};
+      "CancelRequested", "OrderCanceled",         "OrderFilled",     "PayoutCleared",     "PayoutHeld",
+      "LossLimitReached", "LossLimitClosed"};
   std::set<Edge> rest;
   for (const Edge& edge : edges<AccountTopology>())
     if (!spend.contains(edge.event)) rest.insert(edge);

@@ -1,5 +1,6 @@
-// Who hears what in the world of these tests.
+// Who hears what in the world of these tests. Its treasury follows no books, so it clears every payout.
 #include "actors/host/shard/program_of.hpp"
+#include "actors/treasury/treasury.hpp"
 #include "tests/subscription/world.hpp"
 
 namespace tally::world {
@@ -53,6 +54,11 @@ void to_target(const DeadlineReached& e, Keys& out) {
   if (e.target.kind == EntityKind::subscription) out(e.target.key);
 }
 
+template <class E>
+void of_account(const E&, Keys& out) {
+  out(out.shard());
+}
+
 using Routes = route_list<
     decides<SendSignal, Signal, of_product>, folds<MarkCaptured, Signal, of_product>, folds<ProductDefined, Signal, of_product>,
     folds<SubscriptionUpdated, Signal, of_product>, decides<DepositFunds, Investor, of_investor>,
@@ -66,8 +72,10 @@ using Routes = route_list<
     decides<IntentsReturned, Subscription, rows_to_subscriptions>, decides<ReleaseCapital, Subscription, of_subscription>,
     decides<WithdrawalRequested, Subscription, to_asked>, folds<BufferAdjusted, Subscription, shares_to_subscriptions>,
     decides<DriftResolved, Subscription, to_assigned>, decides<DeadlineReached, Subscription, to_target>,
-    decides<FlattenPositions, Subscription, to_flattened>, decides<PriceReached, Subscription, to_told>>;
-using WorldTopology = Topology<entity_list<Signal, Investor, Subscription>, Routes>;
+    decides<FlattenPositions, Subscription, to_flattened>, decides<PriceReached, Subscription, to_told>,
+    decides<PayoutRequested, Treasury, of_account>, decides<PayoutCleared, Investor, of_investor>,
+    decides<PayoutHeld, Investor, of_investor>, folds<WithdrawalSettled, Treasury, of_account>>;
+using WorldTopology = Topology<entity_list<Signal, Investor, Subscription, Treasury>, Routes>;
 
 }  // namespace
 

@@ -1,0 +1,102 @@
+#include "actors/investor/payout.hpp"
+
+#include <algorithm>
+
+#include "actors/investor/plan.hpp"
+
+namespace tally {
+namespace payout {
+namespace {
+
+// The whole units that leave the buffer, share by share in order of name.
+BufferAdjusted from_buffer(const Investor::State& state, const IdempotencyKey& key, const Moment& moment, Money amount) {
+  BufferAdjusted adjusted{key, InvestorId(moment.self), {}};
+  for (const auto& [subscription, holding] : state.holdings) {
+    const Money part = std::min(holding.buffer, amount);
+    if (part == Money{}) continue;
+    adjusted.shares.push_back({subscription, -part});
+    amount -= part;
+  }
+  return adjusted;
+}
+
+// What the subscriptions must still release, given that `payable` is there and no more than `equity` may leave. A first request
+// for more than the equity closes everything, because the positions may fetch more than their marks.
+std::vector<WithdrawalRow> rows_to_raise(const Investor::State& state, const Investor::Withdrawal& due, Money payable,
+                                         Money equity, bool capped) {
+  const Money most = whole_units(std::max(equity, Money{}), due.minimum_unit).whole;
+  const Money missing = (capped ? std::min(due.asked, most) : due.asked) - payable;
+  if (missing <= Money{} || due.requests >= Investor::withdrawal_requests_max) return {};
+  return plan_withdrawal(state, missing, due.minimum_unit);
+}
+
+// After a round of releases, each subscription knows a newer price than the investor.
+WithdrawalRequested without_marks(WithdrawalRequested request) {
+  for (WithdrawalRow& row : request.rows) row.mark = {};
+  request.at = {};
+  return request;
+}
+
+PayoutRequested clearance_for(const Investor::Withdrawal& due, const Moment& moment) {
+  return {due.key, InvestorId(moment.self), due.asked, due.minimum_unit, due.immediate, false};
+}
+
+void start_queued(const Investor::State& state, const Moment& moment, Out<Investor::Events>& out) {
+  if (state.queued) out(clearance_for(*state.queued, moment));
+}
+
+}  // namespace
+
+void pay(const Investor::State& state, const IdempotencyKey& key, Money asked, Money paid, bool immediate, const Moment& moment,
+         Out<Investor::Events>& out) {
+  const InvestorId self(moment.self);
+  if (paid > Money{} && paid > state.unallotted) out(from_buffer(state, key, moment, paid - state.unallotted));
+  if (paid > Money{}) out(InvestorLedgerUpdated{key, self, {}, LedgerReason::withdrawal, -paid, moment.now});
+  out(WithdrawalSettled{key, self, asked, paid, immediate, moment.now});
+}
+
+void settle(const Investor::State& state, const Investor::Withdrawal& withdrawal, Money paid, const Moment& moment,
+            Out<Investor::Events>& out) {
+  pay(state, withdrawal.key, withdrawal.asked, paid, withdrawal.immediate, moment, out);
+  start_queued(state, moment, out);
+}
+
+}  // namespace payout
+
+void Investor::decide(const State& state, const CapitalReleased&, const Moment& moment, Out<Events>& out) {
+  if (!state.withdrawal || !state.withdrawal->awaited.empty() || state.withdrawal->clearing) return;
+  const Withdrawal& due = *state.withdrawal;
+  if (moment.rules >= 6) return out(payout::clearance_for(due, moment));
+  const Money payable = std::max(Money{}, withdrawable(state, due.minimum_unit));
+  if (moment.rules >= 5)
+    if (auto rows = payout::rows_to_raise(state, due, payable, virtual_capital(state), true); !rows.empty())
+      return out(payout::without_marks({due.key, InvestorId(moment.self), due.asked, std::move(rows), due.minimum_unit, {}}));
+  payout::pay(state, due.key, due.asked, std::min(due.asked, payable), true, moment, out);
+}
+
+void Investor::decide(const State& state, const PayoutCleared& cleared, const Moment& moment, Out<Events>& out) {
+  if (!state.withdrawal || !state.withdrawal->clearing || state.withdrawal->key != cleared.key) return;
+  const Withdrawal& due = *state.withdrawal;
+  if (moment.since < moment.now) return out(payout::clearance_for(due, moment));  // it was queued, and may be out of date
+
+  const Money equity = virtual_capital(state) - cleared.held_back;
+  const Money payable = std::max(Money{}, withdrawable(state, due.minimum_unit, equity));
+  const bool first = due.requests == 0;
+  std::vector<WithdrawalRow> rows;
+  if (due.immediate) rows = payout::rows_to_raise(state, due, payable, equity, !first || cleared.held_back > Money{});
+  if (rows.empty()) return payout::settle(state, due, std::min(due.asked, payable), moment, out);
+  WithdrawalRequested request{due.key, cleared.investor, due.asked, std::move(rows), due.minimum_unit, moment.now};
+  out(first || due.waited ? std::move(request) : payout::without_marks(std::move(request)));
+}
+
+void Investor::decide(const State& state, const PayoutHeld& held, const Moment& moment, Out<Events>& out) {
+  if (held.action != PayoutHoldAction::deny) return;
+  out(CommandDenied{held.key, held.rule, held.reason});
+  if (!state.withdrawal) payout::start_queued(state, moment, out);
+}
+
+void Investor::decide(const State& state, const LossLimitClosed&, const Moment& moment, Out<Events>& out) {
+  if (!state.withdrawal) payout::start_queued(state, moment, out);
+}
+
+}  // namespace tally

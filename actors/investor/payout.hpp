@@ -1,0 +1,23 @@
+// The steps of a withdrawal that the investor's decisions share.
+//
+// From rules 6 on, every step that sells or pays follows the treasury's clearance in the same cascade:
+//
+//   WithdrawFunds --> PayoutRequested --> PayoutCleared --> paid, WithdrawalSettled
+//                          ^     |              '--> WithdrawalRequested --> CapitalReleased --.
+//                          |     '--> PayoutHeld: denied, or waits for PayoutCleared           |
+//                          '-------------------------------------------------------------------'
+#pragma once
+
+#include "actors/investor/investor.hpp"
+
+namespace tally::payout {
+
+// `paid` is at most what is withdrawable.
+void pay(const Investor::State& state, const IdempotencyKey& key, Money asked, Money paid, bool immediate, const Moment& moment,
+         Out<Investor::Events>& out);
+
+// Ends the open withdrawal, and starts the one that loss limits have queued behind it.
+void settle(const Investor::State& state, const Investor::Withdrawal& withdrawal, Money paid, const Moment& moment,
+            Out<Investor::Events>& out);
+
+}  // namespace tally::payout

@@ -1,0 +1,65 @@
+// The loss limit: the investor's standing instruction to close and withdraw a subscription whose equity falls below a level.
+//
+//   equity below the level --> LossLimitReached, closing intent --flat--> deadline --> CapitalReleased, LossLimitClosed
+//
+// The deadline is due at once. Its input carries the current prices of all products, which the payout is checked against.
+#include <algorithm>
+
+#include "actors/subscription/wishes.hpp"
+#include "actors/wording.hpp"
+
+namespace tally::wishes {
+namespace {
+
+IdempotencyKey loss_limit_key(const State& state, const Moment& moment) {
+  const std::string subscription_version = std::string(moment.self.text()) + ' ' + std::to_string(state.version);
+  return IdempotencyKey("loss-limit-" + std::to_string(fingerprint_of(subscription_version)));
+}
+
+bool is_closed(const State& state) { return !works(state) && !closable(state, held(state)); }
+
+}  // namespace
+
+std::optional<Money> value_at_loss_limit(const State& state) {
+  if (!state.loss_limit || state.loss_exit) return std::nullopt;
+  return state.loss_limit->level - state.cash - state.buffer;
+}
+
+bool enforce_loss_limit(const State& state, const Moment& moment, Outlet& out) {
+  if (!state.loss_limit || state.loss_exit) return false;
+  const Money equity = virtual_capital(state, state.price);
+  if (equity >= state.loss_limit->level) return false;
+
+  const IdempotencyKey key = loss_limit_key(state, moment);
+  out(LossLimitReached{key, state.investor, SubscriptionId(moment.self), equity, *state.loss_limit, moment.now});
+  out(AlertTriggered{rules::loss_limit_reached, Severity::warning, std::string(moment.self.text()),
+                     "equity of " + recorded_money_text(equity) + " is below the loss limit of " +
+                         recorded_money_text(state.loss_limit->level) + ". The subscription is deactivated, closed and withdrawn",
+                     moment.now});
+  if (works(state)) {
+    supersede_intent(state, moment, out);
+  } else if (is_closed(state)) {
+    schedule_loss_payout(moment, out);
+  } else {
+    IntentCreated intent = next_intent(state, moment, IntentReason::withdrawal, key);
+    intent.close = -state.position;
+    out(std::move(intent));
+  }
+  return true;
+}
+
+void schedule_loss_payout(const Moment& moment, Outlet& out) {
+  out(DeadlineSet{{Subscription::kind, moment.self}, loss_payout_deadline, moment.now});
+}
+
+void release_for_loss_limit(const State& state, const Moment& moment, Outlet& out) {
+  const bool lot_unknown = state.lot == Quantity{} && !works(state);  // then the book has returned a remainder below one lot
+  if (!state.loss_exit || !(is_closed(state) || lot_unknown)) return;
+  const auto& [key, unit] = *state.loss_exit;
+  const SubscriptionId self(moment.self);
+  const Money amount = whole_units(std::min(free_cash(state), std::max(state.cash, Money{})), unit).whole;
+  if (amount > Money{}) out(CapitalReleased{key, state.investor, self, amount, true, moment.now});
+  out(LossLimitClosed{key, state.investor, self, amount, unit});
+}
+
+}  // namespace tally::wishes

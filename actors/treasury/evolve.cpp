@@ -1,0 +1,283 @@
+// The treasury's folds. Its decisions are in treasury.cpp.
+#include <algorithm>
+
+#include "actors/drift_facts.hpp"
+#include "actors/proportion.hpp"
+#include "actors/treasury/treasury.hpp"
+#include "market/boundary/possible.hpp"
+
+namespace tally {
+namespace {
+
+InvestorIndex open_account(TreasuryState& state, InvestorId investor) {
+  const auto [index, added] = state.account_index.try_emplace(investor, static_cast<InvestorIndex>(state.accounts.size()));
+  if (added) state.accounts.push_back({investor, {}, {}, {}});
+  return index->second;
+}
+
+// Call it after the positions have changed.
+void book_cash(TreasuryState& state, InvestorIndex investor, Money amount) {
+  InvestorAccount& account = state.accounts[investor];
+  account.cash += amount;
+  if (account.positions.empty() && account.cash < Money{})
+    state.flat_debtors.insert(investor);
+  else if (!state.flat_debtors.empty())
+    state.flat_debtors.erase(investor);
+}
+
+bool is_price_jump(Price from, Price to, Ratio factor) {
+  if (from <= Price{} || to <= Price{}) return false;
+  const Int128 low = std::min(from, to).units(), high = std::max(from, to).units();
+  return high * Ratio::whole(1).units() >= low * factor.units();
+}
+
+void take_price(TreasuryState& state, ProductId product, HeldMarket& market, Price price, Time at) {
+  if (at < market.marked_at) return;
+  if (market.open > 0 && market.price && is_price_jump(*market.price, price, state.price_jump_factor)) {
+    BrokerDoubt& jump = state.jumps.try_emplace(product, BrokerDoubt{at, 0}).first->second;
+    jump.request = 0;
+  }
+  market.price = price;
+}
+
+void take_mark(TreasuryState& state, ProductId product, Price price, Time at) {
+  if (price == Price{} && at == Time{}) return;
+  HeldMarket& market = state.markets[product];
+  take_price(state, product, market, price, at);
+  market.marked_at = std::max(market.marked_at, at);
+}
+
+// Books rows of one product. Rows and holders both ascend by subscription, so the next holder is usually the right one.
+class HolderLedger {
+ public:
+  HolderLedger(TreasuryState& state, ProductId product, Time at)
+      : state_(state), product_(product), market_(state.markets[product]), at_(std::max(at, market_.marked_at)) {}
+
+  void book(SubscriptionId subscription, InvestorId investor, Quantity quantity, Money cash) {
+    auto& holders = market_.holders;
+    auto holder = holders.nth(next_);
+    if (holder == holders.end() || holder->first != subscription) {
+      holder = holders.lower_bound(subscription);
+      if (holder == holders.end() || holder->first != subscription)
+        holder = holders.emplace_hint(holder, subscription, ProductHolder{open_account(state_, investor), {}, {}});
+    }
+    next_ = holders.index_of(holder) + 1;
+    if (quantity != Quantity{}) move_position(holder->second, quantity);
+    book_cash(state_, holder->second.investor, cash);
+  }
+
+ private:
+  void move_position(ProductHolder& holder, Quantity quantity) {
+    if (holder.position == Quantity{}) ++market_.open;
+    holder.position += quantity;
+    holder.traded_at = std::max(holder.traded_at, at_);
+    if (holder.position == Quantity{}) --market_.open;
+    auto& positions = state_.accounts[holder.investor].positions;
+    const auto net = positions.try_emplace(product_).first;
+    net->second += quantity;
+    if (net->second == Quantity{}) positions.erase(net);
+  }
+
+  TreasuryState& state_;
+  ProductId product_;
+  HeldMarket& market_;
+  Time at_;
+  std::size_t next_ = 0;
+};
+
+void book_trade(TreasuryState& state, ProductId product, Price price, std::int64_t multiplier, Time at,
+                const std::vector<SplitRow>& rows) {
+  HeldMarket& market = state.markets[product];
+  market.multiplier = multiplier;
+  take_price(state, product, market, price, at);
+  HolderLedger ledger(state, product, at);
+  for (const SplitRow& row : rows) ledger.book(row.intent.subscription, row.investor, row.quantity, row.cash + row.residual);
+}
+
+// Adds what each investor would pay if `amount` were shared pro rata now.
+void note_payables(const HeldMarket& market, Money amount, ProRataBasis basis, UnassignedDrift& drift) {
+  Quantity longs, shorts;
+  for (const auto& [subscription, holder] : market.holders) (holder.position > Quantity{} ? longs : shorts) += holder.position;
+  const Quantity net = longs + shorts;
+  const Quantity total = basis == ProRataBasis::all_holders ? net : net > Quantity{} ? longs : shorts;
+  if (basis == ProRataBasis::net_side && amount > Money{}) return;
+  for (const auto& [subscription, holder] : market.holders) {
+    if (sign(amount) * sign(holder.position) * sign(net) >= 0) continue;
+    const auto share = [&, size = abs(holder.position)] { return proportion_of(abs(amount), size.units(), abs(total).units()); };
+    Money& payable = drift.payable[holder.investor];
+    payable = std::min(payable + (boundary::beyond_measure(share) ? boundary::amount_max : share()), boundary::amount_max);
+  }
+}
+
+// Whether inputs that are queued for this entity may include a report from the broker.
+bool carries_broker_facts(const EntityRef& entity) {
+  return entity.kind == EntityKind::broker_session || entity.kind == EntityKind::netting_book ||
+         entity.kind == EntityKind::reconciliation || entity.kind == EntityKind::treasury;
+}
+
+}  // namespace
+
+// ---- inputs ----
+void Treasury::evolve(State& state, const AccountConfigured& account) {
+  state.currency = account.currency;
+  state.minimum_unit = account.minimum_unit;
+  state.guarantor = account.guarantor;
+  state.price_jump_factor = account.price_jump_factor;
+}
+
+void Treasury::evolve(State& state, const ProductDefined& product) {
+  state.markets[product.product].multiplier = product.multiplier;
+}
+
+// A time that had not come was once believed. It must not keep newer prices out for ever.
+void Treasury::evolve(State& state, const ShardStarted& started) {
+  for (auto& [product, market] : state.markets)
+    if (boundary::is_future(market.marked_at, started.at)) market.marked_at = {};
+}
+
+void Treasury::evolve(State& state, const MarkCaptured& mark) { take_mark(state, mark.product, mark.price, mark.at); }
+
+void Treasury::evolve(State& state, const PriceReached& reached) { take_mark(state, reached.product, reached.price, reached.at); }
+
+// A name belongs to the investor who added it first.
+void Treasury::evolve(State& state, const SubscriptionUpdated& updated) {
+  if (state.owners.contains(updated.subscription)) return;
+  const InvestorIndex owner = open_account(state, updated.investor);
+  state.owners.emplace(updated.subscription, owner);
+  state.accounts[owner].subscriptions.push_back(updated.subscription);
+}
+
+void Treasury::evolve(State& state, const InvestorLedgerUpdated& moved) {
+  const InvestorIndex investor = open_account(state, moved.investor);
+  book_cash(state, investor, moved.amount);
+  if (!state.insolvent.empty()) state.flows[investor] += moved.amount;
+}
+
+void Treasury::evolve(State& state, const FillSplit& fill) {
+  book_trade(state, fill.batch.product, fill.price, fill.multiplier, fill.at, fill.rows);
+}
+
+void Treasury::evolve(State& state, const InternalNettingSettled& cross) {
+  book_trade(state, cross.batch.product, cross.mid, cross.multiplier, cross.mid_at, cross.rows);
+}
+
+void Treasury::evolve(State& state, const FillCorrected& corrected) {
+  HolderLedger ledger(state, corrected.product, corrected.at);
+  for (const CorrectedRow& row : corrected.rows)
+    ledger.book(row.intent.subscription, row.investor, corrected.change_of(row.quantity), row.cash);
+}
+
+void Treasury::evolve(State& state, const ReportMismatched& report) {
+  if (told_in_part(report)) state.unverified = BrokerDoubt{report.at, 0};
+}
+
+void Treasury::evolve(State& state, const DriftDetected& found) {
+  if (found.kind == DriftKind::target_residual) return;
+  const DriftOrigin origin = found.origin.value_or(DriftOrigin{0, found.at, found.at, {}, {}, {}});
+  UnassignedDrift drift{found.kind, found.product, found.difference, found.amount, found.currency, origin, {}};
+  Money added = found.amount;
+  if (auto before = state.replaced.extract(origin.replaces)) {
+    added -= before.mapped().amount;
+    drift.payable = std::move(before.mapped().payable);
+    drift.charges = before.mapped().charges;
+  }
+  const auto market = state.markets.find(found.product);
+  const bool by_position = found.kind == DriftKind::cash && found.currency.empty() && market != state.markets.end();
+  if (by_position && added < Money{}) drift.charges -= added;
+  if (by_position) note_payables(market->second, added, basis_named_by(found.cause).value_or(ProRataBasis::net_side), drift);
+  state.drifts.insert_or_assign(found.drift, std::move(drift));
+}
+
+// An operator's price is that of a past trade, so it is not taken as a mark.
+void Treasury::evolve(State& state, const DriftResolved& resolved) {
+  auto drift = state.drifts.extract(resolved.drift);
+  state.replaced.clear();
+  if (resolved.resolution == DriftResolution::superseded) state.replaced.insert(std::move(drift));
+  // Only the balance shows whether the end of a drift also explains the broker's cash.
+  const bool ends_position = resolved.kind == DriftKind::position && resolved.resolution != DriftResolution::superseded;
+  const bool changes_check = assigns_account_cash(resolved) && state.cash_check.missing + state.cash_check.awaited > Money{};
+  if (changes_check || (ends_position && state.balance_reported)) state.unverified = BrokerDoubt{resolved.at, 0};
+  if (resolved.resolution != DriftResolution::assigned) return;
+  const auto owner = resolved.subscription ? state.owners.find(*resolved.subscription) : state.owners.end();
+  const InvestorIndex investor =
+      owner != state.owners.end() ? owner->second : open_account(state, resolved.investor.value_or(InvestorId{}));
+  if (resolved.kind == DriftKind::cash) return book_cash(state, investor, resolved.amount);
+  HeldMarket& market = state.markets[resolved.product];
+  market.multiplier = resolved.multiplier;
+  if (!market.price) market.price = resolved.price;
+  HolderLedger(state, resolved.product, resolved.at)
+      .book(resolved.subscription.value_or(SubscriptionId{}), state.accounts[investor].investor, resolved.quantity,
+            -notional(resolved.price, resolved.quantity, resolved.multiplier));
+}
+
+void Treasury::evolve(State& state, const VenueStateRequested& requested) {
+  for (auto& [product, jump] : state.jumps)
+    if (jump.request == 0) jump.request = requested.request;
+  if (state.unverified && state.unverified->request == 0) state.unverified->request = requested.request;
+}
+
+// A difference that did not become a drift is inconclusive, and settles no doubt.
+void Treasury::evolve(State& state, const ReconciliationCompleted& completed) {
+  if (completed.cash) {
+    state.balance_reported = true;
+    state.cash_check = *completed.cash;
+  }
+  std::uint64_t known = state.cash_check.missing > Money{} ? 1 : 0;
+  for (const auto& [number, drift] : state.drifts) known += drift.kind == DriftKind::position ? 1 : 0;
+  if (completed.differences > known) return;
+  const auto settled = [&](const BrokerDoubt& doubt) { return doubt.request != 0 && doubt.request <= completed.request; };
+  std::erase_if(state.jumps, [&](const auto& jump) { return settled(jump.second); });
+  if (state.unverified && settled(*state.unverified)) state.unverified.reset();
+}
+
+void Treasury::evolve(State& state, const EntityStopped& stopped) {
+  if (carries_broker_facts(stopped.entity)) state.stopped.insert(stopped.entity);
+}
+
+// The reports that were queued take several steps to arrive here.
+void Treasury::evolve(State& state, const EntityResumed& resumed) {
+  if (state.stopped.erase(resumed.entity) > 0) state.unverified = BrokerDoubt{};
+}
+
+void Treasury::evolve(State& state, const PayoutRequested& request) {
+  open_account(state, request.investor);
+  state.payouts.insert_or_assign(request.investor, OpenPayout{request, true, {}});
+}
+
+void Treasury::evolve(State& state, const WithdrawalSettled& settled) { state.payouts.erase(settled.investor); }
+
+// ---- own events ----
+void Treasury::evolve(State& state, const PayoutCleared& cleared) {
+  OpenPayout& payout = state.payouts.at(cleared.investor);
+  payout.due = false;
+  payout.hold = {};
+}
+
+void Treasury::evolve(State& state, const PayoutHeld& held) {
+  if (held.action == PayoutHoldAction::deny) return void(state.payouts.erase(held.investor));
+  OpenPayout& payout = state.payouts.at(held.investor);
+  payout.request.deniable = false;
+  payout.hold = held.rule;
+}
+
+void Treasury::evolve(State& state, const ShortfallUpdated& updated) {
+  const InvestorIndex investor = state.account_index.at(updated.investor);
+  if (updated.amount > Money{})
+    state.insolvent.insert(investor);
+  else
+    state.insolvent.erase(investor);
+  if (state.insolvent.empty()) state.flows.clear();
+}
+
+void Treasury::evolve(State& state, const PriceConfirmed& confirmed) {
+  state.jumps.erase(confirmed.product);
+  state.confirmed.add(fingerprint_of(confirmed.key.text()), static_cast<std::uint32_t>(fingerprint_of(confirmed.product.text())));
+}
+
+void Treasury::evolve(State& state, const VenuePermissionsApplied& applied) {
+  state.permissions_applied = applied.number;
+  state.allows_short = applied.allows_short;
+  state.allows_credit = applied.allows_credit;
+}
+
+}  // namespace tally

@@ -1,0 +1,189 @@
+#include "actors/treasury/solvency.hpp"
+
+#include <algorithm>
+#include <numeric>
+
+#include "actors/capital.hpp"
+#include "actors/proportion.hpp"
+
+namespace tally {
+namespace {
+
+using Solvencies = std::vector<InvestorSolvency>;
+
+Money market_value(const TreasuryState& state, ProductId product, Quantity quantity) {
+  const auto market = state.markets.find(product);
+  if (market == state.markets.end()) return {};
+  return notional(market->second.price.value_or(Price{}), quantity, market->second.multiplier);
+}
+
+bool has_held_since(const TreasuryState& state, InvestorIndex investor, ProductId product, Time at) {
+  const auto market = state.markets.find(product);
+  if (market == state.markets.end()) return false;
+  return std::ranges::any_of(state.accounts[investor].subscriptions, [&](SubscriptionId subscription) {
+    const auto holder = market->second.holders.find(subscription);
+    return holder != market->second.holders.end() && holder->second.held_since(at);
+  });
+}
+
+// The investors to whom an operator may assign a drift, ascending. If it has no holders, that is everybody.
+std::vector<InvestorIndex> possible_bearers(const TreasuryState& state, const UnassignedDrift& drift) {
+  std::set<InvestorIndex> holders;
+  if (const auto market = state.markets.find(drift.product); market != state.markets.end())
+    for (const auto& [subscription, holder] : market->second.holders)
+      if (holder.held_since(drift.origin.first_at)) holders.insert(holder.investor);
+  if (!holders.empty()) return {holders.begin(), holders.end()};
+  std::vector<InvestorIndex> everybody(state.accounts.size());
+  std::iota(everybody.begin(), everybody.end(), InvestorIndex{0});
+  return everybody;
+}
+
+// The price of another currency, if the account has a product that quotes it in its own.
+std::optional<Price> exchange_rate(const TreasuryState& state, const std::string& currency) {
+  for (const auto& [product, market] : state.markets)
+    for (const char* separator : {"-", "/", ""})
+      if (market.price > Price{} && product.text() == currency + separator + state.currency) return market.price;
+  return std::nullopt;
+}
+
+// What assigning the drift is expected to cost, >= 0; none if it is a cost of unknown value.
+std::optional<Money> expected_cost(const TreasuryState& state, const UnassignedDrift& drift) {
+  const auto loss = [](Money result) { return std::max(-result, Money{}); };
+  if (drift.kind == DriftKind::position) {
+    const Money value = market_value(state, drift.product, drift.quantity);
+    return drift.origin.cash ? loss(*drift.origin.cash + value) : abs(value);
+  }
+  if (drift.charges > Money{}) return drift.charges;
+  if (drift.currency.empty()) return loss(drift.amount - drift.origin.unexplained);  // CashCheck covers the unexplained part
+  if (drift.amount >= Money{}) return Money{};
+  if (const auto rate = exchange_rate(state, drift.currency))
+    return scaled(-drift.amount, Ratio::from_units(rate->units()), Ratio::whole(1), Rounding::up);
+  return drift.origin.cash ? std::optional(loss(*drift.origin.cash)) : std::nullopt;
+}
+
+// Returns how much of the amount the investor's equity covers.
+Money hold_back(InvestorSolvency& investor, Money amount) {
+  const Money covered = std::min(investor.available, amount);
+  investor.available -= covered;
+  return covered;
+}
+
+// An operator may assign all of a cost to one bearer, so it is held back from each in full. Returns what they cannot cover.
+Money hold_back_cost(const TreasuryState& state, const UnassignedDrift& drift, Solvencies& all) {
+  const Money cost = expected_cost(state, drift).value_or(Money{});
+  if (cost == Money{} && drift.payable.empty()) return {};
+  Money uncovered = cost;
+  for (const InvestorIndex bearer : possible_bearers(state, drift)) {
+    const auto payable = drift.payable.find(bearer);
+    const Money amount = payable == drift.payable.end() ? cost : std::max(cost, payable->second);
+    uncovered -= std::min(uncovered, hold_back(all[bearer], amount));
+  }
+  return uncovered;
+}
+
+// Returns what the depositors cannot cover.
+Money hold_back_deposits(const TreasuryState& state, Solvencies& all) {
+  const CashCheck& check = state.cash_check;
+  Money uncovered = check.awaited;
+  for (const DepositInTransit& deposit : check.depositors)
+    if (const auto index = state.account_index.find(deposit.investor); index != state.account_index.end())
+      uncovered -= std::min(uncovered, hold_back(all[index->second], std::min(deposit.amount, check.awaited)));
+  return uncovered;
+}
+
+Money bear_shortfall(InvestorSolvency& investor, Money amount) {
+  const Money covered = hold_back(investor, amount);
+  investor.shortfall_share += covered;
+  return covered;
+}
+
+// Shares are rounded up. Returns what is left, because a share exceeded its investor's equity.
+Money share_shortfall(Money shortfall, const std::vector<Money>& weights, Solvencies& all) {
+  const Money total = std::accumulate(weights.begin(), weights.end(), Money{});
+  if (shortfall == Money{} || total == Money{}) return shortfall;
+  Money left = shortfall;
+  for (std::size_t i = 0; i < all.size(); ++i)
+    left -=
+        std::min(left, bear_shortfall(all[i], shortfall - proportion_of(shortfall, (total - weights[i]).units(), total.units())));
+  return left;
+}
+
+// The first weights leave out deposits and withdrawals since the shortfall began. Otherwise each withdrawal would shift a part of
+// the investor's share to the others, and the last to leave would bear it all.
+void hold_back_shortfalls(const TreasuryState& state, Solvencies& all) {
+  Money shortfall;
+  for (const InvestorSolvency& investor : all) shortfall += investor.shortfall();
+  if (shortfall == Money{}) return;
+  const auto guarantor = state.guarantor ? state.account_index.find(*state.guarantor) : state.account_index.end();
+  if (guarantor != state.account_index.end()) shortfall -= bear_shortfall(all[guarantor->second], shortfall);
+
+  std::vector<Money> weights(all.size());
+  const auto weigh_by_equity = [&] { std::ranges::transform(all, weights.begin(), &InvestorSolvency::available); };
+  weigh_by_equity();
+  for (const auto& [investor, flow] : state.flows) weights[investor] = std::max(weights[investor] - flow, Money{});
+  shortfall = share_shortfall(shortfall, weights, all);
+  weigh_by_equity();
+  share_shortfall(shortfall, weights, all);
+}
+
+std::optional<PayoutHold> hold_by_drift(const TreasuryState& state, InvestorIndex investor) {
+  for (const auto& [number, drift] : state.drifts)
+    if (drift.kind == DriftKind::position && has_held_since(state, investor, drift.product, drift.origin.first_at))
+      return PayoutHold{payout_rule::drift_open, "the broker's position in " + std::string(drift.product.text()) +
+                                                     " differs from the books, so the investor's equity may be overstated. An "
+                                                     "operator must resolve the drift first (see `tally drift list`)"};
+  for (const auto& [number, drift] : state.drifts)
+    if (!expected_cost(state, drift) && std::ranges::binary_search(possible_bearers(state, drift), investor))
+      return PayoutHold{payout_rule::cost_unpriced, "the broker charged a cost in " + drift.currency +
+                                                        " that the investor may have to bear, and its value is unknown. An "
+                                                        "operator must assign it first (see `tally drift list`)"};
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<PayoutHold> payout_hold(const TreasuryState& state, InvestorIndex investor) {
+  if (!state.stopped.empty())
+    return PayoutHold{payout_rule::entity_stopped,
+                      "a part of the account is stopped, so the books may be out of date. An operator must resume it first (see "
+                      "`tally tree`)"};
+  if (state.cash_check.missing > Money{})
+    return PayoutHold{payout_rule::cash_missing,
+                      "the broker's cash balance is lower than the books. An operator must explain the difference first (see "
+                      "`tally drift list`)",
+                      state.unverified};
+  if (auto hold = hold_by_drift(state, investor)) return hold;
+  for (const auto& [product, jump] : state.jumps)
+    if (has_held_since(state, investor, product, jump.at))
+      return PayoutHold{payout_rule::price_jump,
+                        "the price of " + std::string(product.text()) +
+                            " jumped as it would in a stock split. The broker must confirm the position first, or an operator "
+                            "the price (see `tally price confirm`)",
+                        jump};
+  if (state.unverified)
+    return PayoutHold{payout_rule::reconciliation_pending, "the books must first be reconciled with the broker",
+                      state.unverified};
+  return std::nullopt;
+}
+
+Money equity_of(const TreasuryState& state, InvestorIndex investor) {
+  const InvestorAccount& account = state.accounts[investor];
+  Money sum = account.cash;
+  for (const auto& [product, position] : account.positions) sum += market_value(state, product, position);
+  return sum;
+}
+
+std::vector<InvestorSolvency> solvency_of(const TreasuryState& state) {
+  Solvencies all(state.accounts.size());
+  for (InvestorIndex i = 0; i < all.size(); ++i) {
+    all[i].equity = equity_of(state, i);
+    all[i].available = std::max(all[i].equity, Money{});
+  }
+  Money uncovered = hold_back_deposits(state, all);
+  for (const auto& [number, drift] : state.drifts) uncovered += hold_back_cost(state, drift, all);
+  for (InvestorSolvency& investor : all) hold_back(investor, uncovered);
+  hold_back_shortfalls(state, all);
+  return all;
+}
+
+}  // namespace tally

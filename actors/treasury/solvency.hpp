@@ -1,0 +1,45 @@
+// The rules for how much each investor may withdraw. The treasury decides by them, and statements display them.
+//
+// Invariants
+//   covered   the amounts that all investors may withdraw add up to no more than the investors' total equity, less the known
+//             unassigned costs and the deposits that have not reached the broker
+//   no race   withdrawing one's own amount does not reduce the amount of anyone else
+#pragma once
+
+#include "actors/treasury/state.hpp"
+
+namespace tally {
+
+namespace payout_rule {
+inline const RuleId entity_stopped{"ENTITY_STOPPED"};
+inline const RuleId cash_missing{"CASH_MISSING"};
+inline const RuleId drift_open{"DRIFT_OPEN"};
+inline const RuleId cost_unpriced{"COST_UNPRICED"};
+inline const RuleId price_jump{"PRICE_JUMP"};
+inline const RuleId reconciliation_pending{"RECONCILIATION_PENDING"};
+inline const RuleId funds_held_back{"FUNDS_HELD_BACK"};
+}  // namespace payout_rule
+
+// A reason why an investor cannot be paid anything now. Investors read it, so it names no other investor and no account total.
+struct PayoutHold {
+  RuleId rule;
+  std::string reason;
+  std::optional<BrokerDoubt> doubt{};  // set if the broker's response may end the hold, so that a new request waits for it
+};
+std::optional<PayoutHold> payout_hold(const TreasuryState& state, InvestorIndex investor);
+
+Money equity_of(const TreasuryState& state, InvestorIndex investor);
+
+struct InvestorSolvency {
+  Money equity;
+  Money available;        // equity that is not held back; >= 0
+  Money shortfall_share;  // the part of held_back() that covers other investors' negative equity
+
+  Money shortfall() const { return std::max(-equity, Money{}); }
+  Money held_back() const { return std::max(equity, Money{}) - available; }
+};
+
+// In the order of TreasuryState::accounts. Takes time proportional to the number of investors.
+std::vector<InvestorSolvency> solvency_of(const TreasuryState& state);
+
+}  // namespace tally

@@ -1,0 +1,190 @@
+// The treasury's decisions. Its folds are in evolve.cpp.
+#include "actors/treasury/treasury.hpp"
+
+#include <algorithm>
+
+#include "actors/denial.hpp"
+#include "actors/treasury/solvency.hpp"
+#include "actors/wording.hpp"
+
+namespace tally {
+namespace {
+
+using TreasuryOut = Out<Treasury::Events>;
+
+// Records a change between negative and non-negative equity.
+void review_equity(const TreasuryState& state, InvestorIndex investor, const Moment& moment, TreasuryOut& out) {
+  const Money shortfall = std::max(-equity_of(state, investor), Money{});
+  if ((shortfall > Money{}) == state.insolvent.contains(investor)) return;
+  const InvestorAccount& account = state.accounts[investor];
+  const std::string name(account.investor.text());
+  out(ShortfallUpdated{account.investor, shortfall, account.subscriptions, moment.now});
+  if (shortfall == Money{})
+    return out(AlertTriggered{RuleId("SHORTFALL_COVERED"), Severity::info, name,
+                              "The equity of " + name + " is no longer negative.", moment.now});
+  out(AlertTriggered{RuleId("NEGATIVE_EQUITY"), Severity::critical, name,
+                     "The equity of " + name + " is " + recorded_money_text(-shortfall) +
+                         ". Until a deposit covers it, the shortfall is held back from other investors' withdrawals. Open "
+                         "positions are not closed automatically.",
+                     moment.now});
+}
+
+// `may_query` is false if an earlier query for the same hold may still be unanswered.
+void hold_payout(const OpenPayout& payout, const PayoutHold& hold, bool may_query, const Moment& moment, TreasuryOut& out) {
+  const PayoutRequested& request = payout.request;
+  if (request.deniable && !hold.doubt)
+    return out(PayoutHeld{request.key, request.investor, hold.rule, hold.reason, PayoutHoldAction::deny});
+  const bool is_new = hold.rule != payout.hold;
+  const bool queries = hold.doubt && hold.doubt->request == 0;
+  if (!is_new && !(queries && may_query)) return;
+  out(PayoutHeld{request.key, request.investor, hold.rule, hold.reason,
+                 queries ? PayoutHoldAction::query_broker : PayoutHoldAction::wait});
+  if (is_new && hold.rule != payout_rule::reconciliation_pending)
+    out(AlertTriggered{RuleId("WITHDRAWAL_WAITING"), Severity::warning, std::string(request.investor.text()),
+                       "A withdrawal of " + recorded_money_text(request.amount) + " is waiting: " + hold.reason + ".",
+                       moment.now});
+}
+
+void clear_payout(const TreasuryState& state, const PayoutRequested& request, const InvestorSolvency& solvency,
+                  TreasuryOut& out) {
+  const Money available = whole_units(solvency.available, request.minimum_unit).whole;
+  const Money least = request.immediate ? request.minimum_unit : request.amount;
+  if (request.deniable && solvency.held_back() > Money{} && available < least)
+    return out(PayoutHeld{request.key, request.investor, payout_rule::funds_held_back,
+                          recorded_money_text(request.amount) + " was requested, but at most " + recorded_money_text(available) +
+                              " can be withdrawn. The rest is held back for unassigned costs, deposits in transit or another "
+                              "investor's shortfall (see `tally statement`)",
+                          PayoutHoldAction::deny});
+  PayoutCleared cleared{request.key, request.investor, solvency.held_back(), {}};
+  const InvestorAccount& account = state.accounts[state.account_index.at(request.investor)];
+  for (const auto& [product, market] : state.markets) {
+    const auto holds = [&holders = market.holders](SubscriptionId subscription) { return holders.contains(subscription); };
+    if (market.price && std::ranges::any_of(account.subscriptions, holds)) cleared.marks.push_back({product, *market.price});
+  }
+  out(std::move(cleared));
+}
+
+enum class ReviewScope : std::uint8_t {
+  debtors,     // those whose equity is known without current prices, and those who are already insolvent
+  everybody,   // the input brought current prices
+  reconciled,  // as `debtors`, and no query to the broker is unanswered
+};
+
+void review_account(const TreasuryState& state, ReviewScope scope, const Moment& moment, TreasuryOut& out) {
+  if (moment.rules < 6) return;
+  if (scope == ReviewScope::everybody) {
+    for (InvestorIndex investor = 0; investor < state.accounts.size(); ++investor) review_equity(state, investor, moment, out);
+  } else {
+    for (const InvestorIndex investor : state.insolvent) review_equity(state, investor, moment, out);
+    for (const InvestorIndex investor : state.flat_debtors)
+      if (!state.insolvent.contains(investor)) review_equity(state, investor, moment, out);
+  }
+  if (moment.since < moment.now) return;  // the input was queued, and so may later ones be. EntityResumed follows them
+
+  std::vector<InvestorSolvency> solvency;
+  for (const auto& [investor, payout] : state.payouts) {
+    if (!payout.due) continue;
+    const InvestorIndex index = state.account_index.at(investor);
+    if (const auto hold = payout_hold(state, index)) {
+      hold_payout(payout, *hold, scope == ReviewScope::reconciled, moment, out);
+      continue;
+    }
+    if (solvency.empty()) solvency = solvency_of(state);
+    clear_payout(state, payout.request, solvency[index], out);
+  }
+}
+
+}  // namespace
+
+Treasury::State Treasury::shown(State state) {
+  state.confirmed = state.confirmed.counted();
+  return state;
+}
+
+void Treasury::watches(const State& state, PriceWatch& out) {
+  if (state.payouts.empty()) return;
+  Money sum;
+  for (const auto& [product, market] : state.markets) {
+    if (market.open == 0 || !market.price) continue;
+    // The quantities only make the sum change with each price. They differ so that opposite moves do not cancel out.
+    const Quantity weight = Quantity::from_units(1'000'003 + 7'919 * static_cast<Int128>(out.held.size()));
+    out.held.push_back({product, weight, 1, *market.price});
+    sum += notional(*market.price, weight);
+  }
+  if (!out.held.empty()) out.worth_least = out.worth_most = sum;
+}
+
+void Treasury::decide(const State& state, const ShardStarted&, const Moment& moment, Out<Events>& out) {
+  review_account(state, ReviewScope::debtors, moment, out);
+}
+
+// An investor's own watch reports that their equity crossed zero. The treasury's watch only records the marks.
+void Treasury::decide(const State& state, const PriceReached& reached, const Moment& moment, Out<Events>& out) {
+  if (moment.rules < 6 || reached.target.kind != EntityKind::investor) return;
+  if (const auto index = state.account_index.find(InvestorId(reached.target.key)); index != state.account_index.end())
+    review_equity(state, index->second, moment, out);
+}
+
+void Treasury::decide(const State& state, const SubscriptionUpdated& updated, const Moment&, Out<Events>& out) {
+  if (updated.version != 1 || (state.allows_short && state.allows_credit)) return;
+  out(VenuePermissionsApplied{state.permissions_applied + 1, state.allows_short, state.allows_credit, {updated.subscription}});
+}
+
+void Treasury::decide(const State& state, const InvestorLedgerUpdated& moved, const Moment& moment, Out<Events>& out) {
+  if (moved.reason == LedgerReason::deposit) review_account(state, ReviewScope::debtors, moment, out);
+}
+
+void Treasury::decide(const State& state, const FillSplit&, const Moment& moment, Out<Events>& out) {
+  review_account(state, ReviewScope::debtors, moment, out);
+}
+
+void Treasury::decide(const State& state, const InternalNettingSettled&, const Moment& moment, Out<Events>& out) {
+  review_account(state, ReviewScope::debtors, moment, out);
+}
+
+void Treasury::decide(const State& state, const FillCorrected&, const Moment& moment, Out<Events>& out) {
+  review_account(state, ReviewScope::debtors, moment, out);
+}
+
+void Treasury::decide(const State& state, const DriftResolved&, const Moment& moment, Out<Events>& out) {
+  review_account(state, ReviewScope::debtors, moment, out);
+}
+
+void Treasury::decide(const State& state, const ReconciliationCompleted&, const Moment& moment, Out<Events>& out) {
+  review_account(state, ReviewScope::reconciled, moment, out);
+}
+
+void Treasury::decide(const State& state, const EntityResumed&, const Moment& moment, Out<Events>& out) {
+  review_account(state, ReviewScope::reconciled, moment, out);
+}
+
+void Treasury::decide(const State& state, const PayoutRequested&, const Moment& moment, Out<Events>& out) {
+  review_account(state, ReviewScope::everybody, moment, out);
+}
+
+void Treasury::decide(const State& state, const ConfirmPrice& command, const Moment& moment, Out<Events>& out) {
+  if (const auto product = state.confirmed.find(fingerprint_of(command.key.text()))) {
+    if (*product == static_cast<std::uint32_t>(fingerprint_of(command.product.text()))) return;  // a retry
+    return deny(command.key, "KEY_REUSED", "this idempotency key was already used to confirm another product's price", out);
+  }
+  if (command.by.empty()) return deny(command.key, "OPERATOR_MISSING", "the command names no operator", out);
+  if (!state.jumps.contains(command.product))
+    return deny(command.key, "NO_PRICE_JUMP",
+                "there is no unconfirmed jump in the price of '" + std::string(command.product.text()) + "'", out);
+
+  const PriceConfirmed confirmed{command.key, command.by, command.product,
+                                 state.markets.at(command.product).price.value_or(Price{}), moment.now};
+  out(confirmed);
+  State after = state;  // a decision's own events are folded only after it
+  evolve(after, confirmed);
+  review_account(after, ReviewScope::everybody, moment, out);
+}
+
+void Treasury::decide(const State& state, const VenuePermissionsReported& venue, const Moment&, Out<Events>& out) {
+  if (venue.allows_short == state.allows_short && venue.allows_credit == state.allows_credit) return;
+  VenuePermissionsApplied applied{state.permissions_applied + 1, venue.allows_short, venue.allows_credit, {}};
+  for (const auto& [subscription, owner] : state.owners) applied.subscriptions.push_back(subscription);
+  out(std::move(applied));
+}
+
+}  // namespace tally
