@@ -34,6 +34,41 @@ void withdraw(const CommandLine& line, const FundsAsked& asked) {
   submit_and_print(line, command);
 }
 
+void add_cancel_withdrawal(Command group, CommandLine& line) {
+  Command command = add_account_command(group, "cancel-withdrawal",
+                                        "Cancel a withdrawal whose payout is waiting. Cash already raised for it stays in "
+                                        "the investor's free cash.", line);
+  command.example("tally investor cancel-withdrawal ann");
+  const auto asked = std::make_shared<FundsAsked>();
+  command.add_option("INVESTOR", asked->investor, "Investor name").required();
+  add_key(command, line, asked->key);
+  command.callback([asked, &line] {
+    submit_and_print(line, CancelWithdrawal{key_or_fresh(asked->key), parsed<InvestorId>(asked->investor, "INVESTOR")});
+  });
+}
+
+void add_ceiling(Command group, CommandLine& line) {
+  Command command = add_account_command(group, "ceiling",
+                                        "Set the highest leverage and risk fraction that an investor may choose. Subscriptions "
+                                        "above the ceiling are lowered to it, from their next entry.", line);
+  command.example("tally investor ceiling ann --leverage 2 --risk 0.02");
+  struct CeilingOptions {
+    std::string investor, leverage, risk, key;
+  };
+  const auto asked = std::make_shared<CeilingOptions>();
+  command.add_option("INVESTOR", asked->investor, "Investor name").required();
+  command.add_option("--leverage", asked->leverage, "Highest leverage, e.g. 2");
+  command.add_option("--risk", asked->risk, "Highest risk fraction, e.g. 0.02");
+  add_key(command, line, asked->key);
+  command.callback([asked, &line] {
+    if (asked->leverage.empty() && asked->risk.empty()) throw CommandFailed(exit_usage, "pass --leverage, --risk or both.");
+    submit_and_print(line, SetInvestorCeiling{key_or_fresh(asked->key), parsed<OperatorId>(line.by, "--by"),
+                                              parsed<InvestorId>(asked->investor, "INVESTOR"),
+                                              parsed_if<Ratio>(asked->leverage, "--leverage"),
+                                              parsed_if<Ratio>(asked->risk, "--risk")});
+  });
+}
+
 // As JSON: the whole account, or where one is named the account with that investor alone.
 void statement(const CommandLine& line, const std::string& name, bool ledger) {
   const std::optional<InvestorId> only = parsed_if<InvestorId>(name, "INVESTOR");
@@ -75,7 +110,7 @@ void add_statement(Command parent, const std::string& name, CommandLine& line) {
 }  // namespace
 
 void add_investor_commands(Command app, CommandLine& line) {
-  Command group = add_group(app, "investor", "Record deposits and withdrawals, and print statements");
+  Command group = add_group(app, "investor", "Record deposits and withdrawals, set ceilings, and print statements");
   group.example("tally investor deposit ann 10000")
       .example("tally investor statement ann");
   Command in = add_account_command(group, "deposit", "Record a deposit. If the investor does not exist yet, the first deposit "
@@ -103,6 +138,8 @@ void add_investor_commands(Command app, CommandLine& line) {
   add_key(out, line, taken->key);
   out.callback([taken, &line] { withdraw(line, *taken); });
 
+  add_cancel_withdrawal(group, line);
+  add_ceiling(group, line);
   add_statement(group, "tally investor statement", line);
   add_statement(app, "tally statement", line);
 }

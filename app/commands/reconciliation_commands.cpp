@@ -6,6 +6,7 @@
 #include "app/commands/name_and_value.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
+#include "node/answers/state_after.hpp"
 #include "node/views/account_books.hpp"
 
 namespace tally {
@@ -59,6 +60,15 @@ void print_drifts(const CommandLine& line, const Drifts& drifts) {
   print(line, rows, table);
 }
 
+void print_cash_check(const CashCheck& cash, const std::string& currency) {
+  if (cash.missing > Money{})
+    std::cout << "CASH MISSING: the broker's balance is " << money_for_people(cash.missing) << ' ' << currency
+              << " lower than the books. No withdrawal is paid until this is explained.\n";
+  if (cash.awaited > Money{})
+    std::cout << "Deposits of " << money_for_people(cash.awaited) << ' ' << currency
+              << " have not reached the broker yet, and cannot be withdrawn until they do.\n";
+}
+
 void reconcile(const CommandLine& line, const std::string& key) {
   const auto node = open_node(line.where);
   const RequestReconciliation request{key_or_fresh(key), "operator"};
@@ -78,11 +88,15 @@ void reconcile(const CommandLine& line, const std::string& key) {
   if (line.json) {
     json::array rows;
     for (const DriftView& drift : drifts.rows) rows.push_back(state_json(drift));
-    print_json(json::object{
-        {"request", completed->request}, {"clean", completed->clean}, {"differences", completed->differences}, {"drifts", rows}});
+    print_json(json::object{{"request", completed->request},
+                            {"clean", completed->clean},
+                            {"differences", completed->differences},
+                            {"drifts", rows},
+                            {"cash", state_json(completed->cash)}});
   } else {
     std::cout << (completed->clean ? "Reconciliation is clean: the broker's positions match the books.\n"
                                    : "Reconciliation breaks found: " + std::to_string(completed->differences) + "\n");
+    if (completed->cash) print_cash_check(*completed->cash, drifts.currency);
     if (!drifts.rows.empty()) print_drifts(line, drifts);
   }
   if (!completed->clean)
@@ -91,7 +105,7 @@ void reconcile(const CommandLine& line, const std::string& key) {
 
 struct DriftAsked {
   std::uint64_t drift = 0;
-  std::string reason, subscription, investor, price, key;
+  std::string reason, subscription, investor, price, among, key;
   std::vector<std::string> shares;
   bool pro_rata = false;
 };
@@ -121,11 +135,32 @@ void resolve(const CommandLine& line, const DriftAsked& asked) {
   command.investor = parsed_if<InvestorId>(asked.investor, "--investor");
   command.price = parsed_if<Price>(asked.price, "--price");
   command.pro_rata = asked.pro_rata;
+  if (!asked.among.empty() && !asked.pro_rata) throw CommandFailed(exit_usage, "--among requires --pro-rata.");
+  if (!asked.among.empty()) command.among = asked.among == "all" ? ProRataBasis::all_holders : ProRataBasis::net_side;
   if (asked.pro_rata && !asked.shares.empty())
     throw CommandFailed(exit_usage, "--pro-rata and --share cannot be used together. Pass only one.");
   const auto node = open_account(line.where);
   if (!asked.shares.empty()) command.shares = shares_in(asked, *node);
   submit_and_print(line, *node, command);
+}
+
+void add_price_commands(Command app, CommandLine& line) {
+  Command group = add_group(app, "price", "Confirm a price jump that holds up withdrawals");
+  group.example("tally price confirm SPY");
+  Command confirm = add_account_command(group, "confirm",
+                                        "Confirm that a jump in a product's price was a market move and not a stock split. "
+                                        "Withdrawals that wait for it are then paid at the current price.", line);
+  confirm.example("tally price confirm SPY");
+  struct ConfirmOptions {
+    std::string product, key;
+  };
+  const auto asked = std::make_shared<ConfirmOptions>();
+  confirm.add_option("PRODUCT", asked->product, "Product whose price jumped").required();
+  add_key(confirm, line, asked->key);
+  confirm.callback([asked, &line] {
+    submit_and_print(line, ConfirmPrice{key_or_fresh(asked->key), parsed<OperatorId>(line.by, "--by"),
+                                        parsed<ProductId>(asked->product, "PRODUCT")});
+  });
 }
 
 }  // namespace
@@ -164,14 +199,20 @@ void add_reconciliation_commands(Command app, CommandLine& line) {
   one.add_option("--assign", asked->subscription, "Subscription that receives the whole quantity or cash amount");
   one.add_option("--investor", asked->investor, "Investor who receives a cash break");
   one.add_flag("--pro-rata", asked->pro_rata,
-               "Allocate the break to all holders of the product, in proportion to their positions");
+               "Allocate the break to those who held the product when it occurred, in proportion to their positions");
+  one.add_option("--among", asked->among,
+                 "With --pro-rata: all holders, with opposite signs for longs and shorts (default for dividends and funding), or "
+                 "only the side that the account holds (default otherwise)")
+      .one_of({"all", "net-side"});
   one.add_option("--share", asked->shares,
-                 "SUBSCRIPTION=SIZE, with the same sign as the break. Repeat it for each subscription that takes a part.");
+                 "SUBSCRIPTION=SIZE, of either sign. Repeat it for each subscription. The sizes must add up to the break.");
   one.add_option("--price", asked->price,
                  "Price at which to book the quantity. For cash in another currency, the exchange rate to the account's "
                  "currency.");
   add_key(one, line, asked->key);
   one.callback([asked, &line] { resolve(line, *asked); });
+
+  add_price_commands(app, line);
 }
 
 }  // namespace tally

@@ -14,7 +14,7 @@ namespace {
 namespace json = boost::json;
 
 struct TermsAsked {
-  std::string risk, leverage, loss, notional_cap, stop_required, active;
+  std::string risk, leverage, loss, notional_cap, stop_required, active, loss_limit;
 };
 
 struct SubscriptionAsked {
@@ -42,6 +42,9 @@ void add_terms(Command command, SubscriptionAsked& asked, bool adding) {
       .one_of({"true", "false"});
   command.add_option("--active", terms.active,
                      "Whether to follow entry signals. Exit signals are always followed.").one_of({"true", "false"});
+  command.add_option("--loss-limit", terms.loss_limit,
+                     "Close, deactivate and withdraw the subscription if its equity falls below this amount, or none. The exit "
+                     "is a market order, so a price gap can lose more.");
   add_entry_options(command, asked.entry);
 }
 
@@ -70,6 +73,7 @@ void add(const CommandLine& line, const SubscriptionAsked& asked) {
   command.product = parsed<ProductId>(asked.product, "--product");
   command.capital = parsed<Money>(asked.capital, "--capital");
   command.terms = changed({}, asked.terms);
+  command.loss_limit = cap(asked.terms.loss_limit, {}, "--loss-limit");
   command.entry = changed({}, asked.entry);
   submit_and_print(line, command);
 }
@@ -78,7 +82,28 @@ CommandFailed unknown_subscription(const std::string& name) {
   return CommandFailed(exit_not_found, "there is no subscription '" + name + "'. `tally subscription list` lists them.");
 }
 
-// What is not named stays as it is.
+std::vector<SubscriptionField> fields_given(const SubscriptionAsked& asked) {
+  using Field = SubscriptionField;
+  const std::pair<const std::string&, Field> options[] = {{asked.terms.risk, Field::risk_fraction},
+                                                          {asked.terms.leverage, Field::leverage_max},
+                                                          {asked.terms.loss, Field::loss_max},
+                                                          {asked.terms.notional_cap, Field::notional_max},
+                                                          {asked.terms.stop_required, Field::stop_required},
+                                                          {asked.terms.active, Field::active},
+                                                          {asked.terms.loss_limit, Field::loss_limit},
+                                                          {asked.entry.type, Field::entry_type},
+                                                          {asked.entry.ticks, Field::entry_ticks},
+                                                          {asked.entry.limit_ticks, Field::entry_limit_ticks},
+                                                          {asked.entry.patience, Field::entry_patience_ms},
+                                                          {asked.entry.gives_up, Field::entry_gives_up},
+                                                          {asked.entry.time_in_force, Field::entry_time_in_force}};
+  std::vector<Field> given;
+  for (const auto& [value, field] : options)
+    if (!value.empty()) given.push_back(field);
+  return given;
+}
+
+// This node's copy of the account may be behind, so the command carries only the options that were given.
 void change(const CommandLine& line, const SubscriptionAsked& asked) {
   const auto node = open_account(line.where);
   ChangeSubscription command;
@@ -88,8 +113,12 @@ void change(const CommandLine& line, const SubscriptionAsked& asked) {
   const Subscription::State& state = reading.state<Subscription>(command.subscription.symbol());
   if (state.investor.empty()) throw unknown_subscription(asked.subscription);
   command.investor = state.investor;
-  command.terms = changed(state.terms, asked.terms);
-  command.entry = changed(state.entry, asked.entry);
+  command.only = fields_given(asked);
+  command.terms = changed({}, asked.terms);
+  command.loss_limit = cap(asked.terms.loss_limit, {}, "--loss-limit");
+  changed(state.entry, asked.entry);  // reports options that do not fit the order type
+  const EntryTerms any_type{.type = OrderType::limit};
+  if (const auto entry = changed(any_type, asked.entry); entry != any_type || !asked.entry.type.empty()) command.entry = entry;
   submit_and_print(line, *node, command);
 }
 
@@ -107,7 +136,8 @@ void list_subscriptions(const CommandLine& line) {
                {"LEVERAGE", true},
                {"STOP RATIO"},
                {"ENTRY ORDER"},
-               {"VERSION", true}});
+               {"VERSION", true},
+               {"LOSS LIMIT", true}});
   const Money unit = currency_unit(opened);
   json::array rows;
   reading.for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
@@ -120,11 +150,13 @@ void list_subscriptions(const CommandLine& line) {
                                 {"position", state.position.text()},
                                 {"cash", state.cash.text()},
                                 {"terms", state_json(state.terms)},
-                                {"entry", state_json(state.entry)}});
+                                {"entry", state_json(state.entry)},
+                                {"loss_limit", state.loss_limit ? json::value(state.loss_limit->level.text()) : json::value()}});
     table.row({std::string(key.text()), std::string(state.investor.text()), std::string(state.source.text()),
                std::string(state.product.text()), state.terms.active ? "yes" : "no", state.position.text(),
                money_text(state.cash, unit), state.terms.risk_fraction.text(), state.terms.leverage_max.text(),
-               state.terms.stop_required ? "required" : "optional", text_of(state.entry), std::to_string(state.version)});
+               state.terms.stop_required ? "required" : "optional", text_of(state.entry), std::to_string(state.version),
+               state.loss_limit ? money_text(state.loss_limit->level, unit) : "none"});
   });
   print(line, rows, table);
 }

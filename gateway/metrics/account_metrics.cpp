@@ -24,10 +24,20 @@ void AccountMetrics::fold_account(const Entry& entry) {
     if (const auto* account = std::get_if<AccountConfigured>(&event.body)) account_ = account->account.text();
     if (const auto* product = std::get_if<ProductDefined>(&event.body)) multipliers_[product->product] = product->multiplier;
     if (const auto* alert = std::get_if<AlertTriggered>(&event.body)) ++alerts_[std::string(alert->rule.text())];
+    fold_solvency(event.body);
     if (const auto* rejected = std::get_if<RiskRejected>(&event.body))
       rejected_[std::string(rejected->rule.text())] += rejected->intents.size();
   }
   for (const tables::Change& change : tables_.fold(entry)) take(change);
+}
+
+void AccountMetrics::fold_solvency(const Message& event) {
+  if (const auto* completed = std::get_if<ReconciliationCompleted>(&event); completed && completed->cash)
+    cash_missing_ = completed->cash->missing;
+  if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event)) {
+    if (shortfall->amount > Money{}) insolvent_.insert(shortfall->investor);
+    else insolvent_.erase(shortfall->investor);
+  }
 }
 
 void AccountMetrics::pass(Time now) {
@@ -121,6 +131,10 @@ std::vector<MetricFamilyOf> AccountMetrics::at(Time now) const {
   for (const auto& [rule, count] : rejected_) denied.samples.push_back({{{"code", rule}}, static_cast<double>(count)});
   MetricFamilyOf& alerts = family("tally_alerts_total", "Alerts of the account, by rule", Kind::counter);
   for (const auto& [rule, count] : alerts_) alerts.samples.push_back({{{"code", rule}}, static_cast<double>(count)});
+  family("tally_cash_missing", "Cash that the broker's balance lacks, beyond deposits in transit", Kind::gauge)
+      .samples.push_back({{{"account", account_}}, number(cash_missing_)});
+  family("tally_insolvent_investors", "Investors whose equity is negative", Kind::gauge)
+      .samples.push_back({{{"account", account_}}, static_cast<double>(insolvent_.size())});
   family("engine_matches_emitted_total", "Matched trades", Kind::counter).samples.push_back({{}, static_cast<double>(matches_)});
 
   MetricFamilyOf& stale =

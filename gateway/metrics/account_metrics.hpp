@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -39,6 +40,7 @@ class AccountMetrics {
   };
 
   void take(const tables::Change& change);
+  void fold_solvency(const Message& event);
 
   std::size_t top_symbols_;
   tables::AccountTables tables_;
@@ -52,6 +54,8 @@ class AccountMetrics {
   std::map<std::string, std::uint64_t> alerts_;        // by rule
   std::uint64_t accepted_ = 0;
   std::uint64_t matches_ = 0;
+  Money cash_missing_;
+  std::set<InvestorId> insolvent_;
 };
 
 }  // namespace tally

@@ -1,9 +1,15 @@
 #include "node/account/pro_rata.hpp"
 
 #include <algorithm>
+#include <map>
 
+#include "actors/drift_facts.hpp"
+#include "actors/netting_book/netting_book.hpp"
 #include "actors/netting_book/split.hpp"
+#include "actors/proportion.hpp"
 #include "actors/subscription/subscription.hpp"
+#include "market/boundary/possible.hpp"
+#include "node/account/drift_history.hpp"
 #include "node/storage/shard_reading.hpp"
 
 namespace tally {
@@ -68,20 +74,77 @@ std::vector<DriftShare> pro_rata(const OpenDrift& drift, std::vector<DriftHolder
   return shares;
 }
 
-std::vector<DriftShare> pro_rata(const Journal& journal, Symbol account, std::uint64_t drift,
+// The side opposite the account's takes its part at the rate per unit, with the other sign. The net side takes that much more.
+std::vector<DriftShare> pro_rata(const OpenDrift& drift, const std::vector<DriftHolder>& holders, Quantity lot,
+                                 ProRataBasis basis) {
+  const Quantity net = held_by(holders);
+  std::vector<DriftHolder> opposite = holders;
+  std::erase_if(opposite, [&](const DriftHolder& holder) { return sign(holder.position) * sign(net) >= 0; });
+  if (basis == ProRataBasis::net_side || opposite.empty()) return pro_rata(drift, holders, lot);
+
+  const auto as_money = [](Quantity quantity) { return Money::from_units(quantity.units()); };
+  const auto opposite_part = [&](Money whole) {
+    const Money size = proportion_of(abs(whole), abs(held_by(opposite)).units(), abs(net).units());
+    return whole < Money{} ? size : -size;
+  };
+  if (boundary::beyond_measure([&] { return opposite_part(drift.amount) + opposite_part(as_money(drift.difference)); }))
+    return {};
+  OpenDrift theirs = drift, ours = drift;
+  theirs.amount = opposite_part(drift.amount);
+  theirs.difference = Quantity::from_units(opposite_part(as_money(drift.difference)).units() / lot.units() * lot.units());
+  std::vector<DriftShare> shares = pro_rata(theirs, opposite, lot);
+  if (!shares.empty()) {
+    ours.amount -= theirs.amount;
+    ours.difference -= theirs.difference;
+  }
+  const std::vector<DriftShare> net_shares = pro_rata(ours, holders, lot);
+  if (net_shares.empty()) return {};
+  shares.insert(shares.end(), net_shares.begin(), net_shares.end());
+  return shares;
+}
+
+std::vector<DriftShare> pro_rata(const Journal& journal, Symbol account, const ResolveDrift& command,
                                  std::span<const ProductDefined> products) {
   ShardReading reading(journal, account);
   const auto drifts = reading.state<Reconciliation>(account).drifts;
-  const auto open = drifts.find(drift);
+  const auto open = drifts.find(command.drift);
   if (open == drifts.end()) return {};
-  const auto product = std::ranges::find(products, open->second.product, &ProductDefined::product);
-  if (product == products.end()) return {};
-  std::vector<DriftHolder> holders;
+  const ProductId product = open->second.product;
+  const auto configured = std::ranges::find(products, product, &ProductDefined::product);
+  const Quantity lot = configured != products.end() ? configured->lot : reading.state<NettingBook>(product.symbol()).lot;
+  if (lot <= Quantity{}) return {};
+  std::vector<DriftHolder> today;
   reading.for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
-    if (state.product == product->product) holders.push_back({SubscriptionId(key), state.position});
+    if (state.product == product) today.push_back({SubscriptionId(key), state.position});
   });
-  std::ranges::sort(holders, {}, &DriftHolder::subscription);
-  return pro_rata(open->second, std::move(holders), product->lot);
+
+  std::map<SubscriptionId, std::pair<Quantity, Money>> sums;
+  for (const DriftPart& part : drift_history(journal, account, command.drift, product, today)) {
+    if (part.quantity == Quantity{} && part.amount == Money{}) continue;
+    OpenDrift fact = open->second;
+    fact.difference = part.quantity;
+    fact.amount = part.amount;
+    const ProRataBasis by_reason = basis_named_by(command.reason).value_or(ProRataBasis::net_side);
+    const auto shares = pro_rata(fact, part.holders, lot, command.among.value_or(basis_named_by(part.cause).value_or(by_reason)));
+    if (shares.empty()) return {};
+    for (const DriftShare& share : shares) {
+      sums[share.subscription].first += share.quantity.value_or(Quantity{});
+      sums[share.subscription].second += share.amount.value_or(Money{});
+    }
+  }
+  std::vector<DriftShare> shares;
+  for (const auto& [subscription, sum] : sums) {
+    if (sum.first != Quantity{}) shares.push_back({subscription, sum.first, {}});
+    if (sum.second != Money{}) shares.push_back({subscription, {}, sum.second});
+  }
+  return shares;
+}
+
+std::vector<DriftShare> pro_rata(const Journal& journal, Symbol account, std::uint64_t drift,
+                                 std::span<const ProductDefined> products) {
+  ResolveDrift command;
+  command.drift = drift;
+  return pro_rata(journal, account, command, products);
 }
 
 }  // namespace tally

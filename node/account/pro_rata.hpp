@@ -1,5 +1,5 @@
-// A drift shared out by what each subscription holds of its product. Those carry it who are on the side that the account holds:
-// the provider never saw the others.
+// A drift shared out by what each subscription held of its product. A cost that arises on the account's net position is shared by
+// that side alone. A payment per unit held, such as a dividend, is shared by longs and shorts with opposite signs.
 //
 // Laws
 //  - The shares are the whole drift, to the last unit, or there are none.
@@ -17,10 +17,17 @@ struct DriftHolder {
   Quantity position;  // signed
 };
 
-// In the order of the holders. None where nobody holds a lot of it.
+// Among the net side, in the order of the holders. None where nobody holds a lot of it.
 std::vector<DriftShare> pro_rata(const OpenDrift& drift, std::vector<DriftHolder> holders, Quantity lot);
 
-// Of an account as it stands. None where that drift is not open.
+// The same among the holders that `basis` names.
+std::vector<DriftShare> pro_rata(const OpenDrift& drift, const std::vector<DriftHolder>& holders, Quantity lot,
+                                 ProRataBasis basis);
+
+// Each fact of an account's open drift by the holders at its time (drift_history.hpp), ascending by subscription. None if the
+// drift is not open or one of its facts had no holder.
+std::vector<DriftShare> pro_rata(const Journal& journal, Symbol account, const ResolveDrift& command,
+                                 std::span<const ProductDefined> products);
 std::vector<DriftShare> pro_rata(const Journal& journal, Symbol account, std::uint64_t drift,
                                  std::span<const ProductDefined> products);
 

@@ -1,6 +1,7 @@
 #include "node/answers/command_result.hpp"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "messages/catalog.hpp"
@@ -106,7 +107,8 @@ std::vector<EntryPtr> first_answer(const Journal& journal, Symbol account, const
       };
       if (cascade.size() > 1 && !any_event(cascade, stopped_over_it)) {
         forget_who_went_on(cascade, journal, account, before);
-        if (any_event(cascade, is_a<WithdrawalRequested>) && !any_event(cascade, is_a<WithdrawalSettled>))
+        if ((any_event(cascade, is_a<WithdrawalRequested>) || any_event(cascade, is_a<PayoutRequested>)) &&
+            !any_event(cascade, is_a<WithdrawalSettled>))
           add_what_followed(cascade, journal, account, message, before);
         return cascade;
       }
@@ -181,6 +183,9 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
   Denials denials;
   std::set<RuleId> commands;  // the command's own denial is how it ends
   std::optional<WithdrawalRequested> collecting;
+  std::map<InvestorId, PayoutHeld> waiting_payouts;
+  std::set<IdempotencyKey> cancelled;
+  std::map<InvestorId, Money> held_back;
   const auto whose = [&](const auto& withdrawal) {  // empty where the command itself asked for it
     for (const Event& event : answer.cascade.front()->events)
       if (const auto* asked = std::get_if<WithdrawFunds>(&event.body); asked && asked->key == withdrawal.key)
@@ -192,16 +197,32 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
     for (const Event& event : entry->events) {
       if (const auto* requested = std::get_if<WithdrawalRequested>(&event.body)) collecting = *requested;
       if (const auto* denied = std::get_if<CommandDenied>(&event.body)) commands.insert(denied->rule);
+      if (const auto* cancel = std::get_if<WithdrawalCancelled>(&event.body)) cancelled.insert(cancel->withdrawal);
+      if (const auto* held = std::get_if<PayoutHeld>(&event.body); held && held->action != PayoutHoldAction::deny) {
+        waiting_payouts.insert_or_assign(held->investor, *held);
+        collecting.reset();
+      }
+      if (const auto* cleared = std::get_if<PayoutCleared>(&event.body)) {
+        waiting_payouts.erase(cleared->investor);
+        held_back[cleared->investor] = cleared->held_back;
+      }
       const auto* settled = std::get_if<WithdrawalSettled>(&event.body);
       if (!settled) continue;
       collecting.reset();
+      waiting_payouts.erase(settled->investor);
+      if (cancelled.contains(settled->key)) continue;
+      const char* cause =
+          held_back[settled->investor] > Money{} ? " is held back or could not be released" : " could not be released";
       const Money missing = settled->asked - settled->paid;
       remarks.push_back(whose(*settled) + "paid " + money_for_people(settled->paid) +
                         (missing == Money{} ? ""
                                             : " of " + money_for_people(settled->asked) + " requested. The remaining " +
-                                                  money_for_people(missing) + " could not be released"));
+                                                  money_for_people(missing) + cause));
     }
   }
+  for (const auto& [investor, held] : waiting_payouts)
+    remarks.push_back(whose(held) + "not paid yet (" + std::string(held.rule.text()) + "): " + held.reason +
+                      ". Repeat the withdrawal with the same key to see the result");
   if (collecting)
     remarks.push_back(whose(*collecting) + "payment is pending while cash is released from the investor's subscriptions. " +
                       "If the investor's equity is less than the " + money_for_people(collecting->amount) +

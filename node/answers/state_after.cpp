@@ -23,8 +23,9 @@ std::string terms_of(const SubscriptionUpdated& now) {
   std::string text = name(now.subscription) + " follows " + name(now.source) + " on " + name(now.product) +
                      " with risk fraction " + now.terms.risk_fraction.text() + ", maximum leverage " +
                      now.terms.leverage_max.text();
-  if (now.terms.loss_max) text += ", risk budget capped at " + money_for_people(*now.terms.loss_max) + " per trade";
+  if (now.terms.loss_max) text += ", risk amount for sizing capped at " + money_for_people(*now.terms.loss_max);
   if (now.terms.notional_max) text += ", maximum notional " + money_for_people(*now.terms.notional_max);
+  if (now.loss_limit) text += ", loss limit at an equity of " + money_for_people(now.loss_limit->level);
   return text + (now.terms.active ? "" : " (inactive: opens no new positions)");
 }
 
@@ -53,6 +54,17 @@ struct Sentence {
   const Message& asked;
 
   std::string operator()(const SubscriptionUpdated& now) const { return terms_of(now); }
+  std::string operator()(const InvestorCeilingSet& set) const {
+    std::string text = name(set.investor) + " may choose at most";
+    if (set.leverage_max) text += " leverage " + set.leverage_max->text() + (set.risk_fraction ? " and" : "");
+    return set.risk_fraction ? text + " risk fraction " + set.risk_fraction->text() : text;
+  }
+  std::string operator()(const WithdrawalCancelled& cancelled) const {
+    return "The withdrawal of " + name(cancelled.investor) + " is cancelled";
+  }
+  std::string operator()(const PriceConfirmed& confirmed) const {
+    return "The price of " + name(confirmed.product) + " is confirmed at " + confirmed.price.text();
+  }
   std::string operator()(const SignalReceived& heard) const { return signal_of(heard); }
   std::string operator()(const LimitsChanged& now) const { return limits_of(now, std::holds_alternative<ChangeBudgets>(asked)); }
   std::string operator()(const IntentCreated& wish) const {
@@ -126,6 +138,7 @@ std::string money_sentence(const InvestorStatement& investor, const std::string&
 std::optional<InvestorId> whose_money(const Message& message) {
   if (const auto* deposit = std::get_if<DepositFunds>(&message)) return deposit->investor;
   if (const auto* withdrawal = std::get_if<WithdrawFunds>(&message)) return withdrawal->investor;
+  if (const auto* cancel = std::get_if<CancelWithdrawal>(&message)) return cancel->investor;
   if (const auto* added = std::get_if<AddSubscription>(&message)) return added->investor;
   if (const auto* allotted = std::get_if<AllotCapital>(&message)) return allotted->investor;
   if (const auto* released = std::get_if<ReleaseCapital>(&message)) return released->investor;

@@ -4,8 +4,12 @@
 #include <set>
 
 #include "market/bars/timeframe.hpp"
+#include "actors/dedupe_window.hpp"
 #include "actors/risk_authority/rules.hpp"
 #include "files/yaml_document.hpp"
+#include "node/config/check_costs.hpp"
+#include "node/config/public_origin.hpp"
+#include "node/config/read_price_freshness.hpp"
 #include "node/config/read_feed_settings.hpp"
 #include "node/config/read_indicator_settings.hpp"
 #include "node/core/checksummed_file.hpp"
@@ -20,7 +24,6 @@ namespace {
 
 constexpr std::size_t products_max = 4'096;  // each has a signal, a netting book and a place with the risk authority
 constexpr std::int64_t ms_max = 36'500 * (ns_per_day / ns_per_ms);  // a moment beyond that may be beyond all time
-constexpr std::int64_t dedupe_days = 7;  // the hot index of every entity that dedupes; the log keeps keys for ever
 
 struct NettingSettings {
   std::int64_t window_ms = 0;
@@ -40,8 +43,19 @@ void want_ms(YamlSection& section, std::string_view key, std::int64_t ms) {
   if (ms > ms_max) section.refuse(key, "must be at most " + std::to_string(ms_max) + " (100 years)");
 }
 
+// All of these keys are optional.
+void read_solvency_keys(YamlSection& section, AccountConfigured& account) {
+  if (section.has("guarantor")) account.guarantor = section.value<std::optional<InvestorId>>("guarantor");
+  if (section.has("priceJumpFactor")) account.price_jump_factor = section.value<Ratio>("priceJumpFactor");
+  if (section.has("cashTransitMs")) account.cash_transit_ms = section.value<std::int64_t>("cashTransitMs");
+  if (account.guarantor && account.guarantor->empty()) section.refuse("guarantor", "must be an investor's name, or none");
+  if (account.price_jump_factor <= Ratio::whole(1)) section.refuse("priceJumpFactor", "must be greater than 1");
+  want_ms(section, "cashTransitMs", account.cash_transit_ms);
+}
+
 void read_account(YamlSection section, Profile& profile) {
-  section.fill(profile.account, {"venue", "reconcile_overlap_ms"});
+  section.fill(profile.account, {"venue", "reconcile_overlap_ms", "guarantor", "price_jump_factor", "cash_transit_ms"});
+  read_solvency_keys(section, profile.account);
   if (section.has("reconcileOverlapMs")) profile.account.reconcile_overlap_ms = section.value<std::int64_t>("reconcileOverlapMs");
   section.finish();
   if (profile.account.account.empty()) section.refuse("account", "must not be empty");
@@ -66,6 +80,8 @@ void read_venue_reach(YamlSection& section, VenueReach& reach) {
   maybe("address", reach.address);
   maybe("unencrypted", reach.unencrypted);
   maybe("cancelOnDisconnect", reach.cancel_on_disconnect);
+  maybe("allowShort", reach.allow_short);
+  maybe("allowCredit", reach.allow_credit);
   maybe("ordersPerSecondMax", reach.orders_per_second_max);
   maybe("notionalPerSecondMax", reach.notional_per_second_max);
   want_at_least(section, "ordersPerSecondMax", reach.orders_per_second_max, 1);
@@ -95,6 +111,7 @@ void read_venue(YamlSection section, Profile& profile) {
                                    {"rejectProbability", profile.venue.reject_probability},
                                    {"duplicateProbability", profile.venue.duplicate_probability}})
     if (share < Ratio{} || share > Ratio::whole(1)) section.refuse(key, "must be between 0 and 1");
+  check_fees(section, profile.venue);
   profile.account.venue = profile.venue.venue;
 }
 
@@ -104,7 +121,8 @@ void read_products(YamlSection& top, const NettingSettings& netting, Profile& pr
   std::set<ProductId> names;
   for (YamlSection& section : listed) {
     ProductDefined product;
-    section.fill(product, {"minimum_unit", "netting_window_ms", "mid_wait_ms", "mid_age_ms_max", "negative_prices"});
+    section.fill(product,
+                 {"minimum_unit", "netting_window_ms", "mid_wait_ms", "mid_age_ms_max", "negative_prices", "dedupe_ttl_days"});
     if (section.has("negativePrices")) product.negative_prices = section.value<bool>("negativePrices");  // most have none
     section.finish();
     if (product.product.empty()) section.refuse("product", "must not be empty");
@@ -175,12 +193,12 @@ BudgetSettings read_budgets(YamlSection section) {
   return budgets;
 }
 
-void read_dedupe(YamlSection section) {
-  if (section.value<std::int64_t>("ttlDays") != dedupe_days)
-    section.refuse("ttlDays",
-                   "must be " + std::to_string(dedupe_days) + " in this build. "
-                   "Older keys are still deduplicated from the journal");
+void read_dedupe(YamlSection section, Profile& profile) {
+  const auto days = section.value<std::int64_t>("ttlDays");
   section.finish();
+  if (days < 1 || days > dedupe_ttl_days_max)
+    section.refuse("ttlDays", "must be between 1 and " + std::to_string(dedupe_ttl_days_max));
+  for (ProductDefined& product : profile.products) product.dedupe_ttl_days = days;
 }
 
 void read_supervision(YamlSection section, SupervisionPolicy& policy) {
@@ -250,6 +268,12 @@ void read_cluster(YamlSection section, ClusterHabits& cluster) {
 
 void read_console(YamlSection section, ConsoleHabits& console) {
   section.fill(console);
+  if (section.has("publicOrigin")) console.public_origin = section.value<std::string>("publicOrigin");
+  try {
+    if (!console.public_origin.empty()) console.public_origin = canonical_origin(console.public_origin);
+  } catch (const std::invalid_argument& error) {
+    section.refuse("publicOrigin", error.what());
+  }
   section.finish();
   try {
     if (!console.listen.empty()) is_name(console.listen);
@@ -294,7 +318,7 @@ Profile profile_of(YamlSection top) {
   read_products(top, netting, profile);
   read_limits(top.section("limits"), top.section("tradepicker"), profile.limits, profile.picker_key);
   if (top.has("budgets")) profile.budgets = read_budgets(top.section("budgets"));
-  read_dedupe(top.section("dedupe"));
+  read_dedupe(top.section("dedupe"), profile);
   read_supervision(top.section("supervision"), profile.supervision);
   read_storage(top.section("storage"), profile.storage);
   if (top.has("monitoring")) read_monitoring(top.section("monitoring"), profile.monitoring);
@@ -314,6 +338,7 @@ Profile profile_of(YamlSection top) {
     section.finish();
   }
   if (top.has("prices")) profile.prices_timeframe = read_prices_timeframe(top.section("prices"));
+  if (top.has("fluss")) profile.price_freshness_ns = read_price_freshness(top.section("fluss"), profile.feeds);
   if (top.has("indicators")) profile.indicators = read_indicator_settings(top, profile.products);
   top.finish();
   return profile;

@@ -62,6 +62,7 @@ BOOST_DESCRIBE_STRUCT(ClusterHabits, (), (spread))
 struct ConsoleHabits {
   std::string listen;                   // HOST:PORT; empty: none
   std::vector<std::string> names;       // by which browsers call this machine, beside its own
+  std::string public_origin{};          // the console's address behind a reverse proxy; empty: none
 };
 BOOST_DESCRIBE_STRUCT(ConsoleHabits, (), (listen, names))
 
@@ -72,6 +73,8 @@ struct VenueReach {
   bool cancel_on_disconnect = false;
   std::uint32_t orders_per_second_max = 200;  // what the last hop lets through, whatever was approved
   Money notional_per_second_max = Money::whole(100'000'000);
+  bool allow_short = true;                    // false: the account cannot be short at this venue
+  bool allow_credit = true;                   // false: it cannot borrow cash there
 };
 
 BOOST_DESCRIBE_STRUCT(SupervisionPolicy, (),
@@ -105,6 +108,7 @@ struct Profile {
   EngineOutputs engine_outputs = EngineOutputs::full;
   Lateness lateness;
   std::string prices_timeframe;             // of the bars in price_1m_history; empty: as the venue was shown them
+  std::int64_t price_freshness_ns = 0;      // fluss.freshness.price; 0: not set
 };
 
 // Throws ProfileError: one line, file:line:column and what to do about it.

@@ -63,7 +63,10 @@ void MarketView::capture(const Message& input, std::vector<Message>& captured) c
   std::lock_guard lock(mutex_);
   if (const auto* signal = std::get_if<SendSignal>(&input)) return capture_one(signal->product, captured);
   if (const auto* withdrawal = std::get_if<WithdrawFunds>(&input)) return capture_marks(withdrawal->investor, captured);
-  if (std::holds_alternative<RequestReconciliation>(input) || std::holds_alternative<ConfirmRearm>(input))
+  if (const auto* change = std::get_if<ChangeSubscription>(&input); change && change->loss_limit)
+    return capture_marks(change->investor, captured);
+  if (std::holds_alternative<RequestReconciliation>(input) || std::holds_alternative<ConfirmRearm>(input) ||
+      std::holds_alternative<ConfirmPrice>(input))
     return capture_marks({}, captured);
   const auto* deadline = std::get_if<DeadlineReached>(&input);
   if (!deadline) return;

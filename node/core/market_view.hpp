@@ -29,8 +29,8 @@ class MarketView {
   //   SendSignal                     mark and top of its product
   //   DeadlineReached                of a netting book: of its product; of a subscription: of all; of the risk authority: all
   //                                  marks, the last ones of the deadline's UTC day where the next one has begun meanwhile
-  //   WithdrawFunds                  one mark a product, asked by the investor
-  //   RequestReconciliation, ConfirmRearm   all marks: what is judged next is judged on present prices
+  //   WithdrawFunds                  one mark a product, asked by the investor. The same for a change that sets a loss limit
+  //   RequestReconciliation, ConfirmRearm, ConfirmPrice   all marks: what is judged next is judged on present prices
   void capture(const Message& input, std::vector<Message>& captured) const;
 
  private:

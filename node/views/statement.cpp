@@ -4,6 +4,8 @@
 
 #include "actors/investor/investor.hpp"
 #include "actors/subscription/subscription.hpp"
+#include "actors/treasury/solvency.hpp"
+#include "actors/treasury/treasury.hpp"
 #include "node/views/present_prices.hpp"
 #include "node/storage/shard_reading.hpp"
 
@@ -35,6 +37,7 @@ SubscriptionStatement line_of(Symbol key, const Subscription::State& state, cons
   line.fees = state.fees;
   line.cash = state.cash;
   line.buffer = state.buffer;
+  if (state.loss_limit) line.loss_limit = state.loss_limit->level;
   line.virtual_capital = state.cash + state.buffer;
   if (const auto mark = books.marks.find(state.product); mark != books.marks.end()) {
     line.mark = mark->second.price;
@@ -53,6 +56,35 @@ void add(InvestorStatement& investor, SubscriptionStatement line) {
   investor.subscriptions.push_back(std::move(line));
 }
 
+// The treasury's view at the statement's prices.
+TreasuryState treasury_at_marks(ShardReading& reading, const AccountBooks& books) {
+  TreasuryState treasury = reading.state<Treasury>(books.account.account.symbol());
+  for (const auto& [product, mark] : books.marks) treasury.markets[product].price = mark.price;
+  return treasury;
+}
+
+void add_ceilings(InvestorStatement& investor, const Investor::State& state) {
+  investor.leverage_ceiling = state.leverage_ceiling;
+  investor.risk_ceiling = state.risk_ceiling;
+  for (SubscriptionStatement& line : investor.subscriptions)
+    if (const auto holding = state.holdings.find(line.subscription); holding != state.holdings.end())
+      line.ceiling = holding->second.ceiling;
+}
+
+// A hold that the broker's response ends only delays a payout, so it is shown only while one waits.
+void add_solvency(InvestorStatement& investor, const Investor::State& state, const InvestorSolvency& solvency,
+                  const std::optional<PayoutHold>& hold, Money minimum_unit) {
+  investor.shortfall = solvency.shortfall();
+  investor.held_back = solvency.held_back();
+  investor.shortfall_share = solvency.shortfall_share;
+  if (state.withdrawal) investor.pending_withdrawal = state.withdrawal->asked + (state.queued ? state.queued->asked : Money{});
+  const bool only_delays = hold && hold->doubt && hold->rule != payout_rule::cash_missing;
+  if (!hold || only_delays) investor.withdrawable = withdrawable(state, minimum_unit, investor.virtual_capital - investor.held_back);
+  if (!hold || (only_delays && !state.withdrawal)) return;
+  investor.withdrawal_hold = hold->rule.text();
+  investor.withdrawal_hold_reason = hold->reason;
+}
+
 std::map<InvestorId, InvestorStatement> investors_of(ShardReading& reading, const AccountBooks& books) {
   std::map<InvestorId, InvestorStatement> investors;
   reading.for_each<Investor>([&](Symbol key, const Investor::State& state) {
@@ -69,9 +101,16 @@ std::map<InvestorId, InvestorStatement> investors_of(ShardReading& reading, cons
   reading.for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
     if (!state.investor.empty()) add(investors[state.investor], line_of(key, state, books));
   });
+  const TreasuryState treasury = treasury_at_marks(reading, books);
+  const std::vector<InvestorSolvency> solvency = solvency_of(treasury);
   reading.for_each<Investor>([&](Symbol key, const Investor::State& state) {
     InvestorStatement& investor = investors[InvestorId(key)];
-    investor.withdrawable = withdrawable(state, books.account.minimum_unit, investor.virtual_capital);
+    add_ceilings(investor, state);
+    const auto index = treasury.account_index.find(investor.investor);
+    if (index == treasury.account_index.end())  // the treasury has not seen the first deposit yet
+      add_solvency(investor, state, {}, std::nullopt, books.account.minimum_unit);
+    else
+      add_solvency(investor, state, solvency[index->second], payout_hold(treasury, index->second), books.account.minimum_unit);
   });
   // Who never paid in and holds nothing was only asked about.
   std::erase_if(investors, [](const auto& pair) {
@@ -115,9 +154,11 @@ AccountStatement account_statement(const Journal& journal, Symbol account, Symbo
   AccountBooks books = account_books(journal, account, venue);
   std::set<ProductId> held;
   for (const auto& [product, quantity] : books.positions) held.insert(product);
+  ShardReading reading(journal, account);
+  for (const auto& [product, market] : reading.state<Treasury>(account).markets)
+    if (market.open > 0) held.insert(product);  // also if it was only crossed internally
   if (prices)
     for (const MarkCaptured& price : prices(held)) books.see(price);
-  ShardReading reading(journal, account);
   return statement_of(reading, books);
 }
 
@@ -130,6 +171,9 @@ AccountStatement statement_of(ShardReading& reading, const AccountBooks& books) 
   statement.offset = books.offset;
   statement.at = books.at;
   for (const auto& [id, investor] : investors) statement.investors.push_back(investor);
+  for (const InvestorStatement& investor : statement.investors) statement.shortfall += investor.shortfall;
+  statement.cash_missing = reading.state<Treasury>(statement.account.symbol()).cash_check.missing;
+  statement.guarantor = books.account.guarantor;
   statement.conservation = conservation_of(investors, books);
   for (const auto& [number, drift] : books.drifts)
     if (!drift.resolution) statement.drifts.push_back(drift);

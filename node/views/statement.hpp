@@ -28,10 +28,12 @@ struct SubscriptionStatement {
   Money cash;
   Money buffer;                         // its share of the investor's buffer
   Money virtual_capital;                // cash + marked position + buffer
+  std::optional<Money> loss_limit{};    // the equity below which it is closed and withdrawn
+  SubscriptionTerms ceiling{};          // the most that the investor may choose
 };
 BOOST_DESCRIBE_STRUCT(SubscriptionStatement, (),
                       (subscription, source, product, active, position, average_price, mark, mark_at, realized, unrealized, fees,
-                       cash, buffer, virtual_capital))
+                       cash, buffer, virtual_capital, loss_limit, ceiling))
 
 struct InvestorStatement {
   InvestorId investor;
@@ -46,10 +48,19 @@ struct InvestorStatement {
   Money withdrawable;       // at once, without touching a subscription
   Money result;             // virtual_capital - deposits + withdrawals
   std::vector<SubscriptionStatement> subscriptions;
+  Money shortfall{};        // by how much this investor's equity is below zero
+  Money held_back{};        // equity that cannot be withdrawn: for unassigned costs, deposits in transit and others' shortfalls
+  Money shortfall_share{};  // the part of held_back that covers others' shortfalls
+  std::optional<Money> pending_withdrawal{};  // requested and not paid yet
+  std::string withdrawal_hold{};              // the rule by which nothing is paid now; empty: none
+  std::string withdrawal_hold_reason{};
+  std::optional<Ratio> leverage_ceiling{};    // as set for the investor; each subscription also has its own
+  std::optional<Ratio> risk_ceiling{};
 };
 BOOST_DESCRIBE_STRUCT(InvestorStatement, (),
                       (investor, deposits, withdrawals, unallotted, buffer, realized, unrealized, fees, virtual_capital,
-                       withdrawable, result, subscriptions))
+                       withdrawable, result, subscriptions, shortfall, held_back, shortfall_share, pending_withdrawal,
+                       withdrawal_hold, withdrawal_hold_reason, leverage_ceiling, risk_ceiling))
 
 // The sum over the investors' places against the account's own track.
 struct PositionCheck {
@@ -77,8 +88,12 @@ struct AccountStatement {
   Conservation conservation;
   std::vector<DriftView> drifts;   // open ones: the account's own line, on no investor
   Money minimum_unit = one_cent;   // of the currency, for display; not part of the JSON form
+  Money shortfall{};               // the sum of all negative equity
+  Money cash_missing{};            // at the broker, as of the last reconciliation
+  std::optional<InvestorId> guarantor{};
 };
-BOOST_DESCRIBE_STRUCT(AccountStatement, (), (account, currency, offset, at, investors, conservation, drifts))
+BOOST_DESCRIBE_STRUCT(AccountStatement, (),
+                      (account, currency, offset, at, investors, conservation, drifts, shortfall, cash_missing, guarantor))
 
 // `prices` answers with newer ones than the journal's, of what the account held (present_prices.hpp).
 using PricesOf = std::function<std::vector<MarkCaptured>(const std::set<ProductId>& held)>;

@@ -38,8 +38,29 @@ void print_investor(std::ostream& out, const InvestorStatement& investor, const 
   sums.row({"equity", shown(investor.virtual_capital)});
   sums.row({"free cash", shown(investor.unallotted)});
   sums.row({"rounding buffer", investor.buffer.text()});   // a residual, so it is exact
+  const Money for_costs = investor.held_back - investor.shortfall_share;
+  if (investor.shortfall > Money{}) sums.row({"shortfall (owed)", shown(investor.shortfall)});
+  if (investor.shortfall_share > Money{}) sums.row({"held back for others' shortfall", shown(investor.shortfall_share)});
+  if (for_costs > Money{}) sums.row({"held back for costs and transfers", shown(for_costs)});
+  if (investor.pending_withdrawal) sums.row({"pending withdrawal", shown(*investor.pending_withdrawal)});
   sums.row({"available to withdraw", shown(investor.withdrawable)});
   sums.print(out, false);
+  for (const SubscriptionStatement& line : investor.subscriptions)
+    if (line.loss_limit)
+      out << "Loss limit: " << line.subscription.text() << " is closed and withdrawn if its equity falls below "
+          << shown(*line.loss_limit) << '\n';
+  if (!investor.withdrawal_hold.empty())
+    out << "Withdrawals are on hold (" << investor.withdrawal_hold << "): " << investor.withdrawal_hold_reason << '\n';
+}
+
+void print_solvency(std::ostream& out, const AccountStatement& statement) {
+  const auto shown = [&](Money amount) { return money_text(amount, statement.minimum_unit) + ' ' + statement.currency; };
+  if (statement.shortfall > Money{})
+    out << "SHORTFALL: negative equity of " << shown(statement.shortfall) << " is held back from "
+        << (statement.guarantor ? "the guarantor " + std::string(statement.guarantor->text()) + " first, then from " : "")
+        << "the other investors\n";
+  if (statement.cash_missing > Money{})
+    out << "CASH MISSING: the broker's balance is " << shown(statement.cash_missing) << " lower than the books\n";
 }
 
 // The provider holds what it confirmed, and what is drift.
@@ -80,6 +101,7 @@ void print_statement(std::ostream& out, const AccountStatement& statement, const
   for (const InvestorStatement& investor : statement.investors)
     if (!only || *only == investor.investor) print_investor(out, investor, statement.currency, statement.minimum_unit, bold);
   print_conservation(out, statement);
+  print_solvency(out, statement);
   print_drift(out, statement.drifts, statement.currency);
 }
 
