@@ -51,6 +51,8 @@ std::string cause_of_rule(RuleId rule) {
       {"ORDER_EXPIRED", "the order expired"},
       {"ORDER_UNANSWERED", "the broker did not respond"},
       {"CANCELLED", "the trade was cancelled before an order was sent"},
+      {"NOT_JUDGED", "the risk check did not finish in time"},
+      {"KEPT_AS_FEE", "the broker kept part of the quantity as its fee"},
       // Withdrawals
       {"CASH_MISSING", "the broker reports less cash than expected, and an operator must resolve the difference first"},
       {"COST_UNPRICED", "the broker charged a cost in another currency, and an operator must assign the cost first"},
@@ -59,6 +61,7 @@ std::string cause_of_rule(RuleId rule) {
       {"PRICE_JUMP", "a price jumped as in a stock split, and the broker or an operator must confirm the position first"},
       {"RECONCILIATION_PENDING", "the account is being reconciled with the broker"},
       // Alerts
+      {"WITHDRAWAL_WAITING", "a withdrawal is on hold. Your statement gives the reason"},
       {"FORCED_FLAT_UNFILLED", "the position could not be closed yet, and the order will be retried"},
       {"REDUCTION_UNFILLED", "the position could not be reduced for a withdrawal"},
   };

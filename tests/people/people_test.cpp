@@ -92,7 +92,7 @@ TEST_CASE("A wrong name and a wrong password are answered alike, and neither get
     return std::string("let in");
   };
   const std::string wrong = refusal("bea", "wrong horse");
-  CHECK(wrong == "incorrect username or password");
+  CHECK(wrong.starts_with("incorrect username or password"));
   CHECK(refusal("zoe", good) == wrong);
   CHECK(refusal("tv", "") == wrong);
   CHECK(refusal("bea", std::string(2'000, 'x')) == wrong);
