@@ -13,6 +13,8 @@ std::string cause_of_rule(RuleId rule) {
       {"INVESTOR_HALTED", "trading was halted for the investor"},
       {"SUBSCRIPTION_HALTED", "trading was halted for the subscription"},
       {"STRATEGY_OFF", "the strategy was disabled"},
+      {"OPENINGS_STOPPED", "new positions were blocked before the order was filled"},
+      {"ASK_AGAIN", "the order was cancelled by a halt"},
       {"INACTIVE", "the subscription was disabled"},
       {"NOT_RECONCILED", "the account was not yet reconciled with the broker"},
       {"DRIFT_OPEN", "an operator had not yet resolved a difference from the broker's records"},
