@@ -54,4 +54,23 @@ struct BarObserved {
 };
 BOOST_DESCRIBE_STRUCT(BarObserved, (), (product, open, high, low, close, volume, opened_at, closed_at))
 
+// The prices of one side of the book during a bar.
+struct QuoteBar {
+  Price open;
+  Price high;
+  Price low;
+  Price close;
+};
+BOOST_DESCRIBE_STRUCT(QuoteBar, (), (open, high, low, close))
+
+// The bids and asks of the BarObserved that follows it. In that bar, a simulated venue buys at the ask and sells at the bid.
+struct BarQuoted {
+  static constexpr About about{4, 1, Layer::market, "md.bar", "product closed_at", all_fields, Speaker::shard, 6};
+  ProductId product;
+  QuoteBar bid;
+  QuoteBar ask;
+  Time closed_at;
+};
+BOOST_DESCRIBE_STRUCT(BarQuoted, (), (product, bid, ask, closed_at))
+
 }  // namespace tally

@@ -20,6 +20,13 @@ Price where(const Point& a, const Point& b, Time at) {
 
 }  // namespace
 
+Price price_on(const Path& path, Time at) {
+  if (at <= path.front().at) return path.front().price;
+  for (std::size_t i = 1; i < path.size(); ++i)
+    if (at < path[i].at) return where(path[i - 1], path[i], at);
+  return path.back().price;
+}
+
 std::optional<Reached> reached(const OrderCommanded& stop, Time arrives_at, const BarObserved& bar) {
   const auto beyond = [&](Price price) { return stop.side == Side::buy ? price >= stop.stop : price <= stop.stop; };
   const Path path = path_of(bar);

@@ -23,6 +23,9 @@ inline Path path_of(const BarObserved& bar) {
            {bar.closed_at, bar.close}}};
 }
 
+// The price on the path at that time, not rounded to ticks.
+Price price_on(const Path& path, Time at);
+
 // When the price of a stop order was reached in a bar, and at which price the market was then: beyond it where it opened there.
 using Reached = Point;
 std::optional<Reached> reached(const OrderCommanded& stop, Time arrives_at, const BarObserved& bar);

@@ -1,5 +1,6 @@
 // How the simulated exchange records: its inputs, then its own events.
 #include <algorithm>
+#include <utility>
 
 #include "market/boundary/possible.hpp"
 #include "actors/simulated_exchange/bar_path.hpp"
@@ -7,6 +8,7 @@
 #include "actors/simulated_exchange/book_trading.hpp"
 #include "actors/simulated_exchange/halts.hpp"
 #include "actors/simulated_exchange/latency.hpp"
+#include "actors/simulated_exchange/quoted_bar.hpp"
 #include "actors/simulated_exchange/simulated_exchange.hpp"
 
 namespace tally {
@@ -87,16 +89,26 @@ void SimulatedExchange::evolve(State& state, const BarObserved& bar) {
   VenueMarket& market = it->second;
   market.bar_is_new = !market.bar || bar.closed_at > market.bar->closed_at;
   if (!market.bar_is_new) return;
-  market.bar = bar;
+  const std::optional<BarObserved> previous = std::exchange(market.bar, bar);
   market.taken = {};
   for (const ClientOrderId& id : market.working) {
     VenueOrder& order = state.orders.at(id);
-    if (!has_stop(order.command.type) || order.stop_reached_at != Time{}) continue;
-    const auto stop = matching::reached(order.command, order.arrives_at, bar);
+    // A day order that arrived while the market was closed is valid for the next session.
+    const bool first_bar = !previous || previous->closed_at <= order.arrives_at;
+    if (state.rules >= 6 && first_bar && order.command.time_in_force == TimeInForce::day)
+      order.arrives_at = std::max(order.arrives_at, bar.opened_at);
+    if (!has_stop(order.command.type) || order.stop_reached_at != Time{} || !state.settings) continue;
+    const auto met = matching::side_of_market(order.command.side, *state.settings, market.product, bar, market.quotes_of(bar));
+    const auto stop = matching::reached(order.command, order.arrives_at, met.bar);
     if (!stop) continue;
     order.stop_reached_at = stop->at;
     order.stop_reached_with = stop->price;
   }
+}
+
+void SimulatedExchange::evolve(State& state, const BarQuoted& quotes) {
+  const auto it = state.markets.find(quotes.product);
+  if (it != state.markets.end() && (!it->second.bar || it->second.bar->closed_at < quotes.closed_at)) it->second.quotes = quotes;
 }
 
 // A known id keeps its first order.

@@ -1,32 +1,66 @@
 #include "actors/simulated_exchange/liquidation.hpp"
 
+#define XXH_INLINE_ALL
+#include <xxhash.h>
+
+#include <algorithm>
+
 #include "actors/simulated_exchange/matching.hpp"
+#include "actors/simulated_exchange/quoted_bar.hpp"
 #include "actors/simulated_exchange/reports.hpp"
 
 namespace tally {
+namespace {
+
+// A product name that does not fit into the id is replaced by its hash.
+ExecutionId liquidation_id(ProductId product, Time at) {
+  const std::string prefix = "liquidation-", suffix = '-' + std::to_string(at.ns / ns_per_s);
+  const std::size_t room = ExecutionId::length_max - prefix.size() - suffix.size();
+  std::string name(product.text());
+  if (name.size() > room || !std::ranges::all_of(name, [](char c) { return c >= '!' && c <= '~'; }))
+    name = std::to_string(XXH3_64bits(name.data(), name.size())).substr(0, room);
+  return ExecutionId(prefix + name + suffix);
+}
+
+// The price of `side` (the bids or asks) when `bar` is at `price`. Inside the bar, it is rounded to a tick against the order.
+Price liquidation_price(const BarObserved& bar, const BarObserved& side, Price price, bool buys, Price tick) {
+  if (price == bar.close) return side.close;
+  if (price == bar.open) return side.open;
+  const std::int64_t units = (price + (side.close - bar.close)).units();
+  const std::int64_t rest = (units % tick.units() + tick.units()) % tick.units();
+  return std::clamp(Price::from_units(units - rest + (buys && rest != 0 ? tick.units() : 0)), side.low, side.high);
+}
+
+}  // namespace
 
 std::optional<VenueFactReported> liquidation_of(const SimulatedExchangeState& state, AccountId account, const BarObserved& bar,
-                                                Time now) {
+                                                const BarQuoted* quotes, const matching::Point& point) {
   const auto position = state.positions.find({account, bar.product});
   const VenueMarket* market = state.market(bar.product);
   if (position == state.positions.end() || position->second == Quantity{} || !market || !state.settings) return std::nullopt;
-  VenueConfigured settings = *state.settings;
-  settings.fills = FillModel::same_close;
   OrderCommanded order;
   order.side = position->second > Quantity{} ? Side::sell : Side::buy;
   order.quantity = abs(position->second);
-  const auto quote = matching::quote(settings, state.models_or_null(), market->product, order, bar.closed_at, bar, order.quantity,
-                                     matching::Within::next_bar);
+  auto met = matching::side_of_market(order.side, *state.settings, market->product, bar, quotes);
+  met.settings.fills = FillModel::same_close;
+  met.bar.close = liquidation_price(bar, met.bar, point.price, order.side == Side::buy, market->product.tick);
+  const auto quote = matching::quote(met.settings, state.models_or_null(), market->product, order, bar.closed_at, met.bar,
+                                     order.quantity, matching::Within::next_bar);
   VenueFactReported fact;
-  fact.execution = ExecutionId("liquidation-" + std::string(bar.product.text()) + '-' + std::to_string(now.ns / ns_per_s));
+  fact.execution = liquidation_id(bar.product, point.at);
   fact.account = account;
   fact.product = bar.product;
   fact.quantity = -position->second;
   fact.price = quote->price;
-  fact.amount = -matching::fee(quote->price, order.quantity, market->product.multiplier, settings.taker_fee);
+  fact.amount = -matching::fee(quote->price, order.quantity, market->product.multiplier, met.settings.taker_fee);
   fact.cause = "liquidation";
-  fact.at = now;
+  fact.at = point.at;
   return fact;
+}
+
+std::optional<VenueFactReported> liquidation_of(const SimulatedExchangeState& state, AccountId account, const BarObserved& bar,
+                                                Time now) {
+  return liquidation_of(state, account, bar, nullptr, {now, bar.close});
 }
 
 // What the account still had working goes, too.

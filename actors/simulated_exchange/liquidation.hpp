@@ -1,16 +1,19 @@
-// What a simulated venue does with a position that its account can no longer pay for: it closes all of it at once, at a bar's
-// close and at the costs of a market order, and tells the account as a provider's fact. Nobody ordered it, so no halt, latency or
-// participation holds it up. That it is time is for its host to know (host/backtest/solvency.hpp): a venue sees only bars that
-// orders wait for.
+// The liquidation of a position by a simulated venue. The whole position is closed at once, at the costs of a market order, and
+// is reported as a VenueFactReported. Halts, latency and participation do not apply. The host decides when to liquidate
+// (host/backtest/solvency.hpp), because a venue sees only the bars that its orders wait for.
 #pragma once
 
 #include <optional>
 
+#include "actors/simulated_exchange/bar_path.hpp"
 #include "actors/simulated_exchange/state.hpp"
 
 namespace tally {
 
-// None where the account holds nothing of the bar's product.
+// Liquidates when the bar's price is `point`. `quotes` may be null. Returns none if the account has no position in the product.
+std::optional<VenueFactReported> liquidation_of(const SimulatedExchangeState& state, AccountId account, const BarObserved& bar,
+                                                const BarQuoted* quotes, const matching::Point& point);
+// The same at the bar's close.
 std::optional<VenueFactReported> liquidation_of(const SimulatedExchangeState& state, AccountId account, const BarObserved& bar,
                                                 Time now);
 

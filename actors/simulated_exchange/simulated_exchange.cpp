@@ -10,6 +10,7 @@
 #include "actors/simulated_exchange/halts.hpp"
 #include "actors/simulated_exchange/legacy_wording.hpp"
 #include "actors/simulated_exchange/matching.hpp"
+#include "actors/simulated_exchange/quoted_bar.hpp"
 #include "actors/simulated_exchange/reports.hpp"
 
 namespace tally {
@@ -49,19 +50,21 @@ std::string refusal(const State& state, const VenueOrder& order) {
   return {};
 }
 
-// What an order trades at in `bar`. One that waits for its stop is none yet; afterwards it is a market or a limit order.
+// What an order trades at in a bar. One that waits for its stop is none yet; afterwards it is a market or a limit order.
 std::optional<matching::Quote> quote_of(const State& state, const VenueMarket& market, const VenueOrder& order, Time arrives_at,
-                                        const BarObserved& bar, Quantity fills) {
+                                        const BarObserved& observed, Quantity fills) {
+  const auto [settings, bar] =
+      matching::side_of_market(order.command.side, *state.settings, market.product, observed, market.quotes_of(observed));
   const VenueModelsConfigured* models = state.models_or_null();
   const auto within = matching::within_bars(state.rules);
   if (!has_stop(order.command.type))
-    return matching::quote(*state.settings, models, market.product, order.command, arrives_at, bar, fills, within);
+    return matching::quote(settings, models, market.product, order.command, arrives_at, bar, fills, within);
   if (order.stop_reached_at == Time{}) return std::nullopt;
   OrderCommanded now = order.command;
   now.type = has_limit(now.type) ? OrderType::limit : OrderType::market;
   if (order.stop_reached_at >= bar.opened_at)
-    return matching::quote(*state.settings, models, market.product, now, {order.stop_reached_at, order.stop_reached_with}, bar, fills);
-  return matching::quote(*state.settings, models, market.product, now, std::max(arrives_at, order.stop_reached_at), bar, fills, within);
+    return matching::quote(settings, models, market.product, now, {order.stop_reached_at, order.stop_reached_with}, bar, fills);
+  return matching::quote(settings, models, market.product, now, std::max(arrives_at, order.stop_reached_at), bar, fills, within);
 }
 
 bool waits_for_its_stop(const VenueOrder& order) { return has_stop(order.command.type) && order.stop_reached_at == Time{}; }

@@ -9,6 +9,7 @@
 //    a known id gets a status report that says so.
 //  - A bar counts once: one that closes no later than the newest seen is ignored, so bars may be fed again after a
 //    restart. An entry brings at most one bar of a product.
+//  - In a bar that follows its BarQuoted, buys trade at the asks and sells at the bids (quoted_bar.hpp).
 //  - Per bar all orders of a product together fill at most the participation in the bar's volume, in whole lots, at least one.
 //  - A stop order is none before the market has come to its price, on the way that a bar is taken to have gone (bar_path.hpp). An
 //    order that does not wait ends with the first bar in which it could trade. In recorded books there are neither.
@@ -33,14 +34,14 @@ namespace tally {
 
 struct SimulatedExchange {
   static constexpr EntityKind kind = EntityKind::simulated_exchange;
-  static constexpr int reducer_version = 5;
+  static constexpr int reducer_version = 6;
 
   static constexpr std::int64_t memory_ns = teller_knows_ns;
   static constexpr std::size_t closed_orders_max = 32'768;
 
   using Inputs = inputs<VenueConfigured, VenueModelsConfigured, ProductDefined, ShardStarted, BarObserved, DepthSnapshot,
                         DepthUpdate, TradeTick, QuoteTick, OrderCommanded, OrderCancelCommanded, VenueStateRequested,
-                        VenueFactReported, DeadlineReached, OrderChangeCommanded>;
+                        VenueFactReported, DeadlineReached, OrderChangeCommanded, BarQuoted>;
   using Events = events<ExecutionReported, VenueStateReported, DeadlineSet, OrderChangeReported>;
   using State = SimulatedExchangeState;
 
@@ -64,6 +65,7 @@ struct SimulatedExchange {
   static void evolve(State&, const ProductDefined&);
   static void evolve(State&, const ShardStarted&);
   static void evolve(State&, const BarObserved&);
+  static void evolve(State&, const BarQuoted&);
   static void evolve(State&, const DepthSnapshot&);
   static void evolve(State&, const DepthUpdate&);
   static void evolve(State&, const TradeTick&);

@@ -47,8 +47,13 @@ struct VenueMarket {
   bool bar_is_new = false;             // of this entry, and newer than every bar before
   Quantity taken;                      // of the newest bar's volume, by all orders
   std::vector<ClientOrderId> working;  // in order of arrival
+  std::optional<BarQuoted> quotes{};   // the newest bids and asks
+
+  const BarQuoted* quotes_of(const BarObserved& of) const {
+    return quotes && quotes->closed_at == of.closed_at ? &*quotes : nullptr;
+  }
 };
-BOOST_DESCRIBE_STRUCT(VenueMarket, (), (product, bar, bar_is_new, taken, working))
+BOOST_DESCRIBE_STRUCT(VenueMarket, (), (product, bar, bar_is_new, taken, working, quotes))
 
 // What stands at a price of a recorded book, and what our orders have had of it since it was last seen to change.
 struct BookLevel {
