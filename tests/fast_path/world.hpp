@@ -54,6 +54,8 @@ class World {
     for (ProductDefined& product : config_.profile.products) product.multiplier = pick({1, 1, 1, 10});
     config_.liquidation = pick({std::optional<Ratio>(Ratio{}), std::optional<Ratio>(), std::optional(Ratio::parse("0.05"))});
     make_bars();
+    if (seed % 5 == 0) add_quotes();
+    if (seed % 7 == 0) add_spikes();
   }
 
   Config& config() { return config_; }
@@ -72,7 +74,7 @@ class World {
           it.side == Side::buy ? "buy" : "sell", it.quantity.text(), it.price.text(), it.fee.text());
     };
     listeners.record.segment = [&](const Trade&, const Segment& it) { say("closed", it.quantity.text(), it.realized.text()); };
-    listeners.record.equity = [&](Time at, Money equity, Money cash) {
+    listeners.record.equity = [&](Time at, Money equity, Money cash, auto) {
       say("equity", std::to_string(at.ns), equity.text(), cash.text());
     };
     if (by != By::fast_path)
@@ -117,8 +119,7 @@ class World {
   static void take_moments(Run& run, const MarketChunk& chunk) {
     MarketChunk moment;
     for (std::size_t i = 0; i < chunk.bars.size(); ++i) {
-      moment.bars.push_back(chunk.bars[i]);
-      moment.series.push_back(chunk.series[i]);
+      moment.append(chunk, i);
       if (i + 1 < chunk.bars.size() && chunk.bars[i + 1].closed_at == chunk.bars[i].closed_at) continue;
       run.take(moment);
       moment.clear();
@@ -169,6 +170,28 @@ class World {
         chunks_.back().series.push_back(static_cast<std::uint32_t>(i));
       }
     }
+  }
+
+  // Bids and asks for most bars.
+  void add_quotes() {
+    for (MarketChunk& chunk : chunks_) {
+      MarketChunk quoted;
+      for (std::size_t i = 0; i < chunk.bars.size(); ++i) {
+        const BarObserved& bar = chunk.bars[i];
+        const Price half = Price::from_units(config_.product(bar.product)->tick.units() * pick({1, 2, 7}));
+        const auto side = [&](Price by) { return QuoteBar{bar.open + by, bar.high + by, bar.low + by, bar.close + by}; };
+        const BarQuoted quotes{bar.product, side(-half), side(half), bar.closed_at};
+        quoted.append(bar, chunk.series[i], rarely(false, true) ? &quotes : nullptr);
+      }
+      chunk = std::move(quoted);
+    }
+  }
+
+  // A few highs far above the close, of which some liquidate a short position.
+  void add_spikes() {
+    for (MarketChunk& chunk : chunks_)
+      for (BarObserved& bar : chunk.bars)
+        if (random_() % 500 == 0) bar.high = Price::from_units(bar.high.units() * pick({2, 4, 12}));
   }
 
   std::mt19937_64 random_;

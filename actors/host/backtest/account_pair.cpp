@@ -1,5 +1,8 @@
 #include "actors/host/backtest/account_pair.hpp"
 
+#include <algorithm>
+#include <array>
+
 #include "actors/host/backtest/fast_path/coverage.hpp"
 #include "actors/host/shard/effect_gate.hpp"
 #include "actors/programs.hpp"
@@ -23,8 +26,9 @@ MarkCaptured AccountPair::mark_of(const BarObserved& bar) const {
 }
 
 void AccountPair::see(std::span<const BarObserved* const> bars, Time now) {
-  if (way_ && way_->tell(now, true)) return;
-  by_entities();
+  if (way_ && !way_->tell(now, true)) by_entities();
+  holds_prices_ = false;
+  if (way_) return;
   std::vector<MarkCaptured> marks;
   for (const BarObserved* bar : bars) marks.push_back(mark_of(*bar));
   account_.watches().see(marks);
@@ -47,19 +51,39 @@ PriceWatches::Quiet AccountPair::quiet(std::size_t series) {
   return {std::max(quiet.from, paid.from), std::min(quiet.to, paid.to)};
 }
 
+PriceWatches::Quiet AccountPair::solvent(std::size_t series) {
+  if (way_) return way_->account().solvent(series);
+  return solvency_ ? solvency_->watches().quiet(hooks_.products[series]) : PriceWatches::Quiet{};
+}
+
 std::uint64_t AccountPair::quiet_changes() {
   const std::uint64_t changes =
       way_ ? way_->account().changes() : account_.watches().changes() + (solvency_ ? solvency_->watches().changes() : 0);
   return (ways_ << 40) + changes;
 }
 
-// The account hears of all of it first: what is cancelled then must not be ordered anew.
 void AccountPair::call_in(Time now) {
-  if (way_ || !solvency_ || !solvency_->lost()) return;
+  if (!way_ && solvency_ && solvency_->lost()) liquidate(now, now);
+}
+
+void AccountPair::call_in_within_bars(Time now) {
+  if (!solvency_ || (way_ && way_->stays_solvent(now))) return;
+  by_entities(now);
+  if (const auto at = solvency_->lost_within(now, hooks_.last_bar)) liquidate(*at, now);
+}
+
+// Closes all positions at the prices of `at`. The account receives the facts first, so that it does not replace cancelled orders.
+void AccountPair::liquidate(Time at, Time now) {
+  const Time next_second = at + (ns_per_s - at.ns % ns_per_s) % ns_per_s;  // the path within a bar is only assumed
+  const Time reported_at = std::min(std::max(next_second, solvency_->last_fill()), now);
   std::vector<VenueFactReported> facts;
-  for (const auto& [product, market] : exchange_->markets)
-    if (const BarObserved* bar = hooks_.last_bar(product))
-      if (auto fact = liquidation_of(*exchange_, AccountId(account_name_.text()), *bar, now)) facts.push_back(std::move(*fact));
+  for (const auto& [product, market] : exchange_->markets) {
+    const BarObserved* bar = hooks_.last_bar(product);
+    if (!bar) continue;
+    const matching::Point point{reported_at, solvency_->price_at(*bar, at)};
+    if (auto fact = liquidation_of(*exchange_, AccountId(account_name_.text()), *bar, quotes_of(*bar), point))
+      facts.push_back(std::move(*fact));
+  }
   for (const VenueFactReported& fact : facts) hops_.emplace_back(false, fact);
   for (VenueFactReported& fact : facts) venue_.submit(std::move(fact), now);
   deliver(now);
@@ -68,7 +92,7 @@ void AccountPair::call_in(Time now) {
 
 // As a node does it: after each cascade, before the next input.
 void AccountPair::tell_reached(Time now) {
-  if (recalls_) return;
+  if (recalls_ || holds_prices_) return;
   for (std::vector<Message> reached; !(reached = account_.reached()).empty();) account_.submit(reached, now, "prices");
 }
 
@@ -94,7 +118,7 @@ void AccountPair::configure_venue(Message message, Time now) {
 
 void AccountPair::show(const BarObserved& bar, std::size_t series) {
   if (way_ && fast_path::covers(bar) && way_->trade(series, bar)) {
-    if (!way_->tell(bar.closed_at, false, series)) by_entities(bar.closed_at);
+    if (!holds_prices_ && !way_->tell(bar.closed_at, true)) by_entities(bar.closed_at);
     return;
   }
   show(bar);
@@ -102,8 +126,21 @@ void AccountPair::show(const BarObserved& bar, std::size_t series) {
 
 void AccountPair::show(const BarObserved& bar) {
   by_entities(bar.closed_at);
-  venue_.submit(Message(bar), bar.closed_at);
+  bar_to_venue(bar, quotes_of(bar));
   deliver(bar.closed_at);
+}
+
+void AccountPair::bar_to_venue(const BarObserved& bar, const BarQuoted* quotes) {
+  if (!quotes) return void(venue_.submit(Message(bar), bar.closed_at));
+  std::array<Message, 2> both{*quotes, bar};
+  venue_.submit(std::span<Message>(both), bar.closed_at, "");
+}
+
+const BarQuoted* AccountPair::quotes_of(const BarObserved& bar) const {
+  if (!hooks_.newest || hooks_.newest->quotes.empty()) return nullptr;
+  const auto series = std::ranges::find(hooks_.products, bar.product) - hooks_.products.begin();
+  const BarQuoted* quotes = hooks_.newest->quotes_of(static_cast<std::size_t>(series));
+  return quotes && quotes->closed_at == bar.closed_at ? quotes : nullptr;
 }
 
 void AccountPair::show(Message said, Time now) {
@@ -121,20 +158,32 @@ bool AccountPair::has_deadline_by(Time time) const {
 std::optional<Deadline> AccountPair::next_deadline() const {
   if (way_ && way_->account().next_deadline() == Time{}) return std::nullopt;
   if (way_) return way_->deadline_of(way_->account().next_is_day(), way_->account().next_deadline());
-  if (exchange_->books.empty()) return account_.core().next_deadline();
-  auto of_account = account_.core().next_deadline(), of_venue = venue_.core().next_deadline();
+  const std::set<Deadline>& all = account_.core().state().deadlines;
+  const auto first = std::ranges::find_if(all, [this](const Deadline& deadline) { return !waits_for_bar(deadline); });
+  std::optional<Deadline> of_account = first == all.end() ? std::nullopt : std::optional(*first);
+  if (exchange_->books.empty()) return of_account;
+  auto of_venue = venue_.core().next_deadline();
   return !of_venue || (of_account && of_account->at <= of_venue->at) ? std::move(of_account) : std::move(of_venue);
 }
 
-void AccountPair::take(const Deadline& deadline) {
-  if (way_ && way_->deadline()) {
-    if (!way_->tell(deadline.at, false)) by_entities(deadline.at);
+// The venue learns of a bar only at its close. A timeout that was taken earlier would end the order before it could trade at all.
+bool AccountPair::waits_for_bar(const Deadline& deadline) const {
+  if (deadline.target.kind != EntityKind::netting_book || !deadline.name.starts_with("patience:")) return false;
+  const ProductId product(deadline.target.key);
+  if (!needs_bars(product)) return false;
+  const std::optional<BarObserved>& bar = exchange_->market(product)->bar;
+  return !bar || bar->closed_at < deadline.at;
+}
+
+void AccountPair::take(const Deadline& deadline, Time now) {
+  if (way_ && way_->deadline(holds_prices_)) {
+    if (!holds_prices_ && !way_->tell(now, false)) by_entities(now);
     return;
   }
-  by_entities(deadline.at);
+  by_entities(now);
   Message reached(DeadlineReached{deadline.target, deadline.name, deadline.at});
-  if (deadline.target.kind == EntityKind::simulated_exchange) return show(std::move(reached), deadline.at);
-  submit(std::move(reached), deadline.at, "timer");
+  if (deadline.target.kind == EntityKind::simulated_exchange) return show(std::move(reached), now);
+  submit(std::move(reached), now, "timer");
 }
 
 bool AccountPair::needs_bars() const {
@@ -185,7 +234,7 @@ void AccountPair::to_venue(Message message, Time now) {
 void AccountPair::show_last_bar(ProductId product) {
   const BarObserved* bar = hooks_.last_bar(product);
   const VenueMarket* market = exchange_->market(product);
-  if (bar && market && (!market->bar || market->bar->closed_at < bar->closed_at)) venue_.submit(Message(*bar), bar->closed_at);
+  if (bar && market && (!market->bar || market->bar->closed_at < bar->closed_at)) bar_to_venue(*bar, quotes_of(*bar));
 }
 
 }  // namespace tally::backtest

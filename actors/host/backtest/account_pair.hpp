@@ -59,15 +59,22 @@ class AccountPair {
   // What was said in the real market of a product that trades in a recorded book.
   void show(Message said, Time now);
 
+  // Until see(), no entity is notified of the newest closes. The fills within a bar come before its close.
+  void hold_prices() { holds_prices_ = true; }
   // New prices, all of one moment: whoever waits for them is told. Others need not be shown: the last bars are asked for.
   void see(std::span<const BarObserved* const> bars, Time now);
   // Who waits for prices: entities of the account, and its provider.
   bool awaits_prices();
   PriceWatches::Quiet quiet(std::size_t series);
-  std::uint64_t quiet_changes();   // another number where quiet() may answer otherwise
+  PriceWatches::Quiet solvent(std::size_t series);  // a bar that stays within these prices causes no liquidation
+  std::uint64_t quiet_changes();   // another number where quiet() or solvent() may answer otherwise
 
   // What can no longer be paid for is closed by the venue, at the last closes.
   void call_in(Time now);
+  // The same on the way through the highs and lows of the bars that close at `now`.
+  void call_in_within_bars(Time now);
+  // Whether orders fill at a bar's close, so that the positions from before them are exposed to the whole bar.
+  bool fills_at_next_close() const { return exchange_->settings && exchange_->settings->fills == FillModel::next_close; }
 
   // Whether the venue has an order that a bar could fill: of any product, of this one.
   bool needs_bars() const;
@@ -75,9 +82,11 @@ class AccountPair {
   bool needs_bars(std::size_t series) const;
 
   // The next deadline of the account, or of an order that is under way to a recorded book, and taking it at its own time.
+  // The timeout of an entry order waits until the order has met the bar in which the timeout falls. It is then taken at `now`.
   std::optional<Deadline> next_deadline() const;
   bool has_deadline_by(Time time) const;
-  void take(const Deadline& deadline);
+  void take(const Deadline& deadline) { take(deadline, deadline.at); }
+  void take(const Deadline& deadline, Time now);
 
   // Between two inputs: where its entities stand, and going on from where those of another pair stood (DeterministicHost::know).
   struct Known {
@@ -114,11 +123,15 @@ class AccountPair {
   void deliver(Time now);
   void to_venue(Message message, Time now);
   void show_last_bar(ProductId product);
+  void bar_to_venue(const BarObserved& bar, const BarQuoted* quotes);
+  const BarQuoted* quotes_of(const BarObserved& bar) const;
+  bool waits_for_bar(const Deadline& deadline) const;
+  void liquidate(Time at, Time now);
 
   void try_straight();
   void by_entities();
   void by_entities(Time now);
-  void redo(const fast_path::FastPath& way, const fast_path::BufferedInput& taken, std::size_t& found);
+  void redo(const fast_path::FastPath& way, const fast_path::BufferedInput& taken, std::size_t& found, std::size_t& quoted);
   std::optional<MarkCaptured> newest_mark(ProductId product) const;
 
   Symbol account_name_, venue_name_;
@@ -136,6 +149,7 @@ class AccountPair {
   std::uint64_t went_straight_ = 0;
   std::uint64_t ways_ = 0;
   std::uint32_t patience_ = 1, wait_ = 0;          // signals until it is tried again
+  bool holds_prices_ = false;
 };
 
 BOOST_DESCRIBE_STRUCT(AccountPair::Known, (), (account, venue))

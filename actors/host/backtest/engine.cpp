@@ -74,43 +74,32 @@ void Engine::finish() {
   if (to_sample_) sample_at(now_);
 }
 
-// What comes first of: a deadline, what the recorded market said, a price or a bar that somebody waits for, a sample, `to`. A
-// deadline sees the prices of bars that close at its very moment, before the venue trades in them.
+// Advances to whichever comes first: a timed event, a bar that an order or a price watch waits for, a sample, or `to`.
 bool Engine::run_to(const MarketChunk& chunk, Time to) {
-  std::optional<std::size_t> waiting;  // the first bar of a moment whose deadlines are being taken, where orders wait for it
   const auto bars_left = [&] { return at_ < chunk.bars.size() && chunk.bars[at_].closed_at <= to; };
   for (;;) {
     if (hooks_.stop()) return false;
-    if (!waiting) pair_.call_in(now_);
-    if (!waiting && hooks_.contracts.go_on) hooks_.contracts.go_on(now_);
+    pair_.call_in(now_);
+    if (hooks_.contracts.go_on) hooks_.contracts.go_on(now_);
     Time stop = to;
-    const bool trades = waiting || (bars_left() && pair_.needs_bars());
-    if (trades) stop = chunk.bars[waiting.value_or(at_)].closed_at;
+    const bool trades = bars_left() && pair_.needs_bars();
+    if (trades) stop = chunk.bars[at_].closed_at;
     if (to_sample_ || bars_left())
       if (sample_every_ != 0 && next_sample_ < stop) stop = next_sample_;
     if (hooks_.contracts.waits && bars_left() && hooks_.contracts.waits()) stop = std::min(stop, chunk.bars[at_].closed_at);
-    if (const auto reached = next_reached(chunk, stop)) stop = *reached;
-    const auto look = hooks_.contracts.next_look ? hooks_.contracts.next_look() : std::nullopt;
-    const auto deadline = pair_.has_deadline_by(stop) ? pair_.next_deadline() : std::nullopt;
-    const auto said = hooks_.market.next ? hooks_.market.next() : std::nullopt;
-    const bool deadline_first = deadline && !(said && *said < deadline->at);
-    const bool look_first = look && *look <= stop && !(deadline && deadline->at <= *look) && !(said && *said <= *look);
-    if (look_first || deadline_first || (said && *said <= stop)) {
-      const Time at = look_first ? *look : deadline_first ? deadline->at : *said;
-      if (trades && !waiting && chunk.bars[at_].closed_at == at) waiting = at_;
-      pass(chunk, at);
-      now_ = std::max(now_, at);
-      if (look_first) hooks_.contracts.look(now_);
-      else if (deadline_first) pair_.take(*deadline);
-      else pair_.show(hooks_.market.take(), now_);
+    const std::optional<Time> reached = next_reached(chunk, stop);
+    if (reached) stop = *reached;
+    const std::optional<Timed> timed = next_timed(stop);
+    const Time at = timed ? timed->at : stop;
+    const std::size_t before = at_;
+    pass(chunk, at);
+    if (at_ > before && now_ == at) {
+      if (trades || timed || reached) close_bars(chunk, trades);
+      if (at < stop) continue;
+    } else if (timed) {
+      take(*timed);
       continue;
     }
-    const std::size_t before = waiting.value_or(at_);
-    pass(chunk, stop);
-    tell(chunk);
-    if (trades) trade(chunk, before);
-    pair_.call_in(now_);
-    waiting.reset();
     if (sample_every_ != 0 && stop == next_sample_) {
       sample_at(stop);
       next_sample_ = stop + sample_every_;
@@ -118,6 +107,46 @@ bool Engine::run_to(const MarketChunk& chunk, Time to) {
     }
     if (stop == to) return true;
   }
+}
+
+// Of events at the same time, deadlines come first and roll checks last.
+std::optional<Engine::Timed> Engine::next_timed(Time to) const {
+  std::optional<Timed> first;
+  if (auto deadline = pair_.has_deadline_by(to) ? pair_.next_deadline() : std::nullopt)
+    first = Timed{Timed::Kind::deadline, deadline->at, std::move(*deadline)};
+  const auto consider = [&](Timed::Kind kind, const std::function<std::optional<Time>()>& next) {
+    const std::optional<Time> at = next ? next() : std::nullopt;
+    if (at && *at <= to && (!first || *at < first->at)) first = Timed{kind, *at};
+  };
+  consider(Timed::Kind::market, hooks_.market.next);
+  consider(Timed::Kind::roll_check, hooks_.contracts.next_look);
+  return first;
+}
+
+void Engine::take(const Timed& timed) {
+  now_ = std::max(now_, timed.at);
+  switch (timed.kind) {
+    case Timed::Kind::deadline: return pair_.take(timed.deadline, now_);
+    case Timed::Kind::market: return pair_.show(hooks_.market.take(), now_);
+    case Timed::Kind::roll_check: return hooks_.contracts.look(now_);
+  }
+}
+
+// Steps 1 to 4 of engine.hpp, for the bars that were passed last.
+void Engine::close_bars(const MarketChunk& chunk, bool trades) {
+  std::size_t first = at_;
+  while (first > 0 && chunk.bars[first - 1].closed_at == now_) --first;
+  pair_.hold_prices();
+  if (trades && pair_.fills_at_next_close()) pair_.call_in_within_bars(now_);
+  closing_.clear();
+  for (std::size_t i = first; i < at_; ++i) {
+    closing_.push_back(&chunk.bars[i]);
+    if (trades && pair_.needs_bars(chunk.series[i])) pair_.show(chunk.bars[i], chunk.series[i]);
+  }
+  pair_.call_in_within_bars(now_);
+  while (const std::optional<Timed> timed = next_timed(now_)) take(*timed);
+  pair_.see(closing_, now_);
+  pair_.call_in(now_);
 }
 
 void Engine::pass(const MarketChunk& chunk, Time to) {
@@ -129,11 +158,16 @@ void Engine::pass(const MarketChunk& chunk, Time to) {
   std::size_t missing = products_.size();
   for (auto bar = end; bar != begin && missing != 0;) {
     --bar;
-    const std::uint32_t series = chunk.series[static_cast<std::size_t>(bar - chunk.bars.begin())];
+    const auto index = static_cast<std::size_t>(bar - chunk.bars.begin());
+    const std::uint32_t series = chunk.series[index];
     if (std::exchange(found_[series], newest_.changes) == newest_.changes) continue;
     --missing;
     newest_.bars[series] = *bar;
     shown_[series] = false;
+    if (const BarQuoted* quotes = chunk.quotes_of(index)) {
+      newest_.quotes.resize(products_.size());
+      newest_.quotes[series] = *quotes;
+    }
   }
   bars_ += static_cast<std::uint64_t>(end - begin);
   at_ = static_cast<std::size_t>(end - chunk.bars.begin());
@@ -141,20 +175,12 @@ void Engine::pass(const MarketChunk& chunk, Time to) {
   to_sample_ = true;
 }
 
-// The first moment up to `to` with a price that somebody may wait for. Bars that were passed with a deadline of their own moment are
-// looked at, too.
+// The first close up to `to` of a bar with a price that somebody may wait for.
 std::optional<Time> Engine::next_reached(const MarketChunk& chunk, Time to) {
-  if (!pair_.awaits_prices()) {
-    looked_ = std::max(looked_, at_);
-    return std::nullopt;
-  }
+  looked_ = std::max(looked_, at_);
+  if (!pair_.awaits_prices()) return std::nullopt;
   const std::uint64_t changes = pair_.quiet_changes();
-  // A deadline came before bars that were looked at, and it led to other bounds.
-  if (std::exchange(looked_as_of_, changes) != changes) {
-    std::size_t from = at_;
-    while (from > 0 && chunk.bars[from - 1].closed_at >= now_) --from;
-    looked_ = std::min(looked_, from);
-  }
+  if (std::exchange(looked_as_of_, changes) != changes) looked_ = at_;  // later bars were checked against other bounds
   looked_ = first_awaited(chunk, looked_, to);
   if (looked_ == chunk.bars.size() || chunk.bars[looked_].closed_at > to) return std::nullopt;
   return chunk.bars[looked_].closed_at;
@@ -169,24 +195,10 @@ std::size_t Engine::first_awaited(const MarketChunk& chunk, std::size_t from, Ti
     __builtin_prefetch(&bar[read_ahead].close);
     __builtin_prefetch(&bar[read_ahead].closed_at);
     Awaited& awaited = all[*series];
-    if (awaited.as_of != changes) [[unlikely]] awaited = {pair_.quiet(*series), changes};
-    if (!awaited.quiet.holds(bar->close)) break;
+    if (awaited.as_of != changes) [[unlikely]] awaited = {pair_.quiet(*series), pair_.solvent(*series), changes};
+    if (!awaited.quiet.holds(bar->close) || bar->low < awaited.solvent.from || bar->high > awaited.solvent.to) break;
   }
   return static_cast<std::size_t>(series - chunk.series.data());
-}
-
-void Engine::tell(const MarketChunk& chunk) {
-  if (!pair_.awaits_prices()) looked_ = std::max(looked_, at_);
-  if (looked_ >= at_) return;
-  std::vector<const BarObserved*> bars;
-  const Time to = chunk.bars[at_ - 1].closed_at;
-  while ((looked_ = first_awaited(chunk, looked_, to)) < at_) bars.push_back(&chunk.bars[looked_++]);
-  if (!bars.empty()) pair_.see(bars, now_);
-}
-
-void Engine::trade(const MarketChunk& chunk, std::size_t from) {
-  for (std::size_t i = from; i < at_; ++i)
-    if (pair_.needs_bars(chunk.series[i])) pair_.show(chunk.bars[i], chunk.series[i]);
 }
 
 void Engine::sample_at(Time at) {

@@ -1,18 +1,17 @@
 // A backtest's order of events, over the entities and the topology that live trading uses. Pure: bars come in, entries go out.
 //
-// In each moment (the time at which bars close), in this order:
-//   1. deadlines of the account up to it, each at its own time, at the prices of bars that have closed by then; and in between,
-//      in order of time, what the real market said of products that trade in a recorded book, and orders that arrive there; of
-//      one time the deadlines and arrivals first
-//   2. whoever waits for a price that came is told
-//   3. the venue trades on the moment's bars, orders in order of arrival; what fills lead to runs to its end; then it closes what can
-//      no longer be paid for
-//   4. the strategies judge, in their order; each intent becomes a signal of its source, and its cascade runs to its end
-//   5. roles that trade contracts of what they are bound to go on with what they are about
-// Moments in which nobody waits for anything are passed over: the venue sees bars of products that it has orders of, and no
-// others; the account is told of prices that leave its entities' bounds, and of no others. That changes no event of any entity, only which bars the venue's journal holds.
+// Events are processed in time order. Timers, recorded book messages and order arrivals are taken at their own time, at the
+// prices of the bars that have closed by then. When bars close:
+//   1. the venue matches its orders in these bars, in order of arrival, and each fill is fully processed
+//   2. the venue liquidates the account if equity got too low on the way through the bars' highs and lows
+//   3. timers and book messages of this very time are taken
+//   4. entities that watch a price are notified of the closes
+//   5. the strategies are evaluated in their order, and each intent becomes a signal that is fully processed
+//   6. roles that trade contracts take their next steps
+// Bars that nothing waits for are skipped: the venue sees only bars of products with open orders, and the account only prices
+// that leave its entities' bounds. That changes no event of any entity, only which bars the venue's journal holds.
 //
-// Laws: how bars are cut into chunks changes no entry; the same bars and settings give the same entries.
+// Invariants: the chunk size changes no entry, and the same bars and settings give the same entries.
 #pragma once
 
 #include <boost/unordered/unordered_flat_map.hpp>
@@ -81,14 +80,24 @@ class Engine {
   Time now() const { return now_; }                       // the last moment that was begun
   std::uint64_t bars() const { return bars_; }            // passed
   const BarObserved* last_bar(std::size_t series) const;  // null before the first
+  const BarQuoted* last_quotes(ProductId product) const { return newest_.quotes_of(series_of(product)); }  // of its last bar
 
  private:
+  // An event that has a time of its own.
+  struct Timed {
+    enum class Kind : std::uint8_t { deadline, market, roll_check };
+    Kind kind;
+    Time at;
+    Deadline deadline{};
+  };
+
   bool run_to(const MarketChunk& chunk, Time to);
+  std::optional<Timed> next_timed(Time to) const;
+  void take(const Timed& timed);
+  void close_bars(const MarketChunk& chunk, bool trades);
   void pass(const MarketChunk& chunk, Time to);  // bars that closed no later
-  void trade(const MarketChunk& chunk, std::size_t from);
   std::optional<Time> next_reached(const MarketChunk& chunk, Time to);
   std::size_t first_awaited(const MarketChunk& chunk, std::size_t from, Time to);
-  void tell(const MarketChunk& chunk);
   void sample_at(Time at);
   void act_on(StrategyIntent& intent);
   void capture(const Message& input, std::vector<Message>& captured);
@@ -106,6 +115,7 @@ class Engine {
   boost::unordered_flat_map<ProductId, std::size_t, std::hash<ProductId>> series_of_;
   struct Awaited {
     PriceWatches::Quiet quiet;               // prices between which nobody waits
+    PriceWatches::Quiet solvent;             // for highs and lows
     std::uint64_t as_of = ~std::uint64_t{};  // PriceWatches::changes()
   };
   std::vector<Awaited> awaited_;             // by series
@@ -121,6 +131,7 @@ class Engine {
   Offset offset_ = 0;                                           // of the strategies' shard
   std::vector<std::pair<EntityRef, std::uint64_t>> sequences_;  // of its streams
   Entry entry_;  // of one event, whose memory serves the next one
+  std::vector<const BarObserved*> closing_;  // the bars that close now
 };
 
 }  // namespace tally::backtest

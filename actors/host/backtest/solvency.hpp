@@ -3,6 +3,7 @@
 //
 // Laws
 //  - It is lost at the first prices at which its equity is below zero, or below the share of its positions' worth that is wanted.
+//  - Within a bar, all prices follow the assumed path through their highs and lows (simulated_exchange/bar_path.hpp).
 //  - What was paid in, out and traded is all that counts: it is folded from the account's own entries.
 #pragma once
 
@@ -25,12 +26,24 @@ class Solvency {
   // True once where prices, or a trade, took it beyond what it can pay for.
   bool lost();
 
+  using LastBar = std::function<const BarObserved*(ProductId)>;
+  // The first time within the bars that close at `now` at which equity is too low; none if it never is. Call it after the fills
+  // in these bars.
+  std::optional<Time> lost_within(Time now, const LastBar& last_bar) const;
+  // The price at which the position in the bar's product is valued at that time. A position is not exposed to the part of the
+  // bar that lies before its last fill.
+  Price price_at(const BarObserved& bar, Time at) const;
+  Time last_fill() const { return last_fill_; }
+
  private:
   struct Held {
     Quantity quantity;
     std::int64_t multiplier = 1;
+    Time filled_at{INT64_MIN};
+    Price fill_price{};
   };
 
+  bool covered_at(Time at, const LastBar& last_bar) const;
   void trade(ProductId product, Quantity quantity, Price price, Money fee, std::int64_t multiplier);
 
   Ratio share_;
@@ -38,6 +51,7 @@ class Solvency {
   boost::container::flat_map<ProductId, Held> held_;
   bool changed_ = false;
   PriceWatches watches_;
+  Time last_fill_{INT64_MIN};
 };
 
 }  // namespace tally::backtest

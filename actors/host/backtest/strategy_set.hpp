@@ -18,11 +18,27 @@ struct MarketChunk {
   std::vector<BarObserved> bars;
   std::vector<std::uint32_t> series;  // of each bar: which of the run's, from 0
   std::shared_ptr<const strategy::Closes> closes{};  // the same in short, for many who read it; null: each finds them itself
+  std::vector<BarQuoted> quotes{};  // indexed like `bars`, up to the last bar with bids and asks; read it with quotes_of()
+
+  // The bids and asks of a bar; null if it has none.
+  const BarQuoted* quotes_of(std::size_t bar) const {
+    return bar < quotes.size() && !quotes[bar].product.empty() ? &quotes[bar] : nullptr;
+  }
+  void append(const BarObserved& bar, std::uint32_t of_series, const BarQuoted* quoted) {
+    if (quoted) {
+      quotes.resize(bars.size());
+      quotes.push_back(*quoted);
+    }
+    bars.push_back(bar);
+    series.push_back(of_series);
+  }
+  void append(const MarketChunk& from, std::size_t bar) { append(from.bars[bar], from.series[bar], from.quotes_of(bar)); }
 
   void clear() {
     bars.clear();
     series.clear();
     closes.reset();
+    quotes.clear();
   }
   // When it is complete.
   void find_closes();

@@ -51,8 +51,8 @@ void AccountPair::by_entities() {
   untold_ += way.untold();
   went_straight_ += way.taken().size();
   recalls_ = true;
-  std::size_t found = 0;
-  for (const fast_path::BufferedInput& taken : way.taken()) redo(way, taken, found);
+  std::size_t found = 0, quoted = 0;
+  for (const fast_path::BufferedInput& taken : way.taken()) redo(way, taken, found, quoted);
   recalls_ = false;
   if (!way.account().waits_for_bars()) {
     const auto now = fast_path::read(account_, venue_, hooks_.products, hooks_.liquidation);
@@ -61,7 +61,7 @@ void AccountPair::by_entities() {
           "the backtest's fast path and the full engine gave different results. This is a bug in Tallystick. Please report it, "
           "and use --no-fast-path meanwhile");
   }
-  account_.watches_were_asked();
+  if (!holds_prices_) account_.watches_were_asked();  // the fast path has not checked closes that are still held back
   patience_ = way.taken().size() < worth_it ? std::min(2 * patience_, patience_max) : 1;
   wait_ = patience_;
 }
@@ -73,7 +73,8 @@ void AccountPair::by_entities(Time now) {
   deliver(now);
 }
 
-void AccountPair::redo(const fast_path::FastPath& way, const fast_path::BufferedInput& taken, std::size_t& found) {
+void AccountPair::redo(const fast_path::FastPath& way, const fast_path::BufferedInput& taken, std::size_t& found,
+                       std::size_t& quoted) {
   using What = fast_path::BufferedInput::What;
   const auto take = [&](std::span<const BarObserved> bars, Message input, const char* producer) {
     input_.clear();
@@ -89,7 +90,7 @@ void AccountPair::redo(const fast_path::FastPath& way, const fast_path::Buffered
       take({&taken.bar, 1}, strategy::signal_of(way.word_of(taken)), "strategy");
       break;
     case What::bar:
-      venue_.submit(Message(taken.bar), taken.now);
+      bar_to_venue(taken.bar, taken.quoted ? &way.quotes()[quoted++] : nullptr);
       break;
     case What::deadline: {
       std::vector<BarObserved> bars;

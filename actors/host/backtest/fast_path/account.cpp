@@ -7,6 +7,7 @@
 #include "actors/host/backtest/fast_path/mutations.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/simulated_exchange/matching.hpp"
+#include "actors/simulated_exchange/quoted_bar.hpp"
 #include "actors/subscription/sizing.hpp"
 #include "messages/formats.hpp"
 
@@ -84,7 +85,8 @@ void Account::begin_day(Time at) {
 
 // It is told the newest price.
 void Account::mark(TradedProduct& place) {
-  if (day_of(place.price_at) > risk_.day) begin_day(place.price_at);
+  const Time covered = place.price_at + -1;  // a close at midnight belongs to the day that it ends
+  if (day_of(covered) > risk_.day) begin_day(covered);
   risk_.marked.replace(place.worth(place.mark), place.worth(place.price));
   place.mark = place.price;
   if (risk_.held == 0) raise_peak();
@@ -132,17 +134,17 @@ bool Account::may_open(const TradedProduct& place, Quantity net) const {
   const Money after = before + more_exposed(place, net);
   if (after > before && (after > *limits.gross_notional_max || !carries(after, equity()))) return false;
   if (!place.holds() && open >= *limits.open_positions_max) return false;
-  return limits.allow_short || net > Quantity{};
+  return limits.allow_short || place.position + net > Quantity{};
 }
 
 // ---- inputs ----
 // Numbers are what they were where anything is not as usual, a number that does not fit included.
 template <class Act>
-std::invoke_result_t<Act, TradedProduct&> Account::attempt(std::size_t which, Act act) {
+std::invoke_result_t<Act, TradedProduct&> Account::attempt(std::size_t which, Act act, bool prices_held) {
   const Standing before = places_[which];
   const Risk risk = risk_;
   try {
-    if (auto done = act(places_[which]); done && goes_on(which)) return done;
+    if (auto done = act(places_[which]); done && (prices_held || goes_on(which))) return done;
   } catch (const DecimalError&) {
   }
   static_cast<Standing&>(places_[which]) = before;
@@ -181,6 +183,7 @@ std::optional<SizedIntent> Account::signal(std::size_t which, Direction directio
     std::optional<SizedIntent> wished = wish(place, direction, stop);
     if (!wished) return std::nullopt;
     mark(place);
+    if (day_of(now) > risk_.day) begin_day(now);
     if (!within_limits()) return std::nullopt;
     raise_peak();  // with the batch
     const Quantity net = wished->closes + wished->opens;
@@ -204,14 +207,15 @@ std::optional<SizedIntent> Account::signal(std::size_t which, Direction directio
   });
 }
 
-std::optional<Traded> Account::trade(std::size_t which, const BarObserved& bar) {
-  const std::optional<Traded> traded = attempt(which, [&](TradedProduct& place) -> std::optional<Traded> {
+std::optional<Traded> Account::trade(std::size_t which, const BarObserved& bar, const BarQuoted* quotes) {
+  const auto fill = [&](TradedProduct& place) -> std::optional<Traded> {
     const Order order = *place.order;
     const VenueConfigured& venue = rules_.venue;
     const Quantity fills = matching::fillable(venue, place.product, order.quantity, bar.volume, Quantity{});
     if (fills != order.quantity && !mutated(Mutation::ignores_the_volume)) return std::nullopt;
     asked_.side = order.side;
-    const auto quote = matching::quote(venue, nullptr, place.product, asked_, order.arrives_at, bar, order.quantity,
+    const auto met = matching::side_of_market(order.side, venue, place.product, bar, quotes);
+    const auto quote = matching::quote(met.settings, nullptr, place.product, asked_, order.arrives_at, met.bar, order.quantity,
                                        matching::within_bars(newest_rules));
     if (!quote || quote->maker) return std::nullopt;
 
@@ -242,16 +246,18 @@ std::optional<Traded> Account::trade(std::size_t which, const BarObserved& bar) 
     place.order.reset();
     --risk_.orders;
     place.heard = done.price;
+    if (!place.holds() && place.cash < Money{}) return std::nullopt;  // its investor may have a shortfall
     if (risk_.held == 0) raise_peak();
     return done;
-  });
+  };
+  const std::optional<Traded> traded = attempt(which, fill, true);
   if (traded) renew_quiet();
   return traded;
 }
 
 // ---- deadlines ----
 // All marks come with it. A sweep finds no approval without its order.
-std::optional<bool> Account::deadline() {
+std::optional<bool> Account::deadline(bool prices_held) {
   before_.resize(places_.size());
   std::ranges::transform(places_, before_.begin(), &TradedProduct::mark);
   const Risk risk = risk_;
@@ -262,12 +268,13 @@ std::optional<bool> Account::deadline() {
       if (place.price_at != Time{}) mark(place);
     (day ? risk_.day_at : risk_.sweep_at) = {};
     const bool next = day && (risk_.held > 0 || opens_somewhere());
+    const bool ends_within_limits = within_limits();  // a new day would hide the last one's loss
     if (day) {
       begin_day(at);
       raise_peak();
       if (next) risk_.day_at = Time{(day_of(at) + 1) * ns_per_day};
     }
-    if (within_limits() && goes_on(Reached::nobody)) {
+    if (ends_within_limits && within_limits() && (prices_held || goes_on(Reached::nobody))) {
       if (day) renew_quiet();
       return next;
     }
@@ -285,7 +292,10 @@ std::optional<Reached> Account::reached(bool all, std::size_t which) const {
   const Money equity = risk_.cash + priced().net, gross = priced().gross;
   for (std::size_t i = all ? 0 : which; i < places_.size() && (all || i == which); ++i) {
     const TradedProduct& place = places_[i];
-    if (!place.holds() || !place.guard || place.worth(place.price) > *place.guard) continue;
+    if (!place.holds()) continue;
+    const Money value = place.worth(place.price);
+    if (place.cash + value <= Money{}) return std::nullopt;  // its investor may have a shortfall
+    if (!place.guard || value > *place.guard) continue;
     if (reached.crossed != Reached::nobody || !knows_enough(i)) return std::nullopt;
     reached.crossed = i;
   }
@@ -327,7 +337,8 @@ void Account::renew_quiet() {
   try {
     share_room();
   } catch (const DecimalError&) {
-    for (TradedProduct& place : places_) place.quiet = {Price::from_units(INT64_MAX), Price::from_units(INT64_MIN)};
+    for (TradedProduct& place : places_)
+      place.quiet = place.solvent = {Price::from_units(INT64_MAX), Price::from_units(INT64_MIN)};
   }
 }
 
@@ -337,11 +348,13 @@ void Account::share_room() {
   const Int128 carried = share_of(std::max(equity - risk_.idle, Money{}), leverage).units();
   Int128 either = std::min((*rules_.limits.gross_notional_max - gross).units(),
                            (carried - gross.units()) / (leverage.units() / one.units() + 2));
-  if (rules_.liquidation && *rules_.liquidation > Ratio{})
-    either = std::min(either, (equity - share_of(gross, *rules_.liquidation)).units() / 2 - 1);
+  const bool has_margin = rules_.liquidation && *rules_.liquidation > Ratio{};
+  const Int128 above_margin = (has_margin ? equity - share_of(gross, *rules_.liquidation) : equity).units() / 2 - 1;
+  if (has_margin) either = std::min(either, above_margin);
   const auto part = [this](Int128 room) { return std::max(static_cast<double>(room), 0.0) / static_cast<double>(risk_.held); };
   const double falls = part(std::min({(equity - risk_.least).units(), equity.units() - 1, either}));
   const double rises = part(std::min((risk_.most - equity).units(), either));
+  const double swings = part(above_margin);
   for (TradedProduct& place : places_) {
     if (!place.holds()) continue;
     const bool bought = place.position > Quantity{};
@@ -349,7 +362,13 @@ void Account::share_room() {
     double from = price - (bought ? falls : rises) * place.reach, to = price + (bought ? rises : falls) * place.reach;
     if (place.guard && bought) from = std::max(from, place.guard_price);
     if (place.guard && !bought) to = std::min(to, place.guard_price);
+    const double ruin = static_cast<double>(place.cash.units()) * (bought ? -place.reach : place.reach);
+    if (bought)
+      from = std::max(from, ruin);
+    else
+      to = std::min(to, ruin);
     place.quiet = {within(from, 1), within(to, -1)};
+    if (rules_.liquidation) place.solvent = {within(price - swings * place.reach, 1), within(price + swings * place.reach, -1)};
   }
 }
 

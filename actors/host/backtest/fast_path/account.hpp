@@ -46,6 +46,8 @@ struct Standing {
   double reach = 0;        // by how much its price moves for a unit of its worth, while it holds something
   double guard_price = 0;  // where there is a guard; both follow from the rest, and serve `quiet` alone
 
+  PriceWatches::Quiet solvent{};  // highs and lows within these cause no liquidation
+
   bool holds() const { return position != Quantity{}; }
 };
 
@@ -135,11 +137,13 @@ class Account {
   }
 
   std::optional<SizedIntent> signal(std::size_t place, Direction direction, const std::optional<Ratio>& stop, Time now);
-  std::optional<Traded> trade(std::size_t place, const BarObserved& bar);
+  // The bar's close comes after the fill, so the caller checks it with reached().
+  std::optional<Traded> trade(std::size_t place, const BarObserved& bar, const BarQuoted* quotes = nullptr);
   // The next deadline (ns 0: there is none), and what comes of it: whether the next day is awaited.
   Time next_deadline() const { return next_is_day() ? risk_.day_at : risk_.sweep_at; }
   bool next_is_day() const { return risk_.day_at != Time{} && (risk_.sweep_at == Time{} || risk_.day_at <= risk_.sweep_at); }
-  std::optional<bool> deadline();
+  // With `prices_held`, the caller checks the newest prices later.
+  std::optional<bool> deadline(bool prices_held = false);
 
   // Who is to be told of the newest prices; none: not the usual way. `all`: every subscription is asked; else only the one that
   // `place` names, and the risk authority.
@@ -156,6 +160,9 @@ class Account {
   PriceWatches::Quiet quiet(std::size_t place) const {
     return places_[place].holds() ? places_[place].quiet : PriceWatches::Quiet{};
   }
+  PriceWatches::Quiet solvent(std::size_t place) const {
+    return places_[place].holds() ? places_[place].solvent : PriceWatches::Quiet{};
+  }
   std::uint64_t changes() const { return changes_; }
   void renew_quiet();
 
@@ -164,7 +171,7 @@ class Account {
 
  private:
   template <class Act>
-  std::invoke_result_t<Act, TradedProduct&> attempt(std::size_t place, Act act);
+  std::invoke_result_t<Act, TradedProduct&> attempt(std::size_t place, Act act, bool prices_held = false);
   bool goes_on(std::size_t place);
   std::optional<SizedIntent> wish(const TradedProduct& place, Direction direction, const std::optional<Ratio>& stop) const;
   bool may_open(const TradedProduct& place, Quantity net) const;

@@ -73,13 +73,14 @@ bool sets_only(const T& value) {
   return neutral;
 }
 
-// The two messages that the fast path takes. Every other input goes to the entities.
+// The messages that the fast path takes. Every other input goes to the entities.
 inline bool covers(const StrategyIntent& intent) {
   return sets_only<
       "strategy version params_hash role product anchor_closed_at direction rule evidence stop_loss_ratio size_hint confidence "
       "run_id tape">(intent);
 }
 inline bool covers(const BarObserved& bar) { return sets_only<"product open high low close volume opened_at closed_at">(bar); }
+inline bool covers(const BarQuoted& quotes) { return sets_only<"product bid ask closed_at">(quotes); }
 
 // The ids of the risk authority's entry rules and alerts that the fast path either checks or rules out by a precondition.
 std::span<const std::string_view> covered_rules();

@@ -228,8 +228,10 @@ std::vector<Entry> EntryBuilder::of(const BarValues& said, const Kind& kind) con
   trade.fee = said.fee;
   trade.at = said.at;
   Log log(said.offset, said.now);
-  log.input("").say(
-      BarObserved{place_.product.product, said.open, said.high, said.low, said.close, said.volume, said.opened_at, said.now});
+  log.input("");
+  if (const std::vector<Price>& q = said.quotes; kind.quoted)
+    log.say(BarQuoted{place_.product.product, {q[0], q[1], q[2], q[3]}, {q[4], q[5], q[6], q[7]}, said.now});
+  log.say(BarObserved{place_.product.product, said.open, said.high, said.low, said.close, said.volume, said.opened_at, said.now});
   log.step().say(EntityKind::simulated_exchange, venue_, said.of_exchange + 1, std::move(trade));
   return log.entries();
 }

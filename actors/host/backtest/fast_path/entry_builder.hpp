@@ -56,9 +56,11 @@ struct BarValues {
   Quantity ordered;
   Money fee;
   ClientOrderId order;
+  std::vector<Price> quotes{};  // open, high, low and close of the bids, then of the asks; empty if the bar has none
 };
 BOOST_DESCRIBE_STRUCT(BarValues, (),
-                      (offset, of_exchange, open, high, low, close, volume, opened_at, now, at, price, ordered, fee, order))
+                      (offset, of_exchange, open, high, low, close, volume, opened_at, now, at, price, ordered, fee, order,
+                       quotes))
 
 // The values of a risk authority deadline, with all mark prices.
 struct DeadlineValues {
@@ -75,6 +77,7 @@ struct Kind {
   Side side = Side::buy;  // of the order
   bool has_stop = false, sets_sweep = false, sets_day = false, two_sided = false;
   bool of_day = false;  // a deadline
+  bool quoted = false;  // a bar with bids and asks
   bool operator==(const Kind&) const = default;
 };
 

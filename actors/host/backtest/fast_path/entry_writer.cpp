@@ -90,7 +90,7 @@ template <class Said, class EntriesOf>
 void EntryWriter::keep(Symbol shard, Forms& forms, const Kind& kind, const Said& said, const EntriesOf& entries_of) {
   auto known = std::ranges::find(forms, kind, [](const auto& form) { return form.first; });
   if (known == forms.end()) known = forms.insert(forms.end(), {kind, form_of(said, entries_of)});
-  if (known->second) return keeper_.row(shard, *known->second, Row(said));
+  if (const Row row(said); known->second && known->second->fits(row)) return keeper_.row(shard, *known->second, row);
   for (const Entry& entry : entries_of(said)) keeper_.entry(shard, entry);
 }
 
@@ -107,7 +107,7 @@ void EntryWriter::signal(std::size_t which, const SizedIntent& wished, const Str
   const VenueConfigured& venue = account_.rules().venue;
   if (lane.key.empty()) {
     const IdempotencyKey whole = strategy::signal_key_of(intent);
-    lane.key = whole.text().substr(0, whole.text().rfind('-') + 1);
+    lane.key = whole.text().substr(0, whole.text().size() - std::to_string(intent.anchor_closed_at.ns).size());
   }
   lane.order = lane.names.of(place.batches);
 
@@ -154,14 +154,20 @@ void EntryWriter::signal(std::size_t which, const SizedIntent& wished, const Str
   ++of_exchange_;
 }
 
-void EntryWriter::trade(std::size_t which, const Traded& traded, const BarObserved& bar) {
+void EntryWriter::trade(std::size_t which, const Traded& traded, const BarObserved& bar, const BarQuoted* quotes) {
   const TradedProduct& place = account_.places()[which];
   Lane& lane = lanes_[which];
   const Quantity ordered = abs(traded.quantity);
   const Kind kind{0, traded.quantity > Quantity{} ? Side::buy : Side::sell};
-  say(venue_, lane.bars, which, kind,
-      BarValues{of_venue_, of_exchange_, bar.open, bar.high, bar.low, bar.close, bar.volume, bar.opened_at, bar.closed_at,
-                traded.at, traded.price, ordered, traded.fee, lane.order});
+  BarValues values{of_venue_,     of_exchange_,  bar.open,  bar.high,     bar.low, bar.close,  bar.volume,
+                   bar.opened_at, bar.closed_at, traded.at, traded.price, ordered, traded.fee, lane.order};
+  Kind of_bar = kind;
+  of_bar.quoted = quotes != nullptr;
+  if (quotes) {
+    const QuoteBar &bid = quotes->bid, &ask = quotes->ask;
+    values.quotes = {bid.open, bid.high, bid.low, bid.close, ask.open, ask.high, ask.low, ask.close};
+  }
+  say(venue_, lane.bars, which, of_bar, values);
   say(shard_, lane.fills, which, kind,
       FillValues{of_account_, lane.of_book, of_session_, place.intents, place.batches, bar.closed_at, traded.at, traded.price,
                  ordered, traded.quantity, traded.fee, traded.cash, traded.residual, lane.order});

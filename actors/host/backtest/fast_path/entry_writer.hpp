@@ -25,7 +25,7 @@ class EntryWriter {
               std::string price_source);
 
   void signal(std::size_t place, const SizedIntent& wished, const StrategyIntent& intent, Quantity held);
-  void trade(std::size_t place, const Traded& traded, const BarObserved& bar);
+  void trade(std::size_t place, const Traded& traded, const BarObserved& bar, const BarQuoted* quotes = nullptr);
   // `products` and their marks are in ascending order. Fills in the offset and sequence number of `said`.
   void deadline(bool of_day, bool next, std::span<const ProductId> products, DeadlineValues& said);
   // Any other input, and an event that results from it.

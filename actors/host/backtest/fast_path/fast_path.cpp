@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "actors/host/backtest/fast_path/coverage.hpp"
 #include "actors/risk_authority/deadlines.hpp"
+#include "actors/risk_authority/exposure.hpp"
 #include "actors/subscription/rules.hpp"
 #include "messages/formats.hpp"
 
@@ -57,7 +59,9 @@ bool FastPath::signal(std::size_t which, const StrategyIntent& intent) {
   const TradedProduct& place = account_.places()[which];
   std::optional<StrategyIntent>& speaker = speakers_[which];
   if (place.source != intent.strategy) return false;
-  if (taken_.size() * sizeof(BufferedInput) + found_.size() * sizeof(PriceAtDeadline) >= kept_bytes_max) return false;
+  const std::size_t kept_bytes =
+      taken_.size() * sizeof(BufferedInput) + found_.size() * sizeof(PriceAtDeadline) + quotes_.size() * sizeof(BarQuoted);
+  if (kept_bytes >= kept_bytes_max) return false;
   if (speaker && (speaker->version != intent.version || speaker->params_hash != intent.params_hash)) return false;
   look();
   const auto wished = account_.signal(which, intent.direction, intent.stop_loss_ratio, intent.anchor_closed_at);
@@ -80,11 +84,16 @@ bool FastPath::signal(std::size_t which, const StrategyIntent& intent) {
 
 bool FastPath::trade(std::size_t which, const BarObserved& bar) {
   look();
-  const auto traded = account_.trade(which, bar);
+  const BarQuoted* quotes = newest_.quotes_of(which);
+  if (quotes && !covers(*quotes)) return false;
+  const auto traded = account_.trade(which, bar, quotes);
   if (!traded) return false;
-  note(BufferedInput::What::bar, which, bar.closed_at).bar = bar;
-  if (pen_) pen_->trade(which, *traded, bar);
-  untold_.events += events_of_trade;
+  BufferedInput& taken = note(BufferedInput::What::bar, which, bar.closed_at);
+  taken.bar = bar;
+  taken.quoted = quotes != nullptr;
+  if (quotes) quotes_.push_back(*quotes);
+  if (pen_) pen_->trade(which, *traded, bar, quotes);
+  untold_.events += events_of_trade + taken.quoted;
 
   const TradedProduct& place = account_.places()[which];
   auto& split = std::get<FillSplit>(fill_.events.front().body);
@@ -108,11 +117,29 @@ Deadline FastPath::deadline_of(bool is_day, Time at) const {
   return {at, {EntityKind::risk_authority, account_.rules().account.symbol()}, is_day ? deadlines::day_begin : deadlines::sweep};
 }
 
-bool FastPath::deadline() {
+bool FastPath::stays_solvent(Time now) const try {
+  if (account_.risk().held == 0) return true;
+  Money equity = account_.risk().cash, gross;
+  for (std::size_t i = 0; i < names_.size(); ++i) {
+    const TradedProduct& place = account_.places()[i];
+    if (!place.holds()) continue;
+    const BarObserved& bar = newest_.bars[i];
+    const bool closes_now = bar.closed_at == now;
+    const Money at_low = place.worth(closes_now ? bar.low : bar.close), at_high = place.worth(closes_now ? bar.high : bar.close);
+    equity += std::min(at_low, at_high);
+    gross += std::max(abs(at_low), abs(at_high));
+  }
+  const Ratio margin = account_.rules().liquidation.value_or(Ratio{});
+  return equity > (margin == Ratio{} ? Money{} : share_of(gross, margin));
+} catch (const DecimalError&) {  // the market value overflows
+  return false;
+}
+
+bool FastPath::deadline(bool prices_held) {
   look();
   const Time at = account_.next_deadline();
   const bool is_day = account_.next_is_day();
-  const auto next = account_.deadline();
+  const auto next = account_.deadline(prices_held);
   if (!next) return false;
   note(BufferedInput::What::deadline, 0, at).is_day = is_day;
   if (pen_) write_deadline(is_day, at, *next);

@@ -23,8 +23,9 @@ struct BufferedInput {
   std::uint32_t place = 0;
   Time now;
   std::optional<Ratio> stop;
-  Reached whom;     // prices: the recipients
-  BarObserved bar;  // the product's latest bar, or the bar to trade in
+  Reached whom;         // prices: the recipients
+  BarObserved bar;      // the product's latest bar, or the bar to trade in
+  bool quoted = false;  // bar: it came with bids and asks, which are in FastPath::quotes()
 };
 
 // A product's latest price when a deadline was reached.
@@ -70,13 +71,16 @@ class FastPath {
   // These return false if the fast path cannot handle the input. The input is then not consumed.
   bool signal(std::size_t place, const StrategyIntent& intent);
   bool trade(std::size_t place, const BarObserved& bar);
-  bool deadline();
+  bool deadline(bool prices_held = false);
+  // Whether no liquidation is possible within the bars that close at `now`, even with all products at their worst prices.
+  bool stays_solvent(Time now) const;
   // Delivers the latest prices to all price watchers or, right after an input for `place`, to those it affects.
   bool tell(Time now, bool all, std::size_t place = Reached::nobody);
 
   // Both are in input order. found() holds one price per product for each deadline.
   const Kept<BufferedInput>& taken() const { return taken_; }
   const Kept<PriceAtDeadline>& found() const { return found_; }
+  const Kept<BarQuoted>& quotes() const { return quotes_; }
   // The strategy intent of a buffered signal, without its evidence.
   StrategyIntent word_of(const BufferedInput& signal) const;
 
@@ -105,6 +109,7 @@ class FastPath {
   DeadlineValues said_;
   SkippedCounts untold_;
   Entry fill_;
+  Kept<BarQuoted> quotes_;
 };
 
 }  // namespace tally::backtest::fast_path

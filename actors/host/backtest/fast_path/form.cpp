@@ -245,6 +245,12 @@ std::size_t Form::payload_from(std::size_t piece) const {
   }
 }
 
+bool Form::fits(const Row& row) const {
+  constexpr Int128 least_with_19_digits = 1'000'000'000'000'000'000;
+  return std::ranges::none_of(
+      derived_, [&](const Derived& derived) { return derived.digits && row.number(derived.value) < least_with_19_digits; });
+}
+
 std::span<const std::byte> Form::fill(const Row& row) {
   store_values(row);
   derive(row);

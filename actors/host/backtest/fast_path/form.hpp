@@ -19,6 +19,9 @@ class Form {
   // `entries` must be built from `values`, each of which is long and unique within them.
   Form(std::span<const Entry> entries, const Row& values);
 
+  // Whether fill() is exact for this row. The length of a text that contains a time is fixed for 19 digits (since September
+  // 2001).
+  bool fits(const Row& row) const;
   // The stored bytes of the entries with other values. Valid until the next call.
   std::span<const std::byte> fill(const Row& row);
   // The end offset of each entry. Valid after fill().

@@ -13,6 +13,7 @@
 #include "actors/signal/signal.hpp"
 #include "actors/simulated_exchange/simulated_exchange.hpp"
 #include "actors/subscription/subscription.hpp"
+#include "actors/treasury/treasury.hpp"
 
 namespace tally::backtest::fast_path {
 namespace {
@@ -68,6 +69,8 @@ class StateReader {
         return take(cell.state_of<Reconciliation>());
       case EntityKind::simulated_exchange:
         return take(cell.state_of<SimulatedExchange>());
+      case EntityKind::treasury:
+        return take(cell.state_of<Treasury>());
       default:
         return false;
     }
@@ -98,13 +101,14 @@ class StateReader {
 
   // The product has had at most one subscription.
   bool take(ProductId, const Signal::State& state) {
-    return sets_only<"lot multiplier mark mark_source mark_at subscribers owners answered">(state) && state.owners.size() <= 1;
+    return sets_only<"lot multiplier mark mark_source mark_at subscribers owners answered keys_kept_ns">(state) &&
+           state.owners.size() <= 1;
   }
 
   bool take(const Investor::State& state) {
-    return sets_only<"unallotted buffer holdings marks answered released">(state) &&
+    return sets_only<"unallotted buffer holdings marks answered released">(state) && state.unallotted >= Money{} &&
            std::ranges::all_of(state.holdings, [](const auto& holding) {
-             return sets_only<"source product terms version allotted buffer stake">(holding.second);
+             return sets_only<"source product terms version allotted buffer stake ceiling">(holding.second);
            });
   }
 
@@ -115,7 +119,8 @@ class StateReader {
             "investor source product terms version cash buffer position lots realized fees stop_loss_ratio stop_alerted price "
             "price_source price_at lot multiplier heard intent intents flat_retries answered taken">(state) &&
         covers_terms(state.terms) && !state.investor.empty() && place && place->subscription.empty() &&
-        outstanding(state) == Quantity{} && state.lots.size() == (state.position == Quantity{} ? 0 : 1);
+        outstanding(state) == Quantity{} && state.lots.size() == (state.position == Quantity{} ? 0 : 1) &&
+        (state.position != Quantity{} || state.cash + state.buffer >= Money{});
     if (!covered) return false;
     place->subscription = name;
     place->investor = state.investor;
@@ -165,14 +170,21 @@ class StateReader {
   }
 
   bool take(const BrokerSessionState& state) {
-    return sets_only<"venue closed closed_in_order forgotten_to last_question rules lots">(state);
+    return sets_only<"venue closed closed_in_order forgotten_to last_question rules lots closed_kept_ns">(state);
   }
 
   bool take(const ReconciliationState& state) {
     return sets_only<
         "overlap_ms request_count clean asked_at folded_to drift_count positions subscriptions investors currency minimum_unit "
         "facts "
-        "rules answered cash balance">(state);
+        "rules answered cash balance transit transit_ms">(state);
+  }
+
+  // A price jump or a doubt about the books only delays payouts, and the fast path takes none.
+  bool take(const TreasuryState& state) {
+    return sets_only<
+        "currency minimum_unit guarantor price_jump_factor accounts account_index owners markets replaced jumps unverified "
+        "balance_reported confirmed">(state);
   }
 
   bool take(const SimulatedExchangeState& state) {
@@ -180,8 +192,9 @@ class StateReader {
     if (!state.settings || state.rules != covered_rules_version) return false;
     rules_.venue = *state.settings;
     for (const auto& [id, market] : state.markets) {
-      if (!sets_only<"product bar bar_is_new taken">(market)) return false;
-      if (!sets_only<"product lot tick multiplier minimum_unit mid_wait_ms mid_age_ms_max">(market.product)) return false;
+      if (!sets_only<"product bar bar_is_new taken quotes">(market)) return false;
+      if (!sets_only<"product lot tick multiplier minimum_unit mid_wait_ms mid_age_ms_max dedupe_ttl_days">(market.product))
+        return false;
       if (TradedProduct* place = place_of(id)) place->product = market.product;
     }
     return sets_only<"venue seed fills latency_ms half_spread_ticks slippage_ticks slippage participation taker_fee maker_fee">(
