@@ -5,6 +5,7 @@
 #include <future>
 #include <thread>
 
+#include "node/account/netting_clock.hpp"
 #include "node/account/account_node.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/tape_place.hpp"
@@ -92,6 +93,7 @@ FeedOutlet::Known FeedOutlet::known_elsewhere(const std::vector<ProductId>& prod
 Outcome FeedOutlet::show(const BarObserved& bar, Offset record) {
   const std::string source = source_at(record);
   if (!node_.venue_is_remote()) {
+    end_netting_windows(node_, bar.closed_at);
     std::promise<Outcome> taken;
     node_.show({&bar, 1}, source, [&](const Outcome& outcome) { taken.set_value(outcome); });
     Outcome outcome = taken.get_future().get();

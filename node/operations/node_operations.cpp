@@ -8,6 +8,7 @@
 #include <mutex>
 
 #include "messages/json.hpp"
+#include "node/account/netting_clock.hpp"
 #include "node/core/account_choice.hpp"
 #include "node/core/failure.hpp"
 #include "node/operations/journal_operations.hpp"
@@ -193,6 +194,7 @@ json::object show(AccountNode& node, const json::object& request) {
     if (!bar) throw BadRequest("the request's field 'bars' must contain only price bars (BarObserved messages)");
     bars.push_back(*bar);
   }
+  if (!bars.empty()) end_netting_windows(node, bars.front().closed_at);
   std::mutex mutex;
   std::optional<Outcome> refused;
   node.show(bars, text_at(request, "source"), [&](const Outcome& outcome) {
