@@ -143,6 +143,7 @@ Comparison::Comparison(const Config& config, std::vector<StepBack> steps_back, c
   listeners.stop = stop;
   Run run(plain, std::move(programs), run_id, std::move(listeners));
   MarketFeed feed(plain);
+  run.warm_up(*feed.history());
   for (MarketChunk chunk; feed.next(chunk, chunk_size) && run.take(chunk);) {
   }
   without_ = side_of(run);

@@ -5,12 +5,16 @@
 #include "market/bars/timeframe.hpp"
 #include "strategy/engine/damping.hpp"
 #include "app/backtest/config_contracts.hpp"
+#include "app/backtest/config_entry.hpp"
+#include "app/backtest/config_limits.hpp"
 #include "app/backtest/config_market.hpp"
 #include "app/backtest/config_terms.hpp"
+#include "app/backtest/market_feed.hpp"
 #include "files/bars/bars.hpp"
 #include "files/time_text.hpp"
 #include "files/yaml_document.hpp"
 #include "node/config/data_directory.hpp"
+#include "node/feeds/tape_bars.hpp"
 
 namespace tally::backtest {
 namespace {
@@ -40,13 +44,13 @@ class Reader {
       top_.refuse("profile", "cannot find file " + config_.profile_file.string());
     config_.profile = read_profile(config_.profile_file);
     read_products_and_costs(top_, config_);
+    read_limit_overrides(top_, config_.profile.limits);
     if (top_.has("seed")) config_.seed = top_.value<std::uint64_t>("seed");
     else config_.seed = config_.profile.venue.seed;
     config_.profile.venue.seed = config_.seed;
     config_.mode = mode();
     config_.timeframe = top_.value<std::string>("timeframe");
-    config_.timeframe_ns =
-        config_.timeframe == "1d" ? 86'400 * ns_per_s : read_at(top_, "timeframe", bars::length_of);
+    config_.timeframe_ns = read_at(top_, "timeframe", bars::bar_length_of);
     config_.from = time_if(top_, "from");
     config_.until = time_if(top_, "until");
     if (config_.from && config_.until && *config_.from >= *config_.until) top_.refuse("until", "must be later than 'from'");
@@ -102,9 +106,10 @@ class Reader {
       const std::string name(source.product.text());
       if (!defined(source.product)) section.refuse("product", "the profile does not define product '" + name + "'");
       if (has_bars(source.product)) section.refuse("product", "'" + name + "' is listed twice");
-      if (section.has("file") == section.has("generate"))
-        section.refuse("product", "'" + name + "' needs exactly one of 'file' and 'generate'");
+      if (section.has("file") + section.has("generate") + section.has("tape") != 1)
+        section.refuse("product", "'" + name + "' needs exactly one of 'file' and 'generate', or a 'tape'");
       if (section.has("file")) read_file_source(section, source);
+      else if (section.has("tape")) read_tape_source(section, source);
       else read_generated(section.section("generate"), source);
       section.finish();
       config_.bars.push_back(std::move(source));
@@ -112,8 +117,18 @@ class Reader {
     if (config_.bars.empty()) top_.refuse("bars", "must name at least one product");
   }
 
+  void read_tape_source(YamlSection& section, BarSource& source) {
+    source.file = beside(section.value<std::string>("tape")).string();
+    if (!is_tape_directory(source.file)) section.refuse("tape", source.file + " is not a tape directory. Check the path");
+    if (section.has("symbol")) source.words.symbol = section.value<std::string>("symbol");
+    TapeBars read = read_tape_bars(source.file, source.words.symbol, std::string(source.product.text()), config_.timeframe_ns,
+                                   config_.product(source.product)->negative_prices);
+    hold_in_memory(source, std::move(read.bars), std::move(read.quotes));
+  }
+
   void read_file_source(YamlSection& section, BarSource& source) {
     source.file = beside(section.value<std::string>("file")).string();
+    if (is_tape_directory(source.file)) section.refuse("file", source.file + " is a tape. Use the key 'tape' instead of 'file'");
     if (section.has("stamp")) {
       const std::string stamp = section.value<std::string>("stamp");
       if (stamp != "open" && stamp != "end") section.refuse("stamp", "'" + stamp + "' is not one of open, end");
@@ -122,8 +137,11 @@ class Reader {
     for (const auto& [key, word] : {std::pair{"columns", &source.words.columns},
                                     {"time", &source.words.time},
                                     {"fileZone", &source.words.file_zone},
-                                    {"symbol", &source.words.symbol}})
+                                    {"symbol", &source.words.symbol},
+                                    {"badBars", &source.words.bad_bars}})
       if (section.has(key)) *word = section.value<std::string>(key);
+    if (const std::string& bad = source.words.bad_bars; !bad.empty() && bad != "skip" && bad != "repair")
+      section.refuse("badBars", "'" + bad + "' is not one of skip, repair");
     if (section.has("side")) {
       const std::string side = section.value<std::string>("side");
       if (side == "bid") source.side = QuoteSide::bid;
@@ -248,8 +266,14 @@ class Reader {
     for (const InvestorChoice& choice : config_.investors) left[choice.investor] = choice.deposit;
     for (YamlSection& section : top_.list("subscriptions")) {
       AddSubscription add;
-      section.fill(add, {"key", "terms", "minimum_unit", "entry"});
+      add.subscription = section.value<SubscriptionId>("subscription");
+      add.investor = section.value<InvestorId>("investor");
+      add.source = section.value<SignalSourceId>("source");
+      add.product = section.value<ProductId>("product");
+      add.capital = section.value<Money>("capital");
       section.fill(add.terms);
+      const bool in_book = std::ranges::count(config_.books, add.product, &BookSource::product) > 0;
+      if (section.has("entry")) add.entry = read_entry_terms(section.section("entry"), in_book);
       section.finish();
       add.minimum_unit = config_.profile.account.minimum_unit;
       for (const AddSubscription& other : config_.subscriptions)

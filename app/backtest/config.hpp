@@ -1,8 +1,7 @@
-// What a backtest is told: one YAML file (docs/reference/backtest-reference.md is its reference; cfg/backtests/ has examples).
+// The configuration of a backtest, read from one YAML file. docs/reference/backtest-reference.md lists the keys.
 //
-// Strict like a profile: a key that is not known, missing or there twice is refused with file, line and column, and so is a
-// name that nothing else mentions (a role, a product, an investor, a source of signals). Files are found from where the
-// configuration lies.
+// An unknown, missing or duplicate key is refused with its file, line and column. So is a reference to an undefined role,
+// product, investor or signal source. Paths are relative to the configuration file.
 #pragma once
 
 #include <filesystem>
@@ -24,61 +23,62 @@
 
 namespace tally::backtest {
 
-// full: matches, trades, equity, statistics, journal, report. matches_only: matches and trades, in memory that does not grow.
+// full writes matches, trades, equity, statistics, journal and report. matches_only writes the first two, in constant memory.
 enum class Mode : std::uint8_t { full, matches_only };
 BOOST_DESCRIBE_ENUM(Mode, full, matches_only)
 
-// Whose bars a series holds.
+// The origin of a series of bars.
 enum class BarsOf : std::uint8_t {
-  product,   // of what `bars` names
-  contract,  // of a contract that a role may trade
-  role,      // what such a role reads: in each bar the contract that was meant then
+  product,   // a product listed under `bars`
+  contract,  // a contract that a role may trade
+  role,      // the series that such a role reads: each bar is that of the contract selected at the time
 };
 
-// Whole bars of one product: a file, generated ones, or those of a role that trades contracts.
+// The bars of one product: from a file or a tape, synthetic, or from a chain of contracts.
 struct BarSource {
   ProductId product;
   BarsOf of = BarsOf::product;
-  std::shared_ptr<const std::vector<BarObserved>> made{};  // of contracts and their roles; else null
-  std::string file;               // empty: generated
-  std::optional<QuoteSide> side;  // of quotes
+  std::shared_ptr<const std::vector<BarObserved>> made{};  // bars in memory, from a tape or a chain; otherwise null
+  std::shared_ptr<const std::vector<BarQuoted>> made_quotes{};  // bids and asks of some of those bars, ascending; may be null
+  std::string file;               // or a tape directory; empty for synthetic bars and contracts
+  std::optional<QuoteSide> side;  // the series that strategies read in a file of quotes
   bool stamped_at_end = false;
-  TableOptions words;                   // of the file
-  std::size_t count = 0;              // of generated bars
+  TableOptions words;                   // options for reading the file
+  std::size_t count = 0;              // number of synthetic bars
   job::MarketTraits traits;
-  std::optional<std::uint64_t> seed;  // the run's where nothing is said
+  std::optional<std::uint64_t> seed;  // none: the run's seed
 };
 
-// The recorded market in which a product trades, instead of in its bars: files, or generated from its bars.
+// The order book in which a product trades instead of in its bars: recorded in files, or generated from the bars.
 struct BookSource {
   ProductId product;
-  std::string depth;                  // a recording of snapshots, updates and, perhaps, trades
-  std::string quotes;                 // or of quotes
-  std::string trades;                 // beside either
-  bool generated = false;             // or none of them
-  std::optional<std::uint64_t> seed;  // of a generated one; the run's where nothing is said
+  std::string depth;                  // a recording of snapshots, updates and optionally trades
+  std::string quotes;                 // alternatively, a recording of quotes
+  std::string trades;                 // optional, in addition to either
+  bool generated = false;             // a synthetic book instead of files
+  std::optional<std::uint64_t> seed;  // of a synthetic book; none: the run's seed
 };
 
 // A role that is bound to an underlying and a rule.
 struct ContractRoleChoice {
   ContractBinding binding;
   std::shared_ptr<const instruments::ContractRule> rule;
-  std::vector<std::filesystem::path> files;  // what it was told by, the bars of its contracts among them
+  std::vector<std::filesystem::path> files;  // all input files, including the contracts' bars
 };
 
 struct StrategyChoice {
   std::string file;
-  std::optional<SignalSourceId> name;  // instead of the one in the file, where one file runs several times
-  std::string anchor;                  // instead of the one in the file; empty: that one
-  std::vector<StrategyBinding> bind;             // of a role that trades contracts to the underlying
-  std::vector<ContractRoleChoice> contracts{};   // these roles
+  std::optional<SignalSourceId> name;  // overrides the file's name, so that one file can run several times
+  std::string anchor;                  // overrides the file's anchor timeframe, unless empty
+  std::vector<StrategyBinding> bind;             // a role that trades contracts is bound to the underlying
+  std::vector<ContractRoleChoice> contracts{};   // the roles that trade contracts
   ParameterChoices parameters;
-  strategy::ProgramPtr program;  // with these parameters
+  strategy::ProgramPtr program;  // compiled with `parameters`
 
   SignalSourceId source() const { return program->definition.strategy; }
 };
 
-// A model that dampers know by a name (advised.hpp).
+// A model and the name by which strategies refer to it (advised.hpp).
 struct ModelOfRun {
   std::string name;
   advice::ModelPtr model;
@@ -94,55 +94,55 @@ struct WalkForward {
   std::int64_t train_ns = 0;
   std::int64_t test_ns = 0;
   std::int64_t step_ns = 0;
-  std::string statistic;  // the train window's highest wins
+  std::string statistic;  // ranks the runs of a training window
 };
 
 struct Config {
   std::string name;
   std::filesystem::path file;
-  std::vector<std::filesystem::path> files_below;  // where other files are, and nowhere else; none: beside `file`
-  std::string made_up;  // the text, where no file holds it
+  std::vector<std::filesystem::path> files_below;  // if not empty, all other files must be in these directories
+  std::string made_up;  // the text of a default configuration that was not saved
   std::filesystem::path profile_file;
   Profile profile;
   Mode mode = Mode::full;
   std::int64_t timeframe_ns = 0;
   std::string timeframe;
-  std::optional<Time> from;   // bars that open before are left out
-  std::optional<Time> until;  // and bars that close later
+  std::optional<Time> from;   // bars that open earlier only warm up the strategies
+  std::optional<Time> until;  // bars that close later are ignored
   std::vector<StrategyChoice> strategies;
-  std::vector<BarSource> bars;  // the order of series
-  std::vector<ProductDefined> contracts;  // that roles may trade; products of the account once they are chosen
+  std::vector<BarSource> bars;  // indexed by series
+  std::vector<ProductDefined> contracts;  // each becomes a product of the account when a role selects it
   std::vector<BookSource> books;
-  std::string latencies;        // the file of recorded ones; empty: the profile's model
+  std::string latencies;        // file of measured latencies; empty: the profile's model
   std::vector<InvestorChoice> investors;
   std::vector<AddSubscription> subscriptions;
   EquityTerms statistics;
   std::int64_t equity_every_ns = 0;
-  std::uint64_t seed = 1;  // of the venue's draws, and of generated bars
+  std::uint64_t seed = 1;  // for the simulated exchange and for synthetic bars
   std::optional<std::string> run_id;
   std::optional<std::filesystem::path> output;
   std::vector<SweepAxis> sweep;
   std::optional<WalkForward> walk_forward;
   std::vector<ModelOfRun> advised_by;
-  std::shared_ptr<const strategy::AdviceBook> advice{};  // what they say of the bars; null: nobody advises
-  std::optional<Ratio> liquidation = Ratio{};  // the share of its positions' worth that equity must keep; none: whatever comes
+  std::shared_ptr<const strategy::AdviceBook> advice{};  // the models' predictions; null without models
+  std::optional<Ratio> liquidation = Ratio{};  // maintenance margin, as a fraction of gross exposure; none: no check
   bool fast_path = true;  // false: the entities decide every input. Changes neither the results nor the run id
 
-  const ProductDefined* product(ProductId id) const;  // contracts, too; null where there is none
+  const ProductDefined* product(ProductId id) const;  // includes contracts; null if unknown
 };
 
-// Throws ProfileError: one line, file:line:column and what to do about it. With `files_below` it may be a stranger's: whatever it
-// names is looked for in these folders, in their order, and what lies or leads outside them is refused.
+// Throws ProfileError with file:line:column and a remedy. Pass `files_below` for an untrusted configuration: the files that it
+// names are searched in these directories in order, and paths or links that lead outside are refused.
 Config read_config(const std::filesystem::path& file, const std::vector<std::filesystem::path>& files_below = {});
 Config read_config_text(const std::string& text, const std::filesystem::path& file);
 
-// The program with those parameters instead. Throws strategy::Mistakes where one is not known or out of its bounds.
+// The program with other parameter values. Throws strategy::Mistakes if a parameter is unknown or out of range.
 strategy::ProgramPtr with_parameters(const strategy::Program& program, const ParameterChoices& instead);
 
-// The text again, where it can name a run and its directory. Throws std::invalid_argument.
+// Returns `text` if it is a valid name for a run and its directory. Throws std::invalid_argument.
 std::string run_id_of_text(const std::string& text);
 
-// The largest number of generated bars of one product.
+// The maximum number of synthetic bars per product.
 inline constexpr std::size_t generated_max = 5'000'000;
 
 }  // namespace tally::backtest

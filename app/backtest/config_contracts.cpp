@@ -7,6 +7,7 @@
 #include "market/instrument_resolver/contract_rule.hpp"
 #include "app/backtest/config_market.hpp"
 #include "app/backtest/market_feed.hpp"
+#include "app/backtest/universe_sessions.hpp"
 #include "files/chains/future_chain_file.hpp"
 #include "files/wall_time.hpp"
 #include "files/yaml_section.hpp"
@@ -15,7 +16,11 @@ namespace tally::backtest {
 namespace {
 
 using Bars = std::vector<BarObserved>;
-using BarsByName = std::map<std::string, Bars>;
+struct ContractBars {
+  Bars bars;
+  std::vector<BarQuoted> quotes;
+};
+using BarsByName = std::map<std::string, ContractBars>;
 
 std::vector<std::string> cells_of(const std::string& list) {
   std::vector<std::string> cells(1);
@@ -71,7 +76,7 @@ class ContractNames {
 struct ContractFile {
   std::filesystem::path path;
   std::optional<QuoteSide> side;
-  bool universe = false;  // figures of the session before: a bar that ended when its date began
+  std::optional<UniverseSessions> universe{};  // its rows describe the session before their date
 };
 
 BarsByName read_contract_bars(const ContractFile& file, const ContractBinding& binding, const instruments::Holidays& holidays,
@@ -84,26 +89,32 @@ BarsByName read_contract_bars(const ContractFile& file, const ContractBinding& b
                         ": its bars are longer than the backtest's timeframe. Use shorter bars or raise "
                         "'timeframe'.");
   const Time machine = wall_time();
-  const bool at_end = file.universe;
   BarsByName all;
-  std::map<std::string, Bars*> known;  // by the cells, so that a name is made once
+  std::map<std::string, ContractBars*> known;  // by the cells, so that a name is made once
   try {
     const ContractNames names(binding, holidays, rows);
     for (BarRow row; rows.next(row);) {
       if (!row.priced) continue;
-      Bars*& bars = known[row.contract];
+      ContractBars*& series = known[row.contract];
       BarObserved bar;
-      if (!bars) bars = &all[names.of(row.contract)];
-      set_bar(bar, row, rows.middles(), at_end, length);
+      if (!series) series = &all[names.of(row.contract)];
+      set_bar(bar, row, rows.middles(), false, length);
+      if (file.universe) {
+        bar.closed_at = {(file.universe->session_of(row.at.ns / ns_per_day) + 1) * ns_per_day};
+        bar.opened_at = bar.closed_at + -length;
+      }
       if (const auto why = boundary::refusal(bar, {{&binding.product, 1}, machine})) throw TextFileError(why->text());
-      bars->push_back(bar);
+      series->bars.push_back(bar);
+      if (const auto quotes = quotes_of(row, bar)) series->quotes.push_back(*quotes);
     }
   } catch (const TextFileError& error) {
     throw TextFileError(rows.where() + ": " + error.what());
   } catch (const std::runtime_error& error) {
     throw TextFileError(rows.where() + ": " + error.what());
   }
-  for (auto& [name, bars] : all) {
+  for (auto& [name, series] : all) {
+    Bars& bars = series.bars;
+    std::ranges::stable_sort(series.quotes, {}, &BarQuoted::closed_at);
     std::ranges::stable_sort(bars, {}, &BarObserved::closed_at);
     for (std::size_t i = 1; i < bars.size(); ++i)
       if (bars[i].closed_at - bars[i - 1].closed_at < length)
@@ -114,20 +125,19 @@ BarsByName read_contract_bars(const ContractFile& file, const ContractBinding& b
   return all;
 }
 
-void add_series(Config& config, ProductId product, BarsOf of, Bars bars) {
-  for (BarObserved& bar : bars) bar.product = product;
+void add_series(Config& config, ProductId product, BarsOf of, ContractBars series) {
   BarSource source;
   source.product = product;
   source.of = of;
-  source.made = std::make_shared<const Bars>(std::move(bars));
+  hold_in_memory(source, std::move(series.bars), std::move(series.quotes));
   config.bars.push_back(std::move(source));
 }
 
 // In each bar the contract that was meant when it opened.
 Bars read_by_role(const BarsByName& contracts, const instruments::ContractRule& rule) {
   Bars all;
-  for (const auto& [name, bars] : contracts)
-    for (const BarObserved& bar : bars)
+  for (const auto& [name, series] : contracts)
+    for (const BarObserved& bar : series.bars)
       if (rule.read_at(bar.opened_at) == name) all.push_back(bar);
   std::ranges::stable_sort(all, {}, &BarObserved::closed_at);
   return all;
@@ -155,8 +165,7 @@ void read_contract_role(YamlSection section, const std::string& role, StrategyCh
   ContractRoleChoice chosen;
   ContractBinding& binding = chosen.binding =
       read_contract_binding(section, role, config.profile.products.front(), daily ? "UTC" : "America/New_York", find);
-  ContractFile file{section.has("bars") ? find(section.value<std::string>("bars")) : binding.files.chain, side_of(section),
-                    false};
+  ContractFile file{section.has("bars") ? find(section.value<std::string>("bars")) : binding.files.chain, side_of(section)};
   section.finish();
 
   const ProductId underlying = binding.underlying;
@@ -166,7 +175,10 @@ void read_contract_role(YamlSection section, const std::string& role, StrategyCh
   chosen.rule = contract_rule_of(binding);
   OptionChainFiles told;
   told.chain = file.path;
-  file.universe = is_universe(told);
+  const instruments::Holidays holidays = chosen.rule->holidays();
+  if (is_universe(told)) file.universe = UniverseSessions::of_file(file.path, holidays);
+  if (binding.is_option() && is_universe(binding.files))
+    chosen.rule = selecting_between_sessions(chosen.rule, name, UniverseSessions::of_file(binding.files.chain, holidays));
 
   const auto series = std::ranges::find(config.bars, underlying, &BarSource::product);
   if (series == config.bars.end() && binding.reads_underlying)
@@ -179,10 +191,10 @@ void read_contract_role(YamlSection section, const std::string& role, StrategyCh
         if (theirs.binding.underlying == underlying && theirs.rule->text() != chosen.rule->text())
           section.refuse("underlying", "'" + name + "' already uses another contract rule. List its own bars under 'bars'.");
 
-  const BarsByName contracts = read_contract_bars(file, binding, chosen.rule->holidays(), config.timeframe_ns);
+  const BarsByName contracts = read_contract_bars(file, binding, holidays, config.timeframe_ns);
   if (contracts.empty()) section.refuse("underlying", "no contract has a bar in " + file.path.string());
   if (!is_known(config.profile.products, underlying)) config.profile.products.push_back(product_of(binding, underlying));
-  if (series == config.bars.end()) add_series(config, underlying, BarsOf::role, read_by_role(contracts, *chosen.rule));
+  if (series == config.bars.end()) add_series(config, underlying, BarsOf::role, {read_by_role(contracts, *chosen.rule), {}});
   for (const auto& [contract, bars] : contracts) {
     const ProductId id(contract);
     if (config.product(id)) continue;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "files/text_lines.hpp"
+#include "node/config/check_costs.hpp"
 #include "node/config/read_venue_models.hpp"
 
 namespace tally::backtest {
@@ -48,7 +49,8 @@ BookSource read_book(YamlSection& section, const Config& config) {
 void read_product(YamlSection& section, Profile& profile) {
   ProductDefined product = profile.products.front();
   product.negative_prices = section.has("negativePrices") && section.value<bool>("negativePrices");
-  section.fill(product, {"minimum_unit", "netting_window_ms", "mid_wait_ms", "mid_age_ms_max", "negative_prices"});
+  section.fill(product, {"minimum_unit", "netting_window_ms", "mid_wait_ms", "mid_age_ms_max", "negative_prices",
+                         "dedupe_ttl_days"});
   section.finish();
   if (product.product.empty()) section.refuse("product", "must not be empty");
   if (product.lot <= Quantity{}) section.refuse("lot", "must be greater than zero");
@@ -59,12 +61,20 @@ void read_product(YamlSection& section, Profile& profile) {
   else *same = product;
 }
 
-struct Costs {
-  Ratio taker_fee, maker_fee;
-  std::int64_t half_spread_ticks = 0, slippage_ticks = 0;
-  Ratio slippage;
-};
-BOOST_DESCRIBE_STRUCT(Costs, (), (taker_fee, maker_fee, half_spread_ticks, slippage_ticks, slippage))
+// Each key is optional and overrides the profile's value.
+void read_costs(YamlSection section, VenueConfigured& venue) {
+  for (const auto& [key, ratio] :
+       {std::pair{"takerFee", &venue.taker_fee}, {"makerFee", &venue.maker_fee}, {"slippage", &venue.slippage}})
+    if (section.has(key)) *ratio = section.value<Ratio>(key);
+  for (const auto& [key, ticks] :
+       {std::pair{"halfSpreadTicks", &venue.half_spread_ticks}, {"slippageTicks", &venue.slippage_ticks}}) {
+    if (section.has(key)) *ticks = section.value<std::int64_t>(key);
+    if (*ticks < 0) section.refuse(key, "must be at least 0");
+  }
+  section.finish();
+  if (venue.slippage < Ratio{} || venue.slippage > Ratio::whole(1)) section.refuse("slippage", "must be between 0 and 1");
+  check_fees(section, venue);
+}
 
 }  // namespace
 
@@ -76,20 +86,7 @@ void read_products_and_costs(YamlSection& top, Config& config) {
     if (config.liquidation && (*config.liquidation < Ratio{} || *config.liquidation >= Ratio::whole(1)))
       top.refuse("liquidation", "must be at least 0 and below 1, or none");
   }
-  if (!top.has("costs")) return;
-  YamlSection section = top.section("costs");
-  Costs costs;
-  section.fill(costs);
-  section.finish();
-  if (costs.half_spread_ticks < 0) section.refuse("halfSpreadTicks", "must be at least 0");
-  if (costs.slippage_ticks < 0) section.refuse("slippageTicks", "must be at least 0");
-  if (costs.slippage < Ratio{}) section.refuse("slippage", "must be at least 0");
-  VenueConfigured& venue = config.profile.venue;
-  venue.taker_fee = costs.taker_fee;
-  venue.maker_fee = costs.maker_fee;
-  venue.half_spread_ticks = costs.half_spread_ticks;
-  venue.slippage_ticks = costs.slippage_ticks;
-  venue.slippage = costs.slippage;
+  if (top.has("costs")) read_costs(top.section("costs"), config.profile.venue);
 }
 
 namespace {

@@ -7,7 +7,7 @@ namespace tally::backtest {
 namespace {
 
 void read_statistics(YamlSection& top, Config& config) {
-  config.equity_every_ns = std::max<std::int64_t>(config.timeframe_ns, 3'600 * ns_per_s);
+  config.equity_every_ns = std::clamp<std::int64_t>(config.timeframe_ns, 3'600 * ns_per_s, ns_per_day);
   if (top.has("equityEvery")) {
     config.equity_every_ns = read_at(top, "equityEvery", window_of);
     if (config.equity_every_ns < config.timeframe_ns) top.refuse("equityEvery", "must be at least the timeframe");

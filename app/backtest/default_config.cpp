@@ -4,10 +4,14 @@
 #include <cmath>
 #include <map>
 
+#include "app/backtest/config_entry.hpp"
+#include "app/backtest/config_limits.hpp"
 #include "app/exit_code.hpp"
 #include "files/bar_rows.hpp"
 #include "files/time_text.hpp"
 #include "node/config/data_directory.hpp"
+#include "market/bars/timeframe.hpp"
+#include "node/feeds/tape_bars.hpp"
 #include "node/strategies/strategy_file.hpp"
 
 namespace tally::backtest {
@@ -17,7 +21,7 @@ namespace fs = std::filesystem;
 
 constexpr std::int64_t ns_per_minute = 60 * ns_per_s;
 constexpr std::int64_t deposit = 100'000;
-constexpr int decimals_max = 5;  // more of them, at prices above 1, are binary fractions written out
+constexpr int volume_decimals_max = 5;  // volumes with more decimals say nothing about the lot size
 
 struct BarsArgument {
   std::string product;
@@ -25,7 +29,7 @@ struct BarsArgument {
   std::string count = "4800", seed;
   std::int64_t distance_ns = 0;  // the shortest between two bars
   int price_decimals = 0, volume_decimals = 0;
-  double price = 0;  // the last
+  bool tape = false;
   bool saturdays = false;
 };
 
@@ -41,6 +45,7 @@ BarsArgument bars_of(const std::string& text) {
     refuse("--bars: '" + text + "' is not in the form PRODUCT=FILE, e.g. AAPL=prices.csv");
   if (from != "generate" && !from.starts_with("generate:")) {
     bars.file = from;
+    bars.tape = is_tape_directory(from);
     return bars;
   }
   const std::size_t count = from.find(':'), seed = count == std::string::npos ? count : from.find(':', count + 1);
@@ -51,41 +56,90 @@ BarsArgument bars_of(const std::string& text) {
   return bars;
 }
 
-// The decimals that a price needs, whatever zeros it is written with.
-int decimals_of(const WrittenDecimal& written) {
-  const std::string text = written.value.text();
+// The decimals that a number needs, whatever zeros it is written with.
+int decimals_of(const std::string& text) {
   const std::size_t point = text.find('.');
   return point == std::string::npos ? 0 : static_cast<int>(text.size() - point - 1);
 }
 
-// Reads the whole file once.
-void measure(BarsArgument& bars, TableOptions words) {
-  words.say = {};  // whoever runs the backtest is told then
+// Finds the tick that fits every price, and a lot that is small enough at the highest price.
+class ProductMeter {
+ public:
+  void price(Price price) {
+    for (; price.units() % tick_units_ != 0; tick_units_ /= 10) ++price_decimals_;
+    highest_ = std::max(highest_, abs(price));
+  }
+  void volume(Quantity volume) { volume_decimals_ = std::max(volume_decimals_, decimals_of(volume.text())); }
+
+  void write_to(BarsArgument& bars) const {
+    bars.price_decimals = price_decimals_;
+    bars.volume_decimals = volume_decimals_ > volume_decimals_max ? 0 : volume_decimals_;
+    const double highest = static_cast<double>(highest_.units()) / 1e9, lot_value_max = static_cast<double>(deposit) / 100;
+    while (bars.volume_decimals < 9 && highest > lot_value_max * std::pow(10, bars.volume_decimals)) ++bars.volume_decimals;
+  }
+
+ private:
+  int price_decimals_ = 2;  // whole prices are no reason for a spread of two currency units
+  std::int64_t tick_units_ = 10'000'000;
+  int volume_decimals_ = 0;
+  Price highest_;
+};
+
+bool is_saturday(Time at) { return (at.ns / ns_per_day + 4) % 7 == 6; }
+
+// Reads the whole file once. The tick of quotes follows from the bids and asks, because their mid has one more decimal.
+void measure_file(BarsArgument& bars, TableOptions words) {
+  words.say = {};  // the run prints the notes
+  words.product = bars.product;
   BarRows rows(bars.file, std::nullopt, words);
-  BarRow row;
+  const std::string calendar(rows.calendar_timeframe());
+  const std::int64_t calendar_ns = calendar.empty() ? 0 : bars::bar_length_of(calendar);
+  ProductMeter meter;
   std::optional<Time> last;
   std::int64_t shortest = INT64_MAX;
-  while (rows.next(row)) {
+  for (BarRow row; rows.next(row);) {
     if (!row.priced) continue;
-    const Time at = time_of_iso(rows.daily() ? row.stamp + "T00:00:00Z" : row.stamp);
-    const std::int64_t distance = last ? std::abs(at.ns - last->ns) : 0;
+    const std::int64_t distance = last ? std::abs(row.at.ns - last->ns) : 0;
     if (distance > 0) shortest = std::min(shortest, distance);
-    last = at;
-    for (const WrittenDecimal& price : row.prices) bars.price_decimals = std::max(bars.price_decimals, decimals_of(price));
-    bars.volume_decimals = std::max(bars.volume_decimals, decimals_of(row.volume));
-    bars.price = std::stod(row.prices[3].text());
-    bars.saturdays = bars.saturdays || (at.ns / ns_per_day + 4) % 7 == 6;
+    last = row.at;
+    try {
+      for (std::size_t i = 0; i < row.prices.size(); ++i) {
+        if (!rows.middles()) meter.price(price_of(row.prices[i], true));
+        if (row.quoted) meter.price(price_of(row.bid[i], true));
+        if (row.quoted) meter.price(price_of(row.ask[i], true));
+      }
+    } catch (const DecimalError& error) {
+      throw TextFileError(rows.where() + ": " + error.what());
+    }
+    meter.volume(volume_of(row.volume));
+    bars.saturdays = bars.saturdays || is_saturday(calendar.empty() ? row.at : Time{span_of(row, false, calendar_ns).start});
   }
   if (shortest == INT64_MAX) refuse(bars.file + " has fewer than two bars with a price");
-  bars.distance_ns = std::min(shortest, ns_per_day);
-  if (bars.price >= 1 && bars.price_decimals > decimals_max) bars.price_decimals = 2;
-  if (bars.volume_decimals > decimals_max) bars.volume_decimals = 0;
-  const double least = static_cast<double>(deposit) / 100;
-  for (double lot = std::pow(10, -bars.volume_decimals); lot * bars.price > least; lot /= 10) ++bars.volume_decimals;
+  bars.distance_ns = calendar.empty() ? std::min(shortest, ns_per_day) : calendar_ns;
+  meter.write_to(bars);
+}
+
+// A tape's bars get the strategy's timeframe, unless the tape has only longer ones.
+void measure_tape(BarsArgument& bars, const std::string& symbol, std::int64_t anchor_ns) {
+  bars.distance_ns = std::max(anchor_ns, tape_resolution_ns(bars.file, symbol, bars.product));
+  const TapeBars read = read_tape_bars(bars.file, symbol, bars.product, bars.distance_ns);
+  const bool has_trades = std::ranges::any_of(read.bars, [](const BarObserved& bar) { return bar.volume != Quantity{}; });
+  ProductMeter meter;
+  for (const BarObserved& bar : read.bars) {
+    if (has_trades || read.quotes.empty())
+      for (const Price price : {bar.open, bar.high, bar.low, bar.close}) meter.price(price);
+    meter.volume(bar.volume);
+    bars.saturdays = bars.saturdays || is_saturday(bar.opened_at);
+  }
+  for (const BarQuoted& quotes : read.quotes)
+    for (const QuoteBar& side : {quotes.bid, quotes.ask})
+      for (const Price price : {side.open, side.high, side.low, side.close}) meter.price(price);
+  meter.write_to(bars);
 }
 
 std::string length_text(std::int64_t ns) {
-  if (ns == ns_per_day) return "1d";
+  for (const char* calendar : {"1d", "1w", "1mo"})
+    if (ns == bars::bar_length_of(calendar)) return calendar;
   for (const auto& [unit, name] : {std::pair{60 * ns_per_minute, 'h'}, {ns_per_minute, 'm'}, {ns_per_s, 's'}})
     if (ns % unit == 0) return std::to_string(ns / unit) + name;
   refuse("bars shorter than one second are not supported. Use `tally bars` to build bars from ticks.");
@@ -168,8 +222,11 @@ std::string products_text(const std::vector<BarsArgument>& bars) {
 // What was said of the files, as the configuration says it.
 std::string words_text(const TableOptions& words) {
   std::string text;
-  for (const auto& [key, word] :
-       {std::pair{"columns", &words.columns}, {"time", &words.time}, {"fileZone", &words.file_zone}, {"symbol", &words.symbol}})
+  for (const auto& [key, word] : {std::pair{"columns", &words.columns},
+                                  {"time", &words.time},
+                                  {"fileZone", &words.file_zone},
+                                  {"symbol", &words.symbol},
+                                  {"badBars", &words.bad_bars}})
     if (!word->empty()) text += std::string(", ") + key + ": " + quoted(*word);
   return text;
 }
@@ -178,7 +235,9 @@ std::string bars_text(const std::vector<BarsArgument>& bars, const fs::path& fol
   std::string text = "bars:\n";
   for (const BarsArgument& one : bars) {
     text += "  - {product: " + quoted(one.product) + ", ";
-    if (!one.file.empty())
+    if (one.tape)
+      text += "tape: " + seen_from(folder, one.file) + (words.symbol.empty() ? "" : ", symbol: " + quoted(words.symbol)) + "}\n";
+    else if (!one.file.empty())
       text += "file: " + seen_from(folder, one.file) + words_text(words) + "}\n";
     else
       text += "generate: {count: " + one.count + (one.seed.empty() ? "" : ", seed: " + one.seed) + "}}\n";
@@ -201,7 +260,8 @@ std::string strategies_text(const std::vector<Assignment>& runs, const std::stri
 }
 
 // A stop ratio sizes the position. Without one, a position uses all of the capital.
-std::string subscriptions_text(const std::vector<Assignment>& runs, const StrategyDefinition& definition) {
+std::string subscriptions_text(const std::vector<Assignment>& runs, const StrategyDefinition& definition,
+                               const std::optional<EntryTerms>& entry) {
   const bool stops =
       std::ranges::none_of(definition.rules, [](const StrategyRules& rules) { return rules.stop_loss_ratio.empty(); });
   std::size_t count = 0;
@@ -216,43 +276,55 @@ std::string subscriptions_text(const std::vector<Assignment>& runs, const Strate
               (stops ? "0.01          # notional = capital x riskFraction / stop ratio; no stop order is placed\n"
                      : "1             # the strategy has no stop ratio, so each position uses all of the capital\n") +
               "    leverageMax: 1\n    lossMax: none\n    notionalMax: none\n    stopRequired: " + (stops ? "true" : "false") +
-              "\n    active: true\n";
+              "\n    active: true\n" + (entry ? "    entry: " + entry_terms_text(*entry) + '\n' : "");
   return text;
+}
+
+std::string periods_text(const std::vector<BarsArgument>& bars) {
+  const std::int64_t length_ns = bars.front().distance_ns;
+  if (length_ns > ns_per_day)
+    return std::string("days: observed, periodsPerYear: ") + (length_text(length_ns) == "1w" ? "52" : "12");
+  return std::ranges::any_of(bars, &BarsArgument::saturdays) ? "days: calendar, periodsPerYear: 365"
+                                                             : "days: observed, periodsPerYear: 252";
 }
 
 }  // namespace
 
 std::string made_up_config(const std::vector<std::string>& asked, const std::string& strategy, const TableOptions& words,
-                           const fs::path& folder) {
+                           const std::optional<EntryTerms>& entry, const fs::path& folder) {
+  const fs::path file = strategy_file(strategy);
+  const strategy::ProgramPtr program = program_of(file);
   std::vector<BarsArgument> bars;
   for (const std::string& text : asked) {
     bars.push_back(bars_of(text));
-    if (!bars.back().file.empty()) measure(bars.back(), words);
+    if (bars.back().tape)
+      measure_tape(bars.back(), words.symbol, program->anchor_ns);
+    else if (!bars.back().file.empty())
+      measure_file(bars.back(), words);
     if (bars.back().distance_ns != bars.front().distance_ns)
       refuse("--bars: the timeframes differ. " + bars.front().product + " has " + length_text(bars.front().distance_ns) +
              " bars and " + bars.back().product + " has " + length_text(bars.back().distance_ns) +
              " bars. Use `tally resample` to convert the shorter ones.");
   }
-  const fs::path file = strategy_file(strategy);
-  const strategy::ProgramPtr program = program_of(file);
   const StrategyDefinition& definition = program->definition;
   const std::string timeframe = length_text(bars.front().distance_ns);
   if (program->anchor_ns > bars.front().distance_ns)
     refuse("strategy '" + file.string() + "' needs " + definition.anchor + " bars, but the data has " + timeframe +
            " bars. Convert them with `tally resample --to " + definition.anchor + " --bars FILE --out RESAMPLED.csv`.");
   const std::vector<Assignment> runs = assignments_of(definition, bars);
-  const bool every_day = std::ranges::any_of(bars, &BarsArgument::saturdays);
   return "# Default configuration from `tally backtest`. Check the costs and the position size. See docs/backtesting.md.\n"
          "backtest: " +
          quoted(std::string(definition.strategy.text())) + "\ntimeframe: " + timeframe +
          "                 # the shortest interval between two bars in the data\n" + products_text(bars) +
          bars_text(bars, folder, words) +
          strategies_text(runs, seen_from(folder, file), program->anchor_ns < bars.front().distance_ns ? timeframe : "") +
-         subscriptions_text(runs, definition) +
+         subscriptions_text(runs, definition, entry) +
          "costs:                        # fees are fractions of the notional; the half spread is in ticks\n"
          "  {takerFee: 0.0004, makerFee: 0.0002, halfSpreadTicks: 1, slippageTicks: 0, slippage: 0}\n"
          "statistics: {zone: UTC, " +
-         (every_day ? "days: calendar, periodsPerYear: 365" : "days: observed, periodsPerYear: 252") + ", riskFree: 0}\n";
+         periods_text(bars) + ", riskFree: 0}\n" +
+         "liquidation: 0                # positions are closed if equity falls below this fraction of their value\n" +
+         default_limits_text();
 }
 
 }  // namespace tally::backtest

@@ -63,7 +63,14 @@ std::vector<Input> inputs_of(const Config& config, const std::map<std::size_t, s
       for (const std::filesystem::path& path : role.files) inputs.push_back(file("contracts", path));
   for (std::size_t place = 0; place < config.bars.size(); ++place) {
     const BarSource& bars = config.bars[place];
-    if (bars.made) continue;   // of the files above
+    if (bars.of != BarsOf::product) continue;  // of the files above
+    if (bars.made) {
+      HashOfMessages hash;
+      for (const BarObserved& bar : *bars.made) hash.add(bar);
+      for (const BarQuoted& quotes : *bars.made_quotes) hash.add(quotes);
+      inputs.push_back({"bars", "tape:" + std::string(bars.product.text()), hash.finish()});
+      continue;
+    }
     if (!bars.file.empty()) {
       inputs.push_back(file("bars", bars.file));
       continue;
@@ -98,7 +105,8 @@ std::string run_id_of(const Config& config, const std::vector<Input>& inputs) {
   if (config.until) all += "until " + exact_iso_time(*config.until) + '\n';
   all += config.mode == Mode::full ? "full\n" : "matches-only\n";
   for (const BarSource& bars : config.bars)
-    for (const std::string* word : {&bars.words.columns, &bars.words.time, &bars.words.file_zone, &bars.words.symbol})
+    for (const std::string* word : {&bars.words.columns, &bars.words.time, &bars.words.file_zone, &bars.words.symbol,
+                                    &bars.words.bad_bars})
       if (!word->empty()) all += "of the bars " + *word + '\n';
   for (const StrategyChoice& choice : config.strategies)
     for (const auto& [name, value] : choice.parameters) all += name + ' ' + value.text() + '\n';

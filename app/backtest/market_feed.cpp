@@ -9,32 +9,60 @@
 namespace tally::backtest {
 namespace {
 
+constexpr std::size_t history_chunk_bars = 4'096;
+
+struct BarsInMemory {
+  std::shared_ptr<const std::vector<BarObserved>> bars;
+  std::shared_ptr<const std::vector<BarQuoted>> quotes;  // may be null
+  Time until;
+  std::size_t next = 0, next_quotes = 0;
+
+  bool operator()(BarObserved& bar, std::optional<BarQuoted>& quoted) {
+    if (next == bars->size()) return false;
+    bar = (*bars)[next++];
+    quoted.reset();
+    if (quotes && next_quotes < quotes->size() && (*quotes)[next_quotes].closed_at == bar.closed_at)
+      quoted = (*quotes)[next_quotes++];
+    return bar.closed_at <= until;
+  }
+};
+
+TableOptions table_options_of(const BarSource& source) {
+  TableOptions words = source.words;
+  words.product = source.product.text();
+  return words;
+}
+
 // One file's bars.
 class FileBars {
  public:
-  FileBars(const BarSource& source, const ProductDefined& product, std::int64_t length, std::shared_ptr<std::uint64_t> left_out)
-      : rows_(std::make_shared<BarRows>(source.file, source.side, source.words)),
+  FileBars(const BarSource& source, const ProductDefined& product, std::int64_t length, Time until,
+           std::shared_ptr<std::uint64_t> left_out)
+      : rows_(std::make_shared<BarRows>(source.file, source.side, table_options_of(source))),
         product_(product),
         machine_(wall_time()),
         at_end_(source.stamped_at_end),
         length_(length),
+        until_(until),
         left_out_(std::move(left_out)) {
     if (const auto usual = rows_->usual_length_ns(); usual && *usual > length_)
       throw TextFileError(source.file + ": its bars are " + std::to_string(*usual / ns_per_s) + " s long, but the timeframe is " +
                           std::to_string(length_ / ns_per_s) + " s. Use shorter bars or raise 'timeframe'.");
   }
 
-  bool operator()(BarObserved& bar) {
+  bool operator()(BarObserved& bar, std::optional<BarQuoted>& quotes) {
     do {
       if (!rows_->next(row_)) return false;
       if (contract_.value_or(row_.contract) != row_.contract)
-        fail(row_.contract + " follows " + *contract_ + ". A product's file must hold only one contract.");
+        fail(row_.contract + " follows " + *contract_ +
+             ". A product's file must hold only one contract. Select one with --symbol.");
       contract_ = row_.contract;
       if (!row_.priced) ++*left_out_;
     } while (!row_.priced);
     const Time before = bar.closed_at;
     try {
       set_bar(bar, row_, rows_->middles(), at_end_, length_);
+      quotes = quotes_of(row_, bar);
     } catch (const std::exception& error) {
       fail(error.what());
     }
@@ -44,7 +72,9 @@ class FileBars {
                                    : "bars are less than one timeframe apart. Remove duplicate rows, or set 'timeframe' to the "
                                        "length of the bars.");
     seen_ = true;
-    return true;
+    if (bar.closed_at <= until_) return true;
+    rows_->say_taken();
+    return false;
   }
 
  private:
@@ -55,6 +85,7 @@ class FileBars {
   Time machine_;
   bool at_end_;
   std::int64_t length_;
+  Time until_;
   std::shared_ptr<std::uint64_t> left_out_;
   BarRow row_;
   std::optional<std::string> contract_;
@@ -64,14 +95,30 @@ class FileBars {
 }  // namespace
 
 void set_bar(BarObserved& bar, const BarRow& row, bool middles, bool at_end, std::int64_t length) {
-  bar.closed_at = at_end ? row.at : row.at + length;
-  bar.opened_at = bar.closed_at + -length;
+  const bars::Bucket span = span_of(row, at_end, length);
+  bar.opened_at = {span.start};
+  bar.closed_at = {span.end};
   // A trade's price is what was written; of a quote it may be the middle of two.
   bar.open = price_of(row.prices[0], middles);
   bar.high = price_of(row.prices[1], middles);
   bar.low = price_of(row.prices[2], middles);
   bar.close = price_of(row.prices[3], middles);
   bar.volume = volume_of(row.volume);
+}
+
+std::optional<BarQuoted> quotes_of(const BarRow& row, const BarObserved& bar) {
+  if (!row.quoted) return std::nullopt;
+  const auto side = [](const std::array<WrittenDecimal, 4>& prices) {
+    return QuoteBar{price_of(prices[0], true), price_of(prices[1], true), price_of(prices[2], true), price_of(prices[3], true)};
+  };
+  return BarQuoted{bar.product, side(row.bid), side(row.ask), bar.closed_at};
+}
+
+void hold_in_memory(BarSource& source, std::vector<BarObserved> bars, std::vector<BarQuoted> quotes) {
+  for (BarObserved& bar : bars) bar.product = source.product;
+  for (BarQuoted& quoted : quotes) quoted.product = source.product;
+  source.made = std::make_shared<const std::vector<BarObserved>>(std::move(bars));
+  source.made_quotes = std::make_shared<const std::vector<BarQuoted>>(std::move(quotes));
 }
 
 std::function<bool(BarObserved&)> generated_stream(const Config& config, const BarSource& source) {
@@ -81,55 +128,46 @@ std::function<bool(BarObserved&)> generated_stream(const Config& config, const B
 
 MarketFeed::MarketFeed(const Config& config, const Hear& generated) {
   for (std::size_t place = 0; place < config.bars.size(); ++place) {
-    const BarSource& source = config.bars[place];
-    std::function<bool(BarObserved&)> read;
-    if (source.made) {
-      read = [bars = source.made, next = std::size_t{0}](BarObserved& bar) mutable {
-        if (next == bars->size()) return false;
-        bar = (*bars)[next++];
-        return true;
-      };
-    } else if (!source.file.empty()) {
-      read = FileBars(source, *config.product(source.product), config.timeframe_ns, left_out_);
-    } else {
-      read = generated_stream(config, source);
-      if (generated)
-        read = [next = std::move(read), generated, place](BarObserved& bar) {
-          if (!next(bar)) return false;
-          generated(place, bar);
-          return true;
-        };
-    }
-    const Time from = config.from.value_or(Time{INT64_MIN}), until = config.until.value_or(Time{INT64_MAX});
-    add(source.product, [read = std::move(read), from, until](BarObserved& bar) {
-      do {
-        if (!read(bar)) return false;
-      } while (bar.opened_at < from);
-      return bar.closed_at <= until;
-    });
+    Source source{reader_of(config, place, generated), {}, {}, false};
+    source.bar.product = config.bars[place].product;
+    source.open = source.read(source.bar, source.quotes);
+    sources_.push_back(std::move(source));
   }
+  std::vector<MarketChunk> history;
+  for (MarketChunk chunk; config.from && next(chunk, history_chunk_bars, *config.from); chunk = {}) {
+    chunk.quotes = {};
+    chunk.find_closes();
+    history.push_back(std::move(chunk));
+  }
+  history_ = std::make_shared<const std::vector<MarketChunk>>(std::move(history));
 }
 
-void MarketFeed::add(ProductId product, std::function<bool(BarObserved&)> read) {
-  Source source{std::move(read), {}, false};
-  source.bar.product = product;
-  source.open = source.read(source.bar);
-  sources_.push_back(std::move(source));
+MarketFeed::Read MarketFeed::reader_of(const Config& config, std::size_t place, const Hear& generated) const {
+  const BarSource& source = config.bars[place];
+  const Time until = config.until.value_or(Time{INT64_MAX});
+  if (source.made) return BarsInMemory{source.made, source.made_quotes, until};
+  if (!source.file.empty()) return FileBars(source, *config.product(source.product), config.timeframe_ns, until, left_out_);
+  return [next = generated_stream(config, source), generated, place, until](BarObserved& bar, std::optional<BarQuoted>&) {
+    if (!next(bar)) return false;
+    if (generated) generated(place, bar);
+    return bar.closed_at <= until;
+  };
 }
 
-bool MarketFeed::next(MarketChunk& chunk, std::size_t most) {
+bool MarketFeed::next(MarketChunk& chunk, std::size_t most) { return next(chunk, most, Time{INT64_MAX}); }
+
+bool MarketFeed::next(MarketChunk& chunk, std::size_t most, Time opened_before) {
   chunk.clear();
   for (;;) {
     std::size_t first = sources_.size();
     for (std::size_t i = 0; i < sources_.size(); ++i)
       if (sources_[i].open && (first == sources_.size() || sources_[i].bar.closed_at < sources_[first].bar.closed_at))
         first = i;
-    if (first == sources_.size()) return !chunk.bars.empty();
+    if (first == sources_.size() || sources_[first].bar.opened_at >= opened_before) return !chunk.bars.empty();
     Source& source = sources_[first];
     if (chunk.bars.size() >= most && source.bar.closed_at > chunk.bars.back().closed_at) return true;
-    chunk.bars.push_back(source.bar);
-    chunk.series.push_back(static_cast<std::uint32_t>(first));
-    source.open = source.read(source.bar);
+    chunk.append(source.bar, static_cast<std::uint32_t>(first), source.quotes ? &*source.quotes : nullptr);
+    source.open = source.read(source.bar, source.quotes);
   }
 }
 

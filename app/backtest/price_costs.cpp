@@ -3,12 +3,13 @@
 #include <algorithm>
 
 #include "actors/simulated_exchange/matching.hpp"
+#include "actors/simulated_exchange/quoted_bar.hpp"
 
 namespace tally::backtest {
 
 // The market stands where the venue trades an order that costs nothing.
 std::optional<PriceCosts> price_costs_of(const VenueConfigured& settings, const ProductDefined& product, const BarObserved& bar,
-                                         Price price, Quantity quantity, Time at) {
+                                         Price price, Quantity quantity, Time at, const BarQuoted* quotes) {
   VenueConfigured free = settings;
   free.half_spread_ticks = free.slippage_ticks = 0;
   free.slippage = {};
@@ -18,9 +19,15 @@ std::optional<PriceCosts> price_costs_of(const VenueConfigured& settings, const 
   const Time arrived = settings.fills == FillModel::next_close ? bar.opened_at : at;
   const auto quote = matching::quote(free, nullptr, product, order, arrived, bar, order.quantity, matching::Within::here);
   if (!quote || quote->at != at) return std::nullopt;
-  const Price half = Price::from_units(product.tick.units() * settings.half_spread_ticks);
-  const Money worse = notional(price - quote->price, quantity, product.multiplier);
-  const Money spread = std::min(worse, notional(half, abs(quantity), product.multiplier));
+  Money half_spread =
+      notional(Price::from_units(product.tick.units() * settings.half_spread_ticks), abs(quantity), product.multiplier);
+  if (quotes) {
+    const BarObserved side = matching::side_of_market(order.side, free, product, bar, quotes).bar;
+    const auto quoted = matching::quote(free, nullptr, product, order, arrived, side, order.quantity, matching::Within::here);
+    half_spread = notional(quoted.value_or(*quote).price - quote->price, quantity, product.multiplier);
+  }
+  const Money worse = std::max(notional(price - quote->price, quantity, product.multiplier), Money{});
+  const Money spread = std::clamp(half_spread, Money{}, worse);
   return PriceCosts{spread, worse - spread};
 }
 

@@ -17,15 +17,19 @@ Symbol venue_shard(const Profile& profile) { return venue_shard_of(profile.venue
 
 Run::Run(const Config& config, std::vector<strategy::ProgramPtr> programs, std::string run_id, Listeners listeners)
     : config_(config), programs_(std::move(programs)), run_id_(std::move(run_id)), listeners_(std::move(listeners)),
-      record_(config, listeners_.record, [this](ProductId product) { return last_bar(product); }),
+      record_(config, listeners_.record, [this](ProductId product) { return last_bar(product); },
+              [this](ProductId product) { return engine_.last_quotes(product); }),
       engine_(config.profile.account.account.symbol(), venue_shard(config.profile), products(), config.equity_every_ns,
               hooks()) {}
 
-void Run::warm_up(const std::vector<MarketChunk>& before) { before_ = &before; }
+void Run::warm_up(const std::vector<MarketChunk>& before) {
+  if (!before.empty()) before_.emplace_back(before);
+}
 
 bool Run::take(const MarketChunk& chunk) {
   if (chunk.bars.empty()) return true;
   if (!began_) begin(chunk);
+  for (WarmUpCheck& check : warm_up_checks_) check.take(chunk, true);
   const bool went = engine_.take(chunk);
   const fast_path::SkippedCounts untold = engine_.pair().untold();
   record_.happened().events += untold.events;
@@ -46,6 +50,13 @@ void Run::finish() {
   record_.happened().bars = engine_.bars();
 }
 
+std::vector<std::string> Run::warnings() const {
+  std::vector<std::string> all;
+  for (const WarmUpCheck& check : warm_up_checks_)
+    if (auto warning = check.warning(config_.from.has_value())) all.push_back(std::move(*warning));
+  return all;
+}
+
 const BarObserved* Run::last_bar(ProductId product) const {
   for (std::size_t i = 0; i < config_.bars.size(); ++i)
     if (config_.bars[i].product == product) return engine_.last_bar(i);
@@ -62,41 +73,62 @@ std::vector<Figure> Run::figures(const std::optional<EquityReport>& equity) cons
   return figures_of(equity, record_.conduct(began_.value_or(Time{}), engine_.now(), marked), record_.trades());
 }
 
-// Everything that a node is told before it trades, in the order in which a node is told, when the first bar opens.
+// Sets everything up at the first bar's open, in the same order as a node.
 void Run::begin(const MarketChunk& first) {
   Time start = first.bars.front().opened_at;
   for (const BarObserved& bar : first.bars) start = std::min(start, bar.opened_at);
   began_ = start;
-  engine_.pair().configure_venue(ShardStarted{"backtest", run_id_, start, 0, newest_rules}, start);
+  const ShardStarted started{"backtest", run_id_, start, 0, newest_rules};
+  engine_.pair().configure_venue(started, start);
   for (Message& message : venue_configuration(config_.profile)) engine_.pair().configure_venue(std::move(message), start);
-  for (Message& message : account_configuration(config_.profile)) submit(std::move(message));
-  submit(limits_command(config_.profile, IdempotencyKey("limits"), OperatorId("backtest")));
-  if (auto budgets = budgets_command(config_.profile, IdempotencyKey("budgets"), OperatorId("backtest")))
-    if (!changes_nothing_at_first(*budgets)) submit(std::move(*budgets));
-  for (std::size_t i = 0; i < config_.investors.size(); ++i)
-    submit(DepositFunds{IdempotencyKey("deposit-" + std::to_string(i + 1)), config_.investors[i].investor,
-                        config_.investors[i].deposit});
-  for (const AddSubscription& add : config_.subscriptions) submit(add);
-  submit(ShardStarted{"backtest", run_id_, start, 0, newest_rules});  // compares with the venue's records, which arms openings
-  for (std::size_t i = 0; i < programs_.size(); ++i) {
-    const strategy::Program& program = *programs_[i];
-    Strategy strategy(program.definition.strategy, run_id_);
-    strategy.heed(config_.advice);
-    strategy.explain(static_cast<bool>(listeners_.journal));
-    StrategyVersionAdopted version = strategy.adoption_of(program, config_.strategies[i].bind);
-    std::vector<AnchorBar> seen;
-    if (before_) {
-      version.after = start;
-      for (const MarketChunk& chunk : *before_) read_bars(chunk, series_of_role(i), seen);
-    }
-    strategy.adopt(version, seen);
-    engine_.add(std::move(strategy), version, series_of_role(i), start);
-  }
+  engine_.pair().submit(started, start, "backtest");  // selects the rules, and reconciles with the venue, which allows entries
+  set_up_account();
+  for (std::size_t i = 0; i < programs_.size(); ++i) add_strategy(i);
 }
 
-void Run::submit(Message message) {
+void Run::set_up_account() {
+  setting_up_ = true;
+  for (Message& message : account_configuration(config_.profile)) submit(std::move(message), "the profile");
+  if (const VenueReach& venue = config_.profile.venue_reach; !venue.allow_short || !venue.allow_credit)
+    submit(VenuePermissionsReported{config_.profile.account.account, venue.allow_short, venue.allow_credit}, "the profile");
+  submit(limits_command(config_.profile, IdempotencyKey("limits"), OperatorId("backtest")), "the risk limits");
+  if (auto budgets = budgets_command(config_.profile, IdempotencyKey("budgets"), OperatorId("backtest")))
+    if (!changes_nothing_at_first(*budgets)) submit(std::move(*budgets), "the budgets");
+  for (std::size_t i = 0; i < config_.investors.size(); ++i) {
+    const InvestorChoice& choice = config_.investors[i];
+    submit(DepositFunds{IdempotencyKey("deposit-" + std::to_string(i + 1)), choice.investor, choice.deposit},
+           "the deposit of '" + std::string(choice.investor.text()) + "'");
+  }
+  for (const AddSubscription& add : config_.subscriptions)
+    submit(add, "subscription '" + std::string(add.subscription.text()) + "'");
+  setting_up_ = false;
+}
+
+// A run without a part of its setup would look like a strategy that does not trade.
+void Run::submit(Message message, const std::string& what) {
   write_minimum_unit(message, config_.profile.account.minimum_unit);
   engine_.pair().submit(std::move(message), *began_, "backtest");
+  if (setup_denial_)
+    throw ProfileError(config_.file.string() + ": the account denied " + what + " (" + std::string(setup_denial_->rule.text()) +
+                       "): " + setup_denial_->reason);
+}
+
+void Run::add_strategy(std::size_t index) {
+  const strategy::Program& program = *programs_[index];
+  const std::vector<std::uint32_t> series = series_of_role(index);
+  Strategy strategy(program.definition.strategy, run_id_);
+  strategy.heed(config_.advice);
+  strategy.explain(static_cast<bool>(listeners_.journal));
+  StrategyVersionAdopted version = strategy.adoption_of(program, config_.strategies[index].bind);
+  if (!before_.empty()) version.after = *began_;
+  strategy.adopt(version);
+  if (listeners_.warm_up) warm_up_checks_.emplace_back(programs_[index], series);
+  for (const std::span<const MarketChunk> chunks : before_) {
+    warm_up_strategy(strategy, series, chunks, *began_);
+    if (listeners_.warm_up)
+      for (const MarketChunk& chunk : chunks) warm_up_checks_.back().take(chunk, false);
+  }
+  engine_.add(std::move(strategy), version, series, *began_);
 }
 
 // After a liquidation an operator would say whose loss it was before anything is opened. A run has none.
@@ -120,6 +152,9 @@ EngineHooks Run::hooks() {
   };
   hooks.sink = [this](Symbol shard, const Entry& entry) {
     record_.entry(shard, entry);
+    if (setting_up_)
+      for (const Event& event : entry.events)
+        if (const auto* denied = std::get_if<CommandDenied>(&event.body)) setup_denial_ = *denied;
     if (!listeners_.journal) return;
     const auto said = listeners_.rows && shard == strategies_shard() ? speech_.row_of(entry) : std::nullopt;
     if (said) listeners_.rows(shard, said->form, said->row);

@@ -8,6 +8,7 @@
 #include "actors/host/backtest/fast_path/intent_rows.hpp"
 #include "app/backtest/book_feed.hpp"
 #include "app/backtest/record.hpp"
+#include "app/backtest/warm_up.hpp"
 #include "node/core/market_view.hpp"
 #include "node/strategies/contract_roller.hpp"
 
@@ -23,17 +24,21 @@ class Run {
     std::function<bool()> stop;  // may be empty
     bool curves = false;         // keep what a report draws
     bool gaps = true;            // look for bars that are missing
+    bool warm_up = false;        // check whether the strategies had enough bars; see warnings()
   };
 
   // `programs`: of config.strategies, in their order.
   Run(const Config& config, std::vector<strategy::ProgramPtr> programs, std::string run_id, Listeners listeners);
 
-  // What strategies have seen when the first bar comes. Before it.
+  // Adds bars to warm up on. Call it before take(), in time order. Only bars that close by the run's first open are used, and
+  // `before` must live until then.
   void warm_up(const std::vector<MarketChunk>& before);
   // False where it was stopped.
   bool take(const MarketChunk& chunk);
   void finish();
   void count_left_out(std::uint64_t rows) { record_.happened().rows_without_price = rows; }
+
+  std::vector<std::string> warnings() const;  // sentences for the summary
 
   const Recorder& record() const { return record_; }
   Engine& engine() { return engine_; }
@@ -45,7 +50,9 @@ class Run {
 
  private:
   void begin(const MarketChunk& first);
-  void submit(Message message);
+  void set_up_account();
+  void submit(Message message, const std::string& what);
+  void add_strategy(std::size_t index);
   void halt(Time now);
   EngineHooks hooks();
   void open_desk(EngineHooks& hooks);
@@ -60,7 +67,10 @@ class Run {
   Listeners listeners_;
   Recorder record_;
   MarketView market_;
-  std::vector<MarketChunk> const* before_ = nullptr;
+  std::vector<std::span<const MarketChunk>> before_;
+  std::vector<WarmUpCheck> warm_up_checks_;
+  bool setting_up_ = false;
+  std::optional<CommandDenied> setup_denial_;
   std::vector<Price> half_spreads_;
   std::optional<Time> began_;
   fast_path::IntentRows speech_;

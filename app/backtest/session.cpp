@@ -88,7 +88,7 @@ Config config_of_strategy(const Asked& asked) {
   if (asked.strategy.empty())
     throw CommandFailed(exit_usage, "--strategy is missing. Pass a strategy file, or an example such as crossing.");
   const fs::path file = asked.write_config.value_or("made-up.yaml");
-  const std::string text = made_up_config(asked.bars, asked.strategy, asked.words, file.parent_path());
+  const std::string text = made_up_config(asked.bars, asked.strategy, asked.words, asked.entry, file.parent_path());
   if (asked.write_config) {
     keep(text, file);
     if (!asked.json)
@@ -103,6 +103,8 @@ Config config_of_strategy(const Asked& asked) {
 }
 
 Config config_of(const Asked& asked) {
+  if (asked.config && asked.entry)
+    throw CommandFailed(exit_usage, "--order-type cannot be combined with --config. Set 'entry' in the file's subscriptions.");
   Config config;
   try {
     if (!asked.bars.empty() || !asked.strategy.empty()) config = config_of_strategy(asked);
@@ -116,7 +118,8 @@ Config config_of(const Asked& asked) {
     throw CommandFailed(exit_usage, error.what());
   }
   for (BarSource& bars : config.bars) {
-    for (const auto word : {&TableOptions::columns, &TableOptions::time, &TableOptions::file_zone, &TableOptions::symbol})
+    for (const auto word : {&TableOptions::columns, &TableOptions::time, &TableOptions::file_zone, &TableOptions::symbol,
+                            &TableOptions::bad_bars})
       if ((bars.words.*word).empty()) bars.words.*word = asked.words.*word;
     bars.words.say = asked.words.say;
   }
@@ -133,8 +136,10 @@ Config config_of(const Asked& asked) {
   for (const std::string& text : asked.sweep) config.sweep.push_back(option("--sweep", [&] { return axis_of(text); }));
   if (!asked.walk_forward.empty()) config.walk_forward = option("--walk-forward", [&] { return walk_of(asked.walk_forward); });
   if (!asked.statistic.empty()) {
-    if (!config.walk_forward) throw CommandFailed(exit_usage, "--statistic requires --walk-forward");
-    config.walk_forward->statistic = option("--statistic", [&] { return check_statistic(asked.statistic); });
+    if (!config.walk_forward && config.sweep.empty())
+      throw CommandFailed(exit_usage, "--statistic requires --sweep or --walk-forward");
+    const std::string statistic = option("--statistic", [&] { return check_statistic(asked.statistic); });
+    if (config.walk_forward) config.walk_forward->statistic = statistic;
   }
   if (!asked.models.empty() && (!config.sweep.empty() || config.walk_forward))
     throw CommandFailed(exit_usage, "--model cannot be combined with a sweep or a walk-forward test. Use it on a single run.");
@@ -148,7 +153,7 @@ bool shown(const Asked& asked) { return asked.progress || terminal(); }
 std::size_t rows_of(const Config& config) {
   std::size_t rows = 0;
   for (const BarSource& bars : config.bars) {
-    if (bars.file.empty()) {
+    if (bars.made || bars.file.empty()) {
       rows += bars.made ? bars.made->size() : bars.count;
       continue;
     }
@@ -171,7 +176,20 @@ bool may_replace_output(const Asked& asked, const Config& config) {
   return asked.overwrite || (!asked.out && !config.output && !config.run_id);
 }
 
+// The readers' notes also go into the summary and the report. A file that is read several times gives its note once.
+std::shared_ptr<std::vector<std::string>> collect_reader_notes(Config& config) {
+  auto notes = std::make_shared<std::vector<std::string>>();
+  for (BarSource& bars : config.bars)
+    bars.words.say = [notes, print = bars.words.say](const std::string& note) {
+      if (std::ranges::count(*notes, note) != 0) return;
+      notes->push_back(note);
+      if (print) print(note);
+    };
+  return notes;
+}
+
 int run_one(const Asked& asked, Config config) {
+  const auto warnings = collect_reader_notes(config);
   std::vector<StepBack> steps_back;
   if (!asked.models.empty()) steps_back = be_advised(config, asked.models, models_directory);
   const std::vector<Input> inputs = inputs_of(config);
@@ -181,12 +199,14 @@ int run_one(const Asked& asked, Config config) {
   Run::Listeners listeners = files.listeners();
   const Interrupt interrupt;
   listeners.stop = Interrupt::asked;
+  listeners.warm_up = true;
   std::optional<Comparison> comparison;
   if (config.advice) comparison.emplace(config, std::move(steps_back), run_id, asked.chunk, Interrupt::asked);
   std::vector<strategy::ProgramPtr> programs;
   for (const StrategyChoice& choice : config.strategies) programs.push_back(choice.program);
   Run run(config, std::move(programs), run_id, std::move(listeners));
   MarketFeed feed(config);
+  run.warm_up(*feed.history());
   job::Progress progress(stderr, terminal(), shown(asked) ? rows_of(config) : 0, "bars", 100);
   bool complete = true;
   for (MarketChunk chunk; complete && feed.next(chunk, asked.chunk);) {
@@ -201,7 +221,8 @@ int run_one(const Asked& asked, Config config) {
     comparison->take(run);
     directory.write("advice.json", boost::json::serialize(comparison->json()) + '\n');
   }
-  const Summary summary = files.finish(run, complete);
+  for (std::string& warning : run.warnings()) warnings->push_back(std::move(warning));
+  const Summary summary = files.finish(run, complete, *warnings);
   directory.commit();
   if (comparison && asked.json) {
     std::string text = summary_json(summary, directory.path().string());
@@ -239,7 +260,7 @@ int run_trials(const Asked& asked, const Config& config) {
   const Crew crew = crew_of(asked, progress);
   TrialFiles files(config, run_id, inputs, directory);
   if (config.walk_forward) files.write(walk_forward(config, config.sweep, *config.walk_forward, market, crew));
-  else files.write(sweep(config, config.sweep, market, crew));
+  else files.write(sweep(config, config.sweep, market, crew), asked.statistic);
   if (shown(asked)) progress.finish();
   const bool complete = !Interrupt::asked();
   files.finish(complete);

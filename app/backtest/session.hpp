@@ -1,4 +1,4 @@
-// `tally backtest`: one run into a directory, a sweep over parameters, or a walk forward through time.
+// `tally backtest`: a single run, a parameter sweep or a walk-forward test, written to an output directory.
 #pragma once
 
 #include <filesystem>
@@ -7,32 +7,35 @@
 #include <vector>
 
 #include "files/tables/table_options.hpp"
+#include "messages/order_terms.hpp"
 
 namespace tally::backtest {
 
+// The command's options.
 struct Asked {
   std::optional<std::filesystem::path> config;
-  std::vector<std::filesystem::path> files_below;  // where files that `config` names are, and nowhere else; none: beside it
-  std::vector<std::string> bars;    // or these and a strategy: the rest is made up (default_config.hpp)
+  std::vector<std::filesystem::path> files_below;  // if not empty, `config` may name only files in these directories
+  std::vector<std::string> bars;                   // with `strategy`, replaces `config` by a default one (default_config.hpp)
   std::string strategy;
-  std::optional<std::filesystem::path> write_config;  // where to keep what was made up
+  std::optional<EntryTerms> entry;                    // order type of the default configuration's entries; none: market
+  std::optional<std::filesystem::path> write_config;  // file that receives the default configuration
   std::optional<std::filesystem::path> out;
   bool overwrite = false;
   std::optional<std::string> run_id;
   std::optional<std::uint64_t> seed;
-  std::string mode;                 // full, matches-only; empty: the configuration's
-  std::string from, until;          // ISO; empty: the configuration's
+  std::string mode;                 // full or matches-only; empty: as configured
+  std::string from, until;          // ISO 8601; empty: as configured
   std::vector<std::string> params;  // NAME=VALUE or STRATEGY.NAME=VALUE
   std::vector<std::string> sweep;   // NAME=LOW:HIGH:STEP
   std::string walk_forward;         // TRAIN:TEST or TRAIN:TEST:STEP
   std::string statistic;
   std::vector<std::string> models;  // NAME=HASH
-  TableOptions words;           // of the files of bars, where the configuration says nothing
-  std::size_t jobs = 0;       // of a sweep; 0: as many as there are cores
-  std::size_t chunk = 4'096;  // bars handed on at once; changes no result
-  bool no_fast_path = false;  // see Config::fast_path
+  TableOptions words;               // options for reading bar files, unless the configuration sets them
+  std::size_t jobs = 0;             // threads of a sweep; 0: one per core
+  std::size_t chunk = 4'096;        // bars per chunk; does not affect the results
+  bool no_fast_path = false;        // see Config::fast_path
   bool json = false;
-  bool progress = false;      // tell it where no terminal is, too
+  bool progress = false;  // print progress even if stderr is not a terminal
 };
 
 // Returns an exit code. Throws CommandFailed.

@@ -1,6 +1,7 @@
 #include "app/commands/backtest_command.hpp"
 
 #include "app/backtest/session.hpp"
+#include "app/commands/entry_options.hpp"
 #include "app/commands/table_options.hpp"
 
 namespace tally {
@@ -14,7 +15,8 @@ void add_backtest_command(Command app, CommandLine& line) {
       .example("tally backtest --bars BTC-USD=generate --strategy crossing --sweep fast=10:30:10");
   const auto asked = std::make_shared<backtest::Asked>();
   command.add_option("--bars", asked->bars,
-                     "Price data: PRODUCT=FILE.csv, or BTC-USD=generate for synthetic bars. Repeatable.");
+                     "Price data: PRODUCT=FILE.csv, PRODUCT=DIRECTORY for a recorded tape, or BTC-USD=generate for synthetic "
+                     "bars. Repeatable.");
   command.add_option("--strategy", asked->strategy, "Strategy file, or the name of a bundled example (crossing, leader, "
                      "pullback)");
   command.add_option("--write-config", asked->write_config,
@@ -33,7 +35,8 @@ void add_backtest_command(Command app, CommandLine& line) {
                          "equity curve, journal or report.")
       .one_of({"full", "matches-only"});
   command.add_option("--from", asked->from,
-                     "Use only bars that open at or after this UTC time, e.g. 2024-01-02 or 2024-01-02T12:00:00Z");
+                     "Trade only on bars that open at or after this UTC time, e.g. 2024-01-02 or 2024-01-02T12:00:00Z. Earlier "
+                     "bars warm up the indicators.");
   command.add_option("--until", asked->until, "Use only bars that close at or before this UTC time");
   command.add_option("--param", asked->params, "Set a strategy parameter as NAME=VALUE or STRATEGY.NAME=VALUE, e.g. fast=20. "
                      "Repeatable.");
@@ -43,7 +46,9 @@ void add_backtest_command(Command app, CommandLine& line) {
   command.add_option("--walk-forward", asked->walk_forward,
                      "Pick the best --sweep parameters on each training window and test them on the window that follows. Write "
                      "the window lengths as TRAIN:TEST[:STEP], e.g. 30d:7d to train on 30 days and test on 7.");
-  command.add_option("--statistic", asked->statistic, "Statistic that --walk-forward maximizes (default: sharpe)");
+  command.add_option("--statistic", asked->statistic, 
+"Statistic that ranks the runs of a sweep or walk-forward test (default: sharpe). Volatility, costs and "
+"similar statistics are minimized.");
   command.add_option("--model", asked->models,
                      "Filter entry signals with a trained model and compare the result with the unfiltered run. Pass the "
                      "model's name in the strategy file and its hash, e.g. calm=a1b2c3. The bars must be later than the model's "
@@ -52,10 +57,13 @@ void add_backtest_command(Command app, CommandLine& line) {
   command.add_flag("--no-fast-path", asked->no_fast_path,
                    "Run every bar through the live trading code instead of the optimized backtest code. The run is slower, and "
                    "its results are identical.");
+  const auto entry = std::make_shared<EntryOptions>();
+  add_entry_options(command, *entry);
   add_table_options(command, asked->words);
   command.add_flag("--json", line.json, "Print JSON instead of a table");
   command.add_flag("--progress", asked->progress, "Print progress to standard error even if it is not a terminal");
-  command.callback([asked, &line] {
+  command.callback([asked, entry, &line] {
+    asked->entry = changed(std::nullopt, *entry);
     asked->json = line.json;
     line.exit_code = backtest::run_backtest(*asked);
   });

@@ -63,6 +63,14 @@ std::size_t Strategy::foresee(strategy::MarketColumns& market, std::span<const s
   return std::exchange(said_, 0);
 }
 
+void Strategy::warm_up(strategy::MarketColumns& market, std::span<const std::uint32_t> series_of_role) {
+  moment_ = INT64_MIN;
+  for (const Role& role : roles_) moment_ = std::max(moment_, role.last_bar);
+  std::vector<StrategyIntent> none;
+  foresee(market, series_of_role, none);
+  moment_ = quiet_until_;
+}
+
 std::size_t Strategy::whole_moments(std::span<const AnchorBar> bars) const {
   const std::size_t roles = roles_.size();
   if (bars.size() < roles) return 0;

@@ -99,6 +99,9 @@ class Strategy {
   // whose memory is used again; what else stands there means nothing.
   std::size_t foresee(strategy::MarketColumns& market, std::span<const std::uint32_t> series_of_role,
                       std::vector<StrategyIntent>& said);
+  // Warms up on bars in columns, without emitting intents. Call it after adopt() without bars, in time order, with bars that
+  // closed no later than the version's `after`.
+  void warm_up(strategy::MarketColumns& market, std::span<const std::uint32_t> series_of_role);
   // What the last call of advance or end_moment said.
   const std::vector<StrategyIntent>& intents() const { return intents_; }
 

@@ -6,6 +6,7 @@
 #include "strategy/engine/intent.hpp"
 #include "messages/json.hpp"
 #include "node/account/account_node.hpp"
+#include "node/account/netting_clock.hpp"
 #include "tests/backtest/stage.hpp"
 #include "tests/recorded_bars/program.hpp"
 
@@ -49,6 +50,7 @@ class LiveRun {
 
   // The bars of one moment.
   void show(const MarketChunk& moment) {
+    end_netting_windows(node_, moment.bars.front().closed_at);
     node_.show(moment.bars, "backtest:bars");
     node_.node().settle();
     node_.time().set(moment.bars.back().closed_at + late_ns_);
@@ -175,6 +177,29 @@ TEST_CASE("Fifty milliseconds of latency cost a backtest fifty milliseconds, and
   one.over(at_once);
   other.over(later);
   check_same(fills_of(one.journal), fills_of(other.journal), 50 * ns_per_ms);
+}
+
+TEST_CASE("A netting window costs the same in a node that is played bars and in a backtest") {
+  for (const std::int64_t window_ms : {500, 90'000}) {
+    CAPTURE(window_ms);
+    const Shortened place;
+    place.change("cfg/backtests/account.yaml", "windowMs: 0 ", "windowMs: " + std::to_string(window_ms) + ' ');
+    Config config = place.config();
+    config.until = job::default_start + 400 * job::ns_per_minute;
+    Kept kept(config);
+    kept.over(config);
+    LiveRun live(config, *kept.run.began());
+    MarketFeed feed(config);
+    for (MarketChunk moment; feed.next(moment, 1);) live.show(moment);
+    const std::vector<Fill> expected = fills_of(kept.journal), found = fills_of(*live.journal_);
+    REQUIRE(expected.size() > 5);
+    REQUIRE(found.size() == expected.size());
+    for (std::size_t i = 0; i < found.size(); ++i) {
+      CHECK(found[i].price == expected[i].price);
+      CHECK(found[i].minute == expected[i].minute);
+      CHECK(found[i].after_ns == window_ms * ns_per_ms % job::ns_per_minute);
+    }
+  }
 }
 
 TEST_CASE("A live node over the same bars decides the same events, entity by entity") {

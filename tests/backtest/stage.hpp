@@ -65,7 +65,7 @@ struct Kept {
     Run::Listeners all;
     all.journal = [this](Symbol shard, const Entry& entry) { journal.append(shard, entry); };
     all.record.segment = [this](const Trade&, const Segment& segment) { gross += segment.match.realized; };
-    all.record.equity = [this](Time at, Money equity, Money) { samples.emplace_back(at, equity); };
+    all.record.equity = [this](Time at, Money equity, Money, auto) { samples.emplace_back(at, equity); };
     return all;
   }
   void over(const Config& config, std::size_t chunk_size = 4'096) {

@@ -81,7 +81,7 @@ TEST_CASE("What is said of how to read a file holds for making up its configurat
   CHECK(kept.parsed().at("happened").at("bars").to_number<int>() == 9);
 }
 
-TEST_CASE("Ticks and lots follow the file, and prices of binary fractions are no reason for a tick of a millionth") {
+TEST_CASE("The default tick fits every price in the file, and the default lot is affordable") {
   const Shell shell;
   shell.file("cross.yaml", strategy);
   const auto product = [&](double scale, int decimals) {
@@ -92,7 +92,9 @@ TEST_CASE("Ticks and lots follow the file, and prices of binary fractions are no
     const std::size_t from = ended.out.find("tick:");
     return ended.out.substr(from, ended.out.find(", multiplier", from) - from);
   };
-  CHECK(product(1.9, 6) == "tick: 0.01, lot: 1");
+  CHECK(product(1.9, 6) == "tick: 0.000001, lot: 1");
+  CHECK(product(1.9, 0) == "tick: 0.01, lot: 1");
+  CHECK(product(0.0105, 6) == "tick: 0.000001, lot: 1");  // some prices are below 1, and some above
   CHECK(product(0.011, 5) == "tick: 0.00001, lot: 1");
   CHECK(product(430, 2) == "tick: 0.01, lot: 0.01");  // a lot costs no more than a hundredth of the deposit
 }

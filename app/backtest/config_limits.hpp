@@ -1,0 +1,18 @@
+// The risk limits in a backtest's configuration. The sections `limits` and `tradepicker` have the same keys as in a profile, but
+// every key is optional and overrides the profile's value.
+#pragma once
+
+#include <string>
+
+#include "files/yaml_section.hpp"
+#include "messages/configuration.hpp"
+
+namespace tally::backtest {
+
+// Throws ProfileError.
+void read_limit_overrides(YamlSection& top, RiskLimits& limits);
+
+// Both sections with every limit, set so high that none restricts a solvent account.
+std::string default_limits_text();
+
+}  // namespace tally::backtest

@@ -1,0 +1,61 @@
+#include "app/backtest/warm_up.hpp"
+
+#include <utility>
+
+#include "app/noun_count.hpp"
+#include "files/time_text.hpp"
+
+namespace tally::backtest {
+
+void warm_up_strategy(Strategy& strategy, const std::vector<std::uint32_t>& series_of_role, std::span<const MarketChunk> chunks,
+                      Time start) {
+  strategy::MarketColumns market;
+  for (const MarketChunk& chunk : chunks) {
+    const auto end = std::ranges::upper_bound(chunk.bars, start, {}, &BarObserved::closed_at);
+    const auto count = static_cast<std::size_t>(end - chunk.bars.begin());
+    if (count == 0) return;
+    market.read(std::span(chunk.bars).first(count), std::span(chunk.series).first(count),
+                end == chunk.bars.end() ? chunk.closes.get() : nullptr);
+    strategy.warm_up(market, series_of_role);
+  }
+}
+
+WarmUpCheck::WarmUpCheck(strategy::ProgramPtr program, std::vector<std::uint32_t> series_of_role)
+    : program_(std::move(program)), series_of_role_(std::move(series_of_role)), memory_(program_) {}
+
+void WarmUpCheck::take(const MarketChunk& chunk, bool in_run) {
+  if (ready_at_) return;
+  std::vector<AnchorBar> bars;
+  read_bars(chunk, series_of_role_, bars);
+  for (std::size_t i = 0; i < bars.size() && !ready_at_; ++i) {
+    memory_.take(bars[i].role, bars[i].closed_at, bars[i].bar);
+    if (i + 1 < bars.size() && bars[i + 1].closed_at == bars[i].closed_at) continue;
+    if (evaluate_rules())
+      ready_at_ = Time{bars[i].closed_at};
+    else
+      ++(in_run ? cold_bars_ : bars_before_);
+  }
+}
+
+// Evaluates every rule, because a crossing has a value only after it has seen two bars.
+bool WarmUpCheck::evaluate_rules() {
+  bool known = true;
+  for (const strategy::RoleProgram& role : program_->roles)
+    for (const strategy::Routine* rule :
+         {&role.long_when, &role.short_when, &role.exit_when, &role.flat_when, &role.stop_loss_ratio})
+      if (*rule && !memory_.evaluate(*rule).known) known = false;
+  return known;
+}
+
+std::optional<std::string> WarmUpCheck::warning(bool expects_history) const {
+  if (cold_bars_ == 0 || (ready_at_ && !expects_history)) return std::nullopt;
+  const std::string name(program_->definition.strategy.text());
+  if (!ready_at_)
+    return "The indicators of strategy '" + name + "' never finished their warm-up in " +
+           noun_count(bars_before_ + cold_bars_, "bar") + ". Use more bars or shorter indicator periods.";
+  return "Too few bars for warm-up: strategy '" + name + "' needs " + noun_count(bars_before_ + cold_bars_, "bar") +
+         " before --from, but the data has " + std::to_string(bars_before_) + ". It could not trade before " +
+         iso_time(*ready_at_) + ". Add earlier data, or use a later --from.";
+}
+
+}  // namespace tally::backtest

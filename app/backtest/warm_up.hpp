@@ -1,0 +1,39 @@
+// The warm-up of a backtest's strategies on the bars before the run, and a check of whether there were enough.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "actors/host/backtest/strategy_set.hpp"
+
+namespace tally::backtest {
+
+// Passes the bars of `chunks` that close by `start` to a strategy that has just adopted its version.
+void warm_up_strategy(Strategy& strategy, const std::vector<std::uint32_t>& series_of_role, std::span<const MarketChunk> chunks,
+                      Time start);
+
+// Finds the first bar at which all rules of a strategy have a value. It evaluates the rules only until then.
+class WarmUpCheck {
+ public:
+  WarmUpCheck(strategy::ProgramPtr program, std::vector<std::uint32_t> series_of_role);
+
+  // The next bars, in time order. `in_run` is false for those before the run.
+  void take(const MarketChunk& chunk, bool in_run);
+
+  // A warning if the rules never had a value. With `expects_history`, also if they had none at the run's first bar.
+  std::optional<std::string> warning(bool expects_history) const;
+
+ private:
+  bool evaluate_rules();
+
+  strategy::ProgramPtr program_;
+  std::vector<std::uint32_t> series_of_role_;
+  strategy::Memory memory_;
+  std::uint64_t bars_before_ = 0;  // time steps before the run
+  std::uint64_t cold_bars_ = 0;    // time steps of the run at which a rule had no value
+  std::optional<Time> ready_at_;
+};
+
+}  // namespace tally::backtest
