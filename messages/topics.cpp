@@ -14,9 +14,19 @@ constexpr std::size_t pattern_length_max = 64;
 constexpr std::string_view opaque_topic = "system.opaque";
 constexpr std::size_t opaque_alternative = 0;
 
+// The indicators are defined in a higher layer (strategy/indicators/kinds.cpp). A test keeps this list equal to theirs.
+constexpr std::string_view topics_of_indicators[] = {
+    "indicator.adx.v1", "indicator.atr.v1", "indicator.bb.v1", "indicator.cci.v1", "indicator.donchian.v1",
+    "indicator.ema.v1", "indicator.macd.v1", "indicator.mfi.v1", "indicator.minus_di.v1", "indicator.obv.v1",
+    "indicator.plus_di.v1", "indicator.roc.v1", "indicator.rsi.v1", "indicator.sma.v1", "indicator.stoch.v1",
+    "indicator.supertrend.v1", "indicator.trange.v1", "indicator.vwap.v1", "indicator.willr.v1", "indicator.wma.v1",
+    "indicator.zscore.v1",
+};
+
 std::vector<TopicRow> all_topics() {
   std::map<std::string_view, std::vector<std::string_view>> messages{{opaque_topic, {"Opaque"}}};
   for (const CatalogRow& row : catalog()) messages[row.about.topic].push_back(row.name);
+  for (const std::string_view topic : topics_of_indicators) messages[topic].emplace_back("IndicatorUpdated");
   std::vector<TopicRow> rows;
   for (auto& [topic, names] : messages) rows.push_back({topic, std::move(names)});
   return rows;
@@ -28,6 +38,8 @@ std::span<const TopicRow> topics() {
   static const std::vector<TopicRow> rows = all_topics();
   return rows;
 }
+
+std::span<const std::string_view> indicator_topics() { return topics_of_indicators; }
 
 std::string_view topic_of(const Message& message) { return row_of(message).about.topic; }
 
@@ -74,6 +86,11 @@ TopicFilter::TopicFilter(std::vector<std::string> patterns) : takes_(std::varian
     for (const CatalogRow& row : catalog())
       takes_[row.alternative] = takes_[row.alternative] || topic_matches(pattern, row.about.topic);
   }
+  patterns_ = std::move(patterns);
+}
+
+bool TopicFilter::takes_topic(std::string_view topic) const {
+  return std::ranges::any_of(patterns_, [&](const std::string& pattern) { return topic_matches(pattern, topic); });
 }
 
 bool TopicFilter::takes(const Message& message) const { return takes_[message.index()]; }

@@ -20,6 +20,10 @@ struct TopicRow {
 std::span<const TopicRow> topics();
 std::string_view topic_of(const Message& message);
 
+// One topic per kind of indicator and version of its formula, such as "indicator.rsi.v1". An IndicatorUpdated is published there
+// as well as under its own topic.
+std::span<const std::string_view> indicator_topics();
+
 // `pattern` is a topic, or holds `*` for any run of characters, dots included: "order.*", "*". "order.>" is "order.*".
 bool topic_matches(std::string_view pattern, std::string_view topic);
 
@@ -30,12 +34,14 @@ class TopicFilter {
   explicit TopicFilter(std::vector<std::string> patterns);
 
   bool takes(const Message& message) const;
+  bool takes_topic(std::string_view topic) const;
   // The patterns, ascending, each once, joined by commas: equal texts, equal filters.
   const std::string& text() const { return text_; }
 
  private:
   std::string text_;
   std::vector<bool> takes_;   // by alternative of Message
+  std::vector<std::string> patterns_;
 };
 
 // What TopicFilter::text() wrote, or a person: patterns with commas between them.

@@ -1,27 +1,37 @@
 #include "node/topics/computed_rows.hpp"
 
+#include <algorithm>
+
 #include "market/lots/correction.hpp"
 
 namespace tally {
 
 ComputedRows::ComputedRows(const TopicFilter& wanted, const std::vector<IndicatorSetting>& indicators)
     : pnl_(wanted.takes(Message(PnlUpdated{}))) {
-  if (!indicators.empty() && wanted.takes(Message(IndicatorUpdated{}))) indicators_.emplace(indicators);
+  const auto is_wanted = [&](std::string_view topic) { return wanted.takes_topic(topic); };
+  const bool any_wanted = wanted.takes(Message(IndicatorUpdated{})) || std::ranges::any_of(indicator_topics(), is_wanted);
+  if (!indicators.empty() && any_wanted) indicators_.emplace(indicators);
 }
 
 std::vector<Message> ComputedRows::take(const Message& event) {
   std::vector<Message> rows;
+  kind_topics_.clear();
   if (const auto* bar = std::get_if<BarObserved>(&event); bar && indicators_) {
     std::vector<tables::Change> changes;
     indicators_->take(*bar, changes);
     for (const tables::Change& change : changes)
-      if (const auto* value = std::get_if<tables::IndicatorHistory>(&change.row))
+      if (const auto* value = std::get_if<tables::IndicatorHistory>(&change.row)) {
         rows.emplace_back(IndicatorUpdated{value->symbol, value->timeframe, value->indicator, value->value, true, value->ts});
+        kind_topics_.push_back(value->version);
+      }
   }
   if (!pnl_) return rows;
   if (const auto* added = std::get_if<SubscriptionUpdated>(&event)) {
     const auto [place, is_new] = places_.try_emplace(added->subscription, holdings_.size());
-    if (!is_new) return rows;
+    if (!is_new) {
+      follow_roll(place->second, *added);
+      return rows;
+    }
     holdings_.push_back({added->subscription, added->investor, added->source, added->product, {}, 1, {}, {}});
     of_product_[added->product].push_back(place->second);
   } else if (const auto* split = std::get_if<FillSplit>(&event)) {
@@ -33,6 +43,7 @@ std::vector<Message> ComputedRows::take(const Message& event) {
             rows);
   } else if (const auto* corrected = std::get_if<FillCorrected>(&event)) {
     for (const CorrectedRow& row : corrected->rows) {
+      if (correct_former_contract(*corrected, row, rows)) continue;
       Money fee = row.fee;
       std::vector<Message> each;  // of a price that was taken back and booked anew, what came of it counts
       for (const LotFill& fill : trades_of(*corrected, row.quantity))
@@ -40,6 +51,12 @@ std::vector<Message> ComputedRows::take(const Message& event) {
       if (!each.empty()) rows.push_back(std::move(each.back()));
     }
   } else if (const auto* drift = std::get_if<DriftResolved>(&event)) {
+    if (drift->kind == DriftKind::cash && drift->resolution == DriftResolution::assigned && drift->subscription)
+      if (const auto place = places_.find(*drift->subscription); place != places_.end()) {
+        Holding& holding = holdings_[place->second];
+        holding.fees -= drift->amount;
+        rows.emplace_back(row_of(holding, marks_[holding.product].first, drift->at));
+      }
     if (drift->kind != DriftKind::position || drift->resolution != DriftResolution::assigned || !drift->subscription) return rows;
     trade(*drift->subscription,
           {drift->quantity, drift->price, drift->multiplier, ExecutionId("drift:" + std::to_string(drift->drift)), drift->at}, {},
@@ -48,6 +65,26 @@ std::vector<Message> ComputedRows::take(const Message& event) {
     see(mark->product, mark->price, mark->at, rows);
   }
   return rows;
+}
+
+// An update from another investor is a denied attempt to use the same name.
+void ComputedRows::follow_roll(std::size_t place, const SubscriptionUpdated& updated) {
+  Holding& holding = holdings_[place];
+  if (updated.investor != holding.investor || updated.product == holding.product) return;
+  std::erase(of_product_[holding.product], place);
+  holding.product = updated.product;
+  of_product_[holding.product].push_back(place);
+}
+
+// A corrected price in a contract that the subscription has left changes its totals, but not its current lots or mark.
+bool ComputedRows::correct_former_contract(const FillCorrected& corrected, const CorrectedRow& row, std::vector<Message>& rows) {
+  const auto place = places_.find(row.intent.subscription);
+  if (corrected.rules < 6 || place == places_.end() || holdings_[place->second].product == corrected.product) return false;
+  Holding& holding = holdings_[place->second];
+  holding.realized += row.cash + row.fee;
+  holding.fees += row.fee;
+  rows.emplace_back(row_of(holding, marks_[holding.product].first, corrected.at));
+  return true;
 }
 
 void ComputedRows::trade(SubscriptionId subscription, const LotFill& fill, Money fee, std::vector<Message>& rows) {

@@ -24,6 +24,8 @@ class ComputedRows {
 
   // What follows from the next event, in a fixed order. All events of the log, from its first entry on.
   std::vector<Message> take(const Message& event);
+  // If the last call returned indicator values: the topic of each one's kind, such as "indicator.rsi.v1". Otherwise empty.
+  const std::vector<std::string>& kind_topics() const { return kind_topics_; }
 
  private:
   struct Holding {
@@ -36,6 +38,8 @@ class ComputedRows {
     Money realized, fees;
   };
 
+  void follow_roll(std::size_t place, const SubscriptionUpdated& updated);
+  bool correct_former_contract(const FillCorrected& corrected, const CorrectedRow& row, std::vector<Message>& rows);
   void trade(SubscriptionId subscription, const LotFill& fill, Money fee, std::vector<Message>& rows);
   void see(ProductId product, Price price, Time at, std::vector<Message>& rows);
   PnlUpdated row_of(const Holding& holding, Price mark, Time at) const;
@@ -46,6 +50,7 @@ class ComputedRows {
   std::unordered_map<ProductId, std::vector<std::size_t>> of_product_;
   std::unordered_map<ProductId, std::pair<Price, Time>> marks_;
   std::optional<IndicatorTables> indicators_;
+  std::vector<std::string> kind_topics_;
 };
 
 }  // namespace tally

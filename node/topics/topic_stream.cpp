@@ -97,8 +97,19 @@ bool TopicStream::fill_from(const Journal& journal, std::size_t at) {
         ++row;
       }
       if (!log.computed) continue;
-      for (Message& computed : log.computed->take(entry->events[i].body))
-        add_line(json::serialize(derived_line(*entry, log.shard, i, row++, std::move(computed))), at, entry->offset);
+      const std::vector<Message> computed = log.computed->take(entry->events[i].body);
+      for (const Message& message : computed) {
+        if (filter_.takes(message))
+          add_line(json::serialize(derived_line(*entry, log.shard, i, row, message)), at, entry->offset);
+        ++row;
+      }
+      const std::vector<std::string>& kind_topics = log.computed->kind_topics();
+      for (std::size_t k = 0; k < kind_topics.size(); ++k) {
+        if (!filter_.takes_topic(kind_topics[k])) continue;
+        json::object line = derived_line(*entry, log.shard, i, row + k, computed[k]);
+        line["topic"] = kind_topics[k];
+        add_line(json::serialize(line), at, entry->offset);
+      }
     }
     log.next = entry->offset + 1;
     log.folded = entry->offset;

@@ -150,7 +150,8 @@ TEST_CASE("Whoever asks for what is not served is told why, in one line") {
   samples::append_up_to(serving.journal, demo, 3);
   CHECK(refusal(serving, R"({"topics":"ordr","places":[{"shard":"demo","offset":0,"mark":0}],"until_end":true})") ==
         "unknown topic 'ordr'. Run `tally topic list` to see all topics");
-  CHECK(refusal(serving, R"({"topics":"*","places":[],"until_end":true})") == "specify between 1 and 64 shards to follow");
+  CHECK(refusal(serving, R"({"topics":"*","places":[],"until_end":true})") ==
+        "specify between 1 and 64 shards (journals of accounts or venues) to follow");
   CHECK_FALSE(refusal(serving, R"({"topics":"*","places":[{"shard":"demo"}],"until_end":true})").empty());
   CHECK_FALSE(refusal(serving, "nonsense").empty());
   CHECK_FALSE(refusal(serving, "[]").empty());
