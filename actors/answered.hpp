@@ -37,11 +37,17 @@ class Answered {
   // A key that is known keeps its first content. Forgets what has left the window, and says so to `forgets`.
   template <class Forgets>
   void remember(const ScopedKey& key, Time at, Content content, Forgets forgets) {
+    remember_for(window_ns, key, at, std::move(content), forgets);
+  }
+
+  // The same with a window other than the default.
+  template <class Forgets>
+  void remember_for(std::int64_t kept_ns, const ScopedKey& key, Time at, Content content, Forgets forgets) {
     if (!answers_.emplace(key, Answer{at, std::move(content)}).second) return;
     order_.emplace_hint(order_.end(), next_++, key);
     for (;;) {
       const auto oldest = answers_.find(order_.begin()->second);
-      if (order_.size() <= Bound && at - oldest->second.at <= window_ns) return;
+      if (order_.size() <= Bound && at - oldest->second.at <= kept_ns) return;
       forgets(oldest->first, oldest->second.content);
       answers_.erase(oldest);
       order_.erase(order_.begin());

@@ -39,6 +39,7 @@ void Signal::decide(const State& state, const SendSignal& ask, const Moment& mom
   received.mark_at = state.mark_at;
   received.lot = state.lot;
   received.multiplier = state.multiplier;
+  received.roll = ask.roll;
   if (auto it = state.subscribers.find(ask.source); it != state.subscribers.end())
     received.subscriptions.assign(it->second.begin(), it->second.end());
   out(std::move(received));
@@ -55,6 +56,7 @@ void Signal::evolve(State& state, const MarkCaptured& mark) {
 void Signal::evolve(State& state, const ProductDefined& product) {
   state.lot = product.lot;
   state.multiplier = product.multiplier;
+  state.keys_kept_ns = dedupe_ttl_ns(product.dedupe_ttl_days);
 }
 
 void Signal::evolve(State& state, const SubscriptionUpdated& subscription) {
@@ -63,7 +65,8 @@ void Signal::evolve(State& state, const SubscriptionUpdated& subscription) {
 }
 
 void Signal::evolve(State& state, const SignalReceived& signal) {
-  state.answered.remember(key_of(signal.source, signal.key), signal.received_at, {signal.direction, signal.stop_loss_ratio});
+  state.answered.remember_for(state.keys_kept_ns, key_of(signal.source, signal.key), signal.received_at,
+                              {signal.direction, signal.stop_loss_ratio}, [](const ScopedKey&, const Said&) {});
 }
 
 }  // namespace tally

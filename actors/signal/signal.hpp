@@ -15,7 +15,7 @@ namespace tally {
 
 struct Signal {
   static constexpr EntityKind kind = EntityKind::signal;
-  static constexpr int reducer_version = 1;
+  static constexpr int reducer_version = 2;
   using Inputs = inputs<SendSignal, MarkCaptured, ProductDefined, SubscriptionUpdated>;
   using Events = events<SignalReceived, CommandDenied>;
 
@@ -34,6 +34,7 @@ struct Signal {
     boost::container::flat_map<SignalSourceId, boost::container::flat_set<SubscriptionId>> subscribers;
     boost::container::flat_map<SubscriptionId, InvestorId> owners;  // whoever added an id first has it
     Answered<Said, 65'536> answered;
+    std::int64_t keys_kept_ns = dedupe_window_ns;  // dedupe.ttlDays
   };
 
   static void decide(const State& state, const SendSignal& ask, const Moment& moment, Out<Events>& out);
@@ -45,6 +46,7 @@ struct Signal {
   static void evolve(State&, const CommandDenied&) {}
 };
 BOOST_DESCRIBE_STRUCT(Signal::Said, (), (direction, stop_loss_ratio))
-BOOST_DESCRIBE_STRUCT(Signal::State, (), (lot, multiplier, mark, mark_source, mark_at, subscribers, owners, answered))
+BOOST_DESCRIBE_STRUCT(Signal::State, (),
+                      (lot, multiplier, mark, mark_source, mark_at, subscribers, owners, answered, keys_kept_ns))
 
 }  // namespace tally

@@ -1,6 +1,13 @@
 #include "node/indicator_tables/price_table.hpp"
 
 namespace tally {
+namespace {
+
+tables::Price1mHistory merged_price_row(ProductId product, const bars::CoarserBar<Price, Quantity>& bar) {
+  return {product, Time{bar.bucket.end}, bar.open, bar.high, bar.low, bar.close, bar.volume};
+}
+
+}  // namespace
 
 PriceTable::PriceTable(const std::string& timeframe) {
   if (!timeframe.empty()) timeframe_ = bars::Timeframe::parse(timeframe);
@@ -12,11 +19,24 @@ std::vector<tables::Price1mHistory> PriceTable::take(const BarObserved& bar) {
   Coarsener& open = open_.try_emplace(bar.product, *timeframe_).first->second;
   std::vector<tables::Price1mHistory> rows;
   const auto add = [&](const std::optional<Coarsener::Coarser>& ended) {
-    if (ended)
-      rows.push_back({bar.product, Time{ended->bucket.end}, ended->open, ended->high, ended->low, ended->close, ended->volume});
+    if (ended) rows.push_back(merged_price_row(bar.product, *ended));
   };
+  arrived_[bar.product] = now_;
   add(open.add({bar.opened_at.ns, bar.open, bar.high, bar.low, bar.close, bar.volume}));
   add(open.pass(bar.closed_at.ns));
+  return rows;
+}
+
+std::vector<tables::Price1mHistory> PriceTable::advance_to(Time now) {
+  std::vector<tables::Price1mHistory> rows;
+  if (freshness_ns_ == 0 || now <= now_) return rows;
+  now_ = now;
+  for (auto& [product, merging] : open_) {
+    if (!merging.open()) continue;
+    const std::int64_t end = merging.open()->bucket.end;
+    if (now.ns < std::max(end, arrived_[product].ns) + freshness_ns_) continue;
+    if (const auto ended = merging.pass(end)) rows.push_back(merged_price_row(product, *ended));
+  }
   return rows;
 }
 

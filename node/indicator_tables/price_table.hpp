@@ -20,11 +20,20 @@ class PriceTable {
   // The rows that are final by this bar, none of which comes twice. A bar that is longer than the timeframe has none.
   std::vector<tables::Price1mHistory> take(const BarObserved& bar);
 
+  // A merged bar normally waits for its last source bar, or for a later one. With a freshness bound it waits at most that long
+  // after its period has ended and its newest source bar has arrived. Source bars that come later are left out.
+  void limit_staleness(std::int64_t freshness_ns) { freshness_ns_ = freshness_ns; }
+  // Advances the clock, and returns the rows that have waited for the bound. Call it with a bar's arrival time before take().
+  std::vector<tables::Price1mHistory> advance_to(Time now);
+
  private:
   using Coarsener = bars::Resampler<Price, Quantity>;
 
   std::optional<bars::Timeframe> timeframe_;
   std::map<ProductId, Coarsener> open_;
+  std::int64_t freshness_ns_ = 0;  // 0: no bound
+  Time now_{INT64_MIN};
+  std::map<ProductId, Time> arrived_;  // of each product's newest source bar
 };
 
 }  // namespace tally

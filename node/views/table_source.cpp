@@ -66,7 +66,7 @@ class AccountSource final : public TableSource {
   AccountSource(Where where, std::size_t index, std::int64_t lateness_ns)
       : where_(std::move(where)),
         index_(index),
-        kept_as_("-" + std::to_string(lateness_ns) + "/2"),
+        kept_as_("-" + std::to_string(lateness_ns) + "/3"),
         values_(index == index_of<tables::UnrealizedPnlLatest>),
         tables_(lateness_ns) {}
 
@@ -132,19 +132,28 @@ class AccountSource final : public TableSource {
 // The venue's bars, as they are or joined to those of a timeframe.
 class BarSource final : public TableSource {
  public:
-  BarSource(const std::string& timeframe, VenueBars bars) : bars_(std::move(bars)), tables_(timeframe) {}
+  BarSource(const Profile& profile, VenueBars bars)
+      : bars_(std::move(bars)), tables_(profile.prices_timeframe), live_clock_(profile.clock == ClockChoice::live) {
+    tables_.limit_staleness(profile.price_freshness_ns);
+  }
 
   void catch_up(const OpenedJournal& opened, const Visit& visit) override {
+    const auto append = [&](const std::vector<tables::Price1mHistory>& rows) {
+      for (const tables::Price1mHistory& row : rows) visit({tables::Change::What::appended, row});
+    };
+    const Time began = wall_time();
     next_ = read_tape(bars_.upto_now(opened), next_, [&](const Entry& entry) {
+      append(tables_.advance_to(entry.at));
       for (const Event& event : entry.events)
-        if (const auto* bar = std::get_if<BarObserved>(&event.body))
-          for (tables::Price1mHistory& row : tables_.take(*bar)) visit({tables::Change::What::appended, std::move(row)});
+        if (const auto* bar = std::get_if<BarObserved>(&event.body)) append(tables_.take(*bar));
     });
+    if (live_clock_) append(tables_.advance_to(began));
   }
 
  private:
   VenueBars bars_;
   PriceTable tables_;
+  const bool live_clock_;
   Offset next_ = 1;
 };
 
@@ -177,7 +186,7 @@ std::unique_ptr<TableSource> table_source(std::size_t index, const Where& where)
     of_bars = std::make_unique<PaperSource>(profile_of(where).paper, std::move(bars),
                                             index != index_of<tables::PaperTradeMatchHistory>);
   else if (index == index_of<tables::Price1mHistory>)
-    of_bars = std::make_unique<BarSource>(profile_if_any(where).prices_timeframe, std::move(bars));
+    of_bars = std::make_unique<BarSource>(profile_if_any(where), std::move(bars));
   else if (is_of_positions(index) && profile_if_any(where).engine_outputs == EngineOutputs::matches_only)
     throw NotFound("this table is not available, because the profile sets engine.outputs: matches-only. Remove that setting to "
                    "get the table");
