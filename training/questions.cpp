@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "training/drift_limits.hpp"
+
 namespace tally::training {
 
 using advice::Answer;
@@ -24,9 +26,19 @@ namespace {
 
 Questions begun(const advice::FeatureSetPtr& features, std::span<const AnchorBar> bars) {
   Questions out;
-  out.rows.columns = features->names().size();
+  out.rows.columns = out.drift_samples.columns = features->names().size();
   if (!bars.empty()) out.from = bars.front().closed_at, out.until = bars.back().closed_at;
   return out;
+}
+
+// play(), which also collects the drift samples.
+void play_and_sample(Features& features, std::span<const AnchorBar> bars, const Columns& columns, Matrix& drift_samples,
+                     const std::function<void(std::size_t)>& each) {
+  const std::size_t stride = drift_sample_stride(bars);
+  play(features, bars, columns, [&](std::size_t i) {
+    if (i % stride == 0 && !features.row().empty()) drift_samples.add(features.row());
+    each(i);
+  });
 }
 
 // What a strategy said, to be done at the next open.
@@ -51,12 +63,13 @@ Questions ask_barriers(const advice::FeatureSetPtr& set, const advice::Label& la
   std::vector<std::int64_t> asked_at;
   std::vector<Answer> answers;
   std::size_t taken = 0;
-  play(features, bars, columns, [&](std::size_t i) {
+  play_and_sample(features, bars, columns, out.drift_samples, [&](std::size_t i) {
     watch.take(bars[i].closed_at, bars[i].bar, answers);
     if (taken++ % every != 0 || features.row().empty() || !watch.ask()) return;
     asked.add(features.row());
     asked_at.push_back(bars[i].closed_at);
   });
+  std::erase_if(answers, [](const Answer& answer) { return answer.unchanged; });
   // Those that the tape ended before are no rows.
   std::sort(answers.begin(), answers.end(), [](const Answer& a, const Answer& b) { return a.asked_at < b.asked_at; });
   for (std::size_t row = 0, answer = 0; row < asked_at.size() && answer < answers.size(); ++row) {
@@ -83,7 +96,7 @@ Questions ask_openings(const advice::FeatureSetPtr& set, const strategy::Program
   Features features(set);
   std::optional<Wish> wish;
   std::optional<Position> held;
-  play(features, bars, columns, [&](std::size_t i) {
+  play_and_sample(features, bars, columns, out.drift_samples, [&](std::size_t i) {
     const double open = bars[i].bar.open;
     if (wish) {
       if (held) {

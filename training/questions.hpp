@@ -17,6 +17,7 @@ struct Questions {
   Matrix rows;
   std::vector<advice::Answer> answers;  // one a row, in order of asking
   std::int64_t from = 0, until = 0;     // closes of the first and last bar
+  Matrix drift_samples;                 // the features of evenly spaced bars, whether or not they are labelled (drift_limits.hpp)
 };
 
 // Of an imported column: what it is worth, and from when on that was known.
@@ -27,7 +28,7 @@ struct Known {
 // One a column of the feature set, in its order; each in order of time.
 using Columns = std::vector<std::vector<Known>>;
 
-// Barriers, asked about every `every`-th bar.
+// Labels every `every`-th bar. A sample whose price is unchanged at the horizon has no direction and is left out.
 Questions ask_barriers(const advice::FeatureSetPtr& features, const advice::Label& label, std::span<const AnchorBar> bars,
                        const Columns& columns, std::size_t every);
 

@@ -8,6 +8,7 @@
 #include "strategy/advice/draws.hpp"
 #include "strategy/advice/folds.hpp"
 #include "training/calibration.hpp"
+#include "training/drift_limits.hpp"
 #include "training/xgboost_model.hpp"
 
 namespace tally::training {
@@ -144,8 +145,9 @@ class Training {
   }
 
   Written written(ModelFacts facts, const XgBoostModel& model, const Calibration& calibration) const {
-    std::string bytes =
-        advice::Model::write(facts, features_->definition(), model.begin, model.trees, calibration.steps(), tenths());
+    const auto deciles = deciles_of(asked_.drift_samples);
+    std::string bytes = advice::Model::write(facts, features_->definition(), model.begin, model.trees, calibration.steps(),
+                                             deciles, drift_limits_of(asked_.drift_samples, deciles));
     return {std::move(facts), std::move(bytes)};
   }
 
@@ -222,18 +224,6 @@ class Training {
       said.push_back(tested.forest.margin(row));
     }
     return said;
-  }
-
-  std::vector<std::array<float, 9>> tenths() const {
-    std::vector<std::array<float, 9>> out(asked_.rows.columns);
-    const std::size_t rows = asked_.rows.rows();
-    std::vector<float> values(rows);
-    for (std::size_t column = 0; column < out.size() && rows > 0; ++column) {
-      for (std::size_t i = 0; i < rows; ++i) values[i] = asked_.rows.row(i)[column];
-      std::sort(values.begin(), values.end());
-      for (std::size_t k = 0; k < 9; ++k) out[column][k] = values[rows * (k + 1) / 10];
-    }
-    return out;
   }
 
   std::string sentence(Verdict verdict, const Judged& judged) const {

@@ -14,7 +14,7 @@ namespace {
 
 namespace json = boost::json;
 
-json::object ask(const CommandLine& line, const json::object& request) {
+json::object query_models(const CommandLine& line, const json::object& request) {
   ControlClient node = running_node(data_directory(line.where), "models are managed by a running tallyd");
   node.about(line.where.account);
   return node.ask(request);
@@ -25,9 +25,9 @@ std::string text_at(const json::object& row, std::string_view key) {
   return value ? std::string(value->as_string()) : "-";
 }
 
-void show(const CommandLine& line, const json::object& said) {
+void print_models(const CommandLine& line, const json::object& response) {
   Table table({{"MODEL"}, {"FILE"}, {"LABEL"}, {"MODE"}, {"PRODUCT"}, {"CONFIDENCE", true}, {"SINCE"}, {"ADOPTED BY"}});
-  for (const json::value& value : said.at("models").as_array()) {
+  for (const json::value& value : response.at("models").as_array()) {
     const json::object& row = value.as_object();
     const std::string file = text_at(row, "hash").substr(0, 12) + (row.at("here").as_bool() ? "" : " (file missing)");
     const std::string label = text_at(row, "label"), mode = text_at(row, "mode");
@@ -40,45 +40,46 @@ void show(const CommandLine& line, const json::object& said) {
                  text_at(row, "by")});
     }
   }
-  print(line, said.at("models"), table);
+  print(line, response.at("models"), table);
   if (line.json) return;
-  for (const json::value& model : said.at("models").as_array()) {
+  for (const json::value& model : response.at("models").as_array()) {
     std::cout << '\n' << text_at(model.as_object(), "model") << '\n';
     for (const std::string& sentence : sentences_of(model.as_object())) std::cout << "  " << sentence << '\n';
   }
-  if (const std::string trouble(said.at("trouble").as_string()); !trouble.empty())
-    std::cerr << "note: bars are not being evaluated: " << trouble << '\n';
+  if (const std::string problem(response.at("trouble").as_string()); !problem.empty())
+    std::cerr << "note: bars are not being evaluated: " << problem << '\n';
 }
 
-struct Wish {
+struct ModelChangeOptions {
   std::string model, to, reason, key;
   bool shadow = false, live = false;
 };
 
-void decide(const CommandLine& line, const Wish& wish, json::object request) {
-  request["key"] = key_or_fresh(wish.key).text();
+void change_model(const CommandLine& line, const ModelChangeOptions& options, json::object request) {
+  request["key"] = key_or_fresh(options.key).text();
   request["by"] = line.by;
-  request["reason"] = wish.reason;
-  show(line, ask(line, request));
+  request["reason"] = options.reason;
+  print_models(line, query_models(line, request));
 }
 
-void adopt(const CommandLine& line, const Wish& wish) {
-  const std::size_t equals = wish.model.find('=');
-  if (equals == 0 || equals == std::string::npos || equals + 1 == wish.model.size())
-    throw CommandFailed(exit_usage, "'" + wish.model + "' is not in the form NAME=HASH, e.g. calm=a1b2c3");
-  if (wish.shadow && wish.live) throw CommandFailed(exit_usage, "--shadow and --live cannot be combined. Pass only one");
-  decide(line, wish,
-         {{"op", "model_adopt"},
-          {"model", wish.model.substr(0, equals)},
-          {"hash", wish.model.substr(equals + 1)},
-          {"to", wish.live ? "live" : "shadow"}});
+void adopt(const CommandLine& line, const ModelChangeOptions& options) {
+  const std::size_t equals = options.model.find('=');
+  if (equals == 0 || equals == std::string::npos || equals + 1 == options.model.size())
+    throw CommandFailed(exit_usage, "'" + options.model + "' is not in the form NAME=HASH, e.g. calm=a1b2c3");
+  if (options.shadow && options.live) throw CommandFailed(exit_usage, "--shadow and --live cannot be combined. Pass only one");
+  change_model(line, options,
+               {{"op", "model_adopt"},
+                {"model", options.model.substr(0, equals)},
+                {"hash", options.model.substr(equals + 1)},
+                {"to", options.live ? "live" : "shadow"}});
 }
 
-Command add_decision(Command group, CommandLine& line, const std::string& name, const std::string& what, Wish& wish) {
-  Command command = add_account_command(group, name, what, line);
+Command add_model_change_command(Command group, CommandLine& line, const std::string& name, const std::string& description,
+                                 ModelChangeOptions& options) {
+  Command command = add_account_command(group, name, description, line);
   command
       .add_option(
-          name == "adopt" ? "MODEL" : "NAME", wish.model,
+          name == "adopt" ? "MODEL" : "NAME", options.model,
           name == "adopt"
               ? "NAME=HASH: the name used in a strategy's damper (model filter) setting and a prefix of the model's hash, e.g. "
                 "calm=a1b2c3"
@@ -90,20 +91,20 @@ Command add_decision(Command group, CommandLine& line, const std::string& name, 
 }  // namespace
 
 void add_advice_commands(Command group, CommandLine& line) {
-  const auto wish = std::make_shared<Wish>();
-  const auto finish = [&](Command command, auto does) {
-    command.add_option("--reason", wish->reason, "Reason to record in the journal");
-    add_key(command, line, wish->key);
-    command.callback([wish, &line, does] { does(line, *wish); });
+  const auto options = std::make_shared<ModelChangeOptions>();
+  const auto finish = [&](Command command, auto handler) {
+    command.add_option("--reason", options->reason, "Reason to record in the journal");
+    add_key(command, line, options->key);
+    command.callback([options, &line, handler] { handler(line, *options); });
   };
 
-  Command adopted = add_decision(
+  Command adopted = add_model_change_command(
       group, line, "adopt",
       "Deploy a model to filter the entry signals of a node's strategies. Exits with code 3 if the model's evaluation showed no "
       "edge",
-      *wish);
-  adopted.add_flag("--shadow", wish->shadow, "Record the model's predictions without blocking entry signals (default)");
-  adopted.add_flag("--live", wish->live, "Let the model block entry signals, starting with the next bar");
+      *options);
+  adopted.add_flag("--shadow", options->shadow, "Record the model's predictions without blocking entry signals (default)");
+  adopted.add_flag("--live", options->live, "Let the model block entry signals, starting with the next bar");
   adopted.example("tally model adopt calm=a1b2c3 --shadow");
   finish(adopted, adopt);
 
@@ -111,28 +112,26 @@ void add_advice_commands(Command group, CommandLine& line) {
                       "List deployed models, their predictions, the entry signals they blocked and the effect on returns", line)
       .example("tally model list")
       .callback([&line] {
-        show(line, ask(line, {{"op", "models"}}));
+        print_models(line, query_models(line, {{"op", "models"}}));
       });
 
-  Command switched =
-      add_decision(group, line, "switch",
-                   "Set a model's mode. In the mode off, the model stops blocking entry signals from the next bar on", *wish);
-  switched
-      .add_option("TO", wish->to,
-                  "New mode: off, shadow (only record predictions) or live (block entry "
-                  "signals)")
+  Command switched = add_model_change_command(
+      group, line, "switch", "Set a model's mode. In the mode off, the model stops blocking entry signals from the next bar on",
+      *options);
+  switched.add_option("TO", options->to, "New mode: off, shadow (only record predictions) or live (block entry signals)")
       .required()
       .one_of({"off", "shadow", "live"});
   switched.example("tally model switch calm live");
   switched.example("tally model switch calm off --reason 'feature drift'");
-  finish(switched, [](const CommandLine& to, const Wish& what) {
-    decide(to, what, {{"op", "model_switch"}, {"model", what.model}, {"to", what.to}});
+  finish(switched, [](const CommandLine& command_line, const ModelChangeOptions& chosen) {
+    change_model(command_line, chosen, {{"op", "model_switch"}, {"model", chosen.model}, {"to", chosen.to}});
   });
 
-  Command rolled_back = add_decision(group, line, "rollback", "Restore the model previously deployed under this name", *wish);
+  Command rolled_back =
+      add_model_change_command(group, line, "rollback", "Restore the model previously deployed under this name", *options);
   rolled_back.example("tally model rollback calm");
-  finish(rolled_back, [](const CommandLine& to, const Wish& what) {
-    decide(to, what, {{"op", "model_rollback"}, {"model", what.model}});
+  finish(rolled_back, [](const CommandLine& command_line, const ModelChangeOptions& chosen) {
+    change_model(command_line, chosen, {{"op", "model_rollback"}, {"model", chosen.model}});
   });
 }
 

@@ -4,6 +4,8 @@
 #include <sstream>
 
 #include "app/exit_code.hpp"
+#include "node/feeds/tape_bars.hpp"
+#include "strategy/engine/anchor_bars.hpp"
 
 namespace tally {
 namespace {
@@ -16,9 +18,18 @@ std::uint64_t count_of(const std::string& text) {
   return count;
 }
 
+void add_tape_source(AnchorFeed& feed, std::uint32_t role, const std::string& directory, const std::string& symbol) {
+  std::vector<AnchorBar> bars;
+  const TapeBars recorded = read_tape_bars(directory, symbol, {}, feed.anchor_ns());
+  bars.reserve(recorded.bars.size());
+  for (const BarObserved& bar : recorded.bars) bars.push_back(strategy::anchor_bar_of(bar, role));
+  feed.add_bars(role, std::move(bars));
+}
+
 }  // namespace
 
 void add_bar_source(AnchorFeed& feed, std::uint32_t role, const std::string& source, const std::string& anchor, BarStamp stamp) {
+  if (is_tape_directory(source)) return add_tape_source(feed, role, source, stamp.words.symbol);
   constexpr std::string_view generate = "generate:";
   const bool trending = source.starts_with("trending:");
   if (!trending && !source.starts_with(generate)) return feed.add_file(role, source, std::move(stamp));

@@ -7,7 +7,8 @@
 
 namespace tally {
 
-// "generate:PRODUCT[:COUNT[:SEED]]", or "trending:" for prices with a drift; else a file. `anchor`: the timeframe that is wanted.
+// "generate:PRODUCT[:COUNT[:SEED]]", or "trending:" for prices with a drift; else a file or a tape directory.
+// `anchor`: the timeframe that is wanted.
 void add_bar_source(AnchorFeed& feed, std::uint32_t role, const std::string& source, const std::string& anchor, BarStamp stamp);
 
 }  // namespace tally

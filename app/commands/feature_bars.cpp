@@ -67,7 +67,8 @@ void refuse(const std::optional<SeesAhead>& found) {
 void add_feature_bar_options(Command command, FeatureBarsOptions& asked) {
   command.add_option("--bars", asked.bars,
                      "Price bars in the feature file's timeframe, as ROLE=FILE. ROLE is the name that the feature file gives to "
-                     "the product. Use ROLE=generate:PRODUCT:COUNT:SEED for synthetic bars");
+                     "the product. FILE can also be the directory of a recorded tape, whose product --symbol selects. Use "
+                     "ROLE=generate:PRODUCT:COUNT:SEED for synthetic bars");
   command.add_option("--until", asked.until,
                      "Use only bars that close by this UTC time, e.g. 2024-01-31T00:00:00Z. The later bars remain unseen, so you "
                      "can use them for a backtest");

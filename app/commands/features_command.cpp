@@ -1,10 +1,12 @@
-// tally features check: mistakes of a feature file, what names it, when it has values, and whether it sees ahead.
+// tally features: validates feature files, and stores them and their datasets by version.
 #include <boost/json.hpp>
 #include <iostream>
 
 #include "app/commands/feature_bars.hpp"
 #include "app/commands/model_commands.hpp"
+#include "files/yaml_document.hpp"
 #include "node/models/feature_file.hpp"
+#include "training/feature_store.hpp"
 
 namespace tally {
 namespace {
@@ -23,9 +25,15 @@ std::optional<std::size_t> warm_up(const advice::FeatureSetPtr& set, const Featu
   return first;
 }
 
-void check(const CommandLine& line, const std::string& file, const FeatureBarsOptions& asked) {
-  const advice::FeatureSetPtr features = load_feature_file(file);
-  const FeatureBars given = read_feature_bars(asked, features, bars_without);
+struct FeaturesOptions {
+  std::string file, store = training::feature_store_directory;
+  FeatureBarsOptions bars;
+};
+
+void check(const CommandLine& line, const FeaturesOptions& options) {
+  const std::string& file = options.file;
+  const advice::FeatureSetPtr features = training::FeatureStore(options.store).load(file);
+  const FeatureBars given = read_feature_bars(options.bars, features, bars_without);
   const auto first = warm_up(features, given);
   const advice::FeatureDefinition& definition = features->definition();
   const std::string hash(features->hash().text()),
@@ -44,24 +52,73 @@ void check(const CommandLine& line, const std::string& file, const FeatureBarsOp
   print(line, out, table);
 }
 
+void store_features(const CommandLine& line, const FeaturesOptions& options) {
+  const std::string text = yaml_text_of(options.file);
+  const advice::FeatureSetPtr features = load_features(text, options.file);
+  std::optional<FeatureBars> given;
+  if (!options.bars.bars.empty()) given = read_feature_bars(options.bars, features);
+  const training::FeatureStore store(options.store);
+  const std::string& name = features->definition().features;
+  const std::string version(features->hash().text()), definition = store.add(*features, text).string();
+  json::object out{{"features", name}, {"version", version}, {"definition", definition}};
+  Table table({{"STORED"}, {name + '@' + version}});
+  table.row({"definition", definition});
+  if (given) {
+    const training::StoredDataset dataset = store.add_dataset(features, given->bars, given->columns);
+    out["dataset"] = dataset.file.string();
+    out["rows"] = dataset.rows;
+    table.row({"dataset", dataset.file.string()});
+    table.row({"rows", std::to_string(dataset.rows)});
+  }
+  print(line, out, table);
+}
+
+void list_features(const CommandLine& line, const FeaturesOptions& options) {
+  json::array out;
+  Table table({{"FEATURES"}, {"VERSION"}, {"DATASETS", true}});
+  for (const training::StoredFeatureSet& set : training::FeatureStore(options.store).list()) {
+    json::array datasets;
+    for (const std::filesystem::path& file : set.datasets) datasets.emplace_back(file.string());
+    table.row({set.name, set.version, std::to_string(set.datasets.size())});
+    out.push_back(json::object{{"features", set.name},
+                               {"version", set.version},
+                               {"definition", set.definition.string()},
+                               {"datasets", std::move(datasets)}});
+  }
+  print(line, out, table);
+}
+
 }  // namespace
 
 void add_features_command(Command app, CommandLine& line) {
-  Command group = add_group(app, "features", "Validate the feature files that define model inputs (docs/reference/models.md)");
+  Command group =
+      add_group(app, "features", "Validate and store the feature sets that define model inputs (docs/reference/models.md)");
   group.example("tally features check features.yaml");
-  Command command = group.add_subcommand(
-      "check", "Validate a feature file, print its hash and test it for look-ahead bias (exit code 6 if found)");
-  struct Asked {
-    std::string file;
-    FeatureBarsOptions bars;
+  const auto options = std::make_shared<FeaturesOptions>();
+  const auto finish = [&](Command command, void (*run)(const CommandLine&, const FeaturesOptions&)) {
+    command.add_option("--store", options->store, "Directory of stored feature sets").shows_default();
+    command.add_flag("--json", line.json, "Print JSON instead of a table");
+    command.callback([options, &line, run] { run(line, *options); });
   };
-  const auto asked = std::make_shared<Asked>();
-  command.add_option("FILE", asked->file, "Feature file (YAML or JSON)").required();
-  add_feature_bar_options(command, asked->bars);
-  command.add_flag("--json", line.json, "Print JSON instead of a table");
-  command.example("tally features check features.yaml");
-  command.example("tally features check features.yaml --bars main=bars.csv");
-  command.callback([asked, &line] { check(line, asked->file, asked->bars); });
+
+  Command checked = group.add_subcommand(
+      "check", "Validate a feature file, print its hash and test it for look-ahead bias (exit code 6 if found)");
+  checked.add_option("FILE", options->file, "Feature file (YAML or JSON), or a stored feature set as NAME@VERSION").required();
+  add_feature_bar_options(checked, options->bars);
+  checked.example("tally features check features.yaml");
+  checked.example("tally features check features.yaml --bars main=bars.csv");
+  finish(checked, check);
+
+  Command stored =
+      group.add_subcommand("store", "Store a feature set under its version. With --bars, also store its values as a CSV dataset");
+  stored.add_option("FILE", options->file, "Feature file (YAML or JSON)").required();
+  add_feature_bar_options(stored, options->bars);
+  stored.example("tally features store features.yaml --bars main=bars.csv");
+  finish(stored, store_features);
+
+  Command listed = group.add_subcommand("list", "List the stored feature sets and their versions");
+  listed.example("tally features list");
+  finish(listed, list_features);
 }
 
 }  // namespace tally

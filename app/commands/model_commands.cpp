@@ -3,16 +3,15 @@
 #include <boost/json.hpp>
 #include <iostream>
 
-#include "app/commands/bar_options.hpp"
 #include "app/commands/feature_bars.hpp"
 #include "app/commands/parsed.hpp"
 #include "files/time_text.hpp"
 #include "messages/json_codec.hpp"
-#include "node/models/feature_file.hpp"
 #include "node/models/model_files.hpp"
 #include "node/strategies/strategy_file.hpp"
 #include "persistence/atomic_file.hpp"
 #include "training/attempts.hpp"
+#include "training/feature_store.hpp"
 #include "training/report.hpp"
 #include "training/training.hpp"
 
@@ -26,6 +25,7 @@ using training::Questions;
 
 struct Asked {
   std::string features, label = "barrier(60m,1.25)", strategy, cost = "0.001", embargo, models = models_directory;
+  std::string store = training::feature_store_directory;
   std::uint64_t every = 0, seed = 1;
   std::string xgboost, trained_until;  // of an import
   FeatureBarsOptions bars;
@@ -36,6 +36,14 @@ Label label_of(const std::string& text) {
     return Label::parse(text);
   } catch (const std::invalid_argument& error) {
     throw CommandFailed(exit_usage, std::string("--label: ") + error.what());
+  }
+}
+
+std::int64_t embargo_of(const std::string& text) {
+  try {
+    return advice::horizon_of(text);
+  } catch (const std::invalid_argument& error) {
+    throw CommandFailed(exit_usage, std::string("--embargo: ") + error.what());
   }
 }
 
@@ -71,12 +79,12 @@ struct Prepared {
 
 Prepared prepared(const Asked& asked) {
   Prepared out;
-  out.features = load_feature_file(asked.features);
+  out.features = training::FeatureStore(asked.store).load(asked.features);
   training::Terms& terms = out.terms;
   terms.program = "tally " TALLY_VERSION;
   terms.label = label_of(asked.label);
-  terms.embargo_ns = asked.embargo.empty() ? std::max(terms.label.horizon_ns, out.features->anchor_ns())
-                                           : length_option(asked.embargo, "--embargo");
+  terms.embargo_ns =
+      asked.embargo.empty() ? std::max(terms.label.horizon_ns, out.features->anchor_ns()) : embargo_of(asked.embargo);
   terms.seed = asked.seed;
   if (asked.bars.bars.empty()) return out;
   const bool trades = terms.label.kind == Label::Kind::trade;
@@ -167,12 +175,16 @@ void show(const CommandLine& line, const std::string& models, const std::string&
 }
 
 void add_common_options(Command command, CommandLine& line, Asked& asked) {
-  command.add_option("--features", asked.features, "Feature file that defines the model's inputs").required();
+  command
+      .add_option("--features", asked.features,
+                  "Feature file that defines the model's inputs, or a stored feature set as NAME@VERSION")
+      .required();
+  command.add_option("--store", asked.store, "Directory of stored feature sets").shows_default();
   add_feature_bar_options(command, asked.bars);
   command
       .add_option("--label", asked.label,
                   "What the model predicts: barrier(HORIZON,WIDTH) for the direction in which the price first moves WIDTH "
-                  "average true ranges within HORIZON, or trade for the outcome of each trade of --strategy")
+                  "average true ranges within HORIZON (such as 60m or 5d), or trade for the outcome of each trade of --strategy")
       .shows_default();
   command.add_option("--every", asked.every, "Take one sample every N bars (default: 12 samples per barrier horizon)");
   command.add_option("--strategy", asked.strategy, "With --label trade: the strategy file whose entry signals are labelled");

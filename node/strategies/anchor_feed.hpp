@@ -25,6 +25,16 @@ class AnchorFeed {
   void add_file(std::uint32_t role, const std::string& file, BarStamp stamp);
   // `count` generated minute bars of one of the job's products. Throws std::invalid_argument on another.
   void add_generated(std::uint32_t role, const std::string& product, std::size_t count, std::uint64_t seed, bool trending);
+  // Bars that are already in memory, in time order.
+  void add_bars(std::uint32_t role, std::vector<AnchorBar> bars) {
+    add(role, [role, bars = std::move(bars), next = std::size_t{0}](AnchorBar& bar) mutable {
+      if (next == bars.size()) return false;
+      bar = bars[next++];
+      bar.role = role;
+      return true;
+    });
+  }
+  std::int64_t anchor_ns() const { return anchor_ns_; }
 
   // Replaces `bars` by the next ones, at most `most`; empty after the last. Bars of one time stand in the order of roles.
   void next(std::vector<AnchorBar>& bars, std::size_t most);

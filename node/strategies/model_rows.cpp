@@ -37,6 +37,7 @@ json::array regime(const advice::Adviser& adviser) {
     json::object feature{
         {"feature", adviser.model().features()->names()[i]}, {"value", row[i]}, {"tenth", adviser.drift().tenth_of(i, row[i])}};
     if (i < psi.size()) feature["psi"] = psi[i];
+    feature["psi_limit"] = adviser.drift().limit(i);
     features.push_back(std::move(feature));
   }
   return features;

@@ -13,8 +13,10 @@ std::string figure(double value) {
 
 }  // namespace
 
-Adviser::Adviser(ModelPtr model) : model_(std::move(model)), features_(model_->features()), drift_(model_->tenths()) {
-  if (model_->label().kind == Label::Kind::barrier) score_.emplace(model_->label(), model_->facts().base_rate);
+Adviser::Adviser(ModelPtr model)
+    : model_(std::move(model)), features_(model_->features()), drift_(model_->tenths(), model_->drift_limits()) {
+  if (model_->label().kind == Label::Kind::barrier)
+    score_.emplace(model_->label(), model_->facts().base_rate, model_->has_legacy_monitoring());
 }
 
 std::optional<Ratio> Adviser::take(std::int64_t closed_at, const indicators::Bar& bar, bool watched) {
@@ -35,7 +37,7 @@ std::optional<std::string> Adviser::doubt() const {
   if (const auto feature = drift_.drifted())
     return "the market differs from the training data: over the last five days feature '" +
            model_->features()->names()[*feature] + "' has drifted (PSI " + figure(drift_.psi()[*feature]) + ", limit " +
-           figure(Drift::psi_max) + ")";
+           figure(drift_.limit(*feature)) + ")";
   return std::nullopt;
 }
 

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <cmath>
+#include <numeric>
 
 #include "messages/ids.hpp"
 
 namespace tally::advice {
 
-Drift::Drift(std::vector<std::array<float, 9>> tenths) : tenths_(std::move(tenths)) {}
+Drift::Drift(std::vector<std::array<float, 9>> tenths, std::vector<float> limits)
+    : tenths_(std::move(tenths)), limits_(std::move(limits)) {}
 
 std::size_t Drift::tenth_of(std::size_t feature, double value) const {
   const auto& between = tenths_[feature];
@@ -35,17 +37,21 @@ void Drift::judge() {
   }
   if (days_.size() < days_min || rows < rows_min) return;
   psi_.resize(tenths_.size());
-  for (std::size_t feature = 0; feature < psi_.size(); ++feature) psi_[feature] = psi_of(feature, rows);
+  for (std::size_t feature = 0; feature < psi_.size(); ++feature) {
+    Totals counts{};
+    for (const Day& day : days_)
+      for (std::size_t tenth = 0; tenth < counts.size(); ++tenth) counts[tenth] += day.counts[feature][tenth];
+    psi_[feature] = psi_of(feature, counts);
+  }
 }
 
 // A tenth without a row counts as half a row: its logarithm would be without end.
-double Drift::psi_of(std::size_t feature, std::uint64_t rows) const {
+double Drift::psi_of(std::size_t feature, const Totals& counts) const {
   const auto& between = tenths_[feature];
   if (std::adjacent_find(between.begin(), between.end()) != between.end()) return 0;
+  const std::uint64_t rows = std::accumulate(counts.begin(), counts.end(), std::uint64_t{0});
   double psi = 0;
-  for (std::size_t tenth = 0; tenth < 10; ++tenth) {
-    std::uint64_t count = 0;
-    for (const Day& day : days_) count += day.counts[feature][tenth];
+  for (const std::uint64_t count : counts) {
     const double share = std::max(static_cast<double>(count), 0.5) / static_cast<double>(rows);
     psi += (share - 0.1) * std::log(share / 0.1);
   }
@@ -53,9 +59,10 @@ double Drift::psi_of(std::size_t feature, std::uint64_t rows) const {
 }
 
 std::optional<std::size_t> Drift::drifted() const {
-  const auto most = std::max_element(psi_.begin(), psi_.end());
-  if (most == psi_.end() || !(*most > psi_max)) return std::nullopt;
-  return static_cast<std::size_t>(most - psi_.begin());
+  std::optional<std::size_t> most;
+  for (std::size_t feature = 0; feature < psi_.size(); ++feature)
+    if (psi_[feature] > limit(feature) && (!most || psi_[feature] / limit(feature) > psi_[*most] / limit(*most))) most = feature;
+  return most;
 }
 
 }  // namespace tally::advice

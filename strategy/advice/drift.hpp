@@ -18,19 +18,23 @@ class Drift {
   static constexpr std::uint64_t rows_min = 1'000;  // of slower bars there are more days in it
   static constexpr double psi_max = 0.25;
 
-  // `tenths`: Model::tenths().
-  explicit Drift(std::vector<std::array<float, 9>> tenths);
+  // From Model::tenths() and Model::drift_limits(). Without limits, every feature's is psi_max.
+  explicit Drift(std::vector<std::array<float, 9>> tenths, std::vector<float> limits = {});
 
   // A row as Features gives it, and the close of its bar; in order of time.
   void take(std::int64_t closed_at, std::span<const double> row);
 
   // By feature, of the last whole days; empty until there are enough. 0 of a feature that has not ten different tenths.
   const std::vector<double>& psi() const { return psi_; }
-  // The feature that drifted most, of those beyond psi_max.
+  double limit(std::size_t feature) const { return limits_.empty() ? psi_max : limits_[feature]; }
+  // The feature that exceeds its limit by the largest factor, if any does.
   std::optional<std::size_t> drifted() const;
 
   // In which tenth of the feature's values in training that value lies: 0 to 9.
   std::size_t tenth_of(std::size_t feature, double value) const;
+  // The PSI of a feature that has this many values in each tenth.
+  using Totals = std::array<std::uint64_t, 10>;
+  double psi_of(std::size_t feature, const Totals& counts) const;
 
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit) {
@@ -59,9 +63,9 @@ class Drift {
     std::vector<Counts> counts;  // by feature
   };
   void judge();
-  double psi_of(std::size_t feature, std::uint64_t rows) const;
 
   std::vector<std::array<float, 9>> tenths_;
+  std::vector<float> limits_;
   std::deque<Day> days_;  // the last one goes on
   std::vector<double> psi_;
 };

@@ -4,7 +4,6 @@
 #include <charconv>
 #include <stdexcept>
 
-#include "market/bars/timeframe.hpp"
 #include "strategy/indicators/number_text.hpp"
 
 namespace tally::advice {
@@ -15,17 +14,29 @@ constexpr std::uint64_t asked_max = 1'000'000;
 [[noreturn]] void no_label(std::string_view text) {
   throw std::invalid_argument("'" + std::string(text) +
                               "' is not a valid label. Use trade or barrier(HORIZON,WIDTH), e.g. barrier(60m,1.25). " +
-                              "The horizon is at most one day and the width is 0.01 to 100 average true ranges");
+                              "The horizon is at most 365d and the width is 0.01 to 100 average true ranges");
 }
 
 std::string length_text(std::int64_t ns) {
   const std::int64_t seconds = ns / ns_per_s;
+  if (ns > ns_per_day && ns % ns_per_day == 0) return std::to_string(ns / ns_per_day) + 'd';
   if (seconds % 3'600 == 0) return std::to_string(seconds / 3'600) + 'h';
   if (seconds % 60 == 0) return std::to_string(seconds / 60) + 'm';
   return std::to_string(seconds) + 's';
 }
 
 }  // namespace
+
+std::int64_t horizon_of(std::string_view text) {
+  std::int64_t count = 0;
+  const char* const end = text.data() + text.size();
+  const auto [unit, code] = std::from_chars(text.data(), end, count);
+  if (code == std::errc() && end - unit == 1)
+    for (const auto& [letter, seconds] : {std::pair{'s', 1}, {'m', 60}, {'h', 3'600}, {'d', 86'400}})
+      if (*unit == letter && count >= 1 && count <= 365 * 86'400 / seconds) return count * seconds * ns_per_s;
+  throw std::invalid_argument("'" + std::string(text) +
+                              "' is not a valid duration. Use a value such as 90m, 4h or 5d, up to 365d");
+}
 
 Label Label::parse(std::string_view text) {
   std::string bare(text);
@@ -36,8 +47,8 @@ Label Label::parse(std::string_view text) {
   if (!bare.starts_with(head) || !bare.ends_with(')') || comma == std::string::npos) no_label(text);
   Label label;
   try {
-    label.horizon_ns = bars::length_of(bare.substr(head.size(), comma - head.size()));
-  } catch (const bars::TimeframeError&) {
+    label.horizon_ns = horizon_of(bare.substr(head.size(), comma - head.size()));
+  } catch (const std::invalid_argument&) {
     no_label(text);
   }
   const char* const end = bare.data() + bare.size() - 1;
@@ -55,7 +66,8 @@ void BarrierWatch::take(std::int64_t closed_at, const indicators::Bar& bar, std:
   std::erase_if(asked_, [&](const Asked& asked) {
     const bool above = bar.high >= asked.above, below = bar.low <= asked.below;
     if (!above && !below && closed_at - asked.at < label_.horizon_ns) return false;
-    answered.push_back({asked.at, closed_at, above == below ? bar.close > asked.close : above});
+    const bool by_close = above == below;
+    answered.push_back({asked.at, closed_at, by_close ? bar.close > asked.close : above, by_close && bar.close == asked.close});
     return true;
   });
   range_.update(bar);

@@ -30,11 +30,15 @@ struct Label {
   bool operator==(const Label&) const = default;
 };
 
+// "90s", "60m", "36h" or "5d" in nanoseconds, up to 365 days. Throws std::invalid_argument.
+std::int64_t horizon_of(std::string_view text);
+
 // One answer, once it is known.
 struct Answer {
   std::int64_t asked_at = 0;     // close of the bar that was asked about
   std::int64_t answered_at = 0;  // and of the bar that gave the answer
   bool yes = false;
+  bool unchanged = false;  // no single barrier was touched and the price is where it was, so it neither rose nor fell
 };
 
 // Answers barriers, live and offline: takes anchor bars one after the other, as Features does. A bar that touches both sides

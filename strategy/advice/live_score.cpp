@@ -37,7 +37,7 @@ void LiveScore::take(std::int64_t closed_at, const indicators::Bar& bar, std::op
   watch_.take(closed_at, bar, now_);
   if (asks_ && !now_.empty()) {
     asked_.yes = now_.front().yes;
-    answers_.push_back(asked_);
+    if (legacy_ || !now_.front().unchanged) answers_.push_back(asked_);
     if (answers_.size() > answers_max) answers_.pop_front();
     asks_ = false;
   }
@@ -54,6 +54,21 @@ double LiveScore::loss_of(std::optional<Ratio> instead) const {
     sum += answer.yes ? losses.yes : losses.no;
   }
   return answers_.empty() ? 0 : sum / static_cast<double>(answers_.size());
+}
+
+bool LiveScore::worse_than_base_rate() const {
+  if (answers_.size() < answers_max) return false;
+  const double mean_excess = loss() - loss_of_base_rate();
+  if (legacy_ || mean_excess <= 0) return mean_excess > 0;
+  const Losses base = Losses::of(base_rate_);
+  double squares = 0;
+  for (const Answered& answer : answers_) {
+    const Losses& own = losses_of_hundredth(answer.said);
+    const double deviation = (answer.yes ? own.yes - base.yes : own.no - base.no) - mean_excess;
+    squares += deviation * deviation;
+  }
+  const auto count = static_cast<double>(answers_.size());
+  return mean_excess > standard_errors_max * std::sqrt(squares / (count - 1) / count);
 }
 
 std::vector<Reliability> LiveScore::reliability() const {

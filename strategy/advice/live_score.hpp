@@ -14,8 +14,10 @@ namespace tally::advice {
 class LiveScore {
  public:
   static constexpr std::size_t answers_max = 500;
+  static constexpr double standard_errors_max = 3;  // by which the loss may exceed the base rate's by chance
 
-  LiveScore(const Label& label, Ratio base_rate) : base_rate_(base_rate), watch_(label) {}
+  // `legacy`: see Model::has_legacy_monitoring().
+  LiveScore(const Label& label, Ratio base_rate, bool legacy) : base_rate_(base_rate), legacy_(legacy), watch_(label) {}
 
   // An anchor bar, and what was said of it; nothing: there is no question about it.
   void take(std::int64_t closed_at, const indicators::Bar& bar, std::optional<Ratio> said);
@@ -24,8 +26,8 @@ class LiveScore {
   // Log loss an answer, of the last answers_max; 0 of none. The less the better.
   double loss() const { return loss_of({}); }
   double loss_of_base_rate() const { return loss_of(base_rate_); }
-  // Only once there are as many answers as are looked at.
-  bool worse_than_base_rate() const { return answers_.size() == answers_max && loss() > loss_of_base_rate(); }
+  // Whether answers_max outcomes show a loss that is significantly above the base rate's.
+  bool worse_than_base_rate() const;
   std::vector<Reliability> reliability() const;  // ten, as in ModelFacts
 
   template <class Self, class Visitor>
@@ -55,6 +57,7 @@ class LiveScore {
   double loss_of(std::optional<Ratio> instead) const;  // of what was said each time; none: of what the model said
 
   Ratio base_rate_;
+  bool legacy_;
   BarrierWatch watch_;
   bool asks_ = false;  // a question is open
   Answered asked_;     // and what was said

@@ -86,21 +86,22 @@ json::value parsed(std::string_view bytes) {
 
 std::string Model::write(const ModelFacts& facts, const FeatureDefinition& definition, float begin,
                          const std::vector<Tree>& trees, const std::array<float, 100>& steps,
-                         const std::vector<std::array<float, 9>>& tenths) {
+                         const std::vector<std::array<float, 9>>& tenths, const std::vector<float>& drift_limits) {
   json::array written_trees, written_tenths;
   for (const Tree& tree : trees)
     written_trees.push_back(
         json::object{{"feature", numbers(tree.feature)}, {"value", numbers(tree.value)}, {"yes", numbers(tree.yes)}});
   for (const auto& of : tenths) written_tenths.push_back(numbers(of));
-  return json::serialize(json::object{{"tallystick_model", version},
-                                      {"facts", json_codec::write(facts)},
-                                      {"features", json_codec::write(definition)},
-                                      {"features_hash", FeatureSet::compile(definition)->hash().text()},
-                                      {"begin", static_cast<double>(begin)},
-                                      {"steps", numbers(steps)},
-                                      {"tenths", std::move(written_tenths)},
-                                      {"trees", std::move(written_trees)}}) +
-         '\n';
+  json::object file{{"tallystick_model", version},
+                    {"facts", json_codec::write(facts)},
+                    {"features", json_codec::write(definition)},
+                    {"features_hash", FeatureSet::compile(definition)->hash().text()},
+                    {"begin", static_cast<double>(begin)},
+                    {"steps", numbers(steps)},
+                    {"tenths", std::move(written_tenths)},
+                    {"trees", std::move(written_trees)}};
+  if (!drift_limits.empty()) file["drift_limits"] = numbers(drift_limits);
+  return json::serialize(file) + '\n';
 }
 
 std::shared_ptr<const Model> Model::read(std::string_view bytes, const ModelHash& hash) {
@@ -131,6 +132,12 @@ std::shared_ptr<const Model> Model::read(std::string_view bytes, const ModelHash
   if (!std::is_sorted(model->steps_.begin(), model->steps_.end())) refuse("'steps' is not in ascending order");
   for (const json::value& of : array_of(part(root, "tenths"), "tenths")) model->tenths_.push_back(floats_of<9>(of, "tenths"));
   if (model->tenths_.size() != model->features_->names().size()) refuse("'tenths' does not match the number of features");
+  if (const json::value* limits = root.if_contains("drift_limits")) {
+    for (const json::value& limit : array_of(*limits, "drift_limits")) model->drift_limits_.push_back(float_of(limit));
+    if (model->drift_limits_.size() != model->tenths_.size()) refuse("'drift_limits' does not match the number of features");
+    if (std::ranges::any_of(model->drift_limits_, [](float limit) { return limit <= 0; }))
+      refuse("a drift limit is not positive");
+  }
   std::vector<Tree> trees;
   for (const json::value& tree : array_of(part(root, "trees"), "trees")) trees.push_back(tree_of(tree));
   model->forest_ = Forest(float_of(part(root, "begin")), trees, model->features_->names().size());

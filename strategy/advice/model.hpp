@@ -76,7 +76,7 @@ class Model {
   // Serializes a model file. `steps`: see confidence().
   static std::string write(const ModelFacts& facts, const FeatureDefinition& definition, float begin,
                            const std::vector<Tree>& trees, const std::array<float, 100>& steps,
-                           const std::vector<std::array<float, 9>>& tenths);
+                           const std::vector<std::array<float, 9>>& tenths, const std::vector<float>& drift_limits = {});
 
   const ModelHash& hash() const { return hash_; }
   const ModelFacts& facts() const { return facts_; }
@@ -91,6 +91,11 @@ class Model {
 
   // The nine decile boundaries of each feature in the training data, used to detect drift in live values.
   const std::vector<std::array<float, 9>>& tenths() const { return tenths_; }
+  // The PSI above which each feature counts as drifted. Empty in files of earlier releases.
+  const std::vector<float>& drift_limits() const { return drift_limits_; }
+  // A model of an earlier release is monitored as it was then: an unchanged price is a negative outcome, as in its training, and
+  // any loss above the base rate's demotes it.
+  bool has_legacy_monitoring() const { return drift_limits_.empty(); }
 
  private:
   ModelHash hash_;
@@ -100,6 +105,7 @@ class Model {
   Forest forest_;
   std::array<float, 100> steps_{};  // a margin of at least steps_[k] is a confidence of at least (k + 1) / 100
   std::vector<std::array<float, 9>> tenths_;
+  std::vector<float> drift_limits_;
 };
 using ModelPtr = std::shared_ptr<const Model>;
 
