@@ -32,7 +32,7 @@ def read_rows(path, initial):
         table = csv.DictReader(file)
         columns, rows = table.fieldnames or [], list(table)
     if "equity" in columns and "ts_utc" in columns:
-        return [(instant_of(row["ts_utc"]), shortest(row["ts_utc"]), Fraction(row["equity"])) for row in rows]
+        return [(moment_of(row), shortest(row["ts_utc"]), Fraction(row["equity"])) for row in rows]
     if "closed_ts_utc" in columns:
         return equity_of_matches(path, rows, initial)
     if "close_trade_id" in columns:
@@ -53,6 +53,14 @@ def equity_of_matches(path, matches, initial):
     return [(instant_of(text), shortest(text), equity) for text, equity in worth.items()]
 
 
+def moment_of(row):
+    """The instant or date that decides a row's day. In a backtest's equity.csv, midnight closes the previous day."""
+    if row.get("trading_day"):
+        return datetime.date.fromisoformat(row["trading_day"])
+    at_period_end = "trading_day" in row and "." not in row["ts_utc"]
+    return instant_of(row["ts_utc"]) - datetime.timedelta(seconds=int(at_period_end))
+
+
 def instant_of(text):
     """Whole seconds are enough to find a day."""
     return datetime.datetime.strptime(text[:19], "%Y-%m-%dT%H:%M:%S").replace(tzinfo=datetime.timezone.utc)
@@ -69,7 +77,7 @@ def daily_closes(rows, zone, mode):
     """[(date, close)]: the last observation of each local day; in mode calendar every date, carried forward."""
     closes = {}
     for instant, _, equity in rows:
-        closes[instant.astimezone(zone).date()] = equity
+        closes[instant.astimezone(zone).date() if isinstance(instant, datetime.datetime) else instant] = equity
     if mode == "observed":
         return sorted(closes.items())
     days, date, close = [], min(closes), None

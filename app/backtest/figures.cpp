@@ -31,9 +31,9 @@ void TradeMeter::add(const RoundTrip& trip) {
   worst_moments += number_of(trip.worst.result);
 }
 
-void ExposureMeter::add(Money held, Money equity) {
+void ExposureMeter::add(Money gross_exposure, Money equity) {
   if (equity <= Money{}) return;
-  const double share = statistics::ratio_of(held, equity);
+  const double share = statistics::ratio_of(gross_exposure, equity);
   sum_.add(share);
   ++count_;
   largest_ = std::max(largest_, share);
@@ -70,6 +70,9 @@ std::vector<Figure> figures_of(const std::optional<EquityReport>& equity, const 
   std::vector<Figure> all;
   const auto append = [&](const std::vector<Figure>& more) { all.insert(all.end(), more.begin(), more.end()); };
   if (equity) append(figures_of(*equity));
+  if (!equity && conduct.ruin)
+    for (Figure& figure : figures_of(*conduct.ruin))
+      if (figure.name == "total_return" || figure.name.starts_with("max_drawdown")) all.push_back(std::move(figure));
   append({{"buy_and_hold_return", conduct.buy_and_hold},
           {"excess_return", conduct.earned - conduct.buy_and_hold},
           {"time_in_market", conduct.time_in_market},
@@ -109,6 +112,23 @@ std::string check_statistic(const std::string& name) {
     names += (names.empty() ? "" : ", ") + figure.name;
   }
   throw std::invalid_argument("unknown statistic '" + name + "'. Choose one of: " + names);
+}
+
+bool is_minimized(const std::string& statistic) {
+  static constexpr std::string_view minimized[] = {
+      "annual_volatility", "stdev_daily_return_ddof1", "downside_deviation_daily", "excess_kurtosis", "longest_underwater_days",
+      "negative_days", "losing_trades", "longest_losing_streak", "cost_of_fees", "cost_of_spread", "cost_of_slippage",
+      "time_in_market", "mean_exposure", "largest_exposure", "average_holding_s"};
+  return std::ranges::find(minimized, std::string_view(statistic)) != std::end(minimized);
+}
+
+double ranking_value(const std::vector<Figure>& figures, const std::string& statistic) {
+  return figure_named(figures, "max_drawdown_all_observations") <= -1 ? Conduct::none : figure_named(figures, statistic);
+}
+
+bool is_better(const std::string& statistic, double value, double other) {
+  if (std::isnan(value) || std::isnan(other)) return !std::isnan(value);
+  return is_minimized(statistic) ? value < other : value > other;
 }
 
 }  // namespace tally::backtest

@@ -1,5 +1,5 @@
-// What a backtest came to, as numbers with names: the record of its equity (docs/reference/statistics.md), how it used its money, and its
-// trades (docs/reference/backtest-reference.md). Floating point, for people and comparisons; no amount is made of them.
+// The named statistics of a backtest: those of its equity curve (docs/reference/statistics.md), its exposure and costs, and its
+// trades (docs/reference/backtest-reference.md). They use floating point, so they serve display and ranking but never accounting.
 #pragma once
 
 #include <cstdint>
@@ -9,17 +9,17 @@
 #include <string>
 #include <vector>
 
-#include "strategy/statistics/sum.hpp"
 #include "app/backtest/round_trips.hpp"
 #include "files/statistics/figure_text.hpp"
+#include "strategy/statistics/sum.hpp"
 
 namespace tally::backtest {
 
-// The nearest number.
+// Converts to the nearest double.
 inline double number_of(Money value) { return static_cast<double>(static_cast<long double>(value.units()) / 1e18L); }
 inline double number_of(Price value) { return static_cast<double>(value.units()) / 1e9; }
 
-// Round trips, each net of its fees.
+// Running totals of round trips, net of fees.
 class TradeMeter {
  public:
   void add(const RoundTrip& trip);
@@ -27,24 +27,24 @@ class TradeMeter {
   std::uint64_t trades = 0;
   std::uint64_t winning = 0;
   std::uint64_t losing = 0;
-  double gains = 0;   // sum of what winners made
-  double losses = 0;  // sum of what losers lost, above zero
+  double gains = 0;   // gross profit
+  double losses = 0;  // gross loss, as a positive number
   double best = 0;
   double worst = 0;
-  std::uint64_t losing_streak = 0;  // most losers in a row
-  double held_s = 0;                // sum of the times that trips took
-  double best_moments = 0;          // sums of what trips had made at their best and worst moments, before fees
-  double worst_moments = 0;
+  std::uint64_t losing_streak = 0;  // most consecutive losing trades
+  double held_s = 0;                // total holding time
+  double best_moments = 0;          // total MFE, before fees
+  double worst_moments = 0;         // total MAE, before fees
 
  private:
   std::uint64_t streak_ = 0;
 };
 
-// What was held, as shares of equity: the worth of all positions, long or short, by equity.
+// Gross exposure (the market value of all long and short positions) as a fraction of equity.
 class ExposureMeter {
  public:
-  void add(Money held, Money equity);  // nothing where equity is not above zero
-  double mean() const { return sum_.value() / static_cast<double>(count_); }  // NaN of nothing
+  void add(Money gross_exposure, Money equity);  // ignores a sample whose equity is not positive
+  double mean() const { return sum_.value() / static_cast<double>(count_); }  // NaN without samples
   double largest() const { return largest_; }
 
  private:
@@ -53,39 +53,48 @@ class ExposureMeter {
   double largest_ = 0;
 };
 
-// What a run did with its money, beside what the market did.
+// A run's return, benchmark return, exposure and trading costs. An unknown value is NaN.
 struct Conduct {
   static constexpr double none = std::numeric_limits<double>::quiet_NaN();
-  double earned = none;        // last equity / first - 1
-  double buy_and_hold = none;  // the same of the products themselves
+  double earned = none;        // final equity / initial equity - 1
+  double buy_and_hold = none;  // the benchmark's return
   double time_in_market = none;
   double mean_exposure = none;
   double largest_exposure = none;
   double fees = 0;
-  double spread = 0;    // none where a fill's costs are not known
+  double spread = 0;  // NaN if the cost of any fill is unknown
   double slippage = 0;
+  std::optional<EquityReport> ruin{};  // the equity curve, if it reached zero; only its drawdowns and total return are defined
 };
 
+// A product's first open and last close.
 struct FromTo {
   Price first;
   Price last;
 };
-// What equal parts of the money had earned in these products, bought at the first price and held to the last, without costs. NaN
-// of nothing, and where a first price is not above zero.
+// The return of an equally weighted buy-and-hold portfolio, without costs. NaN if there is no product or a first price is not
+// positive.
 double buy_and_hold(std::span<const FromTo> products);
 
-// All figures of a run: of equity where it has any, of conduct, trades, and of the tails of daily returns. Ratios of nothing are
-// NaN.
+// All statistics of a run. Those of the equity curve are omitted if there is no equity report. A ratio of 0/0 is NaN.
 std::vector<Figure> figures_of(const std::optional<EquityReport>& equity, const Conduct& conduct, const TradeMeter& trades);
 
-// Of trades alone.
+// The trade statistics only.
 std::vector<Figure> figures_of(const TradeMeter& meter);
 
-// Of a named figure that is a number; NaN where there is none of that name.
+// The value of a numeric statistic, or NaN if there is none with that name.
 double figure_named(const std::vector<Figure>& figures, const std::string& name);
 
-// The name again, where a run can be judged by it: one of the names of that list whose value is a number. Throws
-// std::invalid_argument, with all of them.
+// Returns `name` if it is a numeric statistic. Otherwise throws std::invalid_argument, which lists the valid names.
 std::string check_statistic(const std::string& name);
+
+// Whether a lower value is better. Drawdowns and losses are negative numbers, so for them a higher value is better.
+bool is_minimized(const std::string& statistic);
+
+// The value by which a run is ranked. NaN if its equity reached zero.
+double ranking_value(const std::vector<Figure>& figures, const std::string& statistic);
+
+// Whether `value` ranks strictly ahead of `other`. NaN ranks last.
+bool is_better(const std::string& statistic, double value, double other);
 
 }  // namespace tally::backtest

@@ -5,13 +5,13 @@
 #include "actors/host/backtest/engine.hpp"
 #include "strategy/statistics/ratio.hpp"
 #include "app/backtest/price_costs.hpp"
+#include "app/backtest/trading_day.hpp"
 #include "files/time_text.hpp"
 #include "messages/money_text.hpp"
 
 namespace tally::backtest {
 namespace {
 
-constexpr std::size_t markers_max = 3'000;  // of one product, in the report
 constexpr std::size_t heaviest_max = 20;
 
 // A fee by quantity, the last one taking what rounding left.
@@ -36,8 +36,16 @@ class FeeParts {
 
 }  // namespace
 
-Recorder::Recorder(const Config& config, Listeners listeners, BarOf bar_of)
-    : config_(config), listeners_(std::move(listeners)), bar_of_(std::move(bar_of)),
+void Markers::add(const Marker& marker) {
+  if (marker.trip % stride == 0) kept.push_back(marker);
+  while (kept.size() > kept_max) {
+    stride *= 2;
+    std::erase_if(kept, [this](const Marker& old) { return old.trip % stride != 0; });
+  }
+}
+
+Recorder::Recorder(const Config& config, Listeners listeners, BarOf bar_of, QuotesOf quotes_of)
+    : config_(config), listeners_(std::move(listeners)), bar_of_(std::move(bar_of)), quotes_of_(std::move(quotes_of)),
       account_(config.profile.account.account.symbol()), trips_(config.bars.size()), first_(config.bars.size()),
       gaps_(config.bars.size(), bars::SessionGaps(config.timeframe_ns)), prices_(config.bars.size()), markers_(config.bars.size()) {
   for (const AddSubscription& add : config.subscriptions) source_of_[add.subscription] = add.source;
@@ -91,6 +99,9 @@ void Recorder::take_word(const Message& word) {
   if (const auto* rejected = std::get_if<InstrumentRejected>(&word)) rolls_.take(*rejected);
   const auto* intent = std::get_if<StrategyIntent>(&word);
   if (!intent) return;
+  if (intent->direction.value != 0)
+    stop_ratios_[pair_of(intent->strategy, intent->product)] =
+        static_cast<double>(intent->stop_loss_ratio.value_or(Ratio{}).units()) / 1e9;
   const auto is_its = [&](const ProductDefined& contract) { return contract.product == intent->product; };
   if (std::ranges::any_of(config_.contracts, is_its)) rolls_.take(*intent);
   else ++happened_.intents;
@@ -131,7 +142,8 @@ std::optional<PriceCosts> Recorder::costs_of(const FillSplit& split, Quantity qu
   const Held& held = held_.at(id);
   const BarObserved* bar = bar_of_ && !held.in_book ? bar_of_(id) : nullptr;
   if (!bar) return std::nullopt;
-  return price_costs_of(config_.profile.venue, *held.product, *bar, split.price, quantity, split.at);
+  return price_costs_of(config_.profile.venue, *held.product, *bar, split.price, quantity, split.at,
+                        quotes_of_ ? quotes_of_(id) : nullptr);
 }
 
 void Recorder::add_costs(const FillSplit& split) {
@@ -198,6 +210,8 @@ void Recorder::take(const VenueFactReported& closed) {
 
 std::vector<TradingStop> Recorder::stops() const {
   std::vector<TradingStop> stops = denials_.stops();
+  if (!liquidations_.empty())  // the account's books still value the liquidated positions, so later loss halts mean nothing
+    std::erase_if(stops, [&](const TradingStop& stop) { return stop.at > liquidations_.front().at && stop.by.empty(); });
   for (const Liquidation& one : liquidations_)
     stops.push_back({one.at, RuleId("LIQUIDATED"),
                      "Equity fell below the liquidation threshold, so the venue " + one.what + ". Remaining equity: " +
@@ -234,6 +248,7 @@ Recorder::Book& Recorder::traded(SignalSourceId source, ProductId product, const
   Book& book = found->second;
   Trade& trade = book.trade;
   if (first) {
+    book.names = found->first;
     trade.key = {std::string(account_.text()), std::string(source.text()), std::string(product.text())};
     trade.currency = config_.profile.account.currency;
     if (const auto series = series_of_.find(product); series != series_of_.end()) {
@@ -257,14 +272,34 @@ Recorder::Book& Recorder::traded(SignalSourceId source, ProductId product, const
 void Recorder::book(Book& book) {
   const Trade& trade = book.trade;
   if (listeners_.trade) listeners_.trade(trade);
+  const Quantity before = book.position;
+  book.position += trade.side == Side::buy ? trade.quantity.value : -trade.quantity.value;
   const Booked& booked = book.lots.book(trade, ++booked_);
   if (listeners_.segment)
     for (const Segment& segment : booked.segments) listeners_.segment(trade, segment);
   if (!book.trips) return;
-  trips_.add(*book.trips, trade);
-  auto& markers = markers_[book.series];
-  if (markers.size() < markers_max) markers.push_back({trade.at.ns, number_of(trade.price.value), trade.side == Side::buy});
-  else ++markers_left_out_;
+  const auto stop = stop_ratios_.find(book.names);
+  trips_.add(*book.trips, trade, stop == stop_ratios_.end() ? 0 : stop->second);
+  mark_trade(book, before);
+}
+
+void Recorder::mark_trade(Book& book, Quantity before) {
+  const Quantity flat;
+  const bool is_long = book.position > flat, is_short = book.position < flat;
+  if (is_long == (before > flat) && is_short == (before < flat)) return;
+  Markers& markers = markers_[book.series];
+  const std::int64_t at = book.trade.at.ns;
+  const double price = number_of(book.trade.price.value);
+  if (before != flat) markers.add({at, price, Marker::Kind::exit, book.trip});
+  if (book.position == flat) return;
+  book.trip = markers.trips++;
+  markers.add({at, price, is_long ? Marker::Kind::long_entry : Marker::Kind::short_entry, book.trip});
+}
+
+StopBreaches Recorder::stop_breaches() const {
+  StopBreaches all = stop_breaches_;
+  for (const OpenTrip& open : open_trips()) all.add(open.trip, true);
+  return all;
 }
 
 std::map<std::pair<std::string, std::string>, BookResult> Recorder::books() const {
@@ -300,6 +335,7 @@ void Recorder::pass(const MarketChunk& chunk, const strategy::Closes& closes, Ti
   trips_.pass(chunk.bars, closes, until, [this](const RoundTrip& trip) {
     books_with_trips_[trip.book]->meter.add(trip);
     trades_.add(trip);
+    stop_breaches_.add(trip, false);
     weigh(trip);
     if (listeners_.trip) listeners_.trip(trip);
   });
@@ -325,6 +361,7 @@ Conduct Recorder::conduct(Time began, Time now, const Mark& mark) const {
   conduct.fees = number_of(fees_);
   conduct.spread = costs_known_ ? number_of(spread_) : Conduct::none;
   conduct.slippage = costs_known_ ? number_of(slippage_) : Conduct::none;
+  if (!no_statistics_.empty()) conduct.ruin = drawdown_report();
   return conduct;
 }
 
@@ -342,22 +379,40 @@ Money Recorder::equity(const Mark& mark) const {
   return equity;
 }
 
+// Samples that are a day or more apart are taken at UTC boundaries, which may lie on a later day than the bars that they follow.
+std::optional<std::int64_t> Recorder::day_of_sample() {
+  if (config_.equity_every_ns < ns_per_day || !bar_of_) return std::nullopt;
+  for (const BarSource& source : config_.bars)
+    if (const BarObserved* bar = source.of == BarsOf::contract ? nullptr : bar_of_(source.product))
+      sample_day_ = std::max(sample_day_.value_or(INT64_MIN), trading_day_of(config_, source, bar->closed_at));
+  return sample_day_;
+}
+
 void Recorder::sample(Time at, const Mark& mark) {
   const Money now = equity(mark);
-  curve_.add(at.ns, number_of(now));
+  const double number = number_of(now);
+  curve_.add(at.ns, number);
+  peak_equity_ = std::max({peak_equity_, number_of(initial_), number});
+  if (peak_equity_ > 0) drawdowns_.add(at.ns, number / peak_equity_ - 1);
   Money worth;
   for (const auto& [id, held] : held_) worth += abs(notional(mark(id), held.position, held.product->multiplier));
   exposure_.add(worth, now);
-  if (listeners_.equity) listeners_.equity(at, now, cash_);
-  if (!no_statistics_.empty() && equity_) return;
-  if (now <= Money{}) {
-    no_statistics_ = "equity was zero or negative at " + exact_iso_time(at) + ", so returns are undefined";
-    if (!equity_) equity_.emplace(config_.statistics, initial_);
-    return;
+  const std::optional<std::int64_t> day = day_of_sample();
+  if (listeners_.equity) listeners_.equity(at, now, cash_, day);
+  if (!equity_) {
+    EquityTerms terms = config_.statistics;
+    terms.midnight_ends_day = true;
+    equity_.emplace(terms, initial_);
+    no_statistics_.clear();
   }
-  if (!equity_) equity_.emplace(config_.statistics, initial_);
-  no_statistics_.clear();
-  equity_->add(at, {now, 0});
+  if (now <= Money{} && no_statistics_.empty())
+    no_statistics_ = "equity was zero or negative at " + exact_iso_time(at) + ", so returns are undefined";
+  equity_->add(at, {now, 0}, day);
+}
+
+std::optional<EquityReport> Recorder::drawdown_report() const {
+  if (!equity_ || initial_ <= Money{}) return std::nullopt;
+  return equity_->report();
 }
 
 std::optional<EquityReport> Recorder::equity_report() const {

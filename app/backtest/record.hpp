@@ -16,6 +16,7 @@
 #include "app/backtest/figures.hpp"
 #include "app/backtest/rolls.hpp"
 #include "app/backtest/round_trips.hpp"
+#include "app/backtest/stop_breaches.hpp"
 #include "app/backtest/thinned.hpp"
 #include "node/account/denials.hpp"
 
@@ -53,10 +54,23 @@ struct InvestorResult {
   std::map<ProductId, Quantity> position;
 };
 
+// The first or last fill of a round trip.
 struct Marker {
+  enum class Kind : std::uint8_t { long_entry, short_entry, exit };
   std::int64_t at = 0;
   double price = 0;
-  bool buy = false;
+  Kind kind = Kind::exit;
+  std::uint64_t trip = 0;  // number within its series, from 0
+};
+
+// The markers of every `stride`-th round trip of a series. The stride doubles whenever there are too many to draw.
+struct Markers {
+  static constexpr std::size_t kept_max = 600;
+  std::vector<Marker> kept;
+  std::uint64_t trips = 0;
+  std::uint64_t stride = 1;
+
+  void add(const Marker& marker);
 };
 
 class Recorder {
@@ -64,7 +78,8 @@ class Recorder {
   using OnTrade = std::function<void(const Trade&)>;
   using OnSegment = std::function<void(const Trade&, const Segment&)>;
   using OnTrip = RoundTrips::OnClosed;
-  using OnEquity = std::function<void(Time, Money equity, Money cash)>;
+  // `day`: the trading day of a sample that stands for a day or more.
+  using OnEquity = std::function<void(Time, Money equity, Money cash, std::optional<std::int64_t> day)>;
 
   struct Listeners {
     OnTrade trade;
@@ -75,8 +90,10 @@ class Recorder {
 
   // The bar that a product's last fill traded in; null where there is none.
   using BarOf = std::function<const BarObserved*(ProductId)>;
+  // That bar's bids and asks; null if the data has none.
+  using QuotesOf = std::function<const BarQuoted*(ProductId)>;
 
-  Recorder(const Config& config, Listeners listeners, BarOf bar_of = {});
+  Recorder(const Config& config, Listeners listeners, BarOf bar_of = {}, QuotesOf quotes_of = {});
 
   void entry(Symbol shard, const Entry& entry);
   // Equity at that time, at these marks (0 where a product has none yet).
@@ -97,6 +114,8 @@ class Recorder {
   std::map<std::pair<std::string, std::string>, BookResult> books() const;  // by strategy and product
   const TradeMeter& trades() const { return trades_; }
   const std::vector<RoundTrip>& heaviest_trips() const { return heaviest_; }  // the largest results first, won or lost
+  std::vector<OpenTrip> open_trips() const { return trips_.open_trips(); }
+  StopBreaches stop_breaches() const;  // includes open positions
   std::optional<Time> last_fill() const { return last_fill_; }
   // From the first bar's opening until now.
   Conduct conduct(Time began, Time now, const Mark& mark) const;
@@ -111,12 +130,15 @@ class Recorder {
 
   // None where there was no sample, or equity was not above zero at one.
   std::optional<EquityReport> equity_report() const;
+  // The same, but also if equity reached zero. Only its drawdowns and total return are then defined.
+  std::optional<EquityReport> drawdown_report() const;
   const std::string& no_statistics() const { return no_statistics_; }  // why
 
   const Thinned& equity_curve() const { return curve_; }
   const std::vector<Thinned>& price_curves() const { return prices_; }
-  const std::vector<std::vector<Marker>>& markers() const { return markers_; }  // by series
-  std::uint64_t markers_left_out() const { return markers_left_out_; }
+  const Thinned& drawdown_curve() const { return drawdowns_; }
+  const std::vector<Markers>& markers() const { return markers_; }                  // by series
+  const std::vector<std::optional<Price>>& first_prices() const { return first_; }  // by series
 
  private:
   // A strategy's book of a product.
@@ -126,6 +148,9 @@ class Recorder {
     TradeMeter meter;
     RoundTrips::Held* trips = nullptr;  // none without bars
     std::size_t series = 0;             // of its bars
+    std::uint64_t trip = 0;             // Marker::trip of its newest round trip
+    Quantity position;
+    std::uint64_t names = 0;            // its key in books_
   };
   struct Held {
     const ProductDefined* product = nullptr;
@@ -152,6 +177,8 @@ class Recorder {
   // What a strategy had of something that was traded; its trade is filled in but for its fee.
   Book& traded(SignalSourceId source, ProductId product, const LotFill& part, std::string_view order = {});
   void book(Book& book);
+  void mark_trade(Book& book, Quantity before);
+  std::optional<std::int64_t> day_of_sample();
   void add_costs(const FillSplit& split);
   // Of that part of a fill; none where they cannot be told.
   std::optional<PriceCosts> costs_of(const FillSplit& split, Quantity quantity) const;
@@ -164,6 +191,7 @@ class Recorder {
   const Config& config_;
   Listeners listeners_;
   BarOf bar_of_;
+  QuotesOf quotes_of_;
   Symbol account_;
   ByName<SubscriptionId, SignalSourceId> source_of_;
   ByName<ProductId, std::size_t> series_of_;
@@ -188,8 +216,12 @@ class Recorder {
   std::string no_statistics_ = "no bars were processed";
   Thinned curve_;
   std::vector<Thinned> prices_;
-  std::vector<std::vector<Marker>> markers_;
-  std::uint64_t markers_left_out_ = 0;
+  std::vector<Markers> markers_;
+  Thinned drawdowns_;
+  double peak_equity_ = 0;
+  std::optional<std::int64_t> sample_day_;
+  boost::unordered_flat_map<std::uint64_t, double> stop_ratios_;  // of the newest entry signal, by strategy and product
+  StopBreaches stop_breaches_;                                    // of closed round trips
   Happened happened_;
   Denials denials_;
   struct Liquidation {

@@ -5,8 +5,10 @@
 
 #include "app/backtest/chart.hpp"
 #include "app/backtest/models_text.hpp"
+#include "app/backtest/report_charts.hpp"
 #include "app/backtest/report_style.hpp"
 #include "app/backtest/summary_text.hpp"
+#include "app/noun_count.hpp"
 #include "files/html_text.hpp"
 #include "files/time_text.hpp"
 #include "messages/json_codec.hpp"
@@ -25,11 +27,6 @@ std::string plain(double value) {
 std::string minute_of(const std::string& iso) { return iso.substr(0, 10) + (iso.size() > 16 ? ' ' + iso.substr(11, 5) : ""); }
 const char* tone(double value) { return value > 0 ? "up" : value < 0 ? "down" : ""; }
 
-// Of the contracts that a role may trade those that it did.
-bool is_shown(const Config& config, const Recorder& record, std::size_t series) {
-  return config.bars[series].of != BarsOf::contract || !record.markers()[series].empty();
-}
-
 class Page {
  public:
   Page(const Config& config, const Summary& summary, const std::vector<Input>& inputs, const Run& run)
@@ -43,24 +40,19 @@ class Page {
         escaped(summary_.name) + " – backtest " + escaped(summary_.run_id) + "</title><style>" + report_style +
         "</style></head><body><main>";
     header();
+    notices();
     cards();
-    stops();
-    gaps();
-    curves();
-    conduct();
-    rows("Monthly and yearly returns", month_rows(summary_));
-    rows("Largest drawdowns (daily closes)", fall_rows(summary_));
-    costs();
-    rolls();
-    no_contracts();
+    html_ += equity_section(config_, run_) + months_section(summary_) + price_section(config_, run_);
+    side_by_side(&Page::drawdowns, &Page::costs);
+    side_by_side(&Page::conduct, &Page::tails);
+    open_positions();
     trips();
-    tails();
-    prices();
+    rolls();
     books();
     investors();
     statistics();
-    happened();
-    denials();
+    gaps();
+    side_by_side(&Page::happened, &Page::configuration);
     inputs();
     limits();
     return html_ + "</main></body></html>\n";
@@ -72,13 +64,39 @@ class Page {
   }
   double figure(const char* name) const { return figure_named(summary_.figures, name); }
 
+  void side_by_side(void (Page::*left)(), void (Page::*right)()) {
+    html_ += "<div class=\"pair\">";
+    (this->*left)();
+    (this->*right)();
+    html_ += "</div>";
+  }
+
   void header() {
     html_ += "<header><p class=\"kicker\">Backtest" +
              std::string(summary_.complete ? "" : " · <b class=\"down\">incomplete</b>") + "</p><h1>" + escaped(summary_.name) +
-             "</h1><p class=\"sub\">" + minute_of(summary_.first) + " to " + minute_of(summary_.last) +
-             " UTC · " + grouped(static_cast<double>(summary_.happened.bars), 0) + " bars of " + escaped(config_.timeframe) +
-             " · last fill " + (summary_.last_fill.empty() ? "none" : minute_of(summary_.last_fill)) +
-             " · run <code>" + escaped(summary_.run_id) + "</code></p></header>";
+             "</h1><p class=\"sub\">";
+    if (run_.began() && summary_.happened.bars > 0)
+      html_ += fill_time_text(config_, run_.began().value()) + " to " + bar_end_text(config_, run_.engine().now()) + " (UTC) · ";
+    const std::optional<Time> last_fill = record_.last_fill();
+    html_ += grouped(static_cast<double>(summary_.happened.bars), 0) + " bars of " + escaped(config_.timeframe) +
+             " · last fill " + (last_fill ? fill_time_text(config_, *last_fill) : "none") + " · run <code>" +
+             escaped(summary_.run_id) + "</code>";
+    if (const std::string& zone = config_.statistics.zone.name(); zone != "UTC" && config_.timeframe_ns < ns_per_day)
+      html_ += " · days and months in " + escaped(zone);
+    html_ += "</p></header>";
+  }
+
+  void notices() {
+    const std::vector<RunNotice> all = notices_of(summary_);
+    if (all.empty()) return;
+    html_ += "<section class=\"notices\"><h2>Warnings and denials</h2><ul>";
+    for (const RunNotice& notice : all) {
+      std::string_view text = notice.line;
+      if (constexpr std::string_view prefix = "warning: "; text.starts_with(prefix)) text.remove_prefix(prefix.size());
+      html_ += (notice.severity == RunNotice::Severity::blocked ? "<li class=\"blocked\"><b>" : "<li><b>") + notice.heading +
+               "</b><span>" + escaped(text) + "</span></li>";
+    }
+    html_ += "</ul></section>";
   }
 
   void card(const char* what, const std::string& value, const char* style, const std::string& beneath) {
@@ -90,69 +108,26 @@ class Page {
     const double final = number_of(record_.equity(mark())), initial = number_of(record_.initial());
     const double gained = initial > 0 ? final / initial - 1 : 0;
     html_ += "<section class=\"cards\">";
+    const double annual = figure("annual_return_compound"), benchmark = figure("buy_and_hold_return");
+    const double drawdown = figure("max_drawdown_all_observations"), days = figure("days");
     card("Return", percent(gained), tone(gained), grouped(final - initial, 2) + ' ' + escaped(summary_.currency));
+    card("CAGR", percent(annual), tone(annual),
+         days < config_.statistics.periods_per_year
+             ? "extrapolated from " + noun_count(static_cast<std::uint64_t>(days), "daily close")
+             : "compound annual growth rate");
+    card("Buy and hold", percent(benchmark), tone(benchmark), "excess return " + percent(figure("excess_return")));
+    card("Max drawdown", percent(drawdown), tone(drawdown), "Calmar ratio " + plain(figure("calmar")));
+    card("Sharpe ratio", plain(figure("sharpe")), "", "Sortino ratio " + plain(figure("sortino")));
     card("Final equity", grouped(final, 2), "", "from " + grouped(initial, 2) + ' ' + escaped(summary_.currency));
-    card("Max drawdown", percent(figure("max_drawdown_all_observations")), "down", "over all equity samples");
-    card("Sharpe", plain(figure("sharpe")), tone(figure("sharpe")), "annualized, from daily closes");
-    card("Sortino", plain(figure("sortino")), tone(figure("sortino")), "annualized, from daily closes");
-    card("Trades", grouped(figure("trades"), 0), "", percent(figure("trade_win_rate")) + " win rate, after fees");
+    card("Volatility", percent(figure("annual_volatility")), "", "annualized, from daily closes");
+    card("Trades", grouped(figure("trades"), 0), "", "win rate " + percent(figure("trade_win_rate")) + ", after fees");
     card("Profit factor", plain(figure("trade_profit_factor")), "", "gross profit / gross loss");
     card("Fees", money(record_.fees()), "", "on " + grouped(number_of(record_.turnover()), 0) + " turnover");
     html_ += "</section>";
   }
 
-  void curves() {
-    const std::vector<ThinPoint>& equity = record_.equity_curve().points();
-    if (equity.size() < 2) return;
-    Chart chart;
-    chart.title = "Equity";
-    chart.note = escaped(summary_.currency) + ", marked to closing prices";
-    chart.line = equity;
-    chart.from = equity.front().at;
-    chart.until = equity.back().at;
-    html_ += "<section>" + html_of(chart);
-
-    Chart under = chart;
-    under.title = "Drawdown";
-    under.note = "from the previous equity peak";
-    under.height_px = 140;
-    under.style = "fall";
-    under.percent = under.area_from_zero = true;
-    double peak = number_of(record_.initial());
-    for (ThinPoint& point : under.line) {
-      const double low = std::min(point.low, point.last);
-      peak = std::max(peak, point.high);
-      point.last = point.low = low / peak - 1;
-      point.high = 0;
-    }
-    html_ += html_of(under) + "</section>";
-  }
-
-  void prices() {
-    html_ += "<section>";
-    for (std::size_t i = 0; i < config_.bars.size(); ++i) {
-      const std::vector<ThinPoint>& line = record_.price_curves()[i].points();
-      if (line.size() < 2 || !is_shown(config_, record_, i)) continue;
-      Chart chart;
-      chart.title = std::string(config_.bars[i].product.text());
-      chart.style = "price";
-      chart.band = true;
-      chart.line = line;
-      chart.from = line.front().at;
-      chart.until = line.back().at;
-      chart.dots = {{"buy", {}}, {"sell", {}}};
-      for (const Marker& marker : record_.markers()[i]) chart.dots[marker.buy ? 0 : 1].at.emplace_back(marker.at, marker.price);
-      chart.note = "<i class=\"key buy\"></i>bought <i class=\"key sell\"></i>sold";
-      html_ += html_of(chart);
-    }
-    if (record_.markers_left_out() > 0)
-      html_ += "<p class=\"note\">The chart shows the first " + grouped(3'000, 0) + " trades per product. Another " +
-               grouped(static_cast<double>(record_.markers_left_out()), 0) + " are listed in trades.csv.</p>";
-    html_ += "</section>";
-  }
-
-  void table(const char* title, const std::vector<std::string>& heads) {
-    html_ += std::string("<section><h2>") + title + "</h2><div class=\"wide\"><table><thead><tr>";
+  void table(const char* title, const std::vector<std::string>& heads, const char* style = "numbers") {
+    html_ += std::string("<section><h2>") + title + "</h2><div class=\"wide\"><table class=\"" + style + "\"><thead><tr>";
     for (const std::string& head : heads) html_ += "<th>" + head + "</th>";
     html_ += "</tr></thead><tbody>";
   }
@@ -166,23 +141,43 @@ class Page {
     return std::string("<span class=\"") + tone(value) + "\">" + text + "</span>";
   }
 
-  void rows(const char* title, const Rows& all) {
+  void drawdowns() {
+    const Rows all = fall_rows(summary_);
     if (all.size() < 2) return;
-    table(title, all.front());
+    table("Largest drawdowns (daily closes)", {"Drawdown", "Peak", "Trough", "Recovered", "Trading days"});
     for (std::size_t i = 1; i < all.size(); ++i) row(all[i]);
     end_table();
   }
 
+  void open_positions() {
+    if (summary_.open_positions.empty()) return;
+    table("Positions open at the end",
+          {"Strategy", "Product", "Position", "Entry", "Entry price", "Last price", "Gross P&amp;L", "Stop ratio", "Worst move"});
+    for (const FinalPosition& position : summary_.open_positions) {
+      const RoundTrip& trip = position.open.trip;
+      const bool has_stop = trip.stop_ratio > 0;
+      row({escaped(trip.key.strategy), escaped(trip.key.symbol), position.open.position.text(),
+           fill_time_text(config_, trip.opened_at), rounded_price(trip.entry_price), rounded_price(number_of(position.mark)),
+           toned(number_of(position.pnl), money(position.pnl)), has_stop ? percent(trip.stop_ratio) : "–",
+           has_stop ? toned(is_beyond_stop(trip) ? -1 : 0, percent(trip.adverse_move)) : "–"});
+    }
+    end_table();
+  }
+
   void conduct() {
-    table("Compared with buy and hold", {"Return", "Buy and hold", "Excess", "Time in market", "Mean exposure", "Max exposure"});
+    table("Compared with buy and hold", {"Measure", "Value"});
     const double excess = figure("excess_return");
-    row({percent(figure("total_return")), percent(figure("buy_and_hold_return")), toned(excess, percent(excess)),
-         percent(figure("time_in_market")), percent(figure("mean_exposure")), percent(figure("largest_exposure"))});
+    row({"Return", percent(figure("total_return"))});
+    row({"Buy and hold", percent(figure("buy_and_hold_return"))});
+    row({"Excess return", toned(excess, percent(excess))});
+    row({"Time in market", percent(figure("time_in_market"))});
+    row({"Mean exposure", percent(figure("mean_exposure"))});
+    row({"Max exposure", percent(figure("largest_exposure"))});
     end_table();
   }
 
   void costs() {
-    table("Costs", {"Cost", escaped(summary_.currency), "Basis points of turnover"});
+    table("Costs", {"Cost", escaped(summary_.currency), "bp of turnover"});
     const double turned_over = number_of(record_.turnover());
     for (const auto& [what, name] :
          {std::pair{"Fees", "cost_of_fees"}, {"Spread", "cost_of_spread"}, {"Slippage", "cost_of_slippage"}})
@@ -196,10 +191,9 @@ class Page {
           {"Strategy", "Product", "Entry", "Exit", "Max position", "Net P&amp;L", "MFE", "MAE"});
     for (const RoundTrip& trip : record_.heaviest_trips()) {
       const double net = number_of(trip.net());
-      const auto moment = [](const TripMoment& at) { return money(at.result) + ", " + minute_of(iso_time(at.at)); };
-      row({escaped(trip.key.strategy), escaped(trip.key.symbol), minute_of(iso_time(trip.opened_at)),
-           minute_of(iso_time(trip.closed_at)), (trip.bought ? "" : "-") + trip.quantity.text(), toned(net, grouped(net, 2)),
-           moment(trip.best), moment(trip.worst)});
+      row({escaped(trip.key.strategy), escaped(trip.key.symbol), fill_time_text(config_, trip.opened_at),
+           fill_time_text(config_, trip.closed_at), (trip.bought ? "" : "-") + trip.quantity.text(), toned(net, grouped(net, 2)),
+           money(trip.best.result), money(trip.worst.result)});
     }
     html_ += "</tbody></table></div><p class=\"note\">All round trips are listed in round_trips.csv. "
              "MFE and MAE are the maximum favourable and adverse excursions, before fees.</p></section>";
@@ -207,10 +201,13 @@ class Page {
 
   void tails() {
     if (!summary_.no_statistics.empty()) return;
-    table("Daily return distribution",
-          {"Worst day", "VaR (95 %)", "Expected shortfall (95 %)", "Best day", "Skewness", "Excess kurtosis"});
-    row({percent(figure("worst_day")), percent(figure("value_at_risk_95")), percent(figure("expected_shortfall_95")),
-         percent(figure("best_day")), plain(figure("skewness")), plain(figure("excess_kurtosis"))});
+    table("Daily return distribution", {"Measure", "Value"});
+    row({"Best day", percent(figure("best_day"))});
+    row({"Worst day", percent(figure("worst_day"))});
+    row({"VaR (95 %)", percent(figure("value_at_risk_95"))});
+    row({"Expected shortfall (95 %)", percent(figure("expected_shortfall_95"))});
+    row({"Skewness", plain(figure("skewness"))});
+    row({"Excess kurtosis", plain(figure("excess_kurtosis"))});
     end_table();
   }
 
@@ -245,12 +242,11 @@ class Page {
 
   void statistics() {
     html_ += "<section><h2>Statistics</h2><div class=\"stats\">";
-    for (const Figure& one : summary_.figures)
+    const std::optional<EquityReport> equity = record_.drawdown_report();
+    for (const Figure& one : equity ? with_drawdown_dates(summary_.figures, *equity) : summary_.figures)
       html_ += "<div><span title=\"" + one.name + "\">" + escaped(statistic_label(one.name)) + "</span><span>" +
                escaped(statistic_text(one, summary_.currency)) + "</span></div>";
     html_ += "</div></section>";
-    if (!summary_.no_statistics.empty())
-      html_ += "<p class=\"note\">No equity statistics: " + escaped(summary_.no_statistics) + ".</p>";
   }
 
   void happened() {
@@ -263,24 +259,6 @@ class Page {
       if (name == "releases") name = "intents released";
       row({name, grouped(static_cast<double>(summary_.happened.*member.pointer), 0)});
     });
-    end_table();
-  }
-
-  void stops() {
-    if (summary_.stops.empty()) return;
-    table("Trading halts", {"From", "Until", "Rule", "Reason"});
-    for (const TradingStop& stop : summary_.stops)
-      row({minute_of(iso_time(stop.at)), stop.until ? minute_of(iso_time(*stop.until)) : "end of run",
-           escaped(std::string(stop.rule.text())), escaped(stop.reason)});
-    end_table();
-  }
-
-  void no_contracts() {
-    if (summary_.no_contracts.empty()) return;
-    table("Failed contract lookups", {"Underlying", "Rule", "Count", "Last", "Reason"});
-    for (const NoContract& none : summary_.no_contracts)
-      row({escaped(std::string(none.underlying.text())), escaped(std::string(none.rule.text())), std::to_string(none.times),
-           minute_of(iso_time(none.at)), escaped(none.reason)});
     end_table();
   }
 
@@ -307,21 +285,15 @@ class Page {
              "During a gap, nothing is traded and no strategy is evaluated.</p></section>";
   }
 
-  void denials() {
-    if (summary_.denials.empty()) return;
-    table("Denials", {"Rule", "Count", "First", "Last", "Last reason"});
-    for (const DenialsOfRule& denied : summary_.denials)
-      row({escaped(std::string(denied.rule.text())), grouped(static_cast<double>(denied.count), 0),
-           minute_of(iso_time(denied.first)), minute_of(iso_time(denied.last)), escaped(denied.reason)});
+  void inputs() {
+    table("Inputs", {"Input", "Name", "SHA-256"}, "text");
+    for (const Input& input : inputs_) row({input.what, escaped(input.name), "<code>" + input.sha256 + "</code>"});
     end_table();
   }
 
-  void inputs() {
-    table("Inputs", {"Input", "Name", "SHA-256"});
-    for (const Input& input : inputs_) row({input.what, escaped(input.name), "<code>" + input.sha256 + "</code>"});
-    end_table();
+  void configuration() {
     const VenueConfigured& venue = config_.profile.venue;
-    table("Configuration", {"Key", "Value"});
+    table("Configuration", {"Key", "Value"}, "text");
     row({"seed", std::to_string(config_.seed)});
     row({"fill model", boost::describe::enum_to_string(venue.fills, "")});
     row({"latency", std::to_string(venue.latency_ms) + " ms"});
@@ -333,12 +305,12 @@ class Page {
                                  percent(static_cast<double>(venue.maker_fee.units()) / 1e9)});
     for (const auto& [what, how] : models_text(config_)) row({what, escaped(how)});
     for (const StrategyChoice& choice : config_.strategies) {
-      std::string said;
+      std::string settings;
       for (const StrategyBinding& binding : choice.bind)
-        said += binding.role + " = " + std::string(binding.product.text()) + "; ";
+        settings += binding.role + " = " + std::string(binding.product.text()) + "; ";
       for (const StrategyParameter& parameter : choice.program->definition.parameters)
-        said += parameter.name + " = " + parameter.value.text() + "; ";
-      row({"strategy " + escaped(std::string(choice.source().text())), escaped(said)});
+        settings += parameter.name + " = " + parameter.value.text() + "; ";
+      row({"strategy " + escaped(std::string(choice.source().text())), escaped(settings)});
     }
     for (const AddSubscription& add : config_.subscriptions)
       row({"subscription " + escaped(std::string(add.subscription.text())),
@@ -363,9 +335,9 @@ class Page {
   std::string html_;
 };
 
-json::array curve_json(const Thinned& curve) {
+json::array curve_json(const std::vector<ThinPoint>& curve) {
   json::array points;
-  for (const ThinPoint& point : curve.points())
+  for (const ThinPoint& point : curve)
     points.push_back(json::array{iso_time({point.at}), point.low, point.high, point.last});
   return points;
 }
@@ -393,9 +365,9 @@ std::string report_json(const Config& config, const Summary& summary, const std:
   for (const Input& input : inputs)
     sources.push_back(json::object{{"what", input.what}, {"name", input.name}, {"sha256", input.sha256}});
   for (std::size_t i = 0; i < config.bars.size(); ++i)
-    if (is_shown(config, record, i))
+    if (is_charted(config, record, i))
       prices.push_back(
-          json::object{{"product", config.bars[i].product.text()}, {"closes", curve_json(record.price_curves()[i])}});
+          json::object{{"product", config.bars[i].product.text()}, {"closes", curve_json(record.price_curves()[i].points())}});
   json::array trips;
   for (const RoundTrip& trip : record.heaviest_trips())
     trips.push_back(json::object{{"strategy", trip.key.strategy},
@@ -410,7 +382,8 @@ std::string report_json(const Config& config, const Summary& summary, const std:
                           {"round_trips", std::move(trips)},
                           {"investors", std::move(investors)},
                           {"inputs", std::move(sources)},
-                          {"equity", curve_json(record.equity_curve())},
+                          {"equity", curve_json(record.equity_curve().points())},
+                          {"benchmark", curve_json(benchmark_curve(config, record))},
                           {"prices", std::move(prices)}};
   std::string text = summary_json(summary, "");
   text.back() = ',';

@@ -1,6 +1,7 @@
 #include "app/backtest/round_trips.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 namespace tally::backtest {
@@ -27,9 +28,10 @@ RoundTrips::Held& RoundTrips::of(const BookKey& key, std::int64_t multiplier, st
   return held;
 }
 
-void RoundTrips::add(Held& held, const Trade& trade) {
+void RoundTrips::add(Held& held, const Trade& trade, double stop_ratio) {
   const Quantity quantity = trade.quantity.value;
-  pending_.push_back({&held, trade.side == Side::buy ? quantity : -quantity, trade.price.value, trade.fee.value, trade.at});
+  pending_.push_back(
+      {&held, trade.side == Side::buy ? quantity : -quantity, trade.price.value, trade.fee.value, trade.at, stop_ratio});
 }
 
 // A trade at the moment in which a bar closes comes after it: the bar saw what was held before.
@@ -76,6 +78,18 @@ void RoundTrips::see(std::span<const BarObserved> bars, const strategy::Closes& 
 
 std::int64_t RoundTrips::held_ns(Time now) const { return held_ns_ + (open_ > 0 && now > open_since_ ? now - open_since_ : 0); }
 
+std::vector<OpenTrip> RoundTrips::open_trips() const {
+  std::vector<OpenTrip> open;
+  for (const auto& [key, original] : held_) {
+    if (original.position == Quantity{}) continue;
+    Held held = original;
+    judge(held, held.highest);
+    judge(held, held.lowest);
+    open.push_back({std::move(held.trip), held.position, held.flow});
+  }
+  return open;
+}
+
 void RoundTrips::book(const Pending& trade, const OnClosed& closed) {
   Held& held = *trade.held;
   const bool turns = held.position != Quantity{} && (held.position > Quantity{}) != (trade.quantity > Quantity{}) &&
@@ -103,6 +117,7 @@ void RoundTrips::change(Held& held, const Pending& trade) {
     begun.book = trip.book;
     begun.bought = trade.quantity > Quantity{};
     begun.opened_at = begun.best.at = begun.worst.at = trade.at;
+    begun.stop_ratio = trade.stop_ratio;
     trip = std::move(begun);
     held.flow = {};
     ++open_in_[held.series];
@@ -113,6 +128,10 @@ void RoundTrips::change(Held& held, const Pending& trade) {
   }
   held.flow -= notional(trade.price, trade.quantity, held.multiplier);
   held.position += trade.quantity;
+  if (trip.bought == (trade.quantity > Quantity{})) {
+    const double weight = static_cast<double>(trade.quantity.units()) / static_cast<double>(held.position.units());
+    trip.entry_price += weight * (static_cast<double>(trade.price.units()) / 1e9 - trip.entry_price);
+  }
   held.changed_at = trade.at;
   held.highest = held.lowest = {trade.price, trade.at};
   judge(held, held.highest);
@@ -136,6 +155,10 @@ void RoundTrips::judge(Held& held, const Extreme& seen) {
   const Money result = held.flow + notional(seen.price, held.position, held.multiplier);
   if (result > held.trip.best.result) held.trip.best = {seen.at, result};
   if (result < held.trip.worst.result) held.trip.worst = {seen.at, result};
+  RoundTrip& trip = held.trip;
+  if (trip.stop_ratio == 0 || trip.entry_price == 0) return;
+  const double move = (static_cast<double>(seen.price.units()) / 1e9 - trip.entry_price) / std::abs(trip.entry_price);
+  trip.adverse_move = std::max(trip.adverse_move, trip.bought ? -move : move);
 }
 
 }  // namespace tally::backtest

@@ -33,10 +33,20 @@ struct RoundTrip {
   Time closed_at;
   Money gross;
   Money fees;
-  TripMoment best;   // at a price of its own trades, or of a bar: high and low of one over which the position was held
-  TripMoment worst;  // unchanged, else the close
+  TripMoment best;          // at a price of its own trades, or of a bar: high and low of one over which the position was held
+  TripMoment worst;         // unchanged, else the close
+  double stop_ratio = 0;    // the entry signal's stop_loss_ratio; 0 if it had none
+  double entry_price = 0;   // average
+  double adverse_move = 0;  // the largest move against the position, as a fraction of the entry price
 
   Money net() const { return gross - fees; }
+};
+
+// A round trip that has not ended.
+struct OpenTrip {
+  RoundTrip trip;
+  Quantity position;  // signed
+  Money flow;         // proceeds of its trades so far, before fees
 };
 
 class RoundTrips {
@@ -49,13 +59,14 @@ class RoundTrips {
   struct Held;
   Held& of(const BookKey& key, std::int64_t multiplier, std::size_t series);
   // A trade, in the order in which they became known. It counts from the next pass() on.
-  void add(Held& held, const Trade& trade);
+  void add(Held& held, const Trade& trade, double stop_ratio = 0);
   void add(const Trade& trade, std::size_t series) { add(of(trade.key, trade.multiplier, series), trade); }
   // The bars that have closed by `until`, and all trades since the last pass. `closes`: of these bars.
   void pass(std::span<const BarObserved> bars, const strategy::Closes& closes, Time until, const OnClosed& closed);
 
   // For how long any strategy held something, up to `now`.
   std::int64_t held_ns(Time now) const;
+  std::vector<OpenTrip> open_trips() const;  // as of the last pass()
 
  private:
   struct Extreme {
@@ -68,6 +79,7 @@ class RoundTrips {
     Price price;
     Money fee;
     Time at;
+    double stop_ratio;
   };
 
   void book(const Pending& trade, const OnClosed& closed);

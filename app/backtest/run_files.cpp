@@ -147,6 +147,38 @@ json::array no_contracts_json(const std::vector<NoContract>& all) {
   return rows;
 }
 
+json::object stop_breaches_json(const StopBreaches& breaches) {
+  json::object object{{"positions", breaches.positions},
+                      {"breached", breaches.breached},
+                      {"still_open", breaches.still_open},
+                      {"mean_excess", breaches.mean_excess()},
+                      {"worst", nullptr}};
+  if (const auto& worst = breaches.worst)
+    object["worst"] = json::object{{"strategy", worst->key.strategy},
+                                   {"product", worst->key.symbol},
+                                   {"opened_at", exact_iso_time(worst->opened_at)},
+                                   {"stop_loss_ratio", worst->stop_ratio},
+                                   {"adverse_move", worst->adverse_move},
+                                   {"still_open", breaches.worst_is_open}};
+  return object;
+}
+
+json::array open_positions_json(const std::vector<FinalPosition>& positions) {
+  json::array all;
+  for (const FinalPosition& position : positions) {
+    const RoundTrip& trip = position.open.trip;
+    all.push_back(json::object{{"strategy", trip.key.strategy},
+                               {"product", trip.key.symbol},
+                               {"position", position.open.position.text()},
+                               {"opened_at", exact_iso_time(trip.opened_at)},
+                               {"entry_price", trip.entry_price},
+                               {"mark", position.mark.text()},
+                               {"pnl_gross", position.pnl.text()},
+                               {"beyond_stop", is_beyond_stop(trip)}});
+  }
+  return all;
+}
+
 json::object summary_object(const Summary& summary) {
   return {{"backtest", summary.name},
           {"run_id", summary.run_id},
@@ -168,7 +200,10 @@ json::object summary_object(const Summary& summary) {
           {"last_fill", summary.last_fill},
           {"months", periods_json(summary.months)},
           {"years", periods_json(summary.years)},
-          {"drawdowns", falls_json(summary.falls)}};
+          {"drawdowns", falls_json(summary.falls)},
+          {"warnings", json::array(summary.warnings.begin(), summary.warnings.end())},
+          {"stop_breaches", stop_breaches_json(summary.stop_breaches)},
+          {"open_positions", open_positions_json(summary.open_positions)}};
 }
 
 }  // namespace
@@ -185,7 +220,7 @@ RunFiles::RunFiles(const Config& config, std::string run_id, std::vector<Input> 
       "best_moment_ts_utc,best_moment_pnl_gross,worst_moment_ts_utc,worst_moment_pnl_gross,currency");
   if (config.mode != Mode::full) return;
   equity_ = std::make_unique<LineFile>(directory.at("equity.csv"));
-  equity_->line("ts_utc,equity,cash");
+  equity_->line("ts_utc,equity,cash,trading_day");
   journal_ = std::make_unique<EntryFilesOut>(directory.at("journal"));
 }
 
@@ -196,7 +231,10 @@ Run::Listeners RunFiles::listeners() {
   listeners.record.trade = [this](const Trade& it) { trade(it); };
   listeners.record.segment = [this](const Trade& it, const Segment& closed) { segment(it, closed); };
   listeners.record.trip = [this](const RoundTrip& it) { trip(it); };
-  if (equity_) listeners.record.equity = [this](Time at, Money now, Money cash) { equity(at, now, cash); };
+  if (equity_)
+    listeners.record.equity = [this](Time at, Money now, Money cash, std::optional<std::int64_t> day) {
+      equity(at, now, cash, day);
+    };
   if (journal_) {
     listeners.journal = [this](Symbol shard, const Entry& entry) { journal_->of(shard).append(entry); };
     listeners.rows = [this](Symbol shard, const fast_path::Form& form, const fast_path::Row& row) { journal_->of(shard).append(form, row); };
@@ -227,16 +265,17 @@ void RunFiles::trip(const RoundTrip& it) {
                    it.worst.result.text(), config_.profile.account.currency}));
 }
 
-void RunFiles::equity(Time at, Money now, Money cash) {
-  equity_->line(exact_iso_time(at) + ',' + now.text() + ',' + cash.text());
+void RunFiles::equity(Time at, Money now, Money cash, std::optional<std::int64_t> day) {
+  equity_->line(exact_iso_time(at) + ',' + now.text() + ',' + cash.text() + ',' + (day ? date_text(*day) : ""));
 }
 
-Summary RunFiles::finish(Run& run, bool complete) {
+Summary RunFiles::finish(Run& run, bool complete, std::vector<std::string> warnings) {
   run.finish();
   matches_.finish();
   trades_.finish();
   trips_.finish();
-  const Summary summary = summary_of(config_, run_id_, run, complete);
+  Summary summary = summary_of(config_, run_id_, run, complete);
+  summary.warnings.insert(summary.warnings.begin(), warnings.begin(), warnings.end());
   if (equity_) equity_->finish();
   if (journal_) journal_->finish();
   write_open_lots(run);
@@ -270,7 +309,7 @@ void RunFiles::write_configuration() const {
                                       {"definition", state_json(choice.program->definition)}});
   }
   for (const BarSource& source : config_.bars)
-    if (!source.made) bars.push_back(bars_json(source, config_.seed));
+    if (source.of == BarsOf::product) bars.push_back(bars_json(source, config_.seed));
   for (const AddSubscription& add : config_.subscriptions) subscriptions.push_back(state_json(add));
   const Profile& profile = config_.profile;
   json::object all{{"backtest", config_.name},
@@ -334,7 +373,7 @@ static void advise_for_backtest(const RuleId& rule, std::string& reason) {
   const std::string limit = rule.text() == "DRAWDOWN_EXCEEDED"     ? "limits.drawdownMax"
                             : rule.text() == "DAILY_LOSS_EXCEEDED" ? "limits.dailyLossMax"
                                                                    : "the risk limit";
-  reason += " A backtest never resumes after a halt. To avoid the halt, raise " + limit + " in the profile.";
+  reason += " A backtest never resumes after a halt. To avoid the halt, raise " + limit + " in the backtest's configuration.";
 }
 
 Summary summary_of(const Config& config, const std::string& run_id, const Run& run, bool complete) {
@@ -357,13 +396,20 @@ Summary summary_of(const Config& config, const std::string& run_id, const Run& r
   if (equity) {
     summary.months = statistics::returns_by(statistics::Period::month, equity->closes, equity->initial_equity);
     summary.years = statistics::returns_by(statistics::Period::year, equity->closes, equity->initial_equity);
-    summary.falls = statistics::deepest_falls(equity->closes, 5);
   }
+  if (const auto curve = equity ? equity : record.drawdown_report()) summary.falls = statistics::deepest_falls(curve->closes, 5);
   summary.no_statistics = record.no_statistics();
   summary.denials = record.denials().by_rule();
   summary.stops = record.stops();
   for (DenialsOfRule& denied : summary.denials) advise_for_backtest(denied.rule, denied.reason);
   for (TradingStop& stop : summary.stops) advise_for_backtest(stop.rule, stop.reason);
+  summary.stop_breaches = record.stop_breaches();
+  for (OpenTrip& open : record.open_trips()) {
+    const ProductId product(open.trip.key.symbol);
+    const Price mark = run.mark(product);
+    const Money pnl = open.flow + notional(mark, open.position, config.product(product)->multiplier);
+    summary.open_positions.push_back({std::move(open), mark, pnl});
+  }
   summary.rolls = record.rolls().all();
   summary.no_contracts = record.rolls().not_found();
   for (std::size_t i = 0; i < config.bars.size(); ++i)

@@ -18,6 +18,13 @@ struct DataGaps {
   bars::SessionGapsFound found;
 };
 
+// A strategy's position at the end of the run.
+struct FinalPosition {
+  OpenTrip open;
+  Price mark;
+  Money pnl;  // since its entry, before fees
+};
+
 // What a run came to, for whoever asked for it.
 struct Summary {
   std::string name;
@@ -37,6 +44,9 @@ struct Summary {
   std::vector<DataGaps> gaps;      // of products that have any
   std::vector<Roll> rolls;         // of roles that trade contracts
   std::vector<NoContract> no_contracts;
+  std::vector<std::string> warnings;  // about the inputs, as whole sentences
+  StopBreaches stop_breaches;
+  std::vector<FinalPosition> open_positions;
 };
 
 class EntryFilesOut;
@@ -50,13 +60,13 @@ class RunFiles {
   Run::Listeners listeners();
 
   // Writes what is left: statistics.json, configuration.json, run.json and the report. Throws std::system_error.
-  Summary finish(Run& run, bool complete);
+  Summary finish(Run& run, bool complete, std::vector<std::string> warnings = {});
 
  private:
   void trade(const Trade& trade);
   void segment(const Trade& trade, const Segment& segment);
   void trip(const RoundTrip& trip);
-  void equity(Time at, Money equity, Money cash);
+  void equity(Time at, Money equity, Money cash, std::optional<std::int64_t> day);
   void write_configuration() const;
   void write_open_lots(const Run& run) const;
   void write_manifest(Run& run, const Summary& summary) const;

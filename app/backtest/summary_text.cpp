@@ -8,6 +8,7 @@
 
 #include "app/backtest/chart.hpp"
 #include "files/table.hpp"
+#include "files/time_text.hpp"
 #include "messages/money_text.hpp"
 
 namespace tally::backtest {
@@ -32,7 +33,7 @@ struct StatisticStyle {
 
 constexpr StatisticStyle statistic_styles[] = {
     {"total_return", "total return", StatisticStyle::share},
-    {"annual_return_compound", "annual return (compounded)", StatisticStyle::share},
+    {"annual_return_compound", "annual return (CAGR)", StatisticStyle::share},
     {"annual_volatility", "annual volatility", StatisticStyle::share},
     {"sharpe", "Sharpe ratio", StatisticStyle::ratio},
     {"sortino", "Sortino ratio", StatisticStyle::ratio},
@@ -102,12 +103,20 @@ std::string holding_time_text(double seconds) {
 // The statistics in the summary. statistics.json has all of them, under their keys and unrounded.
 void add_figure_rows(Table& table, const Summary& summary) {
   for (const char* key :
-       {"total_return", "sharpe", "sortino", "max_drawdown_daily_close", "buy_and_hold_return", "excess_return", "time_in_market",
-        "mean_exposure", "cost_of_spread", "cost_of_slippage", "trades", "trade_win_rate", "trade_profit_factor",
-        "average_best_moment", "average_worst_moment", "value_at_risk_95", "expected_shortfall_95"}) {
+       {"total_return", "annual_return_compound", "sharpe", "sortino", "max_drawdown_daily_close", "buy_and_hold_return",
+        "excess_return", "time_in_market", "mean_exposure", "cost_of_spread", "cost_of_slippage", "trades", "trade_win_rate",
+        "trade_profit_factor", "average_best_moment", "average_worst_moment", "value_at_risk_95", "expected_shortfall_95"}) {
     const auto figure = std::ranges::find(summary.figures, std::string_view(key), &Figure::name);
     if (figure != summary.figures.end()) table.row({statistic_label(key), statistic_text(*figure, summary.currency)});
   }
+}
+
+std::string open_position_text(const FinalPosition& position, const std::string& currency) {
+  const RoundTrip& trip = position.open.trip;
+  return trip.key.strategy + " is " + (trip.bought ? "long " : "short ") + abs(position.open.position).text() + ' ' +
+         trip.key.symbol + " since " + iso_date(trip.opened_at) + ", entry " + rounded_price(trip.entry_price) + ", last " +
+         rounded_price(number_of(position.mark)) + ", P&L " + grouped(number_of(position.pnl), 2) + ' ' + currency +
+         (is_beyond_stop(trip) ? ", went beyond its stop ratio" : "");
 }
 
 }  // namespace
@@ -166,6 +175,36 @@ Rows fall_rows(const Summary& summary) {
   return rows;
 }
 
+std::vector<Figure> with_drawdown_dates(std::vector<Figure> figures, const EquityReport& report) {
+  statistics::DrawdownMeter meter(report.initial_equity);
+  std::uint64_t days = 0;
+  for (const statistics::DayClose& close : report.closes) {
+    if (!close.observed) continue;
+    meter.add(close.equity.value, close.day);
+    ++days;
+  }
+  if (days != report.observations) return figures;
+  const statistics::Drawdown& deepest = meter.deepest();
+  for (Figure& figure : figures) {
+    if (figure.name.ends_with("_peak_ts") && deepest.peak) figure.value = date_text(*deepest.peak);
+    if (figure.name.ends_with("_trough_ts") && deepest.trough) figure.value = date_text(*deepest.trough);
+  }
+  return figures;
+}
+
+std::vector<RunNotice> notices_of(const Summary& summary) {
+  using enum RunNotice::Severity;
+  std::vector<RunNotice> all;
+  for (const TradingStop& stop : summary.stops) all.push_back({blocked, "Halt", "trading halted " + text_of(stop)});
+  for (const DenialsOfRule& denied : summary.denials) all.push_back({blocked, "Denials", "denied " + text_of(denied)});
+  for (const NoContract& none : summary.no_contracts) all.push_back({blocked, "Contracts", text_of(none)});
+  for (const std::string& text : summary.warnings) all.push_back({warning, "Inputs", "warning: " + text});
+  for (const DataGaps& gaps : summary.gaps) all.push_back({warning, "Gaps", "gaps in the data: " + text_of(gaps)});
+  if (summary.stop_breaches.breached > 0) all.push_back({warning, "Stops", "warning: " + text_of(summary.stop_breaches)});
+  if (!summary.no_statistics.empty()) all.push_back({warning, "Statistics", "no equity statistics: " + summary.no_statistics});
+  return all;
+}
+
 void print_summary(const Summary& summary, const std::filesystem::path& directory, Money unit, bool as_json) {
   if (as_json) {
     std::cout << summary_json(summary, directory.string()) << '\n';
@@ -188,13 +227,11 @@ void print_summary(const Summary& summary, const std::filesystem::path& director
   row("fees", money(summary.fees));
   add_figure_rows(table, summary);
   table.print(std::cout, isatty(STDOUT_FILENO) != 0);
-  for (const TradingStop& stop : summary.stops) std::cout << "trading halted " << text_of(stop) << '\n';
-  for (const DataGaps& gaps : summary.gaps) std::cout << "gaps in the data: " << text_of(gaps) << '\n';
+  for (const FinalPosition& position : summary.open_positions)
+    std::cout << "open at the end: " << open_position_text(position, summary.currency) << '\n';
   for (const Roll& roll : summary.rolls) std::cout << "rolled " << text_of(roll, summary.currency) << '\n';
-  for (const NoContract& none : summary.no_contracts) std::cout << text_of(none) << '\n';
-  for (const DenialsOfRule& denied : summary.denials) std::cout << "denied " << text_of(denied) << '\n';
+  for (const RunNotice& notice : notices_of(summary)) std::cout << notice.line << '\n';
   for (const Rows& rows : {month_rows(summary), fall_rows(summary)}) print(rows);
-  if (!summary.no_statistics.empty()) std::cout << "no equity statistics: " << summary.no_statistics << '\n';
   std::cout << (summary.complete ? "" : "INCOMPLETE: stopped before the last bar\n") << "Results are in " << directory.string()
             << '\n';
 }

@@ -21,6 +21,18 @@ std::string statistic_label(const std::string& key);
 // The rounded value with its unit, never in scientific notation. A dash if it is not finite.
 std::string statistic_text(const Figure& figure, const std::string& currency = {});
 
+// The figures for display. If the curve has one sample per day, the drawdown's peak and trough are dates instead of instants.
+std::vector<Figure> with_drawdown_dates(std::vector<Figure> figures, const EquityReport& report);
+
+// Anything that may make the results misleading: warnings, stop breaches, halts, data gaps, failed lookups and denials.
+struct RunNotice {
+  enum class Severity : std::uint8_t { warning, blocked };  // blocked: signals were not traded
+  Severity severity = Severity::warning;
+  std::string heading;
+  std::string line;  // as the summary prints it
+};
+std::vector<RunNotice> notices_of(const Summary& summary);
+
 void print_summary(const Summary& summary, const std::filesystem::path& directory, Money unit, bool as_json);
 
 }  // namespace tally::backtest

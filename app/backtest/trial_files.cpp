@@ -2,6 +2,7 @@
 
 #include <boost/json.hpp>
 #include <cmath>
+#include <numeric>
 
 #include "app/backtest/summary_text.hpp"
 #include "app/noun_count.hpp"
@@ -87,7 +88,7 @@ SharpesOfTrials sharpes_of(const std::vector<Trial>& trials, double periods_per_
 TrialFiles::TrialFiles(const Config& config, std::string run_id, std::vector<Input> inputs, OutputDirectory& directory)
     : config_(config), run_id_(std::move(run_id)), inputs_(std::move(inputs)), directory_(directory) {}
 
-void TrialFiles::write(const std::vector<Trial>& trials) {
+void TrialFiles::write(const std::vector<Trial>& trials, const std::string& statistic) {
   columns_ = {"run"};
   for (const SweepAxis& axis : config_.sweep) columns_.push_back(head_of(axis));
   for (const char* name : {"complete", "fills", "fees", "final_equity"}) columns_.emplace_back(name);
@@ -103,12 +104,30 @@ void TrialFiles::write(const std::vector<Trial>& trials) {
     cells.push_back(shortest_text(sharpes.deflated[rows_.size()]));
     rows_.push_back(std::move(cells));
   }
+  if (!statistic.empty()) rank(trials, statistic);
   if (sharpes.tries == 0) return;
   const auto of_year = [&](double sharpe) { return statistic_text(Figure{"sharpe", sharpe * std::sqrt(periods)}); };
-  note_ = "Best Sharpe ratio of " + noun_count(sharpes.tries, "run") + ": " + of_year(sharpes.best) +
+  if (!note_.empty()) note_ += ". ";
+  note_ += "Best Sharpe ratio of " + noun_count(sharpes.tries, "run") + ": " + of_year(sharpes.best) +
           ". Expected best by chance: " + of_year(sharpes.luck) +
           ". Deflated Sharpe ratio (probability of a real edge): " +
           statistic_text(Figure{"deflated_sharpe", sharpes.best_deflated});
+}
+
+void TrialFiles::rank(const std::vector<Trial>& trials, const std::string& statistic) {
+  if (std::ranges::find(columns_, statistic) == columns_.end()) {
+    columns_.push_back(statistic);
+    for (std::size_t i = 0; i < trials.size(); ++i) rows_[i].push_back(figure_text(trials[i].figures, statistic));
+  }
+  std::vector<double> values;
+  values.reserve(trials.size());
+  for (const Trial& trial : trials) values.push_back(ranking_value(trial.figures, statistic));
+  ranking_.resize(trials.size());
+  std::iota(ranking_.begin(), ranking_.end(), std::size_t{0});
+  std::ranges::stable_sort(ranking_, [&](std::size_t a, std::size_t b) { return is_better(statistic, values[a], values[b]); });
+  if (ranking_.empty() || std::isnan(values[ranking_.front()])) return;
+  note_ = "Best " + statistic_label(statistic) + (is_minimized(statistic) ? " (lowest): " : " (highest): ") +
+          statistic_text(Figure{statistic, values[ranking_.front()]}) + " in run " + std::to_string(ranking_.front() + 1);
 }
 
 void TrialFiles::write(const std::vector<WalkStep>& steps) {
@@ -189,7 +208,8 @@ void TrialFiles::print(std::ostream& out, bool as_json, const std::string& direc
   for (std::size_t i = 0; i < columns_.size(); ++i)
     columns.push_back({is_parameter(i) ? columns_[i] : trial_heading(columns_[i]), true});
   Table table(columns);
-  for (const auto& cells : rows_) {
+  for (std::size_t place = 0; place < rows_.size(); ++place) {
+    const std::vector<std::string>& cells = rows_[ranking_.empty() ? place : ranking_[place]];
     std::vector<std::string> texts;
     for (std::size_t i = 0; i < cells.size(); ++i)
       texts.push_back(is_parameter(i) ? cells[i] : trial_cell(columns_[i], cells[i]));

@@ -14,12 +14,15 @@ class TrialFiles {
  public:
   TrialFiles(const Config& config, std::string run_id, std::vector<Input> inputs, OutputDirectory& directory);
 
-  void write(const std::vector<Trial>& trials);    // sweep.csv
+  // sweep.csv, in the order of the parameters. With a statistic, the printed table is ranked by it.
+  void write(const std::vector<Trial>& trials, const std::string& statistic = {});
   void write(const std::vector<WalkStep>& steps);  // walk_forward.csv
   void finish(bool complete);                      // run.json
   void print(std::ostream& out, bool as_json, const std::string& directory, bool bold) const;
 
  private:
+  void rank(const std::vector<Trial>& trials, const std::string& statistic);
+
   const Config& config_;
   std::string run_id_;
   std::vector<Input> inputs_;
@@ -27,6 +30,7 @@ class TrialFiles {
   bool complete_ = true;
   std::vector<std::string> columns_;
   std::vector<std::vector<std::string>> rows_;
+  std::vector<std::size_t> ranking_;  // indexes of rows_, best first; empty if the rows are not ranked
   std::string note_;
 };
 

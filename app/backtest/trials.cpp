@@ -45,6 +45,7 @@ std::vector<strategy::ProgramPtr> programs_of(const Config& config, const std::v
 
 Market Market::between(Time from, Time until) const {
   Market part;
+  part.whole = whole ? whole : this;
   for (const MarketChunk& chunk : chunks) {
     MarketChunk kept;
     for (std::size_t i = 0; i < chunk.bars.size(); ++i) {
@@ -52,8 +53,7 @@ Market Market::between(Time from, Time until) const {
       if (bar.opened_at < from || bar.closed_at > until) continue;
       if (part.bars++ == 0) part.first = bar.opened_at;
       part.last = bar.closed_at;
-      kept.bars.push_back(bar);
-      kept.series.push_back(chunk.series[i]);
+      kept.append(chunk, i);
     }
     if (kept.bars.empty()) continue;
     kept.find_closes();
@@ -65,6 +65,7 @@ Market Market::between(Time from, Time until) const {
 Market market_of(const Config& config, std::size_t chunk, const MarketFeed::Hear& generated) {
   MarketFeed feed(config, generated);
   Market market;
+  market.history = feed.history();
   for (MarketChunk next; feed.next(next, chunk); next = {}) {
     if (market.bars == 0) market.first = next.bars.front().opened_at;
     market.bars += next.bars.size();
@@ -134,7 +135,7 @@ std::vector<std::vector<ParameterValue>> combinations_of(const std::vector<Sweep
 }
 
 Trial try_out(const Config& config, const std::vector<SweepAxis>& axes, const std::vector<ParameterValue>& values,
-              const Market& market, const Market* before, const std::function<bool()>& stop) {
+              const Market& market, const std::function<bool()>& stop) {
   Trial trial;
   trial.values = values;
   Run::Listeners listeners;
@@ -147,7 +148,9 @@ Trial try_out(const Config& config, const std::vector<SweepAxis>& axes, const st
     throw CommandFailed(exit_usage, std::string("invalid parameter combination in the sweep: ") + mistakes.what());
   }
   Run run(config, std::move(programs), "trial", std::move(listeners));
-  if (before) run.warm_up(before->chunks);
+  const Market& whole = market.whole ? *market.whole : market;
+  if (whole.history) run.warm_up(*whole.history);
+  if (market.whole) run.warm_up(whole.chunks);  // the run reads only the bars before its own first
   for (const MarketChunk& chunk : market.chunks)
     if (trial.complete) trial.complete = run.take(chunk);
   if (!trial.complete) return trial;
@@ -174,7 +177,7 @@ std::vector<Trial> sweep(const Config& config, const std::vector<SweepAxis>& axe
       trials[i].complete = false;
       if (stop()) continue;
       try {
-        trials[i] = try_out(config, axes, all[i], market, nullptr, stop);
+        trials[i] = try_out(config, axes, all[i], market, stop);
       } catch (...) {
         std::lock_guard lock(mutex);
         if (!failed.exchange(true)) failure = std::current_exception();
@@ -218,8 +221,8 @@ std::vector<WalkStep> walk_forward(const Config& config, const std::vector<Sweep
     before += trials.size();
     const Trial* best = nullptr;
     for (const Trial& trial : trials) {
-      const double value = figure_named(trial.figures, walk.statistic);
-      if (!trial.complete || std::isnan(value) || (best && value <= step.train)) continue;
+      const double value = ranking_value(trial.figures, walk.statistic);
+      if (!trial.complete || std::isnan(value) || (best && !is_better(walk.statistic, value, step.train))) continue;
       best = &trial;
       step.train = value;
     }
@@ -227,7 +230,7 @@ std::vector<WalkStep> walk_forward(const Config& config, const std::vector<Sweep
     if (!best) step.train = step.test;
     if (best && test.bars > 0) {
       step.values = best->values;
-      step.tested = try_out(config, axes, best->values, test, &train, crew.stop);
+      step.tested = try_out(config, axes, best->values, test, crew.stop);
       step.test = figure_named(step.tested.figures, walk.statistic);
     } else {
       step.tested.complete = false;

@@ -19,6 +19,8 @@ struct Market {
   std::uint64_t bars = 0;
   Time first{};  // opening of the first bar
   Time last{};   // closing of the last
+  std::shared_ptr<const std::vector<MarketChunk>> history;  // bars before --from, for warm-up; may be null
+  const Market* whole = nullptr;  // the market that between() cut this one from
 
   // Bars that open no earlier than `from` and close no later than `until`.
   Market between(Time from, Time until) const;
@@ -51,9 +53,9 @@ void check_axes(const Config& config, const std::vector<SweepAxis>& axes, const 
 
 // One line a combination; those that were not run because of a stop are incomplete and have no figures.
 std::vector<Trial> sweep(const Config& config, const std::vector<SweepAxis>& axes, const Market& market, const Crew& crew);
-// One combination over `market`; strategies have seen `before` when its first bar comes.
+// Runs one combination over `market`. The strategies warm up on all earlier bars.
 Trial try_out(const Config& config, const std::vector<SweepAxis>& axes, const std::vector<ParameterValue>& values,
-              const Market& market, const Market* before, const std::function<bool()>& stop);
+              const Market& market, const std::function<bool()>& stop);
 
 struct WalkStep {
   Time train_from{}, test_from{}, test_until{};

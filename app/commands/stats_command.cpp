@@ -1,5 +1,4 @@
 #include <boost/json.hpp>
-#include <algorithm>
 #include <cmath>
 #include <cstdio>
 #include <iostream>
@@ -11,7 +10,6 @@
 #include "app/commands/table_options.hpp"
 #include "files/statistics/figure_text.hpp"
 #include "files/tables/input_error.hpp"
-#include "files/time_text.hpp"
 
 namespace tally {
 namespace {
@@ -19,7 +17,7 @@ namespace {
 namespace json = boost::json;
 
 struct StatsAsked {
-  std::string equity, zone = "Europe/Oslo", days, initial_equity, buckets;
+  std::string equity, zone = "Europe/Oslo", days, initial_equity, buckets, stamp;
   double periods_per_year = 0;
   double risk_free = 0;
   TableOptions words;
@@ -41,6 +39,7 @@ EquityTerms terms_of(const StatsAsked& asked) {
   terms.days = asked.days == "observed" ? statistics::Days::observed : statistics::Days::calendar;
   terms.periods_per_year = asked.periods_per_year;
   terms.risk_free = asked.risk_free;
+  terms.midnight_ends_day = asked.stamp == "end";
   if (!(terms.periods_per_year > 0) || !std::isfinite(terms.periods_per_year))
     throw CommandFailed(exit_usage, "--periods-per-year must be positive");
   if (!(terms.risk_free > -1) || !std::isfinite(terms.risk_free))
@@ -49,15 +48,6 @@ EquityTerms terms_of(const StatsAsked& asked) {
   if (terms.initial_equity && *terms.initial_equity <= Money{})
     throw CommandFailed(exit_usage, "--initial-equity must be positive");
   return terms;
-}
-
-// Of a series with one observation a day people know the day, whatever its hour.
-std::string shown(const Figure& figure, const EquityReport& report, const Zone& zone) {
-  const auto days = std::count_if(report.closes.begin(), report.closes.end(), [](const auto& close) { return close.observed; });
-  const auto* const text = std::get_if<std::string>(&figure.value);
-  const bool moment = text && figure.name.ends_with("_ts") && text->ends_with('Z');
-  if (!moment || static_cast<std::uint64_t>(days) != report.observations) return backtest::statistic_text(figure);
-  return zone.date(time_of_iso(*text).ns);
 }
 
 void stats(const CommandLine& line, const StatsAsked& asked) {
@@ -83,7 +73,8 @@ void stats(const CommandLine& line, const StatsAsked& asked) {
     return;
   }
   Table table({{"STATISTIC"}, {"VALUE", true}});
-  for (const Figure& figure : figures) table.row({backtest::statistic_label(figure.name), shown(figure, report, terms.zone)});
+  for (const Figure& figure : backtest::with_drawdown_dates(std::move(figures), report))
+    table.row({backtest::statistic_label(figure.name), backtest::statistic_text(figure)});
   table.print(std::cout, on_terminal());
 }
 
@@ -104,6 +95,11 @@ void add_stats_command(Command app, CommandLine& line) {
   command.add_option("--risk-free", asked->risk_free, "Annual risk-free rate, e.g. 0.02 (default: 0)");
   command.add_option("--initial-equity", asked->initial_equity,
                      "Equity before the first row (default: the equity in the first row)");
+  command
+      .add_option(
+          "--stamp", asked->stamp,
+          "With end, a row at midnight closes the previous day. A backtest's equity.csv is always read that way (default: open)")
+      .one_of({"open", "end"});
   command.add_option("--buckets", asked->buckets, "Also write the daily closes to this CSV file");
   command.add_flag("--json", line.json, "Print JSON instead of a table");
   add_table_options(command, asked->words);

@@ -13,12 +13,23 @@ namespace {
 struct Observation {
   Time at;
   Written<Money> equity;
+  std::optional<std::int64_t> day;
 };
+
+constexpr const char* trading_day_column = "trading_day";  // of a backtest's equity.csv
 
 // A date without a time is that of the zone.
 Observation observation_of(const TableFile& rows, std::size_t equity, const Zone& zone) {
-  const Observation seen{rows.dated() ? Time{zone.start_of(rows.time().ns / ns_per_day)} : rows.time(),
-                         rows.number<Money>(equity)};
+  Observation seen{rows.time(), rows.number<Money>(equity), std::nullopt};
+  if (rows.dated()) {
+    seen.day = rows.time().ns / ns_per_day;
+    seen.at = Time{zone.start_of(*seen.day)};
+  }
+  if (const auto column = rows.column(trading_day_column); column && !rows.cell(*column).empty()) try {
+      seen.day = day_of(rows.cell(*column));
+    } catch (const ZoneError& error) {
+      rows.fail(InputProblem::out_of_range, std::string(trading_day_column) + ": " + error.what());
+    }
   if (seen.equity.value <= Money{}) rows.fail(InputProblem::out_of_range, "equity must be positive");
   return seen;
 }
@@ -51,15 +62,19 @@ std::string city_of(const Zone& zone) {
 EquityRecord::EquityRecord(const EquityTerms& terms, Money initial_equity)
     : terms_(terms), initial_(initial_equity), meter_(initial_equity) {}
 
-void EquityRecord::add(Time at, const Written<Money>& equity) {
+void EquityRecord::add(Time at, const Written<Money>& equity) { add(at, equity, std::nullopt); }
+
+void EquityRecord::add(Time at, const Written<Money>& equity, std::optional<std::int64_t> day) {
   ++observations_;
   meter_.add(equity.value, at.ns);
-  if (at.ns < day_begins_ || at.ns >= day_ends_) {
-    day_ = terms_.zone.day_number(at.ns);
+  const std::int64_t instant = terms_.midnight_ends_day ? at.ns - 1 : at.ns;
+  if (!day && (instant < day_begins_ || instant >= day_ends_)) {
+    day_ = terms_.zone.day_number(instant);
     day_begins_ = terms_.zone.start_of(day_);
     day_ends_ = terms_.zone.start_of(day_ + 1);
   }
-  daily_.add(day_, equity);
+  newest_day_ = std::max(newest_day_, day.value_or(day_));
+  daily_.add(newest_day_, equity);
 }
 
 EquityReport EquityRecord::report() const {
@@ -79,9 +94,11 @@ EquityReport read_equity(const std::filesystem::path& file, const EquityTerms& t
   rows.expect_order(true);
   if (!rows.next()) rows.fail(InputProblem::no_value, "the file has no data rows");
   Observation seen = observation_of(rows, equity, terms.zone);
-  EquityRecord record(terms, terms.initial_equity.value_or(seen.equity.value));
+  EquityTerms of_file = terms;
+  if (rows.column(trading_day_column)) of_file.midnight_ends_day = true;
+  EquityRecord record(of_file, terms.initial_equity.value_or(seen.equity.value));
   for (;;) {
-    record.add(seen.at, seen.equity);
+    record.add(seen.at, seen.equity, seen.day);
     if (!rows.next()) break;
     seen = observation_of(rows, equity, terms.zone);
   }

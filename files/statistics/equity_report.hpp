@@ -19,6 +19,7 @@ struct EquityTerms {
   double periods_per_year = 365;
   double risk_free = 0;                        // a year; above -1
   std::optional<Money> initial_equity;         // none: the first observation's
+  bool midnight_ends_day = false;              // times are the ends of periods, so a row at midnight closes the day before
 };
 
 struct EquityReport {
@@ -36,6 +37,9 @@ class EquityRecord {
   EquityRecord(const EquityTerms& terms, Money initial_equity);
   // In the order of time; of equal times the later counts. Every equity must be above zero.
   void add(Time at, const Written<Money>& equity);
+  // The same for an observation whose day (since 1970-01-01) may be known. Otherwise the day follows from `at`. After an equity
+  // of zero or less, only the report's drawdowns and total return are meaningful.
+  void add(Time at, const Written<Money>& equity, std::optional<std::int64_t> day);
   EquityReport report() const;  // of at least one observation
 
  private:
@@ -45,6 +49,7 @@ class EquityRecord {
   std::int64_t day_ = 0, day_begins_ = 0, day_ends_ = 0;  // of the last observation
   statistics::DrawdownMeter meter_;
   statistics::DailyEquity daily_;
+  std::int64_t newest_day_ = INT64_MIN;
 };
 
 // Reads the file once; memory is that of one figure a day. Rows are in the order of time; of equal times the later row counts.

@@ -1,0 +1,29 @@
+// Positions whose price moved against them by more than their stop_loss_ratio. The ratio only sizes a position and places no stop
+// order, so such a position lost more than its risk fraction.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "app/backtest/round_trips.hpp"
+
+namespace tally::backtest {
+
+struct StopBreaches {
+  std::uint64_t positions = 0;  // that had a stop ratio, open ones included
+  std::uint64_t breached = 0;
+  std::uint64_t still_open = 0;    // of the breached ones
+  double excess_sum = 0;           // of the adverse moves beyond the stop ratios
+  std::optional<RoundTrip> worst;  // with the largest excess
+  bool worst_is_open = false;
+
+  void add(const RoundTrip& trip, bool open);
+  double mean_excess() const { return breached == 0 ? 0 : excess_sum / static_cast<double>(breached); }
+};
+
+bool is_beyond_stop(const RoundTrip& trip);
+
+// For the summary and the report. Requires at least one breach.
+std::string text_of(const StopBreaches& breaches);
+
+}  // namespace tally::backtest
