@@ -92,7 +92,7 @@ BOOST_DESCRIBE_STRUCT(FillSplit, (FillShares), (lot, minimum_unit))
 // It cancelled a trade (a bust), or corrected its price. An operator says so; the inlet writes the fill as the account's journal
 // has it.
 struct CorrectFill {
-  static constexpr About about{74, 1, Layer::command, "pnl.correction", "key", 5, Speaker::person, 2};
+  static constexpr About about{74, 2, Layer::command, "pnl.correction", "key", 5, Speaker::person, 6, {{{2, 7}}}};
   IdempotencyKey key;
   OperatorId by;
   std::string reason;          // the venue's notice
@@ -100,8 +100,9 @@ struct CorrectFill {
   ExecutionId execution;
   std::optional<Price> price{};  // the right one; none: the trade never was
   FillShares fill{};
+  Quantity kept{};             // the fill's fee in kind (OrderFilled::kept); written by the inlet, like `fill`
 };
-BOOST_DESCRIBE_STRUCT(CorrectFill, (), (key, by, reason, order, execution, price, fill))
+BOOST_DESCRIBE_STRUCT(CorrectFill, (), (key, by, reason, order, execution, price, fill, kept))
 
 // One subscription's part of it.
 struct CorrectedRow {
@@ -109,14 +110,15 @@ struct CorrectedRow {
   InvestorId investor;
   Quantity quantity;   // signed, of the fill
   Money cash;          // change of the subscription's cash; what is below the minimum unit stays there, too
-  Money fee;           // change of its fees: a busted fill's come back
+  Money fee;           // change of its fees: a busted fill's come back, and a fee in kind follows the corrected price
 };
 BOOST_DESCRIBE_STRUCT(CorrectedRow, (), (intent, investor, quantity, cash, fee))
 
 // The ledger fact: everybody's money and position become what they would be, had the venue said it at once. Lots stay first in,
 // first out: it is one more trade at the price that the fill had, the other way round.
 struct FillCorrected {
-  static constexpr About about{75, 1, Layer::ledger, "pnl.correction", "order execution number", all_fields, Speaker::shard, 2};
+  static constexpr About about{75, 2, Layer::ledger, "pnl.correction", "order execution number", 16, Speaker::shard, 6,
+                               {{{2, 16}}}};
   IdempotencyKey key;
   OperatorId by;
   std::string reason;
@@ -133,13 +135,14 @@ struct FillCorrected {
   std::vector<SourceQuantity> sources;
   std::vector<CorrectedRow> rows;  // ascending by intent
   Time at;
+  std::uint16_t rules = 1;     // by which it is booked (messages/formats.hpp), from 6 on
 
   // What a position of which `part` was filled changes by.
   Quantity change_of(Quantity part) const { return price ? Quantity{} : -part; }
 };
 BOOST_DESCRIBE_STRUCT(FillCorrected, (),
                       (key, by, reason, order, execution, number, product, quantity, was, price, cash, fee, multiplier, sources,
-                       rows, at))
+                       rows, at, rules))
 
 // What a book gives back of a batch: released, cancelled or finished intents that wait for word.
 struct ReturnedRow {

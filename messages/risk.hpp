@@ -7,13 +7,14 @@ namespace tally {
 
 // ---- commands ----
 struct ChangeLimits {
-  static constexpr About about{90, 2, Layer::command, "risk.limits", "key", 3, Speaker::person, 2, {{{1, 3}}}};
+  static constexpr About about{90, 3, Layer::command, "risk.limits", "key", 3, Speaker::person, 6, {{{1, 3}, {2, 4}}}};
   IdempotencyKey key;
   OperatorId by;
   RiskLimits limits;
   std::optional<PickerKey> picker_key{};   // none: as it is
+  std::vector<std::string> only{};         // fields to change, such as "position_max" or "picker_key"; empty: all limits
 };
-BOOST_DESCRIBE_STRUCT(ChangeLimits, (), (key, by, limits, picker_key))
+BOOST_DESCRIBE_STRUCT(ChangeLimits, (), (key, by, limits, picker_key, only))
 
 // Whose openings a halt stops: everybody's, or those of one source (a strategy is one), investor or subscription.
 enum class ScopeKind : std::uint8_t { account, source, investor, subscription };

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "messages/message.hpp"
+#include "venues/venue_traits.hpp"
 
 namespace tally {
 
@@ -91,6 +92,9 @@ class BrokerAdapter {
 
   // Connects by itself, looks, and leaves nothing behind. Before start() only.
   virtual std::vector<BrokerCheck> check() = 0;
+
+  // Whether the money is real, and whether shorts and credit exist. Constant, and known without a connection.
+  virtual VenueTraits traits() const { return {}; }
 };
 
 }  // namespace tally

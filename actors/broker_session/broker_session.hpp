@@ -92,17 +92,18 @@ struct BrokerSessionState {
   boost::container::flat_map<ProductId, LotSize> lots;
   std::set<Look> looks;                     // at open orders: Order::look_at
   Time watch_at;                            // when the session wakes to see to them; ns 0: not set
+  std::int64_t closed_kept_ns = dedupe_window_ns;  // dedupe.ttlDays, but at least the time in which a broker repeats trades
 
   // nullptr where it is unknown, or forgotten.
   const Order* find(const ClientOrderId& order) const;
 };
 BOOST_DESCRIBE_STRUCT(BrokerSessionState, (),
                       (venue, approvals, open, closed, closed_in_order, forgotten_to, disputes, disputes_in_order, last_question,
-                       generation, rules, lots, looks, watch_at))
+                       generation, rules, lots, looks, watch_at, closed_kept_ns))
 
 struct BrokerSession {
   static constexpr EntityKind kind = EntityKind::broker_session;
-  static constexpr int reducer_version = 7;
+  static constexpr int reducer_version = 8;
 
   static constexpr std::int64_t dedupe_window_ns = tally::dedupe_window_ns;
   static constexpr std::size_t closed_orders_max = 16'384;

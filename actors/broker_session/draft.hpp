@@ -28,6 +28,11 @@ class Draft {
   const Moment& moment() const { return moment_; }
   std::uint16_t rules() const { return state_.rules; }
 
+  std::int64_t multiplier_of(ProductId product) const {
+    const auto size = state_.lots.find(product);
+    return size == state_.lots.end() ? 1 : size->second.multiplier;
+  }
+
   const Order* find(const ClientOrderId& id) const {
     const auto touched = touched_.find(id);
     return touched == touched_.end() ? state_.find(id) : &touched->second;
@@ -75,7 +80,7 @@ class Draft {
 
   // Whether a trade of then may be one of an order of ours that is forgotten here.
   bool may_be_forgotten(Time at) const {
-    return at < moment_.now + -BrokerSession::dedupe_window_ns || (state_.rules >= 5 && at <= state_.forgotten_to);
+    return at < moment_.now + -state_.closed_kept_ns || (state_.rules >= 5 && at <= state_.forgotten_to);
   }
 
  private:

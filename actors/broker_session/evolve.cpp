@@ -14,7 +14,8 @@ using State = BrokerSessionState;
 void forget_older(State& state, Time now) {
   auto& closed = state.closed_in_order;
   for (auto it = closed.rbegin(); it != closed.rend() && it->since == Time{}; ++it) it->since = now;
-  while (!closed.empty() && now - closed.front().since > BrokerSession::dedupe_window_ns) {
+  while (!closed.empty() && now - closed.front().since > state.closed_kept_ns) {
+    if (state.rules >= 6) state.forgotten_to = std::max(state.forgotten_to, closed.front().since);  // the window may be widened
     state.closed.erase(closed.front().order);
     closed.pop_front();
   }
@@ -79,6 +80,7 @@ void BrokerSession::evolve(State& state, const AccountConfigured& account) { sta
 
 void BrokerSession::evolve(State& state, const ProductDefined& product) {
   state.lots[product.product] = {product.lot, product.multiplier};
+  state.closed_kept_ns = std::max(dedupe_window_ns, dedupe_ttl_ns(product.dedupe_ttl_days));
 }
 
 // The batches of a product and kind are numbered as they form: what is far behind was crossed whole or given back.

@@ -302,7 +302,8 @@ void judge_stranger(const ExecutionReported& report, Draft& draft, Quantity kept
   const ExecutionId name = name_of_trade(report, draft);
   if (trade && draft.disputed(report.order, name)) return;
   // Its order may have been ours: then somebody has it, and a comparison tells.
-  const Unbooked fact = draft.may_be_forgotten(report.at) ? Unbooked{} : unbooked_of(report, kept);
+  const std::int64_t multiplier = draft.rules() >= 6 ? draft.multiplier_of(report.product) : 1;
+  const Unbooked fact = draft.may_be_forgotten(report.at) ? Unbooked{} : unbooked_of(report, kept, multiplier);
   draft.mismatch(report.order, name, rule::unknown_order, trade ? Severity::critical : Severity::warning,
                  trade ? worded(draft.rules(), legacy::trade_of_unknown_order,
                                 "{} with an order that is unknown or was closed too long ago: {}", text_of(report), report.text)

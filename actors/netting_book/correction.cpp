@@ -1,16 +1,28 @@
 #include "actors/netting_book/correction.hpp"
 
 #include "actors/netting_book/legacy_wording.hpp"
+#include "actors/proportion.hpp"
 #include "messages/assert.hpp"
 
 namespace tally {
 
 FillCorrected correct_fill(const CorrectFill& command, Price was, std::uint64_t number, Time now) {
   const FillShares& fill = command.fill;
-  const auto fee_of = [&](Money fee) { return command.price ? Money{} : -fee; };
-  const auto cash_of = [&](Quantity quantity, Money fee) {
+  // A fee in kind was booked at the fill's price, and follows each correction of that price.
+  const auto fee_of = [&](Money fee, Quantity kept) {
+    const auto at = [&](Price price) { return fee + notional(price - fill.price, kept, fill.multiplier); };
+    return (command.price ? at(*command.price) : Money{}) - at(was);
+  };
+  const auto cash_of = [&](Quantity quantity, Money fee_change) {
     const Money right = command.price ? notional(*command.price, quantity, fill.multiplier) : Money{};
-    return notional(was, quantity, fill.multiplier) - right - fee_of(fee);
+    return notional(was, quantity, fill.multiplier) - right - fee_change;
+  };
+  // The part of the fee in kind that falls on `quantity` of the fill. Differences of it add up to the whole exactly.
+  const auto kept_up_to = [&](Quantity quantity) {
+    if (quantity == fill.quantity) return command.kept;
+    if (fill.quantity == Quantity{} || command.kept <= Quantity{}) return Quantity{};
+    const Money units = Money::from_units(command.kept.units());
+    return Quantity::from_units(proportion_of(units, abs(quantity).units(), abs(fill.quantity).units()).units());
   };
 
   FillCorrected corrected;
@@ -24,16 +36,20 @@ FillCorrected correct_fill(const CorrectFill& command, Price was, std::uint64_t 
   corrected.quantity = fill.quantity;
   corrected.was = was;
   corrected.price = command.price;
-  corrected.cash = cash_of(fill.quantity, fill.fee);
-  corrected.fee = fee_of(fill.fee);
+  corrected.fee = fee_of(fill.fee, command.kept);
+  corrected.cash = cash_of(fill.quantity, corrected.fee);
   corrected.multiplier = fill.multiplier;
   corrected.sources = fill.sources;
   corrected.at = now;
   corrected.rows.reserve(fill.rows.size());
   Money sum;
+  Quantity quantity_before, kept_before;
   for (const SplitRow& row : fill.rows) {
-    const Money cash = cash_of(row.quantity, row.fee);
-    corrected.rows.push_back({row.intent, row.investor, row.quantity, cash, fee_of(row.fee)});
+    const Quantity kept = kept_up_to(quantity_before += row.quantity) - kept_before;
+    kept_before += kept;
+    const Money fee = fee_of(row.fee, kept);
+    const Money cash = cash_of(row.quantity, fee);
+    corrected.rows.push_back({row.intent, row.investor, row.quantity, cash, fee});
     sum += cash;
   }
   TALLY_ASSERT(fill.rows.empty() || sum == corrected.cash);

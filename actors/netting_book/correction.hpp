@@ -9,6 +9,8 @@
 
 namespace tally {
 
+inline const OperatorId venue_as_operator("venue");  // CorrectFill::by of a revision that the venue reported
+
 // A fill by who names it.
 struct FillRef {
   ClientOrderId order;

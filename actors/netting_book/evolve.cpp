@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "actors/given_back.hpp"
+#include "actors/netting_book/departure.hpp"
 #include "actors/netting_book/entry.hpp"
 #include "messages/fixed_divisor.hpp"
 
@@ -237,6 +238,13 @@ void NettingBook::evolve(State& state, const DriftResolved& resolved) {
 
 void NettingBook::evolve(State& state, const InstrumentReported& bounds) { state.bounds = bounds; }
 
+// It reaches the books of both contracts, and the row tells them apart.
+void NettingBook::evolve(State& state, const SubscriptionUpdated& moved, Row row) {
+  if (row.index != row_of_left_contract) return void(state.departed.erase(moved.subscription));
+  state.departed.insert(moved.subscription);
+  evolve(state, netting::entries_left_behind(moved));
+}
+
 // An order that stays as it was is given up instead.
 void NettingBook::evolve(State& state, const OrderChanged& answer) {
   Batch* batch = find_open(state, answer.batch);
@@ -290,6 +298,10 @@ void NettingBook::evolve(State& state, const CancelRequested& requested) {
 }
 
 void NettingBook::evolve(State& state, const OrderChangeRequested& requested) { find_open(state, requested.batch)->patient.reset(); }
+
+void NettingBook::evolve(State& state, const ReportMismatched& bust) {
+  state.busts_as_drift.insert({bust.order, bust.execution});
+}
 
 void NettingBook::evolve(State& state, const FillSplit& split) {
   const Quantity kept = decided(state, split.order, split.execution);

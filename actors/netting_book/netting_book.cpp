@@ -5,6 +5,7 @@
 
 #include "actors/denial.hpp"
 #include "actors/given_back.hpp"
+#include "actors/netting_book/departure.hpp"
 #include "actors/netting_book/entry.hpp"
 #include "actors/netting_book/execution.hpp"
 #include "actors/netting_book/legacy_wording.hpp"
@@ -25,6 +26,7 @@ const RuleId order_canceled("ORDER_CANCELED");
 const RuleId order_expired("ORDER_EXPIRED");
 const RuleId late_fill("LATE_FILL");
 const RuleId set_aside("SET_ASIDE");
+const RuleId contract_left("CONTRACT_LEFT");
 const RuleId venue_rejected("VENUE_REJECTED");  // of an OrderRejected: the venue's word
 }  // namespace rule
 
@@ -190,6 +192,28 @@ void stop_signals(const State& state, const TradingScope& scope, const Moment& m
        worded(moment.rules, legacy::entries_stopped, "entry orders were halted"), std::move(stopped));
 }
 
+// A fill that a departed subscription shares is not allocated. The rest of its order is cancelled, and the batch ends.
+void leave_as_drift(const State& state, const OrderFilled& fill, SubscriptionId departed, const Moment& moment, Output& out) {
+  FillCorrected unallocated = nobodys(fill, state.multiplier, state.correction_count + 1, moment.now, moment.rules);
+  const std::string reason =
+      "the fill cannot be allocated because " + std::string(departed.text()) + " has moved to another contract";
+  unallocated.reason = reason;
+  out(std::move(unallocated));
+  const Batch* batch = open_batch(state, fill.batch);
+  if (!batch) return;
+  if (!batch->cancel_requested && fill.leaves_quantity != Quantity{}) out(CancelRequested{batch->id});
+  finish_short(state, batch->id, rule::contract_left, "a subscription in the order has moved to another contract", out);
+}
+
+// The venue's bust is a fact, so it cannot be denied. The mismatch starts a reconciliation, which finds the position as drift.
+void decline_bust(const CorrectFill& command, std::string reason, const Moment& moment, Output& out) {
+  if (command.by != venue_as_operator) return deny(command.key, rule::contract_left.text(), std::move(reason), out);
+  out(ReportMismatched{command.order, command.execution, RuleId("CONTRADICTS_ORDER"), "the broker busted a fill after a roll",
+                       command.fill.batch.product});
+  out(AlertTriggered{rule::contract_left, Severity::critical, std::string(command.execution.text()),
+                     "The broker busted this fill. " + reason, moment.now});
+}
+
 }  // namespace
 
 const Batch* open_batch(const State& state, const BatchId& id) {
@@ -250,6 +274,10 @@ void NettingBook::decide(const State& state, const OpeningsCancelRequested& stop
     give_back_stopped(*batch, back);
 }
 
+void NettingBook::decide(const State& state, const SubscriptionUpdated& moved, Row row, const Moment& moment, Out<Events>& out) {
+  if (row.index == row_of_left_contract) decide(state, entries_left_behind(moved), moment, out);
+}
+
 // A usable mid is conclude's to take; here the wait goes on or ends.
 void NettingBook::decide(const State& state, const DeadlineReached& reached, const Moment& moment, Out<Events>& out) {
   const Batch* batch = shared_batch(state);
@@ -264,6 +292,7 @@ void NettingBook::decide(const State& state, const DeadlineReached& reached, con
 void NettingBook::decide(const State& state, const OrderFilled& fill, const Moment& moment, Out<Events>& out) {
   if (const Batch* batch = open_batch(state, fill.batch); batch && fits(*batch, fill)) {
     FillSplit split = split_fill(*batch, fill);
+    if (const auto departed = first_departed(state, split.rows)) return leave_as_drift(state, fill, *departed, moment, out);
     const bool whole = fill.last_quantity == quantity_of(batch->leaves(), batch->lot);
     const bool over = fill.last_quantity == quantity_of(batch->ordered - batch->filled, batch->lot);
     const bool kept = fill.kept != Quantity{} || !batch->kept.empty();
@@ -284,6 +313,7 @@ void NettingBook::decide(const State& state, const OrderFilled& fill, const Mome
   if (late == state.ended.end())
     return out(nobodys(fill, state.multiplier, state.correction_count + 1, moment.now, moment.rules));
   FillSplit split = split_fill(*late, fill);
+  if (const auto departed = first_departed(state, split.rows)) return leave_as_drift(state, fill, *departed, moment, out);
   std::vector<ReturnedRow> got;
   for (const SplitRow& row : split.rows) got.push_back({row.intent, {}});
   out(std::move(split));
@@ -340,11 +370,18 @@ void NettingBook::decide(const State& state, const CorrectFill& command, const M
         command.key, "PRICE_MISSING",
         worded(moment.rules, legacy::correction_price_zero, "The corrected price cannot be 0. To bust the fill, omit the price."),
         out);
-  if (!said.empty() && !said.back().price) return deny(command.key, "FILL_BUSTED", "This fill is busted already.", out);
+  const bool left_as_drift = state.busts_as_drift.contains({command.order, command.execution});
+  if (left_as_drift && command.by == venue_as_operator) return;  // brokers repeat their revisions
+  if (left_as_drift || (!said.empty() && !said.back().price))
+    return deny(command.key, "FILL_BUSTED", "This fill is busted already.", out);
   const Price was = said.empty() ? command.fill.price : *said.back().price;
   if (command.price == was) return deny(command.key, "PRICE_UNCHANGED", "This fill is booked at that price.", out);
+  if (const auto departed = first_departed(state, command.fill.rows); departed && !command.price)
+    return decline_bust(command, bust_after_departure_reason(*departed, command.fill, was), moment, out);
 
-  out(correct_fill(command, was, state.correction_count + 1, moment.now));
+  FillCorrected corrected = correct_fill(command, was, state.correction_count + 1, moment.now);
+  if (moment.rules >= 6) corrected.rules = moment.rules;
+  out(std::move(corrected));
 }
 
 void NettingBook::conclude(const State& state, const Moment& moment, Out<Events>& out) {

@@ -34,6 +34,9 @@
 //                   fill becomes drift. So does a batch that risk has not judged for judging_ns_max
 //   taken back      a fill that the venue busts or corrects is corrected over the same rows, once for each word of the venue.
 //                   Intents that are over stay over: what is held is judged by the next signal
+//   own contract    a subscription that moved to another contract gets no position here: its open entry is cancelled, a fill that
+//                   it shares becomes drift, and so does the venue's bust of its fill. An operator's bust is denied.
+//                   A corrected price changes its cash only
 //
 // A mid is usable when its book was two-sided, the product may trade at it, and it is not older than mid_age_ms_max. While a
 // batch waits for one, the book asks for a fresh capture by deadlines: at once, then every quarter of mid_wait_ms.
@@ -42,6 +45,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 
 #include "actors/entity.hpp"
 #include "actors/netting_book/batch.hpp"
@@ -51,19 +55,21 @@ namespace tally {
 
 struct NettingBook {
   static constexpr EntityKind kind = EntityKind::netting_book;
-  static constexpr int reducer_version = 6;
+  static constexpr int reducer_version = 7;
   // Only folded: ProductDefined, InstrumentReported, MarkCaptured, MidPriceCaptured, IntentCreated, RiskRejected, OrderChanged,
   // DriftDetected, DriftResolved. A
   // route may call any of them deciding: conclude() looks at what they changed.
   using Inputs = inputs<ProductDefined, MarkCaptured, MidPriceCaptured, IntentCreated, IntentCancelRequested, DeadlineReached,
                         RiskApproved, RiskRejected, OpeningsCancelRequested, OrderFilled, OrderRejected, OrderCanceled,
-                        DriftDetected, DriftResolved, CorrectFill, InstrumentReported, OrderChanged>;
+                        DriftDetected, DriftResolved, CorrectFill, InstrumentReported, OrderChanged, SubscriptionUpdated>;
   using Events = events<NettingBatchFormed, InternalNettingSettled, NetOrderRequested, CancelRequested, FillSplit, FillCorrected,
-                        IntentsReturned, CommandDenied, DeadlineSet, AlertTriggered, OrderChangeRequested>;
+                        IntentsReturned, CommandDenied, DeadlineSet, AlertTriggered, OrderChangeRequested, ReportMismatched>;
 
   // Batches whose order was cancelled or has expired are kept for a fill that the venue reports late: the newest of each kind.
   static constexpr std::size_t ended_max = 16;
   static constexpr std::int64_t judging_ns_max = 10 * ns_per_s;
+  // A SubscriptionUpdated that moves a subscription reaches the contract that it leaves as this row, the other as row 0.
+  static constexpr std::uint32_t row_of_left_contract = 1;
 
   struct Window {
     std::uint64_t number = 0;
@@ -103,6 +109,8 @@ struct NettingBook {
     Price tick;
     std::optional<InstrumentReported> bounds;  // of the venue; none: it has said nothing
     std::vector<EntryTerms> entries;           // the different ones of what waits and works; Member::entry says which
+    std::set<SubscriptionId> departed;         // moved from this product to another contract
+    std::set<FillRef> busts_as_drift;          // busted by the venue after a subscription of the fill had departed
   };
 
   static void decide(const State&, const IntentCancelRequested&, const Moment&, Out<Events>&);
@@ -113,6 +121,7 @@ struct NettingBook {
   static void decide(const State&, const OrderRejected&, const Moment&, Out<Events>&);
   static void decide(const State&, const OrderCanceled&, const Moment&, Out<Events>&);
   static void decide(const State&, const CorrectFill&, const Moment&, Out<Events>&);
+  static void decide(const State&, const SubscriptionUpdated&, Row, const Moment&, Out<Events>&);
   static void conclude(const State&, const Moment&, Out<Events>&);
 
   static void evolve(State&, const ProductDefined&);
@@ -131,6 +140,7 @@ struct NettingBook {
   static void evolve(State&, const DriftResolved&);
   static void evolve(State&, const InstrumentReported&);
   static void evolve(State&, const OrderChanged&);
+  static void evolve(State&, const SubscriptionUpdated&, Row);
 
   static void evolve(State&, const NettingBatchFormed&);
   static void evolve(State&, const InternalNettingSettled&);
@@ -143,13 +153,14 @@ struct NettingBook {
   static void evolve(State&, const CommandDenied&) {}
   static void evolve(State&, const AlertTriggered&) {}
   static void evolve(State&, const OrderChangeRequested&);
+  static void evolve(State&, const ReportMismatched&);
 };
 BOOST_DESCRIBE_STRUCT(NettingBook::Window, (), (number, over))
 BOOST_DESCRIBE_STRUCT(NettingBook::Lane, (), (waiting, formed, returns))
 BOOST_DESCRIBE_STRUCT(NettingBook::State, (),
                       (lot, multiplier, negative_prices, minimum_unit, netting_window_ms, mid_wait_ms, mid_age_ms_max, mark,
                        mark_at, mid, shared, withdrawals, window, windows, open, ended, undivided, position, drift, corrections,
-                       correction_count, tick, bounds, entries))
+                       correction_count, tick, bounds, entries, departed, busts_as_drift))
 
 // The batch of that id that is judged, waits or executes; nullptr where there is none.
 const Batch* open_batch(const NettingBook::State& state, const BatchId& id);

@@ -6,6 +6,7 @@
 #include "actors/risk_authority/deadlines.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
+#include "actors/risk_authority/scopes.hpp"
 
 namespace tally {
 
@@ -38,6 +39,9 @@ constexpr std::int64_t day_begin_within_ns = 60 * ns_per_s;
 // known from before has to do.
 void begin_day(RiskState& state, Time at) {
   if (state.marked_at - at > day_begin_within_ns) return open_day(state, at);
+  // A loss at the day's last prices must halt first. The next mark or batch then opens the day at the same equity.
+  const bool halted = state.halts.contains(RuleId("DAILY_LOSS_EXCEEDED"));
+  if (state.rules >= 6 && state.day == at.ns / ns_per_day - 1 && !halted && daily_loss_exceeded(state)) return;
   state.day = std::max(state.day, at.ns / ns_per_day);
   state.day_start = equity(state);
   raise_peak(state);
@@ -179,7 +183,16 @@ void count_rejection(RiskState& state) {
   if (state.rejections.size() > kept) state.rejections.erase(state.rejections.begin(), state.rejections.end() - kept);
 }
 
+// Apart from the keys of limits and resumes, which may be the same.
+std::uint64_t flatten_fingerprint(const FlattenPositions& command) {
+  return fingerprint_of("flatten " + text_of(command.scope) + ' ' + std::string(command.key.text()));
+}
+
 }  // namespace
+
+bool was_recorded(const RiskState& state, const FlattenPositions& command) {
+  return state.keys.find(flatten_fingerprint(command)).has_value();
+}
 
 // ---- inputs ----
 void RiskAuthority::evolve(State& state, const ProductDefined& defined) {
@@ -194,7 +207,7 @@ void RiskAuthority::evolve(State& state, const InstrumentReported& bounds) {
 }
 
 void RiskAuthority::evolve(State& state, const MarkCaptured& captured) {
-  open_day(state, captured.at);
+  open_day(state, state.rules >= 6 ? captured.at + -1 : captured.at);  // a close at midnight belongs to the day that it ends
   state.marked_at = std::max(state.marked_at, captured.at);
   change_product(state, captured.product, [&](ProductRisk& product) { mark(product, captured.price, captured.at); });
   raise_peak_if_flat(state);
@@ -319,6 +332,11 @@ void RiskAuthority::evolve(State& state, const StrategySwitched& switched) {
   state.back_on = {};
   if (!switched.running) state.switched_off.insert(switched.strategy);
   else if (state.switched_off.erase(switched.strategy) > 0) state.back_on = switched.strategy;
+}
+
+void RiskAuthority::evolve(State& state, const FlattenPositions& command) {
+  state.flatten_is_retry = was_recorded(state, command);
+  if (state.rules >= 6 && !command.key.empty() && !state.flatten_is_retry) state.keys.add(flatten_fingerprint(command), 0);
 }
 
 void RiskAuthority::evolve(State& state, const ReconciliationCompleted& completed) {

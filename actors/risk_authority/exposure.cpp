@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <boost/container/small_vector.hpp>
 
+#include "actors/proportion.hpp"
+
 namespace tally {
 
 namespace {
@@ -187,30 +189,7 @@ Money share_of(Money whole, Ratio ratio) {
   return Money::from_units(units);
 }
 
-Money scaled(Money whole, Money part, Money total) {
-  using Wide = unsigned __int128;
-  const Wide divisor = static_cast<Wide>(total.units());
-  const Wide factor = static_cast<Wide>(whole.units());
-  Wide quotient = 0;
-  Wide remainder = 0;
-  const auto carry = [&] {
-    if (remainder >= divisor) remainder -= divisor, ++quotient;
-  };
-  const Wide ones = static_cast<Wide>(part.units()) / divisor;
-  const Wide rest = static_cast<Wide>(part.units()) % divisor;
-  for (int bit = 126; bit >= 0; --bit) {  // long multiplication of factor x rest, divided as it goes
-    quotient <<= 1;
-    remainder <<= 1;
-    carry();
-    if (factor >> bit & 1) remainder += rest;
-    carry();
-  }
-  Wide units{};
-  if (__builtin_mul_overflow(factor, ones, &units) || __builtin_add_overflow(units, quotient, &units) ||
-      units > static_cast<Wide>(largest.units()))
-    decimal_text::overflow("scaling");
-  return Money::from_units(static_cast<Int128>(units));
-}
+Money scaled(Money whole, Money part, Money total) { return proportion_of(whole, part.units(), total.units()); }
 
 bool drawdown_exceeded(const RiskState& state) {
   if (!state.limits.drawdown_max) return false;

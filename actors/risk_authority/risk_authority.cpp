@@ -9,6 +9,7 @@
 #include "actors/risk_authority/deadlines.hpp"
 #include "actors/risk_authority/legacy_wording.hpp"
 #include "actors/risk_authority/limit_watch.hpp"
+#include "actors/risk_authority/partial_limits.hpp"
 #include "actors/risk_authority/rules.hpp"
 #include "actors/risk_authority/scopes.hpp"
 #include "messages/shape.hpp"
@@ -300,9 +301,12 @@ void RiskAuthority::decide(const State& state, const InputQuarantined& aside, co
 void RiskAuthority::decide(const State& state, const ChangeLimits& change, const Moment&, Out<Events>& out) {
   if (state.rules < 5 && is_last_change(state, change.key)) return;
   if (change.by.empty()) return refuse_anonymous(change.key, out);
-  if (const auto wrong = invalid_limit(change.limits))
+  if (const auto name = unknown_limit_field(change))
+    return deny(change.key, "LIMIT_INVALID", "'" + name->substr(0, 64) + "' is no limit. See tally schema ChangeLimits.", out);
+  const RiskLimits limits = merged_limits(state.limits, change);
+  if (const auto wrong = invalid_limit(limits))
     return deny(change.key, "LIMIT_INVALID", std::string(wrong->field) + " " + wrong->why + ".", out);
-  LimitsChanged changed{change.key, change.by, state.limits_version + 1, change.limits};
+  LimitsChanged changed{change.key, change.by, state.limits_version + 1, limits};
   changed.picker_key = change.picker_key.value_or(state.picker_key);
   changed.budgets_on = state.budgets_on;
   for (const auto& [source, weight] : state.budgets) changed.budgets.push_back({source, weight});
@@ -349,11 +353,12 @@ void RiskAuthority::decide(const State& state, const StrategySwitched& switched,
 // What it asked for while it was active may still wait for its batch, which no reservation shows.
 void RiskAuthority::decide(const State& state, const SubscriptionUpdated& updated, const Moment&, Out<Events>& out) {
   if (updated.terms.active || updated.version <= 1 || state.rules < 2) return;
+  if (state.rules >= 6 && state.subscribers.at(updated.subscription).investor != updated.investor) return;  // the name is taken
   out(OpeningsCancelRequested{updated.key, updated.product, {ScopeKind::subscription, updated.subscription.symbol()}});
 }
 
 void RiskAuthority::decide(const State& state, const FlattenPositions& command, const Moment&, Out<Events>& out) {
-  cancel_openings(state, command.key, command.scope, out);
+  if (!state.flatten_is_retry) cancel_openings(state, command.key, command.scope, out);
 }
 
 void RiskAuthority::decide(const State& state, const RequestRearm& request, const Moment&, Out<Events>& out) {

@@ -37,7 +37,7 @@ namespace tally {
 
 struct RiskAuthority {
   static constexpr EntityKind kind = EntityKind::risk_authority;
-  static constexpr int reducer_version = 6;
+  static constexpr int reducer_version = 7;
 
   using Inputs = inputs<ProductDefined, MarkCaptured, ChangeLimits, ChangeBudgets, HaltTrading, RequestRearm, ConfirmRearm,
                         NettingBatchFormed, FillSplit, InternalNettingSettled, InvestorLedgerUpdated, OrderCommanded, OrderFilled,
@@ -93,6 +93,7 @@ struct RiskAuthority {
   static void evolve(State&, const CapitalReleased&);
   static void evolve(State&, const SubscriptionUpdated&);
   static void evolve(State&, const StrategySwitched&);
+  static void evolve(State&, const FlattenPositions&);
 
   // Its own events.
   static void evolve(State&, const RiskApproved&);
@@ -108,5 +109,8 @@ struct RiskAuthority {
   static void evolve(State&, const LimitViolated&);
   static void evolve(State&, const OpeningsCancelRequested&) {}
 };
+
+// Whether a FlattenPositions with this key and scope was recorded. A retry must not close positions that were opened since.
+bool was_recorded(const RiskState& state, const FlattenPositions& command);
 
 }  // namespace tally

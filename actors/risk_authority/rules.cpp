@@ -252,6 +252,7 @@ Sides without_slot(const BatchCase& asked, bool open, std::int64_t others) {
 Sides without_position(const BatchCase& asked, bool open, Quantity unsold) {
   const RiskLimits& limits = asked.state.limits;
   if (limits.allow_short) return none;
+  if (asked.state.rules >= 6) return {false, true};  // a sell entry is a short of its subscription, whoever else is long
   return {false, limits.sell_requires_long ? unsold <= Quantity{} : !open};
 }
 string no_slot_reason(const BatchCase& asked, const string& whose, std::int64_t others) {
@@ -260,6 +261,8 @@ string no_slot_reason(const BatchCase& asked, const string& whose, std::int64_t 
                 whose, *asked.state.limits.open_positions_max, named(asked));
 }
 string no_position_reason(const BatchCase& asked, const string& whose, Quantity unsold) {
+  if (asked.state.rules >= 6)
+    return "A short entry in " + string(asked.batch.batch.product.text()) + " is denied, because allowShort is false.";
   if (asked.state.limits.sell_requires_long)
     return worded(asked.state.rules, legacy::no_long_position,
                   "A sell entry in {} requires a long position, but {}, net of open sell orders, is {}.", named(asked), whose,
@@ -361,8 +364,7 @@ constexpr auto table = std::to_array<OpeningRule>({
      "`account_and_source`, the rule applies to each source separately.",
      open_limit, open_limit_reason, open_limit_by, open_limit_reason_of},
     {"NO_OPEN_POSITION",
-     "Short selling is not allowed, and a sell entry has no open position (no long position, if `sell_requires_long` is set). If "
-     "`picker_key` is `account_and_source`, the rule applies to each source separately.",
+     "`allow_short` is false, and a subscription would open a short position. Long positions of others do not count.",
      no_open_position, no_open_position_reason, no_open_position_by, no_open_position_reason_of},
     {"MEASURE_OVERFLOW", "An exposure is too large to compute exactly.", never, overflow_reason, measured, nullptr},
 });

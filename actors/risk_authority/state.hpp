@@ -128,12 +128,13 @@ struct RiskState {
 
   std::vector<Time> rejections;      // the newest reject_alert_count of them, ascending
   Time reject_alert_at;              // of the last REJECT_RATE alert; ns 0: none
+  bool flatten_is_retry = false;     // the last FlattenPositions repeated an earlier key
 };
 BOOST_DESCRIBE_STRUCT(RiskState, (),
                       (limits, limits_version, limits_key, picker_key, budgets_on, budgets, armed, halts, halt_count, rearm_count,
                        rearm_pending, rearm_key, rearm_scope, keys, scoped_halts, switched_off, back_on, subscribers, cash, peak, day, day_start,
                        seen_at, rules, idle, marked_at, day_at, violated, products, totals, sources, unattributed, sweep_at,
-                       rejections, reject_alert_at))
+                       rejections, reject_alert_at, flatten_is_retry))
 
 // Whether a rule asks by source, or may soon: budgets that are not on yet are watched already.
 inline bool asks_by_source(const RiskState& state) {

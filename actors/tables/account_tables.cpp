@@ -1,6 +1,7 @@
 #include "actors/tables/account_tables.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "market/boundary/possible.hpp"
 #include "market/lots/correction.hpp"
@@ -114,10 +115,9 @@ void AccountTables::take(const AccountConfigured& configured) {
   venue_ = configured.venue;
 }
 
+// A subscription's source never changes. Another source under the same name is another investor's attempt, which is denied.
 void AccountTables::take(const SubscriptionUpdated& updated) {
-  Follower& follower = followers_[updated.subscription];
-  follower.source = updated.source;
-  follower.product = updated.product;
+  followers_.try_emplace(updated.subscription, Follower{updated.source, {}});
 }
 
 // ---- wishes ----
@@ -197,9 +197,9 @@ void AccountTables::take(const FillSplit& split) {
   LotFill part{{}, split.price, split.multiplier, split.execution, split.at};
   for (const SplitRow& row : split.rows) {
     part.quantity = row.quantity;
-    trade(row.intent.subscription, part, segments);
+    trade(row.intent.subscription, split.batch.product, part, segments);
   }
-  finish(part, segments);
+  finish(part, split.order, segments);
   see_first(split.batch.product, split.price, split.at);
 }
 
@@ -208,20 +208,22 @@ void AccountTables::take(const InternalNettingSettled& cross) {
   LotFill part{{}, cross.mid, cross.multiplier, cross.execution, cross.mid_at};
   for (const SplitRow& row : cross.rows) {
     part.quantity = row.quantity;
-    trade(row.intent.subscription, part, segments);
+    trade(row.intent.subscription, cross.batch.product, part, segments);
   }
-  finish(part, segments);
+  finish(part, {}, segments);
   see_first(cross.batch.product, cross.mid, cross.mid_at);
 }
 
 void AccountTables::take(const FillCorrected& corrected) {
+  Money fee = corrected.fee;   // once, though a corrected price is two rows
   for (const LotFill& fill : trades_of(corrected, corrected.quantity))
     appended(ExecReportHistory{account_, corrected.order, fill.execution, corrected.product, action_of(fill.quantity),
-                               abs(fill.quantity), fill.price, fill.at, corrected.fee, venue_});
+                               abs(fill.quantity), fill.price, fill.at, std::exchange(fee, {}), venue_});
   Segments segments;
   for (const CorrectedRow& row : corrected.rows)
-    for (const LotFill& fill : trades_of(corrected, row.quantity)) trade(row.intent.subscription, fill, segments);
-  finish(trades_of(corrected, corrected.quantity).back(), segments);
+    for (const LotFill& fill : trades_of(corrected, row.quantity))
+      trade(row.intent.subscription, corrected.product, fill, segments);
+  finish(trades_of(corrected, corrected.quantity).back(), corrected.order, segments);
 }
 
 void AccountTables::take(const DriftResolved& drift) {
@@ -229,24 +231,25 @@ void AccountTables::take(const DriftResolved& drift) {
   Segments segments;
   const LotFill fill{drift.quantity, drift.price, drift.multiplier, ExecutionId("drift:" + std::to_string(drift.drift)),
                      drift.at};
-  trade(*drift.subscription, fill, segments);
-  finish(fill, segments);
+  trade(*drift.subscription, drift.product, fill, segments);
+  finish(fill, {}, segments);
   see_first(drift.product, drift.price, drift.at);
 }
 
 // One subscription's part: its own lots first, then the sums of its strategy.
-void AccountTables::trade(SubscriptionId subscription, const LotFill& fill, Segments& segments) {
+void AccountTables::trade(SubscriptionId subscription, ProductId product, const LotFill& fill, Segments& segments) {
   const auto it = followers_.find(subscription);
   if (it == followers_.end()) return;
   Follower& follower = it->second;
-  const BookKey key{follower.source, follower.product};
+  Lots& lots = follower.lots[product];
+  const BookKey key{follower.source, product};
   Book& book = books_[key];
   book.multiplier = fill.multiplier;
   book.at = fill.at;
   std::set<ExecutionId>& touched = touched_[key];
 
   Quantity opened = fill.quantity;
-  for (const TradeMatch& match : matches_of(follower.lots, fill)) {
+  for (const TradeMatch& match : matches_of(lots, fill)) {
     // Parts of one execution may cancel each other: then there is no lot until one of them closes, and the other is left.
     OpenPositionsLots other{account_, key.first, key.second, match.opening, {}, {}, {}, match.opened, match.opened_at, fill.at};
     OpenPositionsLots& lot = book.lots.try_emplace(match.opening, std::move(other)).first->second;
@@ -270,18 +273,26 @@ void AccountTables::trade(SubscriptionId subscription, const LotFill& fill, Segm
     touched.insert(fill.execution);
     book.cost += notional(fill.price, opened, fill.multiplier);
   }
-  tally::take(follower.lots, fill);
+  tally::take(lots, fill);
+  if (lots.empty()) follower.lots.erase(product);
   book.net += fill.quantity;
 }
 
-void AccountTables::finish(const LotFill& fill, const Segments& segments) {
+void AccountTables::finish(const LotFill& fill, const ClientOrderId& order, const Segments& segments) {
+  for (const auto& [key, lots] : touched_)
+    if (!order.empty() && lots.contains(fill.execution)) books_.at(key).orders[fill.execution] = order;
   for (const auto& [place, match] : segments) {
     if (match.quantity == Quantity{}) continue;
     const bool of_long = match.quantity > Quantity{};
+    const auto& orders = books_.at(place.first).orders;
+    const auto opened_by = orders.find(match.opening);
+    const ExecutionId entry = opened_by == orders.end() ? match.opening : ExecutionId(opened_by->second.text());
+    const ExecutionId exit = order.empty() ? match.closing : ExecutionId(order.text());
     appended(TradeMatchHistory{++matches_, account_, place.first.first, place.first.second,
-                               of_long ? match.opening : match.closing, of_long ? match.closing : match.opening,
+                               of_long ? entry : exit, of_long ? exit : entry,
                                abs(match.quantity), of_long ? match.opened : match.closed, of_long ? match.closed : match.opened,
-                               match.realized, fill.at});
+                               match.realized, fill.at, of_long ? match.opening : match.closing,
+                               of_long ? match.closing : match.opening});
   }
   for (const auto& [key, lots] : touched_) show_position(key, books_.at(key), lots);
   touched_.clear();
@@ -300,6 +311,7 @@ void AccountTables::show_position(const BookKey& key, Book& book, const std::set
     } else {
       removed(std::move(shown));
       book.lots.erase(lot);
+      book.orders.erase(id);
     }
   }
   const OpenPositionsRollup rollup{account_, key.first, key.second, side_of(book.net), book.net, average_of(book), book.at};

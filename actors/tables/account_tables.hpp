@@ -43,13 +43,13 @@ class AccountTables {
     std::int64_t multiplier = 1;
     Money realized;
     Time at;
-    BOOST_DESCRIBE_CLASS(Book, (), (lots, net, cost, multiplier, realized, at), (), ())
+    std::map<ExecutionId, ClientOrderId> orders;   // that opened the lots; crosses and drifts have none
+    BOOST_DESCRIBE_CLASS(Book, (), (lots, net, cost, multiplier, realized, at, orders), (), ())
   };
   struct Follower {
     SignalSourceId source;
-    ProductId product;
-    Lots lots;
-    BOOST_DESCRIBE_CLASS(Follower, (), (source, product, lots), (), ())
+    std::map<ProductId, Lots> lots;   // by contract: a fact may arrive after the subscription has rolled
+    BOOST_DESCRIBE_CLASS(Follower, (), (source, lots), (), ())
   };
   using BookKey = std::pair<SignalSourceId, ProductId>;
   // Segments of one closing and one opening, summed over the subscriptions.
@@ -78,8 +78,8 @@ class AccountTables {
   template <class Other>
   void take(const Other&) {}
 
-  void trade(SubscriptionId subscription, const LotFill& fill, Segments& segments);
-  void finish(const LotFill& fill, const Segments& segments);
+  void trade(SubscriptionId subscription, ProductId product, const LotFill& fill, Segments& segments);
+  void finish(const LotFill& fill, const ClientOrderId& order, const Segments& segments);
   void see(ProductId product, Price price, Time at);
   void see_first(ProductId product, Price price, Time at);
   void show_position(const BookKey& key, Book& book, const std::set<ExecutionId>& lots);

@@ -88,17 +88,19 @@ struct TradeMatchHistory {
   AccountId accountId;
   SignalSourceId strategyId;
   ProductId symbol;
-  ExecutionId buyOrderId;  // the executions, crosses included
+  ExecutionId buyOrderId;  // orderId of exec_report_history; a cross or an assigned drift has no order and gives its own id
   ExecutionId sellOrderId;
   Quantity matchedQty;     // > 0
   Price buyPrice;
   Price sellPrice;
   Money realizedPnl;       // before fees
   Time matchTimestamp;
+  ExecutionId buyFillId{};  // the executions, crosses included
+  ExecutionId sellFillId{};
 };
 BOOST_DESCRIBE_STRUCT(TradeMatchHistory, (),
                       (matchId, accountId, strategyId, symbol, buyOrderId, sellOrderId, matchedQty, buyPrice, sellPrice,
-                       realizedPnl, matchTimestamp))
+                       realizedPnl, matchTimestamp, buyFillId, sellFillId))
 
 struct RiskAlertsHistory {
   static constexpr About about{"risk_alerts_history", 0, "alerts and denials"};
@@ -242,7 +244,7 @@ struct PaperTradeMatchHistory {
   AccountId accountId;     // paper:NAME
   SignalSourceId strategyId;
   ProductId symbol;
-  ExecutionId buyOrderId;  // the executions
+  ExecutionId buyOrderId;  // the client order ids
   ExecutionId sellOrderId;
   Quantity matchedQty;     // > 0
   Price buyPrice;
@@ -250,10 +252,12 @@ struct PaperTradeMatchHistory {
   Money realizedPnl;       // before fees
   Time matchTimestamp;
   std::string runTag;      // PAPER_LIVE
+  ExecutionId buyFillId{};  // the executions
+  ExecutionId sellFillId{};
 };
 BOOST_DESCRIBE_STRUCT(PaperTradeMatchHistory, (),
                       (matchId, accountId, strategyId, symbol, buyOrderId, sellOrderId, matchedQty, buyPrice, sellPrice,
-                       realizedPnl, matchTimestamp, runTag))
+                       realizedPnl, matchTimestamp, runTag, buyFillId, sellFillId))
 
 using Row = std::variant<Price1mHistory, StrategySignalHistory, AcceptedTradeSignalHistory, ExecReportHistory, TradeMatchHistory,
                          RiskAlertsHistory, StrategySignalLatest, OpenPositionsLots, OpenPositionsRollup, RealizedPnlLatest,

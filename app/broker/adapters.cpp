@@ -3,7 +3,9 @@
 #include "venues/fix/fix_adapter.hpp"
 #include "messages/nearest_name.hpp"
 #include "node/broker/make_binance.hpp"
+#include "node/broker/read_binance_settings.hpp"
 #include "node/broker/read_fix_settings.hpp"
+#include "venues/binance_spot/networks.hpp"
 
 namespace tally {
 namespace {
@@ -20,6 +22,10 @@ std::optional<std::string> repair_fix(BrokerAdapter& adapter, const SessionRepai
 }
 
 std::unique_ptr<BrokerAdapter> make_binance_spot(const BrokerConfig& config, const std::filesystem::path&) {
+  if (config.traits.simulated && is_production_network(read_binance_settings(config.settings).hosts))
+    throw ProfileError(
+        "the configuration sets simulated: true, but binance.hosts.apiHost is the real exchange. Remove `simulated`, "
+        "or use the hosts of the test network");
   std::vector<BinanceProduct> products;
   for (const BrokerProduct& product : config.products) products.push_back({product.defined.product, product.symbol});
   return make_binance(config.settings, config.folder, std::move(products), products_of(config));

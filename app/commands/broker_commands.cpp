@@ -9,6 +9,7 @@
 #include <iostream>
 
 #include "app/broker/adapters.hpp"
+#include "app/commands/go_live_command.hpp"
 #include "app/commands/parsed.hpp"
 #include "app/stop_signal.hpp"
 #include "files/time_text.hpp"
@@ -98,6 +99,7 @@ void check_broker(const CommandLine& line, const BrokerOptions& asked) {
     throw CommandFailed(exit_usage, error.what());
   }
   const auto adapter = adapter_of(config, {config.data_directory});
+  if (line.where.data) checks.push_back(check_trade_history(config, traits_of(config, adapter->traits()), {*line.where.data}));
   if (config.data_directory.empty() && broker_kind(config.broker).repair)  // a session's numbers lie there
     checks.push_back(
         {"broker data directory", BrokerCheck::Verdict::missing, "set dataDirectory in the broker's configuration file"});
@@ -232,6 +234,7 @@ void add_broker_commands(Command app, CommandLine& line) {
     running.add_option("--reason", asked->reason, "Reason for approving live trading, recorded together with the name in --by");
     running.callback([asked, &line, name = kind.name] { run_broker(line, name, *asked); });
   }
+  add_go_live_command(group, line);
   Command checked =
       add_command(group, "check",
                   "Check whether everything is ready for live trading. Here --data is the data directory of the account's"

@@ -99,15 +99,13 @@ void show(const CommandLine& line) {
 }
 
 void set(const CommandLine& line, const std::vector<std::string>& assignments, const std::string& key) {
-  const auto node = open_node(line.where);
-  ShardReading reading(*node->journal(), node->account());
-  ChangeLimits command{key_or_fresh(key), operator_of(line), reading.state<RiskAuthority>(node->account()).limits, {}};
+  ChangeLimits command{key_or_fresh(key), operator_of(line), {}};
   try {
     for (const std::string& assignment : assignments) set_limit(command, assignment);
   } catch (const std::invalid_argument& error) {
     throw CommandFailed(exit_usage, error.what());
   }
-  submit_and_print(line, *node, command);
+  submit_and_print(line, *open_node(line.where), command);
 }
 
 struct BudgetAsked {

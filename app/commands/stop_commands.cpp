@@ -100,7 +100,8 @@ void print_positions(const CommandLine& line, const FlattenPositions& command, c
     rows.push_back(json::object{{"subscription", id.text()},
                                 {"product", position.product.text()},
                                 {"held", position.held.text()},
-                                {"left", position.left.text()}});
+                                {"left", position.left.text()},
+                                {"closed", is_closed(position)}});
   }
   if (line.json)
     return print_json(json::object{{"key", command.key.text()},
@@ -111,6 +112,10 @@ void print_positions(const CommandLine& line, const FlattenPositions& command, c
     std::cout << "There were no open positions.\n";
   else
     table.print(std::cout, on_terminal());
+  for (const auto& [id, position] : flattened.positions)
+    if (position.left != Quantity{} && is_closed(position))
+      std::cout << id.text() << " keeps " << position.left.text() << ' ' << position.product.text()
+                << " as dust, which is too small to trade.\n";
   print_remarks(flattened.remarks);
 }
 

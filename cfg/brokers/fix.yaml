@@ -4,6 +4,9 @@ venue: fix                 # must match venue.venue in the profile
 account: demo
 listen: 127.0.0.1:4720     # the account's node connects here
 dataDirectory: broker-fix  # the adapter's data, relative to this file
+simulated: false           # set to true for the broker's paper account; simulated and real trades must not mix
+allowShort: true           # false if the account cannot be short
+allowCredit: true          # false for a cash account
 products:
   - product: SPY           # the name in the profile
     symbol: SPY            # the broker's symbol (tag 55)

@@ -7,15 +7,13 @@
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/programs.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
-#include "actors/risk_authority/risk_authority.hpp"
-#include "actors/risk_authority/scopes.hpp"
 #include "messages/catalog.hpp"
 #include "messages/formats.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/account/typo_warnings.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/account/profile_guard.hpp"
-#include "node/account/pro_rata.hpp"
+#include "node/account/complete_command.hpp"
 #include "node/account/recorded_fill.hpp"
 #include "node/storage/shard_configuration.hpp"
 #include "node/strategies/left_behind.hpp"
@@ -25,12 +23,14 @@
 #include "node/venue/remote_bar_tape.hpp"
 #include "node/venue/remote_venue_link.hpp"
 #include "node/storage/shard_reading.hpp"
+#include "node/account/venue_guard.hpp"
 #include "node/account/withdrawal_guard.hpp"
 
 namespace tally {
 namespace {
 
 constexpr std::size_t products_listed_bytes = 200;
+constexpr VenueTraits embedded_venue_traits{true};
 
 void refuse_other_account(const Journal& journal, Symbol account) {
   for (const Symbol shard : journal.shards())
@@ -39,21 +39,15 @@ void refuse_other_account(const Journal& journal, Symbol account) {
                          std::string(account.text()) + "'. Specify another --data directory or the matching --profile");
 }
 
-// What the venue says of one of our fills is what an operator would say (tally order bust, order correct), under the venue's key.
-// None: it is no fill of the account.
-std::optional<CorrectFill> correction_of(const TradeRevisionReported& revision, const Journal& journal, Symbol account) {
-  const auto fill = recorded_fill(journal, account, revision.order, revision.execution);
-  if (!fill) return std::nullopt;
-  const char* const what = revision.price ? "the venue corrected the price" : "the venue took it back";
-  CorrectFill correction;
-  correction.key = IdempotencyKey(revision.revision.text());
-  correction.by = OperatorId("venue");
-  correction.reason = revision.text.empty() ? what : revision.text;
-  correction.order = revision.order;
-  correction.execution = revision.execution;
-  correction.price = revision.price;
-  correction.fill = *fill;
-  return correction;
+// Login::created. Nothing until the first entry exists. A damaged first entry must not keep the account from its broker.
+std::optional<Time> creation_time_of(const Journal& journal, Symbol account) {
+  try {
+    if (journal.end(account) == 0) return std::nullopt;
+    const std::vector<EntryPtr> first = journal.read(account, 1, 1);
+    return first.empty() ? Time{} : first.front()->recorded_at;
+  } catch (const JournalError&) {
+    return Time{};
+  }
 }
 
 // A fill is whole lots. What else there was in its trade, or is in the fill from trades before, a correction leaves. Empty: nothing, or
@@ -117,6 +111,9 @@ void AccountNode::start_shards(const ActingRight& right, const StartingPoint& ac
       throw ProfileError("the profile uses a setting that some cluster nodes do not support yet (" +
                          std::string(row_of(message).name) + "). Upgrade all nodes first");
   refuse_change_of_what_is_held(*journal_, account(), account_point, wanted);
+  venue_guard_ = std::make_unique<VenueGuard>(account_point.trades, *journal_, profile_);
+  if (!venue_is_remote())
+    if (const std::string why = venue_guard_->objection(embedded_venue_traits); !why.empty()) throw ProfileError(why);
 
   for (const auto& [product, mark] : account_point.marks) market_.set(mark);
   for (const auto& [product, top] : account_point.tops) market_.set(top);
@@ -148,10 +145,22 @@ void AccountNode::start_shards(const ActingRight& right, const StartingPoint& ac
     sources_.take(entry);
     investors_.take(entry);
     denials_.take(entry);
+    venue_guard_->take(entry);
   };
   options.standby = right.standby;
+  options.external_venue = venue_is_remote();
   node_->start_shard(options);
   if (remote) remote->start();
+  else record_connection(embedded_venue_traits);
+  // If the venue is reachable, a mismatch fails the start. A cluster leader does not wait, and reports it by an alert alone.
+  if (remote && !may_act_ && venue_guard_->has_trades()) {
+    remote->await_first_login();
+    if (const std::string why = venue_guard_->standing_objection(); !why.empty()) {
+      remote->stop();
+      node_->settle();
+      throw ProfileError(why);
+    }
+  }
   configure_shard(*node_, *journal_, account(), account_point, std::move(wanted));
   tell_marks(market_.marks());   // what prices did while no node ran
   node_->settle();
@@ -196,7 +205,20 @@ std::unique_ptr<RemoteVenueLink> AccountNode::remote_link(const ActingRight& rig
   };
   options.told = [tape](Offset end) { tape->told(end); };
   options.welcomed = [tape = std::move(tape)](Offset end) { tape->welcomed(end); };
+  options.created = [this] { return creation_time_of(*journal_, account()); };
+  options.objection = [this](const VenueTraits& traits) { return venue_guard_->objection(traits); };
+  options.accepted = [this](const VenueTraits& traits) { record_connection(traits); };
+  options.refused = [this](const std::string& why) {
+    AlertTriggered alert{RuleId("VENUE_REFUSED"), Severity::critical, profile_.venue_reach.address,
+                         "The account is not connected to its venue, and no orders are sent: " + why, time_->now()};
+    node_->submit(account(), {std::move(alert)}, name_);
+  };
   return std::make_unique<RemoteVenueLink>(*node_, std::move(options));
+}
+
+void AccountNode::record_connection(const VenueTraits& traits) {
+  for (Message& message : venue_guard_->connect(traits, time_->now()))
+    if (can_say(message)) node_->submit(account(), {std::move(message)}, name_);
 }
 
 // With a remote venue the tape is read once a session has said how far it goes: nobody waits for that here.
@@ -205,6 +227,7 @@ void AccountNode::start_strategies(bool files_at_start) {
   StrategyRunner::Ports ports{journal_, account(), tape_, {}, [this] { return time_->now(); }, files_at_start};
   ports.record = [this](std::vector<Message> messages, const std::string& producer) {
     const auto answer = std::make_shared<std::promise<Outcome>>();
+    for (Message& message : messages) fit_to_format(message);
     if (!std::ranges::all_of(messages, [this](const Message& message) { return can_say(message); })) {
       answer->set_value({false, "NOT_YET: some cluster nodes do not support this message. Upgrade all nodes first", 0, {}});
       return answer->get_future();
@@ -245,30 +268,36 @@ std::string AccountNode::refusal_of(const Message& command) const {
 }
 
 void AccountNode::command(Message message, const std::string& producer, Node::Done done) {
-  if (std::string why = refusal_of(message); !why.empty()) return done(Outcome{false, std::move(why), 0, {}});
-  if (const auto* withdrawal = std::get_if<WithdrawFunds>(&message))
-    if (std::string why = worth_in_doubt(*journal_, account(), *withdrawal, link_->tells_prices()); !why.empty())
-      return done(Outcome{false, std::move(why), 0, {}});
+  const auto refuse_with = [&](std::string why) { done(Outcome{false, std::move(why), 0, {}}); };
   write_minimum_unit(message, profile_.account.minimum_unit);
+  fit_to_format(message);
+  if (std::string why = refusal_of(message); !why.empty()) return refuse_with(std::move(why));
+  if (std::string why = refusal_of_contract_change(message, *journal_, account()); !why.empty())
+    return refuse_with(std::move(why));
+  if (const auto* withdrawal = std::get_if<WithdrawFunds>(&message)) {
+    std::string why = venue_guard_->withdrawal_refusal();
+    if (why.empty()) why = worth_in_doubt(*journal_, account(), *withdrawal, link_->tells_prices());
+    if (!why.empty()) return refuse_with(std::move(why));
+  }
   if (auto* correction = std::get_if<CorrectFill>(&message)) {
-    const auto fill = recorded_fill(*journal_, account(), correction->order, correction->execution);
-    if (!fill)
-      return done(Outcome{false, "FILL_UNKNOWN: the account has no such fill. See tally table exec_report_history", 0, {}});
-    correction->fill = *fill;
+    if (!complete_correction(*correction, *journal_, account()))
+      return refuse_with("FILL_UNKNOWN: the account has no such fill. See tally table exec_report_history");
     done = with_note(std::move(done), left_by(*correction, ShardReading(*journal_, account()), account()));
   }
   if (const auto why = boundary::refusal(message, ground())) return done(refused_with(why->rule.text(), why->text()));
   for (std::string& doubt : doubts_about(message, sources_, investors_)) done = with_note(std::move(done), std::move(doubt));
-  if (auto* flatten = std::get_if<FlattenPositions>(&message))
-    flatten->subscriptions = subscriptions_in(ShardReading(*journal_, account()).state<RiskAuthority>(account()), flatten->scope);
-  if (auto* resolve = std::get_if<ResolveDrift>(&message); resolve && resolve->pro_rata && resolve->shares.empty())
-    resolve->shares = pro_rata(*journal_, account(), resolve->drift, profile_.products);
+  complete_command(message, *journal_, account(), profile_.products, subscription_names_);
+  fit_to_format(message);
   std::vector<Message> messages;
   messages.push_back(std::move(message));
   node_->submit(account(), std::move(messages), producer, std::move(done));
 }
 
 bool AccountNode::can_say(const Message& message) const { return !format_ || format_of(message) <= format_(); }
+
+void AccountNode::fit_to_format(Message& message) const {
+  if (!can_say(message)) express_for_older_nodes(message, *journal_, account());
+}
 
 boundary::Context AccountNode::ground() const {
   boundary::Context ground{profile_.products, wall_clock(), profile_.account.account};
@@ -333,6 +362,7 @@ bool AccountNode::admit(Message& said) {
     return false;
   }
   write_minimum_unit(said, profile_.account.minimum_unit);
+  fit_to_format(said);
   return true;
 }
 

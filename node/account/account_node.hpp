@@ -22,6 +22,7 @@
 #include "node/core/market_view.hpp"
 #include "node/config/profile.hpp"
 #include "node/account/refusal_log.hpp"
+#include "node/account/subscription_names.hpp"
 #include "node/venue/venue_port.hpp"
 #include "node/core/shard_names.hpp"
 
@@ -31,7 +32,9 @@ class BarTape;
 class RemoteBarTape;
 class RemoteVenueLink;
 class StrategyRunner;
+class VenueGuard;
 struct StartingPoint;
+struct VenueTraits;
 
 // What a leadership says about the effects of an account towards a remote venue, and what it begins from.
 struct ActingRight {
@@ -45,7 +48,8 @@ struct ActingRight {
 
 class AccountNode {
  public:
-  // Recovers its shards, configures them and settles. Throws ProfileError where the journal is another account's.
+  // Recovers its shards, configures them and settles. Throws ProfileError where the journal is another account's, or
+  // the venue would mix simulated and real trades (venue_guard.hpp).
   AccountNode(Profile profile, std::shared_ptr<Journal> journal, std::string name = "node-1", ActingRight right = {});
   ~AccountNode();
   AccountNode(const AccountNode&) = delete;
@@ -96,8 +100,10 @@ class AccountNode {
   void start_shards(const ActingRight& right, const StartingPoint& account_point);
   void start_venue_shard(ShardOptions options);
   std::unique_ptr<RemoteVenueLink> remote_link(const ActingRight& right, std::shared_ptr<RemoteBarTape> tape);
+  void record_connection(const VenueTraits& traits);
   void start_strategies(bool files_at_start);
   bool can_say(const Message& message) const;
+  void fit_to_format(Message& message) const;
   std::string refusal_of(const Message& command) const;
   void see(std::span<const BarObserved> bars, const std::string& source);
   void tell_marks(std::vector<MarkCaptured> marks);
@@ -119,6 +125,8 @@ class AccountNode {
   KnownInvestors investors_;
   DenialLog denials_;  // of the account's committed entries, from its shard's thread
   RefusalLog refusals_;
+  SubscriptionNames subscription_names_;
+  std::unique_ptr<VenueGuard> venue_guard_;
   std::shared_ptr<BarTape> tape_;
   std::unique_ptr<VenuePort> link_;
   std::unique_ptr<Node> node_;  // its destructor stops the actors that call the others

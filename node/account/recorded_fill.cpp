@@ -2,19 +2,53 @@
 
 #include <algorithm>
 
-namespace tally {
+#include "actors/netting_book/correction.hpp"
 
-std::optional<FillSplit> recorded_fill(const Journal& journal, Symbol account, const ClientOrderId& order,
-                                       const ExecutionId& execution) {
+namespace tally {
+namespace {
+
+// The newest message of type Fill for this execution.
+template <class Fill>
+std::optional<Fill> newest_of_execution(const Journal& journal, Symbol account, const ClientOrderId& order,
+                                        const ExecutionId& execution) {
   constexpr Offset piece = 4'096;
-  std::optional<FillSplit> found;
+  std::optional<Fill> found;
   for (Offset to = journal.end(account); to > 0 && !found; to -= std::min(to, piece))
     for_each_entry(journal, account, to - std::min(to, piece) + 1, to, [&](const Entry& entry) {
       for (const Event& event : entry.events)
-        if (const auto* fill = std::get_if<FillSplit>(&event.body); fill && fill->order == order && fill->execution == execution)
+        if (const auto* fill = std::get_if<Fill>(&event.body); fill && fill->order == order && fill->execution == execution)
           found = *fill;
     });
   return found;
+}
+
+}  // namespace
+
+std::optional<FillSplit> recorded_fill(const Journal& journal, Symbol account, const ClientOrderId& order,
+                                       const ExecutionId& execution) {
+  return newest_of_execution<FillSplit>(journal, account, order, execution);
+}
+
+bool complete_correction(CorrectFill& correction, const Journal& journal, Symbol account) {
+  const auto split = recorded_fill(journal, account, correction.order, correction.execution);
+  if (!split) return false;
+  const auto filled = newest_of_execution<OrderFilled>(journal, account, correction.order, correction.execution);
+  correction.fill = *split;
+  correction.kept = filled ? filled->kept : Quantity{};
+  return true;
+}
+
+std::optional<CorrectFill> correction_of(const TradeRevisionReported& revision, const Journal& journal, Symbol account) {
+  const char* const what = revision.price ? "the venue corrected the price" : "the venue took it back";
+  CorrectFill correction;
+  correction.key = IdempotencyKey(revision.revision.text());
+  correction.by = venue_as_operator;
+  correction.reason = revision.text.empty() ? what : revision.text;
+  correction.order = revision.order;
+  correction.execution = revision.execution;
+  correction.price = revision.price;
+  if (!complete_correction(correction, journal, account)) return std::nullopt;
+  return correction;
 }
 
 }  // namespace tally

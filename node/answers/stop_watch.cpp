@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "actors/broker_session/broker_session.hpp"
+#include "actors/given_back.hpp"
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/scopes.hpp"
@@ -37,18 +38,29 @@ void trade(ClosedPositions& positions, const std::vector<SplitRow>& rows) {
       position->second.left += row.quantity;
 }
 
+// The remainder is dust if the order that was too small for the venue would have closed it.
+void note_dust(ClosedPositions& positions, const IntentReleased& released) {
+  const auto found = positions.find(released.intent.subscription);
+  if (found == positions.end()) return;
+  ClosedPosition& position = found->second;
+  const Quantity rest = position.left + released.quantity;
+  if (rest == Quantity{} || abs(rest) < position.lot) position.dust = position.left;
+}
+
 void take(ClosedPositions& positions, const Message& message) {
   if (const auto* split = std::get_if<FillSplit>(&message))
     trade(positions, split->rows);
   else if (const auto* cross = std::get_if<InternalNettingSettled>(&message))
     trade(positions, cross->rows);
+  else if (const auto* released = std::get_if<IntentReleased>(&message); released && given_back::is_dust(released->rule))
+    note_dust(positions, *released);
 }
 
 bool over(const StoppedOrders& orders) {
   return std::ranges::none_of(orders, [](const auto& order) { return order.second.outcome.empty(); });
 }
 bool over(const ClosedPositions& positions) {
-  return std::ranges::all_of(positions, [](const auto& position) { return position.second.left == Quantity{}; });
+  return std::ranges::all_of(positions, [](const auto& position) { return is_closed(position.second); });
 }
 
 // Whether one of those has stopped by whom a halt becomes a cancel: then the session does not know of all that it is to cancel.
@@ -70,6 +82,10 @@ bool opens_for(ShardReading& reading, Symbol account, const TradingScope& scope,
 }
 
 }  // namespace
+
+bool is_closed(const ClosedPosition& position) {
+  return position.left == Quantity{} || abs(position.left) < position.lot || position.left == position.dust;
+}
 
 StoppedOrders orders_to_cancel(ShardReading& reading, Symbol account, const std::vector<EntryPtr>& cascade) {
   std::set<BatchId> batches;

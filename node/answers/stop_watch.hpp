@@ -22,7 +22,12 @@ struct ClosedPosition {
   ProductId product;
   Quantity held;  // when it was told to close
   Quantity left;
+  Quantity lot{};        // of the product
+  Quantity dust{};       // a remainder that is below the venue's minimum order size
+  bool closing = false;  // the subscription was already told to be flat
 };
+// Whether nothing is left, or only dust that no order could sell.
+bool is_closed(const ClosedPosition& position);
 using ClosedPositions = std::map<SubscriptionId, ClosedPosition>;
 
 // Open orders that are to be cancelled, whoever wanted it, and those that ended since `cascade` wanted it. Where a stopped entity

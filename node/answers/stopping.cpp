@@ -1,5 +1,6 @@
 #include "node/answers/stopping.hpp"
 
+#include "actors/netting_book/netting_book.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/scopes.hpp"
 #include "actors/subscription/subscription.hpp"
@@ -57,13 +58,22 @@ ClosedPositions positions_held(ShardReading& reading, Symbol account, const Trad
   ClosedPositions held;
   for (const SubscriptionId id : subscriptions) {
     const Subscription::State& state = reading.state<Subscription>(id.symbol());
-    if (state.position != Quantity{}) held[id] = {state.product, state.position, state.position};
+    if (state.position == Quantity{}) continue;
+    const Quantity lot = reading.state<NettingBook>(state.product.symbol()).lot;
+    held[id] = {state.product, state.position, state.position, lot, state.dust, held_flat(state)};
   }
   return held;
 }
 
 Flattened told_of(ClosedPositions held, const CommandAnswer& answer) {
   Flattened flattened{std::move(held), remarks_on(answer), !waits_in(answer).empty()};
+  for (const Event& event : answer.cascade.front()->events) {
+    const auto* command = std::get_if<FlattenPositions>(&event.body);
+    if (!command || !command->subscriptions.empty()) continue;
+    // A retry reaches no subscription. It reports on the positions that are still closing, not on those opened since.
+    if (std::erase_if(flattened.positions, [](const auto& position) { return !position.second.closing; }) > 0)
+      flattened.remarks.emplace_back("This key was already processed, so positions that were opened since then stay open.");
+  }
   for (const EntryPtr& entry : answer.cascade)  // what was held when it was heard
     for (const Event& event : entry->events)
       if (const auto* handled = std::get_if<SignalForcedFlatHandled>(&event.body); handled && handled->position != Quantity{}) {

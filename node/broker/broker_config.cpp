@@ -66,6 +66,9 @@ BrokerConfig read_broker_config_text(const std::string& text, const std::filesys
                       top.section(broker)};
   if (top.has("dataDirectory")) config.data_directory = config.folder / top.value<std::string>("dataDirectory");
   if (top.has("diskReserveMb")) config.disk_reserve_mb = top.value<std::uint64_t>("diskReserveMb");
+  if (top.has("simulated")) config.traits.simulated = top.value<bool>("simulated");
+  if (top.has("allowShort")) config.traits.allows_short = top.value<bool>("allowShort");
+  if (top.has("allowCredit")) config.traits.allows_credit = top.value<bool>("allowCredit");
   top.finish();
   if (config.venue.empty()) top.refuse("venue", "must not be empty");
   if (config.account.empty()) top.refuse("account", "must not be empty");
@@ -74,6 +77,11 @@ BrokerConfig read_broker_config_text(const std::string& text, const std::filesys
 }
 
 BrokerConfig read_broker_config(const std::filesystem::path& file) { return read_broker_config_text(yaml_text_of(file), file); }
+
+VenueTraits traits_of(const BrokerConfig& config, const VenueTraits& of_adapter) {
+  return {config.traits.simulated || of_adapter.simulated, config.traits.allows_short && of_adapter.allows_short,
+          config.traits.allows_credit && of_adapter.allows_credit};
+}
 
 std::vector<ProductDefined> products_of(const BrokerConfig& config) {
   std::vector<ProductDefined> products;

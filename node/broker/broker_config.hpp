@@ -8,6 +8,7 @@
 
 #include "files/yaml_section.hpp"
 #include "messages/configuration.hpp"
+#include "venues/venue_traits.hpp"
 
 namespace tally {
 
@@ -26,6 +27,7 @@ struct BrokerConfig {
   std::filesystem::path data_directory;  // this broker's own; empty: the file does not say it
   std::filesystem::path folder;          // of the file: what else it names is relative to it
   YamlSection settings;                  // of the adapter; whoever reads it ends with finish()
+  VenueTraits traits{};                  // the keys simulated, allowShort and allowCredit
 };
 
 // Throws ProfileError: one line, file:line:column and what to do about it.
@@ -33,5 +35,8 @@ BrokerConfig read_broker_config(const std::filesystem::path& file);
 BrokerConfig read_broker_config_text(const std::string& text, const std::filesystem::path& file);
 
 std::vector<ProductDefined> products_of(const BrokerConfig& config);
+
+// The adapter's own traits combined with the file's. Either one can declare a paper account, or rule out shorts or credit.
+VenueTraits traits_of(const BrokerConfig& config, const VenueTraits& of_adapter);
 
 }  // namespace tally

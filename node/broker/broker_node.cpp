@@ -7,6 +7,7 @@
 
 #include "market/boundary/possible.hpp"
 #include "actors/host/shard/inlet.hpp"
+#include "files/time_text.hpp"
 #include "files/yaml_section.hpp"
 #include "messages/json_codec.hpp"
 #include "node/core/failure.hpp"
@@ -149,6 +150,20 @@ std::string BrokerNode::refusal(AccountId account) const {
   return "this broker serves only account '" + std::string(options_.account.text()) + "'";
 }
 
+// A record from before owners were recorded cannot belong to an account that is younger than all of its orders.
+std::string BrokerNode::log_in(AccountId account, Time created) {
+  if (std::string why = refusal(account); !why.empty()) return why;
+  std::lock_guard lock(mutex_);
+  const std::string& owner = record_.owner_created();
+  const bool is_younger = record_.last_order() != Time{} && created > record_.last_order();
+  if (created != Time{} && (owner.empty() ? is_younger : owner != exact_iso_time(created)))
+    return "the adapter's data directory belongs to another account named '" + std::string(account.text()) + "', created " +
+           (owner.empty() ? "before " + exact_iso_time(record_.last_order()) : owner) + ". This account was created " +
+           exact_iso_time(created) + ". Start the adapter with a new --data directory, or start the node on the original account";
+  session_created_ = created;
+  return {};
+}
+
 void BrokerNode::take(Message message, const std::string& producer, Done done) {
   {
     std::lock_guard lock(asked_mutex_);
@@ -240,6 +255,9 @@ Outcome BrokerNode::answer(const OrderCommanded& order, const std::string& produ
   if (const std::string why = away(); !why.empty()) return refuse(order.order, why);
   if (options_.has_room && !options_.has_room() && !record_.only_closes(order))
     return refuse(order.order, "DISK_RESERVE: the broker process's disk is nearly full, so only exit orders are sent");
+  if (const Time created = session_created_; created != Time{} && record_.owner_created().empty())
+    record_note(desk_note::account_bound, Severity::info, exact_iso_time(created),
+                "this data directory now belongs to the account that was created at this time");
   const Offset offset = record({order}, producer);
   lock.unlock();
   guarded(*this, std::string(order.order.text()), [&] {

@@ -10,6 +10,7 @@
 //  - What does not leave is refused, on record: DRY_RUN, NOT_CONNECTED and, where it does not only close, DISK_RESERVE. Cancels
 //    and questions always reach the adapter: they only take back what left before, and there may be another way to ask.
 //  - What the broker says is durable before say() returns.
+//  - The record belongs to the account that sent its first order. Another account of the same name cannot log in.
 //  - When the broker is there again, accounts are asked to compare.
 //  - Before a question is passed on, the account is told what no list of executions can tell it, and it may have missed.
 #pragma once
@@ -36,6 +37,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
     std::vector<OrderCommanded> arrived;  // that came to the door about when the record ends: those it lacks are taken over
     std::function<bool()> has_room;       // on the disk, for orders that open; none: always
     std::function<void(const OrderCommanded&, const std::string& words)> would_send;  // in a dry run
+    VenueTraits traits{};
   };
 
   // Folds the record. `adapter` outlives the desk and is started and stopped by others: see broker_process.hpp. Throws
@@ -52,6 +54,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
 
   // ---- the door's side ----
   std::string refusal(AccountId account) const override;
+  std::string log_in(AccountId account, Time created) override;
   void take(Message message, const std::string& producer, Done done) override;
   void show(std::span<const BarObserved> bars, const std::string& source, Done done) override;
   std::vector<BarObserved> newest_bars() const override;
@@ -62,7 +65,8 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   const Journal& journal() const override { return *journal_; }
   Symbol shard() const override { return shard_; }
   Time now() const override { return time_.now(); }
-  bool simulated() const override { return false; }
+  bool simulated() const override { return options_.traits.simulated; }
+  VenueTraits traits() const override { return options_.traits; }
   std::string standing() const override;
   void settle() override;
   void ring(VenueListener bell) override;
@@ -109,6 +113,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   BrokerAdapter& adapter_;
   mutable TimeAuthority time_{TimeAuthority::Mode::live};
   std::atomic<bool> live_{false};
+  std::atomic<Time> session_created_{};  // of the account that logged in last
 
   mutable std::mutex mutex_;  // of the record, and of the five below; never held while the adapter or the door is called
   BrokerRecord record_;

@@ -80,7 +80,7 @@ struct BrokerProcess::Parts {
         adapter(std::move(its_adapter)),
         journal(open_own_journal(data, 0)),  // what the broker says is taken on a full disk, too
         node({config.venue, config.account, products_of(config), arrived_orders(read_venue_history(venue_history_file(data))),
-              [this] { return !reserve.reached(); }, options.would_send},
+              [this] { return !reserve.reached(); }, options.would_send, traits_of(config, adapter->traits())},
              journal, *adapter),
         history(venue_history_file(data)) {
     if (options.live) node.go_live(options.by, options.reason);

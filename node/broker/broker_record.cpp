@@ -173,6 +173,7 @@ void BrokerRecord::take(const Message& message, Time at) {
   newest_ = std::max(newest_, at);
   forget(newest_);
   if (from_venue(message)) last_report_ = at;
+  if (std::holds_alternative<OrderCommanded>(message)) last_order_ = at;
   if (const auto* order = std::get_if<OrderCommanded>(&message))
     take(*order);
   else if (const auto* change = std::get_if<OrderChangeCommanded>(&message))
@@ -310,6 +311,7 @@ void BrokerRecord::take(const AlertTriggered& note) {
   notes_.push_back(note);
   if (notes_.size() > notes_max) notes_.pop_front();
   if (note.rule == desk_note::go_live) go_live_ = note;
+  if (note.rule == desk_note::account_bound) owner_created_ = note.subject;
   const bool refused = note.rule == desk_note::order_refused || note.rule == desk_note::dry_run;
   if (refused) refused_.push_back(note.subject);
   if (refused_.size() > refusals_max) refused_.pop_front();

@@ -30,6 +30,7 @@ inline const RuleId order_named{"ORDER_NAMED"};      // subject: the order; text
 inline const RuleId order_refused{"ORDER_REFUSED"};  // subject: the order; text: why it never left
 inline const RuleId dry_run{"DRY_RUN"};              // subject: the order; text: what would have been sent
 inline const RuleId go_live{"GO_LIVE"};              // subject: the operator; text: the reason
+inline const RuleId account_bound{"ACCOUNT_BOUND"};  // subject: when the account was created
 inline const RuleId connected{"BROKER_CONNECTED"};
 inline const RuleId lost{"BROKER_LOST"};
 }  // namespace desk_note
@@ -62,7 +63,9 @@ class BrokerRecord {
   bool only_closes(const OrderCommanded& order) const;
 
   bool was_refused(const ClientOrderId& order) const;
-  AccountId account() const { return account_; }  // whose record it is; empty: nobody's yet
+  AccountId account() const { return account_; }                       // whose record it is; empty: nobody's yet
+  const std::string& owner_created() const { return owner_created_; }  // subject of the ACCOUNT_BOUND note; empty: none yet
+  Time last_order() const { return last_order_; }                      // when it was recorded; ns 0: there was none
   const std::optional<AlertTriggered>& go_live() const { return go_live_; }
   const std::deque<AlertTriggered>& notes() const { return notes_; }  // the newest, oldest first
   const std::map<ProductId, InstrumentReported>& instruments() const { return instruments_; }
@@ -107,6 +110,8 @@ class BrokerRecord {
   void remember(Time at, Message message);
 
   AccountId account_;
+  std::string owner_created_;
+  Time last_order_;
   std::map<ClientOrderId, Known> orders_;
   std::map<std::string, ClientOrderId> names_;  // the other ones
   std::map<TradeKey, Trade> trades_;

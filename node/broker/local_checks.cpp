@@ -4,8 +4,11 @@
 
 #include <algorithm>
 
+#include "node/access/node_access.hpp"
+#include "node/account/venue_guard.hpp"
 #include "node/config/profile.hpp"
 #include "node/core/risk_text.hpp"
+#include "node/storage/cached_fold.hpp"
 
 namespace tally {
 namespace {
@@ -66,6 +69,22 @@ std::vector<BrokerCheck> local_checks(const BrokerConfig& config, const std::opt
   for (const BrokerProduct& product : config.products) checks.push_back(check_product(product, profile));
   checks.push_back(check_limits(profile));
   return checks;
+}
+
+BrokerCheck check_trade_history(const BrokerConfig& config, const VenueTraits& traits, const DataDirectory& account) {
+  const std::string what = "trade history";
+  if (!account.has_journal()) return {what, Verdict::good, "the account is new"};
+  Profile profile = read_profile(profile_file({}, account.path, std::string(config.account.text())));
+  profile.venue.venue = config.venue;
+  profile.venue_reach.address = config.listen;
+  const OpenedJournal opened = open_journal({account.path, {}, std::string(profile.account.account.text())});
+  const auto origins =
+      folded<TradeOrigins>(*opened.journal, opened.account, "trade_origins/1", [](TradeOrigins& known, const Entry& entry) {
+        for (const Event& event : entry.events) known.fold(event.body);
+      });
+  const std::string objection = VenueGuard(origins, *opened.journal, profile).objection(traits);
+  if (!objection.empty()) return {what, Verdict::missing, objection};
+  return {what, Verdict::good, traits.simulated ? "fits a paper account or test network" : "fits a real broker"};
 }
 
 }  // namespace tally

@@ -2,6 +2,7 @@
 
 #include <stdexcept>
 
+#include "actors/risk_authority/partial_limits.hpp"
 #include "files/yaml_section.hpp"
 
 namespace tally {
@@ -75,15 +76,17 @@ void set_limit(ChangeLimits& change, const std::string& assignment) {
   const auto [name, value] = name_and_value(assignment);
   bool known = false;
   std::string names;
-  const auto offer = [&](const std::string& this_name, auto& limit) {
+  const auto offer = [&](const std::string& this_name, std::string_view field, auto& limit) {
     names += (names.empty() ? "" : ", ") + this_name;
     if (this_name != name) return;
     known = true;
     read_value(name, value, limit);
+    change.only.emplace_back(field);
   };
-  shape::for_each_member<RiskLimits>([&](auto member) { offer(limit_name(member.name), change.limits.*(member.pointer)); });
+  shape::for_each_member<RiskLimits>(
+      [&](auto member) { offer(limit_name(member.name), member.name, change.limits.*(member.pointer)); });
   PickerKey key{};
-  offer(picker_key_name, key);
+  offer(picker_key_name, picker_key_field, key);
   if (!known) throw std::invalid_argument("unknown limit '" + name + "'. Valid limits: " + names);
   if (name == picker_key_name) change.picker_key = key;
   if (const char* doubt = doubt_about_drawdown(change.limits); doubt && name == "drawdownMax")

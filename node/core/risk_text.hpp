@@ -15,7 +15,8 @@ std::vector<std::pair<std::string, std::string>> limits_as_text(const RiskLimits
 // Why a person cannot mean this drawdown; nothing where he can. Entities take it: an account on paper has no cap.
 const char* doubt_about_drawdown(const RiskLimits& limits);
 
-// Sets one by "name=value". Throws std::invalid_argument with what is wrong, and the known names where the name is.
+// Sets one by "name=value" and lists it in `change.only`. Throws std::invalid_argument with what is wrong, and the known names
+// where the name is.
 void set_limit(ChangeLimits& change, const std::string& assignment);
 
 // "crossing=0.4", or "crossing=none": it has no budget any more. Throws std::invalid_argument with what is wrong.

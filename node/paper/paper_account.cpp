@@ -1,5 +1,8 @@
 #include "node/paper/paper_account.hpp"
 
+#include <algorithm>
+
+#include "messages/formats.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/core/shard_names.hpp"
 
@@ -37,7 +40,8 @@ PaperAccount::PaperAccount(SignalSourceId strategy, const PaperSettings& setting
 PaperAccount::PaperAccount(SignalSourceId strategy, const PaperSettings& settings, const Market& market, Time now)
     : PaperAccount(strategy, settings, market.venue.venue) {
   state_.minimum_unit = market.account.minimum_unit;
-  if (market.venue_started) define(*market.venue_started, now);
+  const ShardStarted started{paper_producer, paper_producer, now, 0, newest_rules};
+  define(market.venue_started.value_or(started), now);
   define(market.venue, now);
   if (market.venue_models) define(*market.venue_models, now);
   AccountConfigured account = market.account;
@@ -46,9 +50,8 @@ PaperAccount::PaperAccount(SignalSourceId strategy, const PaperSettings& setting
   account.reconcile_every_ms = 0;
   pair_.submit(account, now, paper_producer);
   for (const auto& [id, product] : market.products) define(product, now);
+  pair_.submit(started, now, paper_producer);  // sets the rules, and compares with the venue, which arms openings
   pair_.submit(ChangeLimits{next_key(), OperatorId(paper_producer), no_cap()}, now, paper_producer);
-  pair_.submit(ShardStarted{paper_producer, paper_producer, now}, now,
-               paper_producer);  // compares with the venue, which arms openings
 }
 
 PaperAccount::PaperAccount(SignalSourceId strategy, const PaperSettings& settings, Known known)
@@ -139,14 +142,24 @@ void PaperAccount::hear(const Entry& entry) {
     if (const auto* fill = std::get_if<FillSplit>(&event.body)) {
       state_.cash -= notional(fill->price, fill->quantity, fill->multiplier) + fill->fee;
       state_.positions[fill->batch.product] += fill->quantity;
-      const LotFill whole{fill->quantity, fill->price, fill->multiplier, fill->execution, fill->at};
-      Lots& lots = state_.lots[fill->batch.product];   // one subscription a product: its lots are the strategy's
-      for (const TradeMatch& match : matches_of(lots, whole)) closed_.push_back({++state_.closings, fill->batch.product, match});
-      take(lots, whole);
+      match(*fill);
       state_.fees += fill->fee;
       ++state_.fills;
     }
   }
+}
+
+void PaperAccount::match(const FillSplit& fill) {
+  const LotFill whole{fill.quantity, fill.price, fill.multiplier, fill.execution, fill.at};
+  Lots& lots = state_.lots[fill.batch.product];   // one subscription a product: its lots are the strategy's
+  const std::vector<TradeMatch> matches = matches_of(lots, whole);
+  take(lots, whole);
+  const auto is_open = [&](const ExecutionId& lot) { return std::ranges::find(lots, lot, &Lot::execution) != lots.end(); };
+  for (const TradeMatch& closed : matches) {
+    closed_.push_back({++state_.closings, fill.batch.product, closed, state_.orders[closed.opening], fill.order});
+    if (!is_open(closed.opening)) state_.orders.erase(closed.opening);
+  }
+  if (is_open(fill.execution)) state_.orders[fill.execution] = fill.order;
 }
 
 Money PaperAccount::equity() const {

@@ -30,6 +30,8 @@ class PaperAccount {
     std::uint64_t number = 0;       // 1, 2, ... of the account
     ProductId product;
     TradeMatch match;
+    ClientOrderId opening_order{};
+    ClientOrderId closing_order{};
   };
   struct State {
     Money minimum_unit;
@@ -42,6 +44,7 @@ class PaperAccount {
     std::int64_t half_spread_ticks = 0;
     Money cash, paid_in, fees;
     std::uint64_t fills = 0, keys = 0;
+    std::map<ExecutionId, ClientOrderId> orders{};   // that opened the lots
   };
   // Where it stands, when what was closed has been taken.
   struct Known {
@@ -80,6 +83,7 @@ class PaperAccount {
   void take_deadlines(Time before);
   void capture(const Message& input, std::vector<Message>& captured) const { view_.capture(input, captured); }
   void hear(const Entry& entry);
+  void match(const FillSplit& fill);
   void open(ProductId product, Time now);
   IdempotencyKey next_key();
 
@@ -96,7 +100,7 @@ class PaperAccount {
 BOOST_DESCRIBE_STRUCT(PaperAccount::Market, (), (account, venue, venue_models, venue_started, products))
 BOOST_DESCRIBE_STRUCT(PaperAccount::State, (),
                       (minimum_unit, bars, products, positions, lots, opened, closings, half_spread_ticks, cash, paid_in, fees, fills,
-                       keys))
+                       keys, orders))
 BOOST_DESCRIBE_STRUCT(PaperAccount::Known, (), (venue, marks, tops, state, pair))
 
 }  // namespace tally

@@ -10,14 +10,16 @@ tables::PaperTradeMatchHistory row_of(const PaperAccount& account, SignalSourceI
           account.account(),
           strategy,
           closed.product,
-          of_long ? match.opening : match.closing,
-          of_long ? match.closing : match.opening,
+          ExecutionId((of_long ? closed.opening_order : closed.closing_order).text()),
+          ExecutionId((of_long ? closed.closing_order : closed.opening_order).text()),
           abs(match.quantity),
           of_long ? match.opened : match.closed,
           of_long ? match.closed : match.opened,
           match.realized,
           match.closed_at,
-          std::string(paper_run_tag)};
+          std::string(paper_run_tag),
+          of_long ? match.opening : match.closing,
+          of_long ? match.closing : match.opening};
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include "market/boundary/possible.hpp"
 #include "actors/host/live/time_authority.hpp"
 #include "messages/json.hpp"
+#include "messages/json_codec.hpp"
 #include "messages/stored.hpp"
 #include "node/storage/heard_sources.hpp"
 #include "node/storage/known_investors.hpp"
@@ -47,7 +48,7 @@ std::string to_row(const StartingPoint& point, const std::string& mark) {
   };
   return json::serialize(json::object{
       {"folded", point.folded}, {"mark", mark}, {"at", point.at.ns}, {"sources", names(point.sources)}, {"strategies", names(point.strategies)},
-      {"investors", names(point.investors)}, {"messages", std::move(messages)}});
+      {"investors", names(point.investors)}, {"trades", json_codec::write(point.trades)}, {"messages", std::move(messages)}});
 }
 
 StartingPoint from_row(const json::value& value) {
@@ -64,6 +65,7 @@ StartingPoint from_row(const json::value& value) {
   take_names("sources", point.sources);
   take_names("strategies", point.strategies);
   take_names("investors", point.investors);
+  json_codec::read(value.at("trades"), JsonPath(), point.trades);
   return point;
 }
 
@@ -92,6 +94,7 @@ void StartingPoint::fold(const Entry& entry, Time machine) {
   folded = entry.offset;
   if (!comes_later(entry.at)) at = entry.at;
   for (const Event& event : entry.events) {
+    trades.fold(event.body);
     if (const auto* paid = std::get_if<InvestorLedgerUpdated>(&event.body)) note_investor(investors, *paid);
     if (event.stream.kind != EntityKind::none) continue;
     if (const auto source = source_in(event.body)) sources.insert(*source);

@@ -8,6 +8,7 @@
 #include <map>
 #include <set>
 
+#include "node/core/trade_origins.hpp"
 #include "persistence/journal.hpp"
 
 namespace tally {
@@ -30,6 +31,7 @@ struct StartingPoint {
   std::set<SignalSourceId> sources;     // that have spoken
   std::set<SignalSourceId> strategies;  // that ever ran here
   std::set<InvestorId> investors;       // as KnownInvestors keeps them
+  TradeOrigins trades{};                // whether they were simulated or real
 
   void fold(const Entry& entry, Time machine = {});  // machine: its own clock
 };

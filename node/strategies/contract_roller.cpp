@@ -101,7 +101,7 @@ bool ContractRoller::step(Role& role, Time now) {
   } else if (const auto* move = std::get_if<ChangeSubscription>(&next)) {
     record(role, {*move}, now);
   } else if (const auto* say = std::get_if<strategy::SayDirection>(&next)) {
-    record(role, {strategy::signal_of(say->intent), say->intent}, now);
+    record(role, {strategy::signal_of_step(say->intent), say->intent}, now);
     role.looked = now;
   } else {
     return false;

@@ -498,8 +498,12 @@ std::vector<strategy::Subscriber> StrategyRunner::subscribers(SignalSourceId str
     account_.reset();
   }
   std::vector<strategy::Subscriber> all;
-  (whole ? *whole : *account_).for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
-    if (state.source == strategy) all.push_back(subscriber_of(SubscriptionId(key.text()), state));
+  ShardReading& reading = whole ? *whole : *account_;
+  reading.for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
+    if (state.source != strategy) return;
+    all.push_back(subscriber_of(SubscriptionId(key.text()), state));
+    // A stopped netting book may hold a late fill, so the roll waits until the book is resumed.
+    if (reading.core().stopped.contains({EntityKind::netting_book, state.product.symbol()})) all.back().flat = false;
   });
   return all;
 }

@@ -35,12 +35,22 @@ constexpr std::chrono::milliseconds backoff_first{50};
 constexpr std::chrono::milliseconds backoff_last{2'000};
 constexpr std::chrono::milliseconds patience_first{1'000};
 constexpr std::chrono::milliseconds patience_last{600'000};
+constexpr std::chrono::milliseconds refused_pause_last{20'000};
 constexpr std::chrono::milliseconds look_again{20};
 constexpr std::chrono::milliseconds drain_max{250};
 
 std::chrono::milliseconds jittered(std::chrono::milliseconds pause) {
   thread_local std::minstd_rand random{std::random_device{}()};
   return std::chrono::milliseconds(std::uniform_int_distribution<std::int64_t>(pause.count() / 2, pause.count() * 3 / 2)(random));
+}
+
+VenueTraits traits_in(const protocol::Welcome& welcome) {
+  return {welcome.simulated, welcome.allows_short, welcome.allows_credit};
+}
+
+[[noreturn]] void throw_venue_failure(const protocol::Failed& failed) {
+  if (failed.login_refused) throw protocol::LoginRefused(failed.error);
+  throw protocol::BadLine("the venue reported an error: " + failed.error);
 }
 
 std::int64_t now_ns() { return std::chrono::steady_clock::now().time_since_epoch().count(); }
@@ -54,6 +64,17 @@ RemoteVenueLink::RemoteVenueLink(Node& node, RemoteVenueOptions options)
       cap_(options_.cap) {}
 
 void RemoteVenueLink::start() { thread_ = std::thread([this] { run(); }); }
+
+void RemoteVenueLink::await_first_login() {
+  std::unique_lock lock(mutex_);
+  wake_.wait_for(lock, std::chrono::milliseconds(order_wait_ms), [this] { return login_tried_; });
+}
+
+void RemoteVenueLink::note_first_login() {
+  std::lock_guard lock(mutex_);
+  login_tried_ = true;
+  wake_.notify_all();
+}
 
 void RemoteVenueLink::perform(const Entry&, const Event& event, Port port) {
   if (port != Port::venue) return;
@@ -111,7 +132,7 @@ void RemoteVenueLink::expire(std::unique_lock<std::mutex>& lock) {
 
 void RemoteVenueLink::run() {
   for (;;) {
-    while (!permitted())
+    while (!permitted() || (options_.created && !options_.created()))
       if (!pause(look_again)) return;
     Connection connection;
     converse(connection);
@@ -119,7 +140,9 @@ void RemoteVenueLink::run() {
       std::lock_guard lock(mutex_);
       if (stopping_) return;
     }
-    if (!pause(pause_after(connection))) return;
+    const std::chrono::milliseconds wait = pause_after(connection);
+    note_first_login();
+    if (!pause(wait)) return;
   }
 }
 
@@ -142,6 +165,14 @@ void RemoteVenueLink::converse(Connection& connection) {
 
 // How long to wait before the next attempt.
 std::chrono::milliseconds RemoteVenueLink::pause_after(const Connection& connection) {
+  if (connection.how == End::refused) {
+    on_trial_ = true;
+    if (std::exchange(said_, connection.why) != connection.why) {
+      spdlog::error("not connected to the venue at {}: {}", options_.address, connection.why);
+      if (options_.refused) options_.refused(connection.why);
+    }
+    return jittered(patience_ = std::clamp(2 * patience_, patience_first, refused_pause_last));
+  }
   if (connection.how == End::not_understood) {
     spdlog::error("the venue at {} is reachable, but the protocol exchange failed: {}", options_.address, connection.why);
     if (!std::exchange(on_trial_, true) && options_.not_understood) options_.not_understood(connection.why);
@@ -175,6 +206,7 @@ void RemoteVenueLink::log_in(Connection& connection) {
   login.node = options_.node;
   login.term = options_.term ? options_.term() : 0;
   login.cancel_on_disconnect = options_.cancel_on_disconnect;
+  if (options_.created) login.created = options_.created().value_or(Time{});
   connection.socket.write_line(protocol::text_of(protocol::ToVenue(login)));
 }
 
@@ -203,10 +235,10 @@ void RemoteVenueLink::try_out(Connection& connection) {
     log_in(connection);
     while (const auto line = connection.socket.read_line(LineSocket::line_max)) {
       const protocol::FromVenue said = protocol::read_from_venue(*line);
-      if (const auto* failed = std::get_if<protocol::Failed>(&said))
-        throw protocol::BadLine("the venue reported an error: " + failed->error);
+      if (const auto* failed = std::get_if<protocol::Failed>(&said)) throw_venue_failure(*failed);
       if (std::holds_alternative<protocol::Kicked>(said)) break;
-      if (std::holds_alternative<protocol::Welcome>(said)) {
+      if (const auto* welcome = std::get_if<protocol::Welcome>(&said)) {
+        check_venue(traits_in(*welcome));
         const VenueStateRequested question{0, "can it be understood", options_.account, {}};
         connection.socket.write_line(protocol::text_of(protocol::ToVenue(protocol::Send{1, question})));
       }
@@ -215,6 +247,9 @@ void RemoteVenueLink::try_out(Connection& connection) {
       connection.welcome = state && state->request == 0;
       if (connection.welcome) break;
     }
+  } catch (const protocol::LoginRefused& refused) {
+    connection.how = End::refused;
+    connection.why = refused.what();
   } catch (const protocol::BadLine& error) {
     connection.how = End::not_understood;
     connection.why = error.what();
@@ -292,6 +327,9 @@ void RemoteVenueLink::listen(Connection& connection) {
   End how = End::lost;
   try {
     while (const auto line = connection.socket.read_line(LineSocket::line_max)) take_line(connection, *line);
+  } catch (const protocol::LoginRefused& refused) {
+    why = refused.what();
+    how = End::refused;
   } catch (const protocol::BadLine& error) {
     why = error.what();
     how = End::not_understood;
@@ -323,9 +361,8 @@ void RemoteVenueLink::take_line(Connection& connection, const std::string& line)
     if (options_.told && connected_) options_.told(bars->number);
     return;
   }
-  if (const auto* welcome = std::get_if<protocol::Welcome>(&said)) return welcomed(connection, welcome->end, welcome->simulated);
-  if (const auto* failed = std::get_if<protocol::Failed>(&said))
-    throw protocol::BadLine("the venue reported an error: " + failed->error);
+  if (const auto* welcome = std::get_if<protocol::Welcome>(&said)) return welcomed(connection, welcome->end, traits_in(*welcome));
+  if (const auto* failed = std::get_if<protocol::Failed>(&said)) throw_venue_failure(*failed);
   if (const auto* kicked = std::get_if<protocol::Kicked>(&said)) {
     std::lock_guard lock(mutex_);
     connection.how = End::kicked;
@@ -334,8 +371,15 @@ void RemoteVenueLink::take_line(Connection& connection, const std::string& line)
   }
 }
 
+void RemoteVenueLink::check_venue(const VenueTraits& traits) const {
+  if (!options_.objection) return;
+  if (const std::string why = options_.objection(traits); !why.empty()) throw protocol::LoginRefused(why);
+}
+
 // Welcomed again on the same connection: the venue may have missed something, and wants to be asked.
-void RemoteVenueLink::welcomed(Connection& connection, Offset end, bool simulated) {
+void RemoteVenueLink::welcomed(Connection& connection, Offset end, const VenueTraits& traits) {
+  check_venue(traits);
+  if (options_.accepted) options_.accepted(traits);
   bool again = false;
   {
     std::lock_guard lock(mutex_);
@@ -343,13 +387,13 @@ void RemoteVenueLink::welcomed(Connection& connection, Offset end, bool simulate
     // A venue that knows less than was told before lost its records: positions will be compared.
     if (!again) last_report_ = std::min(last_report_.value_or(end), end);
   }
-  simulated_ = simulated;
+  simulated_ = traits.simulated;
   connected_ = true;
   if (!again && options_.welcomed) options_.welcomed(end);  // the newest bars came before
   spdlog::info("logged in to the venue at {} as node {} for account {}", options_.address, options_.node,
                options_.account.text());
   deliver(RequestReconciliation{fresh_key(), "reconnect"}, 0);
-  wake_.notify_all();
+  note_first_login();   // also wakes the writer
 }
 
 void RemoteVenueLink::answered(Connection& connection, std::uint64_t number, bool accepted, const std::string& refusal) {

@@ -15,7 +15,7 @@
 //  - A login ends the session of whoever spoke for the account before; so none is tried while may_act() says no.
 //  - A venue that is there, and says what cannot be read or refuses this node, is not one that is gone: it is on record once, and
 //    then tried on a connection of which the account hears nothing, until it answers a question for its records in words that can
-//    be read.
+//    be read. The same holds for a venue to which the account objects, but a refused login is tried at least every 30 s.
 //
 // Pauses between attempts double from 50 ms to 2 s, with jitter; a session that another login ended waits 2 s. Those of a venue
 // that is not understood double from 1 s to 10 minutes.
@@ -35,6 +35,7 @@
 #include "actors/host/live/node.hpp"
 #include "node/venue/send_cap.hpp"
 #include "node/venue/venue_port.hpp"
+#include "venues/venue_traits.hpp"
 
 namespace tally {
 
@@ -55,6 +56,10 @@ struct RemoteVenueOptions {
   std::function<void(std::span<const BarObserved>)> show;            // bars that the venue was shown, on a thread of the link
   std::function<void(Offset)> told;                      // everything that the venue recorded up to this number was passed on
   std::function<void(Offset)> welcomed;                  // its records end there; as told
+  std::function<std::optional<Time>()> created{};        // Login::created; no login is tried while it returns nothing
+  std::function<std::string(const VenueTraits&)> objection{};  // why the account must not use this venue; empty: it may
+  std::function<void(const VenueTraits&)> accepted{};    // a session began; called before any of its numbered reports
+  std::function<void(const std::string& why)> refused{};  // the venue refused the login, or the account objected
 };
 
 class RemoteVenueLink final : public VenuePort {
@@ -73,6 +78,8 @@ class RemoteVenueLink final : public VenuePort {
 
   // Connects from now on, on threads of its own. Once, and not before the account's shard is started.
   void start();
+  // Returns when the first login has succeeded or failed, or after order_wait_ms.
+  void await_first_login();
   void perform(const Entry& entry, const Event& event, Port port) override;
   // As the venue said of itself when it welcomed this node; false before.
   bool simulated() const override { return simulated_; }
@@ -88,7 +95,7 @@ class RemoteVenueLink final : public VenuePort {
     Clock::time_point since;
   };
   struct Connection;
-  enum class End : std::uint8_t { lost, kicked, not_understood };
+  enum class End : std::uint8_t { lost, kicked, not_understood, refused };
 
   void run();
   void converse(Connection& connection);
@@ -101,7 +108,9 @@ class RemoteVenueLink final : public VenuePort {
   void send(Connection& connection, Hop hop);
   void listen(Connection& connection);
   void take_line(Connection& connection, const std::string& line);
-  void welcomed(Connection& connection, Offset end, bool simulated);
+  void check_venue(const VenueTraits& traits) const;
+  void welcomed(Connection& connection, Offset end, const VenueTraits& traits);
+  void note_first_login();
   void answered(Connection& connection, std::uint64_t number, bool accepted, const std::string& refusal);
   void expire(std::unique_lock<std::mutex>& lock);
   void doubt_unanswered(Connection& connection, std::unique_lock<std::mutex>& lock);
@@ -132,6 +141,7 @@ class RemoteVenueLink final : public VenuePort {
   std::optional<Offset> last_report_;
   Connection* connection_ = nullptr;  // that stop() shuts
   bool stopping_ = false;
+  bool login_tried_ = false;
   std::thread thread_;
 };
 

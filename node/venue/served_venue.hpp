@@ -12,6 +12,7 @@
 
 #include "actors/host/live/outcome.hpp"
 #include "persistence/journal.hpp"
+#include "venues/venue_traits.hpp"
 
 namespace tally {
 
@@ -51,6 +52,11 @@ class ServedVenue {
   virtual void settle() = 0;                             // returns when all that was taken is answered
   // Registers the listener; an empty one removes it. Overrides store it, so it is passed by value.
   virtual void ring(VenueListener) {}  // NOLINT(performance-unnecessary-value-param)
+
+  // Called at each login. `created` tells accounts of one name apart, and is ns 0 if the node did not send it. Returns the reason
+  // for refusing the login, or an empty string.
+  virtual std::string log_in(AccountId account, Time /*created*/) { return refusal(account); }
+  virtual VenueTraits traits() const { return {simulated()}; }
 };
 
 }  // namespace tally

@@ -12,7 +12,8 @@
 namespace tally {
 
 VenueNode::VenueNode(const Profile& profile, std::shared_ptr<Journal> journal)
-    : products_(profile.products), shard_(venue_shard_of(profile.venue.venue)), journal_(std::move(journal)) {
+    : products_(profile.products), traits_{true, profile.venue_reach.allow_short, profile.venue_reach.allow_credit},
+      shard_(venue_shard_of(profile.venue.venue)), journal_(std::move(journal)) {
   for (const Symbol shard : journal_->shards())
     if (shard != shard_)
       throw ProfileError("the journal belongs to '" + std::string(shard.text()) + "', but the profile is for '" +

@@ -40,6 +40,7 @@ class VenueNode final : public ServedVenue {
   Symbol shard() const override { return shard_; }
   Time now() const override { return time_->now(); }
   bool simulated() const override { return true; }
+  VenueTraits traits() const override { return traits_; }
   void settle() override { node_->settle(); }
 
  private:
@@ -47,6 +48,7 @@ class VenueNode final : public ServedVenue {
   void remember(std::span<const BarObserved> bars);
 
   const std::vector<ProductDefined> products_;
+  const VenueTraits traits_;
   Symbol shard_;
   std::shared_ptr<Journal> journal_;
   std::shared_ptr<TimeAuthority> time_;

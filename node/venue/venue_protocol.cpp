@@ -39,6 +39,10 @@ bool flag_in(const json::object& line, std::string_view key) {
   return value.get_bool();
 }
 
+bool flag_in(const json::object& line, std::string_view key, bool if_absent) {
+  return line.contains(key) ? flag_in(line, key) : if_absent;
+}
+
 json::array bars_out(const std::vector<BarObserved>& bars) {
   json::array out;
   for (const BarObserved& bar : bars) out.push_back(to_json(Message(bar)));
@@ -96,6 +100,7 @@ Login login_in(const json::object& line) {
   login.term = number_in(line, "term");
   if (line.if_contains("after")) login.after = number_in(line, "after");
   login.cancel_on_disconnect = flag_in(line, "cancel_on_disconnect");
+  if (line.if_contains("created")) login.created.ns = static_cast<std::int64_t>(number_in(line, "created"));
   return login;
 }
 
@@ -112,6 +117,7 @@ struct ObjectOf {
     json::object out{{"op", "login"}, {"protocol", version}, {"account", login.account.text()}, {"node", login.node},
                      {"term", login.term}, {"cancel_on_disconnect", login.cancel_on_disconnect}};
     if (login.after) out["after"] = *login.after;
+    if (login.created.ns > 0) out["created"] = login.created.ns;
     return out;
   }
   json::object operator()(const Send& send) const {
@@ -126,8 +132,11 @@ struct ObjectOf {
   json::object operator()(const Ping&) const { return {{"op", "ping"}}; }
 
   json::object operator()(const Welcome& welcome) const {
-    return {{"op", "welcome"}, {"session", welcome.session}, {"venue", welcome.venue}, {"end", welcome.end},
-            {"simulated", welcome.simulated}};
+    json::object line{{"op", "welcome"}, {"session", welcome.session}, {"venue", welcome.venue}, {"end", welcome.end},
+                      {"simulated", welcome.simulated}};
+    if (!welcome.allows_short) line["allows_short"] = false;
+    if (!welcome.allows_credit) line["allows_credit"] = false;
+    return line;
   }
   json::object operator()(const Taken& taken) const {
     json::object line{{"op", "taken"}, {"number", taken.number}, {"accepted", taken.accepted}, {"refusal", taken.refusal}};
@@ -149,7 +158,11 @@ struct ObjectOf {
   }
   json::object operator()(const Kicked& kicked) const { return {{"op", "kicked"}, {"by", kicked.by}}; }
   json::object operator()(const Pong& pong) const { return {{"op", "pong"}, {"number", pong.number}}; }
-  json::object operator()(const Failed& failed) const { return {{"op", "failed"}, {"error", failed.error}}; }
+  json::object operator()(const Failed& failed) const {
+    json::object line{{"op", "failed"}, {"error", failed.error}};
+    if (failed.login_refused) line["login_refused"] = true;
+    return line;
+  }
   json::object operator()(const Audited& audited) const { return {{"op", "audited"}, {"audit", json::parse(audited.json)}}; }
 };
 
@@ -169,7 +182,7 @@ FromVenue from_venue_of(const json::object& line) {
   const std::string op = text_in(line, "op");
   if (op == "welcome")
     return Welcome{number_in(line, "session"), text_in(line, "venue"), number_in(line, "end"),
-                   line.contains("simulated") && flag_in(line, "simulated")};
+                   flag_in(line, "simulated", false), flag_in(line, "allows_short", true), flag_in(line, "allows_credit", true)};
   if (op == "taken") {
     const std::string refusal = text_in(line, "refusal");
     return Taken{number_in(line, "number"), flag_in(line, "accepted"), refusal, refusal_code_in(line, refusal)};
@@ -180,7 +193,7 @@ FromVenue from_venue_of(const json::object& line) {
     return Taped{text_in(line, "venue"), entries_in(line), number_in(line, "through"), number_in(line, "end")};
   if (op == "kicked") return Kicked{text_in(line, "by")};
   if (op == "pong") return Pong{number_in(line, "number")};
-  if (op == "failed") return Failed{text_in(line, "error")};
+  if (op == "failed") return Failed{text_in(line, "error"), flag_in(line, "login_refused", false)};
   if (op == "audited") return Audited{json::serialize(field(line, "audit"))};
   throw BadLine("unknown op '" + op + "'");
 }

@@ -26,6 +26,11 @@ struct BadLine : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+// A login that was understood and refused.
+struct LoginRefused : BadLine {
+  using BadLine::BadLine;
+};
+
 // ---- to the venue ----
 struct Login {
   AccountId account;
@@ -33,6 +38,7 @@ struct Login {
   std::uint64_t term = 0;            // of its leadership; for the record
   std::optional<Offset> after;       // reports from this number on, its own included; none: those that come from now on
   bool cancel_on_disconnect = false;
+  Time created{};                    // when the account's first journal entry was recorded; ns 0: not stated
 };
 // An OrderCommanded, OrderChangeCommanded, OrderCancelCommanded or VenueStateRequested of the session's account.
 struct Send {
@@ -58,6 +64,8 @@ struct Welcome {
   std::string venue;
   Offset end = 0;                    // number of the last report there is
   bool simulated = false;            // nobody's money is here: what it does not say it is not
+  bool allows_short = true;          // these two are sent only if they are false
+  bool allows_credit = true;
 };
 // A line of the session was taken; every report that it led to at once came before.
 struct Taken {
@@ -88,6 +96,7 @@ struct Pong {
 };
 struct Failed {
   std::string error;                 // the connection ends
+  bool login_refused = false;
 };
 struct Audited {
   std::string json;                  // of an audit: see venue_audit.hpp

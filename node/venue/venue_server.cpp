@@ -141,6 +141,9 @@ void VenueServer::serve(LineSocket& socket) {
     protocol::ToVenue first = protocol::read_to_venue(*line);
     if (const auto* login = std::get_if<protocol::Login>(&first)) serve_session(socket, *login);
     else serve_visitor(socket, std::move(first));
+  } catch (const protocol::LoginRefused& refused) {
+    bad_line(nullptr, refused.what());
+    socket.write_line(said(protocol::Failed{refused.what(), true}));
   } catch (const std::exception& error) {  // a bad line, or one without an end; it went away; what it asked for cannot be read
     bad_line(nullptr, error.what());
     socket.write_line(said(protocol::Failed{error.what()}));
@@ -203,7 +206,7 @@ void VenueServer::serve_session(LineSocket& socket, const protocol::Login& login
 }
 
 VenueServer::SessionPtr VenueServer::admit(LineSocket& socket, const protocol::Login& login) {
-  if (const std::string why = node_.refusal(login.account); !why.empty()) throw protocol::BadLine(why);
+  if (const std::string why = node_.log_in(login.account, login.created); !why.empty()) throw protocol::LoginRefused(why);
   std::lock_guard lock(mutex_);
   SessionPtr& place = sessions_[login.account];
   const auto session = std::make_shared<Session>(next_session_++, socket, login);
@@ -298,8 +301,9 @@ void VenueServer::write_all(const SessionPtr& session) {
       session->socket.write_line(said(protocol::Bars{session->end_at_login, {bar}}));
     for (Message& report : node_.standing_reports()) session->socket.write_line(said(protocol::Report{0, std::move(report)}));
     const auto welcome = [&](Offset end) {
-      session->socket.write_line(
-          said(protocol::Welcome{session->number, std::string(node_.shard().text()), end, node_.simulated()}));
+      const VenueTraits traits = node_.traits();
+      session->socket.write_line(said(protocol::Welcome{session->number, std::string(node_.shard().text()), end, traits.simulated,
+                                                        traits.allows_short, traits.allows_credit}));
     };
     welcome(session->end_at_login);
     for (;;) {

@@ -1,6 +1,8 @@
 #include "node/views/ledger_export.hpp"
 
 #include <algorithm>
+#include <set>
+#include <utility>
 
 #include "actors/investor/investor.hpp"
 #include "market/lots/correction.hpp"
@@ -86,16 +88,12 @@ void write_transfer(LedgerFile& file, Time at, const std::string& what, const st
   if (amount != Money{}) file.transaction(at, what, {{to, file.money(amount)}, {from, file.money(-amount)}});
 }
 
-// What has no owner of its own in the fact: whose subscription it is, and which product.
-struct Owner {
-  InvestorId investor;
-  ProductId product;
-};
-using Owners = std::map<SubscriptionId, Owner>;
+// The investor of each subscription: the first to add its name. An attempt by another investor is denied.
+using Owners = std::map<SubscriptionId, InvestorId>;
 
 // What the provider took, or brought, and an operator gave to somebody: a cost of trading, or less of it.
 void write_cash_drift(LedgerFile& file, Owners& owners, Time at, const DriftResolved& drift) {
-  const InvestorId investor = drift.subscription ? owners[*drift.subscription].investor : drift.investor.value_or(InvestorId{});
+  const InvestorId investor = drift.subscription ? owners[*drift.subscription] : drift.investor.value_or(InvestorId{});
   if (!file.wants(investor)) return;
   const std::string cash = drift.subscription ? place_of(investor, *drift.subscription, "Cash") : cash_of(investor);
   const std::string fees =
@@ -107,7 +105,7 @@ void write_event(LedgerFile& file, Owners& owners, Time at, const Message& body)
   std::visit(
       [&]<class M>(const M& fact) {
         if constexpr (std::same_as<M, SubscriptionUpdated>) {
-          owners[fact.subscription] = {fact.investor, fact.product};
+          owners.try_emplace(fact.subscription, fact.investor);
         } else if constexpr (std::same_as<M, InvestorLedgerUpdated>) {
           const char* other = fact.amount < Money{} ? ":Withdrawals" : ":Deposits";
           if (file.wants(fact.investor))
@@ -120,7 +118,7 @@ void write_event(LedgerFile& file, Owners& owners, Time at, const Message& body)
           write_transfer(file, at, "buffer " + std::string(fact.key.text()), cash_of(fact.investor),
                          buffer_of(fact.investor), sum);
         } else if constexpr (std::same_as<M, CapitalAllotted> || std::same_as<M, CapitalReleased>) {
-          if (!file.wants(fact.investor)) return;
+          if (!file.wants(fact.investor) || owners[fact.subscription] != fact.investor) return;
           const Money amount = std::same_as<M, CapitalAllotted> ? fact.amount : -fact.amount;
           write_transfer(file, at,
                          (std::same_as<M, CapitalAllotted> ? "allotted " : "released ") + std::string(fact.key.text()),
@@ -133,11 +131,11 @@ void write_event(LedgerFile& file, Owners& owners, Time at, const Message& body)
           const Trade trade{fact.batch.product, fact.mid, fact.multiplier, "cross " + text_of(fact.batch), at};
           for (const SplitRow& row : fact.rows) write_row(file, trade, row);
         } else if constexpr (std::same_as<M, FillCorrected>) {
-          for (const CorrectedRow& row : fact.rows)
+          for (CorrectedRow row : fact.rows)
             for (const LotFill& fill : trades_of(fact, row.quantity)) {
               const Trade trade{fact.product, fill.price, fact.multiplier, std::string(fill.execution.text()), at};
               const Money cash = -notional(fill.price, fill.quantity, fact.multiplier) - row.fee;
-              write_row(file, trade, {row.intent, row.investor, fill.quantity, cash, row.fee, {}});
+              write_row(file, trade, {row.intent, row.investor, fill.quantity, cash, std::exchange(row.fee, {}), {}});
             }
         } else if constexpr (std::same_as<M, DriftResolved>) {
           if (fact.resolution != DriftResolution::assigned) return;
@@ -146,7 +144,7 @@ void write_event(LedgerFile& file, Owners& owners, Time at, const Message& body)
           const Trade trade{fact.product, fact.price, fact.multiplier, "drift " + std::to_string(fact.drift), at};
           SplitRow row;
           row.intent.subscription = *fact.subscription;
-          row.investor = owners[*fact.subscription].investor;
+          row.investor = owners[*fact.subscription];
           row.quantity = fact.quantity;
           row.cash = -notional(fact.price, fact.quantity, fact.multiplier);
           write_row(file, trade, row);
@@ -155,13 +153,14 @@ void write_event(LedgerFile& file, Owners& owners, Time at, const Message& body)
       body);
 }
 
-void write_assertions(LedgerFile& file, ShardReading& reading, Time at) {
+// An investor entity also exists for a name that only denied commands have used. It is not in `known`, and holds nothing.
+void write_assertions(LedgerFile& file, ShardReading& reading, const std::set<InvestorId>& known, Time at) {
   std::vector<Line> lines;
   const auto assert_money = [&](const std::string& account, Money amount) {
     lines.push_back({account, file.money(Money{}) + " = " + file.money(amount)});
   };
   reading.for_each<Investor>([&](Symbol key, const Investor::State& state) {
-    if (!file.wants(InvestorId(key))) return;
+    if (!file.wants(InvestorId(key)) || !known.contains(InvestorId(key))) return;
     assert_money(cash_of(InvestorId(key)), state.unallotted);
     assert_money(buffer_of(InvestorId(key)), state.buffer);
   });
@@ -195,21 +194,25 @@ std::string ledger_export(const Journal& journal, Symbol account, const std::opt
   Owners owners;
   Time at = first_time(journal, account);
   std::optional<LedgerFile> file;
-  std::map<ProductId, bool> products;
+  std::set<InvestorId> investors;
   for_each_entry(journal, account, 1, journal.committed(account), [&](const Entry& entry) {
     at = std::max(at, entry.at);
     for (const Event& event : entry.events) {
       if (const auto* configured = std::get_if<AccountConfigured>(&event.body); configured && !file)
         currency = configured->currency;
-      if (std::holds_alternative<InvestorLedgerUpdated>(event.body) && !file) file.emplace(currency, only);
+      if (const auto* paid = std::get_if<InvestorLedgerUpdated>(&event.body)) {
+        investors.insert(paid->investor);
+        if (!file) file.emplace(currency, only);
+      }
       if (file) write_event(*file, owners, at, event.body);
       else if (const auto* added = std::get_if<SubscriptionUpdated>(&event.body))
-        owners[added->subscription] = {added->investor, added->product};
+        owners.try_emplace(added->subscription, added->investor);
     }
   });
   if (!file) file.emplace(currency, only);
   ShardReading reading(journal, account);
-  write_assertions(*file, reading, at);
+  for (const auto& [subscription, investor] : owners) investors.insert(investor);
+  write_assertions(*file, reading, investors, at);
   return "; account " + std::string(account.text()) + ", entries 1 to " + std::to_string(journal.committed(account)) +
          "\n\n" + file->text();
 }

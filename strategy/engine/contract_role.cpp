@@ -90,9 +90,18 @@ ContractStep next_step(const ContractRole& role, std::span<const Subscriber> sub
   if (std::ranges::any_of(subscribers, [&](const Subscriber& one) { return is_elsewhere(one) && !one.flat; })) return {};
   if (!outlook.priced) return {};
   StrategyIntent intent = opening(role);
-  if (const auto mover = std::ranges::find_if(subscribers, is_elsewhere); mover != subscribers.end())
-    return ChangeSubscription{signal_key_of(intent), mover->subscription, mover->investor, mover->terms, mover->entry, role.next};
+  if (const auto mover = std::ranges::find_if(subscribers, is_elsewhere); mover != subscribers.end()) {
+    ChangeSubscription move{signal_key_of(intent), mover->subscription, mover->investor, mover->terms, mover->entry, role.next};
+    move.only.emplace();  // the product alone: the terms may have changed since they were read
+    return move;
+  }
   return SayDirection{std::move(intent)};
+}
+
+SendSignal signal_of_step(const StrategyIntent& intent) {
+  SendSignal signal = signal_of(intent);
+  signal.roll = intent.rule == roll_rule;
+  return signal;
 }
 
 bool waits(const ContractRole& role) { return role.choice == ContractChoice::found; }

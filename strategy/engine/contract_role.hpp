@@ -80,6 +80,9 @@ using ContractStep = std::variant<std::monostate, ChooseContract, DefineContract
 // Nothing: there is nothing to be done until another fact, or a price, comes.
 ContractStep next_step(const ContractRole& role, std::span<const Subscriber> subscribers, const ContractOutlook& outlook);
 
+// The signal of a SayDirection step. That of a roll is marked, so that it reopens only the positions that the roll closed.
+SendSignal signal_of_step(const StrategyIntent& intent);
+
 // Whether the next step waits for subscribers or for a price.
 bool waits(const ContractRole& role);
 

@@ -3,7 +3,7 @@
 #include "examples/own_broker/line_exchange.hpp"
 #include "node/broker/broker_process.hpp"
 #include "tests/broker/account_of_broker.hpp"
-#include "tests/broker/desk_at_home.hpp"
+#include "tests/broker/desk_with_door.hpp"
 
 using namespace tally;
 
@@ -12,30 +12,7 @@ namespace {
 const ProductId btc("BTC-USD");
 const ProductId spy("SPY");
 
-// A desk with its door, and a broker that the test plays.
-struct DeskWithDoor {
-  explicit DeskWithDoor(std::unique_ptr<DeskAtHome> its_desk = DeskAtHome::open())
-      : desk(std::move(its_desk)),
-        history(directory.path() / "history.jsonl"),
-        server(desk->node, history, LineSocket::listen_tcp("127.0.0.1:0"), [] { return std::string("{}"); }, {}) {
-    desk->adapter.on_ask = [this](const VenueStateRequested& question) {
-      VenueStateReported state;
-      state.request = question.request;
-      state.complete = desk->node.standing_now().connected;
-      state.executions = desk->node.executions(question.executions_from);
-      for (const DeskOrder& order : desk->node.open_orders())
-        state.open_orders.push_back(said_of(std::string(order.command.order.text()).c_str(), ExecutionType::status));
-      state.positions = desk->node.positions();
-      desk->node.say({state});
-    };
-  }
-  TemporaryDirectory directory;
-  std::unique_ptr<DeskAtHome> desk;
-  VenueHistory history;
-  VenueServer server;
-};
-
-// The same with the small broker of examples/, in a directory.
+// The small broker of examples/, in a directory.
 struct LineBroker {
   LineBroker() {
     auto adapter =

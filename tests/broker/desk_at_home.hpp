@@ -66,9 +66,15 @@ inline std::vector<ProductDefined> desk_products() {
 class DeskAtHome {
  public:
   explicit DeskAtHome(std::shared_ptr<Journal> its_journal = std::make_shared<MemoryJournal>(),
-                      std::vector<OrderCommanded> arrived = {})
+                      std::vector<OrderCommanded> arrived = {}, VenueTraits traits = {})
       : journal(std::move(its_journal)),
-        node({VenueId("paper"), AccountId("demo"), desk_products(), std::move(arrived), [this] { return !disk_is_full; }, {}},
+        node({VenueId("paper"),
+              AccountId("demo"),
+              desk_products(),
+              std::move(arrived),
+              [this] { return !disk_is_full; },
+              {},
+              traits},
              journal, adapter) {}
   // Live and connected.
   static std::unique_ptr<DeskAtHome> open(std::shared_ptr<Journal> journal = std::make_shared<MemoryJournal>()) {

@@ -3,6 +3,7 @@
 
 #include "actors/tables/row_text.hpp"
 #include "files/time_text.hpp"
+#include "messages/formats.hpp"
 #include "messages/stored_codec.hpp"
 #include "node/paper/paper_book.hpp"
 #include "tests/paper/paper_story.hpp"
@@ -72,8 +73,17 @@ TEST_CASE("What an account on paper closed stands in a table of its own, numbere
     CHECK(row->accountId.text() == "paper:" + std::string(row->strategyId.text()));
     CHECK(row->matchId == ++numbers[row->accountId]);
     CHECK(row->realizedPnl == notional(row->sellPrice - row->buyPrice, row->matchedQty, 1));
+    CHECK(row->buyFillId.text().starts_with(std::string(row->buyOrderId.text()) + '-'));
+    CHECK(row->sellFillId.text().starts_with(std::string(row->sellOrderId.text()) + '-'));
   }
   CHECK(numbers.size() == 2);
+}
+
+TEST_CASE("Paper accounts decide under the newest rules") {
+  const PaperStory story(0);
+  PaperBook book({});
+  rows_of(book, *story.journal);
+  CHECK(book.known().accounts.at(trend).pair.account.core.rules == newest_rules);
 }
 
 TEST_CASE("What live lets pass changes nothing on paper, and the same journal gives the same rows") {

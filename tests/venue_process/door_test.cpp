@@ -116,13 +116,13 @@ TEST_CASE("Lines that are none are answered, written down, and end only their ow
         "this venue supports only protocol version 1");
   CHECK(ends_with([](RawClient& bad) {
           bad.say(protocol::Send{1, order_of("o-1")});
-        }) == "this request requires a login on a separate connection");
+        }).starts_with("this request requires a login on a separate connection"));
   CHECK(ends_with([&](RawClient& bad) {
           protocol::Login login = login_of("x");
           login.account = AccountId("third");
           bad.say(login);
           bad.say(protocol::Send{1, other});
-        }) == "the session belongs to another account");
+        }).starts_with("the session belongs to another account"));
   {
     RawClient bad(venue.server.address());
     try {  // longer than a line may be, without an end

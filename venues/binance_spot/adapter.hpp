@@ -4,6 +4,7 @@
 
 #include <memory>
 
+#include "venues/binance_spot/networks.hpp"
 #include "venues/binance_spot/requests.hpp"
 #include "venues/broker.hpp"
 
@@ -23,6 +24,7 @@ class BinanceSpot : public BrokerAdapter {
   void change(const OrderChangeCommanded& change, const DeskOrder& order) override;
   void ask(const VenueStateRequested& question) override;
   std::vector<BrokerCheck> check() override;
+  VenueTraits traits() const override { return {is_test_network(settings_.hosts), false, false}; }
 
  private:
   struct Running;

@@ -50,6 +50,8 @@ struct ShardOptions {
   std::function<void(const Entry&, const Event&, Port)> effect;
   // As DeterministicHost::Fault; for tests.
   std::function<std::string(const EntityRef&, Offset, std::uint32_t attempt)> fault;
+  // The venue is another process and may outlive this journal, so client order ids include the journal's generation.
+  bool external_venue = false;
 };
 
 class Node {

@@ -150,9 +150,10 @@ void ShardActor::recover() {
   const Offset unsaved = end - saved_;   // a snapshot is due, but not in the first moments: others wait
   snapshot_at_ = end - std::min(unsaved, options_.snapshot_every - std::min(options_.snapshot_every, quiet_after_start));
   relay_->lead_to(caf::actor_cast<caf::actor_addr>(this));
-  inlet_.offer(own_input(ShardStarted{services_.node, services_.build, now,
-                                      services_.journal->later_generation(core_.shard()), options_.rules},
-                         "node"));
+  const bool unique_ids = options_.external_venue && options_.rules >= 6;
+  const std::uint64_t generation =
+      unique_ids ? services_.journal->generation(core_.shard()) : services_.journal->later_generation(core_.shard());
+  inlet_.offer(own_input(ShardStarted{services_.node, services_.build, now, generation, options_.rules}, "node"));
   if (open_step) begin_step(open_step);
   pump();
 }

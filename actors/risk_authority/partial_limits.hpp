@@ -1,0 +1,18 @@
+// Merging of a partial ChangeLimits into the limits in force, so that a sender never has to know the limits that it leaves alone.
+#pragma once
+
+#include <string>
+
+#include "messages/risk.hpp"
+
+namespace tally {
+
+inline constexpr std::string_view picker_key_field = "picker_key";
+
+// The first name in `change.only` that is no field; nothing if all are known.
+std::optional<std::string> unknown_limit_field(const ChangeLimits& change);
+
+// The limits after `change`.
+RiskLimits merged_limits(RiskLimits in_force, const ChangeLimits& change);
+
+}  // namespace tally

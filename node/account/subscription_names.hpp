@@ -1,0 +1,28 @@
+// The investor of each subscription name in an account. An investor entity cannot see the names of other investors, so the
+// command queue looks them up here. Any thread may call it.
+#pragma once
+
+#include <map>
+#include <mutex>
+
+#include "persistence/journal.hpp"
+
+namespace tally {
+
+class SubscriptionNames {
+ public:
+  // Whether another investor has the name, as of the committed entries. Reads the entries since the last call.
+  bool is_taken(const Journal& journal, Symbol account, const AddSubscription& add);
+
+ private:
+  struct Owners {
+    Offset through = 0;
+    std::map<SubscriptionId, InvestorId> investors;
+    BOOST_DESCRIBE_CLASS(Owners, (), (through, investors), (), ())
+  };
+
+  std::mutex mutex_;
+  Owners owners_;
+};
+
+}  // namespace tally
