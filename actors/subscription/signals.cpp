@@ -120,10 +120,9 @@ void keep_flat(const State& state, const Moment& moment, Outlet& out) {
 }
 
 // As much of an entry as its leverage allows, at the last price and beside the position that it `keeps`.
-Quantity affordable_part(const State& state, Quantity entry, Quantity keeps) {
+Quantity affordable_part(const State& state, Quantity entry, Quantity keeps, Money equity) {
   if (state.price <= Price{} || state.lot <= Quantity{}) return entry;
-  const Money equity = std::max(virtual_capital(state, state.price), Money{});
-  const Money budget = scaled(equity, entry_leverage(state), Ratio::whole(1), Rounding::down);
+  const Money budget = scaled(std::max(equity, Money{}), entry_leverage(state), Ratio::whole(1), Rounding::down);
   const Money left = std::max(budget - abs(notional(state.price, keeps, state.multiplier)), Money{});
   const Int128 lots = left.units() / notional(state.price, state.lot, state.multiplier).units();
   const Quantity most = Quantity::from_units(lots * state.lot.units());
@@ -131,13 +130,17 @@ Quantity affordable_part(const State& state, Quantity entry, Quantity keeps) {
 }
 
 // Wants again what an order would have brought that was cancelled for others, as far as its terms still allow.
-void ask_again(const State& state, const Moment& moment, Outlet& out) {
+// `released` left the cash in this decision.
+void ask_again(const State& state, Money released, const Moment& moment, Outlet& out) {
   const Quantity rest = outstanding(state);
   IntentCreated intent = next_intent(state, moment, IntentReason::signal, state.heard->key);
   if (sign(state.position) == -sign(rest)) intent.close = abs(state.position) < abs(rest) ? -state.position : rest;
   if (state.terms.active && !state.investor_insolvent && (state.allows_short || rest > Quantity{}))
     intent.open = rest - intent.close;
-  if (moment.rules >= 6) intent.open = affordable_part(state, intent.open, state.position + intent.close);
+  if (moment.rules >= 6) {
+    intent.virtual_capital -= released;
+    intent.open = affordable_part(state, intent.open, state.position + intent.close, intent.virtual_capital);
+  }
   intent.target = state.position + intent.close + intent.open;
   if (intent.open != Quantity{}) {
     intent.stop_loss_ratio = state.intent->stop_loss_ratio;
@@ -227,7 +230,7 @@ void after_intent(const State& state, const RuleId& why, const Moment& moment, O
     if (!step.finished) return;
   }
   if (held_flat(state)) return;
-  if (again && !over.cancelling) ask_again(state, moment, out);  // a signal in between only repeated it
+  if (again && !over.cancelling) ask_again(state, step.released, moment, out);  // a signal in between only repeated it
   else if (over.newer_signal)
     open_position(state, step.released, why == given_back::not_judged || is_stale(*state.heard, moment), moment, out);
 }

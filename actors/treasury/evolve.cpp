@@ -109,6 +109,14 @@ void note_payables(const HeldMarket& market, Money amount, ProRataBasis basis, U
   }
 }
 
+// If positions have changed since a payment that longs and shorts share, its shares are not known here and have no bound.
+void note_unknown_payables(const HeldMarket& market, Time at, UnassignedDrift& drift) {
+  const auto traded_since = [at](const auto& holder) { return holder.second.traded_at > at; };
+  if (market.holders.size() < 2 || std::ranges::none_of(market.holders, traded_since)) return;
+  for (const auto& [subscription, holder] : market.holders)
+    if (holder.held_since(at)) drift.payable[holder.investor] = boundary::amount_max;
+}
+
 // Whether inputs that are queued for this entity may include a report from the broker.
 bool carries_broker_facts(const EntityRef& entity) {
   return entity.kind == EntityKind::broker_session || entity.kind == EntityKind::netting_book ||
@@ -184,7 +192,10 @@ void Treasury::evolve(State& state, const DriftDetected& found) {
   const auto market = state.markets.find(found.product);
   const bool by_position = found.kind == DriftKind::cash && found.currency.empty() && market != state.markets.end();
   if (by_position && added < Money{}) drift.charges -= added;
-  if (by_position) note_payables(market->second, added, basis_named_by(found.cause).value_or(ProRataBasis::net_side), drift);
+  const ProRataBasis basis = basis_named_by(found.cause).value_or(ProRataBasis::net_side);
+  if (by_position) note_payables(market->second, added, basis, drift);
+  if (by_position && basis == ProRataBasis::all_holders && state.allows_short)
+    note_unknown_payables(market->second, origin.last_at, drift);
   state.drifts.insert_or_assign(found.drift, std::move(drift));
 }
 

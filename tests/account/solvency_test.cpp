@@ -118,6 +118,21 @@ TEST_CASE("A short's part of an unassigned dividend is held back, and shares of 
   account.check_replay();
 }
 
+TEST_CASE("Funding that is reported after positions have changed holds back all of its holders' equity") {
+  PooledAccount account;
+  account.deposit("bob", 100);
+  account.join("ann", 10'000);
+  account.join("cy", 9'000);
+  account.signal("ann", 1);
+  account.signal("cy", -1);
+  const Time charged_at = account.rig.now;
+  account.price("100");
+  account.signal("cy", 0);
+  account.submit(VenueFactReported{ExecutionId("f"), {}, account.product, {}, {}, Money::whole(-10), "", "funding", charged_at});
+  CHECK(account.solvency("ann").available == Money{});
+  CHECK(account.solvency("bob").held_back() == Money{});
+}
+
 TEST_CASE("A fee and a signed payment in one drift are both held back") {
   PooledAccount account;
   account.join("ann", 1'000);
