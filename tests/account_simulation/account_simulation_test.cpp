@@ -122,5 +122,10 @@ TEST_CASE("Shrinking reduces a history to the few steps that matter") {
   REQUIRE(has_fill(whole));
   const Scenario shrunk = shrink(whole, has_fill);
   CHECK(has_fill(shrunk));
-  CHECK(shrunk.steps.size() <= 8);
+  CHECK(shrunk.steps.size() < whole.steps.size() / 8);
+  for (std::size_t i = 0; i < shrunk.steps.size(); ++i) {
+    Scenario shorter = shrunk;
+    shorter.steps.erase(shorter.steps.begin() + static_cast<std::ptrdiff_t>(i));
+    CHECK_FALSE(has_fill(shorter));
+  }
 }

@@ -23,7 +23,9 @@ void MandateChecks::take(const Message& event) {
       violate("a loss limit acts only below its level", reached->subscription, "was closed at an equity of", equity);
     mandate.loss_limit.reset();
     mandate.terms.active = false;
+    mandate.exiting = true;
   }
+  if (const auto* closed = std::get_if<LossLimitClosed>(&event)) mandates_.at(closed->subscription).exiting = false;
 }
 
 // ---- terms
@@ -141,7 +143,7 @@ void MandateChecks::check_release(const CapitalReleased& released) const {
 void MandateChecks::check_loss_limits() const {
   if (oracle_.input_was_quarantined()) return;
   for (const auto& [subscription, mandate] : mandates_) {
-    if (!mandate.loss_limit) continue;
+    if (!mandate.loss_limit || mandate.exiting) continue;
     const Oracle::SubscriptionBook& book = oracle_.subscriptions().at(subscription);
     if (book.balances.position(book.product) != Quantity{} && oracle_.equity(book) < *mandate.loss_limit)
       violate("a loss limit acts at once", subscription, "has an equity of", oracle_.equity(book), "and a limit of",

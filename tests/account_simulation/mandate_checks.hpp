@@ -13,6 +13,7 @@ class MandateChecks {
     Ratio risk_ceiling = Ratio::whole(1);
     bool switched_off = false;  // by an operator
     std::optional<Money> loss_limit;
+    bool exiting = false;    // for a loss limit that was reached
     bool flattened = false;  // by an operator, and no ordinary signal has arrived since
   };
 

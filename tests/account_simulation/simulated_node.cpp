@@ -22,6 +22,7 @@ bool SimulatedNode::complete(Message& input) {
     return correction.has_value();
   }
   if (auto* correction = std::get_if<CorrectFill>(&input)) return complete_correction(*correction, journal_, shard());
+  if (!refusal_of_contract_change(input, journal_, shard()).empty()) return false;
   complete_command(input, journal_, shard(), universe().products, names_);
   return true;
 }

@@ -19,7 +19,7 @@ class SimulatedNode {
 
   explicit SimulatedNode(const Time& clock);
 
-  // Writes the fields that a node's command queue writes, and turns a revision into a correction. False if it names no fill.
+  // Writes the fields that a node's command queue writes, and turns a revision into a correction. False if the node refuses it.
   bool complete(Message& input);
   // Runs the input's cascade, and then everything that falls due at the same moment.
   void submit(Message input);

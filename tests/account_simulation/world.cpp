@@ -68,7 +68,7 @@ bool World::is_settled() {
 }
 
 void World::settle() {
-  constexpr int rounds_max = 20;
+  constexpr int rounds_max = 30;
   log_.note("all faults end");
   settling_ = true;
   random_ = Random(scenario_.seed);
@@ -84,7 +84,8 @@ void World::settle() {
     if (is_settled()) return;
     assign_every_drift(*this);
     if (round == 1) open_every_market(*this);
-    advance((round < 3 ? 2 : 30) * ns_per_s);
+    // A withdrawal may retry a refused sale for two minutes, in each of several rounds.
+    advance((round < 3 ? 2 : round < 10 ? 30 : 130) * ns_per_s);
   }
   // A quarantined input may be the one that a withdrawal was waiting for.
   if (!oracle_.input_was_quarantined())
