@@ -80,6 +80,7 @@ foreach(folder advice app backtest backup cluster drill feeds files first_hour m
                venue_process)
   tally_test(${folder} PROGRAMS LIBRARIES tally_app)
 endforeach()
+tally_test(account_simulation LIBRARIES tally_gateway)
 tally_test(venues PROGRAMS LIBRARIES tally_app test_fixture_certificates)
 tally_test(job PROGRAMS NO_MESSAGES LIBRARIES tally_app)
 tally_test(broker PROGRAMS LIBRARIES tally_app test_fixture_binance_venue)
