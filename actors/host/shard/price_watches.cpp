@@ -243,6 +243,7 @@ std::vector<Message> PriceWatches::reached(const std::function<bool(const Entity
   for (std::size_t i = 0; i < count; ++i) {
     Watcher& watcher = watchers_[beyond_[i]];
     watcher.beyond = false;
+    ask_with_next(watcher);  // its bounds may stay the same, if another entity decides on the price
     // It is named by the first price that moved: which one was looked at first says nothing.
     const Watched* by = nullptr;
     for (const Watched& held : watcher.watch.held) {
