@@ -105,7 +105,7 @@ bool TopicStream::fill_from(const Journal& journal, std::size_t at) {
       }
       const std::vector<std::string>& kind_topics = log.computed->kind_topics();
       for (std::size_t k = 0; k < kind_topics.size(); ++k) {
-        if (!filter_.takes_topic(kind_topics[k])) continue;
+        if (filter_.takes(computed[k]) || !filter_.takes_topic(kind_topics[k])) continue;  // a reader gets each value once
         json::object line = derived_line(*entry, log.shard, i, row + k, computed[k]);
         line["topic"] = kind_topics[k];
         add_line(json::serialize(line), at, entry->offset);

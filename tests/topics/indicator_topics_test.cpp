@@ -56,7 +56,7 @@ TEST_CASE("An indicator's topic carries only its own values, and row numbers do 
   using Rows = std::vector<std::string>;
   CHECK(rows_of_last_bar("indicator.rsi.v1") == Rows{"indicator.rsi.v1 rsi_2 3"});
   CHECK(rows_of_last_bar("indicator.update") == Rows{"indicator.update ema_2 0", "indicator.update rsi_2 1"});
-  CHECK(rows_of_last_bar("indicator.*") ==
-        Rows{"indicator.update ema_2 0", "indicator.update rsi_2 1", "indicator.ema.v1 ema_2 2", "indicator.rsi.v1 rsi_2 3"});
+  CHECK(rows_of_last_bar("indicator.*") == rows_of_last_bar("indicator.update"));
+  CHECK(rows_of_last_bar("indicator.*.v1") == Rows{"indicator.ema.v1 ema_2 2", "indicator.rsi.v1 rsi_2 3"});
   CHECK(rows_of_last_bar("indicator.adx.v1").empty());
 }
