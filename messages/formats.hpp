@@ -14,7 +14,6 @@
 
 namespace tally {
 
-// Format 6 adds no message. A node that knows it announces that it can decide by rules 6.
 inline constexpr std::uint16_t newest_format = 6;
 
 // The rules by which entities decide, as one number. It is raised where the same inputs lead to other decisions than before, or to
@@ -25,7 +24,7 @@ inline constexpr std::uint16_t newest_format = 6;
 //   3  format 3; a simulated venue of bars trades an order that arrives within a bar in that bar
 //   4  format 4: what a venue keeps as its fee, its balances and its bounds; other orders than those at the market
 //   5  format 4: what a venue tells twice, late or in part; what waits at a stop; sales for a withdrawal; shared keys
-//   6  format 6: reworded reasons and alerts (actors/wording.hpp)
+//   6  format 6: payouts cleared by the treasury, ceilings, loss limits, missing cash, reworded reasons (actors/wording.hpp)
 inline constexpr std::uint16_t newest_rules = 6;
 constexpr std::uint16_t rules_of_format(std::uint16_t format) { return format >= 6 ? 6 : format >= 4 ? 5 : format == 3 ? 3 : 1; }
 static_assert(rules_of_format(newest_format) == newest_rules);

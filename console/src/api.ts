@@ -4,6 +4,14 @@ export type Decimal = string;  // exact decimal, such as "-0.318"
 export type Whole = string;    // 64-bit integer
 export type Instant = string;  // ISO 8601 in UTC, with up to nanosecond precision
 
+export interface AccountClock {
+  account: string;
+  mode: string;
+  now: Instant;
+  now_ns: Whole;
+  offset_ns: Whole;
+}
+
 export interface AccountHere {
   account: string;
   currency: string;
@@ -51,7 +59,8 @@ export interface AlertRow {
 export interface ChartSignal {
   token: string;
   product: string;
-  action: string;
+  action?: string;
+  market_position?: string;
   key?: string;
   stop_loss_ratio?: string;
 }
@@ -565,15 +574,15 @@ export interface StatementRow {
   withdrawable: Decimal;
   result: Decimal;
   subscriptions: SubscriptionStatement[];
-  currency: string;
   shortfall: Decimal;
   held_back: Decimal;
   shortfall_share: Decimal;
+  pending_withdrawal?: Decimal;
   withdrawal_hold: string;
   withdrawal_hold_reason: string;
-  pending_withdrawal?: Decimal;
   leverage_ceiling?: Decimal;
   risk_ceiling?: Decimal;
+  currency: string;
 }
 
 export interface StopAsked {
@@ -612,11 +621,6 @@ export interface StrategySource {
   fired: FiredRow[];
 }
 
-export interface SubscriptionTerms {
-  risk_fraction: Decimal;
-  leverage_max: Decimal;
-}
-
 export interface SubscriptionStatement {
   subscription: string;
   source: string;
@@ -634,6 +638,15 @@ export interface SubscriptionStatement {
   virtual_capital: Decimal;
   loss_limit?: Decimal;
   ceiling: SubscriptionTerms;
+}
+
+export interface SubscriptionTerms {
+  risk_fraction: Decimal;
+  leverage_max: Decimal;
+  loss_max?: Decimal;
+  notional_max?: Decimal;
+  stop_required: boolean;
+  active: boolean;
 }
 
 export interface SwitchAsked {
