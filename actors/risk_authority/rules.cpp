@@ -252,7 +252,6 @@ Sides without_slot(const BatchCase& asked, bool open, std::int64_t others) {
 Sides without_position(const BatchCase& asked, bool open, Quantity unsold) {
   const RiskLimits& limits = asked.state.limits;
   if (limits.allow_short) return none;
-  if (asked.state.rules >= 6) return {false, true};  // a sell entry is a short of its subscription, whoever else is long
   return {false, limits.sell_requires_long ? unsold <= Quantity{} : !open};
 }
 string no_slot_reason(const BatchCase& asked, const string& whose, std::int64_t others) {
@@ -261,8 +260,6 @@ string no_slot_reason(const BatchCase& asked, const string& whose, std::int64_t 
                 whose, *asked.state.limits.open_positions_max, named(asked));
 }
 string no_position_reason(const BatchCase& asked, const string& whose, Quantity unsold) {
-  if (asked.state.rules >= 6)
-    return "A short entry in " + string(asked.batch.batch.product.text()) + " is denied, because allowShort is false.";
   if (asked.state.limits.sell_requires_long)
     return worded(asked.state.rules, legacy::no_long_position,
                   "A sell entry in {} requires a long position, but {}, net of open sell orders, is {}.", named(asked), whose,
@@ -288,6 +285,12 @@ Sides no_open_position(const BatchCase& asked) {
   return keyed_by_source(asked) ? none : without_position(asked, is_open(asked.product), unsold(asked));
 }
 string no_open_position_reason(const BatchCase& asked) { return no_position_reason(asked, "the account's", unsold(asked)); }
+
+// A sell entry is a short of its subscription, whoever else is long.
+Sides short_entry(const BatchCase& asked) { return {false, asked.state.rules >= 6 && !asked.state.limits.allow_short}; }
+string short_entry_reason(const BatchCase& asked) {
+  return "A short entry in " + string(asked.batch.batch.product.text()) + " is denied, because allowShort is false.";
+}
 
 // ---- the trade picker: keyed by account and source ----
 std::int64_t others_taken_by(const BatchCase& asked, const SourceCase& source) {
@@ -364,8 +367,13 @@ constexpr auto table = std::to_array<OpeningRule>({
      "`account_and_source`, the rule applies to each source separately.",
      open_limit, open_limit_reason, open_limit_by, open_limit_reason_of},
     {"NO_OPEN_POSITION",
-     "`allow_short` is false, and a subscription would open a short position. Long positions of others do not count.",
+     "Short selling is not allowed, and a sell entry has no open position (no long position, if `sell_requires_long` is set). If "
+     "`picker_key` is `account_and_source`, the rule applies to each source separately.",
      no_open_position, no_open_position_reason, no_open_position_by, no_open_position_reason_of},
+    {"SHORT_NOT_ALLOWED",
+     "`allow_short` is false, and a subscription would go short while a position is open: its own long, which is still closed, "
+     "or that of another subscription.",
+     short_entry, short_entry_reason},
     {"MEASURE_OVERFLOW", "An exposure is too large to compute exactly.", never, overflow_reason, measured, nullptr},
 });
 

@@ -56,4 +56,5 @@ TEST_CASE("No subscription sells another's position if the limits or the simulat
   const auto orders = story_events<OrderCommanded>(story);
   REQUIRE(orders.size() == 1);
   CHECK(orders[0].side == Side::buy);
+  CHECK(story_events<IntentReleased>(story).back().rule.text() == "SHORT_NOT_ALLOWED");
 }
