@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <set>
 
 #include "app/backtest/config_entry.hpp"
 #include "app/backtest/config_limits.hpp"
@@ -13,6 +14,7 @@
 #include "market/bars/timeframe.hpp"
 #include "node/feeds/tape_bars.hpp"
 #include "node/strategies/strategy_file.hpp"
+#include "strategy/statistics/periods_per_year.hpp"
 
 namespace tally::backtest {
 namespace {
@@ -30,7 +32,7 @@ struct BarsArgument {
   std::int64_t distance_ns = 0;  // the shortest between two bars
   int price_decimals = 0, volume_decimals = 0;
   bool tape = false;
-  bool saturdays = false;
+  std::set<std::int64_t> days;  // UTC days since 1970-01-01 on which a recorded bar begins
 };
 
 [[noreturn]] void refuse(const std::string& why) { throw CommandFailed(exit_usage, why); }
@@ -52,7 +54,6 @@ BarsArgument bars_of(const std::string& text) {
   if (count != std::string::npos) bars.count = from.substr(count + 1, seed == std::string::npos ? seed : seed - count - 1);
   if (seed != std::string::npos) bars.seed = from.substr(seed + 1);
   bars.distance_ns = ns_per_minute;
-  bars.saturdays = true;
   return bars;
 }
 
@@ -85,7 +86,9 @@ class ProductMeter {
   Price highest_;
 };
 
-bool is_saturday(Time at) { return (at.ns / ns_per_day + 4) % 7 == 6; }
+void note_day(BarsArgument& bars, Time opened_at) {
+  bars.days.insert(bars.days.end(), opened_at.ns / ns_per_day - (opened_at.ns % ns_per_day < 0 ? 1 : 0));
+}
 
 // Reads the whole file once. The tick of quotes follows from the bids and asks, because their mid has one more decimal.
 void measure_file(BarsArgument& bars, TableOptions words) {
@@ -112,7 +115,7 @@ void measure_file(BarsArgument& bars, TableOptions words) {
       throw TextFileError(rows.where() + ": " + error.what());
     }
     meter.volume(volume_of(row.volume));
-    bars.saturdays = bars.saturdays || is_saturday(calendar.empty() ? row.at : Time{span_of(row, false, calendar_ns).start});
+    note_day(bars, calendar.empty() ? row.at : Time{span_of(row, false, calendar_ns).start});
   }
   if (shortest == INT64_MAX) refuse(bars.file + " has fewer than two bars with a price");
   bars.distance_ns = calendar.empty() ? std::min(shortest, ns_per_day) : calendar_ns;
@@ -129,7 +132,7 @@ void measure_tape(BarsArgument& bars, const std::string& symbol, std::int64_t an
     if (has_trades || read.quotes.empty())
       for (const Price price : {bar.open, bar.high, bar.low, bar.close}) meter.price(price);
     meter.volume(bar.volume);
-    bars.saturdays = bars.saturdays || is_saturday(bar.opened_at);
+    note_day(bars, bar.opened_at);
   }
   for (const BarQuoted& quotes : read.quotes)
     for (const QuoteBar& side : {quotes.bid, quotes.ask})
@@ -284,8 +287,17 @@ std::string periods_text(const std::vector<BarsArgument>& bars) {
   const std::int64_t length_ns = bars.front().distance_ns;
   if (length_ns > ns_per_day)
     return std::string("days: observed, periodsPerYear: ") + (length_text(length_ns) == "1w" ? "52" : "12");
-  return std::ranges::any_of(bars, &BarsArgument::saturdays) ? "days: calendar, periodsPerYear: 365"
-                                                             : "days: observed, periodsPerYear: 252";
+  std::set<std::int64_t> days;
+  for (const BarsArgument& one : bars) days.insert(one.days.begin(), one.days.end());
+  const auto has_weekday = [&](std::int64_t weekday) {  // 0 is Sunday
+    return std::ranges::any_of(days, [&](std::int64_t day) { return (day % 7 + 11) % 7 == weekday; });
+  };
+  const bool generated = std::ranges::any_of(bars, [](const BarsArgument& one) { return one.days.empty(); });
+  if (generated || has_weekday(6)) return "days: calendar, periodsPerYear: 365";
+  const double observed =
+      statistics::observed_periods_per_year(days.size(), *days.rbegin() - *days.begin()).value_or(has_weekday(0) ? 312 : 252);
+  const long periods = std::abs(observed / 252 - 1) <= 0.03 ? 252 : std::max(1L, std::lround(observed));
+  return "days: observed, periodsPerYear: " + std::to_string(periods);
 }
 
 }  // namespace

@@ -105,6 +105,8 @@ double figure_named(const std::vector<Figure>& figures, const std::string& name)
 }
 
 std::string check_statistic(const std::string& name) {
+  if (name == "max_drawdown") return "max_drawdown_daily_close";
+  if (name == "cagr") return "annual_return_compound";
   std::string names;
   for (const Figure& figure : figures_of(EquityReport{}, {}, {})) {
     if (std::holds_alternative<std::string>(figure.value)) continue;

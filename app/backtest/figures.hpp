@@ -85,7 +85,8 @@ std::vector<Figure> figures_of(const TradeMeter& meter);
 // The value of a numeric statistic, or NaN if there is none with that name.
 double figure_named(const std::vector<Figure>& figures, const std::string& name);
 
-// Returns `name` if it is a numeric statistic. Otherwise throws std::invalid_argument, which lists the valid names.
+// Returns the key of a numeric statistic, given its key or an alias. Otherwise throws std::invalid_argument, which lists the
+// keys.
 std::string check_statistic(const std::string& name);
 
 // Whether a lower value is better. Drawdowns and losses are negative numbers, so for them a higher value is better.

@@ -5,6 +5,7 @@
 
 #include "app/backtest/chart.hpp"
 #include "app/backtest/models_text.hpp"
+#include "app/backtest/period_words.hpp"
 #include "app/backtest/report_charts.hpp"
 #include "app/backtest/report_style.hpp"
 #include "app/backtest/summary_text.hpp"
@@ -62,6 +63,7 @@ class Page {
   Recorder::Mark mark() const {
     return [this](ProductId product) { return run_.mark(product); };
   }
+  std::string per_period(const std::string& label) const { return in_period_words(label, summary_.period); }
   double figure(const char* name) const { return figure_named(summary_.figures, name); }
 
   void side_by_side(void (Page::*left)(), void (Page::*right)()) {
@@ -113,13 +115,13 @@ class Page {
     card("Return", percent(gained), tone(gained), grouped(final - initial, 2) + ' ' + escaped(summary_.currency));
     card("CAGR", percent(annual), tone(annual),
          days < config_.statistics.periods_per_year
-             ? "extrapolated from " + noun_count(static_cast<std::uint64_t>(days), "daily close")
+             ? "extrapolated from " + noun_count(static_cast<std::uint64_t>(days), per_period("daily close"))
              : "compound annual growth rate");
     card("Buy and hold", percent(benchmark), tone(benchmark), "excess return " + percent(figure("excess_return")));
     card("Max drawdown", percent(drawdown), tone(drawdown), "Calmar ratio " + plain(figure("calmar")));
     card("Sharpe ratio", plain(figure("sharpe")), "", "Sortino ratio " + plain(figure("sortino")));
     card("Final equity", grouped(final, 2), "", "from " + grouped(initial, 2) + ' ' + escaped(summary_.currency));
-    card("Volatility", percent(figure("annual_volatility")), "", "annualized, from daily closes");
+    card("Volatility", percent(figure("annual_volatility")), "", per_period("annualized, from daily closes"));
     card("Trades", grouped(figure("trades"), 0), "", "win rate " + percent(figure("trade_win_rate")) + ", after fees");
     card("Profit factor", plain(figure("trade_profit_factor")), "", "gross profit / gross loss");
     card("Fees", money(record_.fees()), "", "on " + grouped(number_of(record_.turnover()), 0) + " turnover");
@@ -127,7 +129,7 @@ class Page {
   }
 
   void table(const char* title, const std::vector<std::string>& heads, const char* style = "numbers") {
-    html_ += std::string("<section><h2>") + title + "</h2><div class=\"wide\"><table class=\"" + style + "\"><thead><tr>";
+    html_ += "<section><h2>" + per_period(title) + "</h2><div class=\"wide\"><table class=\"" + style + "\"><thead><tr>";
     for (const std::string& head : heads) html_ += "<th>" + head + "</th>";
     html_ += "</tr></thead><tbody>";
   }
@@ -144,7 +146,7 @@ class Page {
   void drawdowns() {
     const Rows all = fall_rows(summary_);
     if (all.size() < 2) return;
-    table("Largest drawdowns (daily closes)", {"Drawdown", "Peak", "Trough", "Recovered", "Trading days"});
+    table("Largest drawdowns (daily closes)", {"Drawdown", "Peak", "Trough", "Recovered", per_period("Trading days")});
     for (std::size_t i = 1; i < all.size(); ++i) row(all[i]);
     end_table();
   }
@@ -202,8 +204,8 @@ class Page {
   void tails() {
     if (!summary_.no_statistics.empty()) return;
     table("Daily return distribution", {"Measure", "Value"});
-    row({"Best day", percent(figure("best_day"))});
-    row({"Worst day", percent(figure("worst_day"))});
+    row({per_period("Best day"), percent(figure("best_day"))});
+    row({per_period("Worst day"), percent(figure("worst_day"))});
     row({"VaR (95 %)", percent(figure("value_at_risk_95"))});
     row({"Expected shortfall (95 %)", percent(figure("expected_shortfall_95"))});
     row({"Skewness", plain(figure("skewness"))});
@@ -244,7 +246,7 @@ class Page {
     html_ += "<section><h2>Statistics</h2><div class=\"stats\">";
     const std::optional<EquityReport> equity = record_.drawdown_report();
     for (const Figure& one : equity ? with_drawdown_dates(summary_.figures, *equity) : summary_.figures)
-      html_ += "<div><span title=\"" + one.name + "\">" + escaped(statistic_label(one.name)) + "</span><span>" +
+      html_ += "<div><span title=\"" + one.name + "\">" + escaped(per_period(statistic_label(one.name))) + "</span><span>" +
                escaped(statistic_text(one, summary_.currency)) + "</span></div>";
     html_ += "</div></section>";
   }

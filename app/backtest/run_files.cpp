@@ -1,6 +1,7 @@
 #include "app/backtest/run_files.hpp"
 
 #include <boost/json.hpp>
+#include <cmath>
 #include <map>
 
 #include "market/instrument_resolver/contract_rule.hpp"
@@ -12,6 +13,7 @@
 #include "messages/hex.hpp"
 #include "messages/json_codec.hpp"
 #include "persistence/sha256.hpp"
+#include "strategy/statistics/periods_per_year.hpp"
 
 namespace tally::backtest {
 
@@ -376,6 +378,15 @@ static void advise_for_backtest(const RuleId& rule, std::string& reason) {
   reason += " A backtest never resumes after a halt. To avoid the halt, raise " + limit + " in the backtest's configuration.";
 }
 
+static std::optional<std::string> annualization_warning(const EquityReport& equity, double configured) {
+  const auto observed =
+      statistics::observed_periods_per_year(equity.closes.size(), equity.closes.back().day - equity.closes.front().day);
+  if (!observed || std::abs(configured / *observed - 1) <= 0.1) return std::nullopt;
+  const std::string better = std::to_string(std::max(1L, std::lround(*observed)));
+  return "statistics.periodsPerYear is " + std::to_string(std::lround(configured)) + ", but this run has " + better +
+         " closes per year, so CAGR, volatility and the ratios are annualized wrongly. Set it to " + better + '.';
+}
+
 Summary summary_of(const Config& config, const std::string& run_id, const Run& run, bool complete) {
   const Recorder& record = run.record();
   Summary summary;
@@ -393,7 +404,11 @@ Summary summary_of(const Config& config, const std::string& run_id, const Run& r
   if (record.last_fill()) summary.last_fill = exact_iso_time(*record.last_fill());
   const std::optional<EquityReport> equity = record.equity_report();
   summary.figures = run.figures(equity);
+  if (config.timeframe_ns > ns_per_day && config.statistics.days == statistics::Days::observed)
+    summary.period = config.timeframe == "1w" ? "week" : "month";
   if (equity) {
+    if (auto warning = annualization_warning(*equity, config.statistics.periods_per_year))
+      summary.warnings.push_back(std::move(*warning));
     summary.months = statistics::returns_by(statistics::Period::month, equity->closes, equity->initial_equity);
     summary.years = statistics::returns_by(statistics::Period::year, equity->closes, equity->initial_equity);
   }

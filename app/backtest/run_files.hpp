@@ -47,6 +47,7 @@ struct Summary {
   std::vector<std::string> warnings;  // about the inputs, as whole sentences
   StopBreaches stop_breaches;
   std::vector<FinalPosition> open_positions;
+  std::string period = "day";  // between two closes of the equity statistics: day, week or month
 };
 
 class EntryFilesOut;

@@ -7,6 +7,7 @@
 #include <iostream>
 
 #include "app/backtest/chart.hpp"
+#include "app/backtest/period_words.hpp"
 #include "files/table.hpp"
 #include "files/time_text.hpp"
 #include "messages/money_text.hpp"
@@ -107,7 +108,8 @@ void add_figure_rows(Table& table, const Summary& summary) {
         "excess_return", "time_in_market", "mean_exposure", "cost_of_spread", "cost_of_slippage", "trades", "trade_win_rate",
         "trade_profit_factor", "average_best_moment", "average_worst_moment", "value_at_risk_95", "expected_shortfall_95"}) {
     const auto figure = std::ranges::find(summary.figures, std::string_view(key), &Figure::name);
-    if (figure != summary.figures.end()) table.row({statistic_label(key), statistic_text(*figure, summary.currency)});
+    if (figure != summary.figures.end())
+      table.row({in_period_words(statistic_label(key), summary.period), statistic_text(*figure, summary.currency)});
   }
 }
 
@@ -168,7 +170,7 @@ Rows month_rows(const Summary& summary) {
 }
 
 Rows fall_rows(const Summary& summary) {
-  Rows rows{{"DRAWDOWN", "PEAK", "TROUGH", "RECOVERED", "TRADING DAYS"}};
+  Rows rows{{"DRAWDOWN", "PEAK", "TROUGH", "RECOVERED", in_period_words("TRADING DAYS", summary.period)}};
   for (const statistics::Fall& fall : summary.falls)
     rows.push_back({percent(fall.depth), fall.peak ? date_text(*fall.peak) : "start", date_text(fall.trough),
                     fall.recovered ? date_text(*fall.recovered) : "not yet", std::to_string(fall.days)});
@@ -229,7 +231,8 @@ void print_summary(const Summary& summary, const std::filesystem::path& director
   table.print(std::cout, isatty(STDOUT_FILENO) != 0);
   for (const FinalPosition& position : summary.open_positions)
     std::cout << "open at the end: " << open_position_text(position, summary.currency) << '\n';
-  for (const Roll& roll : summary.rolls) std::cout << "rolled " << text_of(roll, summary.currency) << '\n';
+  for (const Roll& roll : summary.rolls)
+    std::cout << (roll.left_at ? "rolled " : "could not roll ") << text_of(roll, summary.currency) << '\n';
   for (const RunNotice& notice : notices_of(summary)) std::cout << notice.line << '\n';
   for (const Rows& rows : {month_rows(summary), fall_rows(summary)}) print(rows);
   std::cout << (summary.complete ? "" : "INCOMPLETE: stopped before the last bar\n") << "Results are in " << directory.string()

@@ -104,7 +104,7 @@ void TrialFiles::write(const std::vector<Trial>& trials, const std::string& stat
     cells.push_back(shortest_text(sharpes.deflated[rows_.size()]));
     rows_.push_back(std::move(cells));
   }
-  if (!statistic.empty()) rank(trials, statistic);
+  if (!statistic.empty()) rank(trials, check_statistic(statistic));
   if (sharpes.tries == 0) return;
   const auto of_year = [&](double sharpe) { return statistic_text(Figure{"sharpe", sharpe * std::sqrt(periods)}); };
   if (!note_.empty()) note_ += ". ";

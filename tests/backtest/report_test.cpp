@@ -166,3 +166,33 @@ TEST_CASE("The time axis has ticks on calendar boundaries") {
   CHECK(labels("2023-11-15T00:00:00Z", "2024-04-20T00:00:00Z") == "Dec 2023;Jan 2024;Feb 2024;Mar 2024;Apr 2024;");
   CHECK(labels("2024-01-02T20:30:00Z", "2024-01-03T01:30:00Z") == "21:00;22:00;23:00;3 Jan;01:00;");
 }
+
+TEST_CASE("CAGR is right for data with Sunday bars, and a wrong periodsPerYear gets a warning") {
+  const Place place;
+  std::string bars = "date,open,high,low,close,volume\n";
+  const std::int64_t first = day_of("2021-01-04");
+  for (std::int64_t day = first; day < first + 730; ++day)
+    if (day % 7 != 2) bars += date_text(day) + (day < first + 9 ? ",100,100,100,100" : ",121,121,121,121") + ",900000\n";
+  const boost::json::value run = backtest_of(place, bars, "long: close > 0", "--json --write-config my.yaml --out out").parsed();
+  const boost::json::value& figures = run.at("statistics");
+  CHECK(number_at(figures, "annual_return_compound") ==
+        Approx(std::sqrt(1 + number_at(figures, "total_return")) - 1).epsilon(0.01));
+  CHECK(boost::json::serialize(run.at("warnings")).find("periodsPerYear") == std::string::npos);
+  place.change("my.yaml", "periodsPerYear: 313", "periodsPerYear: 252");
+  CHECK_THAT(run_tally(place, "backtest --config my.yaml --out wrong").out, ContainsSubstring("Set it to 313."));
+}
+
+TEST_CASE("The statistics of weekly bars are labelled in weeks") {
+  const Place place;
+  std::string bars = "date,open,high,low,close,volume\n";
+  for (std::int64_t week = 0; week < 30; ++week)
+    bars += date_text(day_of("2023-01-02") + 7 * week) + (week % 2 == 0 ? ",100,110,100,110" : ",110,110,100,100") + ",900000\n";
+  const std::string summary = backtest_of(place, bars, "long: close > 0", "--out out").out;
+  CHECK_THAT(summary, ContainsSubstring("weekly VaR"));
+  CHECK_THAT(summary, ContainsSubstring("WEEKS"));
+  CHECK_THAT(place.text("out/report.html"), ContainsSubstring("Worst week"));
+}
+
+TEST_CASE("max_drawdown is an alias of the drawdown of daily closes") {
+  CHECK(check_statistic("max_drawdown") == "max_drawdown_daily_close");
+}
