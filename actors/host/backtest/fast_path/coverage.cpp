@@ -16,6 +16,7 @@ std::span<const std::string_view> covered_rules() {
       "DAILY_LOSS_EXCEEDED",
       "OPEN_LIMIT_EXCEEDED",
       "NO_OPEN_POSITION",
+      "SHORT_NOT_ALLOWED",
       "MEASURE_OVERFLOW",
       // Ruled out by Account::signal, which takes a signal only at the close of its product's newest bar.
       "MARK_MISSING",
