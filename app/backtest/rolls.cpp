@@ -47,6 +47,9 @@ void Rolls::take(SignalSourceId strategy, ProductId contract, Time at, Quantity 
 }
 
 std::string text_of(const Roll& roll, const std::string& currency) {
+  if (!roll.left_at)
+    return roll.role + " of " + std::string(roll.strategy.text()) + " from " + std::string(roll.from.text()) + ", " +
+           iso_time(roll.decided_at) + ": no exit was filled";
   return roll.role + " of " + std::string(roll.strategy.text()) + " from " + std::string(roll.from.text()) + " to " +
          (roll.to.empty() ? "no contract" : std::string(roll.to.text())) + ", " + iso_time(roll.decided_at) + ", cost " +
          money_text(roll.cost()) + ' ' + currency;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "app/backtest/run_warnings.hpp"
 #include "messages/formats.hpp"
 #include "node/account/account_node.hpp"
 #include "node/core/command_intake.hpp"
@@ -51,7 +52,9 @@ void Run::finish() {
 }
 
 std::vector<std::string> Run::warnings() const {
-  std::vector<std::string> all;
+  std::vector<std::string> all =
+      stranded_contract_warnings(config_, record_, [this](ProductId product) { return last_bar(product); }, engine_.now());
+  all.insert(all.end(), wick_warnings_.begin(), wick_warnings_.end());
   for (const WarmUpCheck& check : warm_up_checks_)
     if (auto warning = check.warning(config_.from.has_value())) all.push_back(std::move(*warning));
   return all;
@@ -140,6 +143,14 @@ void Run::halt(Time now) {
                         now, "backtest");
 }
 
+// Looks for events of the account that the user must be told about.
+void Run::note(const Event& event) {
+  if (const auto* denied = std::get_if<CommandDenied>(&event.body); denied && setting_up_) setup_denial_ = *denied;
+  const auto* liquidation = std::get_if<VenueFactReported>(&event.body);
+  if (const BarObserved* bar = liquidation ? last_bar(liquidation->product) : nullptr)
+    if (auto warning = wick_warning(*liquidation, *bar)) wick_warnings_.push_back(std::move(*warning));
+}
+
 EngineHooks Run::hooks() {
   for (const BarSource& bars : config_.bars)
     half_spreads_.push_back(
@@ -152,9 +163,8 @@ EngineHooks Run::hooks() {
   };
   hooks.sink = [this](Symbol shard, const Entry& entry) {
     record_.entry(shard, entry);
-    if (setting_up_)
-      for (const Event& event : entry.events)
-        if (const auto* denied = std::get_if<CommandDenied>(&event.body)) setup_denial_ = *denied;
+    if (shard == config_.profile.account.account.symbol())
+      for (const Event& event : entry.events) note(event);
     if (!listeners_.journal) return;
     const auto said = listeners_.rows && shard == strategies_shard() ? speech_.row_of(entry) : std::nullopt;
     if (said) listeners_.rows(shard, said->form, said->row);

@@ -54,6 +54,7 @@ class Run {
   void submit(Message message, const std::string& what);
   void add_strategy(std::size_t index);
   void halt(Time now);
+  void note(const Event& event);
   EngineHooks hooks();
   void open_desk(EngineHooks& hooks);
   void record_step(SignalSourceId strategy, std::vector<Message> messages, Time now);
@@ -69,6 +70,7 @@ class Run {
   MarketView market_;
   std::vector<std::span<const MarketChunk>> before_;
   std::vector<WarmUpCheck> warm_up_checks_;
+  std::vector<std::string> wick_warnings_;
   bool setting_up_ = false;
   std::optional<CommandDenied> setup_denial_;
   std::vector<Price> half_spreads_;

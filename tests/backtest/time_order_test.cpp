@@ -62,12 +62,16 @@ TEST_CASE("A bar's high liquidates a short position at the price where equity is
     // 1,000 units were sold at 99.99 for a fee of 39.996, so equity is zero at 199.950004.
     CHECK(result.trades == Texts{"2024-01-02 sell 99.99", "2024-01-04 buy 199.97"});
     CHECK(figure_named(result.figures, "max_drawdown_all_observations") <= -1);
+    REQUIRE(result.warnings.size() == 1);
+    CHECK(result.warnings[0].find("caused by the high of 250 in the " + std::string(product) + " bar of 2024-01-04") !=
+          std::string::npos);
   }
 }
 
 TEST_CASE("A gap liquidates at the open, and a high that equity can bear liquidates nothing") {
   const DailyResult gap = DailyRun("short: close > 0", {crash[0], crash[0], "300,300,100,100", crash[0]}).run();
   CHECK(gap.trades == Texts{"2024-01-02 sell 99.99", "2024-01-03 buy 300.01"});
+  CHECK(gap.warnings.empty());
   CHECK_FALSE(was_liquidated(DailyRun("short: close > 0", {crash[0], crash[0], "100,199,100,100", crash[0]}).run()));
 }
 

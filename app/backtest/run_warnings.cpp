@@ -1,0 +1,55 @@
+#include "app/backtest/run_warnings.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "files/time_text.hpp"
+#include "strategy/engine/contract_role.hpp"
+
+namespace tally::backtest {
+namespace {
+
+constexpr std::int64_t far_wick_parts = 5;  // a wick is far if it is longer than a fifth of the price
+
+bool contract_has_ended(const Config& config, ProductId contract, Time at) {
+  for (const StrategyChoice& choice : config.strategies)
+    for (const ContractRoleChoice& role : choice.contracts)
+      if (strategy::is_contract_of(role.binding.underlying, contract)) return role.rule->ends(contract.text(), at);
+  return false;
+}
+
+}  // namespace
+
+std::optional<std::string> wick_warning(const VenueFactReported& liquidation, const BarObserved& bar) {
+  const bool was_long = liquidation.quantity < Quantity{};
+  const Price body = was_long ? std::min(bar.open, bar.close) : std::max(bar.open, bar.close);
+  const Price extreme = was_long ? bar.low : bar.high;
+  const bool in_wick = was_long ? liquidation.price < body : liquidation.price > body;
+  if (!in_wick || abs(extreme - body).units() <= abs(body).units() / far_wick_parts) return std::nullopt;
+  return "The liquidation was caused by the " + std::string(was_long ? "low" : "high") + " of " + extreme.text() + " in the " +
+         std::string(bar.product.text()) + " bar of " + iso_time(bar.opened_at) + ", which opened at " + bar.open.text() +
+         " and closed at " + bar.close.text() + ". If that price is an error, correct it in the data. Otherwise lower " +
+         "riskFraction or leverageMax, or set 'liquidation: none'." +
+         (was_long ? " Even at leverageMax 1, fees and a gap at the entry can make a long position borrow." : "");
+}
+
+std::vector<std::string> stranded_contract_warnings(const Config& config, const Recorder& record, const Recorder::BarOf& last_bar,
+                                                    Time end) {
+  std::vector<std::string> warnings;
+  if (config.contracts.empty()) return warnings;
+  std::set<std::string> held;
+  for (const OpenLot& lot : record.open_lots()) held.insert(lot.key.symbol);
+  for (const std::string& name : held) {
+    const ProductId contract(name);
+    const BarObserved* bar = last_bar(contract);
+    if (!bar || bar->closed_at >= end) continue;
+    const auto failed = [&](const Roll& roll) { return roll.from == contract && !roll.left_at; };
+    if (std::ranges::none_of(record.rolls().all(), failed) && !contract_has_ended(config, contract, end)) continue;
+    warnings.push_back("The position in " + name + " could not be closed, because its bars end at " + iso_time(bar->closed_at) +
+                       ". It stays valued at " + bar->close.text() +
+                       " and is not settled, so the later results are wrong. Add the missing bars, or roll earlier.");
+  }
+  return warnings;
+}
+
+}  // namespace tally::backtest
