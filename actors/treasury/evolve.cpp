@@ -9,6 +9,9 @@
 namespace tally {
 namespace {
 
+// A cross records only the time of its mid. It is taken to have happened at most this much later.
+constexpr std::int64_t cross_delay_ns = 5 * ns_per_s;
+
 InvestorIndex open_account(TreasuryState& state, InvestorId investor) {
   const auto [index, added] = state.account_index.try_emplace(investor, static_cast<InvestorIndex>(state.accounts.size()));
   if (added) state.accounts.push_back({investor, {}, {}, {}});
@@ -85,12 +88,13 @@ class HolderLedger {
   std::size_t next_ = 0;
 };
 
-void book_trade(TreasuryState& state, ProductId product, Price price, std::int64_t multiplier, Time at,
+// `at` is the time of the price, and `traded_by` the latest time at which the trade can have happened.
+void book_trade(TreasuryState& state, ProductId product, Price price, std::int64_t multiplier, Time at, Time traded_by,
                 const std::vector<SplitRow>& rows) {
   HeldMarket& market = state.markets[product];
   market.multiplier = multiplier;
   take_price(state, product, market, price, at);
-  HolderLedger ledger(state, product, at);
+  HolderLedger ledger(state, product, traded_by);
   for (const SplitRow& row : rows) ledger.book(row.intent.subscription, row.investor, row.quantity, row.cash + row.residual);
 }
 
@@ -162,11 +166,11 @@ void Treasury::evolve(State& state, const InvestorLedgerUpdated& moved) {
 }
 
 void Treasury::evolve(State& state, const FillSplit& fill) {
-  book_trade(state, fill.batch.product, fill.price, fill.multiplier, fill.at, fill.rows);
+  book_trade(state, fill.batch.product, fill.price, fill.multiplier, fill.at, fill.at, fill.rows);
 }
 
 void Treasury::evolve(State& state, const InternalNettingSettled& cross) {
-  book_trade(state, cross.batch.product, cross.mid, cross.multiplier, cross.mid_at, cross.rows);
+  book_trade(state, cross.batch.product, cross.mid, cross.multiplier, cross.mid_at, cross.mid_at + cross_delay_ns, cross.rows);
 }
 
 void Treasury::evolve(State& state, const FillCorrected& corrected) {
@@ -194,8 +198,7 @@ void Treasury::evolve(State& state, const DriftDetected& found) {
   if (by_position && added < Money{}) drift.charges -= added;
   const ProRataBasis basis = basis_named_by(found.cause).value_or(ProRataBasis::net_side);
   if (by_position) note_payables(market->second, added, basis, drift);
-  if (by_position && basis == ProRataBasis::all_holders && state.allows_short)
-    note_unknown_payables(market->second, origin.last_at, drift);
+  if (by_position && basis == ProRataBasis::all_holders) note_unknown_payables(market->second, origin.last_at, drift);
   state.drifts.insert_or_assign(found.drift, std::move(drift));
 }
 
