@@ -129,8 +129,8 @@ int main(int argc, char** argv) {
   app.list_under("Getting started", {"demo", "backtest", "scenario", "statement"});
   app.list_under("Web console", {"console", "user"});
   app.list_under("Investors and signals", {"investor", "subscription", "signal", "allocate", "scoreboard"});
-  app.list_under("Risk and operations", {"halt", "flatten", "risk", "reconcile", "drift", "order", "trace", "tree", "entity",
-                                         "time", "broker", "backup", "restore"});
+  app.list_under("Risk and operations", {"halt", "flatten", "risk", "reconcile", "drift", "price", "order", "trace", "tree",
+                                         "entity", "time", "broker", "backup", "restore"});
   app.list_under("Strategies and market data",
                  {"strategy", "features", "model", "play", "feed", "tape", "bars", "book", "resample", "indicators", "resolve"});
   app.list_under("Journal and reporting", {"table", "topic", "journal", "replay", "schema"});

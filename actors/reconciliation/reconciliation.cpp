@@ -473,6 +473,19 @@ void assign_shares(const ReconciliationState& state, const NumberedDrift& whole,
   }
 }
 
+// If a position is assigned at another price than the broker reported, the difference still needs an owner. A broker's balance
+// would show it, so this is needed only without one.
+void take_price_difference(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command, Time now,
+                           Output& out) {
+  if (drift.kind != DriftKind::position || !drift.origin || !drift.origin->cash || state.balance) return;
+  const std::int64_t multiplier = state.positions.at(drift.product).multiplier;
+  const Money difference = *drift.origin->cash + notional(*command.price, drift.difference, multiplier);
+  if (abs(difference) < state.minimum_unit) return;
+  std::uint64_t numbered_up = command.shares.size();
+  take_cash(state, drift.product, difference, {}, "a position was assigned at another price than the broker reported",
+            {drift.origin->first_at}, numbered_up, now, out);
+}
+
 // Openings are armed by a comparison, not by a word, and the balance is compared where no position drift is open: the end of the last
 // one asks for it.
 bool awaits_comparison(const ReconciliationState& state, std::uint64_t resolved) {
@@ -544,6 +557,7 @@ void Reconciliation::decide(const State& state, const ResolveDrift& command, con
   if (drift->second.kind == DriftKind::target_residual) return out(acknowledged(*drift, command, moment.now));
   if (is_shared(command)) assign_shares(state, *drift, command, moment.now, out);
   else out(assigned(state, *drift, command, moment.now));
+  take_price_difference(state, drift->second, command, moment.now, out);
   const bool explains_cash = state.transit.missing > Money{} && cash_drift_of(state, {}, {}) == &*drift;
   if ((drift->second.kind == DriftKind::position || explains_cash) && awaits_comparison(state, drift->first))
     ask(state, "drift assigned", moment, out);

@@ -85,7 +85,7 @@ void retry_reduction_later(const State& state, const Moment& moment, Outlet& out
   retry_later(state, reduction_retry, rules::reduction_unfilled,
               worded(moment.rules, legacy::reduction_unfilled,
                      "an order to reduce the position for a withdrawal was not filled. It is retried for about two minutes, then "
-                     "only the free cash is paid out"),
+                     "the free cash is paid out. If a drift holds the payout, the sale is retried once it is assigned"),
               moment, out);
 }
 

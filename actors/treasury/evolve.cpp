@@ -141,8 +141,9 @@ void Treasury::evolve(State& state, const ProductDefined& product) {
   state.markets[product.product].multiplier = product.multiplier;
 }
 
-// A time that had not come was once believed. It must not keep newer prices out for ever.
 void Treasury::evolve(State& state, const ShardStarted& started) {
+  if (started.generation > 0) state.unverified = BrokerDoubt{started.at, 0};  // a restored journal may lack its last trades
+  // A mark with a timestamp in the future must not keep newer prices out for ever.
   for (auto& [product, market] : state.markets)
     if (boundary::is_future(market.marked_at, started.at)) market.marked_at = {};
 }
@@ -180,7 +181,9 @@ void Treasury::evolve(State& state, const FillCorrected& corrected) {
 }
 
 void Treasury::evolve(State& state, const ReportMismatched& report) {
-  if (told_in_part(report)) state.unverified = BrokerDoubt{report.at, 0};
+  // A trade that is found among the broker's records becomes a position drift only when a comparison completes.
+  const bool trade_without_drift = report.quantity == Quantity{} && report.rule.text() == "ORPHAN";
+  if (told_in_part(report) || trade_without_drift) state.unverified = BrokerDoubt{report.at, 0};
 }
 
 void Treasury::evolve(State& state, const DriftDetected& found) {
@@ -230,7 +233,7 @@ void Treasury::evolve(State& state, const VenueStateRequested& requested) {
   if (state.unverified && state.unverified->request == 0) state.unverified->request = requested.request;
 }
 
-// A difference that did not become a drift is inconclusive, and settles no doubt.
+// A difference that did not become a drift is inconclusive. It settles no doubt, and raises one.
 void Treasury::evolve(State& state, const ReconciliationCompleted& completed) {
   if (completed.cash) {
     state.balance_reported = true;
@@ -238,7 +241,10 @@ void Treasury::evolve(State& state, const ReconciliationCompleted& completed) {
   }
   std::uint64_t known = state.cash_check.missing > Money{} ? 1 : 0;
   for (const auto& [number, drift] : state.drifts) known += drift.kind == DriftKind::position ? 1 : 0;
-  if (completed.differences > known) return;
+  if (completed.differences > known) {
+    state.unverified = BrokerDoubt{};
+    return;
+  }
   const auto settled = [&](const BrokerDoubt& doubt) { return doubt.request != 0 && doubt.request <= completed.request; };
   std::erase_if(state.jumps, [&](const auto& jump) { return settled(jump.second); });
   if (state.unverified && settled(*state.unverified)) state.unverified.reset();

@@ -94,14 +94,17 @@ void Performance::trade_by_telephone() {
   node_.node().submit(node_.venue(), {order}, "venue:telephone");
 }
 
+// First the trade, then its fee and the difference between its price and the mark.
 void Performance::resolve_drifts() {
-  const AccountBooks books = account_books(node_.journal(), node_.account(), node_.venue());
-  for (const auto& [number, drift] : books.drifts) {
-    if (drift.resolution || drift.kind == DriftKind::target_residual) continue;   // the trade, and what it cost
-    ResolveDrift resolve{act_key("drift", number), OperatorId("ada"), number, "bought by telephone", {}, {}};
-    resolve.subscription = SubscriptionId(drift_taker);
-    if (drift.kind == DriftKind::position) resolve.price = node_.market().mark(drift.product)->price;
-    send(resolve);
+  for (const DriftKind kind : {DriftKind::position, DriftKind::cash}) {
+    const AccountBooks books = account_books(node_.journal(), node_.account(), node_.venue());
+    for (const auto& [number, drift] : books.drifts) {
+      if (drift.resolution || drift.kind != kind) continue;
+      ResolveDrift resolve{act_key("drift", number), OperatorId("ada"), number, "bought by telephone", {}, {}};
+      resolve.subscription = SubscriptionId(drift_taker);
+      if (kind == DriftKind::position) resolve.price = node_.market().mark(drift.product)->price;
+      send(resolve);
+    }
   }
 }
 

@@ -52,6 +52,8 @@ void add_what_followed(std::vector<EntryPtr>& answer, const Journal& journal, Sy
   const auto fact = [](const Message& body) { return idempotency_key(body).substr(row_of(body).name.size()); };
   const IdempotencyKey key = key_of(message);
   const auto other = [&](const Event& event) {
+    const auto* cancelled = std::get_if<WithdrawalCancelled>(&event.body);
+    if (cancelled && cancelled->withdrawal == key && cancelled->investor == whose_money(message)) return false;
     return event.stream.kind == EntityKind::none || key_of(event.body) != key ||
            row_of(event.body).about.key != row_of(message).about.key || fact(event.body) != fact(message);
   };
@@ -210,7 +212,10 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
       if (!settled) continue;
       collecting.reset();
       waiting_payouts.erase(settled->investor);
-      if (cancelled.contains(settled->key)) continue;
+      if (cancelled.contains(settled->key)) {
+        if (whose(*settled).empty()) remarks.emplace_back("cancelled. Nothing was paid");
+        continue;
+      }
       const char* cause =
           held_back[settled->investor] > Money{} ? " is held back or could not be released" : " could not be released";
       const Money missing = settled->asked - settled->paid;

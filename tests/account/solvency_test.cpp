@@ -70,6 +70,29 @@ TEST_CASE("The loss of two outside trades that cancel out remains as a cost") {
   CHECK(account.solvency("ann").held_back() == Money::whole(250));
 }
 
+TEST_CASE("A position that is assigned at another price than the broker's leaves the difference as a cost") {
+  LeveragedAnn account;
+  account.broker_trades(-50, 85);
+  REQUIRE(account.assign("ann", Price::whole(100)).empty());
+  CHECK(account.rig.last<DriftDetected>().amount == Money::whole(-750));
+  CHECK(account.solvency("ann").available == Money::whole(250));
+}
+
+TEST_CASE("Nothing is paid after a restore or an unknown trade in the broker's records, until a reconciliation completes") {
+  LeveragedAnn account;
+  account.broker_responds = false;
+  SECTION("A restore") { account.submit(ShardStarted{"node", "test", account.rig.now, 1, newest_rules}); }
+  SECTION("An unknown trade") {
+    account.submit(ReportMismatched{ClientOrderId("o"), ExecutionId("e"), RuleId("ORPHAN"), "sold", account.product});
+  }
+  account.withdraw("bob", "100");
+  CHECK(account.rig.last<PayoutHeld>().rule == payout_rule::reconciliation_pending);
+  CHECK(account.paid("bob") == Money{});
+  account.broker_responds = true;
+  account.submit(account.rig.venue.state(account.rig.last<VenueStateRequested>(), account.rig.now));
+  CHECK(account.paid("bob") == Money::whole(100));
+}
+
 TEST_CASE("An unassigned cost is held back from those who held the product, also after they have sold") {
   PooledAccount account;
   account.deposit("bob", 1'000);
