@@ -304,12 +304,14 @@ void judge_stranger(const ExecutionReported& report, Draft& draft, Quantity kept
   // Its order may have been ours: then somebody has it, and a comparison tells.
   const std::int64_t multiplier = draft.rules() >= 6 ? draft.multiplier_of(report.product) : 1;
   const Unbooked fact = draft.may_be_forgotten(report.at) ? Unbooked{} : unbooked_of(report, kept, multiplier);
+  std::string reason =
+      trade ? worded(draft.rules(), legacy::trade_of_unknown_order,
+                     "{} with an order that is unknown or was closed too long ago: {}", text_of(report), report.text)
+            : worded(draft.rules(), legacy::report_of_unknown_order,
+                     "received a report for an order that is unknown or was closed too long ago: {}", report.text);
+  if (draft.rules() >= 6 && report.text.empty()) reason.resize(reason.rfind(':'));
   draft.mismatch(report.order, name, rule::unknown_order, trade ? Severity::critical : Severity::warning,
-                 trade ? worded(draft.rules(), legacy::trade_of_unknown_order,
-                                "{} with an order that is unknown or was closed too long ago: {}", text_of(report), report.text)
-                       : worded(draft.rules(), legacy::report_of_unknown_order,
-                                "received a report for an order that is unknown or was closed too long ago: {}", report.text),
-                 fact);
+                 std::move(reason), fact);
 }
 
 void judge_presence(const Order* before, const ExecutionReported& open, std::uint64_t request, Draft& draft) {
