@@ -6,7 +6,7 @@
 #include "app/commands/model_commands.hpp"
 #include "files/yaml_document.hpp"
 #include "node/models/feature_file.hpp"
-#include "training/feature_store.hpp"
+#include "app/feature_store.hpp"
 
 namespace tally {
 namespace {

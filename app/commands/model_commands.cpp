@@ -11,7 +11,7 @@
 #include "node/strategies/strategy_file.hpp"
 #include "persistence/atomic_file.hpp"
 #include "training/attempts.hpp"
-#include "training/feature_store.hpp"
+#include "app/feature_store.hpp"
 #include "training/report.hpp"
 #include "training/training.hpp"
 

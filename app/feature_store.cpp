@@ -1,4 +1,4 @@
-#include "training/feature_store.hpp"
+#include "app/feature_store.hpp"
 
 #include <algorithm>
 
