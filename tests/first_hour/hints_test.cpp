@@ -53,7 +53,7 @@ TEST_CASE("A command that changes something says what is so afterwards, and prog
   says("investor deposit bea 0.5", "bea has 20,000.50 USD\n");
   says("subscription add bea-btc --investor bea --source trend --product BTC-USD --capital 5000 --risk 0.01 --leverage 1",
        "bea has 20,000.50 USD: 5,000.00 in bea-btc, 15,000.50 in free cash\n");
-  says("subscription change bea-btc --loss-max 900", "risk budget capped at 900.00 per trade");
+  says("subscription change bea-btc --loss-max 900", "risk amount for sizing capped at 900.00");
   says("investor withdraw bea 0.5 --key out", "bea has 20,000.00 USD");
   says("investor withdraw bea 0.5 --key out", "already processed. Nothing was changed");
   says("signal send --source trend --product BTC-USD --direction flat",

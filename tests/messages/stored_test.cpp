@@ -157,7 +157,7 @@ TEST_CASE("A type or version that is unknown is kept byte for byte") {
   const auto bytes = bytes_of({1, 2, 3, 0xFF});
   const auto newer = static_cast<std::uint16_t>(OrderFilled::about.version + 1);
   for (const auto& [number, version] :
-       {std::pair<std::uint16_t, std::uint16_t>{60'000, 1}, {OrderFilled::about.number, newer}, {4, 1}}) {
+       {std::pair<std::uint16_t, std::uint16_t>{60'000, 1}, {OrderFilled::about.number, newer}, {9, 1}}) {
     const Message message = read_message(number, version, bytes);
     const auto* opaque = std::get_if<Opaque>(&message);
     REQUIRE(opaque);

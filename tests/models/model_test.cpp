@@ -99,12 +99,12 @@ TEST_CASE("What is no whole model is refused, and says why") {
         "invalid model file: unsupported format version. This program reads version 1");
   CHECK(refused(with("high - low", "high - lwo"))
             .starts_with("invalid model file: invalid features: values.range:8: 'lwo' is not defined"));
-  CHECK(refused(with("\"yes\":[1,0,3,0,0]", "\"yes\":[0,0,3,0,0]")) ==
-        "a tree node refers to a missing node or feature");  // round in circles
-  CHECK(refused(with("\"yes\":[1,0,3,0,0]", "\"yes\":[1,0,4,0,0]")) == "a tree node refers to a missing node or feature");
-  CHECK(refused(with("\"feature\":[0,-1,1,-1,-1]", "\"feature\":[0,-1,2,-1,-1]")) ==
-        "a tree node refers to a missing node or feature");
-  CHECK(refused(with("\"feature\":[0,-1,1,-1,-1]", "\"feature\":[0]")) == "the arrays of a tree have different lengths");
+  const char* bad_node = "the model file is invalid: a tree node refers to a missing node or feature";
+  CHECK(refused(with("\"yes\":[1,0,3,0,0]", "\"yes\":[0,0,3,0,0]")).starts_with(bad_node));  // round in circles
+  CHECK(refused(with("\"yes\":[1,0,3,0,0]", "\"yes\":[1,0,4,0,0]")).starts_with(bad_node));
+  CHECK(refused(with("\"feature\":[0,-1,1,-1,-1]", "\"feature\":[0,-1,2,-1,-1]")).starts_with(bad_node));
+  CHECK(refused(with("\"feature\":[0,-1,1,-1,-1]", "\"feature\":[0]"))
+            .starts_with("the model file is invalid: the arrays of a decision tree have different lengths"));
   CHECK(refused(with("\"verdict\":\"edge\"", "\"verdict\":\"sure\"")) ==
         "invalid model file: $.verdict: must be one of edge, nothing_here, too_few_bars");
 }

@@ -74,10 +74,10 @@ TEST_CASE("Mistakes of naming") {
       {"close > n", "9: 'n' is not defined. Did you mean '$n'?"},
       {"close > $m", "9: '$m' is not a parameter of this strategy"},
       {"close > $lenght", "9: '$lenght' is not a parameter of this strategy. Did you mean '$length'?"},
-      {"close > leader", "9: 'leader' is a role, not a series. Did you mean 'leader.close'?"},
+      {"close > leader", "9: 'leader' is a role (a strategy's name for a product), not a price series. Did you mean 'leader.close'?"},
       {"leadr.close > 1", "1: 'leadr' is not defined. Did you mean 'leader'?"},
       {"leader.clsoe > 1", "8: 'clsoe' is not defined. Did you mean 'close'?"},
-      {"leadr.sma(2) > 1", "1: 'leadr' is not a role listed under universe. Did you mean 'leader'?"},
+      {"leadr.sma(2) > 1", "1: 'leadr' is not a product name (role) listed under 'universe' in the strategy file. Did you mean 'leader'?"},
       {"leader.fast.sma(2) > 1", "8: expected an indicator or role.indicator before '('"},
       {"cross_above(close, fast)", "1: 'cross_above' is neither a function nor an indicator. Did you mean 'crosses_above'?"},
       {"emma(30) > 1", "1: 'emma' is neither a function nor an indicator. Did you mean 'ema'?"},
@@ -174,7 +174,7 @@ TEST_CASE("Mistakes of a definition") {
           d.indicators = {{"and", "ema(3)"}};
         }) == "indicators.and:1: 'and' is reserved and cannot be used as a name");
   CHECK(wrong_definition([](D& d) { d.rules[0].role = "mian"; }) ==
-        "rules.mian:1: 'mian' is not a role listed under universe. Did you mean 'main'?");
+        "rules.mian:1: 'mian' is not a product name (role) listed under 'universe' in the strategy file. Did you mean 'main'?");
   CHECK(wrong_definition([](D& d) { d.rules.push_back(d.rules[0]); }) == "rules.main:1: 'main' has more than one set of rules");
   CHECK(wrong_definition([](D& d) { d.rules[0].long_when = "", d.rules[0].exit_when = "close > 1"; }) ==
         "rules.main:1: has neither a long nor a short rule, so it would never enter a position");

@@ -100,7 +100,7 @@ TEST_CASE("Mistakes of keys and values stand where the key or value does") {
         .starts_with("s:1:11: 'a b' is not a valid name: "));
   CHECK(told("strategy: a\nuniverse: main\ntimeframes: {anchor: 1m}\n" + rules) == "s:2:11: universe must be a list");
   CHECK(told("strategy: a\nuniverse: [main, mian]\ntimeframes: {anchor: 1m}\nrules: {mian2: {long: close > 1}}\n") ==
-        "s:4:9: 'mian2' is not a role listed under universe. Did you mean 'mian'?");
+        "s:4:9: 'mian2' is not a product name (role) listed under 'universe' in the strategy file. Did you mean 'mian'?");
   CHECK(told("strategy: a\nuniverse: [main]\ntimeframes: {anchor: 1m, coarser: [5m, 90s]}\n" + rules) ==
         "s:3:40: '90s' must be a higher multiple of the anchor timeframe 1m");
   CHECK(told("strategy: a\nuniverse: [main]\ntimeframes: 1m\n" + rules) ==

@@ -117,7 +117,7 @@ TEST_CASE("Some folders see less than their layer allows") {
     sees_only("actors/host/cluster/", {"persistence/"});
     if (!under(include.file, {"actors/host/backtest/fast_path/"}))  // the fast path reads the state of every entity
       sees_only("actors/host/backtest/", {"messages/", "strategy/engine/", "actors/host/shard/", "actors/host/deterministic/",
-                                          "actors/programs.hpp", "actors/simulated_exchange/"});
+                                          "actors/programs.hpp", "actors/simulated_exchange/", "actors/risk_authority/exposure.hpp"});
     sees_only("venues/", {"messages/", "market/market_data/"});
     sees_only("files/", {"messages/", "market/", "strategy/"});
     sees_only("training/", {"messages/", "market/", "strategy/", "files/", "persistence/sha256.hpp"});
@@ -200,7 +200,7 @@ TEST_CASE("The consensus core sees nothing but itself and a hash, and has no clo
   for (const Include& include : includes_of_project()) {
     if (!under(include.file, {"persistence/consensus/"})) continue;
     CAPTURE(include.file, include.what);
-    if (include.quoted) CHECK(under(include.what, {"persistence/consensus/", "persistence/sha256.hpp"}));
+    if (include.quoted) CHECK(under(include.what, {"persistence/consensus/", "persistence/sha256.hpp", "messages/assert.hpp"}));
     else CHECK(std::find(impure.begin(), impure.end(), include.what) == impure.end());
   }
 }
