@@ -213,7 +213,7 @@ void add_reading(Command& command, TopicAsked& asked, const char* from) {
 void add_topic_commands(Command app, CommandLine& line) {
   Command group =
       add_group(app, "topic",
-                "Read or stream events by topic. A cursor is a saved read position that lets a consumer resume after a restart, "
+                "Read or stream events by topic (a named stream, such as order.fill). A cursor is a saved read position that lets a consumer resume after a restart, "
                 "on any node.");
   group.example("tally topic list")
       .example("tally topic follow 'order.*' --json");
@@ -249,13 +249,13 @@ void add_topic_commands(Command app, CommandLine& line) {
   move_command.alias("move");
   move_command.add_option("NAME", asked->name, "Cursor name").required();
   move_command.add_option("--to", asked->to, "New position: start, end, the next offset to read, or a time").required();
-  move_command.add_option("--shard", asked->wanted.shard, "Apply only to the journal of this account or venue");
+  move_command.add_option("--shard", asked->wanted.shard, "Move the cursor only in the journal of this account or venue");
   move_command.callback([&line, asked] { move(line, *asked); });
   Command drop_command = add_account_command(group, "delete", "Delete a cursor", line);
   drop_command.example("tally topic delete books");
   drop_command.alias("drop");
   drop_command.add_option("NAME", asked->name, "Cursor name").required();
-  drop_command.add_option("--shard", asked->wanted.shard, "Apply only to the journal of this account or venue");
+  drop_command.add_option("--shard", asked->wanted.shard, "Delete the cursor only in the journal of this account or venue");
   drop_command.callback([&line, asked] { drop(line, *asked); });
 }
 

@@ -33,11 +33,11 @@ struct Layout {
   std::optional<std::size_t> time_of_day;  // and the one of the time of day, where that is apart
   bool utc_named = false;                  // the column's name says that it is UTC
   DateOrder dates = DateOrder::unknown;
-  bool documented = true;          // every known column goes by our name
-  std::vector<std::string> taken;  // what was taken for what, where the form is not ours
-  bool symbol_in_header = false;   // the header named the symbols, and the columns of one were selected
-  bool serial_dates = false;       // the time column holds a spreadsheet's serial numbers
-  bool serial_times = false;       // with fractions of a day
+  bool documented = true;                   // every known column goes by our name
+  std::vector<std::string> taken;           // what was taken for what, where the form is not ours
+  bool symbol_in_header = false;            // the header named the symbols, and the columns of one were selected
+  bool serial_dates = false;                // the time column holds a spreadsheet's serial numbers
+  bool serial_times = false;                // with fractions of a day
   std::vector<std::size_t> scaled_columns;  // prices that are integers in units of 1e-9
 
   std::optional<std::size_t> column(std::string_view name) const;

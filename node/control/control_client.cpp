@@ -67,7 +67,7 @@ std::string answer_to(const json::object& request, LineSocket& socket) {
     socket.write_line(json::serialize(request));
     written = true;
     if (auto line = socket.read_line(ControlClient::answer_max)) return *std::move(line);
-    throw SocketError("lost the connection to the node before it responded. Check that tallyd is running");
+    throw SocketError("lost the connection to the node before it responded");
   } catch (const SocketError& error) {
     socket.shut_down();  // an answer that comes late is not the next question's
     if (written && change_in(request)) throw OutcomeUnknown(error.what());
