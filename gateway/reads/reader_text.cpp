@@ -72,7 +72,7 @@ Message for_reader(const Principal& who, Message message) {
   std::visit(
       [&](auto& body) {
         [[maybe_unused]] RuleId rule;
-        if constexpr (requires { rule = body.rule; }) rule = body.rule;
+        if constexpr (requires { requires std::is_same_v<decltype(body.rule), RuleId>; }) rule = body.rule;
         if constexpr (requires { body.reason; }) replace_free_text(who, rule, body.reason);
         if constexpr (requires { body.text; }) replace_free_text(who, rule, body.text);
         if constexpr (requires { body.cause; }) replace_free_text(who, rule, body.cause);

@@ -17,8 +17,8 @@ std::unique_ptr<DeterministicHost> SimulatedNode::make_host() {
 
 bool SimulatedNode::complete(Message& input) {
   if (const auto* revision = std::get_if<TradeRevisionReported>(&input)) {
-    std::optional<CorrectFill> correction = correction_of(*revision, journal_, shard());
-    if (correction) input = *std::move(correction);
+    const std::optional<CorrectFill> correction = correction_of(*revision, journal_, shard());
+    if (correction) input = *correction;
     return correction.has_value();
   }
   if (auto* correction = std::get_if<CorrectFill>(&input)) return complete_correction(*correction, journal_, shard());

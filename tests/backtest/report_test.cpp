@@ -40,7 +40,7 @@ Ended backtest_of(const Place& place, const std::string& bars, const std::string
       "strategy: simple\nuniverse: [main]\ntimeframes: {anchor: 1d}\nparameters: {level: {default: 0, min: 0, max: 200}}\n"
       "rules:\n  main: {" +
           rules + "}\n");
-  const Ended ended = run_tally(place, "backtest --bars X=prices.csv --strategy rules.yaml " + more);
+  Ended ended = run_tally(place, "backtest --bars X=prices.csv --strategy rules.yaml " + more);
   INFO(ended.err);
   REQUIRE(ended.code == 0);
   return ended;
