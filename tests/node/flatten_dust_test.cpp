@@ -13,7 +13,7 @@ const SubscriptionId ada_one("ada-one");
 // Whether the watch ends for this position in lots of 0.001, after `event`.
 bool is_flat_after(const char* position, Message event) {
   const Symbol account("demo");
-  const auto journal = std::make_shared<MemoryJournal>();
+  auto journal = std::make_shared<MemoryJournal>();
   Entry entry;
   entry.offset = entry.correlation = 1;
   entry.events.push_back({{}, 0, std::move(event)});

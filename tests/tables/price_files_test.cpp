@@ -47,34 +47,35 @@ std::string minute_rows(std::int64_t from, std::int64_t until, const std::string
 
 TEST_CASE("Each layout of the same two bars is read alike") {
   const std::string rows = "2024-01-02,2,4,1,3,10\n2024-01-03,3,5,2,4,20\n";
-  for (const std::string& text : std::vector<std::string>{
-           "Price,Open,High,Low,Close,Volume\nTicker,A,A,A,A,A\nDate,,,,,\n" + rows,
-           "Ticker,7203,7203,7203,7203,7203\nPrice,Open,High,Low,Close,Volume\nDate,,,,,\n" + rows,
-           daily_header + ",A,A,A,A,A\n" + rows,
-           "Date,A.Open,A.High,A.Low,A.Close,A.Volume\n" + rows,
-           "Date,Open_A,High_A,Low_A,Close_A,Volume_A\n" + rows,
-           R"x(Date,"('Open', 'A')","('High', 'A')","('Low', 'A')","('Close', 'A')","('Volume', 'A')")x"
-           "\n" +
-               rows,
-           "Data,Otwarcie,Najwyzszy,Najnizszy,Zamkniecie,Wolumen\n" + rows,
-           "date,1. open,2. high,3. low,4. close,5. volume\n" + rows,
-           "Session,Open,High,Low,Close,Volume\n" + rows,
-           daily_header + "11:34,9,9,9,9,9\n" + rows,
-           ",Date,Open,High,Low,Close,Volume\n1000,2024-01-02,2,4,1,3,10\n1001,2024-01-03,3,5,2,4,20\n",
-           daily_header + "45293,2,4,1,3,10\n45294,3,5,2,4,20\n",
-           "1704153600,2,4,1,3,2.5,10,7\n1704240000,3,5,2,4,3.5,20,9\n",
-           "ts_event,rtype,open,high,low,close,volume\n1704153600000000000,35,2000000000,4000000000,1000000000,3000000000,10\n"
-           "1704240000000000000,35,3000000000,5000000000,2000000000,4000000000,20\n",
-           "ts_event,rtype,open,high,low,close,volume\n1704153600000000000,35,2,4,1,3,10\n1704240000000000000,35,3,5,2,4,20\n",
-           "[[1704153600000,2.0,4.0,1.0,3.0,10.0],\n [1704240000000,3.0,5.0,2.0,4.0,20.0]]",
-           R"({"results": [{"t":1704153600000,"o":2,"h":4,"l":1,"c":3,"v":10},
+  const std::vector<std::string> layouts{
+      "Price,Open,High,Low,Close,Volume\nTicker,A,A,A,A,A\nDate,,,,,\n" + rows,
+      "Ticker,7203,7203,7203,7203,7203\nPrice,Open,High,Low,Close,Volume\nDate,,,,,\n" + rows,
+      daily_header + ",A,A,A,A,A\n" + rows,
+      "Date,A.Open,A.High,A.Low,A.Close,A.Volume\n" + rows,
+      "Date,Open_A,High_A,Low_A,Close_A,Volume_A\n" + rows,
+      R"x(Date,"('Open', 'A')","('High', 'A')","('Low', 'A')","('Close', 'A')","('Volume', 'A')")x"
+      "\n" +
+          rows,
+      "Data,Otwarcie,Najwyzszy,Najnizszy,Zamkniecie,Wolumen\n" + rows,
+      "date,1. open,2. high,3. low,4. close,5. volume\n" + rows,
+      "Session,Open,High,Low,Close,Volume\n" + rows,
+      daily_header + "11:34,9,9,9,9,9\n" + rows,
+      ",Date,Open,High,Low,Close,Volume\n1000,2024-01-02,2,4,1,3,10\n1001,2024-01-03,3,5,2,4,20\n",
+      daily_header + "45293,2,4,1,3,10\n45294,3,5,2,4,20\n",
+      "1704153600,2,4,1,3,2.5,10,7\n1704240000,3,5,2,4,3.5,20,9\n",
+      "ts_event,rtype,open,high,low,close,volume\n1704153600000000000,35,2000000000,4000000000,1000000000,3000000000,10\n"
+      "1704240000000000000,35,3000000000,5000000000,2000000000,4000000000,20\n",
+      "ts_event,rtype,open,high,low,close,volume\n1704153600000000000,35,2,4,1,3,10\n1704240000000000000,35,3,5,2,4,20\n",
+      "[[1704153600000,2.0,4.0,1.0,3.0,10.0],\n [1704240000000,3.0,5.0,2.0,4.0,20.0]]",
+      R"({"results": [{"t":1704153600000,"o":2,"h":4,"l":1,"c":3,"v":10},
                            {"t":1704240000000,"o":3,"h":5,"l":2,"c":4,"v":20,"vw":NaN}]})",
-           R"({"hd":{"ts_event":"2024-01-02T00:00:00Z"},"open":"2.0","high":"4.0","low":"1.0","close":"3.0","volume":"10"}
+      R"({"hd":{"ts_event":"2024-01-02T00:00:00Z"},"open":"2.0","high":"4.0","low":"1.0","close":"3.0","volume":"10"}
               {"hd":{"ts_event":"2024-01-03T00:00:00Z"},"open":"3.0","high":"5.0","low":"2.0","close":"4.0","volume":"20"})",
-           R"({"about": {"symbol": "A"}, "days": {"2024-01-03": {"open":3,"high":5,"low":2,"close":4,"volume":20},
+      R"({"about": {"symbol": "A"}, "days": {"2024-01-03": {"open":3,"high":5,"low":2,"close":4,"volume":20},
                                                   "2024-01-02": {"open":2,"high":4,"low":1,"close":3,"volume":10}}})",
-           R"({"columns":["close","open","high","low","volume"],"index":[1704153600000,1704240000000],
-               "data":[[3,2,4,1,10],[4,3,5,2,20]]})"}) {
+      R"({"columns":["close","open","high","low","volume"],"index":[1704153600000,1704240000000],
+               "data":[[3,2,4,1,10],[4,3,5,2,20]]})"};
+  for (const std::string& text : layouts) {
     CAPTURE(text);
     CHECK(bars_in(text) == two_days);
   }
