@@ -20,7 +20,7 @@ inline bool assigns_account_cash(const DriftResolved& drift) {
          drift.currency.empty();
 }
 
-// Who shares a drift with this cause or reason; none if the text names no known kind of event.
+// The holders who share a drift with this cause or reason; none if the text names no known kind of event.
 std::optional<ProRataBasis> basis_named_by(std::string_view text);
 
 }  // namespace tally

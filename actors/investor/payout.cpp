@@ -20,7 +20,7 @@ BufferAdjusted from_buffer(const Investor::State& state, const IdempotencyKey& k
   return adjusted;
 }
 
-// What the subscriptions must still release, given that `payable` is there and no more than `equity` may leave. A first request
+// The amounts that the subscriptions must still release. `payable` is already free, and `equity` caps the total. A first request
 // for more than the equity closes everything, because the positions may fetch more than their marks.
 std::vector<WithdrawalRow> rows_to_raise(const Investor::State& state, const Investor::Withdrawal& due, Money payable,
                                          Money equity, bool capped) {

@@ -84,7 +84,7 @@ const char* playbook_of(const ReconciliationState& state, DriftKind kind) {
   return worded(state.rules, legacy::target_residual_playbook, "docs/operations.md#target-residual");
 }
 
-// What is known of the fact that changes a drift.
+// The known details of a broker event that changes a drift.
 struct DriftFact {
   Time at{};                    // the broker's timestamp; ns 0: it was found just now
   std::optional<Money> cash{};  // as DriftOrigin::cash

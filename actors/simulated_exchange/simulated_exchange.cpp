@@ -50,7 +50,7 @@ std::string refusal(const State& state, const VenueOrder& order) {
   return {};
 }
 
-// What an order trades at in a bar. One that waits for its stop is none yet; afterwards it is a market or a limit order.
+// An order's execution price in a bar. A stop order has none until it is triggered, and then trades as a market or limit order.
 std::optional<matching::Quote> quote_of(const State& state, const VenueMarket& market, const VenueOrder& order, Time arrives_at,
                                         const BarObserved& observed, Quantity fills) {
   const auto [settings, bar] =

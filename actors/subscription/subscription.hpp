@@ -52,7 +52,7 @@ struct Subscription {
   static constexpr std::uint32_t reduction_retries_max = 7;  // of one of which nothing is traded: about two minutes
   static constexpr std::int64_t flat_retry_min_ns = ns_per_s;
   static constexpr std::int64_t flat_retry_max_ns = 64 * ns_per_s;
-  // Of its equity, an entry at a venue without credit spends at most this share. The rest is for fees and slippage.
+  // At a venue without credit, an entry spends at most this share of the equity. The rest covers fees and slippage.
   static constexpr Ratio cash_entry_share = Ratio::from_units(990'000'000);
 
   // The latest signal.

@@ -46,7 +46,7 @@ std::optional<Price> exchange_rate(const TreasuryState& state, const std::string
   return std::nullopt;
 }
 
-// What assigning the drift is expected to cost, >= 0; none if it is a cost of unknown value.
+// The expected cost of assigning the drift, >= 0; none if the cost is unknown.
 std::optional<Money> expected_cost(const TreasuryState& state, const UnassignedDrift& drift) {
   const auto loss = [](Money result) { return std::max(-result, Money{}); };
   if (drift.kind == DriftKind::position) {

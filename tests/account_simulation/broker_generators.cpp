@@ -1,4 +1,4 @@
-// What the broker does, and what happens to its reports.
+// The broker's actions, and the delivery of its reports.
 #include "tests/account_simulation/generators.hpp"
 
 namespace tally::account_simulation {

@@ -1,4 +1,4 @@
-// What a run did: counts of everything that happened, and on request a readable history.
+// The record of a run: counts of all events, and on request a readable history.
 #pragma once
 
 #include <array>

@@ -1,4 +1,4 @@
-// Who hears what in the world of these tests. Its treasury follows no books, so it clears every payout.
+// The message routes of these tests. Their treasury follows no books, so it clears every payout.
 #include "actors/host/shard/program_of.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "tests/subscription/world.hpp"

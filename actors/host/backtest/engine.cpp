@@ -109,7 +109,7 @@ bool Engine::run_to(const MarketChunk& chunk, Time to) {
   }
 }
 
-// Of events at the same time, deadlines come first and roll checks last.
+// If events have the same time, deadlines come first and roll checks last.
 std::optional<Engine::Timed> Engine::next_timed(Time to) const {
   std::optional<Timed> first;
   if (auto deadline = pair_.has_deadline_by(to) ? pair_.next_deadline() : std::nullopt)
