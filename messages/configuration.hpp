@@ -9,6 +9,7 @@ namespace tally {
 
 inline constexpr Ratio default_price_jump_factor = Ratio::from_units(1'500'000'000);
 inline constexpr std::int64_t default_cash_transit_ms = 5 * (ns_per_day / ns_per_ms);
+inline constexpr std::int64_t default_rate_age_ms_max = 4 * (ns_per_day / ns_per_ms);  // covers a long weekend
 
 struct AccountConfigured {
   static constexpr About about{10, 3, Layer::system, "system.account", "account", 5, Speaker::shard, 6, {{{1, 5}, {2, 6}}}};
@@ -21,10 +22,35 @@ struct AccountConfigured {
   std::optional<InvestorId> guarantor{};                   // bears other investors' shortfalls first
   Ratio price_jump_factor = default_price_jump_factor;     // a move by this factor may be a stock split
   std::int64_t cash_transit_ms = default_cash_transit_ms;  // how long a transfer may take to show in the broker's balance
+  std::int64_t rate_age_ms_max = default_rate_age_ms_max;  // an older exchange rate denies entries and withdrawals
 };
 BOOST_DESCRIBE_STRUCT(AccountConfigured, (),
                       (account, venue, currency, minimum_unit, reconcile_every_ms, reconcile_overlap_ms, guarantor,
-                       price_jump_factor, cash_transit_ms))
+                       price_jump_factor, cash_transit_ms, rate_age_ms_max))
+
+enum class ContractKind : std::uint8_t { future, call, put };
+BOOST_DESCRIBE_ENUM(ContractKind, future, call, put)
+
+// The end of a future or an option.
+struct ContractTerms {
+  static constexpr std::size_t required = 2;  // in JSON
+  ContractKind kind = ContractKind::future;
+  Time expires_at;
+  ProductId underlying{};     // of an option
+  Price strike{};
+  bool cash_settled = false;  // an option that is in the money pays its intrinsic value instead of delivering
+  bool operator==(const ContractTerms&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(ContractTerms, (), (kind, expires_at, underlying, strike, cash_settled))
+
+// The broker debits no notional for the product. Each subscription covers the larger of these amounts for its own position.
+struct MarginTerms {
+  static constexpr std::size_t required = 0;  // in JSON
+  Money per_contract{};
+  Ratio fraction{};  // of the notional
+  bool operator==(const MarginTerms&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(MarginTerms, (), (per_contract, fraction))
 
 // Reaches the product's signal and netting book, the risk authority and the venue. A book's own settings stand here,
 // because what one account has of them is one a product (a topology names entities, it cannot enumerate them).
@@ -40,10 +66,18 @@ struct ProductDefined {
   std::int64_t mid_age_ms_max = 5'000;   // an older mid is stale
   bool negative_prices = false;          // it may trade at zero and below, as oil and power do
   std::int64_t dedupe_ttl_days = 7;      // dedupe.ttlDays: how long signal keys and executions are remembered
+  Ratio contract_size{};                 // a multiplier that is not whole (messages/multiplier.hpp)
+  std::string currency{};                // of its prices; empty: the account's
+  std::string base_currency{};           // set for a currency pair: a position in it is cash in this currency
+  std::optional<MarginTerms> margin{};
+  std::optional<ContractTerms> contract{};
+  std::optional<Ratio> borrow_rate{};    // per year; the fee accrues daily while the account is net short
+  std::string isin{};
 };
 BOOST_DESCRIBE_STRUCT(ProductDefined, (),
                       (product, lot, tick, multiplier, minimum_unit, netting_window_ms, mid_wait_ms, mid_age_ms_max,
-                       negative_prices, dedupe_ttl_days))
+                       negative_prices, dedupe_ttl_days, contract_size, currency, base_currency, margin, contract, borrow_rate,
+                       isin))
 
 // The account's hard limits. A limit that is not set denies every opening it would have judged.
 struct RiskLimits {

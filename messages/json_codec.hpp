@@ -60,6 +60,7 @@ json::value write(const T& value) {
   else if constexpr (TextLike<T>) return json::value(field_text(value));
   else if constexpr (std::same_as<T, Time>) return value.ns;
   else if constexpr (std::same_as<T, Direction>) return std::int64_t{value.value};
+  else if constexpr (std::same_as<T, Multiplier>) return value.is_whole() ? write(value.whole) : write(value.fraction);
   else if constexpr (Number<T> && std::is_signed_v<T>) return std::int64_t{value};
   else if constexpr (Number<T>) return std::uint64_t{value};
   else if constexpr (AnyOptional<T>) return value ? write(*value) : json::value(nullptr);
@@ -169,6 +170,8 @@ void read(const json::value& value, const JsonPath& path, T& out) {
   else if constexpr (std::same_as<T, Direction>) {
     out.value = read_number<std::int8_t>(value, path);
     if (out.value < -1 || out.value > 1) path.refuse("must be -1, 0 or 1");
+  } else if constexpr (std::same_as<T, Multiplier>) {
+    out = value.is_string() ? Multiplier::of(read_text<Ratio>(value, path)) : Multiplier(read_number<std::int64_t>(value, path));
   } else if constexpr (Number<T>) out = read_number<T>(value, path);
   else if constexpr (AnyOptional<T>) read(value, path, out.emplace());
   else if constexpr (Sequence<T>) {

@@ -8,19 +8,30 @@
 #include "messages/about.hpp"
 #include "messages/decimal.hpp"
 #include "messages/ids.hpp"
+#include "messages/multiplier.hpp"
 
 namespace tally {
 
+// The price of one unit of a foreign currency, in the account's currency. It is recorded with each price that needs it.
+struct ExchangeRate {
+  Price price;
+  std::string source;
+  Time at;
+  bool operator==(const ExchangeRate&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(ExchangeRate, (), (price, source, at))
+
 // The price at which positions in a product are valued.
 struct MarkCaptured {
-  static constexpr About about{1, 1, Layer::market, "md.tick", "product at"};
+  static constexpr About about{1, 2, Layer::market, "md.tick", "product at", 5, Speaker::shard, 6, {{{1, 5}}}};
   ProductId product;
   Price price;
   std::string source;        // e.g. "sim:bar-close"
   Time at;                   // of the price, not of its capture
   std::optional<InvestorId> asked_by;  // set where an investor's command needs it
+  std::optional<ExchangeRate> rate{};  // of the product's currency; none: it is the account's, or no rate is known
 };
-BOOST_DESCRIBE_STRUCT(MarkCaptured, (), (product, price, source, at, asked_by))
+BOOST_DESCRIBE_STRUCT(MarkCaptured, (), (product, price, source, at, asked_by, rate))
 
 // Whether a book's top can price an internal cross.
 enum class BookState : std::uint8_t { two_sided, one_sided, locked, crossed, missing };

@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "messages/accounting.hpp"
 #include "messages/advice.hpp"
 #include "messages/cluster.hpp"
 #include "messages/instruments.hpp"
@@ -60,6 +61,8 @@ using AnyMessage = std::variant<
     SetInvestorCeiling, CancelWithdrawal, ConfirmPrice, VenuePermissionsReported, InvestorCeilingSet, WithdrawalCancelled,
     PriceConfirmed, VenuePermissionsApplied, PayoutRequested, PayoutCleared, PayoutHeld, ShortfallUpdated, LossLimitReached,
     LossLimitClosed,
+    // accounting
+    BookFact, FactReported, ReverseFact, FactRecorded, CashAttributed, PositionsConverted, PositionsSettled,
     // venues
     VenueConnected, BarQuoted>;
 

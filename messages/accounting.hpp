@@ -1,0 +1,241 @@
+// Facts that move money or positions without a trade: dividends, funding, interest, charges, splits, expiry and exercise.
+//
+// One struct describes a fact, whether it comes from a command, a file or the broker. The treasury allocates it to the holders at
+// its effective time, and three ledger events carry the result. Their rows are plain changes, so a reader needs no rule to fold them.
+#pragma once
+
+#include "messages/solvency.hpp"
+
+namespace tally {
+
+enum class FactKind : std::uint8_t {
+  // CashAttributed
+  dividend,
+  withholding_tax,    // a later charge or refund; tax that is withheld with its dividend is CashRow::tax
+  return_of_capital,  // reduces the cost basis, and is not income
+  funding,
+  borrow_fee,
+  interest,
+  account_charge,  // shared by equity x days, or borne by one investor
+  broker_fee,      // a commission that is reported apart from its fill, or paid in a third asset
+  cash_in_lieu,    // the broker paid another price for the account's fraction of a share
+  conversion,      // one leg of an exchange of two currencies; not income
+  management_fee,
+  performance_fee,
+  provider_share,
+  // PositionsConverted
+  split,
+  ticker_change,  // has no rows
+  share_exchange,
+  spin_off,
+  exercise,    // at expiry, for longs and shorts
+  assignment,  // early, for the net position only
+  // PositionsSettled
+  expiry,
+  cash_offer,
+  delisting
+};
+BOOST_DESCRIBE_ENUM(FactKind, dividend, withholding_tax, return_of_capital, funding, borrow_fee, interest, account_charge, broker_fee,
+                    cash_in_lieu, conversion, management_fee, performance_fee, provider_share, split, ticker_change, share_exchange,
+                    spin_off, exercise, assignment, expiry, cash_offer, delisting)
+
+// A fact is identified by its product, kind, currency and effective time. A second report of it can add the broker's amounts.
+struct AccountFact {
+  static constexpr std::size_t required = 2;  // in JSON
+  FactKind kind = FactKind::dividend;
+  Time effective_at;                          // for a dividend or a split, the start of the ex-date at the exchange
+  ProductId product{};                        // empty for interest and account charges
+  std::string currency{};                     // empty: the product's, or else the account's
+  std::optional<Time> pay_at{};               // none: paid at once
+  std::optional<Time> period_from{};          // interest, borrow fees and charges cover the time from here to `effective_at`
+  std::optional<Money> per_unit{};            // what a long receives per share; a short pays it
+  bool per_old_share = false;                 // `per_unit` refers to the shares before a split with the same ex-date
+  std::optional<Ratio> rate{};                // funding rate; tax rate of a dividend; cost basis that a spin-off takes along
+  std::optional<Price> price{};               // funding mark, last close before a split, settlement price, underlying's price
+  std::int64_t new_shares = 0;                // with `old_shares`, the ratio of a split, share exchange or spin-off
+  std::int64_t old_shares = 0;
+  ProductId into{};                           // the product that is delivered
+  std::string symbol{};                       // the new ticker
+  std::optional<Quantity> quantity{};         // contracts that are assigned or exercised early
+  std::optional<InvestorId> investor{};       // bears a charge alone
+  std::optional<Money> broker_amount{};       // signed change of the broker's cash before tax and fee; for a split, cash in lieu
+  std::optional<Money> broker_tax{};          // > 0 was withheld
+  std::optional<Money> broker_fee{};          // > 0 is a cost
+  std::optional<Quantity> broker_position{};  // the account's position after a split; none: its fraction is paid in cash
+  ExecutionId trade{};                        // the fill that a broker_fee belongs to
+  std::string reference{};                    // the broker's id
+  bool operator==(const AccountFact&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(AccountFact, (),
+                      (kind, effective_at, product, currency, pay_at, period_from, per_unit, per_old_share, rate, price, new_shares,
+                       old_shares, into, symbol, quantity, investor, broker_amount, broker_tax, broker_fee, broker_position, trade,
+                       reference))
+
+// A subscription's position at a fact's effective time, or its part of a fill, or an investor's weight in a charge.
+struct FactHolder {
+  InvestorId investor;
+  SubscriptionId subscription;  // empty: the investor
+  Quantity position;
+  Money weight{};
+};
+BOOST_DESCRIBE_STRUCT(FactHolder, (), (investor, subscription, position, weight))
+
+// ---- commands ----
+// Books a fact, or schedules it if its effective time has not come.
+struct BookFact {
+  static constexpr About about{230, 1, Layer::command, "pnl.fact", "key", 3, Speaker::person, 6};
+  IdempotencyKey key;
+  OperatorId by;
+  AccountFact fact;
+  std::optional<std::vector<FactHolder>> holders{};  // written by the command queue for a past time; none: the present holders
+  bool from_broker = false;                          // written by the command queue. A mismatch becomes a drift, not a denial
+};
+BOOST_DESCRIBE_STRUCT(BookFact, (), (key, by, fact, holders, from_broker))
+
+// The account's node turns it into BookFact.
+struct FactReported {
+  static constexpr About about{231, 1, Layer::command, "pnl.fact", "id", all_fields, Speaker::venue, 6};
+  ExecutionId id;  // the broker's
+  AccountId account;
+  AccountFact fact;
+};
+BOOST_DESCRIBE_STRUCT(FactReported, (), (id, account, fact))
+
+// Cancels a scheduled fact, or reverses the rows of a cash fact.
+struct ReverseFact {
+  static constexpr About about{232, 1, Layer::command, "pnl.fact", "key", 4, Speaker::person, 6};
+  IdempotencyKey key;
+  OperatorId by;
+  std::uint64_t fact = 0;
+  std::string reason;
+};
+BOOST_DESCRIBE_STRUCT(ReverseFact, (), (key, by, fact, reason))
+
+// ---- events ----
+enum class FactStatus : std::uint8_t { scheduled, booked, confirmed, reversed };
+BOOST_DESCRIBE_ENUM(FactStatus, scheduled, booked, confirmed, reversed)
+
+// The register of facts. `confirmed` adds the broker's amounts to a fact that was already known.
+struct FactRecorded {
+  static constexpr About about{233, 1, Layer::ledger, "pnl.fact", "number status at", all_fields, Speaker::shard, 6};
+  IdempotencyKey key;
+  OperatorId by;
+  std::uint64_t number = 0;  // the n-th fact of the account
+  FactStatus status = FactStatus::booked;
+  AccountFact fact;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(FactRecorded, (), (key, by, number, status, fact, at))
+
+// Changes of one subscription's balances, in the event's currency.
+struct CashRow {
+  InvestorId investor;
+  SubscriptionId subscription;  // empty: the investor's unallotted cash, which takes `residual` too
+  Quantity position{};          // at the effective time
+  Money cash{};
+  Money residual{};    // to the buffer. In a foreign currency it stays in the subscription's cash
+  Money receivable{};  // the balance is never negative, and cannot be withdrawn
+  Money payable{};     // the balance is never negative, and reduces what can be withdrawn
+  // Parts of amount(), for statements.
+  Money tax{};          // < 0 was withheld
+  Money rounding{};     // the share of the broker's rounding
+  Money from_issuer{};  // the part of a dividend that did not come from other investors
+
+  Money amount() const { return cash + residual + receivable - payable; }  // the change of equity
+};
+BOOST_DESCRIBE_STRUCT(CashRow, (),
+                      (investor, subscription, position, cash, residual, receivable, payable, tax, rounding, from_issuer))
+
+// An accrual, a payment or both. The rows' cash and residuals add up to `broker_cash`.
+struct CashAttributed {
+  static constexpr About about{234, 1, Layer::ledger, "pnl.fact", "sequence", all_fields, Speaker::shard, 6};
+  std::uint64_t sequence = 0;  // the n-th of the treasury's ledger events
+  std::uint64_t fact = 0;      // FactRecorded::number; 0: a daily accrual or a fee
+  FactKind kind = FactKind::dividend;
+  ProductId product;
+  std::string currency;  // empty: the account's
+  Time effective_at;
+  Money broker_cash;          // the change of the account's balance at the broker
+  std::vector<CashRow> rows;  // ascending by investor and subscription
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(CashAttributed, (), (sequence, fact, kind, product, currency, effective_at, broker_cash, rows, at))
+
+// Amounts are in the product's currency.
+struct ConvertedRow {
+  InvestorId investor;
+  SubscriptionId subscription;
+  Quantity before;
+  Quantity after;
+  SubscriptionId receiver{};  // an inactive subscription of the same investor in `into`; empty: nothing is delivered
+  Quantity delivered{};
+  Money cash{};  // for a fraction of a share, or the strike. It goes to `receiver` if there is one
+  Money residual{};
+  Money fee{};  // > 0 is a cost; already within cash and residual
+};
+BOOST_DESCRIBE_STRUCT(ConvertedRow, (), (investor, subscription, before, after, receiver, delivered, cash, residual, fee))
+
+// Positions change without a trade. In a split, every remembered price of the product becomes price x old / new, and the event
+// has a row for each of the product's subscriptions, flat ones included.
+struct PositionsConverted {
+  static constexpr About about{235, 1, Layer::ledger, "pnl.fact", "sequence", all_fields, Speaker::shard, 6};
+  std::uint64_t sequence = 0;
+  std::uint64_t fact = 0;
+  FactKind kind = FactKind::split;
+  ProductId product;
+  ProductId into;  // empty in a split
+  std::string currency;
+  std::int64_t new_shares = 1;
+  std::int64_t old_shares = 1;
+  Ratio cost_share;    // of the cost basis, which moves with the delivery
+  Price price;         // of one new or delivered share
+  bool ended = false;  // no position can be opened in `product` afterwards
+  Time effective_at;
+  Money broker_cash;
+  std::vector<ConvertedRow> rows;  // ascending by investor and subscription
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(PositionsConverted, (),
+                      (sequence, fact, kind, product, into, currency, new_shares, old_shares, cost_share, price, ended,
+                       effective_at, broker_cash, rows, at))
+
+struct SettledRow {
+  InvestorId investor;
+  SubscriptionId subscription;
+  Quantity quantity;  // signed change of the position
+  Money cash;         // cash + residual + fee == -price x quantity x multiplier
+  Money residual;
+  Money fee;
+};
+BOOST_DESCRIBE_STRUCT(SettledRow, (), (investor, subscription, quantity, cash, residual, fee))
+
+// Every position in the product is closed at one price, and none can be opened afterwards. The event has a row for each of the
+// product's subscriptions, flat ones included.
+struct PositionsSettled {
+  static constexpr About about{236, 1, Layer::ledger, "pnl.fact", "sequence", all_fields, Speaker::shard, 6};
+  std::uint64_t sequence = 0;
+  std::uint64_t fact = 0;
+  FactKind kind = FactKind::expiry;
+  ProductId product;
+  std::string currency;
+  Price price;
+  std::int64_t multiplier = 1;
+  Ratio contract_size{};
+  Time effective_at;
+  Money broker_cash;
+  std::vector<SettledRow> rows;  // ascending by investor and subscription
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(PositionsSettled, (),
+                      (sequence, fact, kind, product, currency, price, multiplier, contract_size, effective_at, broker_cash, rows,
+                       at))
+
+// price x old / new, to the nearest 1e-9. Both counts are positive.
+constexpr Price price_after_split(Price price, std::int64_t new_shares, std::int64_t old_shares) {
+  const Int128 twice = Int128{price.units()} * old_shares * 2;
+  const Int128 units = (twice + (twice < 0 ? -new_shares : new_shares)) / (Int128{new_shares} * 2);
+  if (units != static_cast<std::int64_t>(units)) decimal_text::overflow("a price after a split");
+  return Price::from_units(static_cast<std::int64_t>(units));
+}
+
+}  // namespace tally
