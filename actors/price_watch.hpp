@@ -13,19 +13,33 @@
 #include <boost/container/small_vector.hpp>
 #include <concepts>
 #include <optional>
+#include <vector>
 
-#include "messages/decimal.hpp"
-#include "messages/ids.hpp"
+#include "messages/market.hpp"
 
 namespace tally {
 
 struct Watched {
   ProductId product;
   Quantity quantity;  // signed
-  std::int64_t multiplier = 1;
+  Multiplier multiplier;
   Price mark;  // the newest that the entity knows
+  // If the bounds are in the account's currency and the product is not: the newest exchange rate that the entity knows. The
+  // market value is then (price x quantity x multiplier + foreign_cash) x rate, at the rate that comes with each price.
+  Price rate{};
+  Money foreign_cash{};
   bool operator==(const Watched&) const = default;
 };
+
+// The newest split of a product. The host converts each price up to its effective time before an entity receives it.
+struct RecentSplit {
+  ProductId product;
+  Time effective_at;
+  std::int64_t new_shares = 1;
+  std::int64_t old_shares = 1;
+  bool operator==(const RecentSplit&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(RecentSplit, (), (product, effective_at, new_shares, old_shares))
 
 // Bounds are of what is held: its worth is the sum of price x quantity x multiplier, its gross worth that of the sizes. Each is
 // within them where it equals one.
@@ -36,7 +50,8 @@ struct PriceWatch {
   std::optional<Money> gross_most;
   std::optional<Ratio> leverage_most;  // gross worth / (cash + worth)
   Money cash;
-  std::optional<Money> stale_most;  // it judges others by this worth: so far its marks may be off when it does
+  std::optional<Money> stale_most;    // it judges others by this worth: so far its marks may be off when it does
+  std::vector<RecentSplit> splits{};  // only the risk authority lists them
   bool operator==(const PriceWatch&) const = default;
 };
 

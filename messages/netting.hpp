@@ -17,15 +17,16 @@ BOOST_DESCRIBE_STRUCT(BatchRow, (), (intent, investor, source, close, open))
 
 // The intents that are netted, judged and executed together. Rows ascend by intent.
 struct NettingBatchFormed {
-  static constexpr About about{70, 1, Layer::execution, "strategy.batch", "batch"};
+  static constexpr About about{70, 2, Layer::execution, "strategy.batch", "batch", 6, Speaker::shard, 6, {{{1, 6}}}};
   BatchId batch;
   Time formed_at;
   Price mark;
   Time mark_at;
   std::int64_t multiplier = 1;
   std::vector<BatchRow> rows;
+  Ratio contract_size{};
 };
-BOOST_DESCRIBE_STRUCT(NettingBatchFormed, (), (batch, formed_at, mark, mark_at, multiplier, rows))
+BOOST_DESCRIBE_STRUCT(NettingBatchFormed, (), (batch, formed_at, mark, mark_at, multiplier, rows, contract_size))
 
 // One row of a ledger fact: what one subscription gets of a fill or cross.
 struct SplitRow {
@@ -48,7 +49,7 @@ BOOST_DESCRIBE_STRUCT(SourceQuantity, (), (source, quantity))
 
 // The offsetting part of a batch, settled among its subscriptions at one mid, fee-free.
 struct InternalNettingSettled {
-  static constexpr About about{71, 1, Layer::ledger, "pnl.cross", "batch"};
+  static constexpr About about{71, 2, Layer::ledger, "pnl.cross", "batch", 10, Speaker::shard, 6, {{{1, 10}}}};
   BatchId batch;
   ExecutionId execution;   // synthetic, "cross:" + batch
   Price mid;
@@ -59,9 +60,13 @@ struct InternalNettingSettled {
   std::int64_t multiplier = 1;
   std::vector<SourceQuantity> sources;
   std::vector<SplitRow> rows;   // ascending by intent; quantities sum to zero
+  Ratio contract_size{};
+  std::string currency{};       // of all amounts; empty: the account's
+  std::string base_currency{};  // of a currency pair: the quantities are cash in this currency
 };
 BOOST_DESCRIBE_STRUCT(InternalNettingSettled, (),
-                      (batch, execution, mid, mid_source, mid_at, book_hash, crossed, multiplier, sources, rows))
+                      (batch, execution, mid, mid_source, mid_at, book_hash, crossed, multiplier, sources, rows,
+                       contract_size, currency, base_currency))
 
 // A fill, and who got what of it.
 struct FillShares {
@@ -80,13 +85,18 @@ struct FillShares {
 BOOST_DESCRIBE_STRUCT(FillShares, (), (batch, order, execution, price, quantity, fee, multiplier, sources, rows, at))
 
 // The ledger fact of one confirmed fill. Where it says its lot and minimum unit, its rows are stored as columns
-// (messages/split_columns.cpp).
+// (messages/split_columns.cpp). A row with a quantity of zero only moves a part of the order's minimum commission.
 struct FillSplit : FillShares {
-  static constexpr About about{72, 2, Layer::ledger, "pnl.split", "order execution", 10, Speaker::shard, 4, {{{1, 10}}}};
+  static constexpr About about{72, 3, Layer::ledger, "pnl.split", "order execution", 10, Speaker::shard, 6, {{{1, 10}, {4, 12}}}};
   Quantity lot{};
   Money minimum_unit{};
+  Ratio contract_size{};
+  std::string currency{};       // of all amounts; empty: the account's
+  std::string base_currency{};  // of a currency pair: the quantities are cash in this currency
+  ProductId fee_product{};      // the broker also took `fee_quantity` of this product; the treasury charges it to the rows
+  Quantity fee_quantity{};
 };
-BOOST_DESCRIBE_STRUCT(FillSplit, (FillShares), (lot, minimum_unit))
+BOOST_DESCRIBE_STRUCT(FillSplit, (FillShares), (lot, minimum_unit, contract_size, currency, base_currency, fee_product, fee_quantity))
 
 // ---- what the venue took back of its own word ----
 // It cancelled a trade (a bust), or corrected its price. An operator says so; the inlet writes the fill as the account's journal
@@ -136,13 +146,17 @@ struct FillCorrected {
   std::vector<CorrectedRow> rows;  // ascending by intent
   Time at;
   std::uint16_t rules = 1;     // by which it is booked (messages/formats.hpp), from 6 on
+  Ratio contract_size{};
+  std::string currency{};       // of all amounts; empty: the account's
+  std::string base_currency{};  // of a currency pair: the quantities are cash in this currency
+  Time filled_at{};             // the fill's own time, from rules 6 on
 
   // What a position of which `part` was filled changes by.
   Quantity change_of(Quantity part) const { return price ? Quantity{} : -part; }
 };
 BOOST_DESCRIBE_STRUCT(FillCorrected, (),
                       (key, by, reason, order, execution, number, product, quantity, was, price, cash, fee, multiplier, sources,
-                       rows, at, rules))
+                       rows, at, rules, contract_size, currency, base_currency, filled_at))
 
 // What a book gives back of a batch: released, cancelled or finished intents that wait for word.
 struct ReturnedRow {

@@ -122,14 +122,15 @@ BOOST_DESCRIBE_STRUCT(ExecutionReported, (),
 // A trade of which the venue kept a part as its fee, or took the fee in an asset that is neither the product's nor the account's
 // currency. `trade` says all else, and has the fee in the account's currency where there is one.
 struct TradeReported {
-  static constexpr About about{119, 1, Layer::command, "order.report", "execution", all_fields, Speaker::venue, 4};
+  static constexpr About about{119, 2, Layer::command, "order.report", "execution", 5, Speaker::venue, 6, {{{4, 5}}}};
   ExecutionId execution;     // the trade's
   ExecutionReported trade;
   Quantity kept;             // >= 0, of the product: after a buy the account holds so much less than was traded
   std::string fee_asset;     // another asset, e.g. "BNB"; empty: none
   Money fee_amount;          // > 0 is a cost, in fee_asset
+  ProductId fee_product{};   // the account's product whose unit is `fee_asset`; empty: none
 };
-BOOST_DESCRIBE_STRUCT(TradeReported, (), (execution, trade, kept, fee_asset, fee_amount))
+BOOST_DESCRIBE_STRUCT(TradeReported, (), (execution, trade, kept, fee_asset, fee_amount, fee_product))
 
 // The venue takes a trade back (a bust), or corrects its price. The account's node makes CorrectFill of it.
 struct TradeRevisionReported {
@@ -217,7 +218,8 @@ struct OrderRejected {
 BOOST_DESCRIBE_STRUCT(OrderRejected, (), (order, batch, unfilled, rule, reason))
 
 struct OrderFilled {
-  static constexpr About about{123, 2, Layer::execution, "order.fill", "order execution", 10, Speaker::shard, 4, {{{1, 10}}}};
+  static constexpr About about{123, 3, Layer::execution, "order.fill", "order execution", 10, Speaker::shard, 6,
+                               {{{1, 10}, {4, 11}}}};
   ClientOrderId order;
   BatchId batch;
   ExecutionId execution;
@@ -229,13 +231,15 @@ struct OrderFilled {
   Quantity leaves_quantity;
   Time at;
   Quantity kept{};       // by the venue, of last_quantity: its fee. `fee` has it, too, at last_price
+  ProductId fee_product{};  // the broker also took `fee_quantity` of this product, which `fee` does not include
+  Quantity fee_quantity{};
 
   // What the account's position changes by.
   Quantity change() const { return (side == Side::buy ? last_quantity : -last_quantity) - kept; }
 };
 BOOST_DESCRIBE_STRUCT(OrderFilled, (),
                       (order, batch, execution, side, last_quantity, last_price, fee, cumulative_quantity, leaves_quantity, at,
-                       kept))
+                       kept, fee_product, fee_quantity))
 
 // Closed by the venue with leaves: cancelled or expired.
 struct OrderCanceled {
@@ -307,26 +311,45 @@ struct RequestReconciliation {
 };
 BOOST_DESCRIBE_STRUCT(RequestReconciliation, (), (key, cause))
 
-// An effect: the venue port answers with VenueStateReported of the same request.
-struct VenueStateRequested {
-  static constexpr About about{131, 2, Layer::execution, "system.reconciliation", "request", 3, Speaker::shard, 2, {{{1, 3}}}};
-  std::uint64_t request = 0;
-  std::string cause;
-  AccountId account;     // whose executions, orders and positions
-  Time executions_from{};  // earlier ones are folded; ns 0: all that the venue keeps
-};
-BOOST_DESCRIBE_STRUCT(VenueStateRequested, (), (request, cause, account, executions_from))
-
 struct VenuePosition {
   ProductId product;
   Quantity quantity;     // signed
 };
 BOOST_DESCRIBE_STRUCT(VenuePosition, (), (product, quantity))
 
+// An effect: the venue port answers with VenueStateReported of the same request.
+struct VenueStateRequested {
+  static constexpr About about{131, 3, Layer::execution, "system.reconciliation", "request", 3, Speaker::shard, 6,
+                               {{{1, 3}, {2, 4}}}};
+  std::uint64_t request = 0;
+  std::string cause;
+  AccountId account;     // whose executions, orders and positions
+  Time executions_from{};  // earlier ones are folded; ns 0: all that the venue keeps
+  // All changes of the account's positions by splits, deliveries and settlements so far. A venue whose positions are only the sums
+  // of its trades adds them. A venue that reports the broker's own positions ignores them.
+  std::vector<VenuePosition> adjustments{};
+};
+BOOST_DESCRIBE_STRUCT(VenueStateRequested, (), (request, cause, account, executions_from, adjustments))
+
+struct VenueBalance {
+  std::string currency;
+  Money amount;
+};
+BOOST_DESCRIBE_STRUCT(VenueBalance, (), (currency, amount))
+
+// The price up to which the broker has paid a margined position's P&L into the balance: the last settlement price of a future, or
+// the entry price of a perpetual.
+struct ReferencePrice {
+  ProductId product;
+  Price price;
+};
+BOOST_DESCRIBE_STRUCT(ReferencePrice, (), (product, price))
+
 // The venue's own records: every execution of this account that was asked for (newest last),
 // its open orders as `status` reports, and its positions. `complete` is false where the venue could not be asked.
 struct VenueStateReported {
-  static constexpr About about{132, 2, Layer::command, "system.reconciliation", "request", 8, Speaker::venue, 4, {{{1, 8}}}};
+  static constexpr About about{132, 3, Layer::command, "system.reconciliation", "request", 8, Speaker::venue, 6,
+                               {{{1, 8}, {4, 9}}}};
   std::uint64_t request = 0;
   bool complete = false;
   std::vector<ExecutionReported> executions;
@@ -336,19 +359,38 @@ struct VenueStateReported {
   AccountId account;
   Time since{};          // of orders that closed earlier it need not know any more
   std::optional<Money> cash{};  // the account's balance in its own currency, where the venue keeps balances
+  std::vector<VenueBalance> foreign_cash{};        // a currency that is not listed is not compared
+  std::vector<ReferencePrice> reference_prices{};  // without one for each margined position, its currency is not compared
 };
 BOOST_DESCRIBE_STRUCT(VenueStateReported, (),
-                      (request, complete, executions, open_orders, positions, at, account, since, cash))
+                      (request, complete, executions, open_orders, positions, at, account, since, cash, foreign_cash,
+                       reference_prices))
 
 // The session has folded every execution of that report, so positions may now be compared.
 struct VenueStateFolded {
-  static constexpr About about{133, 2, Layer::execution, "system.reconciliation", "request", 3, Speaker::shard, 4, {{{1, 3}}}};
+  static constexpr About about{133, 3, Layer::execution, "system.reconciliation", "request", 3, Speaker::shard, 6,
+                               {{{1, 3}, {4, 4}}}};
   std::uint64_t request = 0;
   bool complete = false;
   std::vector<VenuePosition> positions;
   std::optional<Money> cash{};
+  std::vector<VenueBalance> foreign_cash{};
+  std::vector<ReferencePrice> reference_prices{};
 };
-BOOST_DESCRIBE_STRUCT(VenueStateFolded, (), (request, complete, positions, cash))
+BOOST_DESCRIBE_STRUCT(VenueStateFolded, (), (request, complete, positions, cash, foreign_cash, reference_prices))
+
+// The part of a broker's report that the treasury cannot book. It becomes a drift.
+struct FactMismatched {
+  static constexpr About about{310, 1, Layer::execution, "system.drift", "key at", all_fields, Speaker::shard, 6};
+  IdempotencyKey key;
+  ProductId product;     // empty for the account as a whole
+  Quantity quantity;     // the broker's change of the position, less the booked one
+  Money amount;          // the broker's change of the cash, less the booked one
+  std::string currency;  // of the amount; empty: the account's
+  std::string cause;
+  Time at;               // the fact's effective time
+};
+BOOST_DESCRIBE_STRUCT(FactMismatched, (), (key, product, quantity, amount, currency, cause, at))
 
 // position: ours against the venue's. target_residual: wanted against confirmed, after an order closed short of it. cash: money that
 // the provider moved and nobody here owns.
@@ -421,7 +463,8 @@ enum class DriftResolution : std::uint8_t { explained_by_fills, assigned, acknow
 BOOST_DESCRIBE_ENUM(DriftResolution, explained_by_fills, assigned, acknowledged, superseded)
 
 struct DriftResolved {
-  static constexpr About about{136, 3, Layer::ledger, "system.drift", "drift", 10, Speaker::shard, 3, {{{1, 10}, {1, 11}}}};
+  static constexpr About about{136, 4, Layer::ledger, "system.drift", "drift", 10, Speaker::shard, 6,
+                               {{{1, 10}, {1, 11}, {3, 14}}}};
   std::uint64_t drift = 0;
   DriftKind kind = DriftKind::position;
   DriftResolution resolution = DriftResolution::acknowledged;
@@ -436,10 +479,13 @@ struct DriftResolved {
   Money amount{};               // of a cash drift: what its taker's cash changes by
   std::string currency{};
   std::optional<InvestorId> investor{};
+  Ratio contract_size{};
+  std::string cash_currency{};  // in which the taker's cash changes, by `amount` or by the notional; empty: the account's
+  std::string base_currency{};  // of a currency pair: `quantity` is cash in this currency
 };
 BOOST_DESCRIBE_STRUCT(DriftResolved, (),
                       (drift, kind, resolution, product, quantity, price, subscription, reason, multiplier, at, key, amount,
-                       currency, investor))
+                       currency, investor, contract_size, cash_currency, base_currency))
 
 struct DepositInTransit {
   InvestorId investor;

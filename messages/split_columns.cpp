@@ -121,7 +121,7 @@ class Arithmetic {
       : step_(step.units()),
         steps_(wide(step.units())),
         total_(static_cast<std::int64_t>(size_of(split.quantity) / wide(step.units()))),
-        value_(wide(split.price.units()) * wide(split.multiplier) * wide(step.units())),
+        value_(wide(split.price.units()) * underlying(split, step)),
         each_(wide(split.fee.units() / total_) - (split.fee.units() % total_ < 0 ? 1 : 0)),
         rest_(static_cast<std::int64_t>(split.fee.units() % total_ + (split.fee.units() % total_ < 0 ? total_ : 0)), total_),
         unit_(wide(split.minimum_unit.units())),
@@ -165,6 +165,10 @@ class Arithmetic {
  private:
   static constexpr Wide wide(Int128 value) { return static_cast<Wide>(value); }
   static constexpr Wide size_of(auto amount) { return amount.units() < 0 ? -wide(amount.units()) : wide(amount.units()); }
+  static Wide underlying(const FillSplit& split, Quantity step) {
+    if (split.contract_size == Ratio{}) return wide(split.multiplier) * wide(step.units());
+    return wide(split.contract_size.units()) * wide(step.units()) / wide(Multiplier::ratio_one);
+  }
   Wide change_of(std::int64_t steps, Money fee) const { return -(value_ * wide(steps)) - wide(fee.units()); }
 
   Int128 step_;
@@ -284,17 +288,22 @@ void read_columns(StoreReader& in, std::uint8_t form, FillSplit& split) {
   }
 }
 
+// The second argument of `visit` is whether the field is among the first `fields`, which the stored version has.
 template <class Visit>
-void for_each_but_rows(Visit visit) {
+void for_each_but_rows(std::size_t fields, Visit visit) {
+  std::size_t at = 0;
   shape::for_each_member<FillSplit>([&](auto member) {
-    if constexpr (!std::same_as<shape::member_type<FillSplit, decltype(member)>, Rows>) visit(member.pointer);
+    if constexpr (!std::same_as<shape::member_type<FillSplit, decltype(member)>, Rows>) visit(member.pointer, at < fields);
+    ++at;
   });
 }
 
 }  // namespace
 
-void StoredForm<FillSplit>::store(const FillSplit& split, StoreWriter& out) {
-  for_each_but_rows([&](auto field) { stored::store(split.*field, out); });
+void StoredForm<FillSplit>::store(const FillSplit& split, StoreWriter& out, std::size_t fields) {
+  for_each_but_rows(fields, [&](auto field, bool present) {
+    if (present) stored::store(split.*field, out);
+  });
   const Columns columns = columns_of(split);
   out.reserve(1);
   out.put_byte(columns.form);
@@ -304,8 +313,13 @@ void StoredForm<FillSplit>::store(const FillSplit& split, StoreWriter& out) {
     store_columns(columns, split.rows, out);
 }
 
-void StoredForm<FillSplit>::read(StoreReader& in, FillSplit& split) {
-  for_each_but_rows([&](auto field) { stored::read(in, split.*field); });
+void StoredForm<FillSplit>::read(StoreReader& in, FillSplit& split, std::size_t fields) {
+  for_each_but_rows(fields, [&](auto field, bool present) {
+    if (present)
+      stored::read(in, split.*field);
+    else
+      split.*field = {};
+  });
   const std::uint8_t form = in.take_byte();
   if (form > (in_columns | in_units | fees_as_numbers) || (form != in_full && !(form & in_columns)))
     in.refuse("unknown row encoding");

@@ -73,8 +73,11 @@ void store_envelope(const Entry& entry, StoreWriter& out) {
 
 // The body in the oldest version that can say it.
 template <class M>
-void store_fields(const M& body, std::size_t count, StoreWriter& out) {
+void store_fields(const M& body, OldestVersion oldest, StoreWriter& out) {
+  const std::size_t count = oldest.fields;
   if (count == shape::member_count<M>) return stored::store(body, out);
+  if constexpr (HasStoredForm<M>)
+    if (oldest.version >= StoredForm<M>::since_version) return StoredForm<M>::store(body, out, count);
   std::size_t at = 0;
   shape::for_each_member<M>([&](auto member) {
     if (at++ < count) stored::store(body.*(member.pointer), out);
@@ -98,7 +101,7 @@ void store_event(const Event& event, StoreWriter& out) {
           put_body(body.number, body.version, [&] { store_body(event.body, out); });
         } else {
           const OldestVersion said = oldest_version(body);
-          put_body(M::about.number, said.version, [&] { store_fields(body, said.fields, out); });
+          put_body(M::about.number, said.version, [&] { store_fields(body, said, out); });
         }
       },
       event.body);

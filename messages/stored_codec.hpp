@@ -20,8 +20,9 @@ template <class M>
 struct Upcaster {};
 
 // How today's version of M is stored where that is not one field behind the other. Specialise with
-//   static void store(const M&, StoreWriter&);
-//   static void read(StoreReader&, M&);
+//   static constexpr std::uint16_t since_version;   // the first version that has this form
+//   static void store(const M&, StoreWriter&, std::size_t fields);
+//   static void read(StoreReader&, M&, std::size_t fields);
 template <class M>
 struct StoredForm {};
 template <class M>
@@ -29,8 +30,9 @@ concept HasStoredForm = requires(const M& message, StoreWriter& out) { StoredFor
 
 template <>
 struct StoredForm<FillSplit> {
-  static void store(const FillSplit& split, StoreWriter& out);
-  static void read(StoreReader& in, FillSplit& split);
+  static constexpr std::uint16_t since_version = 2;
+  static void store(const FillSplit& split, StoreWriter& out, std::size_t fields = all_fields);
+  static void read(StoreReader& in, FillSplit& split, std::size_t fields = all_fields);
 };
 
 namespace stored {
@@ -263,6 +265,9 @@ void read_payload(std::uint16_t version, std::span<const std::byte> payload, M& 
   StoreReader in(payload);
   if (version == M::about.version) {
     read(in, message);
+  } else if constexpr (HasStoredForm<M>) {
+    if (version >= StoredForm<M>::since_version) StoredForm<M>::read(in, message, M::about.earlier[version - 1].fields);
+    else read_leading(in, message);
   } else if constexpr (requires { Upcaster<M>::read(version, in); }) {
     if (std::optional<M> older = Upcaster<M>::read(version, in)) message = std::move(*older);
     else read_leading(in, message);

@@ -18,9 +18,10 @@ enum class EntityKind : std::uint8_t {
   simulated_exchange = 8,
   strategy = 9,
   treasury = 10,
+  transfers = 11,
 };
 BOOST_DESCRIBE_ENUM(EntityKind, none, signal, investor, subscription, netting_book, risk_authority, broker_session,
-                    reconciliation, simulated_exchange, strategy, treasury)
+                    reconciliation, simulated_exchange, strategy, treasury, transfers)
 
 struct EntityRef {
   EntityKind kind = EntityKind::none;
@@ -53,14 +54,15 @@ BOOST_DESCRIBE_STRUCT(DeadlineReached, (), (target, name, at))
 // A price has crossed what an entity waits for: it says by its state where it next has something to decide, so nothing is recorded
 // while the price moves between.
 struct PriceReached {
-  static constexpr About about{157, 1, Layer::command, "md.reached", "target product at", all_fields, Speaker::shard, 3};
+  static constexpr About about{157, 2, Layer::command, "md.reached", "target product at", 5, Speaker::shard, 6, {{{3, 5}}}};
   EntityRef target;
   ProductId product;
   Price price;
   std::string source;    // as of a mark
   Time at;               // of the price
+  std::optional<ExchangeRate> rate{};  // as of a mark
 };
-BOOST_DESCRIBE_STRUCT(PriceReached, (), (target, product, price, source, at))
+BOOST_DESCRIBE_STRUCT(PriceReached, (), (target, product, price, source, at, rate))
 
 // A host began to run the shard. What was in flight before is in doubt; openings are disarmed.
 struct ShardStarted {

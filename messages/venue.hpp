@@ -18,7 +18,7 @@ enum class FillModel : std::uint8_t { next_open, same_close, next_close, high_lo
 BOOST_DESCRIBE_ENUM(FillModel, next_open, same_close, next_close, high_low_path)
 
 struct VenueConfigured {
-  static constexpr About about{14, 1, Layer::system, "system.venue", "venue", 1};
+  static constexpr About about{14, 2, Layer::system, "system.venue", "venue", 1, Speaker::shard, 6, {{{1, 12}}}};
   VenueId venue;
   std::uint64_t seed = 1;               // of every draw
   FillModel fills = FillModel::next_open;
@@ -31,10 +31,15 @@ struct VenueConfigured {
   Ratio duplicate_probability{};        // that a report comes twice
   Ratio taker_fee{};                    // of the notional
   Ratio maker_fee{};                    // < 0 is a rebate
+  // Amounts are in each product's currency.
+  Money per_unit{};                     // commission per share or contract, on top of the two fees; not for currency pairs
+  Money per_order_min{};                // the least that an order costs in all, once it has a fill
+  Ratio per_order_share_max{};          // the most, as a share of its filled notional; overrides the minimum. 0: no cap
 };
 BOOST_DESCRIBE_STRUCT(VenueConfigured, (),
                       (venue, seed, fills, latency_ms, half_spread_ticks, slippage_ticks, slippage, participation,
-                       reject_probability, duplicate_probability, taker_fee, maker_fee))
+                       reject_probability, duplicate_probability, taker_fee, maker_fee, per_unit, per_order_min,
+                       per_order_share_max))
 
 // What an order of this share of a bar's volume costs above the spread and the slippage (actors/simulated_exchange/impact.hpp).
 enum class ImpactModel : std::uint8_t { none, volume_share, square_root };

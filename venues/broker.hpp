@@ -8,6 +8,7 @@
 //  - No call of the desk comes back into a lock of the adapter's.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <vector>
@@ -28,6 +29,20 @@ struct DeskOrder {
 
   Quantity leaves() const { return command.quantity - filled; }
 };
+
+// The positions to report if the broker does not list its own: the desk's sums of trades, plus the splits, deliveries and
+// settlements that the account has booked.
+inline std::vector<VenuePosition> adjusted_positions(std::vector<VenuePosition> traded, const VenueStateRequested& request) {
+  for (const VenuePosition& adjustment : request.adjustments) {
+    const auto position = std::ranges::find(traded, adjustment.product, &VenuePosition::product);
+    if (position == traded.end())
+      traded.push_back(adjustment);
+    else
+      position->quantity += adjustment.quantity;
+  }
+  std::erase_if(traded, [](const VenuePosition& position) { return position.quantity == Quantity{}; });
+  return traded;
+}
 
 // What an adapter says. Any thread may call; no call waits for the adapter.
 class BrokerDesk {

@@ -124,8 +124,8 @@ void BrokerSession::decide(const State& state, const TradeReported& report, cons
   const bool known = order ? order->judged(trade.execution) != nullptr
                            : draft.disputed(trade.order, known_by(trade)) ||
                                  (draft.rules() >= 5 && draft.may_be_forgotten(trade.at));  // then somebody has its fee
-  if (order) judge_trade(*order, trade, report.kept, draft);
-  else judge_stranger(trade, draft, report.kept);
+  if (order && judge_trade(*order, report, draft)) return;
+  if (!order) judge_stranger(trade, draft, report.kept);
   if (known || report.fee_asset.empty() || report.fee_amount == Money{}) return;
   draft.unbooked(trade.order, trade.execution, rule::fee_in_other_asset,
                  worded(state.rules, legacy::fee_in_other_asset, "the broker charged its fee in {}", report.fee_asset),
@@ -192,7 +192,7 @@ void BrokerSession::decide(const State& state, const VenueStateReported& report,
     if (order.lacks_fills() && !before.lacks_fills() && state.rules >= 5) continue;  // in doubt since this answer
     judge_absence(id, order, report, draft);
   }
-  out(VenueStateFolded{report.request, true, report.positions, report.cash});
+  out(VenueStateFolded{report.request, true, report.positions, report.cash, report.foreign_cash, report.reference_prices});
 }
 
 void BrokerSession::decide(const State& state, const ShardStarted&, const Moment&, Out<Events>& out) {

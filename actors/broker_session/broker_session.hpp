@@ -65,7 +65,7 @@ BOOST_DESCRIBE_STRUCT(Dispute, (), (order, execution, rule))
 
 struct LotSize {
   Quantity lot;
-  std::int64_t multiplier = 1;
+  Multiplier multiplier;
 };
 BOOST_DESCRIBE_STRUCT(LotSize, (), (lot, multiplier))
 
@@ -103,7 +103,7 @@ BOOST_DESCRIBE_STRUCT(BrokerSessionState, (),
 
 struct BrokerSession {
   static constexpr EntityKind kind = EntityKind::broker_session;
-  static constexpr int reducer_version = 8;
+  static constexpr int reducer_version = 9;
 
   static constexpr std::int64_t dedupe_window_ns = tally::dedupe_window_ns;
   static constexpr std::size_t closed_orders_max = 16'384;

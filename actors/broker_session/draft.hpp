@@ -28,9 +28,9 @@ class Draft {
   const Moment& moment() const { return moment_; }
   std::uint16_t rules() const { return state_.rules; }
 
-  std::int64_t multiplier_of(ProductId product) const {
+  Multiplier multiplier_of(ProductId product) const {
     const auto size = state_.lots.find(product);
-    return size == state_.lots.end() ? 1 : size->second.multiplier;
+    return size == state_.lots.end() ? Multiplier{} : size->second.multiplier;
   }
 
   const Order* find(const ClientOrderId& id) const {

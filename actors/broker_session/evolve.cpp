@@ -79,7 +79,7 @@ void note(State& state, const E& event) {
 void BrokerSession::evolve(State& state, const AccountConfigured& account) { state.venue = account.venue; }
 
 void BrokerSession::evolve(State& state, const ProductDefined& product) {
-  state.lots[product.product] = {product.lot, product.multiplier};
+  state.lots[product.product] = {product.lot, multiplier_of(product)};
   state.closed_kept_ns = std::max(dedupe_window_ns, dedupe_ttl_ns(product.dedupe_ttl_days));
 }
 

@@ -76,6 +76,11 @@ Fitting fitting(const Order& order, Quantity traded) {
   return {quantity, quantity > whole_lots(traded, order.lot)};
 }
 
+Money times(Money amount, Multiplier multiplier) {
+  if (multiplier.is_whole()) return Money::from_units(amount.units() * multiplier.whole);
+  return Money::from_units(amount.units() * multiplier.fraction.units() / Multiplier::ratio_one);
+}
+
 // `kept` is the venue's fee in the product: worth what the trade's price says.
 OrderFilled fill_of(const Order& order, const ExecutionReported& trade, const Fitting& fits, Quantity kept) {
   OrderFilled fill;
@@ -94,7 +99,7 @@ OrderFilled fill_of(const Order& order, const ExecutionReported& trade, const Fi
   // Several trades in one: at their average price. What that rounds off is in the fee, so that the money is exact.
   const Money cost = order.odd.cost + notional(trade.last_price, fits.quantity - order.odd.quantity);
   fill.last_price = Price::from_units(static_cast<std::int64_t>(cost.units() / fits.quantity.units()));
-  const Money rounded = Money::from_units((cost - notional(fill.last_price, fits.quantity)).units() * order.multiplier);
+  const Money rounded = times(cost - notional(fill.last_price, fits.quantity), order.multiplier);
   fill.fee += order.odd.fee + (order.side == Side::buy ? rounded : -rounded);
   return fill;
 }
@@ -125,7 +130,7 @@ std::optional<Rest> rest_of(const Order& order, const ExecutionReported& trade, 
   return rest;
 }
 
-void tell_kept(const ExecutionReported& trade, Quantity kept, std::int64_t multiplier, Draft& draft) {
+void tell_kept(const ExecutionReported& trade, Quantity kept, Multiplier multiplier, Draft& draft) {
   if (kept == Quantity{}) return;
   const Money worth = notional(trade.last_price, kept, multiplier);
   draft.unbooked(trade.order, trade.execution, rule::fee_in_kind,
@@ -158,9 +163,13 @@ void judge_again(const ToldTrade& first, const ExecutionReported& trade, Draft& 
                         text_of(now), text_of(first)));
 }
 
-}  // namespace
+// A fee that was taken in another product of the account. It is emptied once a fill carries it.
+struct FeeInProduct {
+  ProductId product;
+  Quantity quantity;
+};
 
-void judge_trade(const Order& order, const ExecutionReported& trade, Quantity kept, Draft& draft) {
+void book_trade(const Order& order, const ExecutionReported& trade, Quantity kept, FeeInProduct& fee, Draft& draft) {
   if (const ToldTrade* first = order.judged(trade.execution)) return judge_again(*first, trade, draft);
   if (std::string why = contradiction(order, trade, draft); !why.empty())
     return draft.mismatch(trade.order, name_of_trade(trade, draft), rule::contradicts_order, Severity::critical, std::move(why),
@@ -175,6 +184,8 @@ void judge_trade(const Order& order, const ExecutionReported& trade, Quantity ke
     return illegal(trade, order, Severity::critical, draft);
 
   OrderFilled fill = fill_of(order, trade, fits, kept);
+  fill.fee_product = std::exchange(fee.product, {});
+  fill.fee_quantity = fee.quantity;
   const Quantity ours = fill.cumulative_quantity;
   const Quantity known = ours + order.odd.quantity + trade.last_quantity - fits.quantity;
   const bool ended = order.ended_with || order.lacks_fills();
@@ -197,6 +208,21 @@ void judge_trade(const Order& order, const ExecutionReported& trade, Quantity ke
         trade.order, order.batch,
         worded(draft.rules(), legacy::fills_missing, "the broker closed the order but has not reported all its fills")});
   if (resend_cancel) draft(cancel);
+}
+
+}  // namespace
+
+void judge_trade(const Order& order, const ExecutionReported& trade, Quantity kept, Draft& draft) {
+  FeeInProduct none;
+  book_trade(order, trade, kept, none, draft);
+}
+
+bool judge_trade(const Order& order, const TradeReported& report, Draft& draft) {
+  const Quantity quantity = Quantity::from_units(report.fee_amount.units() / Multiplier::ratio_one);
+  const bool in_product = draft.rules() >= 6 && !report.fee_product.empty() && quantity > Quantity{};
+  FeeInProduct fee = in_product ? FeeInProduct{report.fee_product, quantity} : FeeInProduct{};
+  book_trade(order, report.trade, report.kept, fee, draft);
+  return in_product && fee.product.empty();
 }
 
 namespace {
@@ -254,7 +280,7 @@ OrderCancelCommanded cancel_command(const ClientOrderId& id, const Order& order,
   return {id, order.batch.product, AccountId(moment.self), moment.now};
 }
 
-Unbooked unbooked_of(const ExecutionReported& report, Quantity kept, std::int64_t multiplier) {
+Unbooked unbooked_of(const ExecutionReported& report, Quantity kept, Multiplier multiplier) {
   if (report.type != ExecutionType::trade || report.execution.empty() || report.last_quantity <= Quantity{}) return {};
   const Quantity quantity = report.side == Side::buy ? report.last_quantity : -report.last_quantity;
   const Money worth = notional(report.last_price, kept, multiplier);
@@ -302,7 +328,7 @@ void judge_stranger(const ExecutionReported& report, Draft& draft, Quantity kept
   const ExecutionId name = name_of_trade(report, draft);
   if (trade && draft.disputed(report.order, name)) return;
   // Its order may have been ours: then somebody has it, and a comparison tells.
-  const std::int64_t multiplier = draft.rules() >= 6 ? draft.multiplier_of(report.product) : 1;
+  const Multiplier multiplier = draft.rules() >= 6 ? draft.multiplier_of(report.product) : Multiplier{};
   const Unbooked fact = draft.may_be_forgotten(report.at) ? Unbooked{} : unbooked_of(report, kept, multiplier);
   std::string reason =
       trade ? worded(draft.rules(), legacy::trade_of_unknown_order,

@@ -9,9 +9,11 @@ namespace tally {
 void judge(const Order& order, const ExecutionReported& report, Draft& draft);
 // A trade of it, and what the venue kept of the product as its fee.
 void judge_trade(const Order& order, const ExecutionReported& trade, Quantity kept, Draft& draft);
+// The same with a fee in a third asset. Returns whether the fill carries that fee; if not, it still has to become a drift.
+bool judge_trade(const Order& order, const TradeReported& report, Draft& draft);
 
 // A trade as the provider has it, and nobody here; nothing where it could not be told from its repetition.
-Unbooked unbooked_of(const ExecutionReported& report, Quantity kept = {}, std::int64_t multiplier = 1);
+Unbooked unbooked_of(const ExecutionReported& report, Quantity kept = {}, Multiplier multiplier = {});
 
 // A report about an order that is not ours; the next, one line of the venue's own records about such an order.
 void judge_stranger(const ExecutionReported& report, Draft& draft, Quantity kept = {});

@@ -46,7 +46,7 @@ struct Order {
   OrderType type = OrderType::market;
   Quantity quantity;
   Quantity lot;                     // of the product when it was commanded; zero where nobody had said
-  std::int64_t multiplier = 1;
+  Multiplier multiplier;
   OddPart odd;
   Quantity cumulative;              // sum of the unique executions' last quantities: the truth, whatever a report adds up
   OrderStanding standing;

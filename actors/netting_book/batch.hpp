@@ -26,11 +26,19 @@ struct Member {
   bool cancel_asked = false;   // its subscription waits for word
   bool answered = false;       // and has it
   bool stopped = false;        // nobody wants what it opens any more
+  bool report_end = false;     // its subscription is told when it is over, even if it was filled completely
 
   Quantity wanted() const { return wish.close + wish.open; }
   bool stopped_opening() const { return stopped && wish.open != Quantity{}; }
 };
-BOOST_DESCRIBE_STRUCT(Member, (), (wish, lots, source, entry, cancel_asked, answered, stopped))
+BOOST_DESCRIBE_STRUCT(Member, (), (wish, lots, source, entry, cancel_asked, answered, stopped, report_end))
+
+// The totals of an order's fills so far, or one member's part of them.
+struct FilledCost {
+  Money notional;  // >= 0
+  Money fee;
+};
+BOOST_DESCRIBE_STRUCT(FilledCost, (), (notional, fee))
 
 enum class BatchPhase : std::uint8_t { judging, waiting_for_mid, ordered, ended };
 BOOST_DESCRIBE_ENUM(BatchPhase, judging, waiting_for_mid, ordered, ended)
@@ -39,7 +47,7 @@ struct Batch {
   BatchId id;
   BatchPhase phase = BatchPhase::judging;
   Quantity lot;
-  std::int64_t multiplier = 1;
+  Multiplier multiplier;
   Money minimum_unit;
   boost::container::flat_set<SignalSourceId> sources;  // of the members
   std::vector<Member> members;          // ascending by intent
@@ -61,6 +69,9 @@ struct Batch {
   bool cancel_requested = false;
   std::optional<EntryTerms> patient;    // its order does not go to the market at once
   bool patience_over = false;
+  std::vector<FilledCost> costs;        // by member; empty before the first partial fill
+  FilledCost cost;                      // their sum
+  bool voided = false;                  // the product was converted or settled after the batch formed
 
   std::int64_t given() const { return crossed + filled; }
   std::int64_t leaves() const { return weight - given(); }
@@ -68,7 +79,7 @@ struct Batch {
 BOOST_DESCRIBE_STRUCT(Batch, (),
                       (id, phase, lot, multiplier, minimum_unit, sources, members, formed_at, mid_wait_ends, judged, over,
                        some_stopped, rules, side, shares, kept, weight, ordered, crossed, filled, cancel_requested, patient,
-                       patience_over))
+                       patience_over, costs, cost, voided))
 
 // The lots that stand on each side.
 struct SideLots {

@@ -6,16 +6,17 @@
 
 namespace tally {
 
-FillCorrected correct_fill(const CorrectFill& command, Price was, std::uint64_t number, Time now) {
+FillCorrected correct_fill(const CorrectFill& command, Price was, std::uint64_t number, Time now, Ratio contract_size) {
   const FillShares& fill = command.fill;
+  const Multiplier multiplier(fill.multiplier, contract_size);
   // A fee in kind was booked at the fill's price, and follows each correction of that price.
   const auto fee_of = [&](Money fee, Quantity kept) {
-    const auto at = [&](Price price) { return fee + notional(price - fill.price, kept, fill.multiplier); };
+    const auto at = [&](Price price) { return fee + notional(price - fill.price, kept, multiplier); };
     return (command.price ? at(*command.price) : Money{}) - at(was);
   };
   const auto cash_of = [&](Quantity quantity, Money fee_change) {
-    const Money right = command.price ? notional(*command.price, quantity, fill.multiplier) : Money{};
-    return notional(was, quantity, fill.multiplier) - right - fee_change;
+    const Money right = command.price ? notional(*command.price, quantity, multiplier) : Money{};
+    return notional(was, quantity, multiplier) - right - fee_change;
   };
   // The part of the fee in kind that falls on `quantity` of the fill. Differences of it add up to the whole exactly.
   const auto kept_up_to = [&](Quantity quantity) {
@@ -38,7 +39,7 @@ FillCorrected correct_fill(const CorrectFill& command, Price was, std::uint64_t 
   corrected.price = command.price;
   corrected.fee = fee_of(fill.fee, command.kept);
   corrected.cash = cash_of(fill.quantity, corrected.fee);
-  corrected.multiplier = fill.multiplier;
+  set_multiplier(corrected, multiplier);
   corrected.sources = fill.sources;
   corrected.at = now;
   corrected.rows.reserve(fill.rows.size());
@@ -56,7 +57,7 @@ FillCorrected correct_fill(const CorrectFill& command, Price was, std::uint64_t 
   return corrected;
 }
 
-FillCorrected nobodys(const OrderFilled& fill, std::int64_t multiplier, std::uint64_t number, Time now, std::uint16_t rules) {
+FillCorrected nobodys(const OrderFilled& fill, Multiplier multiplier, std::uint64_t number, Time now, std::uint16_t rules) {
   CorrectFill command;
   command.reason = worded(rules, legacy::fill_unallocated, "the fill cannot be allocated because its order is no longer tracked");
   command.order = fill.order;
@@ -64,9 +65,8 @@ FillCorrected nobodys(const OrderFilled& fill, std::int64_t multiplier, std::uin
   command.fill.batch = fill.batch;
   command.fill.quantity = fill.change();
   command.fill.fee = fill.fee;
-  command.fill.multiplier = multiplier;
-  FillCorrected corrected = correct_fill(command, fill.last_price, number, now);
-  return corrected;
+  command.fill.multiplier = multiplier.whole;
+  return correct_fill(command, fill.last_price, number, now, multiplier.fraction);
 }
 
 }  // namespace tally

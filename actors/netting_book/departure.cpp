@@ -11,7 +11,7 @@ OpeningsCancelRequested entries_left_behind(const SubscriptionUpdated& moved) {
 std::optional<SubscriptionId> first_departed(const NettingBook::State& state, const std::vector<SplitRow>& rows) {
   if (state.departed.empty()) return std::nullopt;
   for (const SplitRow& row : rows)
-    if (state.departed.contains(row.intent.subscription)) return row.intent.subscription;
+    if (row.quantity != Quantity{} && state.departed.contains(row.intent.subscription)) return row.intent.subscription;
   return std::nullopt;
 }
 

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "actors/given_back.hpp"
+#include "actors/netting_book/commission.hpp"
 #include "actors/netting_book/departure.hpp"
 #include "actors/netting_book/entry.hpp"
 #include "messages/fixed_divisor.hpp"
@@ -146,7 +147,9 @@ void put_other_side_back(State& state, Batch& batch, Side side) {
 void NettingBook::evolve(State& state, const ProductDefined& product) {
   state.lot = product.lot;
   state.tick = product.tick;
-  state.multiplier = product.multiplier;
+  state.multiplier = multiplier_of(product);
+  state.currency = product.currency;
+  state.base_currency = product.base_currency;
   state.negative_prices = product.negative_prices;
   state.minimum_unit = product.minimum_unit;
   state.netting_window_ms = product.netting_window_ms;
@@ -167,6 +170,7 @@ void NettingBook::evolve(State& state, const IntentCreated& created) {
   Member& member = lane.waiting.emplace_back();
   member.wish = {created.intent, created.investor, created.source, created.close, created.open};
   member.entry = entry;
+  member.report_end = created.report_end;
 }
 
 void NettingBook::evolve(State& state, const IntentCancelRequested& asked) {
@@ -260,7 +264,7 @@ void NettingBook::evolve(State& state, const NettingBatchFormed& formed) {
   Batch& batch = state.open.emplace_back();
   batch.id = formed.batch;
   batch.lot = state.lot;
-  batch.multiplier = formed.multiplier;
+  batch.multiplier = multiplier_of(formed);
   batch.minimum_unit = state.minimum_unit;
   batch.formed_at = formed.formed_at;
   for (const BatchRow& row : formed.rows) batch.sources.insert(row.source);
@@ -312,7 +316,7 @@ void NettingBook::evolve(State& state, const FillSplit& split) {
   else record_kept(batch, split, lots);
   batch.filled += lots;
   state.position += split.quantity;
-  if (batch.leaves() > 0) return;
+  if (batch.leaves() > 0) return netting::record_costs(batch, split);
   if (open) drop_open(state, split.batch);
   else std::erase_if(state.ended, [&](const Batch& other) { return other.id == split.batch; });
 }

@@ -32,7 +32,7 @@ std::string why_unusable(const State& state, const Moment& moment) {
 std::int64_t held_back(const State& state, const Batch& batch, Side side, std::int64_t lots) {
   const auto towards = [&](Quantity quantity) { return side == Side::sell ? quantity : -quantity; };
   const Quantity missing = -towards(state.drift);
-  if (missing <= Quantity{}) return 0;
+  if (missing <= Quantity{} || !state.base_currency.empty()) return 0;
   Quantity beside = towards(state.position) - quantity_of(lots, batch.lot);
   for (const Batch& other : state.open)
     if (other.phase == BatchPhase::ordered && other.side == side) beside -= quantity_of(other.ordered - other.filled, other.lot);
@@ -110,7 +110,7 @@ bool cross_and_order(const State& state, const Batch& batch, const Moment& momen
   const Orderable now = rest > 0 ? orderable_now(state, batch, sides.heavier(), rest, moment.rules) : Orderable{};
   std::vector<ReturnedRow> held;
   if (rest > 0 && now.lots == 0) held = rows_after(batch, settled.rows);
-  if (sides.two_sided()) out(std::move(settled));
+  if (sides.two_sided()) out(with_currencies(state, std::move(settled)));
   if (now.lots > 0) {
     order(state, batch, sides.heavier(), now.lots, moment, out);
     if (cancelled) out(CancelRequested{batch.id});

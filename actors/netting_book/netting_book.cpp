@@ -5,6 +5,7 @@
 
 #include "actors/denial.hpp"
 #include "actors/given_back.hpp"
+#include "actors/netting_book/conversion.hpp"
 #include "actors/netting_book/departure.hpp"
 #include "actors/netting_book/entry.hpp"
 #include "actors/netting_book/execution.hpp"
@@ -27,6 +28,8 @@ const RuleId order_expired("ORDER_EXPIRED");
 const RuleId late_fill("LATE_FILL");
 const RuleId set_aside("SET_ASIDE");
 const RuleId contract_left("CONTRACT_LEFT");
+const RuleId product_converted("PRODUCT_CONVERTED");
+const RuleId product_ended("PRODUCT_ENDED");
 const RuleId venue_rejected("VENUE_REJECTED");  // of an OrderRejected: the venue's word
 }  // namespace rule
 
@@ -54,12 +57,16 @@ bool unjudged(const Batch& batch, const Moment& moment) {
          moment.now - batch.formed_at > NettingBook::judging_ns_max;
 }
 
+FillCorrected unallocated(const State& state, const OrderFilled& fill, std::uint64_t number, const Moment& moment) {
+  return with_currencies(state, nobodys(fill, state.multiplier, number, moment.now, moment.rules));
+}
+
 // What an operator set aside was folded and never decided: nobody else would end what waits for it.
 void end_what_was_set_aside(const State& state, const Moment& moment, Returns& back, Output& out) {
   const char* const why =
       worded(moment.rules, legacy::batch_input_quarantined, "an operator quarantined an input that the batch was waiting for");
   std::uint64_t corrections = state.correction_count;
-  for (const OrderFilled& fill : state.undivided) out(nobodys(fill, state.multiplier, ++corrections, moment.now, moment.rules));
+  for (const OrderFilled& fill : state.undivided) out(unallocated(state, fill, ++corrections, moment));
   for (const Batch& batch : state.open) {
     const bool judging = batch.phase == BatchPhase::judging;
     const auto filled = [&](const OrderFilled& fill) { return fill.batch == batch.id && fill.leaves_quantity == Quantity{}; };
@@ -101,7 +108,7 @@ BatchRow cut_to_lots(const BatchRow& wish, Quantity lot) {
 
 void form(const State& state, const BatchId& id, std::vector<Member> members, const Moment& moment, Output& out) {
   TALLY_ASSERT(state.minimum_unit > Money{});
-  NettingBatchFormed formed{id, moment.now, state.mark, state.mark_at, state.multiplier, {}};
+  NettingBatchFormed formed{id, moment.now, state.mark, state.mark_at, state.multiplier.whole, {}, state.multiplier.fraction};
   sort_by_intent(members);
   formed.rows.reserve(members.size());
   for (const Member& member : members) formed.rows.push_back(cut_to_lots(member.wish, state.lot));
@@ -192,25 +199,33 @@ void stop_signals(const State& state, const TradingScope& scope, const Moment& m
        worded(moment.rules, legacy::entries_stopped, "entry orders were halted"), std::move(stopped));
 }
 
-// A fill that a departed subscription shares is not allocated. The rest of its order is cancelled, and the batch ends.
-void leave_as_drift(const State& state, const OrderFilled& fill, SubscriptionId departed, const Moment& moment, Output& out) {
-  FillCorrected unallocated = nobodys(fill, state.multiplier, state.correction_count + 1, moment.now, moment.rules);
-  const std::string reason =
-      "the fill cannot be allocated because " + std::string(departed.text()) + " has moved to another contract";
-  unallocated.reason = reason;
-  out(std::move(unallocated));
-  const Batch* batch = open_batch(state, fill.batch);
-  if (!batch) return;
-  if (!batch->cancel_requested && fill.leaves_quantity != Quantity{}) out(CancelRequested{batch->id});
-  finish_short(state, batch->id, rule::contract_left, "a subscription in the order has moved to another contract", out);
+// A fill is not allocated if a departed subscription shares it, or if its shares were converted since. The rest of its order is
+// cancelled, and the batch ends. Returns whether the fill became drift.
+bool leave_as_drift(const State& state, const Batch& batch, const OrderFilled& fill, const FillSplit& split, const Moment& moment,
+                    Output& out) {
+  const auto departed = first_departed(state, split.rows);
+  if (!departed && !predates_conversion(state, batch, fill)) return false;
+  FillCorrected drift = unallocated(state, fill, state.correction_count + 1, moment);
+  drift.reason = "the fill cannot be allocated because " +
+                 (departed ? std::string(departed->text()) + " has moved to another contract"
+                           : std::string("it was reported after the product was converted or settled"));
+  out(std::move(drift));
+  if (batch.phase == BatchPhase::ended) return true;
+  if (!batch.cancel_requested && fill.leaves_quantity != Quantity{}) out(CancelRequested{batch.id});
+  if (departed)
+    finish_short(state, batch.id, rule::contract_left, "a subscription in the order has moved to another contract", out);
+  else finish_short(state, batch.id, rule::product_converted, "the order was filled before the product was converted", out);
+  return true;
 }
 
 // The venue's bust is a fact, so it cannot be denied. The mismatch starts a reconciliation, which finds the position as drift.
-void decline_bust(const CorrectFill& command, std::string reason, const Moment& moment, Output& out) {
-  if (command.by != venue_as_operator) return deny(command.key, rule::contract_left.text(), std::move(reason), out);
-  out(ReportMismatched{command.order, command.execution, RuleId("CONTRADICTS_ORDER"), "the broker busted a fill after a roll",
+void decline_bust(const CorrectFill& command, const RuleId& why, std::string reason, const Moment& moment, Output& out) {
+  if (command.by != venue_as_operator) return deny(command.key, why.text(), std::move(reason), out);
+  out(ReportMismatched{command.order, command.execution, RuleId("CONTRADICTS_ORDER"),
+                       why == rule::contract_left ? "the broker busted a fill after a roll"
+                                                  : "the broker busted a fill after a conversion or settlement",
                        command.fill.batch.product});
-  out(AlertTriggered{rule::contract_left, Severity::critical, std::string(command.execution.text()),
+  out(AlertTriggered{why, Severity::critical, std::string(command.execution.text()),
                      "The broker busted this fill. " + reason, moment.now});
 }
 
@@ -255,6 +270,9 @@ void NettingBook::decide(const State& state, const RiskApproved& approved, const
   Returns back(state, moment, out);
   const auto opens = [](const Member& member) { return member.wish.open != Quantity{}; };
   if (holds_stopped_opening(*batch)) return give_back_stopped(*batch, back);
+  if (batch->voided) return give_back_voided(*batch, back);
+  if (state.product_ended && std::ranges::any_of(batch->members, opens))
+    return give_back(*batch, rule::product_ended, "the product has expired or was delisted", opens, back);
   if (judged_late(*batch, moment) && std::ranges::any_of(batch->members, opens))
     return give_back(*batch, given_back::stale,
                      worded(moment.rules, legacy::intent_delayed, "the intent was delayed by a stopped entity"), opens, back);
@@ -291,8 +309,8 @@ void NettingBook::decide(const State& state, const DeadlineReached& reached, con
 
 void NettingBook::decide(const State& state, const OrderFilled& fill, const Moment& moment, Out<Events>& out) {
   if (const Batch* batch = open_batch(state, fill.batch); batch && fits(*batch, fill)) {
-    FillSplit split = split_fill(*batch, fill);
-    if (const auto departed = first_departed(state, split.rows)) return leave_as_drift(state, fill, *departed, moment, out);
+    FillSplit split = with_currencies(state, split_fill(*batch, fill));
+    if (leave_as_drift(state, *batch, fill, split, moment, out)) return;
     const bool whole = fill.last_quantity == quantity_of(batch->leaves(), batch->lot);
     const bool over = fill.last_quantity == quantity_of(batch->ordered - batch->filled, batch->lot);
     const bool kept = fill.kept != Quantity{} || !batch->kept.empty();
@@ -310,10 +328,9 @@ void NettingBook::decide(const State& state, const OrderFilled& fill, const Mome
   }
   const auto is_late = [&](const Batch& batch) { return batch.id == fill.batch && fits(batch, fill); };
   const auto late = std::find_if(state.ended.begin(), state.ended.end(), is_late);
-  if (late == state.ended.end())
-    return out(nobodys(fill, state.multiplier, state.correction_count + 1, moment.now, moment.rules));
-  FillSplit split = split_fill(*late, fill);
-  if (const auto departed = first_departed(state, split.rows)) return leave_as_drift(state, fill, *departed, moment, out);
+  if (late == state.ended.end()) return out(unallocated(state, fill, state.correction_count + 1, moment));
+  FillSplit split = with_currencies(state, split_fill(*late, fill));
+  if (leave_as_drift(state, *late, fill, split, moment, out)) return;
   std::vector<ReturnedRow> got;
   for (const SplitRow& row : split.rows) got.push_back({row.intent, {}});
   out(std::move(split));
@@ -334,6 +351,10 @@ void NettingBook::decide(const State& state, const OrderCanceled& canceled, cons
   if (batch && holds_stopped_opening(*batch)) {
     Returns back(state, moment, out);
     return give_back_stopped(*batch, back);
+  }
+  if (batch && batch->voided) {
+    Returns back(state, moment, out);
+    return give_back_voided(*batch, back);
   }
   if (const auto why = batch ? given_up(*batch, moment.rules) : std::nullopt)
     return finish_short(state, canceled.batch, why->rule, why->reason, out);
@@ -377,17 +398,25 @@ void NettingBook::decide(const State& state, const CorrectFill& command, const M
   const Price was = said.empty() ? command.fill.price : *said.back().price;
   if (command.price == was) return deny(command.key, "PRICE_UNCHANGED", "This fill is booked at that price.", out);
   if (const auto departed = first_departed(state, command.fill.rows); departed && !command.price)
-    return decline_bust(command, bust_after_departure_reason(*departed, command.fill, was), moment, out);
+    return decline_bust(command, rule::contract_left, bust_after_departure_reason(*departed, command.fill, was), moment, out);
+  if (!command.price && (state.product_ended || command.fill.at < state.converted_at))
+    return decline_bust(command, rule::product_converted,
+                        "The product was converted or settled after this fill, so its quantity cannot be taken back. Run "
+                        "`tally reconcile` and assign the drift to the subscriptions of this fill.",
+                        moment, out);
 
-  FillCorrected corrected = correct_fill(command, was, state.correction_count + 1, moment.now);
-  if (moment.rules >= 6) corrected.rules = moment.rules;
-  out(std::move(corrected));
+  FillCorrected corrected = correct_fill(command, was, state.correction_count + 1, moment.now, state.multiplier.fraction);
+  if (moment.rules >= 6) {
+    corrected.rules = moment.rules;
+    corrected.filled_at = command.fill.at;
+  }
+  out(with_currencies(state, std::move(corrected)));
 }
 
 void NettingBook::conclude(const State& state, const Moment& moment, Out<Events>& out) {
   for (const Batch& ordered : state.open) {
     if (ordered.phase != BatchPhase::ordered || ordered.cancel_requested) continue;
-    if (all_want_it_cancelled(ordered) || opens_for_stopped(ordered)) out(CancelRequested{ordered.id});
+    if (ordered.voided || all_want_it_cancelled(ordered) || opens_for_stopped(ordered)) out(CancelRequested{ordered.id});
     else if (patience_ends(state, ordered)) end_patience(ordered, out);
   }
   const Batch* batch = shared_batch(state);

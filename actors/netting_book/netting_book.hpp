@@ -37,6 +37,8 @@
 //   own contract    a subscription that moved to another contract gets no position here: its open entry is cancelled, a fill that
 //                   it shares becomes drift, and so does the venue's bust of its fill. An operator's bust is denied.
 //                   A corrected price changes its cash only
+//   converted       a split, a delivery or a settlement voids every intent of the product: its order is cancelled, and it is given
+//                   back as ASK_AGAIN. A fill from before it becomes drift, and so does the venue's bust of such a fill
 //
 // A mid is usable when its book was two-sided, the product may trade at it, and it is not older than mid_age_ms_max. While a
 // batch waits for one, the book asks for a fresh capture by deadlines: at once, then every quarter of mid_wait_ms.
@@ -50,18 +52,20 @@
 #include "actors/entity.hpp"
 #include "actors/netting_book/batch.hpp"
 #include "actors/netting_book/correction.hpp"
+#include "messages/accounting.hpp"
 
 namespace tally {
 
 struct NettingBook {
   static constexpr EntityKind kind = EntityKind::netting_book;
-  static constexpr int reducer_version = 7;
+  static constexpr int reducer_version = 8;
   // Only folded: ProductDefined, InstrumentReported, MarkCaptured, MidPriceCaptured, IntentCreated, RiskRejected, OrderChanged,
   // DriftDetected, DriftResolved. A
   // route may call any of them deciding: conclude() looks at what they changed.
   using Inputs = inputs<ProductDefined, MarkCaptured, MidPriceCaptured, IntentCreated, IntentCancelRequested, DeadlineReached,
                         RiskApproved, RiskRejected, OpeningsCancelRequested, OrderFilled, OrderRejected, OrderCanceled,
-                        DriftDetected, DriftResolved, CorrectFill, InstrumentReported, OrderChanged, SubscriptionUpdated>;
+                        DriftDetected, DriftResolved, CorrectFill, InstrumentReported, OrderChanged, SubscriptionUpdated,
+                        PositionsConverted, PositionsSettled>;
   using Events = events<NettingBatchFormed, InternalNettingSettled, NetOrderRequested, CancelRequested, FillSplit, FillCorrected,
                         IntentsReturned, CommandDenied, DeadlineSet, AlertTriggered, OrderChangeRequested, ReportMismatched>;
 
@@ -70,6 +74,8 @@ struct NettingBook {
   static constexpr std::int64_t judging_ns_max = 10 * ns_per_s;
   // A SubscriptionUpdated that moves a subscription reaches the contract that it leaves as this row, the other as row 0.
   static constexpr std::uint32_t row_of_left_contract = 1;
+  // A PositionsConverted reaches the book of the delivered product as this row.
+  static constexpr std::uint32_t row_of_delivery = 1;
 
   struct Window {
     std::uint64_t number = 0;
@@ -85,7 +91,7 @@ struct NettingBook {
 
   struct State {
     Quantity lot;                  // zero: the product is not defined yet
-    std::int64_t multiplier = 1;
+    Multiplier multiplier;
     bool negative_prices = false;
     Money minimum_unit;
     std::int64_t netting_window_ms = 0;
@@ -111,6 +117,10 @@ struct NettingBook {
     std::vector<EntryTerms> entries;           // the different ones of what waits and works; Member::entry says which
     std::set<SubscriptionId> departed;         // moved from this product to another contract
     std::set<FillRef> busts_as_drift;          // busted by the venue after a subscription of the fill had departed
+    std::string currency;                      // as in ProductDefined
+    std::string base_currency;
+    Time converted_at;                         // effective time of the newest conversion or settlement; ns 0: none
+    bool product_ended = false;                // no position can be opened any more
   };
 
   static void decide(const State&, const IntentCancelRequested&, const Moment&, Out<Events>&);
@@ -122,6 +132,8 @@ struct NettingBook {
   static void decide(const State&, const OrderCanceled&, const Moment&, Out<Events>&);
   static void decide(const State&, const CorrectFill&, const Moment&, Out<Events>&);
   static void decide(const State&, const SubscriptionUpdated&, Row, const Moment&, Out<Events>&);
+  static void decide(const State&, const PositionsConverted&, Row, const Moment&, Out<Events>&);  // conversion.cpp
+  static void decide(const State&, const PositionsSettled&, const Moment&, Out<Events>&);
   static void conclude(const State&, const Moment&, Out<Events>&);
 
   static void evolve(State&, const ProductDefined&);
@@ -141,6 +153,8 @@ struct NettingBook {
   static void evolve(State&, const InstrumentReported&);
   static void evolve(State&, const OrderChanged&);
   static void evolve(State&, const SubscriptionUpdated&, Row);
+  static void evolve(State&, const PositionsConverted&, Row);
+  static void evolve(State&, const PositionsSettled&);
 
   static void evolve(State&, const NettingBatchFormed&);
   static void evolve(State&, const InternalNettingSettled&);
@@ -160,12 +174,21 @@ BOOST_DESCRIBE_STRUCT(NettingBook::Lane, (), (waiting, formed, returns))
 BOOST_DESCRIBE_STRUCT(NettingBook::State, (),
                       (lot, multiplier, negative_prices, minimum_unit, netting_window_ms, mid_wait_ms, mid_age_ms_max, mark,
                        mark_at, mid, shared, withdrawals, window, windows, open, ended, undivided, position, drift, corrections,
-                       correction_count, tick, bounds, entries, departed, busts_as_drift))
+                       correction_count, tick, bounds, entries, departed, busts_as_drift, currency, base_currency, converted_at,
+                       product_ended))
 
 // The batch of that id that is judged, waits or executes; nullptr where there is none.
 const Batch* open_batch(const NettingBook::State& state, const BatchId& id);
 // The shared batch that is open; nullptr where there is none.
 const Batch* shared_batch(const NettingBook::State& state);
+
+// Sets the product's currencies in a ledger event.
+template <class LedgerEvent>
+LedgerEvent with_currencies(const NettingBook::State& state, LedgerEvent event) {
+  if (!state.currency.empty()) event.currency = state.currency;
+  if (!state.base_currency.empty()) event.base_currency = state.base_currency;
+  return event;
+}
 
 // Names of the book's deadlines.
 std::string window_deadline(std::uint64_t number);    // "window:3"

@@ -31,7 +31,7 @@ std::vector<ReturnedRow> rows_at_end(const Batch& batch, bool executed_whole) {
   for (std::size_t i = 0; i < batch.members.size(); ++i) {
     const Member& member = batch.members[i];
     const Quantity left = executed_whole ? member.wanted() - quantity_of(member.lots, batch.lot) : unfilled(batch, i);
-    const bool waits = member.cancel_asked || batch.id.kind == BatchKind::withdrawal;
+    const bool waits = member.cancel_asked || member.report_end || batch.id.kind == BatchKind::withdrawal;
     if (!member.answered && (left != Quantity{} || waits)) rows.push_back({member.wish.intent, left});
   }
   return rows;
@@ -56,7 +56,7 @@ std::vector<ReturnedRow> rows_after(const Batch& batch, const std::vector<SplitR
     while (row != traded.end() && row->intent < member.wish.intent) ++row;
     const bool has_row = row != traded.end() && row->intent == member.wish.intent;
     const Quantity left = unfilled(batch, i) - (has_row ? row->quantity : Quantity{});
-    const bool waits = member.cancel_asked || batch.id.kind == BatchKind::withdrawal;
+    const bool waits = member.cancel_asked || member.report_end || batch.id.kind == BatchKind::withdrawal;
     if (!member.answered && (left != Quantity{} || waits)) rows.push_back({member.wish.intent, left});
   }
   return rows;

@@ -4,6 +4,7 @@
 #include <cstdlib>
 
 #include "actors/netting_book/column.hpp"
+#include "actors/netting_book/commission.hpp"
 #include "messages/assert.hpp"
 #include "messages/fixed_divisor.hpp"
 
@@ -121,7 +122,8 @@ FillSplit split_fill(const Batch& batch, const OrderFilled& fill) {
   allot(batch.shares, batch.weight, batch.given() + lots, parts);
   for (std::size_t i = 0; i < count; ++i) parts[i] -= batch.shares[i].allotted;
   const RowColumn<Money> fees(count);
-  share_out(fill.fee - notional(fill.last_price, fill.kept, batch.multiplier), parts, lots, batch.shares, fees);
+  const bool reallocated = netting::reallocate_commission(batch, fill, parts, fees);
+  if (!reallocated) share_out(fill.fee - notional(fill.last_price, fill.kept, batch.multiplier), parts, lots, batch.shares, fees);
   const bool keeps = fill.kept != Quantity{};
   const RowColumn<Quantity> kept(keeps ? count : 0);
   if (keeps) share_out(fill.kept, parts, lots, batch.shares, kept);
@@ -133,11 +135,15 @@ FillSplit split_fill(const Batch& batch, const OrderFilled& fill) {
   split.price = fill.last_price;
   split.quantity = fill.change();
   split.fee = fill.fee;
-  split.multiplier = batch.multiplier;
+  set_multiplier(split, batch.multiplier);
+  split.fee_product = fill.fee_product;
+  split.fee_quantity = fill.fee_quantity;
   split.at = fill.at;
   split.rows.reserve(std::min<std::size_t>(count, static_cast<std::size_t>(lots)));
   Rows rows(batch, fill.last_price, lots);
-  if (!keeps) rows.add(parts, sign, fees, split.rows);
+  if (!keeps && !reallocated) rows.add(parts, sign, fees, split.rows);
+  for (std::size_t i = 0; reallocated && i < count; ++i)
+    if (parts[i] > 0 || fees[i] != Money{}) rows.add(i, sign * parts[i], fees[i], split.rows);
   for (std::size_t i = 0; keeps && i < count; ++i)
     if (parts[i] > 0)
       rows.add(i, sign * parts[i], fees[i] + notional(fill.last_price, kept[i], batch.multiplier), kept[i], split.rows);
@@ -168,7 +174,7 @@ InternalNettingSettled settle_cross(const Batch& batch, const MidPriceCaptured& 
   settled.mid_at = mid.at;
   settled.book_hash = mid.book_hash;
   settled.crossed = quantity_of(crossed, batch.lot);
-  settled.multiplier = batch.multiplier;
+  set_multiplier(settled, batch.multiplier);
   Rows rows(batch, mid.mid, crossed);
   for (std::size_t i = 0; i < shares.size(); ++i) {
     const std::int64_t lots = batch.members[i].lots;

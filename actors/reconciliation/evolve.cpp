@@ -41,6 +41,45 @@ void note_cash_moved(ReconciliationState& state) {
   if (state.rules >= 6 && state.balance && state.request && state.request->asked) state.positions[ProductId{}].moved = true;
 }
 
+Money& cash_in(ReconciliationState& state, const std::string& currency) {
+  return currency.empty() ? state.cash : state.foreign[currency].ours;
+}
+
+// A position in a currency pair is cash in its base currency.
+void change_position(ReconciliationState& state, ComparedPosition& position, Quantity change) {
+  position.ours += change;
+  if (!position.base_currency.empty())
+    cash_in(state, position.base_currency) += notional(Price::whole(1), change, position.multiplier);
+}
+
+void adjust_position(ReconciliationState& state, ProductId product, Quantity change) {
+  if (change == Quantity{}) return;
+  ComparedPosition& position = state.positions[product];
+  position.ours += change;
+  position.adjusted = position.adjusted.value_or(Quantity{}) + change;
+  position.moved = true;
+}
+
+void book_broker_cash(ReconciliationState& state, const std::string& currency, Money amount) {
+  if (amount == Money{}) return;
+  cash_in(state, currency) += amount;
+  note_cash_moved(state);
+}
+
+// A broker that keeps balances by currency lists no position in a pair.
+void note_balances(ReconciliationState& state, const VenueStateFolded& report) {
+  for (auto& [currency, balance] : state.foreign) balance.reported.reset();
+  for (const VenueBalance& balance : report.foreign_cash)
+    if (const auto held = state.foreign.find(balance.currency); held != state.foreign.end()) held->second.reported = balance.amount;
+  for (auto& [product, position] : state.positions) {
+    position.reference.reset();
+    if (!position.base_currency.empty() && !report.foreign_cash.empty()) position.reported = position.ours;
+  }
+  for (const ReferencePrice& reference : report.reference_prices)
+    if (const auto held = state.positions.find(reference.product); held != state.positions.end())
+      held->second.reference = reference.price;
+}
+
 bool awaits(const ReconciliationState& state, const VenueStateFolded& report) {
   return report.complete && state.request && state.request->asked && state.request->number == report.request;
 }
@@ -57,7 +96,13 @@ void Reconciliation::evolve(State& state, const AccountConfigured& account) {
 }
 
 void Reconciliation::evolve(State& state, const ProductDefined& defined) {
-  state.positions[defined.product].multiplier = defined.multiplier;
+  ComparedPosition& position = state.positions[defined.product];
+  position.multiplier = multiplier_of(defined);
+  position.currency = defined.currency;
+  position.base_currency = defined.base_currency;
+  position.margined = defined.margin.has_value();
+  if (!defined.currency.empty()) state.foreign[defined.currency].minimum_unit = defined.minimum_unit;
+  if (!defined.base_currency.empty()) state.foreign.try_emplace(defined.base_currency);
 }
 
 void Reconciliation::evolve(State& state, const SubscriptionUpdated& updated) {
@@ -93,6 +138,7 @@ void Reconciliation::evolve(State& state, const VenueStateFolded& report) {
   state.balance = report.cash;
   for (auto& [product, position] : state.positions) position.reported = {};
   for (const VenuePosition& position : report.positions) state.positions[position.product].reported += position.quantity;
+  note_balances(state, report);
 }
 
 void Reconciliation::evolve(State& state, const OrderCommanded& order) {
@@ -123,8 +169,8 @@ void Reconciliation::evolve(State& state, const OrderCancelRejected& rejected) {
 
 void Reconciliation::evolve(State& state, const OrderFilled& fill) {
   ComparedPosition& position = state.positions[fill.batch.product];
-  position.ours += fill.change();
-  state.cash -= notional(fill.last_price, fill.change(), position.multiplier) + fill.fee;
+  change_position(state, position, fill.change());
+  cash_in(state, position.currency) -= notional(fill.last_price, fill.change(), position.multiplier) + fill.fee;
   position.last_fill = abs(notional(fill.last_price, fill.last_quantity, position.multiplier));
   position.moved = true;
   fill_order(state, fill);
@@ -145,9 +191,9 @@ void Reconciliation::evolve(State& state, const OrderCanceled& canceled) {
 
 void Reconciliation::evolve(State& state, const FillCorrected& corrected) {
   ComparedPosition& position = state.positions[corrected.product];
-  position.ours += corrected.change_of(corrected.quantity);
+  change_position(state, position, corrected.change_of(corrected.quantity));
   position.moved = true;
-  state.cash += corrected.cash;
+  cash_in(state, position.currency) += corrected.cash;
 }
 
 // A venue that is asked just now may or may not have counted it. What names no product moves the line of none.
@@ -160,6 +206,44 @@ void Reconciliation::evolve(State& state, const VenueFactReported& fact) {
   const bool repeated = state.rules >= 5 && state.facts.find({{}, fact_key(fact)});
   if (fact.quantity != Quantity{} && !repeated) state.positions[fact.product].moved = true;
   if (fact.amount != Money{} && !repeated) note_cash_moved(state);
+}
+
+void Reconciliation::evolve(State& state, const CashAttributed& attributed) {
+  book_broker_cash(state, attributed.currency, attributed.broker_cash);
+}
+
+void Reconciliation::evolve(State& state, const PositionsConverted& converted) {
+  Quantity change;
+  Quantity delivered;
+  for (const ConvertedRow& row : converted.rows) {
+    change += row.after - row.before;
+    delivered += row.delivered;
+  }
+  adjust_position(state, converted.product, change);
+  adjust_position(state, converted.into, delivered);
+  book_broker_cash(state, converted.currency, converted.broker_cash);
+}
+
+void Reconciliation::evolve(State& state, const PositionsSettled& settled) {
+  Quantity change;
+  for (const SettledRow& row : settled.rows) change += row.quantity;
+  adjust_position(state, settled.product, change);
+  book_broker_cash(state, settled.currency, settled.broker_cash);
+}
+
+// The broker's position differs from the booked one by this much, so a venue that only sums trades must show it too.
+void Reconciliation::evolve(State& state, const FactMismatched& mismatch) {
+  if (mismatch.amount != Money{}) note_cash_moved(state);
+  if (mismatch.quantity == Quantity{} || mismatch.product.empty()) return;
+  ComparedPosition& position = state.positions[mismatch.product];
+  position.adjusted = position.adjusted.value_or(Quantity{}) + mismatch.quantity;
+  position.moved = true;
+}
+
+void Reconciliation::evolve(State& state, const TransferUpdated& updated) { state.open_transfers.take(updated.transfer); }
+
+void Reconciliation::evolve(State& state, const TransferPolicyApplied& applied) {
+  state.second_approval = applied.policy.control() == TransferControl::second_approval;
 }
 
 // ---- own events ----
@@ -180,11 +264,11 @@ void Reconciliation::evolve(State& state, const DriftResolved& resolved) {
   state.drifts.erase(resolved.drift);
   if (!resolved.key.empty()) state.answered.remember({{}, resolved.key}, resolved.at, resolved.drift);
   if (resolved.resolution != DriftResolution::assigned) return;
-  if (resolved.kind == DriftKind::cash) state.cash += resolved.amount;
+  if (resolved.kind == DriftKind::cash) cash_in(state, resolved.cash_currency) += resolved.amount;
   if (assigns_account_cash(resolved)) state.transit.surplus = {};
   if (resolved.kind != DriftKind::position) return;
-  state.positions[resolved.product].ours += resolved.quantity;
-  state.cash -= notional(resolved.price, resolved.quantity, resolved.multiplier);
+  change_position(state, state.positions[resolved.product], resolved.quantity);
+  cash_in(state, resolved.cash_currency) -= notional(resolved.price, resolved.quantity, multiplier_of(resolved));
 }
 
 void Reconciliation::evolve(State& state, const ReconciliationCompleted& completed) {

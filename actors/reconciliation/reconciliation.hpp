@@ -8,6 +8,9 @@
 //    one for each product and currency, until an operator gives it to a subscription or an investor.
 //  - Where the venue tells the account's balance, too: our cash + open cash drifts = that balance, while no position
 //    drift is open.
+//    This holds for each currency. The broker debits no notional for a margined position, so its value at the broker's reference
+//    price counts as cash. Without that price the balance is not compared.
+//  - A split, a delivery or a settlement changes our position, and the venue is asked whether it agrees.
 //  - Cash that is missing from that balance, beyond deposits in transit (cash_transit.hpp), fails the reconciliation.
 //  - At every comparison, over the union of both sides' products: our position + open position drift = the venue's.
 //    The venue's truth wins; the drift is the account's own line until a fill explains it or an operator assigns it.
@@ -28,6 +31,8 @@
 #include "actors/answered.hpp"
 #include "actors/entity.hpp"
 #include "actors/reconciliation/cash_transit.hpp"
+#include "actors/transfers/in_transit.hpp"
+#include "messages/accounting.hpp"
 
 namespace tally {
 
@@ -44,10 +49,24 @@ struct ComparedPosition {
   Quantity ours;            // from confirmed fills and assigned drift
   Quantity reported;        // in the venue's last complete report
   bool moved = false;       // a fill came since the venue was asked
-  std::int64_t multiplier = 1;
+  Multiplier multiplier;
   Money last_fill{};        // the notional of the newest fill, which bounds its fee
+  std::string currency{};   // as in ProductDefined
+  std::string base_currency{};
+  bool margined = false;
+  std::optional<Price> reference{};  // in the venue's last complete report
+  std::optional<Quantity> adjusted{};  // the part of `ours` that did not come from trades; none: there never was one
 };
-BOOST_DESCRIBE_STRUCT(ComparedPosition, (), (ours, reported, moved, multiplier, last_fill))
+BOOST_DESCRIBE_STRUCT(ComparedPosition, (),
+                      (ours, reported, moved, multiplier, last_fill, currency, base_currency, margined, reference, adjusted))
+
+// The account's cash in a foreign currency.
+struct ComparedBalance {
+  Money ours;
+  std::optional<Money> reported;  // in the venue's last complete report
+  Money minimum_unit = one_cent;
+};
+BOOST_DESCRIBE_STRUCT(ComparedBalance, (), (ours, reported, minimum_unit))
 
 struct OpenDrift {
   DriftKind kind = DriftKind::position;
@@ -104,15 +123,18 @@ struct ReconciliationState {
   std::optional<Money> balance;                                      // the venue's word of it, in its last complete report
   CashTransit transit;
   std::int64_t transit_ms = default_cash_transit_ms;
+  boost::container::flat_map<std::string, ComparedBalance> foreign;  // by the currencies of the products
+  TransfersInTransit open_transfers;
+  bool second_approval = false;                                      // a second person must approve the assignment of a drift
 };
 BOOST_DESCRIBE_STRUCT(ReconciliationState, (),
                       (every_ms, overlap_ms, schedule_at, request_count, request, clean, asked_at, folded_to, drift_count,
                        positions, drifts, orders, subscriptions, investors, currency, minimum_unit, facts, rules,
-                       answered, cash, balance, transit, transit_ms))
+                       answered, cash, balance, transit, transit_ms, foreign, open_transfers, second_approval))
 
 struct Reconciliation {
   static constexpr EntityKind kind = EntityKind::reconciliation;
-  static constexpr int reducer_version = 6;
+  static constexpr int reducer_version = 7;
 
   static constexpr std::uint32_t attempts_max = 6;
   static constexpr std::int64_t answer_wait_ms = 30'000;
@@ -122,9 +144,10 @@ struct Reconciliation {
   using Inputs = inputs<AccountConfigured, ProductDefined, SubscriptionUpdated, InvestorLedgerUpdated, ShardStarted,
                         RequestReconciliation, ResolveDrift, DeadlineReached, OrderCommanded, OrderInDoubt, OrderAccepted,
                         OrderCancelCommanded, OrderCancelRejected, OrderFilled, OrderRejected, OrderCanceled, FillCorrected,
-                        ReportMismatched, VenueFactReported, VenueStateFolded, PayoutHeld>;
+                        ReportMismatched, VenueFactReported, VenueStateFolded, PayoutHeld, CashAttributed, PositionsConverted,
+                        PositionsSettled, FactMismatched, TransferUpdated, TransferPolicyApplied, CommandApproved>;
   using Events = events<VenueStateRequested, DriftDetected, DriftResolved, ReconciliationCompleted, CommandDenied, AlertTriggered,
-                        DeadlineSet>;
+                        DeadlineSet, ApprovalRequested>;
   using State = ReconciliationState;
 
   static void decide(const State&, const AccountConfigured&, const Moment&, Out<Events>&);
@@ -142,6 +165,11 @@ struct Reconciliation {
   static void decide(const State&, const ReportMismatched&, const Moment&, Out<Events>&);
   static void decide(const State&, const VenueFactReported&, const Moment&, Out<Events>&);
   static void decide(const State&, const PayoutHeld&, const Moment&, Out<Events>&);
+  static void decide(const State&, const CashAttributed&, const Moment&, Out<Events>&);
+  static void decide(const State&, const PositionsConverted&, const Moment&, Out<Events>&);
+  static void decide(const State&, const PositionsSettled&, const Moment&, Out<Events>&);
+  static void decide(const State&, const FactMismatched&, const Moment&, Out<Events>&);
+  static void decide(const State&, const CommandApproved&, const Moment&, Out<Events>&);
 
   static void evolve(State&, const AccountConfigured&);
   static void evolve(State&, const ProductDefined&);
@@ -161,6 +189,12 @@ struct Reconciliation {
   static void evolve(State&, const FillCorrected&);
   static void evolve(State&, const ReportMismatched&);
   static void evolve(State&, const VenueFactReported&);
+  static void evolve(State&, const CashAttributed&);
+  static void evolve(State&, const PositionsConverted&);
+  static void evolve(State&, const PositionsSettled&);
+  static void evolve(State&, const FactMismatched&);
+  static void evolve(State&, const TransferUpdated&);
+  static void evolve(State&, const TransferPolicyApplied&);
 
   static void evolve(State&, const VenueStateRequested&);
   static void evolve(State&, const DriftDetected&);
@@ -169,6 +203,7 @@ struct Reconciliation {
   static void evolve(State&, const CommandDenied&);
   static void evolve(State&, const AlertTriggered&);
   static void evolve(State&, const DeadlineSet&);
+  static void evolve(State&, const ApprovalRequested&) {}
 };
 
 }  // namespace tally

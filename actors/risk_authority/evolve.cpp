@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "market/boundary/possible.hpp"
+#include "actors/risk_authority/balances.hpp"
 #include "actors/risk_authority/deadlines.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
@@ -11,6 +12,11 @@
 namespace tally {
 
 namespace {
+
+using risk_balances::add_cash;
+using risk_balances::add_pair_cash;
+using risk_balances::add_to;
+using risk_balances::set_rate;
 
 void see(RiskState& state, Time at) {
   state.seen_at = std::max(state.seen_at, at);
@@ -62,8 +68,10 @@ void trade(RiskState& state, ProductId id, Quantity quantity, Price price, Money
   change_product(state, id, [&](ProductRisk& product) {
     product.position += quantity;
     if (product.mark == Price{}) product.mark = price;
-    state.cash -= notional(price, quantity, product.multiplier) + fee;
   });
+  const ProductRisk& product = state.products.at(id);
+  add_cash(state, product.currency, -notional(price, quantity, product.multiplier) - fee);
+  add_pair_cash(state, product, quantity, price);
   raise_peak_if_flat(state);
 }
 
@@ -71,13 +79,6 @@ void mark(ProductRisk& product, Price price, Time at) {
   if ((price == Price{} && at == Time{}) || at < product.mark_at) return;
   product.mark = price;
   product.mark_at = at;
-}
-
-template <class Key>
-void add_to(boost::container::flat_map<Key, Quantity>& map, Key key, Quantity quantity) {
-  const auto place = map.try_emplace(key).first;
-  place->second += quantity;
-  if (place->second == Quantity{}) map.erase(place);
 }
 
 // Drift given to a subscription belongs to the source it trades for, which its next row tells.
@@ -169,6 +170,7 @@ void forget_future(RiskState& state, Time now) {
   for (Time* const deadline : {&state.sweep_at, &state.day_at})
     if (*deadline != Time{}) *deadline = boundary::woken_instead(now);
   for (Time& at : state.rejections) believe(at);
+  for (auto& [name, currency] : state.currencies) believe(currency.rate_at);
   state.day = std::min(state.day, now.ns / ns_per_day);
   for (auto& [id, product] : state.products) {
     believe(product.mark_at);
@@ -196,7 +198,13 @@ bool was_recorded(const RiskState& state, const FlattenPositions& command) {
 
 // ---- inputs ----
 void RiskAuthority::evolve(State& state, const ProductDefined& defined) {
-  change_product(state, defined.product, [&](ProductRisk& product) { product.multiplier = defined.multiplier; });
+  change_product(state, defined.product, [&](ProductRisk& product) {
+    product.multiplier = multiplier_of(defined);
+    product.currency = defined.currency;
+    product.rate = defined.currency.empty() ? Price{} : state.currencies[defined.currency].rate;
+    product.base_currency = defined.base_currency;
+    product.contract = defined.contract;
+  });
 }
 
 void RiskAuthority::evolve(State& state, const InstrumentReported& bounds) {
@@ -210,6 +218,9 @@ void RiskAuthority::evolve(State& state, const MarkCaptured& captured) {
   open_day(state, state.rules >= 6 ? captured.at + -1 : captured.at);  // a close at midnight belongs to the day that it ends
   state.marked_at = std::max(state.marked_at, captured.at);
   change_product(state, captured.product, [&](ProductRisk& product) { mark(product, captured.price, captured.at); });
+  const ProductRisk& product = state.products.at(captured.product);
+  if (captured.rate && !product.currency.empty()) set_rate(state, product.currency, captured.rate->price, captured.rate->at);
+  if (product.is_pair()) set_rate(state, product.base_currency, captured.price, captured.at);
   raise_peak_if_flat(state);
 }
 
@@ -217,7 +228,7 @@ void RiskAuthority::evolve(State& state, const NettingBatchFormed& batch) {
   see(state, batch.formed_at);
   open_day(state, batch.formed_at);
   change_product(state, batch.batch.product, [&](ProductRisk& product) {
-    product.multiplier = batch.multiplier;
+    product.multiplier = multiplier_of(batch);
     mark(product, batch.mark, batch.mark_at);
     if (!product.assigned.empty()) place_assigned(product, batch.rows);
     drop_older(product, batch.batch);
@@ -296,7 +307,7 @@ void RiskAuthority::evolve(State& state, const DriftDetected& drift) {
 void RiskAuthority::evolve(State& state, const DriftResolved& resolved) {
   if (resolved.kind == DriftKind::position) state.products[resolved.product].drift = {};
   if (resolved.kind == DriftKind::cash && resolved.resolution == DriftResolution::assigned) {
-    state.cash += resolved.amount;
+    add_cash(state, resolved.cash_currency, resolved.amount);
     if (!resolved.subscription) state.idle += resolved.amount;
     return raise_peak_if_flat(state);
   }
@@ -307,7 +318,8 @@ void RiskAuthority::evolve(State& state, const DriftResolved& resolved) {
 }
 
 void RiskAuthority::evolve(State& state, const FillCorrected& corrected) {
-  state.cash += corrected.cash;
+  add_cash(state, corrected.currency, corrected.cash);
+  add_pair_cash(state, state.products[corrected.product], corrected.change_of(corrected.quantity), corrected.was);
   change_product(state, corrected.product, [&](ProductRisk& product) {
     product.position += corrected.change_of(corrected.quantity);
     for (const SourceQuantity& part : corrected.sources) add_to(product.sources, part.source, corrected.change_of(part.quantity));

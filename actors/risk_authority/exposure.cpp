@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/container/small_vector.hpp>
 
+#include "actors/capital.hpp"
 #include "actors/proportion.hpp"
 
 namespace tally {
@@ -12,7 +13,27 @@ namespace {
 constexpr Money largest = Money::from_units(static_cast<Int128>((static_cast<unsigned __int128>(1) << 127) - 1));
 constexpr Int128 ratio_one = 1'000'000'000;
 
+Money at_rate(const ProductRisk& product, Money amount) {
+  return product.currency.empty() ? amount : in_account_currency(amount, product.rate);
+}
+
+// The largest counted value of any position from `lowest` to `highest`.
+Money widest(const ProductRisk& product, Quantity lowest, Quantity highest) {
+  if (product.is_pair()) return {};
+  if (!product.contract) return counted_value(product, std::max(abs(highest), abs(lowest)));
+  return std::max(counted_value(product, lowest), counted_value(product, highest));
+}
+
 }  // namespace
+
+Money market_value(const ProductRisk& product, Quantity position) {
+  return at_rate(product, notional(product.mark, position, product.multiplier));
+}
+
+Money counted_value(const ProductRisk& product, Quantity position) {
+  const Price price = product.contract ? exposure_price(product.contract, product.mark, position < Quantity{}) : product.mark;
+  return at_rate(product, abs(notional(price, position, product.multiplier)));
+}
 
 Pending pending_of(const ProductRisk& product) {
   Pending pending;
@@ -39,7 +60,11 @@ Money exposure(const ProductRisk& product, Quantity net) {
   const Pending pending = pending_of(product);
   const Quantity highest = product.position + pending.buy + std::max(net, Quantity{});
   const Quantity lowest = product.position - pending.sell + std::min(net, Quantity{});
-  return abs(notional(product.mark, std::max(abs(highest), abs(lowest)), product.multiplier));
+  return widest(product, lowest, highest);
+}
+
+Money exposure(const ProductRisk& product, const SourcePart& part) {
+  return widest(product, part.position - part.sell, part.position + part.buy);
 }
 
 namespace {
@@ -71,10 +96,6 @@ Parts parts_of(const ProductRisk& product) {
   return parts;
 }
 
-Money at_mark(const ProductRisk& product, Quantity quantity) {
-  return abs(notional(product.mark, quantity, product.multiplier));
-}
-
 void add(SourceTotals& totals, const SourceTotals& part) {
   totals.exposed += part.exposed;
   totals.open += part.open;
@@ -88,7 +109,8 @@ void subtract(SourceTotals& totals, const SourceTotals& part) {
 }
 
 SourceTotals totals_of(const ProductRisk& product, const SourcePart& part) {
-  return {at_mark(product, furthest(part)), part.is_open(), part.is_pending()};
+  if (product.is_pair()) return {};
+  return {exposure(product, part), part.is_open(), part.is_pending()};
 }
 
 }  // namespace
@@ -117,7 +139,8 @@ SourceTotals unattributed_of(const ProductRisk& product) {
   SourceTotals totals;
   for (const Reservation& reservation : product.reservations) {
     if (reservation.attributed || reservation.over()) continue;
-    totals.exposed += at_mark(product, std::max(reservation.buy, reservation.sell) + abs(reservation.undivided));
+    const Quantity most = std::max(reservation.buy, reservation.sell) + abs(reservation.undivided);
+    totals.exposed += widest(product, -most, most);
     totals.pending = totals.pending || reservation.opens;
   }
   return totals;
@@ -170,11 +193,11 @@ void recount_sources(RiskState& state) {
   for (const auto& [id, product] : state.products) replace_sources(state, {}, contributions_by_source(product));
 }
 
-Money equity(const RiskState& state) { return state.cash + state.totals.marked; }
+Money equity(const RiskState& state) { return state.cash + state.totals.marked + state.foreign_value; }
 Money carrying_equity(const RiskState& state) { return equity(state) - (state.rules >= 2 ? state.idle : Money{}); }
 Money gross_notional(const RiskState& state) {
   Money sum;
-  for (const auto& [id, product] : state.products) sum += at_mark(product, product.position);
+  for (const auto& [id, product] : state.products) sum += widest(product, product.position, product.position);
   return sum;
 }
 Money drawdown(const RiskState& state) { return state.peak - equity(state); }
@@ -201,7 +224,8 @@ bool daily_loss_exceeded(const RiskState& state) {
 }
 
 AccountTotals contribution(const ProductRisk& product) {
-  return {notional(product.mark, product.position, product.multiplier), exposure(product), is_open(product), is_pending(product)};
+  if (product.is_pair()) return {};
+  return {market_value(product, product.position), exposure(product), is_open(product), is_pending(product)};
 }
 
 void add(AccountTotals& totals, const AccountTotals& part) {

@@ -21,6 +21,11 @@ bool is_open(const ProductRisk& product);
 // Not open, but an approved opening is under way.
 bool is_pending(const ProductRisk& product);
 
+// position x mark x multiplier in the account's currency, signed.
+Money market_value(const ProductRisk& product, Quantity position);
+// What a position counts towards the limits, in the account's currency. A written option counts by what it can cost.
+Money counted_value(const ProductRisk& product, Quantity position);
+
 // The largest notional that the product can come to when pending orders and one more net order (signed) are carried out
 // in any order and to any part.
 Money exposure(const ProductRisk& product, Quantity net = {});
@@ -42,7 +47,9 @@ SourcePart part_of(const ProductRisk& product, SignalSourceId source);
 
 // The largest |position| that the source can come to when what is approved is carried out in any order and to any part.
 Quantity furthest(const SourcePart& part);
-// The same at the mark, over all products: approvals that name no source count as this one's.
+// Its counted value. It is zero for a currency pair.
+Money exposure(const ProductRisk& product, const SourcePart& part);
+// The same over all products: approvals that name no source count as this one's.
 Money exposed_of(const RiskState& state, SignalSourceId source);
 // What the product adds to RiskState::unattributed.
 SourceTotals unattributed_of(const ProductRisk& product);

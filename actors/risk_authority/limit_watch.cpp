@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/capital.hpp"
 #include "actors/risk_authority/legacy_wording.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 
@@ -27,6 +28,21 @@ Money drawdown_allowed(const RiskState& state) { return share_of(std::max(state.
 Money carried_by(const RiskState& state) {
   const Money equity = carrying_equity(state);
   return equity < Money{} ? equity : share_of(equity, *state.limits.leverage_max);
+}
+
+// Each currency's cash is watched with the first product that is held in it. Returns the cash that no price moves.
+Money watch_positions(const RiskState& state, PriceWatch& out) {
+  Money cash = state.cash + state.foreign_value;
+  boost::container::flat_set<std::string_view> watched;
+  for (const auto& [id, product] : state.products) {
+    const bool foreign = !product.currency.empty();
+    if (product.position == Quantity{} || product.is_pair() || (foreign && product.rate == Price{})) continue;
+    out.held.push_back({id, product.position, product.multiplier, product.mark, product.rate});
+    if (!foreign || !watched.insert(product.currency).second) continue;
+    out.held.back().foreign_cash = state.currencies.at(product.currency).cash;
+    cash -= in_account_currency(out.held.back().foreign_cash, product.rate);
+  }
+  return cash;
 }
 
 }  // namespace
@@ -68,25 +84,23 @@ std::vector<Violation> violations_of(const RiskState& state) {
 }
 
 void RiskAuthority::watches(const State& state, PriceWatch& out) {
+  out.splits = state.splits;
   if (state.rules < 2 || state.totals.open == 0) return;
-  for (const auto& [id, product] : state.products)
-    if (product.position != Quantity{}) out.held.push_back({id, product.position, product.multiplier, product.mark});
+  const Money cash = watch_positions(state, out);
   const RiskLimits& limits = state.limits;
-  const auto at_least = [&](Money equity) {
-    out.worth_least = std::max(out.worth_least.value_or(equity - state.cash), equity - state.cash);
-  };
+  const auto at_least = [&](Money equity) { out.worth_least = std::max(out.worth_least.value_or(equity - cash), equity - cash); };
   if (limits.drawdown_max && !state.halts.contains(drawdown_rule)) at_least(state.peak - drawdown_allowed(state));
   if (limits.daily_loss_max && !state.halts.contains(daily_loss_rule)) at_least(state.day_start - *limits.daily_loss_max);
   const Money whole = state.peak > Money{} ? state.peak : state.totals.exposed;
   out.stale_most = Money::from_units(whole.units() / peak_parts);
-  out.worth_most = state.peak - state.cash + *out.stale_most;
+  out.worth_most = state.peak - cash + *out.stale_most;
   if (limits.gross_notional_max && !said_today(state, gross_rule)) out.gross_most = limits.gross_notional_max;
   if (limits.leverage_max && !said_today(state, leverage_rule)) out.leverage_most = limits.leverage_max;
-  out.cash = state.cash - state.idle;
+  out.cash = cash - state.idle;
 }
 
 // A position changes with the cash that it cost or brought, a mark with the sum of what is marked.
-std::array<Int128, 10> RiskAuthority::watch_basis(const State& state) {
+std::array<Int128, 12> RiskAuthority::watch_basis(const State& state) {
   Int128 violated = 0;
   for (const auto& [rule, day] : state.violated) violated = violated * 1'000'003 + day;
   return {state.cash.units(),
@@ -98,7 +112,9 @@ std::array<Int128, 10> RiskAuthority::watch_basis(const State& state) {
           Int128(state.limits_version),
           Int128(state.halt_count),
           Int128(state.halts.size() * 8 + state.rules),
-          violated};
+          violated,
+          state.foreign_value.units(),
+          Int128(state.conversions)};
 }
 
 }  // namespace tally

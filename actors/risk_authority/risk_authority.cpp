@@ -361,6 +361,18 @@ void RiskAuthority::decide(const State& state, const FlattenPositions& command, 
   if (!state.flatten_is_retry) cancel_openings(state, command.key, command.scope, out);
 }
 
+void RiskAuthority::decide(const State& state, const PositionsConverted& converted, const Moment& moment, Out<Events>& out) {
+  if (state.totals.open > 0) await_day(state, moment, out);
+  if (converted.kind != FactKind::split || converted.new_shares == converted.old_shares) return;
+  if (!state.limits.position_max || !state.limits.order_quantity_max) return;
+  out(AlertTriggered{RuleId("LIMITS_NOT_SPLIT"), Severity::info, std::string(converted.product.text()),
+                     fill_placeholders("The product split {} for {}. The limits in shares are unchanged: positionMax is {} and "
+                                       "orderQuantityMax is {}. Check that they still fit.",
+                                       {std::to_string(converted.new_shares), std::to_string(converted.old_shares),
+                                        state.limits.position_max->text(), state.limits.order_quantity_max->text()}),
+                     moment.now});
+}
+
 void RiskAuthority::decide(const State& state, const RequestRearm& request, const Moment&, Out<Events>& out) {
   if ((state.rearm_pending && request.key == state.rearm_key) || is_known(state, request.key)) return;
   if (request.by.empty()) return refuse_anonymous(request.key, out);

@@ -22,6 +22,9 @@
 //  - The highest equity is true to within a thousandth of itself: so far prices may lead before marks are recorded.
 //  - A day's loss counts from what the account was worth when the UTC day began, at the prices of that moment.
 //  - Investors' idle cash carries nobody's positions: where it goes, no opening is denied for its leverage.
+//  - Limits are in the account's currency. A product without a fresh exchange rate opens nothing. A position in a currency pair is
+//    cash, and no exposure. A written option counts by what it can cost.
+//  - A split, a delivery or a settlement is no gain and no loss in itself.
 //  - An input set aside unread halts, too: what some entity knows of the account is then in doubt.
 #pragma once
 
@@ -30,6 +33,7 @@
 #include "actors/entity.hpp"
 #include "actors/price_watch.hpp"
 #include "actors/risk_authority/state.hpp"
+#include "messages/accounting.hpp"
 #include "messages/strategies.hpp"
 #include "messages/supervision.hpp"
 
@@ -37,20 +41,21 @@ namespace tally {
 
 struct RiskAuthority {
   static constexpr EntityKind kind = EntityKind::risk_authority;
-  static constexpr int reducer_version = 7;
+  static constexpr int reducer_version = 8;
 
   using Inputs = inputs<ProductDefined, MarkCaptured, ChangeLimits, ChangeBudgets, HaltTrading, RequestRearm, ConfirmRearm,
                         NettingBatchFormed, FillSplit, InternalNettingSettled, InvestorLedgerUpdated, OrderCommanded, OrderFilled,
                         OrderRejected, OrderCanceled, IntentsReturned, DriftDetected, DriftResolved, FillCorrected, ShardStarted,
                         ReconciliationCompleted, EntityStopped, InputQuarantined, DeadlineReached, PriceReached, CapitalAllotted,
-                        CapitalReleased, SubscriptionUpdated, StrategySwitched, FlattenPositions, InstrumentReported>;
+                        CapitalReleased, SubscriptionUpdated, StrategySwitched, FlattenPositions, InstrumentReported,
+                        AccountConfigured, CashAttributed, PositionsConverted, PositionsSettled>;
   using Events = events<RiskApproved, RiskRejected, ReservationReleased, LimitsChanged, TradingHalted, RearmRequested,
                         TradingRearmed, AlertTriggered, CommandDenied, DeadlineSet, LimitViolated, OpeningsCancelRequested>;
   using State = RiskState;
   static State shown(State state);  // for people: as it is, without each old key
 
   static void watches(const State&, PriceWatch& out);
-  static std::array<Int128, 10> watch_basis(const State&);
+  static std::array<Int128, 12> watch_basis(const State&);
 
   static void decide(const State&, const NettingBatchFormed&, const Moment&, Out<Events>&);
   static void decide(const State&, const MarkCaptured&, const Moment&, Out<Events>&);
@@ -68,6 +73,7 @@ struct RiskAuthority {
   static void decide(const State&, const SubscriptionUpdated&, const Moment&, Out<Events>&);
   static void decide(const State&, const StrategySwitched&, const Moment&, Out<Events>&);
   static void decide(const State&, const FlattenPositions&, const Moment&, Out<Events>&);
+  static void decide(const State&, const PositionsConverted&, const Moment&, Out<Events>&);
 
   // Inputs. Positions, cash and reservations follow the venue's fills; per-source positions follow the split.
   static void evolve(State&, const ProductDefined&);
@@ -94,6 +100,10 @@ struct RiskAuthority {
   static void evolve(State&, const SubscriptionUpdated&);
   static void evolve(State&, const StrategySwitched&);
   static void evolve(State&, const FlattenPositions&);
+  static void evolve(State&, const AccountConfigured&);  // balances.cpp, like the next three
+  static void evolve(State&, const CashAttributed&);
+  static void evolve(State&, const PositionsConverted&);
+  static void evolve(State&, const PositionsSettled&);
 
   // Its own events.
   static void evolve(State&, const RiskApproved&);

@@ -106,6 +106,23 @@ string mark_stale_reason(const BatchCase& asked) {
                 mark_age_ms(asked), asked.state.limits.mark_age_ms_max);
 }
 
+Sides rate_missing(const BatchCase& asked) { return if_so(!asked.product.currency.empty() && asked.product.rate == Price{}); }
+string rate_missing_reason(const BatchCase& asked) {
+  return "No exchange rate is available for " + asked.product.currency + ", the currency of " + named(asked) +
+         ". Check the feed of its rate product.";
+}
+
+std::int64_t rate_age_ms(const BatchCase& asked) {
+  return (asked.now - asked.state.currencies.at(asked.product.currency).rate_at) / ns_per_ms;
+}
+Sides rate_stale(const BatchCase& asked) {
+  return if_so(!asked.product.currency.empty() && rate_age_ms(asked) > asked.state.rate_age_ms_max);
+}
+string rate_stale_reason(const BatchCase& asked) {
+  return "The exchange rate of " + asked.product.currency + " is " + std::to_string(rate_age_ms(asked)) +
+         " ms old. The limit is " + std::to_string(asked.state.rate_age_ms_max) + " ms.";
+}
+
 std::int64_t batch_age_ms(const BatchCase& asked) { return (asked.now - asked.batch.formed_at) / ns_per_ms; }
 Sides stale(const BatchCase& asked) { return if_so(batch_age_ms(asked) > batch_age_ms_max); }
 string stale_reason(const BatchCase& asked) {
@@ -134,10 +151,7 @@ SourcePart with_sell(const SourceCase& source) {
   return part;
 }
 Money exposed_with(const BatchCase& asked, const SourceCase& source, const SourcePart& after) {
-  const auto at_mark = [&](Quantity quantity) {
-    return abs(notional(asked.product.mark, quantity, asked.product.multiplier));
-  };
-  return exposed_of(asked.state, source.part.source) - at_mark(furthest(source.part)) + at_mark(furthest(after));
+  return exposed_of(asked.state, source.part.source) - exposure(asked.product, source.part) + exposure(asked.product, after);
 }
 bool beyond_budget(const BatchCase& asked, const SourceCase& source, const SourcePart& after) {
   return furthest(after) > furthest(source.part) &&
@@ -165,8 +179,10 @@ string quantity_reason(const BatchCase& asked) {
                 *asked.state.limits.order_quantity_max);
 }
 
+// Selling an option that is held writes none.
 Money order_notional(const BatchCase& asked) {
-  return abs(notional(asked.product.mark, asked.net(), asked.product.multiplier));
+  const bool writes = asked.asked.sell_open > Quantity{};
+  return counted_value(asked.product, writes ? asked.net() : abs(asked.net()));
 }
 Sides notional_beyond(const BatchCase& asked) {
   return net_side(asked, order_notional(asked) > *asked.state.limits.order_notional_max);
@@ -341,6 +357,9 @@ constexpr auto table = std::to_array<OpeningRule>({
     {"LIMIT_MISSING", "A risk limit is not set. The reason names the limit.", limit_missing, limit_missing_reason},
     {"MARK_MISSING", "No mark price is available for the product.", mark_missing, mark_missing_reason},
     {"MARK_STALE", "The mark price is older than `mark_age_ms_max`.", mark_stale, mark_stale_reason},
+    {"RATE_MISSING", "The product is in a foreign currency, and no exchange rate is available.", rate_missing,
+     rate_missing_reason},
+    {"RATE_STALE", "The exchange rate of the product's currency is older than `rate_age_ms_max`.", rate_stale, rate_stale_reason},
     {"STALE", "The batch was delayed for more than 5,000 ms because an entity was stopped.", stale, stale_reason},
     {"BUDGET_MISSING", "Budgets are enabled and the signal source has none. Only that source's entries are denied.", never,
      never_reason, budget_missing, budget_missing_reason},
@@ -404,6 +423,7 @@ constexpr auto alerts = std::to_array<NamedRule>({
     {"LEVERAGE_EXCEEDED", "Price moves took leverage above its limit. Raised once per UTC day. Nothing is halted or closed."},
     {"INPUT_QUARANTINED", "An operator quarantined an input. Entries are halted."},
     {"ENTITY_STOPPED", "An entity failed repeatedly on one input. Its inputs are queued until an operator resumes it."},
+    {"LIMITS_NOT_SPLIT", "A product split. `position_max` and `order_quantity_max` are in shares and are not converted."},
     {"REJECT_RATE",
      "There were `reject_alert_count` denials or broker rejections within `reject_alert_window_ms`. Raised once per window."},
 });
@@ -482,10 +502,12 @@ std::string rules_page() {
       "## Entry denials\n\n"
       "Each batch is checked against these rules in order. The first rule that fails denies all entries in the offending\n"
       "direction and emits `RiskRejected` with the rule, a reason and the intents. The rest of the batch is checked again.\n\n"
-      "For size limits, the offending direction is that of the net order. For rules 18 and 19 (the trade picker), it is the\n"
+      "For size limits, the offending direction is that of the net order. For rules 20 and 21 (the trade picker), it is the\n"
       "direction of each entry. All other rules deny both directions. A per-source rule denies only that source's entries,\n"
       "and the event names the source.\n\n"
-      "Exits pass every rule. Open orders of approved batches count toward every exposure of the account and of a source.\n\n"
+      "Exits pass every rule. Open orders of approved batches count toward every exposure of the account and of a source.\n"
+      "Amounts are converted to the account's currency. A written put counts by its strike, and a written call by its strike\n"
+      "plus its premium. A currency conversion adds no exposure, and passes like an exit.\n\n"
       "| # | rule | an entry is denied if |\n|---|---|---|\n";
   for (std::size_t i = 0; i < table.size(); ++i)
     page += "| " + std::to_string(i + 1) + " | `" + string(table[i].id) + "` | " + string(table[i].meaning) + " |\n";

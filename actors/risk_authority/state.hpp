@@ -7,6 +7,7 @@
 #include <map>
 
 #include "actors/key_fingerprints.hpp"
+#include "actors/price_watch.hpp"
 #include "messages/orders.hpp"
 
 namespace tally {
@@ -37,7 +38,7 @@ struct ProductRisk {
   Quantity drift;                    // what the provider holds beside it and nobody owns yet
   Price mark;                        // the newest known; its first fill's price where no mark was seen; zero: none
   Time mark_at;                      // ns 0: no mark was ever captured
-  std::int64_t multiplier = 1;
+  Multiplier multiplier;
   boost::container::flat_map<SignalSourceId, Quantity> sources;    // net position per source, zeros left out
   boost::container::flat_map<SubscriptionId, Quantity> assigned;   // drift given to one whose source is not yet known
   std::vector<Reservation> reservations;                           // at most one a batch kind, so very few
@@ -45,7 +46,12 @@ struct ProductRisk {
   std::uint64_t judged_withdrawal = 0;
   Quantity least;                    // the venue takes no smaller order, and none worth less: what is held of less is dust
   Money least_worth;
+  std::string currency{};                            // of its prices; empty: the account's
+  Price rate{};                                      // a copy of that currency's, so that a product can be valued alone
+  std::string base_currency{};                       // of a currency pair, whose position counts as cash in this currency
+  std::optional<ContractTerms> contract{};
 
+  bool is_pair() const { return !base_currency.empty(); }
   bool is_position(Quantity quantity) const {
     if (quantity == Quantity{} || abs(quantity) < least) return false;
     return least_worth == Money{} || mark == Price{} || abs(notional(mark, quantity, multiplier)) >= least_worth;
@@ -53,7 +59,15 @@ struct ProductRisk {
 };
 BOOST_DESCRIBE_STRUCT(ProductRisk, (),
                       (position, drift, mark, mark_at, multiplier, sources, assigned, reservations, judged_shared,
-                       judged_withdrawal, least, least_worth))
+                       judged_withdrawal, least, least_worth, currency, rate, base_currency, contract))
+
+// The account's cash in a foreign currency, including receivables and payables.
+struct CurrencyRisk {
+  Money cash;
+  Price rate;  // zero: none is known
+  Time rate_at;
+};
+BOOST_DESCRIBE_STRUCT(CurrencyRisk, (), (cash, rate, rate_at))
 
 // Sums over the products, kept up with every change so that a decision does not walk them.
 struct AccountTotals {
@@ -129,12 +143,19 @@ struct RiskState {
   std::vector<Time> rejections;      // the newest reject_alert_count of them, ascending
   Time reject_alert_at;              // of the last REJECT_RATE alert; ns 0: none
   bool flatten_is_retry = false;     // the last FlattenPositions repeated an earlier key
+
+  boost::container::flat_map<std::string, CurrencyRisk> currencies;
+  Money foreign_value;               // of their cash, in the account's currency
+  std::int64_t rate_age_ms_max = default_rate_age_ms_max;
+  std::vector<RecentSplit> splits;   // at most one per product
+  std::uint64_t conversions = 0;     // how often positions changed without a trade
 };
 BOOST_DESCRIBE_STRUCT(RiskState, (),
                       (limits, limits_version, limits_key, picker_key, budgets_on, budgets, armed, halts, halt_count, rearm_count,
                        rearm_pending, rearm_key, rearm_scope, keys, scoped_halts, switched_off, back_on, subscribers, cash, peak, day, day_start,
                        seen_at, rules, idle, marked_at, day_at, violated, products, totals, sources, unattributed, sweep_at,
-                       rejections, reject_alert_at, flatten_is_retry))
+                       rejections, reject_alert_at, flatten_is_retry, currencies, foreign_value, rate_age_ms_max, splits,
+                       conversions))
 
 // Whether a rule asks by source, or may soon: budgets that are not on yet are watched already.
 inline bool asks_by_source(const RiskState& state) {

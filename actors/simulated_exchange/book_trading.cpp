@@ -5,6 +5,7 @@
 #include "actors/simulated_exchange/book.hpp"
 #include "actors/simulated_exchange/halts.hpp"
 #include "actors/simulated_exchange/matching.hpp"
+#include "actors/simulated_exchange/order_costs.hpp"
 #include "actors/simulated_exchange/reports.hpp"
 
 namespace tally {
@@ -29,7 +30,7 @@ class Trades {
  public:
   Trades(const State& state, const VenueOrder& order, Time at, Out<Events>& out)
       : state_(state), order_(order), product_(state.market(order.command.batch.product)->product), at_(at), out_(out),
-        left_(order.leaves()) {}
+        left_(order.leaves()), costs_(*state.settings, product_, &order) {}
 
   Quantity left() const { return left_; }
   Quantity lot() const { return product_.lot; }
@@ -40,7 +41,7 @@ class Trades {
     VenueTrade trade;
     trade.quantity = quantity;
     trade.price = price;
-    trade.fee = matching::fee(price, quantity, product_.multiplier, maker ? settings.maker_fee : settings.taker_fee);
+    trade.fee = costs_.charge(price, quantity, maker);
     trade.cumulative = order_.command.quantity - left_;
     trade.at = at_;
     reports::send(settings, reports::trade_of(order_, order_.trades.size() + ++count_, trade), out_);
@@ -61,6 +62,7 @@ class Trades {
   Time at_;
   Out<Events>& out_;
   Quantity left_;
+  matching::OrderCosts costs_;
   std::size_t count_ = 0;
 };
 

@@ -148,6 +148,14 @@ void SimulatedExchange::evolve(State& state, const OrderChangeCommanded& change)
   if (arrives_at_once(order)) book::arrive(*book, order.command);
 }
 
+// The adjustments are totals, so a request that is lost or repeated does no harm.
+void SimulatedExchange::evolve(State& state, const VenueStateRequested& request) {
+  for (const VenuePosition& total : request.adjustments) {
+    const AccountProduct place{request.account, total.product};
+    state.positions[place] += total.quantity - std::exchange(state.adjustments[place], total.quantity);
+  }
+}
+
 // ---- the recorded market ----
 void SimulatedExchange::evolve(State& state, const DepthSnapshot& snapshot) {
   if (RecordedBook* book = book_of(state, snapshot.product))

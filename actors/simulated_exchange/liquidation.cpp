@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "actors/simulated_exchange/matching.hpp"
+#include "actors/simulated_exchange/order_costs.hpp"
 #include "actors/simulated_exchange/quoted_bar.hpp"
 #include "actors/simulated_exchange/reports.hpp"
 
@@ -52,7 +53,8 @@ std::optional<VenueFactReported> liquidation_of(const SimulatedExchangeState& st
   fact.product = bar.product;
   fact.quantity = -position->second;
   fact.price = quote->price;
-  fact.amount = -matching::fee(quote->price, order.quantity, market->product.multiplier, met.settings.taker_fee);
+  fact.amount = -matching::OrderCosts(met.settings, market->product).charge(quote->price, order.quantity, false);
+  fact.currency = market->product.currency;
   fact.cause = "liquidation";
   fact.at = point.at;
   return fact;

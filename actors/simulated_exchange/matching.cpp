@@ -121,7 +121,7 @@ Quantity fillable(const VenueConfigured& settings, const ProductDefined& product
   return Quantity::from_units(std::min<Int128>(left, leaves.units()));
 }
 
-Money fee(Price price, Quantity quantity, std::int64_t multiplier, Ratio ratio) {
+Money fee(Price price, Quantity quantity, Multiplier multiplier, Ratio ratio) {
   const Int128 value = abs(notional(price, quantity, multiplier)).units();
   const Int128 parts = (value % ratio_one) * ratio.units();
   const Int128 down = parts / ratio_one - (parts % ratio_one < 0 ? 1 : 0);

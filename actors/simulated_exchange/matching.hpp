@@ -43,6 +43,6 @@ Quantity fillable(const VenueConfigured& settings, const ProductDefined& product
                   Quantity taken);
 
 // |price x quantity x multiplier| x ratio, rounded down to whole 1e-18 (towards minus infinity, so a rebate never grows).
-Money fee(Price price, Quantity quantity, std::int64_t multiplier, Ratio ratio);
+Money fee(Price price, Quantity quantity, Multiplier multiplier, Ratio ratio);
 
 }  // namespace tally::matching

@@ -10,6 +10,7 @@
 #include "actors/simulated_exchange/halts.hpp"
 #include "actors/simulated_exchange/legacy_wording.hpp"
 #include "actors/simulated_exchange/matching.hpp"
+#include "actors/simulated_exchange/order_costs.hpp"
 #include "actors/simulated_exchange/quoted_bar.hpp"
 #include "actors/simulated_exchange/reports.hpp"
 
@@ -100,8 +101,7 @@ void trade_in_bar(const State& state, const VenueMarket& market, const VenueOrde
     VenueTrade trade;
     trade.quantity = fills;
     trade.price = quote->price;
-    const Ratio rate = quote->maker ? settings.maker_fee : settings.taker_fee;
-    trade.fee = matching::fee(trade.price, trade.quantity, market.product.multiplier, rate);
+    trade.fee = matching::OrderCosts(settings, market.product, &order).charge(trade.price, trade.quantity, quote->maker);
     trade.cumulative = filled = order.filled + trade.quantity;
     trade.at = quote->at;
     send(settings, trade_of(order, order.trades.size() + 1, trade), out);

@@ -2,7 +2,8 @@
 // which are the truth that reconciliation asks for. Pure and seeded: a replay of its journal trades the same.
 //
 // Laws
-//  - Positions are the sums of the executions, per account and product; an order's filled quantity is the sum of its own.
+//  - Positions are the sums of the executions, per account and product, and of the adjustments that the account has booked for
+//    splits and settlements. An order's filled quantity is the sum of its own executions.
 //  - Every draw is a hash of (seed, order, what is drawn for), so that one order's fate depends on no other order, but for
 //    what it finds left of a bar: volume is taken once, by whoever came first.
 //  - An order id is known once. The same order again gets the same answer again and no second order; another order under
@@ -34,7 +35,7 @@ namespace tally {
 
 struct SimulatedExchange {
   static constexpr EntityKind kind = EntityKind::simulated_exchange;
-  static constexpr int reducer_version = 6;
+  static constexpr int reducer_version = 7;
 
   static constexpr std::int64_t memory_ns = teller_knows_ns;
   static constexpr std::size_t closed_orders_max = 32'768;
@@ -74,6 +75,7 @@ struct SimulatedExchange {
   static void evolve(State&, const OrderCancelCommanded&);
   static void evolve(State&, const OrderChangeCommanded&);
   static void evolve(State&, const VenueFactReported&);
+  static void evolve(State&, const VenueStateRequested&);
   static void evolve(State&, const DeadlineReached&);
 
   // Its own events.

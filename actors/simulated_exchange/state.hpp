@@ -116,6 +116,7 @@ struct SimulatedExchangeState {
   std::optional<VenueModelsConfigured> models;  // none: VenueConfigured says it all
   boost::container::flat_map<ProductId, RecordedBook> books;  // of the products that trade in one
   std::uint16_t rules = 1;                                    // by which it decides (messages/formats.hpp)
+  boost::container::flat_map<AccountProduct, Quantity> adjustments;  // VenueStateRequested::adjustments that `positions` includes
 
   const VenueModelsConfigured* models_or_null() const { return models ? &*models : nullptr; }
   const RecordedBook* book(ProductId product) const {
@@ -127,6 +128,7 @@ struct SimulatedExchangeState {
     return it == markets.end() ? nullptr : &it->second;
   }
 };
-BOOST_DESCRIBE_STRUCT(SimulatedExchangeState, (), (settings, markets, orders, closed, positions, trades, since, models, books, rules))
+BOOST_DESCRIBE_STRUCT(SimulatedExchangeState, (), (settings, markets, orders, closed, positions, trades, since, models, books, rules,
+                                                   adjustments))
 
 }  // namespace tally

@@ -197,8 +197,8 @@ BrokerCheck check_product(const ProductDefined& product, const InstrumentReporte
   else if (!fits(product.tick, at_venue.tick))
     check.text =
         "the profile's tick size " + product.tick.text() + " is not a multiple of the venue's. Set it to " + at_venue.tick.text();
-  else if (product.multiplier != 1)
-    check.text = "the profile's multiplier is " + std::to_string(product.multiplier) + ". Set it to 1";
+  else if (multiplier_of(product) != Multiplier{})
+    check.text = "the profile's multiplier is " + multiplier_of(product).text() + ". Set it to 1";
   if (!check.text.empty()) return check;
   check.verdict = at_venue.trades ? Verdict::good : Verdict::warning;
   check.text = at_venue.status + ", lot " + at_venue.lot.text() + ", tick " + at_venue.tick.text() + ", minimum notional " +

@@ -60,6 +60,11 @@ Message trade_report(const TradeSeen& trade, const ClientOrderId& order, const M
   return in_kind;
 }
 
+ProductId product_of_asset(const std::string& asset, const std::vector<Market>& markets) {
+  const auto market = std::ranges::find(markets, asset, &Market::base);
+  return asset.empty() || market == markets.end() ? ProductId{} : market->product;
+}
+
 std::optional<VenueFactReported> stranger_trade(const TradeSeen& trade, const std::string& currency, AccountId account) {
   if (!trade.symbol.ends_with(currency)) return std::nullopt;
   const Money worth = notional(trade.price, trade.quantity);

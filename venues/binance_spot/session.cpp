@@ -482,7 +482,9 @@ void Session::trade(const TradeSeen& trade, const std::string& name, Time now, T
   ClientOrderId order = own ? *own : order_id_of(name, trade.order);
   if (!own)
     if (const auto known = desk_.find(name)) order = known->command.order;
-  const Message report = trade_report(trade, order, markets_[market], settings_.currency, account_);
+  Message report = trade_report(trade, order, markets_[market], settings_.currency, account_);
+  if (auto* with_fee = std::get_if<TradeReported>(&report))
+    with_fee->fee_product = product_of_asset(with_fee->fee_asset, markets_);
   if (!orders_.traded(trade, report, now, told) && is_news) told.say.emplace_back(report);
 }
 

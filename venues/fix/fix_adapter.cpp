@@ -351,7 +351,7 @@ void FixAdapter::answer(const VenueStateRequested& question, bool complete) {
   state.account = desk_->account();
   if (complete) {
     state.executions = desk_->executions(question.executions_from);
-    state.positions = desk_->positions();
+    state.positions = adjusted_positions(desk_->positions(), question);
     FixReport open;
     open.at = state.at;
     for (const DeskOrder& order : desk_->open_orders()) {

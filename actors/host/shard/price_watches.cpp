@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "actors/capital.hpp"
+
 namespace tally {
 namespace {
 
@@ -14,6 +16,25 @@ struct Worth {
   Money net;
   Money gross;
 };
+
+// The price and the rate of a holding: those of `mark`, or else the ones that its entity knows.
+Price price_with(const Watched& held, const MarkCaptured* mark) { return mark ? mark->price : held.mark; }
+Price rate_with(const Watched& held, const MarkCaptured* mark) {
+  return held.rate != Price{} && mark && mark->rate ? mark->rate->price : held.rate;
+}
+bool moved_between(const Watched& held, const MarkCaptured* before, const MarkCaptured* after) {
+  return price_with(held, before) != price_with(held, after) || rate_with(held, before) != rate_with(held, after);
+}
+
+Worth worth_with(const Watched& held, const MarkCaptured* mark) {
+  const Money value = notional(price_with(held, mark), held.quantity, held.multiplier);
+  if (held.rate == Price{}) return {value, abs(value)};
+  const Price rate = rate_with(held, mark);
+  return {in_account_currency(value, rate) + in_account_currency(held.foreign_cash, rate), in_account_currency(abs(value), rate)};
+}
+
+// Bounds that hold no price.
+constexpr PriceWatches::Quiet never_quiet{Price::from_units(INT64_MAX), Price::from_units(INT64_MIN)};
 
 // amount x leverage, towards zero; the furthest number where that does not fit.
 Int128 carried(Int128 amount, Ratio leverage) {
@@ -84,6 +105,7 @@ void narrow(PriceWatches::Quiet& quiet, const PriceWatches::Quiet& by) {
 }  // namespace
 
 void PriceWatches::set(const EntityRef& entity, PriceWatch watch, bool was_asked) {
+  if (!watch.splits.empty()) note_splits(std::exchange(watch.splits, {}));
   auto& kind = index_[static_cast<std::size_t>(entity.kind) % std::size(index_)];
   const auto [place, is_new] = kind.try_emplace(entity.key, static_cast<std::uint32_t>(watchers_.size()));
   if (is_new) {
@@ -117,12 +139,14 @@ void PriceWatches::see(std::span<const MarkCaptured> marks) {
     if (known && mark.at < known->at) continue;
     known = mark;
     known->asked_by.reset();
+    convert(*known);
   }
   for (const MarkCaptured& mark : marks) {
     std::vector<Holding>& holdings = products_.at(mark.product).holdings;
-    if (holdings.empty() || quiet(mark.product).holds(mark.price)) continue;
+    const Price price = products_.at(mark.product).mark->price;
+    if (holdings.empty() || quiet(mark.product).holds(price)) continue;
     for (std::size_t i = 0; i < holdings.size(); ++i)  // who is asked stays where it is
-      if (!holdings[i].quiet.holds(mark.price)) ask(holdings[i].watcher, mark.product);
+      if (!holdings[i].quiet.holds(price)) ask(holdings[i].watcher, mark.product);
   }
 }
 
@@ -166,12 +190,35 @@ void PriceWatches::enter(std::uint32_t index) {
 
 void PriceWatches::renew(ProductId product) {
   if (!newest_) return;
-  if (auto mark = newest_(product)) products_[product].mark = std::move(mark);
+  std::optional<MarkCaptured> mark = newest_(product);
+  if (!mark) return;
+  convert(*mark);
+  products_[product].mark = std::move(mark);
 }
 
-Price PriceWatches::price_of(const Watched& held) const {
+void PriceWatches::note_splits(const std::vector<RecentSplit>& splits) {
+  for (const RecentSplit& split : splits) {
+    if (std::exchange(splits_[split.product], split) == split) continue;
+    if (std::optional<MarkCaptured>& known = products_[split.product].mark) convert(*known);
+  }
+}
+
+void PriceWatches::convert(MarkCaptured& mark) const {
+  const auto split = splits_.find(mark.product);
+  if (split == splits_.end() || mark.at > split->second.effective_at) return;
+  mark.price = price_after_split(mark.price, split->second.new_shares, split->second.old_shares);
+}
+
+void PriceWatches::convert(MidPriceCaptured& mid) const {
+  const auto split = splits_.find(mid.product);
+  if (split == splits_.end() || mid.at > split->second.effective_at) return;
+  for (Price* price : {&mid.bid, &mid.ask, &mid.mid})
+    *price = price_after_split(*price, split->second.new_shares, split->second.old_shares);
+}
+
+const MarkCaptured* PriceWatches::mark_of(const Watched& held) const {
   const auto product = products_.find(held.product);
-  return product != products_.end() && product->second.mark ? product->second.mark->price : held.mark;
+  return product != products_.end() && product->second.mark ? &*product->second.mark : nullptr;
 }
 
 // Exactly: is it beyond its bounds? If not, what is left to them is shared out.
@@ -184,9 +231,9 @@ void PriceWatches::ask(std::uint32_t index, ProductId by) {
     Worth worth;
     for (const Watched& held : watcher.watch.held) {
       renew(held.product);
-      const Money one = notional(price_of(held), held.quantity, held.multiplier);
-      worth.net += one;
-      worth.gross += abs(one);
+      const Worth one = worth_with(held, mark_of(held));
+      worth.net += one.net;
+      worth.gross += one.gross;
     }
     told_already = watcher.told == worth.net;
     if (!within(watcher.watch, worth) && !told_already) {
@@ -204,7 +251,9 @@ void PriceWatches::ask(std::uint32_t index, ProductId by) {
   for (std::size_t i = 0; i < watcher.places.size(); ++i) {
     const Watched& held = watcher.watch.held[i];
     Product& product = products_.at(held.product);
-    product.holdings[watcher.places[i].index].quiet = quiet_around(price_of(held), held.quantity, room);
+    // A price says nothing about the exchange rate that comes with it.
+    product.holdings[watcher.places[i].index].quiet =
+        held.rate != Price{} ? never_quiet : quiet_around(price_with(held, mark_of(held)), held.quantity, room);
     product.loose = true;
   }
   ++changes_;
@@ -214,17 +263,16 @@ void PriceWatches::ask(std::uint32_t index, ProductId by) {
 void PriceWatches::ask_with_next(const Watcher& watcher) {
   for (std::size_t i = 0; i < watcher.places.size(); ++i) {
     Product& product = products_.at(watcher.watch.held[i].product);
-    product.holdings[watcher.places[i].index].quiet = {Price::from_units(INT64_MAX), Price::from_units(INT64_MIN)};
+    product.holdings[watcher.places[i].index].quiet = never_quiet;
     product.loose = true;
   }
   ++changes_;
 }
 
 PriceReached PriceWatches::reached_by(const Watcher& watcher, const Watched& held) const {
-  const auto product = products_.find(held.product);
-  if (product == products_.end() || !product->second.mark) return {watcher.entity, held.product, held.mark, "", {}};
-  const MarkCaptured& mark = *product->second.mark;
-  return {watcher.entity, held.product, mark.price, mark.source, mark.at};
+  const MarkCaptured* mark = mark_of(held);
+  if (!mark) return {watcher.entity, held.product, held.mark, "", {}};
+  return {watcher.entity, held.product, mark->price, mark->source, mark->at, mark->rate};
 }
 
 std::vector<Message> PriceWatches::reached(const std::function<bool(const EntityRef&)>& stopped) {
@@ -247,9 +295,9 @@ std::vector<Message> PriceWatches::reached(const std::function<bool(const Entity
     // It is named by the first price that moved: which one was looked at first says nothing.
     const Watched* by = nullptr;
     for (const Watched& held : watcher.watch.held) {
-      const auto product = products_.find(held.product);
-      if (product == products_.end() || !product->second.mark || product->second.mark->price == held.mark) continue;
-      marks[held.product] = &*product->second.mark;
+      const MarkCaptured* mark = mark_of(held);
+      if (!moved_between(held, nullptr, mark)) continue;
+      marks[held.product] = mark;
       if (!by) by = &held;
     }
     told.emplace_back(reached_by(watcher, by ? *by : watcher.watch.held.front()));
@@ -271,6 +319,11 @@ void PriceWatches::tell(const EntityRef& entity, std::vector<Message>& out) cons
 }
 
 void PriceWatches::complete(const Message& input, std::vector<Message>& beside) {
+  if (!splits_.empty())
+    for (Message& fact : beside) {
+      if (auto* mark = std::get_if<MarkCaptured>(&fact)) convert(*mark);
+      if (auto* mid = std::get_if<MidPriceCaptured>(&fact)) convert(*mid);
+    }
   if (const auto* release = std::get_if<ReleaseCapital>(&input))
     tell({EntityKind::subscription, release->subscription.symbol()}, beside);
   const auto marks = [](const Message& message) { return std::holds_alternative<MarkCaptured>(message); };
@@ -285,9 +338,9 @@ void PriceWatches::add_marks(const Watcher& judge, std::vector<Message>& beside)
   std::unordered_map<ProductId, const MarkCaptured*> said;
   for (const Message& message : beside)
     if (const auto* mark = std::get_if<MarkCaptured>(&message)) said[mark->product] = mark;
-  const auto known = [&](const Watched& held) {
+  const auto known = [&](const Watched& held) -> const MarkCaptured* {
     const auto mark = said.find(held.product);
-    return mark == said.end() ? held.mark : mark->second->price;
+    return mark == said.end() ? nullptr : mark->second;
   };
   // What it is not told yet. A price that stands beside the input may be newer than any that was looked at here.
   const auto untold = [&](const Watched& held) -> const MarkCaptured* {
@@ -301,9 +354,9 @@ void PriceWatches::add_marks(const Watcher& judge, std::vector<Message>& beside)
     Money believed, off;
     for (const Watched& held : judge.watch.held) {
       renew(held.product);
-      const Money worth = notional(known(held), held.quantity, held.multiplier);
+      const Money worth = worth_with(held, known(held)).net;
       believed += worth;
-      if (const MarkCaptured* mark = untold(held)) off += notional(mark->price, held.quantity, held.multiplier) - worth;
+      if (const MarkCaptured* mark = untold(held)) off += worth_with(held, mark).net - worth;
     }
     near = abs(off) <= *judge.watch.stale_most && (off == Money{} || within(judge.watch, {believed, {}}));
   } catch (const DecimalError&) {  // then it is told of all that moved
@@ -311,7 +364,7 @@ void PriceWatches::add_marks(const Watcher& judge, std::vector<Message>& beside)
   if (near) return;
   std::vector<MarkCaptured> more;
   for (const Watched& held : judge.watch.held)
-    if (const MarkCaptured* mark = untold(held); mark && mark->price != known(held)) more.push_back(*mark);
+    if (const MarkCaptured* mark = untold(held); mark && moved_between(held, known(held), mark)) more.push_back(*mark);
   for (MarkCaptured& mark : more) beside.emplace_back(std::move(mark));
 }
 

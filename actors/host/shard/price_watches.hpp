@@ -10,6 +10,7 @@
 //  the
 //    right side of its bounds: marks of several moments never add up to a loss or a gain that was not there.
 //  - Nobody is told who is within its bounds, and nobody twice of the same prices unless it waits for something else by then.
+//  - No entity receives a price from before a booked split unconverted. Hosts pass prices as they were quoted.
 #pragma once
 
 #include <functional>
@@ -91,12 +92,16 @@ class PriceWatches {
   void add_marks(std::vector<Message>& beside);
   void add_marks(const Watcher& judge, std::vector<Message>& beside);
   void renew(ProductId product);
-  Price price_of(const Watched& held) const;
+  void note_splits(const std::vector<RecentSplit>& splits);
+  void convert(MarkCaptured& mark) const;
+  void convert(MidPriceCaptured& mid) const;
+  const MarkCaptured* mark_of(const Watched& held) const;  // null: none was seen
   PriceReached reached_by(const Watcher& watcher, const Watched& held) const;
 
   std::vector<Watcher> watchers_;
   std::unordered_map<Symbol, std::uint32_t> index_[16];  // by kind
   std::unordered_map<ProductId, Product> products_;
+  std::unordered_map<ProductId, RecentSplit> splits_;
   std::vector<std::uint32_t> beyond_;
   std::vector<std::uint32_t> judges_;  // watchers with a tolerance
   std::size_t holding_ = 0;            // watchers that hold something

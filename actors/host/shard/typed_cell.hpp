@@ -37,7 +37,7 @@ class TypedCell final : public AnyCell {
     }
     if constexpr (WatchesPrices<E>) {
       E::watches(cell_.state(), out);
-      const bool waits = !out.held.empty();
+      const bool waits = !out.held.empty() || !out.splits.empty();
       return std::exchange(waited_, waits) || waits;
     }
     return false;

@@ -1,0 +1,49 @@
+#include "actors/netting_book/commission.hpp"
+
+#include "actors/proportion.hpp"
+
+namespace tally::netting {
+namespace {
+
+constexpr Money proportional_within = Money::from_units(1'000'000'000);  // 1e-9 covers the rounding of a fee that is a rate
+
+Money part_of_fee(Money fee, Money part, Money whole) {
+  const Money size = proportion_of(abs(fee), part.units(), whole.units());
+  return fee < Money{} ? -size : size;
+}
+
+}  // namespace
+
+void record_costs(Batch& batch, const FillSplit& split) {
+  if (batch.rules < 6 || batch.members.size() == 1) return;
+  batch.costs.resize(batch.members.size());
+  std::size_t place = 0;
+  for (const SplitRow& row : split.rows) {  // both ascend by intent
+    while (batch.members.at(place).wish.intent != row.intent) ++place;
+    const Money traded = abs(row.cash + row.residual + row.fee);
+    batch.costs[place].notional += traded;
+    batch.costs[place].fee += row.fee;
+    batch.cost.notional += traded;
+  }
+  batch.cost.fee += split.fee;
+}
+
+bool reallocate_commission(const Batch& batch, const OrderFilled& fill, std::span<const std::int64_t> lots,
+                           std::span<Money> fees) {
+  if (batch.cost.notional == Money{} || fill.kept != Quantity{} || !batch.kept.empty()) return false;
+  const auto traded = [&](Quantity quantity) { return abs(notional(fill.last_price, quantity, batch.multiplier)); };
+  const FilledCost order{batch.cost.notional + traded(fill.last_quantity), batch.cost.fee + fill.fee};
+  if (abs(fill.fee - part_of_fee(order.fee, traded(fill.last_quantity), order.notional)) <= proportional_within) return false;
+
+  // Differences of running shares add up to the whole exactly.
+  FilledCost before;
+  for (std::size_t i = 0; i < lots.size(); ++i) {
+    before.notional += batch.costs[i].notional + traded(quantity_of(lots[i], batch.lot));
+    const Money running = part_of_fee(order.fee, before.notional, order.notional);
+    fees[i] = running - before.fee - batch.costs[i].fee;
+    before.fee = running;
+  }
+  return true;
+}
+
+}  // namespace tally::netting

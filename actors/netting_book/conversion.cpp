@@ -1,0 +1,81 @@
+#include "actors/netting_book/conversion.hpp"
+
+#include <algorithm>
+
+#include "actors/given_back.hpp"
+
+namespace tally {
+namespace netting {
+namespace {
+
+constexpr const char* voided_reason = "a split, a delivery or a settlement changed the positions in the product";
+
+// A fee in this product takes a little of it and leaves its orders valid.
+bool voids_intents(const PositionsConverted& converted, Row row) {
+  return row.index != NettingBook::row_of_delivery && converted.kind != FactKind::broker_fee;
+}
+
+void void_batches(NettingBook::State& state) {
+  for (Batch& batch : state.open) batch.voided = true;
+  for (Batch& batch : state.ended) batch.voided = true;
+}
+
+// A batch that risk is checking is returned with its approval, and one with an order when the order has ended.
+void give_back_unordered(const NettingBook::State& state, const Moment& moment, Output& out) {
+  Returns back(state, moment, out);
+  for (const auto& [kind, lane] : {std::pair{BatchKind::shared, &state.shared}, {BatchKind::withdrawal, &state.withdrawals}}) {
+    std::vector<ReturnedRow> rows;
+    for (const Member& member : lane->waiting) rows.push_back({member.wish.intent, member.wanted()});
+    std::ranges::sort(rows, {}, &ReturnedRow::intent);
+    back({ProductId(moment.self), kind, 0}, given_back::ask_again, voided_reason, std::move(rows));
+  }
+  if (const Batch* batch = shared_batch(state); batch && batch->phase == BatchPhase::waiting_for_mid)
+    give_back_voided(*batch, back);
+}
+
+void convert_prices(NettingBook::State& state, const PositionsConverted& split) {
+  const auto convert = [&](Price& price) { price = price_after_split(price, split.new_shares, split.old_shares); };
+  if (state.mark_at <= split.effective_at) convert(state.mark);
+  if (!state.mid || state.mid->at > split.effective_at) return;
+  for (Price* price : {&state.mid->bid, &state.mid->ask, &state.mid->mid}) convert(*price);
+}
+
+}  // namespace
+
+void give_back_voided(const Batch& batch, Returns& back) {
+  back(batch.id, given_back::ask_again, voided_reason, rows_at_end(batch, false));
+}
+
+bool predates_conversion(const NettingBook::State& state, const Batch& batch, const OrderFilled& fill) {
+  return batch.voided && (state.product_ended || fill.at < state.converted_at);
+}
+
+}  // namespace netting
+
+void NettingBook::decide(const State& state, const PositionsConverted& converted, Row row, const Moment& moment,
+                         Out<Events>& out) {
+  if (netting::voids_intents(converted, row)) netting::give_back_unordered(state, moment, out);
+}
+
+void NettingBook::decide(const State& state, const PositionsSettled&, const Moment& moment, Out<Events>& out) {
+  netting::give_back_unordered(state, moment, out);
+}
+
+void NettingBook::evolve(State& state, const PositionsConverted& converted, Row row) {
+  for (const ConvertedRow& holder : converted.rows)
+    state.position += row.index == row_of_delivery ? holder.delivered : holder.after - holder.before;
+  if (!netting::voids_intents(converted, row)) return;
+  netting::void_batches(state);
+  state.product_ended = state.product_ended || converted.ended;
+  if (converted.kind != FactKind::assignment) state.converted_at = std::max(state.converted_at, converted.effective_at);
+  if (converted.kind == FactKind::split) netting::convert_prices(state, converted);
+}
+
+void NettingBook::evolve(State& state, const PositionsSettled& settled) {
+  for (const SettledRow& holder : settled.rows) state.position += holder.quantity;
+  netting::void_batches(state);
+  state.product_ended = true;
+  state.converted_at = std::max(state.converted_at, settled.effective_at);
+}
+
+}  // namespace tally

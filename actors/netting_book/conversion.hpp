@@ -1,0 +1,15 @@
+// The effect of a split, a delivery or a settlement on a book's intents and fills. Their quantities no longer refer to what is
+// held.
+#pragma once
+
+#include "actors/netting_book/returns.hpp"
+
+namespace tally::netting {
+
+// Returns the untraded part of a voided batch, so that each subscription can ask again for its converted position.
+void give_back_voided(const Batch& batch, Returns& back);
+
+// Whether a fill of this batch is in shares that no longer exist.
+bool predates_conversion(const NettingBook::State& state, const Batch& batch, const OrderFilled& fill);
+
+}  // namespace tally::netting

@@ -1,0 +1,172 @@
+// The comparison of the account's positions and cash with a complete report of the venue.
+#include <algorithm>
+
+#include "actors/reconciliation/legacy_wording.hpp"
+#include "actors/reconciliation/requests.hpp"
+#include "market/boundary/possible.hpp"
+
+namespace tally {
+namespace reconciling {
+namespace {
+
+// A difference that is not the one already known.
+bool differs_anew(const ReconciliationState& state, ProductId product, const ComparedPosition& position) {
+  const NumberedDrift* open = drift_of(state, DriftKind::position, product);
+  return position.reported - position.ours != (open ? open->second.difference : Quantity{});
+}
+
+bool disturbed(const ReconciliationState& state) {
+  return std::ranges::any_of(state.positions,
+                             [&](const auto& line) { return line.second.moved && differs_anew(state, line.first, line.second); });
+}
+
+// A request never outlives a start, so its cause is always in the wording of the current rules.
+const char* once_more(const ReconciliationState& state) {
+  return worded(state.rules, legacy::repeated_request, "reports arrived during the last reconciliation");
+}
+
+// Something was told in part since the venue was asked: its picture may be older. Once: who tells the same again before each
+// answer would be asked for ever.
+bool may_lack_a_part(const ReconciliationState& state) {
+  const auto unnamed = state.positions.find(ProductId{});
+  return state.rules >= 5 && unnamed != state.positions.end() && unnamed->second.moved &&
+         state.request->cause != once_more(state);
+}
+
+bool has_moved(const ReconciliationState& state) {
+  return std::ranges::any_of(state.positions, [](const auto& line) { return line.second.moved; });
+}
+
+// Where the last comparison left the balance aside, and this one cannot use it: once more, too.
+bool owes_balance(const ReconciliationState& state) {
+  return state.rules >= 5 && state.balance && !state.clean && has_moved(state) && state.request->cause != once_more(state);
+}
+
+void alert_drift(const ReconciliationState& state, ProductId product, const ComparedPosition& position, Time now, Output& out) {
+  out(AlertTriggered{
+      RuleId("POSITION_DRIFT"), Severity::critical, std::string(product.text()),
+      worded(state.rules, legacy::position_drift_alert, "The broker reports a position of {}, but the recorded position is {}.",
+             position.reported, position.ours),
+      now});
+}
+
+// Moved under every attempt: nobody can say yet whether it is a drift.
+void alert_unsettled(const ReconciliationState& state, ProductId product, Time now, Output& out) {
+  out(AlertTriggered{RuleId("RECONCILIATION_UNSETTLED"), Severity::warning, std::string(product.text()),
+                     worded(state.rules, legacy::reconciliation_unsettled,
+                            "Fills kept arriving during reconciliation, so the result for this product is inconclusive."),
+                     now});
+}
+
+// The broker's balance in `currency` if nothing is unexplained. None if a margined position has no reference price.
+std::optional<Money> expected_balance(const ReconciliationState& state, const std::string& currency, Money ours) {
+  for (const auto& [number, drift] : state.drifts)
+    if (drift.kind == DriftKind::cash && drift.currency == currency) ours += drift.amount;
+  for (const auto& [product, position] : state.positions) {
+    if (!position.margined || position.currency != currency || position.ours == Quantity{}) continue;
+    const auto value = [&, held = &position] { return notional(*held->reference, held->ours, held->multiplier); };
+    if (!position.reference || boundary::beyond_measure(value)) return std::nullopt;
+    ours += value();
+  }
+  return ours;
+}
+
+// A difference below the minimum unit is the broker's rounding.
+void compare_foreign_balances(const ReconciliationState& state, std::uint64_t& numbered_up, Time now, Output& out) {
+  for (const auto& [currency, balance] : state.foreign) {
+    const std::optional<Money> known = balance.reported ? expected_balance(state, currency, balance.ours) : std::nullopt;
+    if (!known) continue;
+    const Money found = *balance.reported - *known;
+    if (abs(found) < balance.minimum_unit) continue;
+    take_cash(state, {}, found, currency, "the venue's balance is " + balance.reported->text() + " " + currency,
+              {{}, {}, {}, found}, numbered_up, now, out);
+    if (found < Money{})
+      out(AlertTriggered{RuleId("FOREIGN_CASH_MISSING"), Severity::critical, currency,
+                         "The broker's cash balance is " + recorded_money_text(-found) + " " + currency +
+                             " lower than the books. See docs/operations.md#cash-drift",
+                         now});
+  }
+}
+
+// What is in the venue's balance and in no ledger here: paid in without a word, charged, or earned. A trade that came since the
+// venue was asked leaves it for the next comparison.
+std::optional<CashCheck> compare_balance(const ReconciliationState& state, std::uint64_t& numbered_up, Time now, Output& out) {
+  if (has_moved(state)) return std::nullopt;
+  compare_foreign_balances(state, numbered_up, now, out);
+  const std::optional<Money> known = state.balance ? expected_balance(state, {}, state.cash) : std::nullopt;
+  if (!known) return std::nullopt;
+  const NumberedDrift* open = cash_drift_of(state, {}, {});
+  const Money unbooked = *state.balance - *known;
+  const Money found = unbooked - state.open_transfers.explained(unbooked + (open ? unexplained_in(open->second) : Money{}));
+  take_cash(state, {}, found, {}, "the venue's balance is " + state.balance->text(), {{}, {}, {}, found}, numbered_up, now, out);
+  if (state.rules < 6) return std::nullopt;
+
+  const bool agrees = open && open->second.amount + found == Money{};
+  const Money unexplained = agrees ? Money{} : found + (open ? unexplained_in(open->second) : Money{});
+  CashCheck check = check_cash(state.transit, unexplained, state.minimum_unit, state.transit_ms, now);
+  if (check.missing > state.transit.missing)
+    out(AlertTriggered{RuleId("CASH_MISSING"), Severity::critical, state.currency,
+                       "The broker's cash balance is " + recorded_money_text(check.missing) +
+                           " lower than the books, after allowing for deposits in transit. No withdrawal is paid until the "
+                           "difference is explained. See docs/operations.md#missing-cash",
+                       now});
+  return check;
+}
+
+// What a trade fetched that nobody owns is in the balance, too, and goes to its owner with the position, by the price at which
+// that is given. Until then nobody can say what else the balance has. The part that the broker has reported is certain, and
+// stays.
+void set_balance_aside(const ReconciliationState& state, std::uint64_t& numbered_up, Time now, Output& out) {
+  const NumberedDrift* drift = cash_drift_of(state, {}, {});
+  if (!state.balance || !drift) return;
+  if (const Money unexplained = unexplained_in(drift->second); state.rules >= 6 && unexplained != drift->second.amount)
+    return take_cash(state, {}, -unexplained, {}, "cash movements that the broker reported", {{}, {}, {}, -unexplained},
+                     numbered_up, now, out);
+  out(ended(*drift, DriftResolution::superseded,
+            worded(state.rules, legacy::balance_deferred,
+                   "A position drift is open. The cash balance is reconciled after that drift is resolved."),
+            now));
+}
+
+// Whether the positions agree.
+bool compare(const ReconciliationState& state, const Moment& moment, Output& out) {
+  std::uint64_t differences = 0;
+  std::uint64_t numbered_up = 0;
+  for (const auto& [product, position] : state.positions) {
+    const Quantity difference = position.reported - position.ours;
+    if (difference != Quantity{}) ++differences;
+    if (position.moved && difference != Quantity{} && differs_anew(state, product, position)) {
+      alert_unsettled(state, product, moment.now, out);
+      continue;
+    }
+    const bool anew =
+        restate(state,
+                {DriftKind::position, product, difference, position.ours, position.reported, DriftResolution::explained_by_fills,
+                 worded(state.rules, legacy::positions_agree, "The broker's position matches the recorded position again.")},
+                numbered_up, moment.now, out);
+    if (anew) alert_drift(state, product, position, moment.now, out);
+  }
+  const bool positions_agree = differences == 0;
+  std::optional<CashCheck> cash;
+  if (positions_agree || state.rules < 5)
+    cash = compare_balance(state, numbered_up, moment.now, out);
+  else
+    set_balance_aside(state, numbered_up, moment.now, out);
+  if ((cash ? cash->missing : state.transit.missing) > Money{}) ++differences;
+  out(ReconciliationCompleted{state.request->number, differences == 0, differences, std::move(cash)});
+  return positions_agree;
+}
+
+}  // namespace
+}  // namespace reconciling
+
+void Reconciliation::decide(const State& state, const VenueStateFolded& report, const Moment& moment, Out<Events>& out) {
+  using namespace reconciling;
+  if (!state.request || !state.request->asked || report.request != state.request->number) return;  // late: another is asked
+  if (!report.complete) return ask_later(state, moment, out);
+  if (disturbed(state) && state.request->attempt < attempts_max) return ask_later(state, moment, out);
+  const bool clean = compare(state, moment, out);
+  if (may_lack_a_part(state) || (clean && owes_balance(state))) ask(state, once_more(state), moment, out);
+}
+
+}  // namespace tally

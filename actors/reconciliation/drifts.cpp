@@ -1,0 +1,142 @@
+#include "actors/reconciliation/drifts.hpp"
+
+#include <algorithm>
+
+#include "actors/reconciliation/legacy_wording.hpp"
+#include "market/boundary/possible.hpp"
+
+namespace tally::reconciling {
+namespace {
+
+const char* replaced(const ReconciliationState& state) {
+  return worded(state.rules, legacy::drift_replaced, "The difference changed, so a new drift replaces this one.");
+}
+
+const char* explained_by_report(const ReconciliationState& state) {
+  return worded(state.rules, legacy::drift_explained, "A later broker report offset the difference.");
+}
+
+// `open` is the drift that the new one replaces, if any.
+std::optional<DriftOrigin> origin_after(const ReconciliationState& state, const NumberedDrift* open, const DriftFact& fact,
+                                        Time now) {
+  if (state.rules < 6) return std::nullopt;
+  const Time at = fact.at == Time{} ? now : fact.at;
+  DriftOrigin origin{0, at, at, fact.trade, fact.cash, fact.unexplained};
+  if (!open) return origin;
+  const std::optional<DriftOrigin>& before = open->second.origin;
+  origin.replaces = open->first;
+  origin.first_at = std::min(at, before ? before->first_at : open->second.first_seen);
+  origin.cash = before && before->cash && fact.cash ? std::optional(*before->cash + *fact.cash) : std::nullopt;
+  origin.unexplained += unexplained_in(open->second);
+  return origin;
+}
+
+void take_quantity(const ReconciliationState& state, ProductId product, Quantity quantity, const std::string& cause,
+                   const DriftFact& fact, std::uint64_t& numbered_up, Time now, Output& out) {
+  if (quantity == Quantity{} || product.empty()) return;
+  const NumberedDrift* open = drift_of(state, DriftKind::position, product);
+  const auto position = state.positions.find(product);
+  const Quantity ours = position == state.positions.end() ? Quantity{} : position->second.ours;
+  const Quantity difference = (open ? open->second.difference : Quantity{}) + quantity;
+  restate(state,
+          {DriftKind::position, product, difference, ours, ours + difference, DriftResolution::explained_by_fills,
+           explained_by_report(state), cause, fact},
+          numbered_up, now, out);
+}
+
+}  // namespace
+
+std::string currency_of(const ReconciliationState& state, ProductId product) {
+  const auto position = state.positions.find(product);
+  return position == state.positions.end() ? std::string() : position->second.currency;
+}
+
+const NumberedDrift* drift_of(const ReconciliationState& state, DriftKind kind, ProductId product) {
+  const auto place = std::ranges::find_if(
+      state.drifts, [&](const auto& drift) { return drift.second.kind == kind && drift.second.product == product; });
+  return place == state.drifts.end() ? nullptr : &*place;
+}
+
+DriftResolved ended(const NumberedDrift& drift, DriftResolution resolution, std::string reason, Time now) {
+  const auto& [number, open] = drift;
+  DriftResolved resolved{number, open.kind, resolution, open.product, open.difference, {}, {}, std::move(reason), 1, now, {}};
+  resolved.amount = open.amount;
+  resolved.currency = open.currency;
+  return resolved;
+}
+
+const char* playbook_of(const ReconciliationState& state, DriftKind kind) {
+  if (kind == DriftKind::cash) return worded(state.rules, legacy::cash_drift_playbook, "docs/operations.md#cash-drift");
+  if (kind == DriftKind::position)
+    return worded(state.rules, legacy::position_drift_playbook, "docs/operations.md#position-drift");
+  return worded(state.rules, legacy::target_residual_playbook, "docs/operations.md#target-residual");
+}
+
+Money unexplained_in(const OpenDrift& drift) {
+  if (drift.origin) return drift.origin->unexplained;
+  return drift.product.empty() && drift.currency.empty() ? drift.amount : Money{};
+}
+
+const NumberedDrift* cash_drift_of(const ReconciliationState& state, ProductId product, const std::string& currency) {
+  const auto place = std::ranges::find_if(state.drifts, [&](const auto& drift) {
+    return drift.second.kind == DriftKind::cash && drift.second.product == product && drift.second.currency == currency;
+  });
+  return place == state.drifts.end() ? nullptr : &*place;
+}
+
+DriftFact trade_fact(const ReconciliationState& state, ProductId product, Quantity quantity, Price price, Time at) {
+  const auto position = state.positions.find(product);
+  const Multiplier multiplier = position == state.positions.end() ? Multiplier{} : position->second.multiplier;
+  const auto paid = [&] { return notional(price, quantity, multiplier); };
+  return {at, price == Price{} || boundary::beyond_measure(paid) ? std::nullopt : std::optional(-paid())};
+}
+
+bool restate(const ReconciliationState& state, const Restatement& to, std::uint64_t& numbered_up, Time now, Output& out) {
+  const NumberedDrift* open = drift_of(state, to.kind, to.product);
+  if ((open ? open->second.difference : Quantity{}) == to.difference) return false;
+  const bool none = to.difference == Quantity{};
+  if (open)
+    out(none ? ended(*open, to.gone, to.gone_reason, now) : ended(*open, DriftResolution::superseded, replaced(state), now));
+  if (none) return false;
+  DriftDetected drift{state.drift_count + ++numbered_up, to.kind, to.product, to.expected, to.reported, to.difference,
+                      playbook_of(state, to.kind),       now};
+  if (state.rules >= 2) drift.cause = to.cause;
+  if (to.kind == DriftKind::position) drift.origin = origin_after(state, open, to.fact, now);
+  out(std::move(drift));
+  return true;
+}
+
+void take_cash(const ReconciliationState& state, ProductId product, Money amount, const std::string& currency,
+               const std::string& cause, const DriftFact& fact, std::uint64_t& numbered_up, Time now, Output& out) {
+  if (amount == Money{} || state.rules < 2) return;  // older rules have no word for it
+  const NumberedDrift* open = cash_drift_of(state, product, currency);
+  const Money sum = amount + (open ? open->second.amount : Money{});
+  if (open)
+    out(sum == Money{} ? ended(*open, DriftResolution::explained_by_fills, explained_by_report(state), now)
+                       : ended(*open, DriftResolution::superseded, replaced(state), now));
+  if (sum == Money{}) return;
+  DriftDetected drift{
+      state.drift_count + ++numbered_up, DriftKind::cash, product, {}, {}, {}, playbook_of(state, DriftKind::cash), now};
+  drift.amount = sum;
+  drift.currency = currency;
+  drift.cause = cause;
+  drift.origin = origin_after(state, open, fact, now);
+  out(std::move(drift));
+}
+
+void take_report(const ReconciliationState& state, const UnbookedReport& report, Time now, Output& out) {
+  const NumberedDrift* open = drift_of(state, DriftKind::position, report.product);
+  const bool closes = open && open->second.difference == -report.quantity;
+  const bool priced = closes && open->second.origin && open->second.origin->cash && report.trade.cash;
+  const Money result = priced ? *open->second.origin->cash + *report.trade.cash : Money{};
+  std::uint64_t numbered_up = 0;
+  take_quantity(state, report.product, report.quantity, report.cause, report.trade, numbered_up, now, out);
+  const std::string traded_in = currency_of(state, report.product);
+  if (report.currency != traded_in || result == Money{})
+    take_cash(state, report.product, report.amount, report.currency, report.cause, report.movement, numbered_up, now, out);
+  if (result != Money{})
+    take_cash(state, report.product, result + (report.currency == traded_in ? report.amount : Money{}), traded_in, report.cause,
+              {open->second.origin->first_at}, numbered_up, now, out);
+}
+
+}  // namespace tally::reconciling

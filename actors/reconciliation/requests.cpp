@@ -1,0 +1,55 @@
+#include "actors/reconciliation/requests.hpp"
+
+#include <algorithm>
+
+#include "actors/reconciliation/legacy_wording.hpp"
+
+namespace tally::reconciling {
+namespace {
+
+// Executions that were folded are not requested again, except for an overlap in which the venue's clock or books may lag.
+Time executions_from(const ReconciliationState& state) {
+  const bool known = state.overlap_ms > 0 && state.clean && state.folded_to != Time{};
+  return known ? state.folded_to + -state.overlap_ms * ns_per_ms : Time{};
+}
+
+}  // namespace
+
+std::string numbered(const char* what, std::uint64_t number) { return std::string(what) + ":" + std::to_string(number); }
+
+void set_deadline(std::string name, std::int64_t in_ms, const Moment& moment, Output& out) {
+  out(DeadlineSet{EntityRef{Reconciliation::kind, moment.self}, std::move(name), moment.now + in_ms * ns_per_ms});
+}
+
+void ask(const ReconciliationState& state, std::string cause, const Moment& moment, Output& out) {
+  const std::uint64_t number = state.request_count + 1;
+  VenueStateRequested request{number, std::move(cause), AccountId(moment.self), executions_from(state)};
+  for (const auto& [product, position] : state.positions)
+    if (position.adjusted) request.adjustments.push_back({product, *position.adjusted});
+  out(std::move(request));
+  set_deadline(numbered("answer", number), Reconciliation::answer_wait_ms, moment, out);
+}
+
+void ask_at_once(const ReconciliationState& state, std::string cause, const Moment& moment, Output& out) {
+  if (!state.request || (state.rules >= 5 && !state.request->asked)) ask(state, std::move(cause), moment, out);
+}
+
+void ask_later(const ReconciliationState& state, const Moment& moment, Output& out) {
+  const VenueRequest& request = *state.request;
+  if (request.attempt < Reconciliation::attempts_max)
+    return set_deadline(numbered("retry", request.number), Reconciliation::backoff_ms << (request.attempt - 1), moment, out);
+  out(AlertTriggered{RuleId("VENUE_UNREACHABLE"), Severity::critical, std::string(moment.self.text()),
+                     worded(state.rules, legacy::venue_unreachable,
+                            "The broker returned no complete account state in {} attempts, so its positions are unknown. "
+                            "Reconcile again when the broker is reachable.",
+                            request.attempt),
+                     moment.now});
+}
+
+bool awaits_comparison(const ReconciliationState& state, std::uint64_t resolved) {
+  return !state.clean && !state.request && std::ranges::none_of(state.drifts, [&](const auto& drift) {
+    return drift.first != resolved && drift.second.kind == DriftKind::position;
+  });
+}
+
+}  // namespace tally::reconciling

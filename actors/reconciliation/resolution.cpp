@@ -1,0 +1,204 @@
+// An operator's resolution of a drift: its validation, and the events that assign it.
+#include <algorithm>
+
+#include "actors/capital.hpp"
+#include "actors/denial.hpp"
+#include "actors/reconciliation/legacy_wording.hpp"
+#include "actors/reconciliation/requests.hpp"
+#include "actors/reconciliation/shares.hpp"
+#include "market/boundary/possible.hpp"
+
+namespace tally {
+namespace reconciling {
+namespace {
+
+// What the taker of a cash drift gets, in the account's currency; the price is that of one unit of another one.
+Money value_of(const OpenDrift& drift, const std::optional<Price>& price) {
+  if (!price) return drift.amount;
+  const Money value = scaled(abs(drift.amount), Ratio::from_units(price->units()), Ratio::whole(1), Rounding::down);
+  return drift.amount < Money{} ? -value : value;
+}
+
+const char* worth_too_much(const ReconciliationState& state) {
+  return worded(state.rules, legacy::drift_value_too_large,
+                "At that price the value exceeds the largest supported amount. Check the price.");
+}
+
+// A drift in a currency that the account holds stays in that currency, which only a subscription can hold.
+std::string misfit_of_foreign_cash(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
+  if (command.price) return "This drift is in " + drift.currency + ", which the account holds. Omit the price.";
+  const std::string remedy = "Assign a drift in " + drift.currency + " to a subscription that trades in " + drift.currency + ".";
+  if (!command.subscription) return remedy;
+  const auto taker = state.subscriptions.find(*command.subscription);
+  if (taker == state.subscriptions.end()) return "There is no subscription of that name.";
+  return currency_of(state, taker->second.current_product) == drift.currency ? "" : remedy;
+}
+
+std::string misfit_of_cash(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
+  if (command.subscription && command.investor)
+    return worded(state.rules, legacy::cash_drift_two_assignees,
+                  "Assign a cash drift to either a subscription or an investor, not both.");
+  if (!command.subscription && !command.investor)
+    return worded(state.rules, legacy::cash_drift_no_assignee,
+                  "Specify the subscription or investor to assign the cash drift to.");
+  if (state.foreign.contains(drift.currency)) return misfit_of_foreign_cash(state, drift, command);
+  if (drift.currency.empty() && command.price)
+    return worded(state.rules, legacy::drift_price_not_needed, "This drift is in the account's currency. Omit the price.");
+  if (!drift.currency.empty() && (!command.price || *command.price <= Price{}))
+    return worded(state.rules, legacy::drift_price_missing,
+                  "This drift is in {}. Specify the price of one {} in the account's currency.", drift.currency, drift.currency);
+  if (state.rules >= 5 && boundary::beyond_measure([&] { return value_of(drift, command.price); })) return worth_too_much(state);
+  if (command.subscription && !state.subscriptions.contains(*command.subscription))
+    return "There is no subscription of that name.";
+  if (!command.investor) return "";
+  if (!state.investors.contains(*command.investor)) return "There is no investor of that name.";
+  const Money value = value_of(drift, command.price);
+  return whole_units(value, state.minimum_unit).residual == Money{}
+             ? ""
+             : worded(state.rules, legacy::drift_not_whole_units,
+                      "{} is not a multiple of the currency's minimum unit. Assign it to a subscription, whose cash can hold "
+                      "fractions of a unit.",
+                      value.text());
+}
+
+// Why a drift cannot be resolved as asked; empty where it can.
+std::string misfit(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
+  if (drift.kind == DriftKind::cash) return misfit_of_cash(state, drift, command);
+  if (command.investor)
+    return worded(state.rules, legacy::position_to_investor,
+                  "Only a cash drift can be assigned to an investor. Assign a position to a subscription.");
+  if (drift.kind == DriftKind::target_residual)
+    return command.subscription || command.price
+               ? worded(state.rules, legacy::residual_not_assignable,
+                        "A target residual can only be acknowledged. Omit the subscription and the price.")
+               : "";
+  if (!command.subscription || !command.price || (state.rules < 5 && *command.price == Price{}))
+    return worded(state.rules, legacy::position_drift_incomplete,
+                  "Specify both a subscription and a price to assign a position drift.");
+  const auto taker = state.subscriptions.find(*command.subscription);
+  if (taker == state.subscriptions.end()) return "There is no subscription of that name.";
+  const ProductId traded = state.rules >= 6 ? taker->second.current_product : taker->second.product;
+  const std::string& base_currency = state.positions.at(drift.product).base_currency;
+  const bool holds_base = !base_currency.empty() && currency_of(state, traded) == base_currency;
+  if (traded != drift.product && !holds_base) return "That subscription trades another product.";
+  const ComparedPosition& position = state.positions.at(drift.product);
+  const Quantity all = abs(position.ours) + abs(drift.difference);  // the price is that of what is held, too
+  if (state.rules >= 5 && boundary::beyond_measure([&] { return notional(*command.price, all, position.multiplier); }))
+    return worth_too_much(state);
+  return "";
+}
+
+std::string misfit_of_several(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
+  if (std::string why = misfit_of_shares(drift, command, state.rules); !why.empty()) return why;
+  for (const DriftShare& share : command.shares)
+    if (const std::string why = misfit(state, state.rules >= 6 ? part_of(drift, share) : drift, part_of(command, share));
+        !why.empty())
+      return std::string(share.subscription.text()) + ": " + why;
+  return "";
+}
+
+DriftResolved acknowledged(const NumberedDrift& drift, const ResolveDrift& command, Time now) {
+  DriftResolved resolved = ended(drift, DriftResolution::acknowledged, command.reason, now);
+  resolved.key = command.key;
+  return resolved;
+}
+
+DriftResolved assigned(const ReconciliationState& state, const NumberedDrift& drift, const ResolveDrift& command, Time now) {
+  DriftResolved resolved = ended(drift, DriftResolution::assigned, command.reason, now);
+  resolved.key = command.key;
+  resolved.subscription = command.subscription;
+  if (state.rules >= 2)  // an older program would take an investor's name for the taker's
+    resolved.investor = command.subscription ? state.subscriptions.at(*command.subscription).investor : command.investor;
+  if (resolved.kind == DriftKind::cash) {
+    resolved.price = command.price.value_or(Price{});
+    resolved.amount = value_of(drift.second, command.price);
+    if (state.foreign.contains(resolved.currency)) resolved.cash_currency = resolved.currency;
+    return resolved;
+  }
+  resolved.price = *command.price;
+  const ComparedPosition& position = state.positions.at(resolved.product);
+  set_multiplier(resolved, position.multiplier);
+  resolved.cash_currency = position.currency;
+  resolved.base_currency = position.base_currency;
+  return resolved;
+}
+
+// In one entry, so that nobody ever sees a share that is open.
+void assign_shares(const ReconciliationState& state, const NumberedDrift& whole, const ResolveDrift& command, Time now,
+                   Output& out) {
+  const auto& [number, drift] = whole;
+  DriftResolved shared =
+      ended(whole, DriftResolution::superseded,
+            worded(state.rules, legacy::drift_allocated, "Allocated to several subscriptions: {}", command.reason), now);
+  shared.key = command.key;
+  out(std::move(shared));
+  std::uint64_t next = state.drift_count;
+  Quantity ours = drift.kind == DriftKind::position ? state.positions.at(drift.product).ours : Quantity{};
+  std::optional<DriftOrigin> origin;
+  if (drift.origin) origin = DriftOrigin{0, drift.origin->first_at, drift.origin->last_at, {}, {}, {}};
+  for (const DriftShare& share : command.shares) {
+    const OpenDrift part = part_of(drift, share);
+    out(DriftDetected{++next, part.kind, part.product, ours, ours + part.difference, part.difference,
+                      playbook_of(state, part.kind), now, part.amount, part.currency,
+                      "a share of drift " + std::to_string(number), origin});
+    out(assigned(state, {next, part}, part_of(command, share), now));
+    ours += part.difference;
+  }
+}
+
+// If a position is assigned at another price than the broker reported, the difference still needs an owner. A broker's balance
+// would show it, so this is needed only without one.
+void take_price_difference(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command, Time now,
+                           Output& out) {
+  if (drift.kind != DriftKind::position || !drift.origin || !drift.origin->cash || state.balance) return;
+  const ComparedPosition& position = state.positions.at(drift.product);
+  const Money difference = *drift.origin->cash + notional(*command.price, drift.difference, position.multiplier);
+  if (abs(difference) < state.minimum_unit) return;
+  std::uint64_t numbered_up = command.shares.size();
+  take_cash(state, drift.product, difference, position.currency,
+            "a position was assigned at another price than the broker reported", {drift.origin->first_at}, numbered_up, now, out);
+}
+
+void resolve(const ReconciliationState& state, const ResolveDrift& command, bool approved, const Moment& moment, Output& out) {
+  const std::uint64_t* said = state.answered.find({{}, command.key});
+  if (said && *said == command.drift) return;  // a retry changes nothing
+  if (said)
+    return deny(command.key, "KEY_REUSED",
+                worded(state.rules, legacy::drift_key_reused, "This idempotency key was already used to resolve another drift."),
+                out);
+  if (command.by.empty()) return deny(command.key, "OPERATOR_MISSING", "The command names no operator.", out);
+  if (command.reason.empty())
+    return deny(command.key, "REASON_MISSING",
+                worded(state.rules, legacy::drift_reason_missing, "Specify a reason for resolving the drift."), out);
+  const auto drift = state.drifts.find(command.drift);
+  if (drift == state.drifts.end())
+    return deny(command.key, "DRIFT_UNKNOWN",
+                worded(state.rules, legacy::drift_not_open, "Drift {} is not open. It may already be resolved.", command.drift),
+                out);
+  if (std::string why = (is_shared(command) ? misfit_of_several : misfit)(state, drift->second, command); !why.empty())
+    return deny(command.key, "RESOLUTION_REFUSED", std::move(why), out);
+
+  if (drift->second.kind == DriftKind::target_residual) return out(acknowledged(*drift, command, moment.now));
+  if (!approved) return out(ApprovalRequested{command.key, command.by, {.drift = command}, moment.now});
+  if (is_shared(command))
+    assign_shares(state, *drift, command, moment.now, out);
+  else
+    out(assigned(state, *drift, command, moment.now));
+  take_price_difference(state, drift->second, command, moment.now, out);
+  const bool explains_cash = state.transit.missing > Money{} && cash_drift_of(state, {}, {}) == &*drift;
+  if ((drift->second.kind == DriftKind::position || explains_cash) && awaits_comparison(state, drift->first))
+    ask(state, "drift assigned", moment, out);
+}
+
+}  // namespace
+}  // namespace reconciling
+
+void Reconciliation::decide(const State& state, const ResolveDrift& command, const Moment& moment, Out<Events>& out) {
+  reconciling::resolve(state, command, !state.second_approval, moment, out);
+}
+
+void Reconciliation::decide(const State& state, const CommandApproved& approved, const Moment& moment, Out<Events>& out) {
+  if (approved.command.drift) reconciling::resolve(state, *approved.command.drift, true, moment, out);
+}
+
+}  // namespace tally

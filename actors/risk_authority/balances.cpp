@@ -1,0 +1,120 @@
+#include "actors/risk_authority/balances.hpp"
+
+#include <algorithm>
+
+#include "actors/capital.hpp"
+#include "actors/risk_authority/exposure.hpp"
+#include "actors/risk_authority/risk_authority.hpp"
+
+namespace tally {
+namespace risk_balances {
+namespace {
+
+void revalue_foreign_cash(RiskState& state) {
+  state.foreign_value = {};
+  for (const auto& [name, currency] : state.currencies) state.foreign_value += in_account_currency(currency.cash, currency.rate);
+}
+
+// A subscription that is not registered yet has no source. Its position waits in `assigned`, like a drift.
+void move_position(const RiskState& state, ProductRisk& product, SubscriptionId subscription, Quantity change) {
+  product.position += change;
+  const auto subscriber = state.subscribers.find(subscription);
+  if (subscriber == state.subscribers.end()) return add_to(product.assigned, subscription, change);
+  if (const auto waiting = product.assigned.find(subscription); waiting != product.assigned.end()) {
+    change += waiting->second;
+    product.assigned.erase(waiting);
+  }
+  add_to(product.sources, subscriber->second.source, change);
+}
+
+void deliver(RiskState& state, const PositionsConverted& converted) {
+  change_product(state, converted.into, [&](ProductRisk& product) {
+    for (const ConvertedRow& row : converted.rows) move_position(state, product, row.receiver, row.delivered);
+    if (converted.price != Price{} && product.mark_at <= converted.effective_at) product.mark = converted.price;
+  });
+}
+
+void remember_split(RiskState& state, const PositionsConverted& split) {
+  std::erase_if(state.splits, [&](const RecentSplit& earlier) { return earlier.product == split.product; });
+  state.splits.push_back({split.product, split.effective_at, split.new_shares, split.old_shares});
+}
+
+// If a split is booked after prices of the new shares were seen, the equity was wrong meanwhile. Correcting it is no loss.
+void forget_false_equity(RiskState& state, const PositionsConverted& split, Money before) {
+  const Money after = equity(state);
+  if (after < before && after >= Money{} && state.peak > Money{}) state.peak = scaled(state.peak, after, before);
+  if (split.effective_at.ns / ns_per_day < state.day) state.day_start += after - before;
+}
+
+}  // namespace
+
+void add_cash(RiskState& state, const std::string& currency, Money amount) {
+  if (currency.empty()) return void(state.cash += amount);
+  state.currencies[currency].cash += amount;
+  revalue_foreign_cash(state);
+}
+
+void set_rate(RiskState& state, const std::string& currency, Price rate, Time at) {
+  CurrencyRisk& known = state.currencies[currency];
+  if (rate <= Price{} || at < known.rate_at) return;
+  known.rate_at = at;
+  if (std::exchange(known.rate, rate) == rate) return;
+  revalue_foreign_cash(state);
+  for (const auto& [id, product] : state.products)
+    if (product.currency == currency) change_product(state, id, [&](ProductRisk& foreign) { foreign.rate = rate; });
+}
+
+void add_pair_cash(RiskState& state, const ProductRisk& product, Quantity quantity, Price price) {
+  if (!product.is_pair()) return;
+  set_rate(state, product.base_currency, price, {});
+  add_cash(state, product.base_currency, notional(Price::whole(1), quantity, product.multiplier));
+}
+
+}  // namespace risk_balances
+
+void RiskAuthority::evolve(State& state, const AccountConfigured& account) { state.rate_age_ms_max = account.rate_age_ms_max; }
+
+// The peak is not raised here: on an ex-date, the mark still includes the dividend.
+void RiskAuthority::evolve(State& state, const CashAttributed& attributed) {
+  Money sum;
+  for (const CashRow& row : attributed.rows) {
+    sum += row.amount();
+    if (row.subscription.empty() && attributed.currency.empty()) state.idle += row.amount();
+  }
+  risk_balances::add_cash(state, attributed.currency, sum);
+}
+
+void RiskAuthority::evolve(State& state, const PositionsConverted& converted) {
+  using namespace risk_balances;
+  const Money before = equity(state);
+  const bool is_split = converted.kind == FactKind::split && converted.new_shares != converted.old_shares;
+  const bool is_late = state.products[converted.product].mark_at > converted.effective_at;
+  Money cash;
+  change_product(state, converted.product, [&](ProductRisk& product) {
+    for (const ConvertedRow& row : converted.rows) {
+      move_position(state, product, row.subscription, row.after - row.before);
+      cash += row.cash + row.residual;
+    }
+    if (is_split && !is_late) product.mark = price_after_split(product.mark, converted.new_shares, converted.old_shares);
+    if (converted.kind == FactKind::spin_off && !is_late && converted.mark != Price{}) product.mark = converted.mark;
+  });
+  add_cash(state, converted.currency, cash);
+  if (!converted.into.empty()) deliver(state, converted);
+  if (is_split) remember_split(state, converted);
+  if (is_split && is_late) forget_false_equity(state, converted, before);
+  ++state.conversions;
+}
+
+void RiskAuthority::evolve(State& state, const PositionsSettled& settled) {
+  Money cash;
+  change_product(state, settled.product, [&](ProductRisk& product) {
+    for (const SettledRow& row : settled.rows) {
+      risk_balances::move_position(state, product, row.subscription, row.quantity);
+      cash += row.cash + row.residual;
+    }
+  });
+  risk_balances::add_cash(state, settled.currency, cash);
+  ++state.conversions;
+}
+
+}  // namespace tally

@@ -1,0 +1,40 @@
+#include "actors/simulated_exchange/order_costs.hpp"
+
+#include <algorithm>
+
+#include "actors/proportion.hpp"
+#include "actors/simulated_exchange/matching.hpp"
+
+namespace tally::matching {
+
+// The venue does not record who made the market. An earlier fill at the order's limit is taken to have rested.
+OrderCosts::OrderCosts(const VenueConfigured& settings, const ProductDefined& product, const VenueOrder* order)
+    : settings_(settings), product_(product) {
+  if (!order || !is_bounded()) return;
+  for (const VenueTrade& trade : order->trades) {
+    add(trade.price, trade.quantity, has_limit(order->command.type) && trade.price == order->command.limit);
+    paid_ += trade.fee;
+  }
+}
+
+Money OrderCosts::charge(Price price, Quantity quantity, bool maker) {
+  const Money proportional = add(price, quantity, maker);
+  if (!is_bounded()) return proportional;
+  Money due = settings_.per_order_min > Money{} ? std::max(unbounded_, settings_.per_order_min) : unbounded_;
+  if (settings_.per_order_share_max > Ratio{}) due = std::min(due, cap_);
+  const Money change = due - paid_;
+  paid_ = due;
+  return change;
+}
+
+Money OrderCosts::add(Price price, Quantity quantity, bool maker) {
+  const Multiplier multiplier = multiplier_of(product_);
+  Money cost = fee(price, quantity, multiplier, maker ? settings_.maker_fee : settings_.taker_fee);
+  if (settings_.per_unit > Money{} && product_.base_currency.empty())
+    cost += proportion_of(settings_.per_unit, quantity.units(), Quantity::whole(1).units());
+  if (settings_.per_order_share_max > Ratio{}) cap_ += fee(price, quantity, multiplier, settings_.per_order_share_max);
+  unbounded_ += cost;
+  return cost;
+}
+
+}  // namespace tally::matching
