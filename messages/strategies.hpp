@@ -29,7 +29,7 @@ BOOST_DESCRIBE_STRUCT(StrategyIndicator, (), (name, expression))
 
 // When to be where in one role. Expressions; an empty one is not there.
 struct StrategyRules {
-  std::string role;
+  std::string role;        // "*": every role that has no rules of its own
   std::string long_when;
   std::string short_when;
   std::string exit_when;   // leaves the position unless a rule wants the other side in the same bar
@@ -82,9 +82,50 @@ struct StrategyDamper {
 };
 BOOST_DESCRIBE_STRUCT(StrategyDamper, (), (model, least))
 
+// Protective exits. Each is an expression, and an empty one is not set.
+struct StrategyExits {
+  std::string role;   // of the StrategyRules that they belong to; empty: all rules that have none of their own
+  std::string stop;   // fractions of the entry price
+  std::string take;
+  std::string trail;  // a fraction of the best close since the entry
+  std::string bars;
+  bool operator==(const StrategyExits&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(StrategyExits, (), (role, stop, take, trail, bars))
+
+// The trading hours of one day, in minutes after local midnight. The market is closed if both are 0.
+struct StrategyHours {
+  std::string day;  // "monday" to "sunday", or a date that differs from its weekday
+  std::uint32_t open = 0;
+  std::uint32_t close = 0;
+  bool operator==(const StrategyHours&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(StrategyHours, (), (day, open, close))
+
+// A child process that takes the place of rules.
+struct StrategyProgram {
+  std::vector<std::string> run;    // the command and its arguments; it starts in the folder of the strategy file
+  std::vector<std::string> files;  // relative to that folder
+  std::uint32_t lookback = 0;      // time steps in its window, including the current one
+  std::string hash;                // of the contents of `files`
+  std::string runtime;             // the interpreter and packages that it reported when a node adopted it
+  bool operator==(const StrategyProgram&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(StrategyProgram, (), (run, files, lookback, hash, runtime))
+
+// The parts of a strategy file that StrategyDefinition has no fields for.
+struct StrategyExtensions {
+  std::vector<StrategyExits> exits{};
+  std::vector<StrategyHours> calendar{};
+  std::optional<StrategyProgram> program{};
+  bool operator==(const StrategyExtensions&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(StrategyExtensions, (), (exits, calendar, program))
+
 // From the bars that close after `after` on, the strategy is this one.
 struct StrategyVersionAdopted {
-  static constexpr About about{30, 2, Layer::system, "strategy.version", "strategy version", 6, Speaker::shard, 4, {{{1, 6}}}};
+  static constexpr About about{30, 3, Layer::system, "strategy.version", "strategy version", 6, Speaker::shard, 6,
+                               {{{1, 6}, {4, 7}}}};
   SignalSourceId strategy;
   std::uint64_t version = 0;            // 1, 2, 3 ...
   ParamsHash params_hash;
@@ -92,8 +133,10 @@ struct StrategyVersionAdopted {
   std::vector<StrategyBinding> bindings;
   Time after;                           // the last anchor bar that the version before has judged
   std::optional<StrategyDamper> damper{};
+  std::optional<StrategyExtensions> extensions{};  // none if all are empty
 };
-BOOST_DESCRIBE_STRUCT(StrategyVersionAdopted, (), (strategy, version, params_hash, definition, bindings, after, damper))
+BOOST_DESCRIBE_STRUCT(StrategyVersionAdopted, (),
+                      (strategy, version, params_hash, definition, bindings, after, damper, extensions))
 
 // The kill switch of one strategy. While it does not run it opens nothing; it still leaves what it wanted.
 struct StrategySwitched {
@@ -130,7 +173,7 @@ struct StrategyIntent {
   ProductId product;
   Time anchor_closed_at;                    // of the bar that decided
   Direction direction;
-  std::string rule;                         // long, short, exit or flat
+  std::string rule;                         // long, short, exit, flat, stop, take, trail, bars or program
   std::vector<StrategyReading> evidence;    // what it read
   std::optional<Ratio> stop_loss_ratio;     // of openings; 0 < ratio <= 1
   std::optional<Quantity> size_hint;        // advice to whoever sizes; nobody is bound by it

@@ -11,13 +11,13 @@ parameters:
 
 indicators:
   band: bb(20, 2)
-  rank: zscore(60)
+  stretch: zscore(60)
 
 rules:
   follower:
-    long: leader.close > leader.donchian($channel).upper[1] and rank < 1
-    short: leader.close < leader.donchian($channel).lower[1] and rank > -1
+    long: leader.close > leader.donchian($channel).upper[1] and stretch < 1
+    short: leader.close < leader.donchian($channel).lower[1] and stretch > -1
     exit: crosses_below(abs(leader.close - leader.band.middle), leader.band.upper - leader.band.middle)
     flat: high@15m - low@15m > 5 * atr(14)@15m
     stop_loss_ratio: 0.02
-    size_hint: 1 + advice("size", 0)
+    exits: {stop: true}  # a stop-loss at stop_loss_ratio

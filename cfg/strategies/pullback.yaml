@@ -23,10 +23,10 @@ rules:
     long: >-
       close > trend and trend > trend[1]
       and crosses_above(momentum, $low)
-      and advice("calm", 1) > 0
     exit: momentum > $high or close < trend
     flat: high - low > 10 * range
     stop_loss_ratio: min(0.2, $ranges * range / close)
     confidence: min(1, abs(trend - trend[1]) / range)
+    exits: {stop: true}  # a stop-loss at the stop_loss_ratio of the entry
 
 rate_limit: {openings: 3, per: 4h}

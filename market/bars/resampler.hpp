@@ -66,6 +66,14 @@ class Resampler {
     return std::exchange(open_, std::nullopt);
   }
 
+  // Converts the unfinished bar, for example at a split.
+  template <class OfPrice, class OfVolume>
+  void convert(const OfPrice& of_price, const OfVolume& of_volume) {
+    if (!open_) return;
+    for (Price* price : {&open_->open, &open_->high, &open_->low, &open_->close}) *price = of_price(*price);
+    open_->volume = of_volume(open_->volume);
+  }
+
   // The bar of the bucket that is not over yet, as it stands.
   const std::optional<Coarser>& open() const { return open_; }
   std::uint64_t late() const { return late_; }

@@ -2,6 +2,8 @@
 
 #include <charconv>
 
+#include "market/calendar/trading_calendar.hpp"
+
 namespace tally::bars {
 namespace {
 
@@ -52,7 +54,19 @@ Timeframe Timeframe::parse(std::string_view text, const std::optional<Zone>& zon
   return {std::string(text), length, std::nullopt};
 }
 
+Timeframe Timeframe::of_strategy(std::string_view text, std::string_view zone) {
+  if (text != "1d" && text != "1w" && text != "1mo") return parse(text);
+  const Zone local(zone.empty() ? "UTC" : zone);
+  return {std::string(text) + '_' + city_of(local.name()), bar_length_of(text), local};
+}
+
 Bucket Timeframe::bucket_of(std::int64_t utc_ns) const {
+  if (length_ > ns_per_day) {
+    const std::int64_t day = zone_->day_number(utc_ns);
+    const bool weekly = length_ == 7 * ns_per_day;
+    const std::int64_t first = weekly ? first_day_of_week(day) : first_day_of_month(day);
+    return {zone_->start_of(first), zone_->start_of(weekly ? first + 7 : first_day_of_month(first + 31))};
+  }
   if (zone_) return {zone_->day_start(utc_ns), zone_->day_end(utc_ns)};
   const std::int64_t count = utc_ns / length_ - (utc_ns % length_ < 0 ? 1 : 0);
   return {count * length_, (count + 1) * length_};

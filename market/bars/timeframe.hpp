@@ -23,6 +23,8 @@ class Timeframe {
   // "5m", "15m", "1h", "4h": any count of s, m or h that divides a day; "1d" is the local day of `zone`, UTC without one.
   // Throws TimeframeError on anything else, and on a zone with less than a day.
   static Timeframe parse(std::string_view text, const std::optional<Zone>& zone = std::nullopt);
+  // A strategy's timeframe: what parse() accepts, "1w" (from Monday) or "1mo". `zone` applies to days, weeks and months only.
+  static Timeframe of_strategy(std::string_view text, std::string_view zone);
 
   Bucket bucket_of(std::int64_t utc_ns) const;
   // "5m"; of days with the zone's city: "1d_utc", "1d_oslo".
@@ -33,7 +35,7 @@ class Timeframe {
       : name_(std::move(name)), length_(length), zone_(zone) {}
 
   std::string name_;
-  std::int64_t length_;  // ns; of no meaning where there is a zone
+  std::int64_t length_;  // ns; with a zone it only tells days, weeks and months apart
   std::optional<Zone> zone_;
 };
 

@@ -13,4 +13,10 @@ LocalInstants instants_of(const Zone& zone, std::int64_t local_ns) {
   return {earlier, local_ns - found.second.offset.count() * ns_per_second};
 }
 
+std::int64_t local_time_of(const Zone& zone, std::int64_t utc_ns) {
+  const std::chrono::nanoseconds utc(utc_ns);
+  const date::sys_seconds second(date::floor<std::chrono::seconds>(utc));
+  return (utc + date::locate_zone(zone.name())->get_info(second).offset).count();
+}
+
 }  // namespace tally

@@ -13,4 +13,7 @@ struct LocalInstants {
 };
 LocalInstants instants_of(const Zone& zone, std::int64_t local_ns);
 
+// What the clocks of the zone show at that instant, in ns since 1970-01-01T00:00 local time.
+std::int64_t local_time_of(const Zone& zone, std::int64_t utc_ns);
+
 }  // namespace tally

@@ -97,7 +97,10 @@ bool ContractRoller::step(Role& role, Time now) {
     else
       choose(role, asked->at, now);
   } else if (const auto* define = std::get_if<strategy::DefineContract>(&next)) {
-    record(role, {product_of(role.binding, define->contract)}, now);
+    ProductDefined product = product_of(role.binding, define->contract);
+    product.contract = role.rule->terms_of(define->contract.text());
+    product.contract->cash_settled = role.binding.product.contract && role.binding.product.contract->cash_settled;
+    record(role, {std::move(product)}, now);
   } else if (const auto* move = std::get_if<ChangeSubscription>(&next)) {
     record(role, {*move}, now);
   } else if (const auto* say = std::get_if<strategy::SayDirection>(&next)) {
@@ -123,7 +126,7 @@ Time ContractRoller::Role::look_before(Time now) const {
 
 std::optional<Time> ContractRoller::Role::next_look() const {
   const bool is_choosing = state.choice == strategy::ContractChoice::wanted || state.choice == strategy::ContractChoice::found;
-  if (state.told.value == 0 || is_choosing) return std::nullopt;
+  if ((state.told.value == 0 && !state.interrupted) || is_choosing) return std::nullopt;
   const Zone& zone = rule->zone();
   const std::int64_t after_midnight = binding.look_ns + after_bars_ns;
   const Time today{zone.day_start(looked.ns) + after_midnight};
@@ -142,7 +145,7 @@ void ContractRoller::look(Time now) {
     const auto due = role.next_look();
     if (!due || *due > now) continue;
     const Time at = role.look_before(now);
-    if (!role.rule->stays(role.state.contract.text(), at)) choose(role, at, now);
+    if (role.state.interrupted || !role.rule->stays(role.state.contract.text(), at)) choose(role, at, now);
     role.looked = now;
   }
 }

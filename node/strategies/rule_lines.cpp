@@ -11,9 +11,14 @@ RuleLines rule_lines(const std::string& text) {
     if (!root.IsMap() || !root["rules"].IsMap()) return lines;
     for (const auto& role : root["rules"]) {
       if (!role.second.IsMap()) continue;
-      for (const auto& rule : role.second)
-        lines[role.first.Scalar()][rule.first.Scalar()] = static_cast<std::size_t>(rule.first.Mark().line) + 1;
+      auto& of_role = lines[role.first.Scalar()];
+      const YAML::Node exits = role.second["exits"].IsDefined() ? role.second["exits"] : root["exits"];
+      for (const YAML::Node& keys : {YAML::Node(role.second), exits.IsDefined() && exits.IsMap() ? exits : YAML::Node()})
+        for (const auto& rule : keys)
+          if (rule.first.Scalar() != "exits") of_role[rule.first.Scalar()] = static_cast<std::size_t>(rule.first.Mark().line) + 1;
     }
+    if (const auto every = lines.extract("*"); every && root["universe"].IsDefined())
+      for (const auto& role : root["universe"]) lines.try_emplace(role.Scalar(), every.mapped());
   } catch (const YAML::Exception&) {  // half written just now: its mistakes are told elsewhere
     return {};
   }

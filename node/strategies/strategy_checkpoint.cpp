@@ -35,7 +35,7 @@ json::object object_of(const StrategyCheckpoint::Member& member) {
   return {{"version", to_json(Message(member.version))}, {"state", hex_of(member.state)}, {"began_after", member.began_after.ns},
           {"late_openings", member.late_openings}, {"other_bars", member.other_bars},
           {"switch_keys", json::array(member.switch_keys.begin(), member.switch_keys.end())},
-          {"missed", member.missed}};
+          {"missed", member.missed}, {"unfinished", hex_of(member.unfinished)}};
 }
 
 json::object object_of(const ModelRegistry::State& models) {
@@ -59,6 +59,7 @@ StrategyCheckpoint::Member member_of(const json::value& row) {
   for (const json::value& key : row.at("switch_keys").as_array())
     member.switch_keys.emplace_back(std::string_view(key.as_string()));
   if (const json::value* missed = row.as_object().if_contains("missed")) member.missed = *missed;
+  if (row.as_object().contains("unfinished")) member.unfinished = text_at(row, "unfinished");
   return member;
 }
 
@@ -72,6 +73,25 @@ ModelRegistry::State models_of(const json::value& row) {
   return models;
 }
 
+json::object object_of(const ActionLog& log) {
+  json::array rows;
+  for (const auto& [number, action] : log.actions)
+    rows.push_back(json::array{number, action.product.text(), action.at.ns, action.new_shares, action.old_shares,
+                               action.dividend.text()});
+  return {{"read", log.read}, {"actions", std::move(rows)}};
+}
+
+ActionLog action_log_of(const json::value& saved) {
+  ActionLog log;
+  log.read = saved.at("read").to_number<Offset>();
+  for (const json::value& row : saved.at("actions").as_array()) {
+    const auto number = [&](std::size_t index) { return row.at(index).to_number<std::int64_t>(); };
+    log.actions[row.at(0).to_number<std::uint64_t>()] = {ProductId(std::string_view(row.at(1).as_string())), Time{number(2)},
+                                                         number(3), number(4), Money::parse(row.at(5).as_string())};
+  }
+  return log;
+}
+
 }  // namespace
 
 void keep_checkpoint(const Journal& journal, Symbol account, Symbol tape, const StrategyCheckpoint& checkpoint) {
@@ -82,7 +102,7 @@ void keep_checkpoint(const Journal& journal, Symbol account, Symbol tape, const 
   const std::string key = row_key(account, tape);
   const std::string text = json::serialize(json::object{
       {"facts", checkpoint.facts}, {"taken", checkpoint.taken}, {"last", to_hex(last)}, {"members", std::move(members)},
-      {"models", object_of(checkpoint.models)}});
+      {"models", object_of(checkpoint.models)}, {"actions", object_of(checkpoint.actions)}});
   const CacheRow row{key, checked_value(key, text)};
   journal.cache().write({&row, 1}, {});
 }
@@ -100,7 +120,9 @@ std::optional<StrategyCheckpoint> kept_checkpoint(const Journal& journal, Symbol
     if (const auto last = bytes_at(row, "last"); !last.empty()) checkpoint.last = std::make_shared<const Entry>(read_entry(last));
     for (const json::value& member : row.at("members").as_array()) checkpoint.members.push_back(member_of(member));
     if (const json::value* models = row.as_object().if_contains("models")) checkpoint.models = models_of(*models);
-    if (checkpoint.facts > journal.end(account)) return std::nullopt;
+    checkpoint.actions.read = checkpoint.facts;  // an earlier release wrote it, and recorded no actions
+    if (const json::value* actions = row.as_object().if_contains("actions")) checkpoint.actions = action_log_of(*actions);
+    if (std::max(checkpoint.facts, checkpoint.actions.read) > journal.end(account)) return std::nullopt;
     return checkpoint;
   } catch (const std::exception& error) {
     spdlog::warn("strategies: cannot read the checkpoint for {}: {}", tape.text(), error.what());

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "messages/strategies.hpp"
+#include "node/strategies/action_log.hpp"
 #include "node/strategies/model_registry.hpp"
 #include "persistence/journal.hpp"
 
@@ -22,12 +23,14 @@ struct StrategyCheckpoint {
     std::uint64_t other_bars = 0;
     std::vector<std::string> switch_keys;
     boost::json::value missed;           // MissedTrades::checkpoint()
+    std::string unfinished{};            // AnchorBuilder::checkpoint()
   };
   Offset facts = 0;                      // of the account's log: recorded facts up to here are in it
   Offset taken = 0;                      // of the tape: entries up to here are
   EntryPtr last;                         // the last of the tape that was taken, to be told from another tape's; may be null
   std::vector<Member> members;
   ModelRegistry::State models;
+  ActionLog actions{};
 };
 
 void keep_checkpoint(const Journal& journal, Symbol account, Symbol tape, const StrategyCheckpoint& checkpoint);

@@ -10,12 +10,10 @@ bool is_strategy_fact(const Event& event) {
          std::holds_alternative<StrategyVersionAdopted>(event.body) || is_model_fact(event.body);
 }
 
-void take(const Journal& journal, Symbol shard, Offset from, Offset to, std::vector<Message>& facts) {
-  for_each_entry(journal, shard, from, to, [&](const Entry& entry) {
-    if (!entry.is_input()) return;
-    for (const Event& event : entry.events)
-      if (is_strategy_fact(event)) facts.push_back(event.body);
-  });
+void take(const Entry& entry, std::vector<Message>& facts) {
+  if (!entry.is_input()) return;
+  for (const Event& event : entry.events)
+    if (is_strategy_fact(event)) facts.push_back(event.body);
 }
 
 }  // namespace
@@ -26,11 +24,18 @@ bool is_model_fact(const Message& fact) {
 }
 
 StrategyFacts strategy_facts(const Journal& journal, Symbol account, Offset after) {
+  return strategy_facts(journal, account, after, [](const Entry&) {});
+}
+
+StrategyFacts strategy_facts(const Journal& journal, Symbol account, Offset after, const std::function<void(const Entry&)>& visit) {
   StrategyFacts found;
   const Symbol older(strategies_name);
-  if (after == 0) take(journal, older, 1, journal.end(older), found.facts);
+  if (after == 0) for_each_entry(journal, older, 1, journal.end(older), [&](const Entry& entry) { take(entry, found.facts); });
   found.through = journal.end(account);
-  take(journal, account, after + 1, found.through, found.facts);
+  for_each_entry(journal, account, after + 1, found.through, [&](const Entry& entry) {
+    take(entry, found.facts);
+    visit(entry);
+  });
   return found;
 }
 

@@ -3,6 +3,7 @@
 // neither is ever there without the other (docs/internals/decisions/0023-strategies-in-the-accounts-log.md).
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <vector>
 
@@ -21,5 +22,7 @@ bool is_model_fact(const Message& fact);
 // Those after that entry of the account's log, its sequenced tail included. From the beginning on, what an older node recorded
 // in the shard `strategies` comes before.
 StrategyFacts strategy_facts(const Journal& journal, Symbol account, Offset after);
+// The same, and shows each of the account's entries to `visit` on the way.
+StrategyFacts strategy_facts(const Journal& journal, Symbol account, Offset after, const std::function<void(const Entry&)>& visit);
 
 }  // namespace tally

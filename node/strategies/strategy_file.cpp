@@ -7,10 +7,12 @@
 #include <set>
 
 #include "market/bars/timeframe.hpp"
-#include "strategy/engine/damping.hpp"
+#include "market/calendar/trading_calendar.hpp"
 #include "files/yaml_load.hpp"
 #include "messages/nearest_name.hpp"
 #include "node/config/scalar_place.hpp"
+#include "node/programs/child_evaluator.hpp"
+#include "node/strategies/calendar_setting.hpp"
 #include "persistence/atomic_file.hpp"
 
 namespace tally {
@@ -70,8 +72,10 @@ class Reader {
   Reader(const std::string& text, std::vector<FileMistake>& found) : places_(text), found_(found) {}
 
   StrategyDefinition read(const YAML::Node& root) {
+    const bool has_program = root["program"].IsDefined();
     map(root, "", {{"strategy", true}, {"description", false}, {"universe", true}, {"timeframes", true}, {"parameters", false},
-                   {"indicators", false}, {"rules", true}, {"rate_limit", false}, {"damper", false}},
+                   {"indicators", false}, {"rules", !has_program}, {"rate_limit", false}, {"damper", false},
+                   {"exits", false}, {"calendar", false}, {"program", false}},
         [&](const std::string& key, const YAML::Node& node) {
           if (key == "strategy") name(node);
           else if (key == "description") scalar(node, key);
@@ -84,7 +88,11 @@ class Reader {
               definition_.indicators.push_back({of, scalar(value, "indicators." + of)});
             });
           else if (key == "rules") each(node, key, [&](const std::string& of, const YAML::Node& value) { rules(of, value); });
+          else if (key == "damper" && has_program) wrong(node.Mark(), "a damper applies only to rules, not to a program");
           else if (key == "damper") damper(node);
+          else if (key == "exits") exits("", key, node);
+          else if (key == "calendar") calendar(node);
+          else if (key == "program") program(node);
           else rate_limit(node);
         });
     return std::move(definition_);
@@ -92,6 +100,26 @@ class Reader {
 
   const std::optional<StrategyDamper>& damper() const { return damper_; }
   const Places& places() const { return places_; }
+
+  // Reads the files that the strategy names, and notes them in `inputs`. Throws strategy::Mistakes.
+  StrategyExtensions extensions(const std::filesystem::path& directory, std::vector<std::string>& inputs) {
+    std::string place = "calendar";
+    try {
+      if (calendar_) {
+        for (std::filesystem::path* file : {&calendar_->sessions, &calendar_->holidays})
+          if (!file->empty()) inputs.push_back((*file = directory / *file).string());
+        extensions_.calendar = trading_hours_of(*calendar_);
+      }
+      place = "program.files";
+      if (auto& program = extensions_.program) {
+        for (const std::string& file : program->files) inputs.push_back((directory / file).string());
+        program->hash = hash_of_program_files(directory, program->files);
+      }
+    } catch (const std::runtime_error& error) {
+      throw strategy::Mistakes({{place, 0, error.what(), {}}});
+    }
+    return extensions_;
+  }
 
  private:
   void wrong(const YAML::Mark& mark, std::string problem, std::string suggestion = {}) {
@@ -205,8 +233,10 @@ class Reader {
          {"flat", false},
          {"stop_loss_ratio", false},
          {"size_hint", false},
-         {"confidence", false}},
+         {"confidence", false},
+         {"exits", false}},
         [&](const std::string& key, const YAML::Node& value) {
+          if (key == "exits") return exits(of, path + ".exits", value);
           const std::string text = scalar(value, path + '.' + key);
           if (key == "long")
             read.long_when = text;
@@ -224,6 +254,49 @@ class Reader {
             read.confidence = text;
         });
     definition_.rules.push_back(std::move(read));
+  }
+
+  void exits(const std::string& role, const std::string& path, const YAML::Node& node) {
+    StrategyExits read;
+    read.role = role;
+    map(node, path, {{"stop", false}, {"take", false}, {"trail", false}, {"bars", false}},
+        [&](const std::string& key, const YAML::Node& value) {
+          std::string& level = key == "stop" ? read.stop : key == "take" ? read.take : key == "trail" ? read.trail : read.bars;
+          level = scalar(value, path + '.' + key);
+        });
+    extensions_.exits.push_back(std::move(read));
+  }
+
+  void calendar(const YAML::Node& node) {
+    CalendarSetting& read = calendar_.emplace();
+    map(node, "calendar",
+        {{"open", false}, {"close", false}, {"days", false}, {"sessions", false}, {"holidays", false}, {"market", false}},
+        [&](const std::string& key, const YAML::Node& value) {
+          const std::string path = "calendar." + key;
+          if (key == "days") return static_cast<void>(read.days = list(value, path));
+          const std::string text = scalar(value, path);
+          if (key == "sessions") read.sessions = text;
+          else if (key == "holidays") read.holidays = text;
+          else if (key == "market") read.market = text;
+          else if (const auto minutes = minutes_of_day(text)) (key == "open" ? read.open : read.close) = minutes;
+          else if (!text.empty()) wrong(value.Mark(), "'" + text + "' is not a time of day, such as 09:30");
+        });
+  }
+
+  void program(const YAML::Node& node) {
+    StrategyProgram& read = extensions_.program.emplace();
+    map(node, "program", {{"run", true}, {"files", true}, {"lookback", true}}, [&](const std::string& key, const YAML::Node& value) {
+      if (key == "lookback") read.lookback = count(value, scalar(value, "program.lookback"));
+      else (key == "run" ? read.run : read.files) = list(value, "program." + key);
+    });
+  }
+
+  std::uint32_t count(const YAML::Node& node, const std::string& text) {
+    std::uint32_t number = 0;
+    const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), number);
+    if (!text.empty() && (code != std::errc() || end != text.data() + text.size() || number == 0 || number > 100'000))
+      wrong(node.Mark(), "'" + text + "' must be a whole number from 1 to 100000");
+    return number;
   }
 
   void damper(const YAML::Node& node) {
@@ -258,10 +331,7 @@ class Reader {
         }
         return;
       }
-      const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), definition_.rate_limit.openings);
-      if (code != std::errc() || end != text.data() + text.size() || definition_.rate_limit.openings == 0 ||
-          definition_.rate_limit.openings > 100'000)
-        wrong(value.Mark(), "'" + text + "' must be a whole number from 1 to 100000");
+      definition_.rate_limit.openings = count(value, text);
     });
   }
 
@@ -269,6 +339,8 @@ class Reader {
   std::vector<FileMistake>& found_;
   StrategyDefinition definition_;
   std::optional<StrategyDamper> damper_;
+  StrategyExtensions extensions_;
+  std::optional<CalendarSetting> calendar_;
 };
 
 YAML::Node parsed_yaml(const std::string& text, const std::string& file) {
@@ -311,13 +383,24 @@ StrategyDefinition read_strategy(const std::string& text, const std::string& fil
 }
 
 strategy::ProgramPtr load_strategy(const std::string& text, const std::string& file, const ParameterChoices& choices) {
+  std::vector<std::string> inputs;
+  return load_strategy(text, file, choices, inputs);
+}
+
+strategy::ProgramPtr load_strategy(const std::string& text, const std::string& file, const ParameterChoices& choices,
+                                   std::vector<std::string>& inputs) {
+  inputs.clear();
   const YAML::Node root = parsed_yaml(text, file);
   std::vector<FileMistake> found;
   Reader reader(text, found);
   StrategyDefinition definition = reader.read(root);
   if (!found.empty()) throw StrategyFileError(file, std::move(found));
   try {
-    return strategy::with_damper(strategy::compile(strategy::bind(std::move(definition), choices)), reader.damper());
+    strategy::Program loaded;
+    loaded.directory = (std::filesystem::current_path() / file).parent_path().string();
+    loaded.extensions = reader.extensions(loaded.directory, inputs);
+    loaded.damper = reader.damper();
+    return strategy::recompile(loaded, strategy::bind(std::move(definition), choices));
   } catch (const strategy::Mistakes& mistakes) {
     for (const Mistake& mistake : mistakes.found) {
       const TextPlace place = reader.places().of(mistake);

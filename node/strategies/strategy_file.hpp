@@ -28,11 +28,14 @@ struct StrategyFileError : std::runtime_error {
 using ParameterChoices = std::map<std::string, ParameterValue>;
 
 // The definition as it stands there. Throws StrategyFileError where the text is no YAML, a key is missing or not known, or a
-// value is of the wrong form. `file` is only for messages.
+// value is of the wrong form. `file` is only for messages. Exits, calendar and program are left out.
 StrategyDefinition read_strategy(const std::string& text, const std::string& file);
 
 // Read, bound and compiled. Throws StrategyFileError with everything that is wrong.
 strategy::ProgramPtr load_strategy(const std::string& text, const std::string& file, const ParameterChoices& choices = {});
+// The same, and sets `inputs` to the other files that it names, even if it throws: those of its calendar and its program.
+strategy::ProgramPtr load_strategy(const std::string& text, const std::string& file, const ParameterChoices& choices,
+                                   std::vector<std::string>& inputs);
 // The same of a file on disk; one that cannot be read is a mistake of line 1.
 strategy::ProgramPtr load_strategy_file(const std::string& file, const ParameterChoices& choices = {});
 

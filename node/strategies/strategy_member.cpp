@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "strategy/engine/anchor_bars.hpp"
+#include "node/programs/child_evaluator.hpp"
 #include "strategy/engine/contract_role.hpp"
 
 namespace tally {
@@ -17,6 +17,22 @@ Time after_of(const Message& fact) {
   return std::get<StrategyVersionAdopted>(fact).after;
 }
 
+// Starts the version's program once, to record its interpreter and packages. Returns why it does not start.
+strategy::EvaluatorFailure add_runtime(StrategyVersionAdopted& version, const strategy::Program& program) {
+  if (!program.extensions.program) return std::nullopt;
+  const auto evaluator = make_child_evaluator(program);
+  if (!evaluator) return "its files changed while they were being loaded";
+  if (auto failure = evaluator->start({})) return failure;
+  version.extensions->program->runtime = evaluator->runtime();
+  return std::nullopt;
+}
+
+StrategyExtensions extensions_as_filed(const StrategyVersionAdopted& version) {
+  StrategyExtensions extensions = version.extensions.value_or(StrategyExtensions{});
+  if (extensions.program) extensions.program->runtime.clear();
+  return extensions;
+}
+
 }  // namespace
 
 StrategyMember::StrategyMember(const StrategySetting& setting, std::shared_ptr<const strategy::AdviceBook> advice)
@@ -26,7 +42,7 @@ StrategyMember::StrategyMember(const StrategySetting& setting, std::shared_ptr<c
       name_(watch_.program()->definition.strategy),
       advice_(std::move(advice)),
       strategy_(name_) {
-  strategy_.heed(advice_);
+  forget();
   for (const std::string& role : watch_.program()->definition.roles)
     if (std::none_of(bind_.begin(), bind_.end(), [&](const StrategyBinding& bound) { return bound.role == role; }))
       throw std::invalid_argument(file_ + ": role '" + role + "' is not bound to a product. Add it under bind");
@@ -37,6 +53,8 @@ StrategyMember::StrategyMember(const StrategySetting& setting, std::shared_ptr<c
 void StrategyMember::forget() {
   strategy_ = Strategy(name_);
   strategy_.heed(advice_);
+  strategy_.evaluate_with(make_child_evaluator, watch_.program()->directory);
+  builder_ = {};
   missed_ = {};
   first_.reset();
   running_.reset();
@@ -51,6 +69,8 @@ void StrategyMember::forget() {
 void StrategyMember::restore(const StrategyCheckpoint::Member& kept) {
   strategy_.adopt(kept.version);
   strategy_.resume(kept.state);
+  builder_.adopt(kept.version);
+  builder_.resume(kept.unfinished);
   missed_ = MissedTrades::resumed(kept.missed);
   running_ = kept.version;
   began_after_ = kept.began_after;
@@ -61,7 +81,7 @@ void StrategyMember::restore(const StrategyCheckpoint::Member& kept) {
 
 StrategyCheckpoint::Member StrategyMember::checkpoint() const {
   return {*running_,   strategy_.checkpoint(), began_after_, late_openings, other_bars, {switch_keys_.begin(), switch_keys_.end()},
-          missed_.checkpoint()};
+          missed_.checkpoint(), builder_.checkpoint()};
 }
 
 void StrategyMember::take_fact(const Message& fact) {
@@ -80,6 +100,7 @@ void StrategyMember::take_fact(const Message& fact) {
 StrategyVersionAdopted StrategyMember::first_version(Time after) const {
   StrategyVersionAdopted first = strategy_.adoption_of(*watch_.program(), bind_);
   first.after = after;
+  add_runtime(first, *watch_.program());  // the supervisor reports a program that does not start
   return first;
 }
 
@@ -111,6 +132,7 @@ void StrategyMember::start(const Learn& learn) {
 void StrategyMember::adopt(const StrategyVersionAdopted& version, const Learn& learn) {
   const std::vector<AnchorBar> bars = learn(version);
   strategy_.adopt(version, bars);
+  builder_.adopt(version);
   running_ = version;
   if (version.version == 1) began_after_ = version.after;
   for (const StrategyIntent& intent : recorded_) strategy_.record(intent);
@@ -118,7 +140,7 @@ void StrategyMember::adopt(const StrategyVersionAdopted& version, const Learn& l
 
 bool StrategyMember::file_differs() const {
   return !(running_->definition == watch_.program()->definition) || !(running_->bindings == bind_) ||
-         running_->damper != watch_.program()->damper;
+         running_->damper != watch_.program()->damper || extensions_as_filed(*running_) != watch_.program()->extensions;
 }
 
 void StrategyMember::caught_up(bool as_filed, const Learn& learn, const Record& record) {
@@ -148,7 +170,13 @@ void StrategyMember::between_bars(const Learn& learn, const Record& record) {
   if (const auto objection = strategy_.objection_to(*next_, bind_)) {
     mistakes_ = {file_ + ": " + *objection};
   } else {
-    const StrategyVersionAdopted version = strategy_.adoption_of(*next_, bind_);
+    StrategyVersionAdopted version = strategy_.adoption_of(*next_, bind_);
+    if (const auto failure = add_runtime(version, *next_)) {
+      mistakes_ = {file_ + ": the program does not start: " + *failure};
+      spdlog::warn("strategy {} keeps running its previous version: {}", name_.text(), mistakes_.front());
+      next_ = nullptr;
+      return;
+    }
     const std::vector<AnchorBar> bars = learn(version);  // before it is recorded: a tape may be out of reach
     record(version);
     adopt(version, [&](const StrategyVersionAdopted&) { return bars; });
@@ -160,30 +188,44 @@ void StrategyMember::between_bars(const Learn& learn, const Record& record) {
 
 std::vector<StrategyIntent> StrategyMember::take(const BarObserved& bar, const Learn& learn, const Record& record) {
   std::vector<StrategyIntent> said;
-  if (bar.closed_at <= began_after_) return said;
-  take_due(bar.closed_at.ns, learn);
-  between_bars(learn, record);
-  const auto& roles = strategy_.program()->definition.roles;
-  if (strategy_.damping()) missed_.see(bar);
-  for (const StrategyBinding& bound : running_->bindings) {
-    const auto role = std::find(roles.begin(), roles.end(), bound.role);
-    if (bound.product != bar.product || role == roles.end()) continue;
-    if (bar.closed_at - bar.opened_at != anchor_ns()) {
-      ++other_bars;
-      continue;
-    }
-    const AnchorBar anchor = strategy::anchor_bar_of(bar, static_cast<std::uint32_t>(role - roles.begin()));
-    for (std::span<const AnchorBar> left(&anchor, 1); !left.empty();) {
-      left = left.subspan(strategy_.advance(left));
-      said.insert(said.end(), strategy_.intents().begin(), strategy_.intents().end());
-      if (strategy_.intents().empty()) break;
-    }
+  std::vector<AnchorBar> anchors;
+  if (bar.closed_at <= began_after_) return builder_.take(bar, anchors), said;  // it may be part of a later anchor bar
+  // An unfinished anchor bar comes before the facts that were recorded after its close.
+  if (builder_.combines(bar)) builder_.pass(bar.opened_at, anchors);
+  for (const AnchorBar& anchor : anchors) take_anchor(anchor, said);
+  if (!strategy_.between_moments() && strategy_.moment() <= builder_.passed().ns) {
+    strategy_.end_moment();
+    said.insert(said.end(), strategy_.intents().begin(), strategy_.intents().end());
   }
+  take_due(bar.closed_at.ns, learn);
+  if (said.empty()) between_bars(learn, record);  // a new version is recorded after the intents of the one before
+  if (strategy_.damping()) missed_.see(bar);
+  anchors.clear();
+  if (!builder_.take(bar, anchors)) ++other_bars;
+  for (const AnchorBar& anchor : anchors) take_anchor(anchor, said);
   if (strategy::Damping* const damping = strategy_.damping()) {
     missed_.take(damping->missed());
     damping->forget_missed();
   }
   return said;
+}
+
+void StrategyMember::take_anchor(const AnchorBar& anchor, std::vector<StrategyIntent>& said) {
+  if (anchor.closed_at <= began_after_.ns) return;
+  for (std::span<const AnchorBar> left(&anchor, 1); !left.empty();) {
+    left = left.subspan(strategy_.advance(left));
+    said.insert(said.end(), strategy_.intents().begin(), strategy_.intents().end());
+    if (strategy_.intents().empty()) break;
+  }
+}
+
+// Another interpreter or other packages make it another version.
+std::vector<StrategyIntent> StrategyMember::supervise(std::int64_t steady_ms) {
+  const strategy::ProgramRun* const run = strategy_.program_run();
+  if (run && run->is_running() && !next_ && mistakes_.empty() && run->runtime() != running_->extensions->program->runtime &&
+      !file_differs() && std::exchange(other_runtime_, run->runtime()) != run->runtime())
+    next_ = watch_.program();
+  return supervisor_.supervise(strategy_, steady_ms);
 }
 
 const StrategyDamper* StrategyMember::damper_of(ProductId product) const {

@@ -6,7 +6,9 @@
 
 #include "strategy/engine/strategy.hpp"
 #include "messages/market.hpp"
+#include "node/strategies/anchor_builder.hpp"
 #include "node/strategies/missed_trades.hpp"
+#include "node/strategies/program_supervisor.hpp"
 #include "node/strategies/strategy_checkpoint.hpp"
 #include "node/config/strategy_setting.hpp"
 #include "node/strategies/strategy_watch.hpp"
@@ -48,6 +50,11 @@ class StrategyMember {
   // Intents of the bar, in order. Facts come between the bars where they came the first time, a new version of the file between
   // two moments.
   std::vector<StrategyIntent> take(const BarObserved& bar, const Learn& learn, const Record& record);
+  // When the anchor bar of a new intent was known to be complete. That is after its close if it was built from shorter bars.
+  Time completed_at(const StrategyIntent& intent) const { return std::max(intent.anchor_closed_at, builder_.passed()); }
+  // Restarts its program if that is due, and returns the intents of the time steps that were waiting.
+  std::vector<StrategyIntent> supervise(std::int64_t steady_ms);
+  ProgramSupervisor& supervisor() { return supervisor_; }
   void between_bars(const Learn& learn, const Record& record);
   StrategySwitched switching(const IdempotencyKey& key, OperatorId by, bool running) const;
   bool was_switched(const IdempotencyKey& key) const { return switch_keys_.contains(std::string(key.text())); }
@@ -68,6 +75,7 @@ class StrategyMember {
  private:
   void adopt(const StrategyVersionAdopted& version, const Learn& learn);
   void take_due(std::int64_t closed_at, const Learn& learn);
+  void take_anchor(const AnchorBar& anchor, std::vector<StrategyIntent>& said);
   bool file_differs() const;
   bool is_step(const StrategyIntent& intent) const;
   bool awaits_damper() const;
@@ -78,6 +86,8 @@ class StrategyMember {
   SignalSourceId name_;
   std::shared_ptr<const strategy::AdviceBook> advice_;
   Strategy strategy_;
+  AnchorBuilder builder_;
+  ProgramSupervisor supervisor_;
   MissedTrades missed_;
   std::optional<StrategyVersionAdopted> first_;
   std::optional<StrategyVersionAdopted> running_;  // the version that runs
@@ -87,6 +97,7 @@ class StrategyMember {
   strategy::ProgramPtr next_;                      // a file's new content, for the next boundary between moments
   std::vector<std::string> mistakes_;              // why the file as it is now was not taken
   std::set<std::string> switch_keys_;
+  std::string other_runtime_;                      // the last one that led to a new version, so that none does twice
 };
 
 }  // namespace tally

@@ -5,8 +5,6 @@
 #include <algorithm>
 #include <chrono>
 
-#include "strategy/engine/anchor_bars.hpp"
-#include "strategy/engine/compile.hpp"
 #include "strategy/engine/intent.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/tape_place.hpp"
@@ -100,9 +98,10 @@ bool StrategyRunner::begin() {
   next_ = 1;
   last_ = nullptr;
   const auto kept = kept_checkpoint(*ports_.journal, ports_.account, ports_.bars->shard());
-  if (!kept || kept->taken > *end || !restore(*kept)) {
+  if (!kept || checkpoint_is_stale_ || kept->taken > *end || !restore(*kept)) {
     forget();
     take_facts(0);
+    schedule_actions();
     check_tape();
     adopt_first();
   }
@@ -119,10 +118,13 @@ bool StrategyRunner::begin() {
 void StrategyRunner::forget() {
   for (const auto& member : members_) member->forget();
   models_.forget();
+  actions_ = {};
 }
 
 // False where what was kept cannot be gone on from; what it left behind is to be forgotten.
 bool StrategyRunner::restore(const StrategyCheckpoint& kept) {
+  actions_ = kept.actions;
+  schedule_actions();
   try {
     for (const auto& member : members_) {
       const auto it = std::find_if(kept.members.begin(), kept.members.end(),
@@ -152,7 +154,10 @@ bool StrategyRunner::restore(const StrategyCheckpoint& kept) {
 }
 
 void StrategyRunner::take_facts(Offset after) {
-  const StrategyFacts recorded = strategy_facts(*ports_.journal, ports_.account, after);
+  std::vector<ActionLog::Change> changes;
+  const StrategyFacts recorded = strategy_facts(*ports_.journal, ports_.account, after, [&](const Entry& entry) {
+    if (after == 0) actions_.take(entry, changes);
+  });
   for (const Message& fact : recorded.facts) {
     if (const auto* intent = std::get_if<StrategyIntent>(&fact)) models_.known_until(intent->anchor_closed_at);
     if (is_model_fact(fact)) models_.take_fact(fact);
@@ -199,20 +204,19 @@ void StrategyRunner::adopt_first() {
 std::vector<AnchorBar> StrategyRunner::learned(const StrategyVersionAdopted& version) {
   std::vector<AnchorBar> bars;
   if (version.after.ns == INT64_MIN) return bars;
-  const std::int64_t anchor_ns = strategy::compile(version.definition)->anchor_ns;
-  const auto& roles = version.definition.roles;
+  AnchorBuilder builder;
+  builder.adopt(version);
   read_tape(*ports_.bars, 1, [&](const Entry& entry) {
     for (const Event& event : entry.events) {
       const auto* bar = std::get_if<BarObserved>(&event.body);
-      if (!bar || bar->closed_at > version.after || bar->closed_at - bar->opened_at != anchor_ns) continue;
+      if (!bar || bar->closed_at > version.after) continue;
       const auto product = desk_ ? desk_->read_as(version.strategy, *bar) : bar->product;
-      for (const StrategyBinding& bound : version.bindings) {
-        const auto role = std::find(roles.begin(), roles.end(), bound.role);
-        if (bound.product == product && role != roles.end())
-          bars.push_back(strategy::anchor_bar_of(*bar, static_cast<std::uint32_t>(role - roles.begin())));
-      }
+      BarObserved read = *bar;
+      read.product = product.value_or(ProductId());
+      builder.take(read, bars);
     }
   });
+  builder.pass(version.after, bars);
   return bars;
 }
 
@@ -287,6 +291,7 @@ bool StrategyRunner::step() {
       for (const auto& member : members_) member->caught_up(ports_.files_at_start, learn_, record_);
       caught_up_ = true;
     }
+    if (!supervise_programs()) return false;
     trade_contracts();
     if (!begun_) return false;
     from = next_;
@@ -302,6 +307,7 @@ bool StrategyRunner::step() {
   std::lock_guard lock(mutex_);
   if (!begun_ || next_ != from) return true;  // somebody else took it meanwhile
   say_trouble("");
+  if (!follow_actions()) return true;
   take_piece(piece);
   return said_.empty();
 }
@@ -337,7 +343,7 @@ void StrategyRunner::take(const Entry& entry) {
       advise(*member, read);
       for (StrategyIntent& intent : member->take(read, learn_, record_)) {
         intent.tape = place;
-        said_.push_back({member.get(), std::move(intent)});
+        said_.push_back({member.get(), intent, member->completed_at(intent)});
       }
     }
   }
@@ -374,7 +380,7 @@ bool StrategyRunner::record_said() {
 
 bool StrategyRunner::record_one(const Said& said) {
   const StrategyIntent& intent = said.intent;
-  const std::int64_t age = ports_.now() - intent.anchor_closed_at;
+  const std::int64_t age = ports_.now() - said.completed_at;
   const bool late = intent.direction.value != 0 && age > late_after_bars * said.member->anchor_ns();
   const bool of_contract = desk_ && desk_->takes(intent);
   std::vector<Message> messages;
@@ -427,6 +433,41 @@ void StrategyRunner::record(SignalSourceId strategy, const Message& fact) {
   const Outcome outcome = recorded({fact}, producer_of(strategy));
   throw_if_not_recorded(outcome);
   facts_ = outcome.offset;
+}
+
+// ---- corporate actions and strategy programs
+
+void StrategyRunner::schedule_actions() {
+  for (const auto& member : members_)
+    for (const auto& [number, action] : actions_.actions) member->strategy().schedule(action);
+}
+
+// Called after bars were read and before they are taken. False if an action concerns bars that were already taken.
+bool StrategyRunner::follow_actions() {
+  bool in_time = true;
+  for (const ActionLog::Change& change : actions_.follow(*ports_.journal, ports_.account))
+    for (const auto& member : members_) {
+      Strategy& strategy = member->strategy();
+      if (!(change.withdrawn ? strategy.unschedule(change.action) : strategy.schedule(change.action))) in_time = false;
+    }
+  if (in_time) return true;
+  checkpoint_is_stale_ = true;
+  start_over("a split or dividend was recorded after its bars, so the bars are evaluated again");
+  return false;
+}
+
+// False if the account does not take an intent now. An alert that it refuses is offered again later.
+bool StrategyRunner::supervise_programs() {
+  if (!caught_up_) return true;
+  for (const auto& member : members_) {
+    for (const StrategyIntent& intent : member->supervise(steady_ms()))
+      said_.push_back({member.get(), intent, intent.anchor_closed_at});
+    std::erase_if(member->supervisor().alerts(), [&](AlertTriggered alert) {
+      alert.at = ports_.now();
+      return recorded({std::move(alert)}, producer_of(member->name())).accepted;
+    });
+  }
+  return record_said();
 }
 
 // ---- roles that trade contracts
@@ -510,9 +551,10 @@ std::vector<strategy::Subscriber> StrategyRunner::subscribers(SignalSourceId str
 
 void StrategyRunner::keep_place() {
   if (!begun_ || !caught_up_ || !said_.empty() || !models_.told().empty() || kept_at_ == next_ - 1) return;
-  StrategyCheckpoint checkpoint{facts_, next_ - 1, last_, {}, models_.state()};
+  StrategyCheckpoint checkpoint{facts_, next_ - 1, last_, {}, models_.state(), actions_};
   for (const auto& member : members_) checkpoint.members.push_back(member->checkpoint());
   keep_checkpoint(*ports_.journal, ports_.account, ports_.bars->shard(), checkpoint);
+  checkpoint_is_stale_ = false;
   kept_at_ = next_ - 1;
 }
 
@@ -583,6 +625,7 @@ std::vector<StrategyStatus> StrategyRunner::status() const {
     all.push_back({member->name(), strategy.version(), strategy.running(), member->file(), member->roles(),
                    Time{strategy.moment()}, strategy.counts(), member->late_openings, member->other_bars,
                    strategy.damping() ? strategy.damping()->counts().withheld : 0, member->mistakes()});
+    std::ranges::move(member->supervisor().problems(), std::back_inserter(all.back().mistakes));
   }
   return all;
 }

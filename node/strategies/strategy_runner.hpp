@@ -15,6 +15,8 @@
 //  - A role that trades contracts (contract_roller.hpp) goes on after each bar with what is recorded of it.
 //  - What models advise (model_registry.hpp) of a bar stands in the entry of the intent that it led to; where there is none, in
 //    one of its own, after all bars that are there.
+//  - Splits and dividends come from the account's log (action_log.hpp). If one is recorded after its bars, the tape is taken again.
+//  - A strategy program that fails stops only its own strategy (program_supervisor.hpp).
 #pragma once
 
 #include <condition_variable>
@@ -44,7 +46,7 @@ struct StrategyStatus {
   Time moment;                           // the last that was judged; ns INT64_MIN before the first bar
   Strategy::Counts counts;
   std::uint64_t late_openings = 0;       // said, too late to be sent
-  std::uint64_t other_bars = 0;          // of its products, of another length than its anchor
+  std::uint64_t other_bars = 0;          // of its products, neither of its anchor's length nor a fraction of it
   std::uint64_t withheld_by_model = 0;
   std::vector<std::string> mistakes;     // why the file as it is now was not taken
 };
@@ -95,6 +97,7 @@ class StrategyRunner {
   struct Said {
     StrategyMember* member;
     StrategyIntent intent;
+    Time completed_at;  // its anchor bar
   };
 
   void run();
@@ -110,6 +113,9 @@ class StrategyRunner {
   bool record_said();
   bool record_one(const Said& said);
   bool record_advice();
+  bool follow_actions();
+  void schedule_actions();
+  bool supervise_programs();
   void advise(const StrategyMember& member, const BarObserved& bar);
   void record(SignalSourceId strategy, const Message& fact);
   Outcome recorded(std::vector<Message> messages, const std::string& producer);
@@ -145,6 +151,8 @@ class StrategyRunner {
   Offset known_end_ = 0;
   Offset kept_at_ = 0;
   EntryPtr last_;              // of the tape, that was taken
+  ActionLog actions_;
+  bool checkpoint_is_stale_ = false;   // it was made without an action that came late
   std::deque<Said> said_;      // of the last entry, to be recorded
   std::optional<ContractRoller> desk_;         // where a role trades contracts
   std::unique_ptr<ShardReading> account_;    // as its log says, for the desk

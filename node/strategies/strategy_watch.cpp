@@ -1,5 +1,7 @@
 #include "node/strategies/strategy_watch.hpp"
 
+#include <filesystem>
+
 #include "messages/hex.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/sha256.hpp"
@@ -11,23 +13,37 @@ std::string hash_of(const std::optional<std::string>& content) {
   return content ? to_hex(sha256(std::as_bytes(std::span(*content)))) : std::string();
 }
 
+std::string stamps_of(const std::vector<std::string>& files) {
+  std::string stamps;
+  std::error_code missing;
+  for (const std::string& file : files)
+    stamps += std::to_string(std::filesystem::file_size(file, missing)) + '@' +
+              std::to_string(std::filesystem::last_write_time(file, missing).time_since_epoch().count()) + ' ';
+  return stamps;
+}
+
 }  // namespace
 
 StrategyWatch::StrategyWatch(std::string file, ParameterChoices choices) : file_(std::move(file)), choices_(std::move(choices)) {
   const auto content = read_if_there(file_);
   if (!content) throw StrategyFileError(file_, {{1, 1, "cannot be read. Check that the file exists and is readable", {}}});
-  program_ = load_strategy(*content, file_, choices_);
+  program_ = load_strategy(*content, file_, choices_, inputs_);
   seen_ = hash_of(content);
 }
 
 std::optional<StrategyWatch::Change> StrategyWatch::poll() {
   const auto content = read_if_there(file_);
   const std::string hash = hash_of(content);
-  if (hash == seen_) return std::nullopt;
-  seen_ = hash;
+  const std::string stamps = stamps_of(inputs_);
+  const bool same_inputs = std::exchange(inputs_seen_, stamps) == stamps;
+  const bool same_text = std::exchange(seen_, hash) == hash;
+  if (same_text && same_inputs) return std::nullopt;
+  const bool was_refused = std::exchange(refused_, true);
   if (!content) return Change{nullptr, {file_ + ":1:1: cannot be read"}};
   try {
-    program_ = load_strategy(*content, file_, choices_);
+    const strategy::ProgramPtr before = std::exchange(program_, load_strategy(*content, file_, choices_, inputs_));
+    refused_ = false;
+    if (same_text && !was_refused && before->extensions == program_->extensions) return std::nullopt;
     return Change{program_, {}};
   } catch (const StrategyFileError& error) {
     Change refused;

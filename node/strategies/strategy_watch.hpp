@@ -1,5 +1,5 @@
 // Notices that a strategy file has other content, and compiles it. A file is told apart by the hash of its bytes, not by its
-// time: one that was touched or written anew with the same content is no change.
+// time: one that was touched or written anew with the same content is no change. The files of its calendar and its program count too.
 #pragma once
 
 #include <optional>
@@ -27,7 +27,10 @@ class StrategyWatch {
   std::string file_;
   ParameterChoices choices_;
   std::string seen_;  // hash of the content; empty: it could not be read
+  std::vector<std::string> inputs_;
+  std::string inputs_seen_;  // their sizes and times, because a program's files may be too large to read every second
   strategy::ProgramPtr program_;
+  bool refused_ = false;
 };
 
 }  // namespace tally

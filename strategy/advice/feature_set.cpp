@@ -62,8 +62,9 @@ class Check {
 strategy::ProgramPtr compiled(const FeatureDefinition& definition, const Feature& feature, Check& check) {
   try {
     strategy::ProgramPtr program = strategy::compile(strategy_of(definition, feature.expression));
-    if (program->advices.empty()) return program;
-    check.wrong({"values." + feature.name, 0, "a feature cannot use the output of a model", {}});
+    if (program->advices.empty() && !program->reads_positions) return program;
+    const std::string used = program->reads_positions ? "the position of a strategy" : "the output of a model";
+    check.wrong({"values." + feature.name, 0, "a feature cannot use " + used, {}});
   } catch (const Mistakes& mistakes) {
     for (Mistake mistake : mistakes.found) {
       if (mistake.place.starts_with("rules.")) mistake.place = "values." + feature.name;

@@ -37,7 +37,9 @@ ParamsHash params_hash_of(const StrategyDefinition& definition) {
   return ParamsHash(hash_text(text));
 }
 
-std::string definition_hash_of(const StrategyDefinition& definition) {
+std::string definition_hash_of(const StrategyDefinition& definition) { return definition_hash_of(definition, {}); }
+
+std::string definition_hash_of(const StrategyDefinition& definition, const StrategyExtensions& extensions) {
   std::string text;
   const auto add = [&](std::string_view part) { text.append(part) += '\0'; };
   add(definition.strategy.text());
@@ -54,6 +56,14 @@ std::string definition_hash_of(const StrategyDefinition& definition) {
       add(*part);
   add(std::to_string(definition.rate_limit.openings));
   add(std::to_string(definition.rate_limit.per_ns));
+  for (const StrategyExits& exits : extensions.exits)
+    for (const std::string* part : {&exits.role, &exits.stop, &exits.take, &exits.trail, &exits.bars}) add(*part);
+  for (const StrategyHours& hours : extensions.calendar)
+    add(hours.day), add(std::to_string(hours.open)), add(std::to_string(hours.close));
+  if (const auto& program = extensions.program) {
+    for (const std::string& word : program->run) add(word);
+    add(std::to_string(program->lookback)), add(program->hash), add(program->runtime);
+  }
   return hash_text(text);
 }
 

@@ -50,8 +50,8 @@ bool Columns::suit(const Program& program) {
   const auto crossing_beside = [](const RoleProgram& rules) {
     return !rules.stop_loss_ratio.crossings.empty() || !rules.size_hint.crossings.empty() || !rules.confidence.crossings.empty();
   };
-  return std::ranges::none_of(program.streams, coarser) && std::ranges::none_of(program.slots, far_back) &&
-         std::ranges::none_of(program.roles, crossing_beside);
+  return !program.stepwise && std::ranges::none_of(program.streams, coarser) &&
+         std::ranges::none_of(program.slots, far_back) && std::ranges::none_of(program.roles, crossing_beside);
 }
 
 Columns::Columns(const Program& program)
@@ -76,6 +76,8 @@ Columns::Columns(const Program& program)
     const Slot& slot = program.slots[s];
     if (!slot.computed) use(slot.stream, slot.field, slots_[s].in_rule ? Use::numbers : Use::units);
   }
+  if (program.tracks_positions)
+    for (const RoleProgram& role : program.roles) use(role.role, Field::close, Use::units);
   for (const Computed& computed : program.computed) {
     if (is_exact_mean(computed)) use(computed.stream, computed.input, Use::units);
     else if (reads_one_series(computed.spec.kind().name)) use(computed.stream, computed.input, Use::numbers);
@@ -94,7 +96,6 @@ void Columns::SlotColumn::divide() {
 }
 
 void Columns::take(Memory& memory, std::span<const RoleColumns> roles, std::size_t from, std::size_t moments) {
-  compared_.clear();
   began_ = memory.positions_;
   for (std::size_t s = 0; s < slots_.size(); ++s) {
     const Memory::Ring& ring = memory.rings_[s];
@@ -167,6 +168,7 @@ void Columns::judge(const Memory& memory, const RoleProgram& role) {
   Holdings& holdings = holdings_[role.role];
   Column* results = results_[role.role].data();
   doubt_ = {};
+  compared_.clear();
   for (std::size_t i = 0; i < holdings.rules.size(); ++i) {
     const Routine& rule = *rules_of(role)[i];
     if (!rule) continue;
@@ -274,6 +276,14 @@ Bits Columns::evaluate(const Memory& memory, const Routine& routine, Column* res
       case Code::greater_of: both([](double a, double b) { return std::isnan(a) || a > b ? a : b; }); break;
       case Code::negate: alone([](double a) { return -a; }); break;
       case Code::absolute: alone([](double a) { return std::fabs(a); }); break;
+      case Code::logarithm:
+      case Code::square_root:
+        alone(instruction.code == Code::logarithm ? logarithm_of : square_root_of);
+        stack_[top - 1].finite = false;
+        break;
+      case Code::choose:
+      case Code::divide_in_branch:
+      case Code::position: throw std::logic_error("a stepwise program cannot be evaluated in columns");
       case Code::less: compared([](const ColumnOrder& order) { return order.less; }); break;
       case Code::less_or_equal: compared([](const ColumnOrder& order) { return ~order.greater; }); break;
       case Code::greater: compared([](const ColumnOrder& order) { return order.greater; }); break;

@@ -12,9 +12,6 @@
 
 namespace tally::strategy {
 
-// Which rules of a role hold, as a sum.
-enum Holding : int { long_holds = 1, short_holds = 2, exit_holds = 4, flat_holds = 8 };
-
 // The bars of a role. What nobody reads may be null.
 struct RoleColumns {
   indicators::BarColumns numbers;
@@ -124,7 +121,7 @@ class Columns {
   std::vector<Crossing> crossings_;
   std::vector<std::vector<Column>> results_;  // by role: one an instruction of its rules
   std::vector<Operand> stack_;
-  std::vector<Compared> compared_;            // since the last take()
+  std::vector<Compared> compared_;            // of the role that is being judged
   Bits doubt_;                                // moments in which something that was compared is not known
   std::vector<Holdings> holdings_;            // by role
   std::vector<std::uint64_t> began_;          // Memory::positions_ before the first moment

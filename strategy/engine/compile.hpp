@@ -14,11 +14,16 @@ StrategyDefinition bind(StrategyDefinition definition, const std::map<std::strin
 
 // Throws Mistakes with everything that is wrong, one for each expression at most.
 ProgramPtr compile(const StrategyDefinition& definition);
+ProgramPtr compile(const StrategyDefinition& definition, const StrategyExtensions& extensions);
+ProgramPtr compile(const StrategyVersionAdopted& version);
+// `program` with another name, anchor or parameter values. It keeps its extensions, damper and directory.
+ProgramPtr recompile(const Program& program, const StrategyDefinition& definition);
 
 // 64 bits of FNV-1a over "name=value\n" of all parameters, by name, as 16 hex digits.
 ParamsHash params_hash_of(const StrategyDefinition& definition);
 
 // The same of everything that the definition says, parameters included.
 std::string definition_hash_of(const StrategyDefinition& definition);
+std::string definition_hash_of(const StrategyDefinition& definition, const StrategyExtensions& extensions);
 
 }  // namespace tally::strategy

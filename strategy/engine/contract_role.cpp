@@ -47,6 +47,7 @@ bool must_leave(const ContractRole& role, const ContractOutlook& outlook) {
 void evolve(ContractRole& role, const StrategyIntent& said) {
   if (said.product == role.underlying) {
     role.wish = said;
+    role.interrupted = false;
     role.choice = said.direction.value == 0 ? ContractChoice::none : ContractChoice::wanted;
     role.chosen_at = said.anchor_closed_at;
     return;
@@ -54,6 +55,7 @@ void evolve(ContractRole& role, const StrategyIntent& said) {
   if (!is_contract_of(role.underlying, said.product)) return;
   role.contract = said.product;
   role.told = said.direction;
+  role.interrupted = said.direction.value == 0 && said.rule == roll_rule;
   if (said.direction.value != 0) role.choice = ContractChoice::none;
 }
 

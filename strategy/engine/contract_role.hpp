@@ -10,7 +10,7 @@
 //              last one stopped, and a step that is taken twice changes nothing the second time
 //   one        a direction is said in a contract only when nobody whom it reaches holds another one
 //   rejected   where no contract is found nothing is opened; what is held stays while the strategy wishes for it, but not beyond
-//              the contract's end
+//              the contract's end. It is opened again once another contract is found
 //   way out    leaving waits for nothing
 #pragma once
 
@@ -51,6 +51,7 @@ struct ContractRole {
   boost::container::flat_set<SubscriptionId> moved;  // were told to trade `next`
   ProductId contract;                                // where a direction was said last
   Direction told;                                    // this one
+  bool interrupted = false;                          // a roll left `contract`, and the strategy still wants its position
 };
 
 // What is recorded of the role, in its order. Other facts change nothing.

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "market/bars/timeframe.hpp"
+#include "market/calendar/trading_calendar.hpp"
 #include "strategy/engine/program.hpp"
 #include "messages/nearest_name.hpp"
 
@@ -17,7 +18,8 @@ bool holds(const Names& names, std::string_view name) {
 
 class Check {
  public:
-  explicit Check(const StrategyDefinition& definition) : definition_(definition) {}
+  Check(const StrategyDefinition& definition, const StrategyExtensions& extensions)
+      : definition_(definition), extensions_(extensions) {}
 
   std::vector<Mistake> all() {
     if (definition_.strategy.empty()) wrong("strategy", "a strategy needs a name");
@@ -25,7 +27,9 @@ class Check {
     timeframes();
     parameters();
     indicators();
-    rules();
+    if (extensions_.program) program(*extensions_.program);
+    else rules();
+    calendar();
     if (definition_.rate_limit.openings > 0 && definition_.rate_limit.per_ns <= 0)
       wrong("rate_limit.per", "must be a positive duration");
     return std::move(found_);
@@ -81,10 +85,10 @@ class Check {
       const std::string& text = definition_.timeframes[i];
       const std::string place = "timeframes.coarser[" + std::to_string(i) + ']';
       try {
-        bars::Timeframe::parse(text);
+        bars::Timeframe::of_strategy(text, "");
         const std::int64_t length = bars::bar_length_of(text);
         if (!taken.insert(text).second) wrong(place, "'" + text + "' is listed twice");
-        else if (anchor > 0 && (length <= anchor || length % anchor != 0))
+        else if (anchor > 0 && (length <= anchor || length % anchor != 0 || anchor > ns_per_day))
           wrong(place, "'" + text + "' must be a higher multiple of the anchor timeframe " + definition_.anchor);
       } catch (const bars::TimeframeError& error) {
         wrong(place, error.what());
@@ -114,7 +118,7 @@ class Check {
     std::set<std::string> taken;
     for (const StrategyRules& rules : definition_.rules) {
       const std::string place = "rules." + rules.role;
-      if (!holds(definition_.roles, rules.role)) {
+      if (rules.role != every_role && !holds(definition_.roles, rules.role)) {
         const std::vector<std::string_view> known(definition_.roles.begin(), definition_.roles.end());
         wrong(place, "'" + rules.role + "' is not a product name (role) listed under 'universe' in the strategy "
             "file", nearest_name(rules.role, known));
@@ -126,13 +130,35 @@ class Check {
     }
   }
 
+  void program(const StrategyProgram& program) {
+    constexpr std::size_t window_max = 2'000'000;
+    if (!definition_.rules.empty()) wrong("rules", "a strategy has either rules or a program. Remove one of them");
+    if (!definition_.indicators.empty()) wrong("indicators", "a program computes its own indicators. Remove these");
+    if (!definition_.timeframes.empty()) wrong("timeframes.coarser", "a program receives only anchor bars. Resample them in it");
+    if (!extensions_.exits.empty()) wrong("exits", "exits apply only to rules. Let the program signal 0 instead");
+    if (program.run.empty()) wrong("program.run", "must name a command, such as [python3, -m, tallystick, my.py]");
+    if (program.lookback == 0 || program.lookback * definition_.roles.size() > window_max)
+      wrong("program.lookback", "must be at least 1, and lookback x roles must be at most " + std::to_string(window_max));
+  }
+
+  void calendar() {
+    try {
+      static_cast<void>(TradingCalendar(extensions_.calendar));
+    } catch (const ZoneError& error) {
+      wrong("calendar", error.what());
+    }
+  }
+
   const StrategyDefinition& definition_;
+  const StrategyExtensions& extensions_;
   std::vector<Mistake> found_;
   std::set<std::string> names_;  // roles and indicators
 };
 
 }  // namespace
 
-std::vector<Mistake> check_definition(const StrategyDefinition& definition) { return Check(definition).all(); }
+std::vector<Mistake> check_definition(const StrategyDefinition& definition, const StrategyExtensions& extensions) {
+  return Check(definition, extensions).all();
+}
 
 }  // namespace tally::strategy

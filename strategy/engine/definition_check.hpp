@@ -6,6 +6,6 @@
 
 namespace tally::strategy {
 
-std::vector<Mistake> check_definition(const StrategyDefinition& definition);
+std::vector<Mistake> check_definition(const StrategyDefinition& definition, const StrategyExtensions& extensions = {});
 
 }  // namespace tally::strategy

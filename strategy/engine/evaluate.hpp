@@ -17,6 +17,9 @@ struct Evaluated {
 
 inline constexpr double unknown = std::numeric_limits<double>::quiet_NaN();
 
+inline double logarithm_of(double value) { return value > 0 ? std::log(value) : unknown; }
+inline double square_root_of(double value) { return value >= 0 ? std::sqrt(value) : unknown; }
+
 // `read(instruction)` gives the number of a slot or an advice; `cross(instruction, a, b, known)` whether a crosses b, and makes
 // `known` false where one of its numbers is not.
 //
@@ -43,6 +46,7 @@ Evaluated evaluate(const Routine& routine, const Read& read, const Cross& cross)
         break;
       case Code::slot:
       case Code::advice:
+      case Code::position:
         stack[top++] = read(instruction);
         break;
       case Code::add:
@@ -57,6 +61,19 @@ Evaluated evaluate(const Routine& routine, const Read& read, const Cross& cross)
       case Code::divide:
         known = known && std::isfinite(stack[top - 1]) && stack[top - 1] != 0;
         both([](double a, double b) { return a / b; });
+        break;
+      case Code::divide_in_branch:
+        both([](double a, double b) { return std::isfinite(b) && b != 0 ? a / b : unknown; });
+        break;
+      case Code::choose:
+        top -= 2;
+        stack[top - 1] = stack[top - 1] != 0 ? stack[top] : stack[top + 1];
+        break;
+      case Code::logarithm:
+        stack[top - 1] = logarithm_of(stack[top - 1]);
+        break;
+      case Code::square_root:
+        stack[top - 1] = square_root_of(stack[top - 1]);
         break;
       case Code::smaller:
         both([](double a, double b) { return std::isnan(a) || a < b ? a : b; });

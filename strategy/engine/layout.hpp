@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <bit>
 
+#include "strategy/engine/mistake.hpp"
 #include "strategy/engine/program.hpp"
 
 namespace tally::strategy {
@@ -18,19 +19,24 @@ class Layout {
   // `timeframe` is the anchor's or one of the definition's.
   std::uint32_t stream(std::uint32_t role, const std::string& timeframe) {
     for (std::uint32_t i = 0; i < program_.streams.size(); ++i)
-      if (program_.streams[i].role == role && program_.streams[i].timeframe == timeframe) return i;
-    const std::string& zone = program_.definition.zone;
-    const bool of_days = timeframe == "1d" && !zone.empty();
-    program_.streams.push_back(
-        {role, bars::Timeframe::parse(timeframe, of_days ? std::optional(Zone(zone)) : std::nullopt), timeframe});
-    return static_cast<std::uint32_t>(program_.streams.size() - 1);
+      if (const Stream& known = program_.streams[i]; known.role == role && !known.derived && known.timeframe == timeframe) return i;
+    program_.streams.push_back({role, bars::Timeframe::of_strategy(timeframe, program_.definition.zone), timeframe});
+    return last(program_.streams);
   }
+
+  // The streams of derived series. Ask for one after all that it reads.
+  std::uint32_t expression(Routine input, const std::vector<std::uint32_t>& roles, std::uint32_t role,
+                           const std::string& timeframe);
+  std::uint32_t rank(std::vector<Routine> inputs);  // that of the first role
+  std::uint32_t clock(ClockField field);
+  std::uint32_t session_vwap(std::uint32_t role);
 
   std::uint32_t computed(std::uint32_t stream, const indicators::Spec& spec, Field input) {
     const auto same = [&](const Computed& c) { return c.stream == stream && c.spec == spec && c.input == input; };
     const auto found = std::find_if(program_.computed.begin(), program_.computed.end(), same);
-    if (found == program_.computed.end()) return program_.computed.push_back({stream, spec, input}), last(program_.computed);
-    return static_cast<std::uint32_t>(found - program_.computed.begin());
+    if (found != program_.computed.end()) return static_cast<std::uint32_t>(found - program_.computed.begin());
+    program_.computed.push_back({stream, spec, input, program_.streams[stream].derived});
+    return last(program_.computed);
   }
 
   // Slots of a bar's field, or of an indicator's output, deep enough to look `back` bars back.
@@ -52,15 +58,15 @@ class Layout {
 
   std::uint32_t crossing() { return program_.crossings++; }
 
-  // Gives every slot its cells. After the last one was asked for.
-  void finish() {
-    for (Slot& slot : program_.slots) {
-      slot.base = program_.cells;
-      program_.cells += slot.mask + 1;
-    }
-  }
+  // Gives every slot its cells. After the last one was asked for. Throws Mistakes if they are too many.
+  void finish();
 
  private:
+  static constexpr std::uint64_t cells_max = 50'000'000;
+
+  std::uint32_t derived_stream(std::uint32_t role, const std::string& timeframe);
+  void keep_history(Derived& derived);
+
   template <class Items>
   static std::uint32_t last(const Items& items) {
     return static_cast<std::uint32_t>(items.size() - 1);

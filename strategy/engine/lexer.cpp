@@ -2,6 +2,8 @@
 
 #include <charconv>
 
+#include "market/calendar/trading_calendar.hpp"
+
 namespace tally::strategy {
 namespace {
 
@@ -50,6 +52,8 @@ class Lexer {
 
   Token number() {
     const std::size_t begin = at_;
+    if (const std::size_t colon = text_.find_first_not_of("0123456789", at_); colon < text_.size() && text_[colon] == ':')
+      return time_of_day(colon);
     while (at_ < text_.size() && (is_digit(text_[at_]) || is_letter(text_[at_]) || text_[at_] == '.')) ++at_;
     const std::string_view written = text_.substr(begin, at_ - begin);
     double value = 0;
@@ -57,6 +61,16 @@ class Lexer {
     if (code != std::errc() || end != written.data() + written.size() || written.back() == '.')
       throw ExpressionError(begin, "'" + std::string(written) + "' is not a valid number");
     return {TokenKind::number, written, begin, value};
+  }
+
+  // "09:30" is the number of minutes after midnight.
+  Token time_of_day(std::size_t colon) {
+    const std::size_t begin = at_;
+    word(colon + 1);
+    const std::string_view written = text_.substr(begin, at_ - begin);
+    const auto minutes = minutes_of_day(written);
+    if (!minutes) throw ExpressionError(begin, "'" + std::string(written) + "' is not a time of day, such as 09:30");
+    return {TokenKind::number, written, begin, static_cast<double>(*minutes)};
   }
 
   Token quoted(char quote) {

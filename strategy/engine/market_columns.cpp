@@ -88,9 +88,14 @@ const double* MarketColumns::column(std::uint32_t series, Field field) {
 
 void MarketColumns::list(std::span<const std::uint32_t> series_of_role, std::vector<AnchorBar>& bars) const {
   bars.clear();
+  std::vector<std::vector<std::uint32_t>> roles_of_series;
+  for (std::uint32_t role = 0; role < series_of_role.size(); ++role) {
+    if (series_of_role[role] >= roles_of_series.size()) roles_of_series.resize(series_of_role[role] + std::size_t{1});
+    roles_of_series[series_of_role[role]].push_back(role);
+  }
   for (std::size_t i = 0; i < bars_.size(); ++i)
-    for (std::uint32_t role = 0; role < series_of_role.size(); ++role)
-      if (series_of_role[role] == series_of_bar_[i]) bars.push_back(anchor_bar_of(bars_[i], role));
+    if (series_of_bar_[i] < roles_of_series.size())
+      for (const std::uint32_t role : roles_of_series[series_of_bar_[i]]) bars.push_back(anchor_bar_of(bars_[i], role));
 }
 
 }  // namespace tally::strategy

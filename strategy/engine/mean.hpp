@@ -12,7 +12,7 @@
 namespace tally::strategy {
 
 inline bool is_exact_mean(const Computed& computed) {
-  return computed.spec.kind().name == "sma" && computed.input != Field::volume;
+  return computed.spec.kind().name == "sma" && computed.input != Field::volume && !computed.of_derived;
 }
 
 class ExactMean final : public indicators::Indicator {
@@ -41,6 +41,10 @@ class ExactMean final : public indicators::Indicator {
   }
   std::size_t period() const { return static_cast<std::size_t>(period_); }
   std::size_t missing() const { return mean_.missing(); }  // prices, until there is a mean
+  void rescale(indicators::Scale prices) override {
+    mean_.rescale(prices);
+    take_value();
+  }
   void write_state(indicators::StateWriter& out) const override { out(mean_); }
   void read_state(indicators::StateReader& in) override {
     in(mean_);

@@ -9,10 +9,12 @@
 
 #include "market/bars/resampler.hpp"
 #include "strategy/engine/evaluate.hpp"
+#include "strategy/engine/step_clock.hpp"
 
 namespace tally::strategy {
 
 class ExactMean;
+struct Position;
 
 class Memory {
  public:
@@ -20,6 +22,15 @@ class Memory {
 
   // An anchor bar of `role`, which closed at closed_at.
   void take(std::uint32_t role, std::int64_t closed_at, const indicators::Bar& bar);
+
+  // Computes the derived series of the time step whose bars were taken last. The next evaluate() or later bar does so too.
+  void end_step();
+
+  // Converts everything that depends on the role's earlier bars. Call it between two time steps.
+  void split(std::uint32_t role, indicators::Scale prices);
+
+  // Sets the role's position variables for the next evaluations. They are not part of the state.
+  void show_position(std::uint32_t role, const Position& position);
 
   // Evaluates in full, without short cuts, so that each crossing sees each anchor bar.
   Evaluated evaluate(const Routine& routine);
@@ -42,6 +53,11 @@ class Memory {
       if constexpr (Visitor::reads) indicator->read_state(visit);
       else indicator->write_state(visit);
     }
+    if (self.clock_) visit(*self.clock_);
+    if (self.pushed_at_.empty()) return;
+    visit(self.step_, self.step_is_open_);
+    for (auto& at : self.pushed_at_) visit(at);
+    for (auto& sums : self.sessions_) visit(sums.session, sums.money, sums.volume, sums.price, sums.last_volume);
   }
 
  private:
@@ -64,6 +80,12 @@ class Memory {
     ExactMean* mean;  // the same; null: it is something else
     Field input;
     std::vector<OutputCells> outputs;
+    std::uint32_t computed;  // its index in the program
+  };
+  struct SessionSums {
+    std::int64_t session = INT64_MIN;
+    double money = 0, volume = 0;
+    double price = 0, last_volume = 0;  // of the last bar, which end_step() adds
   };
   struct StreamWork {
     std::optional<Coarsener> coarsener;
@@ -83,8 +105,19 @@ class Memory {
     const Ring& ring = rings_[from.index];
     return cells_[ring.base + ((positions_[ring.stream] - from.back) & ring.mask)];
   }
-  double read(const Instruction& from) const { return from.code == Code::advice ? advices_[from.index] : slot(from); }
+  double read(const Instruction& from) const {
+    return from.code == Code::slot ? slot(from) : from.code == Code::advice ? advices_[from.index] : position_values_[from.index];
+  }
+  void take_coarser(std::uint32_t stream, std::int64_t closed_at, const indicators::Bar& bar);
   bool cross(const Instruction& at, double a, double b, bool& known);
+
+  // derived.cpp
+  double input_of(const Routine& routine, std::uint32_t stream, std::uint32_t back) const;
+  void push_value(std::uint32_t stream, double value);
+  void push_ranks(const Derived& rank);
+  double session_vwap(std::uint32_t role);
+  void rescale(std::uint32_t stream, indicators::Scale prices);
+  void recompute(const Derived& derived);
 
   ProgramPtr program_;
   std::vector<std::unique_ptr<indicators::Indicator>> indicators_;
@@ -95,6 +128,14 @@ class Memory {
   std::vector<double> cells_;
   std::vector<Crossing> crossings_;
   std::vector<double> advices_;
+  std::vector<double> position_values_;
+  std::optional<StepClock> clock_;  // if something depends on the date or the time
+  // These are used only if the program has derived series.
+  std::int64_t step_ = INT64_MIN;
+  bool step_is_open_ = false;
+  std::vector<std::int64_t> pushed_at_;  // by stream: the time step of its last bar
+  std::vector<SessionSums> sessions_;    // by role
+  std::vector<std::pair<double, std::uint32_t>> ranking_;
 };
 
 }  // namespace tally::strategy

@@ -19,13 +19,19 @@ double double_of(ParameterValue value) {
   return number;
 }
 
-bool is_series(const Expression& of) {
-  return of.kind == Expression::Kind::reference && !of.called && of.names.size() == 1 && !of.timeframe &&
-         of.bars_back.empty() && field_of(of.names[0].text);
+// "high" or "leader.high"
+std::optional<Field> plain_field_of(const Expression& of) {
+  const bool plain = of.kind == Expression::Kind::reference && !of.called && of.names.size() <= 2 && !of.timeframe;
+  return plain && of.bars_back.empty() ? field_of(of.names.back().text) : std::nullopt;
+}
+
+bool reads_series(const Expression& of) {
+  return of.kind == Expression::Kind::reference || std::ranges::any_of(of.operands, reads_series);
 }
 
 [[noreturn]] void no_such_function(const Word& head) {
   std::vector<std::string_view> known(function_names.begin(), function_names.end());
+  known.insert(known.end(), unreserved_functions.begin(), unreserved_functions.end());
   for (const Kind& kind : indicators::kinds()) known.push_back(kind.name);
   std::string better = nearest_name(head.text, known);
   try {
@@ -52,9 +58,10 @@ std::optional<std::uint32_t> Names::role_named(const Word& word) const {
 }
 
 void Names::unknown(const Word& word, bool may_be_role) const {
-  if (kind_named(word.text) || is_among(function_names, word.text))
+  if (!role_named(word) && (kind_named(word.text) || is_function(word.text)))
     throw ExpressionError(word.at, quoted(word.text) + " requires arguments",
-                          kind_named(word.text) ? Spec::parse(word.text).text() : word.text + "(a, b)");
+                          kind_named(word.text) ? Spec::parse(word.text).text()
+                                                : word.text + (is_among(function_names, word.text) ? "(a, b)" : "(x)"));
   if (may_be_role && role_named(word))
     throw ExpressionError(word.at, quoted(word.text) + " is a role (a strategy's name for a product), not a price "
         "series", word.text + ".close");
@@ -63,12 +70,16 @@ void Names::unknown(const Word& word, bool may_be_role) const {
   std::vector<std::string_view> known(field_names.begin(), field_names.end());
   for (const StrategyIndicator& indicator : definition_.indicators) known.push_back(indicator.name);
   if (may_be_role) known.insert(known.end(), definition_.roles.begin(), definition_.roles.end());
+  known.insert(known.end(), position_names.begin(), position_names.end());
+  known.insert(known.end(), clock_names.begin(), clock_names.end());
+  known.push_back(session_vwap_name);
   throw ExpressionError(word.at, quoted(word.text) + " is not defined", nearest_name(word.text, known));
 }
 
 std::string Names::timeframe_of(const Expression& of) const {
   const StrategyDefinition& definition = definition_;
-  if (!of.timeframe || of.timeframe->text == definition.anchor) return definition.anchor;
+  if (!of.timeframe) return reading_.timeframe.empty() ? definition.anchor : reading_.timeframe;
+  if (of.timeframe->text == definition.anchor) return definition.anchor;
   if (is_among(definition.timeframes, of.timeframe->text)) return of.timeframe->text;
   std::vector<std::string_view> known(definition.timeframes.begin(), definition.timeframes.end());
   known.push_back(definition.anchor);
@@ -76,7 +87,7 @@ std::string Names::timeframe_of(const Expression& of) const {
                         nearest_name(of.timeframe->text, known));
 }
 
-// [ role "." ] kind "(" [ series "," ] numbers ")" [ "@" timeframe ] [ "." output ], whether it is used or only named.
+// [ role "." ] kind "(" [ input "," ] numbers ")" [ "@" timeframe ] [ "." output ], whether it is used or only named.
 Meant Names::meant_by_call(const Expression& of, std::uint32_t role) const {
   if (of.names.size() > 2) throw ExpressionError(of.names[1].at, "expected an indicator or role.indicator before '('");
   if (of.names.size() == 2) {
@@ -92,16 +103,16 @@ Meant Names::meant_by_call(const Expression& of, std::uint32_t role) const {
   const Word& head = of.names.back();
   const Kind* kind = kind_named(head.text);
   if (!kind) no_such_function(head);
-  Field input = Field::close;
-  std::size_t first = 0;
-  if (!of.operands.empty() && is_series(of.operands[0])) {
-    if (!reads_one_series(kind->name))
-      throw ExpressionError(of.operands[0].at, quoted(kind->name) + " uses whole bars and takes no series argument",
-                            kind->shape());
-    input = *field_of(of.operands[0].names[0].text);
-    first = 1;
+  const Expression* const input = !of.operands.empty() && reads_series(of.operands[0]) ? &of.operands[0] : nullptr;
+  if (input && !reads_one_series(kind->name))
+    throw ExpressionError(input->at, quoted(kind->name) + " uses whole bars and takes no series argument", kind->shape());
+  Meant meant{role, timeframe_of(of), spec_of(*kind, of, input ? 1 : 0)};
+  if (input) {
+    const auto field = plain_field_of(*input);
+    const auto owner = !field ? std::nullopt : input->names.size() == 2 ? role_named(input->names[0]) : std::optional(role);
+    if (owner) meant.role = *owner, meant.input = *field;
+    else meant.argument = input;
   }
-  Meant meant{role, timeframe_of(of), spec_of(*kind, of, first), input};
   if (of.output) choose_output(meant, *of.output);
   return meant;
 }

@@ -23,6 +23,10 @@ enum class Code : std::uint8_t {
   less, less_or_equal, greater, greater_or_equal, equal, unequal,
   and_, or_, not_,
   crosses_above, crosses_below,  // with crossing `index`
+  logarithm, square_root,
+  choose,             // if(condition, a, b)
+  divide_in_branch,   // of `choose`: a division by zero matters only if its branch is chosen
+  position,           // pushes position variable `index`, which is role * position_names.size() + variable
 };
 
 struct Instruction {
@@ -55,6 +59,7 @@ struct Stream {
   std::uint32_t role = 0;
   std::optional<bars::Timeframe> coarser;  // none: the anchor's own bars
   std::string timeframe;
+  bool derived = false;  // it takes the values of a Derived as its closes, instead of bars
 };
 
 // One indicator over a stream. A mean of closes is exact: see mean.hpp.
@@ -62,6 +67,7 @@ struct Computed {
   std::uint32_t stream = 0;
   indicators::Spec spec;
   Field input = Field::close;  // for those of one series
+  bool of_derived = false;     // its stream is derived
 };
 
 // A ring of the last values of one series or output. Its cells begin at `base`; there are mask + 1, a power of two.
@@ -74,16 +80,33 @@ struct Slot {
   Field field = Field::close;
 };
 
+// A series that is computed at the end of a time step. It reads only bars and the series before it in Program::derived.
+struct Derived {
+  enum class Kind : std::uint8_t { expression, rank, clock, session_vwap };
+
+  Kind kind = Kind::expression;
+  std::uint32_t stream = 0;               // a rank has one stream per role, starting here
+  std::vector<Routine> inputs{};          // one for an expression, one per role for a rank
+  std::vector<std::uint32_t> triggers{};  // it gets a value if each of these streams got one in this step
+  std::vector<std::uint32_t> roles{};     // whose bars an expression reads
+  ClockField clock = ClockField::minute_of_day;
+  std::uint32_t history = 0;              // values of an expression that are recomputed after a split
+};
+
 struct Advice {
   std::string name;
   double standard = 0;
 };
 
+// Which rules of a role hold, as a sum.
+enum Holding : int { long_holds = 1, short_holds = 2, exit_holds = 4, flat_holds = 8 };
+
 struct RoleProgram {
   bool judged = false;          // has rules
   std::uint32_t role = 0;
-  std::uint32_t roles_read = 0;  // bit a role, its own included
+  std::vector<std::uint32_t> others_read;  // roles whose bars its rules need in a time step, besides its own
   Routine long_when, short_when, exit_when, flat_when, stop_loss_ratio, size_hint, confidence;
+  std::array<Routine, exit_names.size()> exits;  // indexed by Exit
 };
 
 struct Program {
@@ -99,11 +122,19 @@ struct Program {
   std::uint32_t crossings = 0;
   std::vector<RoleProgram> roles;  // one a role, in the order of the definition
   std::optional<StrategyDamper> damper;  // beside the rules, see damping.hpp
+  StrategyExtensions extensions;
+  std::string directory;           // of its file, if it was loaded from one; it is not part of a version
+  std::vector<Derived> derived;
+  bool tracks_positions = false;   // it has exits or position variables, or it is a strategy program
+  bool reads_positions = false;
+  bool stepwise = false;           // it cannot be evaluated in columns
+  bool exits_first = false;        // within a time step; otherwise intents are in the order of the roles
 };
 using ProgramPtr = std::shared_ptr<const Program>;
 
-inline constexpr std::size_t roles_max = 32;
-inline constexpr std::size_t stack_max = 64;
+inline constexpr std::size_t roles_max = 2'000;
+inline constexpr std::string_view every_role = "*";
+inline constexpr std::size_t stack_max = 96;
 inline constexpr std::uint32_t bars_back_max = 10'000;
 
 }  // namespace tally::strategy

@@ -46,8 +46,8 @@ std::optional<std::string> Strategy::objection_to(const Program& program, const 
     if (roles_[role].direction == 0) continue;
     const std::string& held = program_->definition.roles[role];
     const StrategyBinding* binding = binding_of(bindings, held);
-    const bool has_rules =
-        std::any_of(next.rules.begin(), next.rules.end(), [&](const StrategyRules& r) { return r.role == held; });
+    const auto kept = std::ranges::find(next.roles, held);
+    const bool has_rules = kept != next.roles.end() && program.roles[static_cast<std::size_t>(kept - next.roles.begin())].judged;
     if (!has_rules || binding->product != roles_[role].product)
       return "role '" + held + "' is not flat, and the new version " +
              (has_rules ? "binds it to another product" : "has no rules for it");
@@ -58,13 +58,17 @@ std::optional<std::string> Strategy::objection_to(const Program& program, const 
 StrategyVersionAdopted Strategy::adoption_of(const Program& program, std::vector<StrategyBinding> bindings) const {
   TALLY_ASSERT(between_moments());
   if (const auto objection = objection_to(program, bindings)) throw std::invalid_argument(*objection);
-  return {name_, version_ + 1, program.params_hash, program.definition, std::move(bindings), Time{moment_}, program.damper};
+  const auto extensions = program.extensions == StrategyExtensions{} ? std::nullopt : std::optional(program.extensions);
+  return {name_,         version_ + 1,   program.params_hash, program.definition, std::move(bindings),
+          Time{moment_}, program.damper, extensions};
 }
 
 void Strategy::adopt(const StrategyVersionAdopted& version, std::span<const AnchorBar> warm_up) {
   if (version.version <= version_) return;
   end_moment();  // when the tape is taken again: where the next bar ended it and was none itself
-  strategy::ProgramPtr program = strategy::compile(version.definition);
+  strategy::ProgramPtr program = strategy::compile(version);
+  if (program->extensions.program && !evaluators_)
+    throw std::invalid_argument("strategy '" + std::string(name_.text()) + "' is a program, and this command supports only rules");
   std::vector<Role> roles(program->roles.size());
   for (std::uint32_t i = 0; i < roles.size(); ++i) {
     if (const auto before = role_named(program->definition.roles[i])) roles[i] = roles_[*before];
@@ -72,21 +76,27 @@ void Strategy::adopt(const StrategyVersionAdopted& version, std::span<const Anch
     const StrategyBinding* binding = binding_of(version.bindings, program->definition.roles[i]);
     if (binding) roles[i].product = binding->product;
   }
+  carry_positions(*program, roles, version.after);
   version_ = version.version;
   program_ = std::move(program);
   roles_ = std::move(roles);
   memory_.emplace(program_);
   columns_.reset();
   rate_.limit_to(program_->definition.rate_limit);
-  all_roles_ = static_cast<std::uint32_t>((std::uint64_t{1} << roles_.size()) - 1);
+  run_.reset();
+  if (program_->extensions.program) run_.emplace(program_, evaluators_);
+  diverged_at_ = INT64_MIN;
+  seek_actions();
   present_ = 0;
   if (version.damper && !damping_) begin_damping();
   if (damping_) damping_->damp_by(version.damper);
   quiet_until_ = version.after.ns;
   moment_ = INT64_MIN;
+  batches_ = true;
   for (const AnchorBar& bar : warm_up)
     if (bar.closed_at <= version.after.ns) advance({&bar, 1});
   end_moment();
+  batches_ = false;
   moment_ = version.after.ns;
 }
 
@@ -99,6 +109,7 @@ StrategySwitched Strategy::switching_of(const IdempotencyKey& key, OperatorId by
 void Strategy::record(const StrategySwitched& switched) {
   if (!between_moments() && moment_ <= switched.after.ns) end_moment();  // only when the tape is taken again, as in adopt
   running_ = switched.running;
+  if (running_) diverged_at_ = INT64_MIN;
 }
 
 void Strategy::heed(std::shared_ptr<const strategy::AdviceBook> advice, bool awaited) {
@@ -115,7 +126,11 @@ void Strategy::begin_damping() {
 void Strategy::record(const StrategyIntent& said) {
   if (damping_) return damping_->record(said);  // its rules say again what they wished for when the tape is taken again
   const auto index = role_named(said.role);
-  if (!index || said.anchor_closed_at.ns <= roles_[*index].said_at) return;
+  if (!index) return;
+  const bool by_exit = strategy::word_among<strategy::Exit>(strategy::exit_names, said.rule).has_value();
+  if (!positions_.empty() && positions_[*index].expect({said.anchor_closed_at.ns, said.direction.value, by_exit}))
+    recorded_until_ = std::max(recorded_until_, said.anchor_closed_at.ns);
+  if (said.anchor_closed_at.ns <= roles_[*index].said_at) return;
   roles_[*index].direction = said.direction.value;
   roles_[*index].said_at = said.anchor_closed_at.ns;
   if (said.direction.value != 0) rate_.count(said.anchor_closed_at.ns);
@@ -155,7 +170,16 @@ void Strategy::forget_words() {
   said_ = 0;
 }
 
-void Strategy::drop_spare_words() { intents_.resize(said_); }
+void Strategy::drop_spare_words() {
+  intents_.resize(said_);
+  put_exits_first();
+}
+
+void Strategy::put_exits_first() {
+  if (!program_ || !program_->exits_first || said_ < 2) return;
+  const auto order = [](const StrategyIntent& intent) { return std::pair(intent.anchor_closed_at, intent.direction.value != 0); };
+  std::ranges::stable_sort(std::span(intents_).first(said_), {}, order);
+}
 
 void Strategy::take(const AnchorBar& bar) {
   if (bar.role >= roles_.size())
@@ -169,19 +193,35 @@ void Strategy::take(const AnchorBar& bar) {
     ++counts_.bars_without_price;
     return;
   }
+  if (bar.closed_at > next_action_due_) apply_actions(bar.closed_at);
   moment_ = bar.closed_at;
   role.last_bar = bar.closed_at;
-  present_ |= 1u << bar.role;
+  ++present_;
+  if (run_) return run_->add(bar.role, bar.bar);
   memory_->take(bar.role, bar.closed_at, bar.bar);
+  if (positions_.empty() || bar.closed_at <= positions_[bar.role].seen_at) return;
+  positions_[bar.role].seen_at = bar.closed_at;
+  positions_[bar.role].see(strategy::price_units_of(bar.bar.close));
 }
 
 void Strategy::judge_moment() {
-  for (const RoleProgram& rules : program_->roles)
-    if (rules.judged && (rules.roles_read & ~present_) == 0) judge(rules);
   present_ = 0;
+  if (!run_) return positions_.empty() ? judge_rules() : judge_with_positions();
+  run_->end_step(moment_);
+  if (!batches_ || run_->has_full_batch()) take_signals();
 }
 
-void Strategy::judge(const RoleProgram& rules) {
+void Strategy::judge_rules() {
+  for (const RoleProgram& rules : program_->roles)
+    if (rules.judged && roles_[rules.role].last_bar == moment_ && has_bars_for(rules))
+      if (const auto holding = holding_of(rules); holding && (*holding != 0 || damping_)) decide(rules, holding, std::nullopt);
+}
+
+bool Strategy::has_bars_for(const RoleProgram& rules) const {
+  return std::ranges::all_of(rules.others_read, [&](std::uint32_t role) { return roles_[role].last_bar == moment_; });
+}
+
+std::optional<int> Strategy::holding_of(const RoleProgram& rules) {
   bool known = true;
   // All of them, in every moment: crossings remember the moment before.
   const auto holds = [&](const Routine& routine, int bit) {
@@ -192,11 +232,7 @@ void Strategy::judge(const RoleProgram& rules) {
   };
   const int holding = holds(rules.long_when, strategy::long_holds) + holds(rules.short_when, strategy::short_holds) +
                       holds(rules.exit_when, strategy::exit_holds) + holds(rules.flat_when, strategy::flat_holds);
-  if (!known) return;
-  if (const auto wish = wish_of(rules, holding)) return say(rules, *wish);
-  const int wanted = roles_[rules.role].direction;
-  if (damping_ && moment_ > quiet_until_ && damping_->astray(program_->definition.roles[rules.role], wanted, moment_))
-    say(rules, {0, "flat", &rules.flat_when});
+  return known ? std::optional(holding) : std::nullopt;
 }
 
 std::optional<Strategy::Wish> Strategy::wish_of(const RoleProgram& rules, int holding) const {
@@ -215,53 +251,63 @@ Evaluated Strategy::evaluate(const Routine& routine, Place column) {
   return column ? columns_->evaluate(*memory_, routine, *column) : memory_->evaluate(routine);
 }
 
-void Strategy::say(const RoleProgram& rules, const Wish& wish, Place column) {
-  Role& role = roles_[rules.role];
-  int wished = wish.direction;
-  std::optional<Ratio> stop_loss_ratio;
-  if (wished != 0) {
-    if (rules.stop_loss_ratio) {
-      const Evaluated stop = evaluate(rules.stop_loss_ratio, column);
-      if (stop.known) stop_loss_ratio = strategy::stop_loss_ratio_of(stop.value);
-    }
-    std::uint64_t* withheld = nullptr;
-    if (!running_) withheld = &counts_.withheld_switched_off;
-    else if (rules.stop_loss_ratio && !stop_loss_ratio) withheld = &counts_.withheld_stop;
-    else if (!rate_.allows(moment_)) withheld = &counts_.withheld_rate_limit;
-    if (withheld) {
-      ++*withheld;
-      if (role.direction == 0) return;
-      wished = 0;
-      stop_loss_ratio.reset();
-    }
-  }
-  // Every part is written anew: it may be the memory of an earlier one.
+bool Strategy::permits_entry(bool has_valid_stop) {
+  if (!running_ || diverged_at()) ++counts_.withheld_switched_off;
+  else if (!has_valid_stop) ++counts_.withheld_stop;
+  else if (!rate_.allows(moment_)) ++counts_.withheld_rate_limit;
+  else return true;
+  return false;
+}
+
+// Every part is written anew: it may be the memory of an earlier one.
+StrategyIntent& Strategy::begin_intent(std::uint32_t role, int direction, std::string_view rule) {
+  if (direction != 0) rate_.count(moment_);
+  roles_[role].direction = static_cast<std::int8_t>(direction);
+  roles_[role].said_at = moment_;
   StrategyIntent& intent = said_ < intents_.size() ? intents_[said_] : intents_.emplace_back();
-  intent.size_hint.reset();
-  intent.confidence.reset();
-  if (wished != 0) {
-    const Evaluated size = rules.size_hint ? evaluate(rules.size_hint, column) : Evaluated{};
-    const Evaluated confidence = rules.confidence ? evaluate(rules.confidence, column) : Evaluated{};
-    if (size.known) intent.size_hint = strategy::size_hint_of(size.value);
-    if (confidence.known) intent.confidence = strategy::confidence_of(confidence.value);
-    rate_.count(moment_);
-  }
-  role.direction = static_cast<std::int8_t>(wished);
-  role.said_at = moment_;
   intent.strategy = name_;
   intent.version = version_;
   intent.params_hash = program_->params_hash;
-  strategy::make_say(intent.role, program_->definition.roles[rules.role]);
-  intent.product = role.product;
+  strategy::make_say(intent.role, program_->definition.roles[role]);
+  intent.product = roles_[role].product;
   intent.anchor_closed_at = Time{moment_};
-  intent.direction = Direction{role.direction};
-  strategy::make_say(intent.rule, wish.rule);
-  if (!explains_) intent.evidence.clear();
-  else if (column) columns_->read_into(intent.evidence, *memory_, *wish.reason, *column);
-  else memory_->read_into(intent.evidence, *wish.reason);
-  intent.stop_loss_ratio = stop_loss_ratio;
+  intent.direction = Direction{roles_[role].direction};
+  strategy::make_say(intent.rule, rule);
+  intent.stop_loss_ratio.reset();
+  intent.size_hint.reset();
+  intent.confidence.reset();
   strategy::make_say(intent.run_id, run_id_);
   intent.tape.reset();
+  return intent;
+}
+
+void Strategy::say(const RoleProgram& rules, const Wish& wish, Place column) {
+  const auto number = [&](const Routine& routine, const auto& convert) {
+    const Evaluated evaluated = routine ? evaluate(routine, column) : Evaluated{};
+    return evaluated.known ? convert(evaluated.value) : std::nullopt;
+  };
+  strategy::Position* const position = positions_.empty() ? nullptr : &positions_[rules.role];
+  bool enters = wish.direction != 0;
+  std::optional<Ratio> stop_loss_ratio;
+  std::optional<strategy::ExitLevels> levels;
+  if (enters) {
+    stop_loss_ratio = number(rules.stop_loss_ratio, strategy::stop_loss_ratio_of);
+    if (position) levels = exit_levels(rules, column);
+    enters = permits_entry((!rules.stop_loss_ratio || stop_loss_ratio) && (!position || levels));
+    if (!enters && roles_[rules.role].direction == 0) return;
+  }
+  StrategyIntent& intent = begin_intent(rules.role, enters ? wish.direction : 0, wish.rule);
+  if (enters) {
+    intent.stop_loss_ratio = stop_loss_ratio;
+    intent.size_hint = number(rules.size_hint, strategy::size_hint_of);
+    intent.confidence = number(rules.confidence, strategy::confidence_of);
+  }
+  if (!explains_) intent.evidence.clear();
+  else if (!wish.reason) position->write_evidence(intent.evidence, *position->exit());
+  else if (column) columns_->read_into(intent.evidence, *memory_, *wish.reason, *column);
+  else memory_->read_into(intent.evidence, *wish.reason);
+  if (position) position->change({moment_, intent.direction.value, !wish.reason});
+  if (position && enters) position->levels = *levels, position->has_levels = true;
   if (!damping_ || damping_->lets(intent)) ++said_;
 }
 
@@ -280,6 +326,11 @@ void Strategy::fields(Self& self, Visitor& visit) {
   for (auto& role : self.roles_) visit(role.direction, role.said_at, role.last_bar);
   visit(self.rate_, *self.memory_);
   if (self.damping_) strategy::Damping::fields(*self.damping_, *self.program_, visit);
+  for (auto& position : self.positions_) visit(position);
+  if (!self.positions_.empty()) visit(self.recorded_until_, self.diverged_at_);
+  if (!self.run_) return;
+  if constexpr (Visitor::reads) self.run_->read_state(visit);
+  else self.run_->write_state(visit);
 }
 
 std::string Strategy::checkpoint() const {
@@ -296,6 +347,9 @@ void Strategy::resume(std::string_view bytes) {
   indicators::StateReader state(bytes.substr(own.size()));
   fields(*this, state);
   state.finish();
+  if (present_ != 0)  // earlier releases saved a bit for each role
+    present_ = static_cast<std::uint32_t>(std::ranges::count(roles_, moment_, &Role::last_bar));
+  seek_actions();
 }
 
 }  // namespace tally

@@ -3,7 +3,7 @@
 // Its shard journals its versions, its switch and its intents; bars come from the tape. An intent is said where the direction
 // that the rules of a role wish for is another than the one said last:
 //
-//   flat is true                     -> 0
+//   flat is true, or an exit is hit  -> 0     (exits: position.hpp)
 //   long is true, short is not       -> 1
 //   short is true, long is not       -> -1
 //   exit is true                     -> 0
@@ -21,6 +21,8 @@
 //
 // A moment is the time at which anchor bars close. It is judged when all roles have their bar of it, or a later bar comes; a role
 // is judged in moments in which every role that its rules read has a bar.
+//
+// A strategy program replaces the rules (evaluator.hpp). Its signals pass the same checks, and are emitted only as changes.
 #pragma once
 
 #include <span>
@@ -29,6 +31,8 @@
 #include "strategy/engine/damping.hpp"
 #include "strategy/engine/market_columns.hpp"
 #include "strategy/engine/memory.hpp"
+#include "strategy/engine/position.hpp"
+#include "strategy/engine/program_run.hpp"
 #include "strategy/engine/rate_limiter.hpp"
 #include "messages/supervision.hpp"
 
@@ -85,6 +89,30 @@ class Strategy {
   // Whether intents say what their rule read. They do, unless nobody will look.
   void explain(bool wanted) { explains_ = wanted; }
 
+  // ---- corporate actions
+
+  // Announces a split or a dividend, in any order and at any time before its first bar, even before adopt(). A split converts
+  // indicator windows and exit levels. A strategy program receives both kinds with their time step. Announcing one again replaces
+  // it. Actions are not part of a checkpoint. Returns false if bars after it were already taken, so that it had no effect on them.
+  bool schedule(const strategy::CorporateAction& action);
+  static constexpr std::size_t actions_max = 1'000'000;  // the oldest are forgotten
+  // Withdraws an action. Returns false if it was already applied.
+  bool unschedule(const strategy::CorporateAction& action);
+
+  // ---- strategy programs
+
+  // Call it before adopt(), which throws std::invalid_argument for a strategy program otherwise.
+  // `directory` becomes the Program::directory that the factory sees, because a recorded version has none.
+  void evaluate_with(strategy::EvaluatorFactory factory, std::string directory);
+  // Null if the version has rules. If its program fails, foresee() and warm_up() throw strategy::ProgramFailed. advance() keeps the
+  // time steps for resume_program() instead.
+  const strategy::ProgramRun* program_run() const { return run_ ? &*run_ : nullptr; }
+  // Starts the program if it is not running, and evaluates the time steps that are waiting. The result is in intents().
+  void resume_program();
+  // The first time step at which a replay gave other signals than before. Entries are withheld from then on, until the next version
+  // or until the strategy is switched on.
+  std::optional<Time> diverged_at() const { return diverged_at_ == INT64_MIN ? std::nullopt : std::optional(Time{diverged_at_}); }
+
   // ---- bars
 
   // Takes bars until a moment yields intents, and returns how many it took. Where intents() is not empty the rest is to be handed
@@ -129,7 +157,9 @@ class Strategy {
 
   void take(const AnchorBar& bar);
   void judge_moment();
-  void judge(const strategy::RoleProgram& rules);
+  void judge_rules();
+  bool has_bars_for(const strategy::RoleProgram& rules) const;
+  std::optional<int> holding_of(const strategy::RoleProgram& rules);  // nothing: a rule is not known
   // How many whole moments begin with these bars, as strategy::Columns takes them; and judging them.
   std::size_t whole_moments(std::span<const AnchorBar> bars) const;
   void judge_together(std::span<const AnchorBar> bars);
@@ -139,18 +169,45 @@ class Strategy {
   // Another direction than the last, and the rule that wishes for it.
   struct Wish {
     int direction;
-    const char* rule;
-    const strategy::Routine* reason;
+    std::string_view rule;
+    const strategy::Routine* reason;  // null: one of the exits
   };
   std::optional<Wish> wish_of(const strategy::RoleProgram& rules, int holding) const;
   // `column`: where the moment stands in the columns; nothing: memory is at it.
   using Place = std::optional<std::size_t>;
   void say(const strategy::RoleProgram& rules, const Wish& wish, Place column = std::nullopt);
   strategy::Evaluated evaluate(const strategy::Routine& routine, Place column);
+  bool permits_entry(bool has_valid_stop);  // counts the reason if it does not
+  // The next intent, with everything but its evidence and the numbers of an entry. It is not counted in said_ yet.
+  StrategyIntent& begin_intent(std::uint32_t role, int direction, std::string_view rule);
+  void put_exits_first();
+
+  // exits.cpp
+  void carry_positions(const strategy::Program& next, const std::vector<Role>& roles, Time after);
+  void judge_with_positions();
+  void judge_with_position(const strategy::RoleProgram& rules);
+  void decide(const strategy::RoleProgram& rules, std::optional<int> holding, Place column);
+  std::optional<strategy::ExitLevels> exit_levels(const strategy::RoleProgram& rules, Place column);
+  bool positions_are_current() const;
+  std::size_t next_decision(std::uint32_t role, const std::int64_t* closes, std::size_t from, std::size_t moments);
+
+  // actions.cpp
+  std::int64_t due_after(const strategy::CorporateAction& action) const;
+  std::int64_t last_step() const;
+  void seek_actions();
+  void apply_actions(std::int64_t closed_at);
+
+  // program_signals.cpp
+  void take_signals();
+  void take_signals(const strategy::EvaluatedStep& step);
+  void compare_with_record(std::uint32_t role, std::int64_t at, const strategy::ProgramSignal* signal);
+  void say(const strategy::ProgramSignal& signal);
+  void throw_if_failed() const;
+
   void forget_words();       // before bars are taken
   void drop_spare_words();   // after: intents() are those that were said
   void begin_damping();
-  bool moment_is_full() const { return present_ == all_roles_; }
+  bool moment_is_full() const { return present_ == roles_.size(); }
   std::optional<std::uint32_t> role_named(std::string_view name) const;
   std::string mark() const;
 
@@ -163,14 +220,23 @@ class Strategy {
   strategy::ProgramPtr program_;
   std::optional<strategy::Memory> memory_;
   std::optional<strategy::Columns> columns_;  // from the first foresee() on, where they suit the program
+  std::vector<std::size_t> next_decisions_;   // by role, in the columns
   std::vector<Role> roles_;
   strategy::RateLimiter rate_;
   bool running_ = true;
   bool explains_ = true;
   std::int64_t moment_ = INT64_MIN;
   std::int64_t quiet_until_ = INT64_MIN;  // moments up to here are judged without a word
-  std::uint32_t present_ = 0;             // roles with a bar of the moment; none: it was judged
-  std::uint32_t all_roles_ = 0;
+  std::uint32_t present_ = 0;             // the number of roles with a bar of the moment; 0: it was judged
+  std::vector<strategy::Position> positions_;  // one per role, if the program tracks them
+  std::vector<strategy::CorporateAction> actions_;  // by time
+  std::size_t next_action_ = 0;
+  std::int64_t next_action_due_ = INT64_MAX;  // a bar that closes later comes after an action that is not applied yet
+  strategy::EvaluatorFactory evaluators_;
+  std::optional<strategy::ProgramRun> run_;
+  bool batches_ = false;                      // time steps are collected for the program, instead of evaluated one by one
+  std::int64_t recorded_until_ = INT64_MIN;   // the time step of the newest intent of the journal
+  std::int64_t diverged_at_ = INT64_MIN;
   Counts counts_;
   std::shared_ptr<const strategy::AdviceBook> advice_;
   std::optional<strategy::Damping> damping_;  // from the first version with a damper on

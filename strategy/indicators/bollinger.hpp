@@ -26,6 +26,11 @@ class Bollinger {
     const double width = variance < near_zero ? 0 : std::sqrt(variance) * deviations_;
     return {middle + width, middle, middle - width};
   }
+  void rescale(Scale scale) {
+    sum_.rescale(scale);
+    squares_.rescale(scale);
+    squares_.rescale(scale);  // once for each factor
+  }
 
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit) {

@@ -20,6 +20,10 @@ class Donchian {
   double highest() const { return high_.value(); }
   double lowest() const { return low_.value(); }
   std::array<double, 3> values() const { return {highest(), (highest() + lowest()) / 2, lowest()}; }  // upper, middle, lower
+  void rescale(Scale scale) {
+    high_.rescale(scale);
+    low_.rescale(scale);
+  }
 
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit) {
@@ -45,6 +49,7 @@ class Stochastic {
   }
   bool ready() const { return slow_d_.ready(); }
   std::array<double, 2> values() const { return {slow_k_.value(), slow_d_.value()}; }
+  void rescale(Scale scale) { channel_.rescale(scale); }
 
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit) {
@@ -69,6 +74,10 @@ class WilliamsR {
   double value() const {
     const double percent = (channel_.highest() - channel_.lowest()) / -100.0;
     return percent != 0 ? (channel_.highest() - close_) / percent : 0;
+  }
+  void rescale(Scale scale) {
+    channel_.rescale(scale);
+    scale.apply(close_);
   }
 
   template <class Self, class Visitor>

@@ -1,7 +1,8 @@
-// How far a series is from where it was: rate of change, z-score, commodity channel index.
+// How far a series is from where it was: rate of change, z-score, standard deviation, commodity channel index.
 #pragma once
 
 #include <cmath>
+#include <utility>
 
 #include "strategy/indicators/bar.hpp"
 #include "strategy/indicators/window.hpp"
@@ -20,6 +21,10 @@ class Roc {
   }
   bool ready() const { return count_ > window_.size(); }
   double value() const { return before_ != 0 ? (value_ / before_ - 1.0) * 100.0 : 0; }
+  void rescale(Scale scale) {
+    window_.rescale(scale);
+    scale.apply(before_, value_);
+  }
 
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit) {
@@ -51,6 +56,10 @@ class ZScore {
   }
   bool ready() const { return count_ == window_.size(); }
   double value() const {
+    const auto [mean, deviation] = mean_and_deviation();
+    return deviation > 0 ? (value_ - mean) / deviation : 0;
+  }
+  std::pair<double, double> mean_and_deviation() const {
     const double mean = mean_of(window_.cells());
     double squares = 0;
     bool moved = false;  // the rounded mean of equal values may differ from them, and would be all the deviation there is
@@ -58,7 +67,11 @@ class ZScore {
       squares += (cell - mean) * (cell - mean);
       moved = moved || cell != value_;
     }
-    return moved && squares > 0 ? (value_ - mean) / std::sqrt(squares / static_cast<double>(window_.size())) : 0;
+    return {mean, moved ? std::sqrt(squares / static_cast<double>(window_.size())) : 0};
+  }
+  void rescale(Scale scale) {
+    window_.rescale(scale);
+    scale.apply(value_);
   }
 
   template <class Self, class Visitor>
@@ -70,6 +83,13 @@ class ZScore {
   Window<double> window_;
   std::size_t count_ = 0;
   double value_ = 0;
+};
+
+// The population standard deviation of the last n values.
+class StandardDeviation : public ZScore {
+ public:
+  using ZScore::ZScore;
+  double value() const { return mean_and_deviation().second; }
 };
 
 class Cci {
@@ -88,6 +108,10 @@ class Cci {
     for (const double cell : window_.cells()) deviation += std::fabs(cell - mean);
     if (distance == 0 || deviation == 0) return 0;
     return distance / (0.015 * (deviation / static_cast<double>(window_.size())));
+  }
+  void rescale(Scale scale) {
+    window_.rescale(scale);
+    scale.apply(last_);
   }
 
   template <class Self, class Visitor>

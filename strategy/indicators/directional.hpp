@@ -42,6 +42,7 @@ class DirectionalMovement {
     if (is_near_zero(both)) return std::nullopt;
     return 100.0 * (std::fabs(minus() - plus()) / both);
   }
+  void rescale(Scale scale) { scale.apply(last_.high, last_.low, last_.close, plus_, minus_, range_); }
 
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit) {
@@ -86,6 +87,7 @@ class Adx {
   }
   bool ready() const { return count_ == period_; }
   double value() const { return value_; }
+  void rescale(Scale scale) { movement_.rescale(scale); }
 
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit) {

@@ -10,6 +10,7 @@
 #include <span>
 
 #include "strategy/indicators/bar.hpp"
+#include "strategy/indicators/scale.hpp"
 #include "strategy/indicators/state.hpp"
 
 namespace tally::indicators {
@@ -27,6 +28,9 @@ class Indicator {
   static constexpr std::size_t values_max = 3;
   using Outputs = std::array<double*, values_max>;
   virtual void update(const BarColumns& bars, std::size_t count, const Outputs& out) = 0;
+
+  // Converts the state at a split, as if all earlier bars had been adjusted for it.
+  virtual void rescale(Scale /*prices*/) {}
 
   // See Spec::checkpoint and Spec::resumed, which say whose state it is.
   virtual void write_state(StateWriter& out) const = 0;
@@ -65,6 +69,10 @@ class Held final : public Indicator {
       }
     }
     core_ = std::move(core);
+    take_values();
+  }
+  void rescale(Scale prices) override {
+    if constexpr (requires { core_.rescale(prices); }) core_.rescale(prices);
     take_values();
   }
   void write_state(StateWriter& out) const override { out(core_); }

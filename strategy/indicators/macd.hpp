@@ -23,6 +23,7 @@ class Macd {
     const double line = fast_.value() - slow_.value();
     return {line, signal_.value(), line - signal_.value()};
   }
+  void rescale(Scale scale) { for (Ema* average : {&fast_, &slow_, &signal_}) average->rescale(scale); }
 
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit) {

@@ -48,6 +48,11 @@ class RollingSum {
   Total total() const { return total_; }
   std::size_t period() const { return window_.size(); }
   std::size_t missing() const { return window_.size() - count_; }  // values, until it is ready
+  void rescale(Scale scale) {
+    window_.rescale(scale);
+    total_ = 0;
+    for (const Number cell : window_.cells()) total_ += cell;
+  }
 
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit) {
@@ -67,6 +72,7 @@ class Sma {
   void update(double value) { sum_.update(value); }
   bool ready() const { return sum_.ready(); }
   double value() const { return sum_.total() / static_cast<double>(sum_.period()); }
+  void rescale(Scale scale) { sum_.rescale(scale); }
 
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit) {
@@ -102,6 +108,7 @@ class ExactSma {
     const __int128 right = other.total() * static_cast<__int128>(sum_.period());
     return left < right ? -1 : left > right ? 1 : 0;
   }
+  void rescale(Scale scale) { sum_.rescale(scale); }
 
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit) {
@@ -127,6 +134,7 @@ class Ema {
   }
   bool ready() const { return count_ == period_; }
   double value() const { return value_; }
+  void rescale(Scale scale) { scale.apply(value_); }
 
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit) {
@@ -156,6 +164,10 @@ class Wma {
   double value() const {
     const std::size_t period = window_.size();
     return weighted_ / static_cast<double>(period * (period + 1) / 2);
+  }
+  void rescale(Scale scale) {
+    window_.rescale(scale);
+    scale.apply(plain_, weighted_);
   }
 
   template <class Self, class Visitor>

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "strategy/indicators/near_zero.hpp"
+#include "strategy/indicators/scale.hpp"
 #include "strategy/indicators/state.hpp"
 
 namespace tally::indicators {
@@ -36,6 +37,7 @@ class Rsi {
     const double both = gain_ + loss_;
     return is_near_zero(both) ? 0 : 100.0 * (gain_ / both);
   }
+  void rescale(Scale scale) { scale.apply(last_, gain_, loss_); }
 
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit) {

@@ -16,7 +16,7 @@ struct OtherName {
 constexpr OtherName other_names[] = {
     {"bbands", "bb"},       {"bollinger", "bb"},  {"stochastic", "stoch"}, {"williams", "willr"}, {"+di", "plus_di"},
     {"-di", "minus_di"},    {"pdi", "plus_di"},   {"mdi", "minus_di"},     {"tr", "trange"},      {"true_range", "trange"},
-    {"momentum", "roc"},    {"average", "sma"},   {"ma", "sma"},
+    {"momentum", "roc"},    {"average", "sma"},   {"ma", "sma"},         {"std", "stddev"},
 };
 
 std::string suggestion_for(std::string_view written) {

@@ -46,6 +46,9 @@ class StateWriter {
       number(static_cast<std::uint64_t>(field >> 64));
     } else if constexpr (std::is_integral_v<T>) {
       number(static_cast<std::uint64_t>(field));
+    } else if constexpr (std::is_same_v<T, std::string>) {
+      number(field.size());
+      bytes_ += field;
     } else if constexpr (requires { field.units(); }) {  // an exact decimal
       put(field.units());
     } else {
@@ -67,6 +70,7 @@ class StateReader {
   void operator()(Ts&... fields) {
     (take(fields), ...);
   }
+  std::size_t left() const { return rest_.size(); }
   // Throws StateError where bytes are left over.
   void finish() const {
     if (!rest_.empty())
@@ -98,6 +102,11 @@ class StateReader {
       field = static_cast<__int128>(static_cast<unsigned __int128>(number()) << 64 | low);
     } else if constexpr (std::is_integral_v<T>) {
       field = static_cast<T>(number());
+    } else if constexpr (std::is_same_v<T, std::string>) {
+      const std::uint64_t size = number();
+      if (size > rest_.size()) throw StateError("the saved indicator state is truncated");
+      field = rest_.substr(0, size);
+      rest_.remove_prefix(size);
     } else if constexpr (requires { field.units(); }) {
       auto units = field.units();
       take(units);
@@ -109,5 +118,17 @@ class StateReader {
 
   std::string_view rest_;
 };
+
+// Visits the size of a vector, and then calls `each` for every element.
+template <class List, class Visitor, class Each>
+void visit_list(List& list, Visitor& visit, const Each& each) {
+  std::uint64_t size = list.size();
+  visit(size);
+  if constexpr (Visitor::reads) {
+    if (size > visit.left()) throw StateError("the saved indicator state is truncated");
+    list.resize(size);
+  }
+  for (auto& element : list) each(element);
+}
 
 }  // namespace tally::indicators

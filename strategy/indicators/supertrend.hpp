@@ -20,6 +20,10 @@ class Supertrend {
   bool ready() const { return begun_; }
   // The stop, and the trend: 1 up (the stop is the lower band), -1 down (the upper).
   std::array<double, 2> values() const { return {rising_ ? lower_ : upper_, rising_ ? 1.0 : -1.0}; }
+  void rescale(Scale scale) {
+    range_.rescale(scale);
+    scale.apply(last_close_, upper_, lower_);
+  }
 
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit) {

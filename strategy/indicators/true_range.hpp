@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "strategy/indicators/bar.hpp"
+#include "strategy/indicators/scale.hpp"
 #include "strategy/indicators/state.hpp"
 
 namespace tally::indicators {
@@ -22,6 +23,7 @@ class TrueRange {
   }
   bool ready() const { return bars_ == 2; }
   double value() const { return value_; }
+  void rescale(Scale scale) { scale.apply(last_close_, value_); }
 
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit) {
@@ -50,6 +52,10 @@ class Atr {
   }
   bool ready() const { return count_ == period_; }
   double value() const { return value_; }
+  void rescale(Scale scale) {
+    range_.rescale(scale);
+    scale.apply(value_);
+  }
 
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit) {

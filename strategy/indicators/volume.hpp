@@ -17,6 +17,10 @@ class Obv {
   }
   bool ready() const { return begun_; }
   double value() const { return value_; }
+  void rescale(Scale scale) {
+    scale.apply(last_close_);
+    scale.inverse().apply(value_);
+  }
 
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit) {
@@ -49,6 +53,7 @@ class Mfi {
     const double both = up_.total() + down_.total();
     return both < 1.0 ? 0 : 100.0 * (up_.total() / both);
   }
+  void rescale(Scale scale) { scale.apply(last_); }
 
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit) {
@@ -81,6 +86,10 @@ class Vwap {
       prices += typical_.cells()[i];
     }
     return volume != 0 ? money / volume : prices / static_cast<double>(typical_.size());
+  }
+  void rescale(Scale scale) {
+    typical_.rescale(scale);
+    volume_.rescale(scale.inverse());
   }
 
   template <class Self, class Visitor>

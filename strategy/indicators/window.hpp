@@ -5,6 +5,7 @@
 #include <span>
 #include <vector>
 
+#include "strategy/indicators/scale.hpp"
 #include "strategy/indicators/state.hpp"
 
 namespace tally::indicators {
@@ -44,6 +45,7 @@ class Window {
   std::span<const Number> cells() const { return cells_; }
   // How many pushes ago cell `index` was written; 0 is the newest.
   std::size_t age_of(std::size_t index) const { return (next_ + cells_.size() - 1 - index) % cells_.size(); }
+  void rescale(Scale scale) { for (Number& cell : cells_) scale.apply(cell); }
 
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit) {
@@ -76,6 +78,10 @@ class Extreme {
   }
   bool ready() const { return count_ == window_.size(); }
   double value() const { return extreme_; }
+  void rescale(Scale scale) {
+    window_.rescale(scale);
+    scale.apply(extreme_);
+  }
 
   template <class Self, class Visitor>
   static void fields(Self& self, Visitor& visit) {

@@ -1,0 +1,28 @@
+#include "node/strategies/action_log.hpp"
+
+namespace tally {
+
+void ActionLog::take(const Entry& entry, std::vector<Change>& changes) {
+  read = entry.offset;
+  for (const Event& event : entry.events) {
+    const auto* const recorded = std::get_if<FactRecorded>(&event.body);
+    const auto action = recorded ? strategy::corporate_action_of(recorded->fact) : std::nullopt;
+    if (!action) continue;
+    if (recorded->status == FactStatus::reversed) {
+      const bool is_ahead = recorded->at <= action->at;
+      if ((is_ahead || action->is_split()) && actions.erase(recorded->number) > 0) changes.push_back({*action, true});
+    } else if (action->is_split() || recorded->at - action->at <= ns_per_day / 2) {
+      if (actions.try_emplace(recorded->number, *action).second) changes.push_back({*action, false});
+      if (actions.size() > actions_max) actions.erase(actions.begin());
+    }
+  }
+}
+
+std::vector<ActionLog::Change> ActionLog::follow(const Journal& journal, Symbol account) {
+  std::vector<Change> changes;
+  if (const Offset end = journal.committed(account); end > read)
+    for_each_entry(journal, account, read + 1, end, [&](const Entry& entry) { take(entry, changes); });
+  return changes;
+}
+
+}  // namespace tally

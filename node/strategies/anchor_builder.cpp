@@ -1,0 +1,83 @@
+#include "node/strategies/anchor_builder.hpp"
+
+#include <algorithm>
+
+#include "strategy/engine/anchor_bars.hpp"
+
+namespace tally {
+
+void AnchorBuilder::adopt(const StrategyVersionAdopted& version) {
+  const StrategyDefinition& definition = version.definition;
+  if (definition.anchor != anchor_ || definition.zone != zone_) sources_.clear();
+  anchor_ = definition.anchor;
+  zone_ = definition.zone;
+  anchor_ns_ = bars::bar_length_of(anchor_);
+  const Source fresh{{}, Combiner(bars::Timeframe::of_strategy(anchor_, zone_))};
+  for (auto& [product, source] : sources_) source.roles.clear();
+  for (const StrategyBinding& bound : version.bindings)
+    if (const auto role = std::ranges::find(definition.roles, bound.role); role != definition.roles.end())
+      sources_.try_emplace(bound.product, fresh)
+          .first->second.roles.push_back(static_cast<std::uint32_t>(role - definition.roles.begin()));
+  std::erase_if(sources_, [](const auto& entry) { return entry.second.roles.empty(); });
+}
+
+// Local days differ by an hour when the clocks change, and months by three days.
+bool AnchorBuilder::is_anchor_length(std::int64_t length) const {
+  const std::int64_t hour = anchor_ns_ < ns_per_day ? 0 : ns_per_day / 24;
+  return length >= anchor_ns_ - hour && length <= anchor_ns_ + hour + (anchor_ == "1mo" ? 3 * ns_per_day : 0);
+}
+
+void AnchorBuilder::append(const Source& source, const std::optional<Combiner::Coarser>& bar, std::vector<AnchorBar>& complete) {
+  if (!bar) return;
+  const BarObserved whole{{}, bar->open, bar->high, bar->low, bar->close, bar->volume, {bar->bucket.start}, {bar->bucket.end}};
+  for (const std::uint32_t role : source.roles) complete.push_back(strategy::anchor_bar_of(whole, role));
+}
+
+bool AnchorBuilder::combines(const BarObserved& bar) const {
+  const std::int64_t length = bar.closed_at - bar.opened_at;
+  if (length <= 0 || length >= anchor_ns_ || anchor_ns_ % length != 0) return false;
+  const auto found = sources_.find(bar.product);
+  return found != sources_.end() && !found->second.has_anchor_bars;
+}
+
+bool AnchorBuilder::take(const BarObserved& bar, std::vector<AnchorBar>& complete) {
+  const auto found = sources_.find(bar.product);
+  if (found == sources_.end()) return true;
+  Source& source = found->second;
+  const std::int64_t length = bar.closed_at - bar.opened_at;
+  if (is_anchor_length(length)) {
+    source.has_anchor_bars = true;
+    for (const std::uint32_t role : source.roles) complete.push_back(strategy::anchor_bar_of(bar, role));
+    return true;
+  }
+  if (!combines(bar)) return false;
+  pass(bar.opened_at, complete);
+  const std::int64_t middle = bar.opened_at.ns + length / 2;
+  append(source, source.combiner.add({middle, bar.open, bar.high, bar.low, bar.close, bar.volume}), complete);
+  append(source, source.combiner.pass(bar.closed_at.ns), complete);
+  return true;
+}
+
+void AnchorBuilder::pass(Time time, std::vector<AnchorBar>& complete) {
+  if (time <= passed_) return;
+  passed_ = time;
+  for (auto& [product, source] : sources_)
+    if (const auto bar = source.combiner.pass(time.ns); !source.has_anchor_bars) append(source, bar, complete);
+}
+
+std::string AnchorBuilder::checkpoint() const {
+  indicators::StateWriter state;
+  state(passed_.ns);
+  for (const auto& [product, source] : sources_) state(source.has_anchor_bars, source.combiner);
+  return state.take();
+}
+
+void AnchorBuilder::resume(std::string_view bytes) {
+  if (bytes.empty()) return;  // a checkpoint of an earlier release
+  indicators::StateReader state(bytes);
+  state(passed_.ns);
+  for (auto& [product, source] : sources_) state(source.has_anchor_bars, source.combiner);
+  state.finish();
+}
+
+}  // namespace tally

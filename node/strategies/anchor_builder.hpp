@@ -1,0 +1,48 @@
+// The anchor bars of a strategy version, from the bars that a node receives.
+//
+// A bar of the anchor's length passes through. Shorter bars are combined, unless their product also has bars of the anchor's
+// length. A combined bar is complete when a bar closes at its end, or when a later one of any role opens.
+#pragma once
+
+#include <map>
+
+#include "market/bars/resampler.hpp"
+#include "messages/market.hpp"
+#include "strategy/engine/strategy.hpp"
+
+namespace tally {
+
+class AnchorBuilder {
+ public:
+  // Unfinished bars are kept if the anchor and the zone stay the same.
+  void adopt(const StrategyVersionAdopted& version);
+
+  // Appends the anchor bars that are complete with this bar, in time order. Returns false if a role cannot use its length.
+  bool take(const BarObserved& bar, std::vector<AnchorBar>& complete);
+  bool combines(const BarObserved& bar) const;  // whether take() would make it part of a longer bar
+  // Appends the combined bars that end no later than `time`.
+  void pass(Time time, std::vector<AnchorBar>& complete);
+  // No combined bar will close at or before this time. It is INT64_MIN if no bars were combined.
+  Time passed() const { return passed_; }
+
+  std::string checkpoint() const;
+  void resume(std::string_view bytes);  // after adopt(); throws indicators::StateError
+
+ private:
+  using Combiner = bars::Resampler<Price, Quantity>;
+  struct Source {
+    std::vector<std::uint32_t> roles;
+    Combiner combiner;
+    bool has_anchor_bars = false;
+  };
+
+  bool is_anchor_length(std::int64_t length) const;
+  static void append(const Source& source, const std::optional<Combiner::Coarser>& bar, std::vector<AnchorBar>& complete);
+
+  std::string anchor_, zone_;
+  std::int64_t anchor_ns_ = 0;
+  std::map<ProductId, Source> sources_;
+  Time passed_{INT64_MIN};
+};
+
+}  // namespace tally

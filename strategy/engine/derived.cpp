@@ -1,0 +1,121 @@
+// The part of Memory that computes derived series at the end of a time step, and converts everything at a split.
+#include <algorithm>
+
+#include "strategy/engine/memory.hpp"
+
+namespace tally::strategy {
+
+void Memory::end_step() {
+  if (!std::exchange(step_is_open_, false)) return;
+  if (clock_) clock_->move_to(step_);
+  const auto got_value = [&](std::uint32_t stream) { return pushed_at_[stream] == step_; };
+  for (std::size_t i = 0; i < program_->derived.size(); ++i) {
+    const Derived& derived = program_->derived[i];
+    if (!std::ranges::all_of(derived.triggers, got_value)) continue;
+    switch (derived.kind) {
+      case Derived::Kind::expression:
+        push_value(derived.stream, input_of(derived.inputs.front(), derived.stream, 0));
+        break;
+      case Derived::Kind::rank:
+        push_ranks(derived);
+        break;
+      case Derived::Kind::clock:
+        push_value(derived.stream, clock_->value_of(derived.clock));
+        break;
+      case Derived::Kind::session_vwap:
+        push_value(derived.stream, session_vwap(program_->streams[derived.stream].role));
+        break;
+    }
+  }
+}
+
+// `back` moves the slots of the stream's own timeframe into the past. Other slots keep their newest value.
+double Memory::input_of(const Routine& routine, std::uint32_t stream, std::uint32_t back) const {
+  const auto earlier = [&](Instruction from) {
+    if (back > 0 && from.code == Code::slot &&
+        program_->streams[rings_[from.index].stream].timeframe == program_->streams[stream].timeframe)
+      from.back += back;
+    return read(from);
+  };
+  const Evaluated value = strategy::evaluate(routine, earlier, [](const Instruction&, double, double, bool&) { return false; });
+  return value.known ? value.value : unknown;
+}
+
+// An unknown value is not passed to the indicators, which could never recover from it.
+void Memory::push_value(std::uint32_t stream, double value) {
+  if (std::isfinite(value)) return push(stream, {value, value, value, value, 0});
+  const std::uint64_t position = ++positions_[stream];
+  for (const FieldCells& to : streams_[stream].fields) cells_[to.base + (position & to.mask)] = unknown;
+  for (const IndicatorWork& work : streams_[stream].indicators)
+    for (const OutputCells& to : work.outputs) cells_[to.base + (position & to.mask)] = unknown;
+}
+
+// The anchor stream of a role has the role's index.
+void Memory::push_ranks(const Derived& rank) {
+  ranking_.clear();
+  for (std::uint32_t role = 0; role < rank.inputs.size(); ++role) {
+    if (pushed_at_[role] != step_) continue;
+    const double value = input_of(rank.inputs[role], rank.stream, 0);
+    if (std::isfinite(value))
+      ranking_.emplace_back(-value, role);
+    else
+      push_value(rank.stream + role, unknown);
+  }
+  std::ranges::sort(ranking_);
+  for (std::size_t i = 0; i < ranking_.size(); ++i) push_value(rank.stream + ranking_[i].second, static_cast<double>(i + 1));
+}
+
+double Memory::session_vwap(std::uint32_t role) {
+  SessionSums& sums = sessions_[role];
+  if (sums.session != clock_->session()) sums = {clock_->session(), 0, 0, sums.price, sums.last_volume};
+  sums.money += sums.price * sums.last_volume;
+  sums.volume += sums.last_volume;
+  return sums.volume > 0 ? sums.money / sums.volume : sums.price;
+}
+
+// ---- splits
+
+void Memory::split(std::uint32_t role, indicators::Scale prices) {
+  end_step();
+  for (const std::uint32_t stream : streams_of_role_[role]) rescale(stream, prices);
+  if (!sessions_.empty()) prices.inverse().apply(sessions_[role].volume);
+  for (const Derived& derived : program_->derived) {
+    if (derived.kind == Derived::Kind::session_vwap && program_->streams[derived.stream].role == role)
+      rescale(derived.stream, prices);
+    else if (std::ranges::find(derived.roles, role) != derived.roles.end())
+      recompute(derived);
+  }
+}
+
+void Memory::rescale(std::uint32_t stream, indicators::Scale prices) {
+  StreamWork& work = streams_[stream];
+  const auto scale_of = [&](Field field) { return field == Field::volume ? prices.inverse() : prices; };
+  const auto rescale_ring = [&](std::uint32_t base, std::uint32_t mask, indicators::Scale scale) {
+    for (double& cell : std::span(cells_).subspan(base, mask + 1)) scale.apply(cell);
+  };
+  if (work.coarsener)
+    work.coarsener->convert([&](double price) { return prices.of(price); },
+                            [&](double size) { return prices.inverse().of(size); });
+  for (const FieldCells& to : work.fields) rescale_ring(to.base, to.mask, scale_of(to.field));
+  for (const IndicatorWork& one : work.indicators) {
+    const indicators::Scale scale = scale_of(one.input);
+    one.indicator->rescale(scale);
+    for (const OutputCells& to : one.outputs)
+      if (const int degree = degree_of(program_->computed[one.computed].spec.kind().name, to.output); degree != 0)
+        rescale_ring(to.base, to.mask, degree > 0 ? scale : scale.inverse());
+  }
+}
+
+// No factor converts an arbitrary expression, so its recent values are evaluated again from the converted inputs.
+void Memory::recompute(const Derived& derived) {
+  for (IndicatorWork& work : streams_[derived.stream].indicators) {
+    indicators_[work.computed] = program_->computed[work.computed].spec.make();
+    work.indicator = indicators_[work.computed].get();
+  }
+  const auto count = static_cast<std::uint32_t>(std::min<std::uint64_t>(derived.history, positions_[derived.stream]));
+  positions_[derived.stream] -= count;
+  for (std::uint32_t back = count; back-- > 0;)
+    push_value(derived.stream, input_of(derived.inputs.front(), derived.stream, back));
+}
+
+}  // namespace tally::strategy

@@ -1,0 +1,88 @@
+// The compiler of expressions: it checks their names and types, emits stack code, and lays out the series that the code reads.
+#pragma once
+
+#include <map>
+#include <set>
+#include <tuple>
+
+#include "strategy/engine/layout.hpp"
+#include "strategy/engine/names.hpp"
+
+namespace tally::strategy {
+
+enum class ValueType : std::uint8_t { number, condition };
+
+// The entries under `indicators` that were read so far.
+struct NamedSeries {
+  struct Definition {
+    std::string text;
+    Expression expression;
+  };
+  std::map<std::string, Definition> valid;
+  std::set<std::string> invalid;
+};
+
+// An expression uses an indicator whose own mistake was already reported.
+struct ReportedAlready {};
+
+class Emitter {
+ public:
+  Emitter(Program& program, const NamedSeries& named);
+
+  // Both throw ExpressionError and ReportedAlready. `roles` receives the roles whose bars the routine reads. `why_no_position` is
+  // empty if position variables are allowed.
+  Routine compile(const std::string& text, ValueType wanted, std::uint32_t role, std::set<std::uint32_t>& roles,
+                  std::string_view why_no_position = {});
+  void check(const std::string& name, const NamedSeries::Definition& definition);
+
+  void finish() { layout_.finish(); }
+
+ private:
+  // What the expression that is being emitted belongs to.
+  struct Context {
+    Routine* routine = nullptr;
+    std::set<std::uint32_t>* roles = nullptr;
+    std::uint32_t role = 0;  // of the names that have none
+    std::string_view why_no_position;
+    bool in_series = false;
+    bool in_branch = false;
+    std::size_t depth = 0;  // of series within series
+  };
+  struct Series {
+    std::uint32_t stream = 0;
+    std::set<std::uint32_t> roles;
+  };
+
+  void push(Instruction instruction) const { context_.routine->code.push_back(instruction); }
+  void load(const Expression& of, Instruction from);
+  std::string_view written(const Expression& of) const { return names_.written(of); }
+  void emit_whole(const Expression& of, ValueType wanted);
+  ValueType emit(const Expression& of);
+  void emit_as(const Expression& of, ValueType wanted, std::string_view who);
+  ValueType emit_binary(const Expression& of);
+  ValueType emit_reference(const Expression& of);
+  ValueType emit_function(const Expression& of);
+  ValueType emit_choice(const Expression& of);
+  ValueType emit_advice(const Expression& of);
+
+  // series.cpp
+  ValueType emit_word(const Expression& of, std::size_t next, std::uint32_t role, std::uint32_t back);
+  ValueType emit_variable(const Expression& of, const Word& word, std::uint32_t role, std::uint32_t back);
+  ValueType emit_rank(const Expression& of);
+  std::uint32_t slot_of_named(const NamedSeries::Definition& named, const Expression& of, std::size_t next, std::uint32_t role,
+                              std::uint32_t back);
+  std::uint32_t stream_of(const Meant& meant);
+  std::uint32_t slot_of(const Meant& meant, std::uint32_t stream, std::uint32_t back, const Expression& of);
+  std::uint32_t series_of(const Expression& of, std::uint32_t role, const std::string& timeframe);
+  Routine input_of(const Expression& of, std::uint32_t role, const std::string& timeframe, std::set<std::uint32_t>& roles);
+
+  Program& program_;
+  const NamedSeries& named_;
+  Names names_;
+  Layout layout_;
+  Context context_;
+  std::map<std::tuple<std::string, std::uint32_t, std::string>, Series> series_;  // by text, role and timeframe
+  std::map<std::pair<std::string, std::string>, std::uint32_t> ranks_;            // the first stream, by text and timeframe
+};
+
+}  // namespace tally::strategy

@@ -1,0 +1,99 @@
+// The part of Strategy that follows positions: exits, position variables, and their recovery from the journal.
+#include <algorithm>
+
+#include "strategy/engine/strategy.hpp"
+
+namespace tally {
+
+// A position that the previous version did not follow is recovered from the warm-up, like one of the journal. Exit levels are
+// evaluated again by the new version.
+void Strategy::carry_positions(const strategy::Program& next, const std::vector<Role>& roles, Time after) {
+  std::vector<strategy::Position> positions(next.tracks_positions ? roles.size() : 0);
+  for (std::size_t i = 0; i < positions.size(); ++i) {
+    const auto before = role_named(next.definition.roles[i]);
+    if (!before || roles_[*before].product != roles[i].product) continue;
+    if (!positions_.empty() && !run_)
+      positions[i] = std::move(positions_[*before]);
+    else if (roles[i].direction != 0 && roles[i].said_at <= after.ns)
+      positions[i].recorded.push_back({roles[i].said_at, roles[i].direction, false});
+    positions[i].levels = {};
+    positions[i].has_levels = false;
+  }
+  positions_ = std::move(positions);
+}
+
+// Rules read the positions of all roles as they were before any intent of this time step.
+void Strategy::judge_with_positions() {
+  if (program_->reads_positions)
+    for (std::uint32_t role = 0; role < positions_.size(); ++role) memory_->show_position(role, positions_[role]);
+  for (const strategy::RoleProgram& rules : program_->roles)
+    if (rules.judged && roles_[rules.role].last_bar == moment_) judge_with_position(rules);
+}
+
+// The exits need only the role's own bar, so they work while its rules cannot be evaluated.
+void Strategy::judge_with_position(const strategy::RoleProgram& rules) {
+  strategy::Position& position = positions_[rules.role];
+  const bool evaluated = has_bars_for(rules);
+  const std::optional<int> holding = evaluated ? holding_of(rules) : std::nullopt;
+  const bool is_new_bar = position.seen_at <= moment_;  // and not the warm-up of a new version
+  if (is_new_bar)
+    while (const auto recorded = position.take_recorded(moment_)) position.change(*recorded);
+  if (position.direction != 0 && !position.has_levels && moment_ >= position.changed_at)
+    if (const auto levels = exit_levels(rules, std::nullopt)) position.levels = *levels, position.has_levels = true;
+  if (!is_new_bar) return;
+  decide(rules, holding, std::nullopt);
+  if (evaluated) position.unblock_unless(holding.value_or(0));
+}
+
+void Strategy::decide(const strategy::RoleProgram& rules, std::optional<int> holding, Place column) {
+  const Role& role = roles_[rules.role];
+  const strategy::Position* const position = positions_.empty() ? nullptr : &positions_[rules.role];
+  const auto exit = position && moment_ > role.said_at && moment_ > quiet_until_ ? position->exit() : std::nullopt;
+  if (exit) return say(rules, {0, strategy::exit_names[static_cast<std::size_t>(*exit)], nullptr}, column);
+  if (!holding) return;
+  if (const auto wish = wish_of(rules, *holding)) {
+    if (!position || wish->direction == 0 || wish->direction != position->blocked) say(rules, *wish, column);
+  } else if (damping_ && !column && moment_ > quiet_until_ &&
+             damping_->astray(program_->definition.roles[rules.role], role.direction, moment_)) {
+    say(rules, {0, "flat", &rules.flat_when});
+  }
+}
+
+// Nothing if one of them is unknown or out of range.
+std::optional<strategy::ExitLevels> Strategy::exit_levels(const strategy::RoleProgram& rules, Place column) {
+  strategy::ExitLevels levels{};
+  for (std::size_t i = 0; i < levels.size(); ++i) {
+    if (!rules.exits[i]) continue;
+    const strategy::Evaluated value = evaluate(rules.exits[i], column);
+    const auto level = value.known ? strategy::exit_level_of(static_cast<strategy::Exit>(i), value.value) : std::nullopt;
+    if (!level) return std::nullopt;
+    levels[i] = *level;
+  }
+  return levels;
+}
+
+// Columns cannot recover a position.
+bool Strategy::positions_are_current() const {
+  if (!positions_.empty() && moment_ < recorded_until_) return false;
+  return std::ranges::all_of(positions_, [&](const strategy::Position& position) {
+    return position.recorded.empty() && position.seen_at <= moment_ && (position.direction == 0 || position.has_levels);
+  });
+}
+
+// The first of the columns' moments from `from` on at which the role may change its direction. Its position has then seen the
+// closes up to that moment.
+std::size_t Strategy::next_decision(std::uint32_t role, const std::int64_t* closes, std::size_t from, std::size_t moments) {
+  if (positions_.empty()) return columns_->next_wish(role, from, roles_[role].direction);
+  strategy::Position& position = positions_[role];
+  for (; position.blocked != 0 && from < moments; ++from) {
+    position.unblock_unless(columns_->holding(role, from));
+    if (position.blocked == 0) break;
+  }
+  const std::size_t wish = from < moments ? columns_->next_wish(role, from, roles_[role].direction) : moments;
+  const std::size_t until = std::min(wish + 1, moments);
+  if (position.direction != 0) return std::min(wish, from + position.see_until_exit({closes + from, closes + until}));
+  position.see(closes[until - 1]);
+  return wish;
+}
+
+}  // namespace tally

@@ -1,0 +1,83 @@
+#include "strategy/engine/layout.hpp"
+
+#include <numeric>
+
+namespace tally::strategy {
+namespace {
+
+constexpr double history_max = 131'072;
+
+// The values that an indicator needs. One with exponential smoothing has forgotten its start after ten periods.
+double values_needed_by(const indicators::Spec& spec) {
+  const std::string_view kind = spec.kind().name;
+  const double periods = std::accumulate(spec.parameters().begin(), spec.parameters().end(), 1.0);
+  return kind == "ema" || kind == "rsi" || kind == "macd" ? 10 * periods : periods;
+}
+
+}  // namespace
+
+std::uint32_t Layout::derived_stream(std::uint32_t role, const std::string& timeframe) {
+  program_.stepwise = true;
+  program_.streams.push_back({role, std::nullopt, timeframe, true});
+  return last(program_.streams);
+}
+
+std::uint32_t Layout::expression(Routine input, const std::vector<std::uint32_t>& roles, std::uint32_t role,
+                                 const std::string& timeframe) {
+  const bool of_own_bars = roles.empty() || timeframe != program_.definition.anchor;
+  std::vector<std::uint32_t> triggers = of_own_bars ? std::vector{stream(role, timeframe)} : roles;
+  program_.derived.push_back(
+      {Derived::Kind::expression, derived_stream(role, timeframe), {std::move(input)}, std::move(triggers), roles});
+  return program_.derived.back().stream;
+}
+
+std::uint32_t Layout::rank(std::vector<Routine> inputs) {
+  const auto first = static_cast<std::uint32_t>(program_.streams.size());
+  for (std::uint32_t role = 0; role < inputs.size(); ++role) derived_stream(role, program_.definition.anchor);
+  program_.derived.push_back({Derived::Kind::rank, first, std::move(inputs)});
+  return first;
+}
+
+std::uint32_t Layout::clock(ClockField field) {
+  for (const Derived& known : program_.derived)
+    if (known.kind == Derived::Kind::clock && known.clock == field) return known.stream;
+  program_.derived.push_back({Derived::Kind::clock, derived_stream(0, program_.definition.anchor), {}, {}, {}, field});
+  return program_.derived.back().stream;
+}
+
+std::uint32_t Layout::session_vwap(std::uint32_t role) {
+  for (const Derived& known : program_.derived)
+    if (known.kind == Derived::Kind::session_vwap && known.triggers.front() == role) return known.stream;
+  program_.derived.push_back({Derived::Kind::session_vwap, derived_stream(role, program_.definition.anchor), {}, {role}});
+  return program_.derived.back().stream;
+}
+
+// After a split, an expression is evaluated again as far back as its readers look. Its inputs must keep that many values.
+void Layout::keep_history(Derived& derived) {
+  double read = 1, needed = 0;
+  for (const Slot& slot : program_.slots)
+    if (slot.stream == derived.stream) read = std::max(read, slot.mask + 1.0);
+  for (const Computed& computed : program_.computed)
+    if (computed.stream == derived.stream) needed = std::max(needed, values_needed_by(computed.spec));
+  derived.history = static_cast<std::uint32_t>(std::min(read + needed, history_max));
+  for (const Instruction& from : derived.inputs.front().code) {
+    if (from.code != Code::slot) continue;
+    Slot& slot = program_.slots[from.index];
+    slot.mask = std::max(slot.mask, std::bit_ceil(from.back + derived.history) - 1);
+  }
+}
+
+void Layout::finish() {
+  for (auto derived = program_.derived.rbegin(); derived != program_.derived.rend(); ++derived)
+    if (derived->kind == Derived::Kind::expression) keep_history(*derived);
+  std::uint64_t cells = 0;
+  for (Slot& slot : program_.slots) {
+    slot.base = static_cast<std::uint32_t>(cells);
+    cells += slot.mask + 1;
+  }
+  if (cells > cells_max)
+    throw Mistakes({{"rules", 0, "the rules need too much history. Use fewer roles, shorter periods or shorter lookbacks", {}}});
+  program_.cells = static_cast<std::uint32_t>(cells);
+}
+
+}  // namespace tally::strategy

@@ -1,0 +1,125 @@
+#include "strategy/engine/position.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "strategy/engine/readings.hpp"
+#include "strategy/indicators/scale.hpp"
+
+namespace tally::strategy {
+namespace {
+
+constexpr std::int64_t level_one = 1'000'000'000;
+
+// Whether a price has moved from `from` by at least that ratio of its size. A ratio of 0 is an exit that is not set.
+bool moved_by(Int128 distance, std::int64_t from, std::int64_t ratio) {
+  return ratio != 0 && distance * level_one >= Int128{from < 0 ? -from : from} * ratio;
+}
+
+double number_of_units(std::int64_t units) { return static_cast<double>(units) / 1e9; }
+
+}  // namespace
+
+std::optional<std::int64_t> exit_level_of(Exit exit, double value) {
+  if (!(value > 0 && value <= 1e9)) return std::nullopt;
+  if (exit == Exit::bars) return static_cast<std::int64_t>(std::ceil(value));
+  const std::int64_t ratio = price_units_of(value);
+  return ratio > 0 && (exit == Exit::take || ratio <= level_one) ? std::optional(ratio) : std::nullopt;
+}
+
+std::int64_t price_units_of(double price) {
+  return static_cast<std::int64_t>(std::clamp(price, -9.2e9, 9.2e9) * 1e9 + (price < 0 ? -0.5 : 0.5));
+}
+
+std::optional<Exit> Position::exit_at(std::int64_t price, std::int64_t high, std::int64_t low, std::int64_t bars) const {
+  const auto [stop, take, trail, bars_max] = levels;
+  const std::int64_t best = direction > 0 ? high : low;
+  const auto loss_from = [&](std::int64_t from) { return direction > 0 ? Int128{from} - price : Int128{price} - from; };
+  if (moved_by(loss_from(entry), entry, stop)) return Exit::stop;
+  if (moved_by(-loss_from(entry), entry, take)) return Exit::take;
+  if (moved_by(loss_from(best), best, trail)) return Exit::trail;
+  return bars_max != 0 && bars >= bars_max ? std::optional(Exit::bars) : std::nullopt;
+}
+
+void Position::see(std::int64_t units) {
+  close = units;
+  if (direction == 0) return;
+  highest = std::max(highest, units);
+  lowest = std::min(lowest, units);
+  ++bars_held;
+}
+
+// Most stretches trigger nothing, which their highest and lowest close show.
+std::size_t Position::see_until_exit(std::span<const std::int64_t> closes) {
+  constexpr std::size_t stretch = 32;
+  for (std::size_t from = 0; from < closes.size(); from += stretch) {
+    const auto some = closes.subspan(from, std::min(stretch, closes.size() - from));
+    std::int64_t least = some[0], most = some[0];
+    for (const std::int64_t units : some) least = std::min(least, units), most = std::max(most, units);
+    const std::int64_t high = std::max(highest, most), low = std::min(lowest, least);
+    const std::int64_t bars = bars_held + static_cast<std::int64_t>(some.size());
+    if (!exit_at(least, high, low, bars) && !exit_at(most, high, low, bars)) {
+      close = some.back(), highest = high, lowest = low, bars_held = bars;
+      continue;
+    }
+    for (std::size_t i = 0; i < some.size(); ++i) {
+      see(some[i]);
+      if (exit()) return from + i;
+    }
+  }
+  return closes.size();
+}
+
+void Position::change(const RecordedChange& to) {
+  blocked = to.by_exit ? direction : std::int8_t{0};
+  direction = to.direction;
+  changed_at = to.at;
+  entry = highest = lowest = close;
+  bars_held = 0;
+  levels = {};
+  has_levels = false;
+}
+
+bool Position::expect(const RecordedChange& change) {
+  if (change.at <= (recorded.empty() ? changed_at : recorded.back().at)) return false;
+  recorded.push_back(change);
+  return true;
+}
+
+std::optional<RecordedChange> Position::take_recorded(std::int64_t at) {
+  if (replayed >= recorded.size() || recorded[replayed].at > at) return std::nullopt;
+  const RecordedChange next = recorded[replayed++];
+  if (replayed == recorded.size()) recorded.clear(), replayed = 0;
+  return next;
+}
+
+// The warm-up of a new version passes the splits again that the position has already seen.
+void Position::split(const CorporateAction& action) {
+  if (action.at.ns <= split_at) return;
+  split_at = action.at.ns;
+  indicators::Scale{action.old_shares, action.new_shares}.apply(close, entry, highest, lowest);
+}
+
+double Position::value_of(PositionField field) const {
+  if (field == PositionField::direction) return direction;
+  if (field == PositionField::bars_held) return static_cast<double>(bars_held);
+  if (direction == 0) return number_of_units(close);
+  return number_of_units(field == PositionField::entry ? entry : field == PositionField::highest ? highest : lowest);
+}
+
+void Position::write_evidence(std::vector<StrategyReading>& evidence, Exit exit) const {
+  evidence.resize(3);
+  auto next = evidence.begin();
+  const auto write = [&](std::string_view name, double value) {
+    make_say(next->name, name);
+    indicators::write_number(value, next++->value);
+  };
+  const PositionField best = direction > 0 ? PositionField::highest : PositionField::lowest;
+  const PositionField from = exit == Exit::bars ? PositionField::bars_held : exit == Exit::trail ? best : PositionField::entry;
+  const std::int64_t level = levels[static_cast<std::size_t>(exit)];
+  write("close", number_of_units(close));
+  write(position_names[static_cast<std::size_t>(from)], value_of(from));
+  write(exit_names[static_cast<std::size_t>(exit)], exit == Exit::bars ? static_cast<double>(level) : number_of_units(level));
+}
+
+}  // namespace tally::strategy

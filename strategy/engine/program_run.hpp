@@ -1,0 +1,62 @@
+// The life of a strategy program: its last saved state, the time steps since then, and the evaluator that is running.
+//
+// After a failure or a restore, a new evaluator starts from the saved state and replays the steps that were already evaluated.
+// Their signals are compared with the earlier ones and not returned again. A batch that fails returns no signal at all.
+#pragma once
+
+#include "strategy/engine/evaluator.hpp"
+#include "strategy/indicators/state.hpp"
+
+namespace tally::strategy {
+
+struct EvaluatedStep {
+  std::int64_t at = 0;
+  std::vector<ProgramSignal> signals;  // by role
+};
+
+class ProgramRun {
+ public:
+  static constexpr std::size_t save_every = 256;            // time steps
+  static constexpr std::size_t waiting_bars_max = 500'000;  // beyond this, the oldest waiting steps are dropped
+
+  ProgramRun(ProgramPtr program, EvaluatorFactory factory);
+
+  // The parts of the open time step, and its end.
+  void add(std::uint32_t role, const indicators::Bar& bar) { open_.bars[role] = bar; }
+  void add(const RoleAction& action) { open_.actions.push_back(action); }
+  void end_step(std::int64_t at);
+
+  std::size_t waiting() const { return steps_.size() - digests_.size(); }
+  bool has_full_batch() const { return waiting() >= batch_; }
+  // Evaluates the waiting steps, unless there is a failure. Starts the program if necessary.
+  std::vector<EvaluatedStep> evaluate();
+  void clear_failure() { failure_.reset(); }
+
+  const EvaluatorFailure& failure() const { return failure_; }
+  bool is_running() const { return evaluator_ != nullptr; }
+  std::string runtime() const { return evaluator_ ? evaluator_->runtime() : std::string(); }
+  // The first step whose replay gave other signals, once.
+  std::optional<std::int64_t> take_difference() { return std::exchange(difference_, std::nullopt); }
+
+  void write_state(indicators::StateWriter& out) const;
+  void read_state(indicators::StateReader& in);
+
+ private:
+  bool start();
+  bool save();
+  bool succeeds(EvaluatorFailure failure);
+  bool run_batch(std::size_t from, std::size_t until, std::vector<EvaluatedStep>& evaluated);
+
+  ProgramPtr program_;
+  EvaluatorFactory factory_;
+  std::size_t batch_;
+  std::unique_ptr<Evaluator> evaluator_;
+  std::string saved_;
+  std::vector<TimeStep> steps_;         // since the saved state
+  std::vector<std::uint64_t> digests_;  // of the signals of those steps that were evaluated
+  TimeStep open_;
+  EvaluatorFailure failure_;
+  std::optional<std::int64_t> difference_;
+};
+
+}  // namespace tally::strategy

@@ -1,0 +1,89 @@
+// The part of Strategy that turns the signals of a strategy program into intents, and compares a replay with the journal.
+#include "strategy/engine/intent.hpp"
+#include "strategy/engine/strategy.hpp"
+
+namespace tally {
+namespace {
+
+std::optional<Ratio> stop_of_signal(const strategy::ProgramSignal& signal) {
+  return signal.stop_loss_ratio ? strategy::stop_loss_ratio_of(*signal.stop_loss_ratio) : std::nullopt;
+}
+
+bool has_valid_stop(const strategy::ProgramSignal& signal) { return !signal.stop_loss_ratio || stop_of_signal(signal); }
+
+}  // namespace
+
+void Strategy::evaluate_with(strategy::EvaluatorFactory factory, std::string directory) {
+  evaluators_ = [factory = std::move(factory), directory = std::move(directory)](strategy::Program program) {
+    program.directory = directory;
+    return factory(program);
+  };
+}
+
+void Strategy::resume_program() {
+  forget_words();
+  if (run_) {
+    run_->clear_failure();
+    take_signals();
+  }
+  drop_spare_words();
+}
+
+void Strategy::throw_if_failed() const {
+  if (!run_ || run_->is_running()) return;
+  throw strategy::ProgramFailed("the program of strategy '" + std::string(name_.text()) +
+                                "' failed: " + run_->failure().value_or("its files changed during the run. Start the run again"));
+}
+
+void Strategy::take_signals() {
+  const std::vector<strategy::EvaluatedStep> steps = run_->evaluate();
+  if (const auto difference = run_->take_difference(); difference && !diverged_at()) diverged_at_ = *difference;
+  const std::int64_t newest = moment_;
+  for (const strategy::EvaluatedStep& step : steps) take_signals(step);
+  moment_ = newest;
+}
+
+// The journal has every intent of the steps before its last one. A crash may have cut that last step short.
+void Strategy::take_signals(const strategy::EvaluatedStep& step) {
+  moment_ = step.at;
+  if (step.at <= quiet_until_) return;
+  if (step.at <= recorded_until_) {
+    auto signal = step.signals.begin();
+    for (std::uint32_t role = 0; role < roles_.size(); ++role)
+      compare_with_record(role, step.at, signal != step.signals.end() && signal->role == role ? &*signal++ : nullptr);
+    if (step.at < recorded_until_) return;
+  }
+  for (const bool entries : {false, true})
+    for (const strategy::ProgramSignal& signal : step.signals) {
+      const Role& role = roles_[signal.role];
+      if ((signal.direction != 0) == entries && signal.direction != role.direction && step.at > role.said_at) say(signal);
+    }
+}
+
+// The rate limit has already counted the later entries of the journal, so it may explain any entry that is missing there.
+void Strategy::compare_with_record(std::uint32_t role, std::int64_t at, const strategy::ProgramSignal* signal) {
+  strategy::Position& position = positions_[role];
+  while (const auto earlier = position.take_recorded(at - 1)) position.change(*earlier);
+  const int before = position.direction;
+  const auto recorded = position.take_recorded(at);
+  if (recorded) position.change(*recorded);
+  if (!run_->is_running() || diverged_at() || (!recorded && at == recorded_until_)) return;
+  const int wanted = signal ? signal->direction : before;
+  const bool withheld = signal && wanted != before && position.direction == 0 &&
+                        (!running_ || !has_valid_stop(*signal) || program_->definition.rate_limit.openings > 0);
+  if (wanted != position.direction && !withheld) diverged_at_ = at;
+}
+
+void Strategy::say(const strategy::ProgramSignal& signal) {
+  const bool enters = signal.direction != 0 && permits_entry(has_valid_stop(signal));
+  if (!enters && roles_[signal.role].direction == 0) return;
+  StrategyIntent& intent = begin_intent(signal.role, enters ? signal.direction : 0, "program");
+  positions_[signal.role].change({moment_, intent.direction.value, false});
+  if (enters) intent.stop_loss_ratio = stop_of_signal(signal);
+  if (enters && signal.confidence) intent.confidence = strategy::confidence_of(*signal.confidence);
+  intent.evidence.clear();
+  if (explains_) intent.evidence = signal.evidence;
+  ++said_;
+}
+
+}  // namespace tally

@@ -1,0 +1,65 @@
+#include "strategy/engine/step_clock.hpp"
+
+#include "market/calendar/civil_day.hpp"
+#include "market/calendar/local_time.hpp"
+
+namespace tally::strategy {
+
+StepClock::StepClock(const Program& program)
+    : zone_(program.definition.zone.empty() ? "UTC" : program.definition.zone),
+      calendar_(program.extensions.calendar),
+      is_intraday_(program.anchor_ns < ns_per_day) {}
+
+void StepClock::find_day(std::int64_t day) {
+  day_ = day;
+  day_start_ = zone_.start_of(day);
+  day_end_ = zone_.start_of(day + 1);
+  next_day_ = calendar_.next_trading_day(day);
+  hours_ = calendar_.hours_of(day);
+}
+
+void StepClock::move_to(std::int64_t closed_at) {
+  closed_at_ = closed_at;
+  const std::int64_t within = closed_at - (is_intraday_ ? 1 : ns_per_day / 2);
+  if (within >= day_end_) {
+    if (hours_.trades()) day_before_ = day_;
+    find_day(zone_.day_number(within));
+  }
+  const bool clocks_change = day_end_ - day_start_ != ns_per_day;
+  const std::int64_t local_ns = clocks_change ? local_time_of(zone_, closed_at) - day_ * ns_per_day : closed_at - day_start_;
+  minute_ = is_intraday_ ? static_cast<double>(local_ns) / static_cast<double>(60 * ns_per_s) : hours_.close;
+}
+
+// Before the first day with bars, the calendar decides whether an earlier day would have had some.
+bool StepClock::is_first_since(std::int64_t first_day) const {
+  if (!hours_.trades()) return false;
+  return day_before_ == INT64_MIN ? calendar_.next_trading_day(first_day - 1) == day_ : day_before_ < first_day;
+}
+
+double StepClock::value_of(ClockField field) const {
+  switch (field) {
+    case ClockField::minute_of_day:
+      return minute_;
+    case ClockField::weekday:
+      return weekday_index(day_) + 1;
+    case ClockField::day_of_month:
+      return civil_day(day_).day;
+    case ClockField::month:
+      return civil_day(day_).month;
+    case ClockField::minutes_since_open:
+      return minute_ - hours_.open;
+    case ClockField::minutes_to_close:
+      return hours_.close - minute_;
+    case ClockField::first_of_week:
+      return is_first_since(first_day_of_week(day_));
+    case ClockField::first_of_month:
+      return is_first_since(first_day_of_month(day_));
+    case ClockField::last_of_week:
+      return hours_.trades() && first_day_of_week(next_day_) > day_;
+    case ClockField::last_of_month:
+      return hours_.trades() && first_day_of_month(next_day_) > day_;
+  }
+  __builtin_unreachable();
+}
+
+}  // namespace tally::strategy
