@@ -1,0 +1,143 @@
+#include "node/core/piped_process.hpp"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <cstdlib>
+#include <sstream>
+#include <system_error>
+
+namespace tally {
+namespace {
+
+// Both ends of one of the child's streams.
+class StreamEnds {
+ public:
+  // Standard input is a socket, so that writing to a dead child raises no SIGPIPE. The outputs are pipes, so that the child can
+  // open /dev/stdout.
+  explicit StreamEnds(bool input) {
+    const int result =
+        input ? ::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends_.data()) : ::pipe2(ends_.data(), O_CLOEXEC);
+    if (result != 0) throw std::system_error(errno, std::generic_category(), "cannot create a pipe");
+    ::fcntl(ours(), F_SETFL, O_NONBLOCK);
+  }
+  ~StreamEnds() {
+    close_ours();
+    close_theirs();
+  }
+  StreamEnds(const StreamEnds&) = delete;
+  StreamEnds& operator=(const StreamEnds&) = delete;
+
+  int ours() const { return ends_[0]; }
+  int theirs() const { return ends_[1]; }
+  void close_ours() { close(ends_[0]); }
+  void close_theirs() { close(ends_[1]); }
+
+  // Appends what is available, up to one byte beyond `bytes_max`.
+  void read_into(std::string& text, std::size_t bytes_max) {
+    std::array<char, 65'536> buffer;
+    while (ours() >= 0 && text.size() <= bytes_max) {
+      const ssize_t count = ::read(ours(), buffer.data(), std::min(buffer.size(), bytes_max + 1 - text.size()));
+      if (count > 0) text.append(buffer.data(), static_cast<std::size_t>(count));
+      if (count < 0 && (errno == EAGAIN || errno == EINTR)) return;
+      if (count <= 0) close_ours();
+    }
+  }
+
+  void write_from(std::string_view& text) {
+    if (text.empty() || ours() < 0) return;
+    const ssize_t count = ::send(ours(), text.data(), text.size(), MSG_NOSIGNAL);
+    if (count >= 0) text.remove_prefix(static_cast<std::size_t>(count));
+    if (count < 0 && errno != EAGAIN && errno != EINTR) close_ours();
+  }
+
+ private:
+  static void close(int& end) {
+    if (end >= 0) ::close(end);
+    end = -1;
+  }
+
+  std::array<int, 2> ends_{-1, -1};
+};
+
+bool is_executable_file(const std::filesystem::path& file) {
+  std::error_code ignored;
+  return std::filesystem::is_regular_file(file, ignored) && ::access(file.c_str(), X_OK) == 0;
+}
+
+}  // namespace
+
+std::filesystem::path find_executable(const std::string& name, const std::filesystem::path& directory) {
+  if (name.find('/') != std::string::npos)
+    return is_executable_file(directory / name) ? std::filesystem::absolute(directory / name) : std::filesystem::path();
+  const char* const search = std::getenv("PATH");
+  std::istringstream folders(search ? search : "/usr/local/bin:/usr/bin:/bin");
+  for (std::string folder; std::getline(folders, folder, ':');)
+    if (const auto file = std::filesystem::path(folder) / name; !folder.empty() && is_executable_file(file))
+      return std::filesystem::absolute(file);
+  return {};
+}
+
+struct PipedProcess::Streams {
+  StreamEnds input{true};
+  StreamEnds output{false};
+  StreamEnds errors{false};
+};
+
+PipedProcess::PipedProcess(std::vector<std::string> command, PipedOptions options)
+    : output_bytes_max_(options.output_bytes_max), streams_(std::make_unique<Streams>()) {
+  const std::filesystem::path executable = find_executable(command.at(0), options.directory);
+  if (executable.empty())
+    throw std::runtime_error("cannot find the program '" + command[0] + "'. Install it, or give its full path");
+  command[0] = executable.string();
+  ChildOptions child{
+      .death_signal = 0, .own_process_group = true, .close_other_files = true, .environment = std::move(options.environment)};
+  child.prepare = [&] {
+    return ::dup2(streams_->input.theirs(), STDIN_FILENO) >= 0 && ::dup2(streams_->output.theirs(), STDOUT_FILENO) >= 0 &&
+           ::dup2(streams_->errors.theirs(), STDERR_FILENO) >= 0 && ::chdir(options.directory.c_str()) == 0;
+  };
+  child_ = std::make_unique<ChildProcess>(command, child);
+  for (StreamEnds* stream : {&streams_->input, &streams_->output, &streams_->errors}) stream->close_theirs();
+}
+
+PipedProcess::~PipedProcess() = default;
+
+PipeResponse PipedProcess::request(std::string_view input, std::chrono::milliseconds timeout) {
+  return pump(input, timeout, false);
+}
+
+PipeResponse PipedProcess::finish(std::string_view input, std::chrono::milliseconds timeout) {
+  return pump(input, timeout, true);
+}
+
+PipeResponse PipedProcess::pump(std::string_view input, std::chrono::milliseconds timeout, bool until_exit) {
+  constexpr int poll_ms = 20;  // the exit of a child whose own children keep its pipes open wakes no poll
+  const auto deadline = std::chrono::steady_clock::now() + timeout;
+  auto& [in, out, errors] = *streams_;
+  PipeResponse response;
+  const auto with = [&](PipeOutcome outcome) {
+    response.outcome = outcome;
+    return std::move(response);
+  };
+  for (;;) {
+    const bool running = child_->running();  // before reading, so that its last output is not missed
+    in.write_from(input);
+    if (until_exit && input.empty()) in.close_ours();
+    const std::size_t seen = response.output.size();
+    out.read_into(response.output, output_bytes_max_);
+    errors.read_into(response.errors, error_bytes_max);
+    if (response.output.size() > output_bytes_max_ || response.errors.size() > error_bytes_max) return with(PipeOutcome::flooded);
+    if (!until_exit && response.output.find('\n', seen) != std::string::npos) return with(PipeOutcome::done);
+    if (!running) return with(until_exit && child_->ended() == "exit 0" ? PipeOutcome::done : PipeOutcome::ended);
+    if (std::chrono::steady_clock::now() >= deadline) return with(PipeOutcome::timed_out);
+    std::array<pollfd, 3> watched{
+        {{input.empty() ? -1 : in.ours(), POLLOUT, 0}, {out.ours(), POLLIN, 0}, {errors.ours(), POLLIN, 0}}};
+    ::poll(watched.data(), watched.size(), poll_ms);
+  }
+}
+
+}  // namespace tally
