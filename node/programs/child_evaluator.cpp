@@ -1,0 +1,156 @@
+#include "node/programs/child_evaluator.hpp"
+
+#include <fstream>
+#include <iostream>
+#include <sstream>
+
+#include "messages/hex.hpp"
+#include "messages/utf8.hpp"
+#include "node/core/piped_process.hpp"
+#include "node/programs/wire.hpp"
+#include "persistence/sha256.hpp"
+
+namespace tally {
+namespace {
+
+using strategy::EvaluatorFailure;
+
+constexpr std::chrono::seconds program_start_timeout{60};
+// The Python package ends a step that takes 10 s, and prints where it hung. These deadlines cover every other program.
+constexpr std::chrono::milliseconds program_request_timeout{12'000}, program_timeout_per_step{250};
+
+// The Python package that belongs to this build or installation, so that it works without pip.
+std::filesystem::path bundled_python_path() {
+  for (const char* folder : {"python", "../share/tallystick/python"})
+    if (std::filesystem::exists(program_directory() / folder / "tallystick")) return program_directory() / folder;
+  return {};
+}
+
+std::vector<std::string> program_environment() {
+  const char* const path = std::getenv("PATH");
+  return {"PATH=" + std::string(path ? path : "/usr/local/bin:/usr/bin:/bin"),
+          "PYTHONPATH=" + bundled_python_path().string(),
+          "PYTHONHASHSEED=0",
+          "PYTHONDONTWRITEBYTECODE=1",
+          "PYTHONUTF8=1",
+          "TZ=UTC",
+          "OMP_NUM_THREADS=1",
+          "OPENBLAS_NUM_THREADS=1",
+          "MKL_NUM_THREADS=1"};
+}
+
+// Room for the program's own state, its window, and a signal with evidence for every role and step of a batch.
+std::size_t response_bytes_max(const strategy::Program& program) {
+  constexpr std::size_t base = std::size_t{8} << 20, per_row = 256, limit = std::size_t{256} << 20;
+  const std::size_t rows = program.extensions.program->lookback + strategy::Evaluator::batch_max;
+  return std::min(base + program.definition.roles.size() * rows * per_row, limit);
+}
+
+class ChildEvaluator final : public strategy::Evaluator {
+ public:
+  ChildEvaluator(strategy::Program program, bool audit, bool logs) : program_(std::move(program)), audit_(audit), logs_(logs) {}
+
+  EvaluatorFailure start(std::string_view state) override {
+    try {
+      const std::filesystem::path directory = program_.directory.empty() ? "." : program_.directory;
+      process_.emplace(program_.extensions.program->run,
+                       PipedOptions{directory, program_environment(), response_bytes_max(program_)});
+    } catch (const std::runtime_error& error) {
+      return error.what();
+    }
+    return request(program_wire::init_line(program_, state, audit_), program_start_timeout,
+                   [&](std::string_view line) { runtime_ = program_wire::runtime_in(line); });
+  }
+
+  std::string runtime() const override { return runtime_; }
+
+  EvaluatorFailure evaluate(std::span<const strategy::TimeStep> steps, std::vector<strategy::ProgramSignal>& signals) override {
+    const auto timeout = program_request_timeout + program_timeout_per_step * static_cast<std::int64_t>(steps.size());
+    return request(program_wire::steps_line(program_, steps, false), timeout,
+                   [&](std::string_view line) { program_wire::append_signals(line, program_, steps, signals); });
+  }
+
+  EvaluatorFailure save(std::string& state) override {
+    return request(program_wire::steps_line(program_, {}, true), program_request_timeout,
+                   [&](std::string_view line) { state = program_wire::state_in(line); });
+  }
+
+ private:
+  EvaluatorFailure request(const std::string& line, std::chrono::milliseconds timeout,
+                           const std::function<void(std::string_view)>& take) {
+    const PipeResponse response = process_->request(line, timeout);
+    switch (response.outcome) {
+      case PipeOutcome::flooded:
+        return "the program printed too much output for one request. Print less";
+      case PipeOutcome::timed_out:
+        return "the program did not respond within " + std::to_string(timeout.count() / 1'000) + " s" + last_output(response);
+      case PipeOutcome::ended:
+        return (process_->ended() == "signal " + std::to_string(SIGALRM) ? "the program took more than 10 s for one time step"
+                                                                         : "the program ended with " + process_->ended()) +
+               last_output(response);
+      case PipeOutcome::done:
+        break;
+    }
+    if (logs_) log_output(response.errors);
+    try {
+      take(response.output);
+    } catch (const program_wire::InvalidResponse& invalid) {
+      return "the program's response is invalid: " + std::string(invalid.what());
+    }
+    return std::nullopt;
+  }
+
+  // The traceback is at the end.
+  static std::string last_output(const PipeResponse& response) {
+    constexpr std::size_t length_max = 3'000;
+    std::string text = response.errors.substr(response.errors.size() - std::min(response.errors.size(), length_max));
+    text.erase(text.find_last_not_of('\n') + 1);
+    return text.empty() ? "" : ". Its last output was:\n" + as_utf8(text);
+  }
+
+  void log_output(const std::string& output) const {
+    if (output.empty()) return;
+    std::istringstream lines(output);
+    std::string logged;
+    for (std::string line; std::getline(lines, line);)
+      logged += std::string(program_.definition.strategy.text()) + ": " + line + '\n';
+    std::cerr << logged;
+  }
+
+  strategy::Program program_;
+  bool audit_;
+  bool logs_;
+  std::optional<PipedProcess> process_;
+  std::string runtime_;
+};
+
+}  // namespace
+
+std::string hash_of_program_files(const std::filesystem::path& directory, const std::vector<std::string>& files) {
+  Sha256 hash;
+  for (const std::string& name : files) {
+    std::ifstream in(directory / name, std::ios::binary);
+    if (!in || !std::filesystem::is_regular_file(directory / name))
+      throw std::runtime_error("cannot read the program's file " + (directory / name).string());
+    const std::string content(std::istreambuf_iterator<char>(in), {});
+    const std::string framed = name + '\0' + std::to_string(content.size()) + '\0' + content;
+    hash.update(std::as_bytes(std::span(framed)));
+  }
+  return to_hex(hash.finish());
+}
+
+std::unique_ptr<strategy::Evaluator> make_child_evaluator(const strategy::Program& program) {
+  try {
+    if (hash_of_program_files(program.directory, program.extensions.program->files) != program.extensions.program->hash)
+      return nullptr;
+  } catch (const std::runtime_error&) {
+    return nullptr;
+  }
+  return std::make_unique<ChildEvaluator>(program, false, true);
+}
+
+std::unique_ptr<strategy::Evaluator> make_checking_evaluator(const strategy::Program& program, bool audit) {
+  return std::make_unique<ChildEvaluator>(program, audit, false);
+}
+
+}  // namespace tally
