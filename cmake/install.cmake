@@ -2,7 +2,11 @@
 # docs/install.md says the same for people.
 set(shared ${CMAKE_INSTALL_DATADIR}/tallystick)
 install(TARGETS tally tallyd RUNTIME COMPONENT programs)
-install(DIRECTORY cfg DESTINATION ${shared} COMPONENT programs PATTERN tallyd.service EXCLUDE PATTERN tallystick_test.yml EXCLUDE)
+install(DIRECTORY cfg DESTINATION ${shared} COMPONENT programs PATTERN tallyd.service EXCLUDE PATTERN tallystick_test.yml EXCLUDE
+        PATTERN __pycache__ EXCLUDE)
+install(DIRECTORY python/tallystick DESTINATION ${shared}/python COMPONENT programs PATTERN __pycache__ EXCLUDE)
+# Strategy programs find the Python package beside the programs, also in the build folder.
+file(CREATE_LINK ${PROJECT_SOURCE_DIR}/python ${CMAKE_BINARY_DIR}/python SYMBOLIC)
 install(FILES README.md DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT programs)
 install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT programs)
 
@@ -34,7 +38,7 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION misc)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "adduser, tzdata, ca-certificates")
-set(CPACK_DEBIAN_PACKAGE_SUGGESTS "libxgboost0")  # trains models
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "libxgboost0, python3, curl, apprise")  # models, strategies, webhooks, notifications
 set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${PROJECT_SOURCE_DIR}/cmake/service/postinst ${PROJECT_SOURCE_DIR}/cmake/service/prerm
                                        ${PROJECT_SOURCE_DIR}/cmake/service/postrm)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
