@@ -1,0 +1,152 @@
+#include "app/commands/alert_commands.hpp"
+
+#include <boost/json.hpp>
+#include <iostream>
+
+#include "app/commands/submit.hpp"
+#include "app/notify/delivery.hpp"
+#include "app/notify/notifier.hpp"
+#include "app/stop_signal.hpp"
+#include "files/time_text.hpp"
+#include "messages/shape.hpp"
+#include "messages/utf8.hpp"
+
+namespace tally {
+namespace {
+
+struct AlertArguments {
+  bool all = false;
+  std::string rule, subject, key;
+  std::string config, webhook, command;
+  std::string from = "end";
+};
+
+AlertGroups recorded_alerts(const Journal& journal, Symbol account, bool all) {
+  AlertGroups alerts;
+  journal.visit(account, 1, journal.committed(account), [&](const EntryPtr& entry) {
+    for (const Event& event : entry->events) {
+      if (!all) fold_open_alerts(alerts, event.body, entry->offset);
+      if (const auto* alert = std::get_if<AlertTriggered>(&event.body); alert && all) alerts.add(*alert, entry->offset);
+    }
+  });
+  return alerts;
+}
+
+void list_alerts(const CommandLine& line, const AlertArguments& arguments) {
+  const OpenedJournal opened = open_journal(line.where);
+  const AlertGroups alerts = recorded_alerts(*opened.journal, opened.account, arguments.all);
+  std::vector<AlertGroup> groups;
+  for (const auto& [key, group] : alerts.groups()) groups.push_back(group);
+  std::ranges::stable_sort(groups, {}, [](const AlertGroup& group) { return group.newest.at; });
+  boost::json::array rows;
+  Table table({{"LAST"}, {"SEVERITY"}, {"RULE"}, {"SUBJECT"}, {"COUNT", true}, {"TEXT"}});
+  for (const auto& [alert, count, first] : groups) {
+    const std::string severity(shape::enumerator_name(alert.severity)), rule(alert.rule.text());
+    table.row({iso_time(alert.at), severity, rule, alert.subject, std::to_string(count), alert.text});
+    rows.emplace_back(boost::json::object{{"at", alert.at.ns},
+                                          {"severity", severity},
+                                          {"rule", rule},
+                                          {"subject", as_utf8(alert.subject)},
+                                          {"count", count},
+                                          {"text", as_utf8(alert.text)}});
+  }
+  if (!groups.empty() || line.json) return print(line, rows, table);
+  std::cout << (arguments.all ? "There are no alerts.\n" : "No critical alert is open. Use --all to list every alert.\n");
+}
+
+void acknowledge_alerts(const CommandLine& line, const AlertArguments& arguments) {
+  if (arguments.all != arguments.rule.empty())
+    throw CommandFailed(exit_usage, "specify either a rule or --all. `tally alert list` shows the open alerts.");
+  AlertAcknowledged acknowledged{key_or_fresh(arguments.key), parsed<OperatorId>(line.by, "--by"), {}, arguments.subject};
+  if (!arguments.all) acknowledged.rule = parsed<RuleId>(arguments.rule, "RULE");
+  const auto node = open_account(line.where);
+  const AlertGroups open = recorded_alerts(*node->journal(), node->account(), false);
+  if (std::ranges::none_of(open.groups(), [&](const auto& group) { return acknowledged.covers(group.second.newest); }))
+    throw CommandFailed(exit_not_found, "no open critical alert matches. `tally alert list` shows the open alerts.");
+  submit_and_print(line, *node, acknowledged);
+}
+
+NotifySettings notify_settings_of(const AlertArguments& arguments) {
+  if (arguments.config.empty() == (arguments.webhook.empty() && arguments.command.empty()))
+    throw CommandFailed(exit_usage, "specify either --config FILE, or --webhook or --command");
+  if (!arguments.config.empty()) return read_notify_settings(arguments.config);
+  NotifySettings settings;
+  if (!arguments.webhook.empty()) settings.destinations.push_back({"webhook", arguments.webhook});
+  if (!arguments.command.empty()) settings.destinations.push_back({"command", "", {"/bin/sh", "-c", arguments.command}});
+  for (const NotifyDestination& destination : settings.destinations)
+    if (const std::string problem = problem_of(destination); !problem.empty())
+      throw CommandFailed(exit_usage, "the destination " + problem);
+  return settings;
+}
+
+void test_destinations(const CommandLine& line, const AlertArguments& arguments) {
+  const NotifySettings settings = notify_settings_of(arguments);
+  const Notification test{NotificationKind::test, {}, 0, "This destination works."};
+  boost::json::array rows;
+  Table table({{"DESTINATION"}, {"RESULT"}});
+  bool failed = false;
+  for (const NotifyDestination& destination : settings.destinations) {
+    const std::string failure = deliver(destination, test, "", settings.intervals.timeout_seconds);
+    table.row({destination.name, failure.empty() ? "delivered" : "failed: " + failure});
+    rows.emplace_back(
+        boost::json::object{{"destination", destination.name}, {"delivered", failure.empty()}, {"error", as_utf8(failure)}});
+    failed |= !failure.empty();
+  }
+  print(line, rows, table);
+  if (failed) throw CommandFailed(exit_failed, "not every destination received the test notification");
+}
+
+void add_destination_options(Command& command, AlertArguments& arguments) {
+  command.add_option("--config", arguments.config, "YAML file with the destinations and intervals (see cfg/notify.yaml)");
+  command.add_option("--webhook", arguments.webhook,
+                     "URL that receives each notification as a JSON POST. If the URL is a secret, use --config instead.");
+  command.add_option("--command", arguments.command, "Shell command that receives each notification as text on standard input");
+}
+
+void add_notify_commands(Command app, CommandLine& line, const std::shared_ptr<AlertArguments>& arguments) {
+  Command group = add_group(app, "notify", "Deliver alerts to a webhook or a command, such as apprise for Telegram or e-mail");
+  group.example("tally notify run --config notify.yaml");
+  Command run = add_account_command(group, "run",
+                                    "Follow the alerts of a running node and deliver them, until stopped. It retries, groups "
+                                    "repeats, repeats critical alerts until they are acknowledged, and sends a daily heartbeat.",
+                                    line);
+  run.example("tally notify run --config notify.yaml").example("tally notify run --command 'cat >> alerts.log'");
+  add_destination_options(run, *arguments);
+  run.add_option("--from", arguments->from, "Where a new destination starts: start, end, an offset or a time").shows_default();
+  run.callback([&line, arguments] {
+    const NotifySettings settings = notify_settings_of(*arguments);
+    Where where = line.where;
+    where.on_stale = nullptr;
+    const StopSignal stop;
+    run_notifier(where, settings, arguments->from, [&] { return stop.asked(); });
+  });
+  Command test = add_command(group, "test", "Send a test notification to every destination", line);
+  test.example("tally notify test --config notify.yaml");
+  add_destination_options(test, *arguments);
+  test.callback([&line, arguments] { test_destinations(line, *arguments); });
+}
+
+}  // namespace
+
+void add_alert_commands(Command app, CommandLine& line) {
+  const auto arguments = std::make_shared<AlertArguments>();
+  Command group = add_group(app, "alert", "List and acknowledge alerts");
+  group.example("tally alert list").example("tally alert ack NEGATIVE_EQUITY ann");
+  Command list = add_account_command(group, "list", "List the critical alerts that nobody has acknowledged", line);
+  list.example("tally alert list").example("tally alert list --all");
+  list.add_flag("--all", arguments->all, "List every alert, grouped by rule and subject");
+  list.callback([&line, arguments] { list_alerts(line, *arguments); });
+  Command ack = add_account_command(
+      group, "ack", "Acknowledge critical alerts, which ends their reminders. It does not fix their cause or resume trading.",
+      line);
+  ack.example("tally alert ack NEGATIVE_EQUITY ann").example("tally alert ack --all");
+  ack.alias("acknowledge");
+  ack.add_option("RULE", arguments->rule, "Rule code of the alerts");
+  ack.add_option("SUBJECT", arguments->subject, "Only the alerts about this subject, such as an investor or a product");
+  ack.add_flag("--all", arguments->all, "Acknowledge every open alert");
+  add_key(ack, line, arguments->key);
+  ack.callback([&line, arguments] { acknowledge_alerts(line, *arguments); });
+  add_notify_commands(app, line, arguments);
+}
+
+}  // namespace tally

@@ -1,0 +1,125 @@
+#include "app/notify/alert_reader.hpp"
+
+#include <boost/json.hpp>
+
+#include "actors/subscription/subscription.hpp"
+#include "gateway/reads/reader_text.hpp"
+#include "messages/json.hpp"
+#include "node/access/node_access.hpp"
+#include "node/core/failure.hpp"
+
+namespace tally {
+namespace {
+
+constexpr const char* notifier_topics = "system.alert,system.acknowledgement,system.subscription";
+
+// Without this check, the notifier would open the data directory itself, and delay a node that is starting.
+std::unique_ptr<TopicAccess> running_topics(const Where& where) {
+  const DataDirectory data = data_directory(where);
+  auto access = ControlClient::connect(data.socket()) ? open_topics(where) : nullptr;
+  if (!access || !access->running()) throw Unreachable("no node is running on " + data.path.string());
+  return access;
+}
+
+}  // namespace
+
+AlertReader::AlertReader(const Where& where, const NotifySettings& settings, const std::string& from)
+    : access_(running_topics(where)),
+      account_(access_->logs().at(0)),
+      first_(offset_before(access_->journal(), account_, from, 1)),
+      cursors_{{settings.cursor}} {
+  bool has_investors = false;
+  for (const NotifyDestination& destination : settings.destinations) {
+    cursors_.push_back({settings.cursor + '.' + destination.name});
+    has_investors |= !destination.investor.empty();
+  }
+  if (!has_investors) return;
+  ShardReading(access_->journal(), account_).for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
+    owners_.emplace(name.text(), state.investor);
+  });
+}
+
+NodeStanding AlertReader::standing() {
+  boost::json::object status;
+  try {
+    status = access_->ask({{"op", "cluster_status"}});
+  } catch (const Unreachable&) {
+    throw;
+  } catch (const OutcomeUnknown&) {
+    throw;
+  } catch (const Failure&) {
+    return NodeStanding::leader;  // a node that is in no cluster
+  }
+  for (const boost::json::value& group : status.at("groups").as_array()) {
+    if (group.at("shard").as_string() != account_.text()) continue;
+    if (group.at("role").as_string() == "leader") return NodeStanding::leader;
+    if (!group.at("leader").as_string().empty()) return NodeStanding::follower;
+  }
+  return NodeStanding::no_leader;
+}
+
+void AlertReader::open(SavedCursor& cursor, Offset first) {
+  const boost::json::object row = access_->ask(
+      {{"op", "topic_open"}, {"name", cursor.name}, {"shard", account_.text()}, {"topics", notifier_topics}, {"offset", first}});
+  cursor.epoch = row.at("epoch").to_number<std::uint64_t>();
+  cursor.offset = row.at("offset").to_number<Offset>();
+  cursor.mark = row.at("mark").to_number<std::uint64_t>();
+}
+
+std::vector<Offset> AlertReader::rewind() {
+  open(cursors_.front(), 0);
+  std::vector<Offset> positions;
+  for (SavedCursor& cursor : std::span(cursors_).subspan(1)) {
+    open(cursor, first_);
+    positions.push_back(cursor.offset);
+  }
+  const SavedCursor& oldest = *std::ranges::min_element(cursors_, {}, &SavedCursor::offset);
+  place_ = {account_, oldest.offset, oldest.mark};
+  return positions;
+}
+
+Offset AlertReader::read(const std::function<void(const Message&, Offset)>& take) {
+  TopicSink sink;
+  sink.flush = [] { return true; };
+  sink.show = [&](const std::string&, const boost::json::object& row) {
+    if (row.contains("gap")) return true;
+    const Message message = message_from_json(row.at("body"));
+    if (const auto* updated = std::get_if<SubscriptionUpdated>(&message))
+      owners_.emplace(updated->subscription.text(), updated->investor);
+    take(message, row.at("offset").to_number<Offset>());
+    return true;
+  };
+  std::map<Symbol, Offset> done;
+  const TopicEnd end = read_topics(*access_, {}, {notifier_topics, {place_}, {}}, sink, done);
+  if (end == TopicEnd::other_history) {  // after a forced recovery, repeating alerts is better than missing one
+    for (const SavedCursor& cursor : cursors_)
+      access_->ask({{"op", "topic_move"}, {"name", cursor.name}, {"shard", account_.text()}, {"offset", 0}});
+    throw Unreachable("the journal was replaced by a recovery, so its alerts are read again");
+  }
+  if (end != TopicEnd::all) throw Unreachable("the connection to the node was lost");
+  place_ = {account_, done.at(account_), 0};
+  return place_.offset;
+}
+
+void AlertReader::save(Offset before_open, const std::vector<Offset>& delivered) {
+  for (std::size_t at = 0; at < cursors_.size(); ++at) {
+    SavedCursor& cursor = cursors_[at];
+    const Offset offset = std::min(at == 0 ? before_open : delivered.at(at - 1), place_.offset);
+    if (offset <= cursor.offset) continue;
+    access_->ask(
+        {{"op", "topic_ack"}, {"name", cursor.name}, {"shard", account_.text()}, {"epoch", cursor.epoch}, {"offset", offset}});
+    cursor.offset = offset;
+  }
+}
+
+std::optional<AlertTriggered> AlertReader::for_investor(InvestorId investor, AlertTriggered alert) const {
+  if (alert.rule.text() == "PERIOD_CLOSED") return alert;  // every investor needs the published hash
+  const auto owner = owners_.find(alert.subject);
+  if (owner != owners_.end() ? owner->second != investor : alert.subject != investor.text()) return std::nullopt;
+  Principal reader;
+  reader.role = Role::investor;
+  alert.text = reason_for_reader(reader, alert.rule, alert.text);
+  return alert;
+}
+
+}  // namespace tally

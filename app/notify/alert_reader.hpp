@@ -1,0 +1,53 @@
+// The notifier's connection to a running node: it reads the account's alerts, and keeps the cursors.
+//
+// Each destination has the cursor CURSOR.NAME, which passes an alert only after its delivery. The cursor CURSOR stays before the
+// oldest open critical alert. Every node knows the cursors, so a notifier on any node can rebuild its state from them.
+#pragma once
+
+#include <functional>
+
+#include "app/notify/settings.hpp"
+#include "node/topics/topic_reader.hpp"
+
+namespace tally {
+
+enum class NodeStanding : std::uint8_t { leader, follower, no_leader };
+
+// All members throw Failure if the node goes down.
+class AlertReader {
+ public:
+  // `from` is where a new destination's cursor starts.
+  AlertReader(const Where& where, const NotifySettings& settings, const std::string& from);
+
+  std::string account() const { return std::string(account_.text()); }
+  NodeStanding standing();
+
+  // Starts again at the cursors. Returns each destination's position.
+  std::vector<Offset> rewind();
+  // Passes on the messages that were committed since the last call, and returns how far the journal has been read.
+  Offset read(const std::function<void(const Message&, Offset)>& take);
+  // Moves the cursors forward. `delivered` is in the order of the destinations.
+  void save(Offset before_open, const std::vector<Offset>& delivered);
+
+  // The alert as this investor may read it, if it concerns them.
+  std::optional<AlertTriggered> for_investor(InvestorId investor, AlertTriggered alert) const;
+
+ private:
+  struct SavedCursor {
+    std::string name;
+    std::uint64_t epoch = 0;
+    Offset offset = 0;
+    std::uint64_t mark = 0;
+  };
+
+  void open(SavedCursor& cursor, Offset first);
+
+  std::unique_ptr<TopicAccess> access_;
+  Symbol account_;
+  Offset first_ = 0;                  // of a new destination
+  std::vector<SavedCursor> cursors_;  // the one for open alerts, then those of the destinations
+  TopicPlace place_;
+  std::map<std::string, InvestorId, std::less<>> owners_;  // by subscription
+};
+
+}  // namespace tally

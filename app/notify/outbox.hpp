@@ -1,0 +1,72 @@
+// What one destination has still to receive, and when. It has no clock and sends nothing itself.
+//
+// Invariants
+//   no loss    an alert stays pending until a notification that counts it was delivered
+//   grouping   a rule and subject is sent at most once per grouping interval, unless its severity rises
+//   reminders  a critical alert is repeated until it is acknowledged
+//   back-off   after a failure, the next attempt waits twice as long as the last, up to five minutes
+#pragma once
+
+#include "app/notify/settings.hpp"
+#include "node/views/open_alerts.hpp"
+
+namespace tally {
+
+enum class NotificationKind : std::uint8_t { alert, reminder, heartbeat, node_down, test };
+BOOST_DESCRIBE_ENUM(NotificationKind, alert, reminder, heartbeat, node_down, test)
+
+struct Notification {
+  NotificationKind kind = NotificationKind::alert;
+  std::vector<AlertGroup> alerts{};
+  std::size_t open_critical = 0;  // groups that are not acknowledged
+  std::string note{};
+};
+
+// What the notifier knows of its node.
+struct NodeContact {
+  Time healthy_at;      // when the node last responded and had a leader
+  bool active = false;  // this notifier is the one that delivers
+};
+
+class Outbox {
+ public:
+  static constexpr std::size_t alerts_per_notification = 50;
+
+  // Investors get neither reminders, which only an operator can end, nor reports about the node.
+  Outbox(const NotifyIntervals& intervals, bool for_operator) : intervals_(intervals), for_operator_(for_operator) {}
+
+  void add(const AlertTriggered& alert, Offset offset) { pending_.add(alert, offset); }
+  // Forgets the pending alerts. The cursor has not passed them, so they are read again.
+  void clear();
+
+  // Takes the notification that is due. Its outcome must be reported before the next call.
+  std::optional<Notification> take(const AlertGroups& open, const NodeContact& contact, Time now);
+  void delivered(const Notification& notification, Time now);
+  void failed(Time now);
+
+  // Every alert up to this offset was delivered, if the journal was read up to `read`.
+  Offset delivered_through(Offset read) const { return sending_.before_oldest(pending_.before_oldest(read)); }
+
+ private:
+  struct LastSent {
+    Time at;
+    Severity severity = Severity::info;
+  };
+
+  bool is_due(const AlertGroups::Key& key, const AlertGroup& group, Time now) const;
+  std::optional<Notification> due_alerts(Time now);
+  std::optional<Notification> due_reminder(const AlertGroups& open, Time now) const;
+
+  NotifyIntervals intervals_;
+  bool for_operator_;
+  AlertGroups pending_;
+  AlertGroups sending_;  // taken from `pending_`, and not delivered yet
+  std::map<AlertGroups::Key, LastSent> sent_;
+  std::optional<Time> reminded_at_;  // or when a critical alert was last sent
+  std::optional<Time> heartbeat_at_;
+  std::optional<Time> down_reported_at_;
+  Time retry_at_;
+  std::int64_t back_off_seconds_ = 0;
+};
+
+}  // namespace tally
