@@ -28,6 +28,10 @@ tally_test(strategy PURE LIBRARIES tally_actors)
 
 # Entities and their hosts
 tally_test(account PURE LIBRARIES test_fixture_account_history)
+tally_test(accounting PURE LIBRARIES test_fixture_account_history)
+tally_test(fees PURE LIBRARIES test_fixture_account_history)
+tally_test(groups PURE LIBRARIES test_fixture_account_history)
+tally_test(transfers PURE LIBRARIES test_fixture_account_history)
 tally_test(broker_session PURE LIBRARIES tally_actors)
 tally_test(investor PURE LIBRARIES test_fixture_routes)
 tally_test(netting_book PURE LIBRARIES tally_actors)
@@ -77,7 +81,7 @@ tally_test(fix LIBRARIES test_fix_counterparty tally_fix tally_node)
 # The node, the gateway and the programs
 foreach(folder advice app backtest backup cluster drill feeds files first_hour metrics node option_chains paper people profile
                recorded_bars recorded_market replay runs scenarios strategy_files strategy_runner topics training
-               venue_process)
+               venue_process facts statements broker_statements recipes notifier)
   tally_test(${folder} PROGRAMS LIBRARIES tally_app)
 endforeach()
 tally_test(account_simulation LIBRARIES tally_gateway)
@@ -90,6 +94,15 @@ tally_test(starts PROGRAMS LIBRARIES tally_app test_fixture_account_history)
 set(title "first_hour: the commands of the README and the quick start run as written, in a checkout and from the package")
 add_test(NAME ${title} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/first_hour/check_manual ${PROJECT_BINARY_DIR})
 set_tests_properties(${title} PROPERTIES SKIP_RETURN_CODE 77)
+
+# Tests in Python: one ctest test for each file. Debian's interpreter is preferred, because it has Debian's pandas.
+find_program(TEST_PYTHON python3 HINTS /usr/bin)
+glob_sources(python_tests python/*_test.py)
+foreach(source ${python_tests})
+  cmake_path(GET source STEM name)
+  add_test(NAME "python: ${name}" COMMAND ${TEST_PYTHON} -B ${source})
+  set_tests_properties("python: ${name}" PROPERTIES ENVIRONMENT TALLY=${PROJECT_BINARY_DIR}/tally SKIP_RETURN_CODE 77)
+endforeach()
 
 add_subdirectory(drill/broken)
 add_subdirectory(released)

@@ -1,0 +1,149 @@
+"""The notifier, with real nodes and a receiver on loopback."""
+
+import http.server
+import json
+import shutil
+import threading
+
+from support import ROOT, ProgramTest, free_port, main
+
+
+class Receiver(http.server.ThreadingHTTPServer):
+    def __init__(self):
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.status, self.refused, self.bodies = 200, 0, []
+        self.address = f"127.0.0.1:{self.server_port}"
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def subjects(self, kind):
+        return [alert["subject"] for body in self.bodies if body.get("kind") == kind for alert in body["alerts"]]
+
+    def count(self, kind):
+        return sum(body.get("kind") == kind for body in self.bodies)
+
+
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        body, status = json.loads(self.rfile.read(int(self.headers["Content-Length"]))), self.server.status
+        if status == 200:
+            self.server.bodies.append(body)
+        else:
+            self.server.refused += 1
+        self.send_response(status)
+        self.end_headers()
+
+    def log_message(self, *arguments):
+        pass
+
+
+class NotifierTest(ProgramTest):
+    def setUp(self):
+        super().setUp()
+        self.receiver = Receiver()
+        self.addCleanup(self.receiver.server_close)
+        self.addCleanup(self.receiver.shutdown)
+
+    def configure(self, *others, **settings):
+        webhook = {"name": "hook", "webhook": f"http://{self.receiver.address}/secret"}
+        return self.write("notify.yaml", json.dumps({"destinations": [webhook, *others], **settings}))
+
+    def stop_entity(self, investor, data="data"):
+        """Raises the critical alert ENTITY_STOPPED."""
+        self.tally("investor", "deposit", investor, 100, "--data", data)
+        self.tally("entity", "fail", f"investor/{investor}", "--times", 9, "--data", data)
+        self.run_tally("investor", "deposit", investor, 1, "--data", data)
+
+    def test_a_critical_alert_is_retried_and_repeated_until_it_is_acknowledged(self):
+        node = self.start_node("data", "--profile", ROOT / "cfg/default.yaml")
+        hanging = {"name": "hanging", "command": ["sleep", "60"]}
+        config = self.configure(hanging, repeatSeconds=1, downSeconds=2)
+        self.start("tally", "notify", "run", "--config", config, "--data", "data")
+        self.eventually(lambda: self.receiver.count("heartbeat"))
+        self.receiver.status = 500
+        self.stop_entity("ann")
+        self.eventually(lambda: self.receiver.refused)
+        self.receiver.status = 200
+        self.eventually(lambda: self.receiver.subjects("reminder"))
+        self.assertEqual(self.receiver.subjects("alert"), ["investor/ann"])
+
+        self.assertEqual(self.run_tally("alert", "ack", "ENTITY_STOPPED", "bob", "--data", "data").returncode, 5)
+        self.tally("alert", "ack", "--all", "--data", "data")
+        self.assertEqual(json.loads(self.tally("alert", "list", "--json", "--data", "data")), [])
+        self.kill(node)
+        self.eventually(lambda: self.receiver.count("node_down"))
+        before = len(self.receiver.bodies)
+        self.start_node("data")
+        heartbeat = self.eventually(lambda: [body for body in self.receiver.bodies[before:] if body["kind"] == "heartbeat"])
+        self.assertEqual(heartbeat[0]["open_critical"], 0)
+        self.assertNotIn("secret", (self.folder / "background.log").read_text())
+
+    def test_an_undelivered_alert_survives_the_loss_of_the_leader_and_its_notifier(self):
+        venue, addresses = f"127.0.0.1:{free_port()}", {name: f"127.0.0.1:{free_port()}" for name in "abc"}
+        default = (ROOT / "cfg/default.yaml").read_text()
+        profile = self.write("profile.yaml", default.replace("\n  venue: paper\n", f"\n  venue: paper\n  address: {venue}\n"))
+        self.start("tally", "venue", "run", "--data", "venue", "--listen", venue, "--profile", profile)
+        self.tally("cluster", "init", "--data", "a", "--name", "a", "--listen", addresses["a"], "--profile", profile)
+        for name in "bc":
+            self.tally("cluster", "join", "--data", name, "--name", name, "--listen", addresses[name], "--via", addresses["a"])
+        nodes = {name: self.start_node(name) for name in "abc"}
+
+        def leader():
+            status = self.run_tally("cluster", "status", "--json", "--data", "c")
+            groups = json.loads(status.stdout)["groups"] if status.returncode == 0 else []
+            voting = all([member["duty"] for member in group["members"]] == ["voter"] * 3 for group in groups)
+            return voting and next((group["leader"] for group in groups if group["shard"] == "demo"), "")
+        first = self.eventually(leader)
+        config = self.configure(onlyOnLeader=True)
+        notifiers = {name: self.start("tally", "notify", "run", "--config", config, "--data", name) for name in "abc"}
+        self.eventually(lambda: self.receiver.count("heartbeat"))
+        self.receiver.status = 500
+        self.stop_entity("ann", first)
+        self.eventually(lambda: self.receiver.refused)
+        self.kill(notifiers[first])
+        self.kill(nodes[first])
+        self.receiver.status = 200
+        self.eventually(lambda: "investor/ann" in self.receiver.subjects("alert"))
+
+    def test_an_investor_receives_only_their_own_alerts(self):
+        self.start_node("data", "--profile", ROOT / "cfg/default.yaml")
+        for name in ("ann", "bob"):
+            self.tally("investor", "deposit", name, 10000, "--data", "data")
+            self.tally("subscription", "add", f"{name}-btc", "--investor", name, "--source", "desk", "--product", "BTC-USD",
+                       "--capital", 10000, "--risk", "0.01", "--leverage", 1, "--data", "data")
+        for day, close in ((1, 100), (2, 100), (3, 80)):
+            bars = self.write("bars.csv", "time,open,high,low,close,volume\n" + "".join(
+                f"2024-01-0{day}T00:0{minute}:00Z,{close},{close},{close},{close},100000\n" for minute in range(2)))
+            self.tally("play", "--bars", f"BTC-USD={bars}", "--data", "data")
+            if day == 1:
+                self.tally("signal", "send", "--product", "BTC-USD", "--direction", "long", "--source", "desk", "--stop", "0.1",
+                           "--data", "data")
+        config = self.configure({"name": "ann", "investor": "ann", "command": ["sh", "-c", "cat >> ann.txt"]})
+        self.start("tally", "notify", "run", "--config", config, "--from", "start", "--data", "data")
+        self.eventually(lambda: {"ann-btc", "bob-btc"} <= set(self.receiver.subjects("alert")))
+        received = self.folder / "ann.txt"
+        self.eventually(lambda: received.exists() and "STOP_LOSS_CROSSED ann-btc" in received.read_text())
+        self.assertNotIn("bob", received.read_text())
+
+    def test_apprise_forwards_a_notification(self):
+        if not shutil.which("apprise"):
+            self.skipTest("apprise is not installed")
+        services = self.write("services.txt", f"json://{self.receiver.address}/\n")
+        config = self.configure({"name": "phone", "command": ["apprise", "--config", str(services)]})
+        self.tally("notify", "test", "--config", config)
+        self.assertIn("This destination works.", self.receiver.bodies[1]["message"])
+
+    def test_an_unusable_destination_is_explained(self):
+        for destination, explanation in (({"name": "x"}, "either a webhook or a command"),
+                                         ({"name": "x", "webhook": "file:///tmp/x"}, "begins with https://"),
+                                         ({"name": "x", "command": ["no-such-program"]}, "was not found"),
+                                         ({"name": "hook", "command": ["true"]}, "used by another destination")):
+            refused = self.run_tally("notify", "test", "--config", self.configure(destination))
+            self.assertEqual(refused.returncode, 2)
+            self.assertIn(explanation, refused.stderr)
+        failed = self.run_tally("notify", "test", "--command", "echo broken >&2; exit 3")
+        self.assertEqual(failed.returncode, 1)
+        self.assertIn("exit 3: broken", failed.stdout)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,81 @@
+"""What the tests in Python share: the programs, a folder for each test, and background processes that end with it."""
+
+import json
+import os
+import socket
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+TALLY = Path(os.environ.setdefault("TALLY", str(ROOT / "build/release/tally")))
+SHARED = ROOT.parent / "shared"
+sys.path.insert(0, str(ROOT / "python"))
+os.environ["PATH"] = os.path.dirname(sys.executable) + os.pathsep + os.environ["PATH"]
+
+
+def free_port():
+    with socket.socket() as probe:
+        probe.bind(("127.0.0.1", 0))
+        return probe.getsockname()[1]
+
+
+class ProgramTest(unittest.TestCase):
+    def setUp(self):
+        folder = tempfile.TemporaryDirectory(prefix="tally-")
+        self.addCleanup(folder.cleanup)
+        self.folder = Path(folder.name)
+
+    def write(self, name, text):
+        (self.folder / name).write_text(text)
+        return self.folder / name
+
+    def run_tally(self, *arguments):
+        return subprocess.run([TALLY, *map(str, arguments)], cwd=self.folder, capture_output=True, text=True, timeout=120)
+
+    def tally(self, *arguments):
+        finished = self.run_tally(*arguments)
+        self.assertEqual(finished.returncode, 0, f"{arguments}: {finished.stdout}{finished.stderr}")
+        return finished.stdout
+
+    def start(self, program, *arguments):
+        with open(self.folder / "background.log", "a") as log:
+            process = subprocess.Popen([TALLY.with_name(program), *map(str, arguments)], cwd=self.folder, stdout=log, stderr=log)
+        self.addCleanup(self.kill, process)
+        return process
+
+    def start_node(self, data, *arguments):
+        node = self.start("tallyd", "--data", data, *arguments)
+
+        def responds():
+            with socket.socket(socket.AF_UNIX) as control:
+                return control.connect_ex(str(self.folder / data / "node.sock")) == 0
+        self.eventually(responds)
+        return node
+
+    @staticmethod
+    def kill(process):
+        process.kill()
+        process.wait()
+
+    def eventually(self, condition):
+        deadline = time.monotonic() + 60
+        while not (result := condition()):
+            log = self.folder / "background.log"
+            self.assertLess(time.monotonic(), deadline, log.read_text()[-3000:] if log.exists() else "")
+            time.sleep(0.05)
+        return result
+
+    def events(self, topic, data="data"):
+        return [json.loads(line)["body"] for line in self.tally("topic", "read", topic, "--json", "--data", data).splitlines()]
+
+
+def main():
+    """Runs the tests of a file. Exit code 77 tells ctest that some were skipped."""
+    result = unittest.main(exit=False, verbosity=2).result
+    for _, reason in result.skipped:
+        print("SKIPPED:", reason)
+    sys.exit(1 if not result.wasSuccessful() or not result.testsRun else 77 if result.skipped else 0)
