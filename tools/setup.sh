@@ -17,6 +17,7 @@ packages_to_build=(
   "ca-certificates|trusted TLS authorities for feeds and brokers"
   "libspdlog-dev|logging outside the entities"
   "libyaml-cpp-dev|configuration files"
+  "libpugixml-dev|XML broker statements"
   "libsystemd-dev|notice before the machine sleeps"
   "libquickfix-dev|FIX sessions"
   "libcli11-dev|the command line"
@@ -39,7 +40,10 @@ packages_to_test=(
   "dbus-daemon|tests of sleep notices"
   "dpkg-dev|builds the Debian package"
   "file|builds the Debian package"
-  "python3|reference results in tests"
+  "python3|reference results in tests, and Python strategies"
+  "python3-pandas|tests of the Python package"
+  "python3-pip|installs the Python package in a test"
+  "curl|webhook notifications"
   "libxgboost-dev|trains models"
 )
 # Tests that lack one of these say so, too. Only CI installs them: ./test brings no browser, nor a service that would start.
@@ -48,6 +52,7 @@ packages_of_ci=(
   "chromium|opens the console's page"
   "lintian|checks the Debian package"
   "prometheus|promtool checks the alert rules"
+  "apprise|forwards a test notification"
 )
 command -v node >/dev/null || packages_of_ci+=("nodejs|runs the page's tests")  # others than Debian's bring npm with them
 command -v npm >/dev/null || packages_of_ci+=("npm|installs the browser driver and the TypeScript linter")
