@@ -24,13 +24,58 @@ Money scaled(Money amount, Ratio by, Ratio over, Rounding rounding) {
   return Money::from_units(static_cast<Int128>(quotient)) + Money::from_units(round_up ? 1 : 0);
 }
 
-Money margin(Quantity exposure, Price mark, std::int64_t multiplier, Ratio leverage_max) {
+namespace {
+
+Money signed_scaled(Money amount, Ratio by, Ratio over) {
+  return amount < Money{} ? -scaled(-amount, by, over, Rounding::up) : scaled(amount, by, over, Rounding::down);
+}
+
+}  // namespace
+
+Money in_account_currency(Money amount, Price rate) {
+  return signed_scaled(amount, Ratio::from_units(rate.units()), Ratio::whole(1));
+}
+
+Money in_foreign_currency(Money amount, Price rate) {
+  return signed_scaled(amount, Ratio::whole(1), Ratio::from_units(rate.units()));
+}
+
+Price exposure_price(const std::optional<ContractTerms>& contract, Price mark, bool is_short) {
+  if (!is_short || !contract || contract->kind == ContractKind::future) return mark;
+  return contract->kind == ContractKind::put ? std::max(contract->strike, mark) : contract->strike + mark;
+}
+
+Money broker_margin(const MarginTerms& terms, Quantity position, Price mark, Multiplier multiplier) {
+  // A quantity may exceed the range of a Ratio, so the whole contracts are multiplied apart from the fraction.
+  const Int128 one = Quantity::whole(1).units();
+  const Int128 size = abs(position).units();
+  Int128 whole{};
+  if (__builtin_mul_overflow(terms.per_contract.units(), size / one, &whole)) decimal_text::overflow("margin");
+  const Ratio fraction = Ratio::from_units(static_cast<std::int64_t>(size % one));
+  const Money by_contract = Money::from_units(whole) + scaled(terms.per_contract, fraction, Ratio::whole(1), Rounding::up);
+  return std::max(by_contract, scaled(abs(notional(mark, position, multiplier)), terms.fraction, Ratio::whole(1), Rounding::up));
+}
+
+Money convertible_cash(const Stake& stake, Price mark) {
+  if (!stake.foreign) return {};
+  const Money owed = std::min(notional(mark, stake.position, stake.multiplier), Money{});
+  return std::max(stake.foreign->cash - stake.foreign->payable + owed, Money{});
+}
+
+Money margin(Quantity exposure, Price mark, Multiplier multiplier, Ratio leverage_max) {
   return scaled(abs(notional(mark, exposure, multiplier)), Ratio::whole(1), leverage_max, Rounding::up);
 }
 
+Money required_equity(const Stake& stake, Quantity exposure, Price mark, Ratio leverage_max) {
+  const Price counted = exposure_price(stake.contract, mark, exposure < Quantity{} || stake.position < Quantity{});
+  Money required = margin(exposure, counted, stake.multiplier, leverage_max);
+  if (stake.margin) required = std::max(required, broker_margin(*stake.margin, exposure, mark, stake.multiplier));
+  return -converted(stake, -required);  // rounds up
+}
+
 Money free_cash(const Stake& stake, Quantity exposure, Price mark, Ratio leverage_max) {
-  if (exposure == Quantity{}) return std::max(stake.cash, Money{});
-  return std::max(equity(stake, mark) - margin(exposure, mark, stake.multiplier, leverage_max), Money{});
+  const Money liquid = equity(stake, mark) - receivables(stake) - converted(stake, convertible_cash(stake, mark));
+  return std::max(liquid - required_equity(stake, exposure, mark, leverage_max), Money{});
 }
 
 }  // namespace tally

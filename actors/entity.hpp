@@ -11,6 +11,8 @@
 //   static void evolve(State&, const Event&);                  one overload an event of its own
 //   static void evolve(State&, const Input&[, Row]);           one overload an input that it folds
 //   static void conclude(const State&, const Moment&, Out<Events>&);   optional: once after all inputs of an entry
+//   static void follow_up(const State&, const Moment&, Out<Events>&);  optional: after an entry in which it decided, until it
+//                                                                      emits nothing. Unlike conclude, it lets folds stay cheap
 //   static void watches(const State&, PriceWatch&);            optional: the prices that it waits for (price_watch.hpp)
 //
 // Laws: decide sees its state, one journaled input and its moment, nothing else; evolve records and never judges.
@@ -24,6 +26,7 @@
 #include <utility>
 #include <vector>
 
+#include "messages/assert.hpp"
 #include "messages/entry.hpp"
 
 namespace tally {
@@ -91,6 +94,12 @@ concept Concludes = requires(const typename E::State& state, const Moment& momen
   E::conclude(state, moment, out);
 };
 
+template <class E>
+concept FollowsUp = requires(const typename E::State& state, const Moment& moment, Out<typename E::Events>& out) {
+  E::follow_up(state, moment, out);
+};
+inline constexpr int follow_ups_max = 16;
+
 // Runs one entity. Knows nothing of hosts; both are built on it.
 template <class E>
 class Cell {
@@ -105,11 +114,22 @@ class Cell {
     fold(entry, deliveries);
     Out<typename E::Events> writer(ref_, sequence_, out);
     const Moment moment{when.now, ref_.key, entry.at, when.resumed, when.rules};
+    [[maybe_unused]] bool decided = false;
     for (const Delivery& delivery : deliveries) {
       if (!delivery.decides) continue;
+      decided = true;
       const std::size_t before = out.size();
       decide(entry.events[delivery.event].body, Row{delivery.row}, moment, writer);
       evolve_own(out, before);
+    }
+    if constexpr (FollowsUp<E>) {
+      for (int round = 0; decided; ++round) {
+        TALLY_ASSERT(round < follow_ups_max);
+        const std::size_t before = out.size();
+        E::follow_up(std::as_const(state_), moment, writer);
+        decided = out.size() > before;
+        evolve_own(out, before);
+      }
     }
     if constexpr (Concludes<E>) {  // also after folds alone: an entity may have waited for them
       const std::size_t before = out.size();

@@ -21,14 +21,16 @@ struct DepositFunds {
 BOOST_DESCRIBE_STRUCT(DepositFunds, (), (key, investor, amount, minimum_unit))
 
 struct WithdrawFunds {
-  static constexpr About about{41, 1, Layer::command, "pnl.ledger", "investor key", 3, Speaker::person};
+  static constexpr About about{41, 2, Layer::command, "pnl.ledger", "investor key", 3, Speaker::person, 6, {{{1, 5}}}};
   IdempotencyKey key;
   InvestorId investor;
   Money amount;            // > 0, whole minimum units
   bool immediate = false;  // may reduce this investor's own positions, at their own cost
   Money minimum_unit = one_cent;
+  OperatorId by{};         // the requester; needed if a second operator must approve
+  std::string payee{};     // empty: the investor's usual bank account
 };
-BOOST_DESCRIBE_STRUCT(WithdrawFunds, (), (key, investor, amount, immediate, minimum_unit))
+BOOST_DESCRIBE_STRUCT(WithdrawFunds, (), (key, investor, amount, immediate, minimum_unit, by, payee))
 
 // How a subscription sizes its positions.
 struct SubscriptionTerms {
@@ -85,10 +87,11 @@ struct AddSubscription {
   std::optional<Money> loss_limit{};       // LossLimit::level; none: off
   bool by_investor = false;                // written by the API. Ceilings bind an investor, and an operator's terms set them
   bool name_taken = false;                 // written by the command queue: another investor has a subscription of this name
+  bool auto_convert = false;               // buys the product's currency before an entry, and sells it after the exit
 };
 BOOST_DESCRIBE_STRUCT(AddSubscription, (),
                       (key, subscription, investor, source, product, capital, terms, minimum_unit, entry, loss_limit, by_investor,
-                       name_taken))
+                       name_taken, auto_convert))
 
 struct ChangeSubscription {
   static constexpr About about{43, 3, Layer::command, "system.subscription", "subscription key", 4, Speaker::person, 6,
@@ -103,9 +106,11 @@ struct ChangeSubscription {
   std::optional<Money> loss_limit{};       // none: unchanged, or switched off if `only` lists it
   bool by_investor = false;                // as in AddSubscription
   Money minimum_unit = one_cent;
+  std::optional<bool> auto_convert{};      // none: unchanged
 };
 BOOST_DESCRIBE_STRUCT(ChangeSubscription, (),
-                      (key, subscription, investor, terms, entry, product, only, loss_limit, by_investor, minimum_unit))
+                      (key, subscription, investor, terms, entry, product, only, loss_limit, by_investor, minimum_unit,
+                       auto_convert))
 
 // Moves an investor's unallotted cash into a subscription.
 struct AllotCapital {
@@ -146,10 +151,12 @@ struct SubscriptionUpdated {
   std::optional<LossLimit> loss_limit{};
   std::optional<ProductId> previous_product{};  // set if this update moved it to another contract
   std::uint64_t change_digest = 0;              // of a change, to recognize its retry; 0: the change stated all terms
+  bool auto_convert = false;
+  std::optional<GroupId> group{};               // the investor's group that supplies its capital
 };
 BOOST_DESCRIBE_STRUCT(SubscriptionUpdated, (),
                       (key, subscription, version, investor, source, product, terms, at, entry, ceiling, loss_limit,
-                       previous_product, change_digest))
+                       previous_product, change_digest, auto_convert, group))
 
 enum class LedgerReason : std::uint8_t { deposit, withdrawal, fill, cross, drift };
 BOOST_DESCRIBE_ENUM(LedgerReason, deposit, withdrawal, fill, cross, drift)
@@ -241,15 +248,16 @@ struct WithdrawalRow {
 BOOST_DESCRIBE_STRUCT(WithdrawalRow, (), (subscription, amount, mark))
 
 struct WithdrawalRequested {
-  static constexpr About about{56, 1, Layer::ledger, "pnl.ledger", "investor key"};
+  static constexpr About about{56, 2, Layer::ledger, "pnl.ledger", "investor key", 6, Speaker::shard, 6, {{{1, 6}}}};
   IdempotencyKey key;
   InvestorId investor;
   Money amount;                     // wanted in all
   std::vector<WithdrawalRow> rows;  // ascending by subscription
   Money minimum_unit = one_cent;    // what is released is whole units of it
   Time at{};
+  std::vector<Price> rates{};       // exchange rates by row, zero where none applies; empty if none does
 };
-BOOST_DESCRIBE_STRUCT(WithdrawalRequested, (), (key, investor, amount, rows, minimum_unit, at))
+BOOST_DESCRIBE_STRUCT(WithdrawalRequested, (), (key, investor, amount, rows, minimum_unit, at, rates))
 
 // The end of a withdrawal: `paid` left the account; less than asked if the investor's equity fell short, a part of it
 // is held back, or the withdrawal was cancelled.

@@ -67,8 +67,8 @@ template <class K, class V>
 inline constexpr bool is_map<boost::container::flat_map<K, V>> = true;
 
 // Every type of interned name. Its place in this list is its slot in front coding, never stored.
-using Names =
-    boost::mp11::mp_list<Symbol, AccountId, InvestorId, SubscriptionId, ProductId, SignalSourceId, OperatorId, VenueId, RuleId>;
+using Names = boost::mp11::mp_list<Symbol, AccountId, InvestorId, SubscriptionId, ProductId, SignalSourceId, OperatorId, VenueId,
+                                   RuleId, GroupId>;
 inline constexpr std::size_t name_count = boost::mp11::mp_size<Names>::value;
 template <class T>
 inline constexpr std::size_t name_slot = boost::mp11::mp_find<Names, T>::value;

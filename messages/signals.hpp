@@ -41,10 +41,12 @@ struct SignalReceived {
   std::int64_t multiplier = 1;
   std::vector<SubscriptionId> subscriptions;  // whom it reaches, ascending
   bool roll = false;  // part of a futures or options roll: it moves open positions to the next contract and opens no others
+  Ratio contract_size{};
+  std::optional<ExchangeRate> rate{};  // recorded with the mark
 };
 BOOST_DESCRIBE_STRUCT(SignalReceived, (),
                       (key, source, product, direction, stop_loss_ratio, received_at, mark, mark_source, mark_at, lot, multiplier,
-                       subscriptions, roll))
+                       subscriptions, roll, contract_size, rate))
 
 // direction=0 was honoured by a subscription: closed, or already flat. Always a success.
 struct SignalForcedFlatHandled {
@@ -56,13 +58,14 @@ struct SignalForcedFlatHandled {
 };
 BOOST_DESCRIBE_STRUCT(SignalForcedFlatHandled, (), (subscription, signal, position, closing))
 
-enum class IntentReason : std::uint8_t { signal, forced_flat, late_fill, withdrawal, operator_command };
-BOOST_DESCRIBE_ENUM(IntentReason, signal, forced_flat, late_fill, withdrawal, operator_command)
+enum class IntentReason : std::uint8_t { signal, forced_flat, late_fill, withdrawal, operator_command, conversion };
+BOOST_DESCRIBE_ENUM(IntentReason, signal, forced_flat, late_fill, withdrawal, operator_command, conversion)
 
 // A subscription's wish to trade. `close` reduces its position towards zero, `open` adds beyond; both are signed
 // and point the same way, so their sum is what it wants to buy (+) or sell (-).
+// A conversion is an intent in a currency pair. Its whole quantity is in `close`, because it opens no position.
 struct IntentCreated {
-  static constexpr About about{23, 2, Layer::intent, "strategy.intent", "intent", 14, Speaker::shard, 4, {{{1, 14}}}};
+  static constexpr About about{23, 3, Layer::intent, "strategy.intent", "intent", 14, Speaker::shard, 6, {{{1, 14}, {4, 15}}}};
   IntentId intent;
   InvestorId investor;
   SignalSourceId source;
@@ -78,10 +81,11 @@ struct IntentCreated {
   std::optional<Ratio> stop_loss_ratio;  // frozen for the position this opens
   IdempotencyKey signal;                 // what caused it, where a command did
   std::optional<EntryTerms> entry{};     // of what it opens; none: market
+  bool report_end = false;               // the book sends IntentsReturned when it is over, even if it was filled completely
 };
 BOOST_DESCRIBE_STRUCT(IntentCreated, (),
                       (intent, investor, source, product, reason, close, open, target, price, price_source, price_at,
-                       virtual_capital, stop_loss_ratio, signal, entry))
+                       virtual_capital, stop_loss_ratio, signal, entry, report_end))
 
 // What an intent held and did not trade is given back. The compensating event of every rejection.
 struct IntentReleased {

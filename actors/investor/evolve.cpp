@@ -1,5 +1,6 @@
 // How an investor records what happened. Nothing here judges.
-#include "actors/investor/investor.hpp"
+#include "actors/investor/groups.hpp"
+#include "actors/stake_changes.hpp"
 #include "messages/assert.hpp"
 
 namespace tally {
@@ -18,34 +19,93 @@ void remember(State& state, const IdempotencyKey& key, Time at, Investor::Conten
   state.answered.remember({scope, key}, at, std::move(content));
 }
 
-void settle(State& state, const SplitRow& row, Price price, std::int64_t multiplier) {
+void add_to_buffer(State& state, Investor::Holding& holding, Money residual) {
+  TALLY_ASSERT(residual >= Money{});
+  holding.buffer += residual;
+  state.buffer += residual;
+}
+
+// A fill, a cross or an assigned drift. In a currency pair, the quantity is foreign cash.
+template <class Trade>
+void add_traded(Investor::Holding& holding, const Trade& trade, Quantity quantity) {
+  if (!trade.base_currency.empty()) return add_pair_quantity(holding.stake, quantity);
+  holding.stake.position += quantity;
+  holding.stake.multiplier = multiplier_of(trade);
+}
+
+template <class Trade>
+void settle(State& state, const Trade& trade, const SplitRow& row, Price price) {
   Investor::Holding& holding = holding_of(state, row.intent.subscription);
-  if (price != Price{}) state.marks[holding.product] = price;
-  TALLY_ASSERT(row.residual >= Money{});
-  holding.buffer += row.residual;
-  state.buffer += row.residual;
-  holding.stake.cash += row.cash;
-  holding.stake.position += row.quantity;
-  holding.stake.multiplier = multiplier;
+  if (price != Price{} && trade.base_currency.empty()) state.marks[holding.product] = price;
+  add_to_buffer(state, holding, add_cash(holding.stake, trade.currency, row.cash, row.residual));
+  add_traded(holding, trade, row.quantity);
+}
+
+void see_mark(State& state, ProductId product, Price price, Price rate) {
+  state.marks[product] = price;
+  if (rate == Price{}) return;
+  for (auto& [subscription, holding] : state.holdings)
+    if (holding.product == product && !holding.currency_differs) see_rate(holding.stake, rate);
 }
 
 }  // namespace
 
-void Investor::evolve(State& state, const MarkCaptured& mark) { state.marks[mark.product] = mark.price; }
+void Investor::evolve(State& state, const MarkCaptured& mark) { see_mark(state, mark.product, mark.price, rate_or_zero(mark.rate)); }
 
 void Investor::evolve(State& state, const FillSplit& split, Row row) {
-  settle(state, split.rows.at(row.index), split.price, split.multiplier);
+  settle(state, split, split.rows.at(row.index), split.price);
 }
 
 void Investor::evolve(State& state, const InternalNettingSettled& cross, Row row) {
-  settle(state, cross.rows.at(row.index), cross.mid, cross.multiplier);
+  settle(state, cross, cross.rows.at(row.index), cross.mid);
 }
 
 void Investor::evolve(State& state, const FillCorrected& corrected, Row row) {
   const CorrectedRow& mine = corrected.rows.at(row.index);
   Stake& stake = holding_of(state, mine.intent.subscription).stake;
-  stake.cash += mine.cash;
+  add_cash(stake, corrected.currency, mine.cash);
+  if (!corrected.base_currency.empty()) return add_pair_quantity(stake, corrected.change_of(mine.quantity));
   stake.position += corrected.change_of(mine.quantity);
+}
+
+void Investor::evolve(State& state, const ProductTermsApplied& terms, Row row) {
+  Holding& holding = holding_of(state, terms.rows.at(row.index).subscription);
+  if (holding.product == terms.product) holding.currency_differs = !apply_terms(holding.stake, holding.currency, terms);
+}
+
+void Investor::evolve(State& state, const CashAttributed& event, Row row) {
+  const CashRow& mine = event.rows.at(row.index);
+  if (!mine.subscription.empty()) {
+    Holding& holding = holding_of(state, mine.subscription);
+    return add_to_buffer(state, holding, add_cash_row(holding.stake, event, mine));
+  }
+  state.unallotted += mine.cash + mine.residual;
+  state.receivable += mine.receivable;
+  state.payable += mine.payable;
+  fit_pools(state);
+}
+
+// A new receiver has version 0 until its SubscriptionUpdated, which follows in the same step.
+void Investor::evolve(State& state, const PositionsConverted& event, Row row) {
+  const ConvertedRow& mine = event.rows.at(row.index);
+  if (Holding& holding = holding_of(state, mine.subscription); holding.product == event.product) holding.stake.position = mine.after;
+  const Price mark = event.mark == Price{} && event.kind == FactKind::split ? event.price : event.mark;
+  if (mark != Price{}) state.marks[event.product] = mark;
+  Holding& paid = state.holdings[mine.receiver.empty() ? mine.subscription : mine.receiver];
+  add_to_buffer(state, paid, add_cash(paid.stake, event.currency, mine.cash, mine.residual));
+  if (mine.receiver.empty()) return;
+  paid.product = event.into;
+  paid.stake.position += mine.delivered;
+  if (event.price != Price{}) state.marks[event.into] = event.price;
+  if (const auto& foreign = holding_of(state, mine.subscription).stake.foreign) see_rate(paid.stake, foreign->rate);
+}
+
+void Investor::evolve(State& state, const PositionsSettled& event, Row row) {
+  const SettledRow& mine = event.rows.at(row.index);
+  Holding& holding = holding_of(state, mine.subscription);
+  add_to_buffer(state, holding, add_cash(holding.stake, event.currency, mine.cash, mine.residual));
+  holding.stake.position += mine.quantity;
+  state.marks[event.product] = event.price;
 }
 
 void Investor::evolve(State& state, const CapitalReleased& released) {
@@ -54,7 +114,9 @@ void Investor::evolve(State& state, const CapitalReleased& released) {
   holding.stake.cash -= released.amount;
   state.unallotted += released.amount;
   if (!state.withdrawal || state.withdrawal->key != released.key) {
-    state.released.add(fingerprint_of(ScopedKey{released.subscription.symbol(), released.key}), 0);
+    if (holding.group) state.groups.at(*holding.group).pool += released.amount;
+    else state.released.add(fingerprint_of(ScopedKey{released.subscription.symbol(), released.key}), 0);
+    fit_pools(state);
     return;
   }
   Withdrawal& due = *state.withdrawal;
@@ -70,21 +132,20 @@ void Investor::evolve(State& state, const DriftResolved& drift) {
   if (drift.resolution != DriftResolution::assigned) return;
   if (!drift.subscription) {
     state.unallotted += drift.amount;
-    return;
+    return fit_pools(state);
   }
   Holding& holding = holding_of(state, *drift.subscription);
   if (drift.kind == DriftKind::cash) {
-    holding.stake.cash += drift.amount;
+    add_cash(holding.stake, drift.cash_currency, drift.amount);
     return;
   }
-  holding.stake.cash -= notional(drift.price, drift.quantity, drift.multiplier);
-  holding.stake.position += drift.quantity;
-  holding.stake.multiplier = drift.multiplier;
-  state.marks[holding.product] = drift.price;
+  add_cash(holding.stake, drift.cash_currency, -notional(drift.price, drift.quantity, multiplier_of(drift)));
+  add_traded(holding, drift, drift.quantity);
+  if (drift.base_currency.empty()) state.marks[holding.product] = drift.price;
 }
 
 void Investor::evolve(State& state, const PayoutCleared& cleared) {
-  for (const ProductMark& mark : cleared.marks) state.marks[mark.product] = mark.price;
+  for (const ProductMark& mark : cleared.marks) see_mark(state, mark.product, mark.price, mark.rate);
 }
 
 void Investor::evolve(State& state, const PayoutHeld& held) {
@@ -123,7 +184,8 @@ void Investor::evolve(State& state, const PayoutRequested& request) {
 
 void Investor::evolve(State& state, const InvestorLedgerUpdated& updated) {
   state.unallotted += updated.amount;
-  TALLY_ASSERT(state.unallotted >= Money{} || updated.amount > Money{});
+  TALLY_ASSERT(state.unallotted >= Money{} || updated.reason == LedgerReason::deposit);  // a bank may reverse a deposit
+  fit_pools(state);
   if (updated.reason != LedgerReason::deposit) return;
   Content content;
   content.what = Asked::deposit;
@@ -134,6 +196,10 @@ void Investor::evolve(State& state, const InvestorLedgerUpdated& updated) {
 void Investor::evolve(State& state, const SubscriptionUpdated& updated) {
   Holding& holding = state.holdings[updated.subscription];
   const bool moved = updated.version > 1 && holding.product != updated.product;
+  if (moved) {
+    forget_terms(holding.stake);
+    holding.currency_differs = !holding.currency.empty();  // until the terms of the new contract arrive
+  }
   holding.source = updated.source;
   holding.product = updated.product;
   holding.terms = updated.terms;
@@ -141,11 +207,14 @@ void Investor::evolve(State& state, const SubscriptionUpdated& updated) {
   holding.ceiling = updated.ceiling.value_or(updated.terms);
   holding.entry = updated.entry;
   holding.loss_limit = updated.loss_limit;
+  holding.auto_convert = updated.auto_convert;
+  holding.group = updated.group;
+  if (updated.group && updated.version == 1) return;  // GroupUpdated records the command
   // As it was asked: a change names no source, and a product only where that is another one; an addition's capital follows with CapitalAllotted.
   if (updated.version == 1)
     remember(state, updated.key, updated.at,
              {Asked::subscription, updated.subscription, updated.source, updated.product, {}, false, updated.terms, updated.entry,
-              digest_of_loss_limit(updated.loss_limit ? std::optional(updated.loss_limit->level) : std::nullopt)});
+              digest_of_addition(updated.loss_limit ? std::optional(updated.loss_limit->level) : std::nullopt, updated.auto_convert)});
   else if (updated.change_digest != 0)
     remember(state, updated.key, updated.at,
              {Asked::terms, updated.subscription, {}, {}, {}, false, {}, {}, updated.change_digest});
@@ -159,7 +228,8 @@ void Investor::evolve(State& state, const CapitalAllotted& allotted) {
   holding.stake.cash += allotted.amount;
   state.unallotted -= allotted.amount;
   TALLY_ASSERT(state.unallotted >= Money{});
-  if (Content* addition = state.answered.find({allotted.subscription.symbol(), allotted.key})) addition->amount = allotted.amount;
+  if (holding.group) state.groups.at(*holding.group).pool -= allotted.amount;
+  else if (Content* addition = state.answered.find({allotted.subscription.symbol(), allotted.key})) addition->amount = allotted.amount;
   else remember(state, allotted.key, allotted.at, {Asked::allotment, allotted.subscription, {}, {}, allotted.amount, false, {}});
 }
 

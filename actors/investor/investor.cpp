@@ -1,162 +1,19 @@
 #include "actors/investor/investor.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 
+#include "actors/investor/approvals.hpp"
+#include "actors/investor/checks.hpp"
 #include "actors/investor/legacy_wording.hpp"
 #include "actors/investor/payout.hpp"
 #include "actors/investor/plan.hpp"
 #include "actors/investor/settings.hpp"
 
 namespace tally {
+
+using namespace investor_checks;
+
 namespace {
-
-using State = Investor::State;
-using Content = Investor::Content;
-using Outlet = Out<Investor::Events>;
-
-struct Denial {
-  const char* rule = nullptr;
-  std::string reason{};
-  explicit operator bool() const { return rule != nullptr; }
-};
-
-void deny(const IdempotencyKey& key, Denial denial, Outlet& out) {
-  out(CommandDenied{key, RuleId(denial.rule), std::move(denial.reason)});
-}
-
-// Whether the key was answered before: a retry changes nothing, other content under the same key is denied.
-bool repeats(const State& state, const IdempotencyKey& key, const Content& content, const Moment& moment, Outlet& out) {
-  const ScopedKey scoped{content.subscription.symbol(), key};
-  KeyMatch known = state.answered.look(scoped, content);
-  if (const auto& open = state.withdrawal; known == KeyMatch::no && open && scoped == ScopedKey{{}, open->key}) {
-    const bool same =
-        content.what == Investor::Asked::withdrawal && content.amount == open->asked && content.immediate == open->immediate;
-    known = same ? KeyMatch::same : KeyMatch::other;
-  }
-  if (known == KeyMatch::no && moment.rules >= 5 && state.released.find(fingerprint_of(scoped))) known = KeyMatch::other;
-  if (known == KeyMatch::other)
-    deny(key,
-         {"KEY_REUSED",
-          worded(moment.rules, legacy::investor_key_reused, "this idempotency key was already used for a different command")},
-         out);
-  return known != KeyMatch::no;
-}
-
-bool is_whole(Money amount, Money unit) { return unit > Money{} && whole_units(amount, unit).residual == Money{}; }
-
-Denial judge_amount(Money amount, Money unit, const Moment& moment) {
-  if (amount <= Money{}) return {"AMOUNT_NOT_POSITIVE", "the amount must be above zero"};
-  if (amount > Investor::amount_max)
-    return {"AMOUNT_TOO_LARGE",
-            worded(moment.rules, legacy::amount_too_large, "the amount must not exceed 1,000,000,000,000,000")};
-  if (!is_whole(amount, unit))
-    return {"AMOUNT_NOT_WHOLE_UNITS", "the amount is not a whole number of the currency's minimum units"};
-  return {};
-}
-
-Denial judge_terms(const SubscriptionTerms& terms, const Moment& moment) {
-  const auto refuse = [](const char* reason) { return Denial{"TERMS_OUT_OF_RANGE", reason}; };
-  if (terms.risk_fraction <= Ratio{} || terms.risk_fraction > Ratio::whole(1))
-    return refuse(worded(moment.rules, legacy::risk_fraction_range, "risk_fraction must be above 0 and at most 1"));
-  if (terms.leverage_max <= Ratio{} || terms.leverage_max > Investor::leverage_max)
-    return refuse(worded(moment.rules, legacy::leverage_range, "leverage_max must be above 0 and at most 10000"));
-  if (terms.loss_max && *terms.loss_max <= Money{})
-    return refuse(worded(moment.rules, legacy::loss_max_range, "loss_max must be above 0"));
-  if (terms.notional_max && *terms.notional_max <= Money{})
-    return refuse(worded(moment.rules, legacy::notional_max_range, "notional_max must be above 0"));
-  return {};
-}
-
-Denial judge_entry(const std::optional<EntryTerms>& entry, const Moment& moment) {
-  const auto refuse = [](const char* reason) { return Denial{"ENTRY_OUT_OF_RANGE", reason}; };
-  if (!entry) return {};
-  const auto far = [](std::int64_t ticks) { return std::abs(ticks) > Investor::entry_ticks_max; };
-  if (far(entry->ticks) || far(entry->limit_ticks))
-    return refuse(worded(moment.rules, legacy::entry_ticks_range,
-                         "an entry order's price must be within 1,000,000 ticks of the mark price"));
-  if (entry->patience_ms < 0 || entry->patience_ms > Investor::patience_ms_max)
-    return refuse(worded(moment.rules, legacy::entry_timeout_range, "an entry order's timeout must be between zero and one day"));
-  const bool ends_by_itself = entry->type == OrderType::market || entry->time_in_force != TimeInForce::until_cancelled;
-  if (!ends_by_itself && entry->patience_ms == 0)
-    return refuse(
-        worded(moment.rules, legacy::entry_timeout_missing, "a GTC limit or stop entry order requires a timeout (patience_ms)"));
-  return {};
-}
-
-// An investor who has nothing at all is most likely a mistyped name, so that case has a text of its own.
-Denial investor_cash_short(const State& state, const Moment& moment, LegacyText legacy_text, const char* pattern, Money requested,
-                           Money available) {
-  if (state.holdings.empty() && state.unallotted == Money{})
-    pattern = "the account holds no money for investor '{0}'. Check the name, or deposit first with `tally investor deposit`";
-  return {"INSUFFICIENT_CASH", worded(moment.rules, legacy_text, pattern, moment.self, requested, std::max(available, Money{}))};
-}
-
-Price mark_of_holding(const State& state, const Investor::Holding& holding) {
-  const auto mark = state.marks.find(holding.product);
-  return mark == state.marks.end() ? Price{} : mark->second;
-}
-
-// Free cash that covers a debt is not the investor's to trade with. It may go into the subscription that has the debt.
-Denial judge_debts(const State& state, SubscriptionId target, Money amount) {
-  Money debts, repaid;
-  for (const auto& [subscription, holding] : state.holdings) {
-    const bool valued = state.insolvent || holding.stake.position == Quantity{};  // otherwise the mark may be old
-    const Money debt = valued ? -equity(holding.stake, mark_of_holding(state, holding)) - holding.buffer : Money{};
-    if (debt <= Money{}) continue;
-    debts += debt;
-    if (subscription == target) repaid = std::min(amount, debt);
-  }
-  if (amount == repaid) return {};
-  if (state.insolvent)
-    return {"SHORTFALL_OPEN", "the investor's equity is negative. Deposit enough to cover the shortfall first"};
-  if (amount - repaid <= state.unallotted - debts) return {};
-  return {"INSUFFICIENT_CASH", recorded_money_text(debts) +
-                                   " of the free cash covers subscriptions with negative equity, and cannot be used for another. "
-                                   "Allot less, or deposit more"};
-}
-
-// Cash that a withdrawal collects is not allotted away meanwhile.
-Denial judge_allotment(const State& state, SubscriptionId target, Money amount, const Moment& moment) {
-  if (amount > Money{} && state.withdrawal)
-    return {"WITHDRAWAL_IN_PROGRESS",
-            worded(moment.rules, legacy::cash_reserved, "the free cash is reserved for a withdrawal. Retry after it is paid")};
-  if (amount > state.unallotted)
-    return investor_cash_short(state, moment, legacy::unallotted_cash_short,
-                               "{1} was requested, but {0} has only {2} in free cash. Deposit more, or move cash out of a "
-                               "subscription with `tally subscription release`",
-                               amount, state.unallotted);
-  return moment.rules >= 6 ? judge_debts(state, target, amount) : Denial{};
-}
-
-// A level above the equity would close the subscription at once, which is more likely a typing error.
-Denial judge_loss_limit(const std::optional<Money>& level, Money equity) {
-  if (!level || (*level > Money{} && *level <= equity)) return {};
-  return {"LOSS_LIMIT_OUT_OF_RANGE",
-          "the loss limit must be above zero and at most the subscription's equity of " + recorded_money_text(equity) +
-              ". It is the equity at which the subscription is closed, not the size of the loss"};
-}
-
-Denial judge_by_ceiling(const SubscriptionTerms& terms, const SubscriptionTerms& ceiling) {
-  auto breach = ceiling_breach(terms, ceiling);
-  return breach ? Denial{breach->rule, std::move(breach->reason)} : Denial{};
-}
-
-// For a subscription that the investor adds. Without an operator's consent, it borrows nothing.
-SubscriptionTerms ceiling_of_new(const State& state) {
-  return {state.risk_ceiling.value_or(Ratio::whole(1)), state.leverage_ceiling.value_or(Ratio::whole(1)), {}, {}, true, true};
-}
-
-// The next version of a subscription, with these terms and its other settings unchanged.
-SubscriptionUpdated next_version(const IdempotencyKey& key, SubscriptionId subscription, const Investor::Holding& held,
-                                 const SubscriptionTerms& terms, const SubscriptionTerms& ceiling, const Moment& moment) {
-  const InvestorId self(moment.self);
-  SubscriptionUpdated updated{key, subscription, held.version + 1, self, held.source, held.product, terms, moment.now};
-  updated.entry = held.entry;
-  if (ceiling != terms) updated.ceiling = ceiling;
-  updated.loss_limit = held.loss_limit;
-  return updated;
-}
 
 Content content_of(const DepositFunds& ask) {
   Content content;
@@ -175,7 +32,7 @@ Content content_of(const WithdrawFunds& ask) {
 
 Content content_of(const AddSubscription& ask) {
   return {Investor::Asked::subscription, ask.subscription, ask.source, ask.product, ask.capital, false, ask.terms, ask.entry,
-          digest_of_loss_limit(ask.loss_limit)};
+          digest_of_addition(ask.loss_limit, ask.auto_convert)};
 }
 
 Content content_of(const ChangeSubscription& ask) {
@@ -197,6 +54,10 @@ Content content_of(const CancelWithdrawal&) { return {Investor::Asked::cancellat
 }  // namespace
 
 std::uint64_t digest_of_loss_limit(const std::optional<Money>& level) { return level ? fingerprint_of(level->text()) | 1U : 0; }
+
+std::uint64_t digest_of_addition(const std::optional<Money>& loss_limit, bool auto_convert) {
+  return digest_of_loss_limit(loss_limit) ^ (auto_convert ? 2U : 0U);
+}
 
 std::uint64_t digest_of_ceiling(const std::optional<Ratio>& leverage_max, const std::optional<Ratio>& risk_fraction) {
   return fingerprint_of((leverage_max ? leverage_max->text() : "-") + ' ' + (risk_fraction ? risk_fraction->text() : "-"));
@@ -240,11 +101,14 @@ void Investor::decide(const State& state, const WithdrawFunds& ask, const Moment
   if (repeats(state, ask.key, content_of(ask), moment, out)) return;
   if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit, moment)) return deny(ask.key, denial, out);
   if (state.withdrawal) return deny(ask.key, {"WITHDRAWAL_IN_PROGRESS", "another withdrawal is under way"}, out);
-  const Money payable = withdrawable(state, ask.minimum_unit);
+  const Money payable = withdrawable(state, ask.minimum_unit, virtual_capital(state), ask.immediate);
   if (ask.amount > payable && !ask.immediate)
     return deny(ask.key,
                 investor_cash_short(state, moment, legacy::withdrawable_cash_short,
-                                    state.holdings.empty()
+                                    pooled_cash(state) > Money{}
+                                        ? "{1} was requested, but {0} can withdraw only {2} from free cash. Reduce a group's "
+                                          "capital, or pass --immediate to take the rest from the groups and subscriptions"
+                                    : state.holdings.empty()
                                         ? "{1} was requested, but {0} can withdraw only {2}"
                                         : "{1} was requested, but {0} can withdraw only {2} from free cash. Move cash out of a "
                                           "subscription with `tally subscription release`, or pass --immediate to take the rest "
@@ -255,6 +119,8 @@ void Investor::decide(const State& state, const WithdrawFunds& ask, const Moment
   if (ask.amount > payable) rows = plan_withdrawal(state, ask.amount - payable, ask.minimum_unit);
   if (rows.empty() && payable <= Money{}) return deny(ask.key, {"INSUFFICIENT_CASH", "nothing is left to withdraw"}, out);
 
+  if (state.transfer_control != TransferControl::off)
+    return out(ApprovalRequested{ask.key, ask.by, {.withdrawal = ask}, moment.now});
   if (moment.rules >= 6) return out(PayoutRequested{ask.key, ask.investor, ask.amount, ask.minimum_unit, ask.immediate, true});
   if (rows.empty()) return payout::pay(state, ask.key, ask.amount, std::min(ask.amount, payable), ask.immediate, moment, out);
   out(WithdrawalRequested{ask.key, ask.investor, ask.amount, std::move(rows), ask.minimum_unit, moment.now});
@@ -275,6 +141,7 @@ void Investor::decide(const State& state, const AddSubscription& ask, const Mome
   if (ask.name_taken)
     return deny(ask.key, {"SUBSCRIPTION_TAKEN", "a subscription of this name belongs to another investor"}, out);
   if (const Denial denial = judge_terms(ask.terms, moment)) return deny(ask.key, denial, out);
+  if (deny_unapproved_leverage(state, ask.key, ask.terms.leverage_max, {}, out)) return;
   const SubscriptionTerms ceiling = ask.by_investor ? ceiling_of_new(state) : ask.terms;
   if (const Denial denial = judge_by_ceiling(ask.terms, ceiling)) return deny(ask.key, denial, out);
   if (const Denial denial = judge_entry(ask.entry, moment)) return deny(ask.key, denial, out);
@@ -285,6 +152,7 @@ void Investor::decide(const State& state, const AddSubscription& ask, const Mome
 
   SubscriptionUpdated added{ask.key, ask.subscription, 1, ask.investor, ask.source, ask.product, ask.terms, moment.now};
   added.entry = ask.entry;
+  added.auto_convert = ask.auto_convert;
   if (ceiling != ask.terms) added.ceiling = ceiling;
   if (ask.loss_limit) added.loss_limit = LossLimit{*ask.loss_limit, ask.minimum_unit};
   out(added);
@@ -301,10 +169,13 @@ void Investor::decide(const State& state, const ChangeSubscription& ask, const M
   const SubscriptionTerms ceiling = ask.by_investor ? held.ceiling : merged_terms(held.ceiling, ask);
   const std::optional<EntryTerms> entry = merged_entry(held.entry, ask);
   if (const Denial denial = judge_terms(terms, moment)) return deny(ask.key, denial, out);
+  if (deny_unapproved_leverage(state, ask.key, terms.leverage_max, held.ceiling.leverage_max, out)) return;
   if (const Denial denial = judge_by_ceiling(terms, ceiling)) return deny(ask.key, denial, out);
+  if (held.group && ask.loss_limit)
+    return deny(ask.key, {"GROUP_MEMBER", "a group's member has no capital of its own, so it cannot have a loss limit"}, out);
   if (const Denial denial = judge_entry(entry, moment)) return deny(ask.key, denial, out);
   if (ask.loss_limit && changes_field(ask, SubscriptionField::loss_limit))
-    if (const Denial denial = judge_loss_limit(ask.loss_limit, equity(held.stake, mark_of_holding(state, held)) + held.buffer))
+    if (const Denial denial = judge_loss_limit(ask.loss_limit, equity(held.stake, mark_of(state, held.product)) + held.buffer))
       return deny(ask.key, denial, out);
   if (ask.product && ask.by_investor)
     return deny(ask.key, {"OPERATOR_REQUIRED", "only an operator can change a subscription's product"}, out);
@@ -326,6 +197,7 @@ void Investor::decide(const State& state, const ChangeSubscription& ask, const M
   if (moment.rules >= 6 && ask.product) updated.previous_product = held.product;
   updated.entry = entry;
   updated.loss_limit = merged_loss_limit(held.loss_limit, ask);
+  updated.auto_convert = ask.auto_convert.value_or(held.auto_convert);
   updated.change_digest = change_digest(ask);
   out(updated);
 }
@@ -347,6 +219,7 @@ void Investor::decide(const State& state, const SetInvestorCeiling& ask, const M
                                          "'. Check the name, or deposit first with `tally investor deposit`"},
                 out);
 
+  if (ceiling_needs_approval(state, ask)) return out(ApprovalRequested{ask.key, ask.by, {.ceiling = ask}, moment.now});
   out(InvestorCeilingSet{ask.key, ask.by, ask.investor, ask.leverage_max, ask.risk_fraction, moment.now});
   for (const auto& [subscription, held] : state.holdings) {
     const SubscriptionTerms ceiling = with_ceiling(held.ceiling);
@@ -384,41 +257,12 @@ void Investor::decide(const State& state, const AllotCapital& ask, const Moment&
   if (repeats(state, ask.key, content_of(ask), moment, out)) return;
   if (!state.holdings.contains(ask.subscription))
     return deny(ask.key, {"UNKNOWN_SUBSCRIPTION", "this investor has no subscription of this name"}, out);
+  if (state.holdings.at(ask.subscription).group)
+    return deny(ask.key, {"GROUP_MEMBER", "the subscription's capital comes from its group. Change the group's capital"}, out);
   if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit, moment)) return deny(ask.key, denial, out);
   if (const Denial denial = judge_allotment(state, ask.subscription, ask.amount, moment)) return deny(ask.key, denial, out);
 
   out(CapitalAllotted{ask.key, ask.investor, ask.subscription, ask.amount, moment.now});
-}
-
-void Investor::watches(const State& state, PriceWatch& out) {
-  Money cash = state.unallotted + state.buffer;
-  bool is_short = false;
-  for (const auto& [subscription, holding] : state.holdings) {
-    cash += holding.stake.cash;
-    is_short = is_short || holding.stake.position < Quantity{};
-  }
-  if (cash >= Money{} && !is_short && !state.insolvent) return;
-  for (const auto& [subscription, holding] : state.holdings) {
-    if (holding.stake.position == Quantity{}) continue;
-    auto place = std::ranges::lower_bound(out.held, holding.product, {}, &Watched::product);
-    if (place == out.held.end() || place->product != holding.product)
-      place = out.held.insert(place, {holding.product, {}, holding.stake.multiplier, mark_of_holding(state, holding)});
-    place->quantity += holding.stake.position;
-  }
-  if (out.held.empty()) return;
-  if (state.insolvent) out.worth_most = -cash - Money::from_units(1);
-  else out.worth_least = -cash;
-}
-
-Money withdrawable(const Investor::State& state, Money minimum_unit, Money virtual_capital) {
-  const Money there = state.unallotted + whole_units(state.buffer, minimum_unit).whole;
-  return std::min(there, whole_units(std::max(virtual_capital, Money{}), minimum_unit).whole);
-}
-
-Money virtual_capital(const Investor::State& state) {
-  Money sum = state.unallotted + state.buffer;
-  for (const auto& [subscription, holding] : state.holdings) sum += equity(holding.stake, mark_of_holding(state, holding));
-  return sum;
 }
 
 }  // namespace tally

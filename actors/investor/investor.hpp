@@ -16,6 +16,8 @@
 //                none of them can free more, the treasury holds a part back, or it is cancelled
 //   clearance    nothing is sold for a withdrawal, and nothing is paid, without the treasury's clearance (payout.hpp)
 //   ceiling      the investor's own commands never take a subscription's terms beyond what an operator allowed (settings.hpp)
+//   pools        the pools of its groups are parts of the unallotted cash. Only an immediate withdrawal, or a charge that the rest
+//                does not cover, takes from them (groups.cpp)
 #pragma once
 
 #include <boost/container/flat_map.hpp>
@@ -25,17 +27,24 @@
 #include "actors/capital.hpp"
 #include "actors/entity.hpp"
 #include "actors/price_watch.hpp"
+#include "messages/accounting.hpp"
+#include "messages/groups.hpp"
+#include "messages/holdings.hpp"
+#include "messages/transfers.hpp"
 
 namespace tally {
 
 struct Investor {
   static constexpr EntityKind kind = EntityKind::investor;
-  static constexpr int reducer_version = 5;
+  static constexpr int reducer_version = 6;
   using Inputs = inputs<DepositFunds, WithdrawFunds, AddSubscription, ChangeSubscription, AllotCapital, CapitalReleased,
                         MarkCaptured, FillSplit, InternalNettingSettled, FillCorrected, DriftResolved, SetInvestorCeiling,
-                        CancelWithdrawal, PayoutCleared, PayoutHeld, ShortfallUpdated, LossLimitReached, LossLimitClosed>;
+                        CancelWithdrawal, PayoutCleared, PayoutHeld, ShortfallUpdated, LossLimitReached, LossLimitClosed,
+                        ProductTermsApplied, CashAttributed, PositionsConverted, PositionsSettled, LotsTransferred, AddGroup,
+                        ChangeGroup, SlotUpdated, DeadlineReached, CommandApproved, TransferPolicyApplied>;
   using Events = events<InvestorLedgerUpdated, SubscriptionUpdated, CapitalAllotted, WithdrawalRequested, WithdrawalSettled,
-                        BufferAdjusted, CommandDenied, InvestorCeilingSet, WithdrawalCancelled, PayoutRequested>;
+                        BufferAdjusted, CommandDenied, InvestorCeilingSet, WithdrawalCancelled, PayoutRequested, LotsReceived,
+                        GroupUpdated, SlotAssigned, DeadlineSet, ApprovalRequested, ApprovedWithdrawalDenied>;
 
   // What comes in at once, and lies unallotted: so sums over a hundred thousand investors, and what they may hold with leverage,
   // fit a Money.
@@ -47,7 +56,7 @@ struct Investor {
   static constexpr std::int64_t entry_ticks_max = 1'000'000;
   static constexpr std::int64_t patience_ms_max = 86'400'000;
 
-  enum class Asked : std::uint8_t { deposit, withdrawal, subscription, terms, allotment, ceiling, cancellation };
+  enum class Asked : std::uint8_t { deposit, withdrawal, subscription, terms, allotment, ceiling, cancellation, group };
 
   // What was asked under a key.
   struct Content {
@@ -76,6 +85,27 @@ struct Investor {
     SubscriptionTerms ceiling{};  // the most that the investor may choose
     std::optional<EntryTerms> entry{};
     std::optional<LossLimit> loss_limit{};
+    std::string currency{};       // of Stake::foreign
+    bool currency_differs = false;
+    bool auto_convert = false;
+    std::optional<GroupId> group{};
+    SlotStatus slot = SlotStatus::free;
+  };
+
+  struct SlotRequest {
+    SubscriptionId subscription;
+    std::uint64_t number = 0;
+  };
+
+  // Its members are the holdings that name it.
+  struct Group {
+    SignalSourceId source;
+    std::int64_t slots = 1;
+    GroupTiming timing;
+    Money minimum_unit;
+    Money pool;                         // the part of `unallotted` that is reserved for it; >= 0
+    std::vector<SlotRequest> requests;  // oldest first; at most one per member
+    std::optional<Time> window_end;     // of the waiting requests
   };
 
   struct Withdrawal {
@@ -102,6 +132,10 @@ struct Investor {
     std::optional<Ratio> risk_ceiling;
     std::optional<Withdrawal> queued;     // what loss limits released while another withdrawal was open
     bool insolvent = false;               // as the treasury last reported
+    Money receivable;                     // the investor's own, apart from those of its subscriptions
+    Money payable;
+    boost::container::flat_map<GroupId, Group> groups;
+    TransferControl transfer_control = TransferControl::off;
   };
 
   // The prices at which equity crosses zero, if it can. The treasury decides on them.
@@ -119,6 +153,13 @@ struct Investor {
   static void decide(const State&, const PayoutHeld&, const Moment&, Out<Events>&);
   static void decide(const State&, const LossLimitReached&, const Moment&, Out<Events>&);
   static void decide(const State&, const LossLimitClosed&, const Moment&, Out<Events>&);
+  static void decide(const State&, const PositionsConverted&, Row, const Moment&, Out<Events>&);
+  static void decide(const State&, const LotsTransferred&, const Moment&, Out<Events>&);
+  static void decide(const State&, const AddGroup&, const Moment&, Out<Events>&);
+  static void decide(const State&, const ChangeGroup&, const Moment&, Out<Events>&);
+  static void decide(const State&, const SlotUpdated&, const Moment&, Out<Events>&);
+  static void decide(const State&, const DeadlineReached&, const Moment&, Out<Events>&);
+  static void decide(const State&, const CommandApproved&, const Moment&, Out<Events>&);
 
   static void evolve(State&, const CapitalReleased&);
   static void evolve(State&, const MarkCaptured&);
@@ -130,6 +171,12 @@ struct Investor {
   static void evolve(State&, const PayoutHeld&);
   static void evolve(State&, const ShortfallUpdated&);
   static void evolve(State&, const LossLimitClosed&);
+  static void evolve(State&, const ProductTermsApplied&, Row);
+  static void evolve(State&, const CashAttributed&, Row);
+  static void evolve(State&, const PositionsConverted&, Row);
+  static void evolve(State&, const PositionsSettled&, Row);
+  static void evolve(State&, const SlotUpdated&);
+  static void evolve(State& state, const TransferPolicyApplied& applied) { state.transfer_control = applied.policy.control(); }
 
   static void evolve(State&, const InvestorLedgerUpdated&);
   static void evolve(State&, const SubscriptionUpdated&);
@@ -141,28 +188,52 @@ struct Investor {
   static void evolve(State&, const WithdrawalCancelled&);
   static void evolve(State&, const PayoutRequested&);
   static void evolve(State&, const CommandDenied&) {}
+  static void evolve(State&, const LotsReceived&) {}
+  static void evolve(State&, const GroupUpdated&);
+  static void evolve(State&, const SlotAssigned&);
+  static void evolve(State&, const DeadlineSet&);
+  static void evolve(State&, const ApprovalRequested&) {}
+  static void evolve(State&, const ApprovedWithdrawalDenied&) {}
 
   static State shown(State state);   // for people: as it is, without each old key
 };
-BOOST_DESCRIBE_ENUM(Investor::Asked, deposit, withdrawal, subscription, terms, allotment, ceiling, cancellation)
+BOOST_DESCRIBE_ENUM(Investor::Asked, deposit, withdrawal, subscription, terms, allotment, ceiling, cancellation, group)
 BOOST_DESCRIBE_STRUCT(Investor::Content, (), (what, subscription, source, product, amount, immediate, terms, entry, digest))
 BOOST_DESCRIBE_STRUCT(Investor::Holding, (),
-                      (source, product, terms, version, allotted, buffer, stake, ceiling, entry, loss_limit))
+                      (source, product, terms, version, allotted, buffer, stake, ceiling, entry, loss_limit, currency,
+                       currency_differs, auto_convert, group, slot))
+BOOST_DESCRIBE_STRUCT(Investor::SlotRequest, (), (subscription, number))
+BOOST_DESCRIBE_STRUCT(Investor::Group, (), (source, slots, timing, minimum_unit, pool, requests, window_end))
 BOOST_DESCRIBE_STRUCT(Investor::Withdrawal, (),
                       (key, asked, minimum_unit, awaited, exhausted, requests, immediate, clearing, waited))
 BOOST_DESCRIBE_STRUCT(Investor::State, (),
                       (unallotted, buffer, holdings, withdrawal, marks, answered, released, leverage_ceiling, risk_ceiling,
-                       queued, insolvent))
+                       queued, insolvent, receivable, payable, groups, transfer_control))
 
 // Content::digest of a new subscription, and of a ceiling.
 std::uint64_t digest_of_loss_limit(const std::optional<Money>& level);
+std::uint64_t digest_of_addition(const std::optional<Money>& loss_limit, bool auto_convert);
 std::uint64_t digest_of_ceiling(const std::optional<Ratio>& leverage_max, const std::optional<Ratio>& risk_fraction);
 
-// Everything this investor has, at the marks that it knows: unallotted, buffer and holdings.
+// The newest mark that the investor knows; zero if it knows none.
+Price mark_of(const Investor::State& state, ProductId product);
+
+// The sum of the groups' pools.
+Money pooled_cash(const Investor::State& state);
+
+// A group's pool and the equity of its members.
+Money group_equity(const Investor::State& state, GroupId group);
+
+// The investor's equity at the marks that it knows: unallotted cash, buffer, receivables less payables, and holdings.
 Money virtual_capital(const Investor::State& state);
 
-// What can be paid at once: unallotted cash and the buffer's whole minimum units, up to what everything together is worth.
+// The part of that equity that is not paid yet.
+Money receivables(const Investor::State& state);
+
+// The amount that can be paid at once: unallotted cash and the buffer's whole minimum units, less the investor's own payables, and
+// at most the equity without its receivables. Only an immediate withdrawal may take the groups' pools.
 Money withdrawable(const Investor::State& state, Money minimum_unit, Money virtual_capital);
+Money withdrawable(const Investor::State& state, Money minimum_unit, Money virtual_capital, bool immediate);
 inline Money withdrawable(const Investor::State& state, Money minimum_unit) {
   return withdrawable(state, minimum_unit, virtual_capital(state));
 }

@@ -32,9 +32,21 @@ std::vector<WithdrawalRow> rows_to_raise(const Investor::State& state, const Inv
 
 // After a round of releases, each subscription knows a newer price than the investor.
 WithdrawalRequested without_marks(WithdrawalRequested request) {
+  request.rates.clear();
   for (WithdrawalRow& row : request.rows) row.mark = {};
   request.at = {};
   return request;
+}
+
+std::vector<Price> rates_by_row(const Investor::State& state, const std::vector<WithdrawalRow>& rows) {
+  std::vector<Price> rates;
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    const auto& foreign = state.holdings.at(rows[i].subscription).stake.foreign;
+    if (!foreign) continue;
+    rates.resize(rows.size());
+    rates[i] = foreign->rate;
+  }
+  return rates;
 }
 
 PayoutRequested clearance_for(const Investor::Withdrawal& due, const Moment& moment) {
@@ -50,7 +62,8 @@ void start_queued(const Investor::State& state, const Moment& moment, Out<Invest
 void pay(const Investor::State& state, const IdempotencyKey& key, Money asked, Money paid, bool immediate, const Moment& moment,
          Out<Investor::Events>& out) {
   const InvestorId self(moment.self);
-  if (paid > Money{} && paid > state.unallotted) out(from_buffer(state, key, moment, paid - state.unallotted));
+  const Money cash = state.unallotted - state.payable - (immediate ? Money{} : pooled_cash(state));
+  if (paid > Money{} && paid > cash) out(from_buffer(state, key, moment, paid - cash));
   if (paid > Money{}) out(InvestorLedgerUpdated{key, self, {}, LedgerReason::withdrawal, -paid, moment.now});
   out(WithdrawalSettled{key, self, asked, paid, immediate, moment.now});
 }
@@ -80,12 +93,15 @@ void Investor::decide(const State& state, const PayoutCleared& cleared, const Mo
   if (moment.since < moment.now) return out(payout::clearance_for(due, moment));  // it was queued, and may be out of date
 
   const Money equity = virtual_capital(state) - cleared.held_back;
-  const Money payable = std::max(Money{}, withdrawable(state, due.minimum_unit, equity));
+  const Money cash = std::max(Money{}, withdrawable(state, due.minimum_unit, equity, due.immediate));
+  const Money payable = whole_units(cash, due.minimum_unit).whole;
   const bool first = due.requests == 0;
   std::vector<WithdrawalRow> rows;
-  if (due.immediate) rows = payout::rows_to_raise(state, due, payable, equity, !first || cleared.held_back > Money{});
+  if (due.immediate)
+    rows = payout::rows_to_raise(state, due, payable, equity - receivables(state), !first || cleared.held_back > Money{});
   if (rows.empty()) return payout::settle(state, due, std::min(due.asked, payable), moment, out);
   WithdrawalRequested request{due.key, cleared.investor, due.asked, std::move(rows), due.minimum_unit, moment.now};
+  request.rates = payout::rates_by_row(state, request.rows);
   out(first || due.waited ? std::move(request) : payout::without_marks(std::move(request)));
 }
 

@@ -15,11 +15,6 @@ struct Source {
   Int128 ask = 0;
 };
 
-Price mark_of(const Investor::State& state, ProductId product) {
-  const auto it = state.marks.find(product);
-  return it == state.marks.end() ? Price{} : it->second;
-}
-
 Int128 whole_count(Money amount, Money unit) { return std::max(amount, Money{}).units() / unit.units(); }
 
 std::vector<Source> sources_of(const Investor::State& state, Money unit) {
@@ -28,9 +23,10 @@ std::vector<Source> sources_of(const Investor::State& state, Money unit) {
     if (state.withdrawal && state.withdrawal->exhausted.contains(subscription)) continue;
     const Price mark = mark_of(state, holding.product);
     Source source{subscription, mark};
-    source.holds = holding.stake.position != Quantity{} || holding.stake.cash > Money{};
+    source.holds = holding.stake.position != Quantity{} || holding.stake.cash > Money{} ||
+                   convertible_cash(holding.stake, mark) > Money{};
     source.free = whole_count(free_cash(holding.stake, abs(holding.stake.position), mark, holding.terms.leverage_max), unit);
-    source.tied = std::max(whole_count(equity(holding.stake, mark), unit) - source.free, Int128{0});
+    source.tied = std::max(whole_count(equity(holding.stake, mark) - receivables(holding.stake), unit) - source.free, Int128{0});
     sources.push_back(source);
   }
   return sources;

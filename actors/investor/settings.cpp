@@ -59,7 +59,7 @@ std::optional<LossLimit> merged_loss_limit(const std::optional<LossLimit>& limit
 }
 
 std::uint64_t change_digest(const ChangeSubscription& change) {
-  if (!change.only && !change.loss_limit) return 0;
+  if (!change.only && !change.loss_limit && !change.auto_convert) return 0;
   Investor::Content content;
   content.product = change.product.value_or(ProductId{});
   content.amount = merged_loss_limit({}, change).value_or(LossLimit{}).level;
@@ -68,6 +68,7 @@ std::uint64_t change_digest(const ChangeSubscription& change) {
   std::string text = content.text();
   boost::mp11::mp_for_each<boost::describe::describe_enumerators<SubscriptionField>>(
       [&](auto field) { text += changes_field(change, field.value) ? '1' : '0'; });
+  if (change.auto_convert) text += *change.auto_convert ? " converts" : " borrows";
   return fingerprint_of(text) | 1U;
 }
 

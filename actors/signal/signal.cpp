@@ -11,7 +11,33 @@ bool is_stop_loss_ratio(const std::optional<Ratio>& ratio) { return !ratio || (*
 
 ScopedKey key_of(SignalSourceId source, const IdempotencyKey& key) { return {source.symbol(), key}; }
 
+ProductTermsApplied next_terms(const Signal::State& state, ProductId product) {
+  ProductTermsApplied terms = state.terms.value_or(ProductTermsApplied{});
+  terms.product = product;
+  terms.number = state.terms_applied + 1;
+  terms.lot = state.lot;
+  set_multiplier(terms, state.multiplier);
+  terms.rate = state.rate;
+  return terms;
+}
+
 }  // namespace
+
+void Signal::decide(const State& state, const ProductDefined& product, const Moment& moment, Out<Events>& out) {
+  if (moment.rules < 6 || !state.terms || state.owners.empty()) return;
+  ProductTermsApplied terms = next_terms(state, product.product);
+  for (const auto& [subscription, investor] : state.owners) terms.rows.push_back({investor, subscription});
+  out(std::move(terms));
+}
+
+// A subscription that receives a delivery gets no signal, so this is how it learns the lot size.
+void Signal::decide(const State& state, const SubscriptionUpdated& subscription, const Moment& moment, Out<Events>& out) {
+  const bool arrives = subscription.version == 1 || subscription.previous_product;
+  if (moment.rules < 6 || !arrives || (!state.terms && subscription.source != delivery_source())) return;
+  ProductTermsApplied terms = next_terms(state, subscription.product);
+  terms.rows.push_back({subscription.investor, subscription.subscription});
+  out(std::move(terms));
+}
 
 void Signal::decide(const State& state, const SendSignal& ask, const Moment& moment, Out<Events>& out) {
   const auto deny = [&](const char* rule, const char* reason) { out(CommandDenied{ask.key, RuleId(rule), reason}); };
@@ -21,6 +47,8 @@ void Signal::decide(const State& state, const SendSignal& ask, const Moment& mom
     return deny("KEY_REUSED",
                 worded(moment.rules, legacy::signal_key_reused, "this idempotency key was already used for a different signal"));
   if (state.lot == Quantity{}) return deny("UNKNOWN_PRODUCT", "the product is not defined in this account");
+  if (state.is_pair)
+    return deny("CURRENCY_PAIR", "the product only converts cash. To trade it by signals, define it without a base currency");
   if (!is_direction(ask.direction))
     return deny("DIRECTION_OUT_OF_RANGE", worded(moment.rules, legacy::direction_range, "direction must be -1, 0 or 1"));
   if (!is_stop_loss_ratio(ask.stop_loss_ratio))
@@ -38,7 +66,8 @@ void Signal::decide(const State& state, const SendSignal& ask, const Moment& mom
   received.mark_source = state.mark_source;
   received.mark_at = state.mark_at;
   received.lot = state.lot;
-  received.multiplier = state.multiplier;
+  set_multiplier(received, state.multiplier);
+  received.rate = state.rate;
   received.roll = ask.roll;
   if (auto it = state.subscribers.find(ask.source); it != state.subscribers.end())
     received.subscriptions.assign(it->second.begin(), it->second.end());
@@ -51,11 +80,26 @@ void Signal::evolve(State& state, const MarkCaptured& mark) {
   state.mark = mark.price;
   state.mark_source = mark.source;
   state.mark_at = mark.at;
+  state.rate = mark.rate;
+}
+
+void Signal::evolve(State& state, const PositionsConverted& converted) {
+  if (converted.kind == FactKind::split && state.mark_at <= converted.effective_at)
+    state.mark = price_after_split(state.mark, converted.new_shares, converted.old_shares);
 }
 
 void Signal::evolve(State& state, const ProductDefined& product) {
   state.lot = product.lot;
-  state.multiplier = product.multiplier;
+  state.multiplier = multiplier_of(product);
+  state.is_pair = !product.base_currency.empty();
+  if (state.terms || !product.currency.empty() || product.margin || product.contract) {
+    ProductTermsApplied& terms = state.terms.emplace();
+    terms.currency = product.currency;
+    terms.conversion_pair = product.conversion_pair;
+    terms.conversion_lot = product.conversion_lot;
+    terms.margin = product.margin;
+    terms.contract = product.contract;
+  }
   state.keys_kept_ns = dedupe_ttl_ns(product.dedupe_ttl_days);
 }
 

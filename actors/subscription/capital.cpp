@@ -2,21 +2,24 @@
 #include <algorithm>
 
 #include "actors/subscription/legacy_wording.hpp"
+#include "actors/subscription/sizing.hpp"
 #include "actors/subscription/wishes.hpp"
 
 namespace tally {
 namespace wishes {
 namespace {
 
-Stake stake_of(const State& state) { return {state.cash, state.position, state.multiplier}; }
-
-// At a venue without credit, a loan could only come from the other investors.
-Ratio leverage_allowed(const State& state) {
-  return state.allows_credit ? state.terms.leverage_max : std::min(state.terms.leverage_max, Ratio::whole(1));
+// The larger of its position and the one that its open intent would leave.
+Quantity exposure_of(const State& state) {
+  const Quantity target = state.position + outstanding(state);
+  return abs(target) > abs(state.position) ? target : state.position;
 }
 
-// The most it holds now or may hold once what works is filled.
-Quantity exposure_of(const State& state) { return std::max(abs(state.position), abs(state.position + outstanding(state))); }
+// The number of lots that frees `short_by` if the broker's margin or the exposure price binds, or the product is foreign.
+Int128 lots_by_required_equity(const State& state, Money short_by) {
+  const Int128 per_lot = required_equity(state, state.lot, state.price, leverage_allowed(state)).units();
+  return per_lot == 0 ? lots_max : (short_by.units() + per_lot - 1) / per_lot;
+}
 
 // Closing lots frees margin and, but for its cost, leaves equity alone; so `short_by` is freed by this many lots, and
 // all of the position where the lots are not known.
@@ -26,7 +29,8 @@ Quantity reduction_for(const State& state, Money short_by) {
   const Int128 lot_notional = abs(notional(state.price, state.lot, state.multiplier)).units();
   if (lot_notional == 0) return all;
   const Int128 needed = scaled(short_by, leverage_allowed(state), Ratio::whole(1), Rounding::up).units();
-  const Int128 lots = needed / lot_notional + (needed % lot_notional == 0 ? 0 : 1);
+  const bool plain = !state.foreign && !state.margin && !state.contract;
+  const Int128 lots = plain ? needed / lot_notional + (needed % lot_notional == 0 ? 0 : 1) : lots_by_required_equity(state, short_by);
   if (lots >= all.units() / state.lot.units()) return all;
   return Quantity::from_units(lots * state.lot.units());
 }
@@ -40,13 +44,22 @@ Quantity exposure_to_keep(const State& state, const Moment& moment) {
 
 // What is free of what is left, in whole minimum units.
 Money releasable(const State& state, const Moment& moment) {
-  const Money free = free_cash(stake_of(state), exposure_to_keep(state, moment), state.price, leverage_allowed(state));
+  const Money free = free_cash(state, exposure_to_keep(state, moment), state.price, leverage_allowed(state));
   return std::min(left_to_release(state), whole_units(free, state.withdrawal->minimum_unit).whole);
 }
 
 WithdrawalStep release(const State& state, Money amount, bool last, const Moment& moment, Outlet& out) {
   out(CapitalReleased{state.withdrawal->key, state.investor, SubscriptionId(moment.self), amount, last, moment.now});
   return {last, amount};
+}
+
+// The foreign cash to sell for `short_by`, as a quantity of the pair. One per cent more covers the fee and the spread.
+Quantity sale_for_withdrawal(const State& state, Money short_by) {
+  if (!state.pair || !state.foreign || state.foreign->rate == Price{}) return {};
+  if (state.withdrawal->conversions >= Subscription::withdrawal_conversions_max) return {};
+  const Money needed = scaled(in_foreign_currency(short_by, state.foreign->rate), Ratio::whole(101), Ratio::whole(100), Rounding::up);
+  return std::min(conversion_quantity(state, needed, Rounding::up),
+                  conversion_quantity(state, convertible_cash(state, state.price), Rounding::down));
 }
 
 }  // namespace
@@ -58,15 +71,21 @@ WithdrawalStep finish_withdrawal(const State& state, const Moment& moment, Outle
 WithdrawalStep continue_withdrawal(const State& state, const Moment& moment, Outlet& out) {
   const Subscription::Withdrawal& ask = *state.withdrawal;
   const Money left = left_to_release(state);
+  if (converting(state)) return {};  // after_conversion continues
   const Money free = releasable(state, moment);
-  if (free == left || held(state) == Quantity{}) return finish_withdrawal(state, moment, out);
+  if (free == left) return finish_withdrawal(state, moment, out);
+  if (const Quantity sale = sale_for_withdrawal(state, left - free); sale > Quantity{}) {
+    convert(state, -sale, ask.key, moment, out);
+    return {};
+  }
+  if (held(state) == Quantity{}) return finish_withdrawal(state, moment, out);
   if (ask.rounds >= Subscription::withdrawal_rounds_max) return finish_withdrawal(state, moment, out);
-  if (equity(stake_of(state), state.price) <= Money{})
-    return finish_withdrawal(state, moment, out);  // closing would free nothing
+  const Money liquid = equity(state, state.price) - receivables(state);
+  if (liquid <= Money{}) return finish_withdrawal(state, moment, out);  // closing would free nothing
 
   const WithdrawalStep step = free > Money{} ? release(state, free, false, moment, out) : WithdrawalStep{};
-  const Money required = margin(exposure_to_keep(state, moment), state.price, state.multiplier, leverage_allowed(state));
-  const Quantity reduction = reduction_for(state, left + required - equity(stake_of(state), state.price));
+  const Money required = required_equity(state, exposure_to_keep(state, moment), state.price, leverage_allowed(state));
+  const Quantity reduction = reduction_for(state, std::max(left + required - liquid, Money::from_units(1)));
   IntentCreated intent = next_intent(state, moment, IntentReason::withdrawal, ask.key);
   intent.virtual_capital = intent.virtual_capital - step.released;
   intent.close = state.position > Quantity{} ? -reduction : reduction;
@@ -85,10 +104,10 @@ Subscription::State Subscription::shown(State state) {
   return state;
 }
 
-Money virtual_capital(const Subscription::State& state, Price mark) { return equity(stake_of(state), mark) + state.buffer; }
+Money virtual_capital(const Subscription::State& state, Price mark) { return equity(state, mark) + state.buffer; }
 
 Money free_cash(const Subscription::State& state) {
-  return free_cash(stake_of(state), exposure_of(state), state.price, leverage_allowed(state));
+  return free_cash(state, exposure_of(state), state.price, leverage_allowed(state));
 }
 
 Quantity outstanding(const Subscription::State& state) {
@@ -135,7 +154,9 @@ void Subscription::decide(const State& state, const ReleaseCapital& ask, const M
   if (ask.amount <= Money{}) return deny(rules::amount_not_positive, "the amount must be above zero");
   if (ask.minimum_unit <= Money{} || whole_units(ask.amount, ask.minimum_unit).residual != Money{})
     return deny(rules::amount_not_whole_units, "the amount is not a whole number of the currency's minimum units");
+  if (state.slot) return deny(rules::group_member, "the subscription's capital belongs to its group. Change the group's capital");
   if (state.withdrawal) return deny(rules::withdrawal_in_progress, "a withdrawal is releasing this subscription's cash");
+  if (converting(state)) return deny(rules::conversion_in_progress, "a conversion is open. Retry when it is filled");
   if (ask.amount > free_cash(state)) {
     const char* reason = exposure_of(state) == Quantity{}
                              ? "the amount exceeds the subscription's cash. At most {} can be released"

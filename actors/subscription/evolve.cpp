@@ -8,9 +8,7 @@
 #include "messages/assert.hpp"
 
 namespace tally {
-namespace {
-
-using State = Subscription::State;
+namespace wishes {
 
 void see_price(State& state, Price price, std::string source, Time at) {
   if (price == Price{} && at == Time{}) return;
@@ -20,30 +18,77 @@ void see_price(State& state, Price price, std::string source, Time at) {
 }
 
 // A position begins when it leaves zero or changes side: then the stop ratio of what opened it is frozen.
+void note_position(State& state, int side_before, std::optional<Ratio> stop_loss_ratio) {
+  const int side = sign(held(state));
+  if (side == side_before) return;
+  state.stop_loss_ratio = side == 0 ? std::nullopt : stop_loss_ratio;
+  state.stop_alerted = false;
+  if (side == 0) state.converts_back = state.auto_convert;
+  if (side != 0 && state.heard && side == state.heard->direction.value) state.stage = Subscription::Stage::none;
+}
+
+}  // namespace wishes
+
+namespace {
+
+using State = Subscription::State;
+using wishes::see_price;
+
 void trade(State& state, const LotFill& fill, std::optional<Ratio> stop_loss_ratio) {
   const int before = sign(held(state));
   state.position += fill.quantity;
   state.realized += take(state.lots, fill);
   state.multiplier = fill.multiplier;
   state.flat_retries = 0;
-  if (sign(held(state)) == before) return;
-  state.stop_loss_ratio = held(state) == Quantity{} ? std::nullopt : stop_loss_ratio;
-  state.stop_alerted = false;
+  wishes::note_position(state, before, stop_loss_ratio);
+}
+
+void settle_conversion(State& state, const SplitRow& row) {
+  state.buffer += add_cash(state, {}, row.cash, row.residual);
+  state.conversion_fees += row.fee;
+  add_pair_quantity(state, row.quantity);
+}
+
+// Whether a signal needs a new entry, given the position that the open intent would leave.
+bool needs_entry(const State& state, Direction direction) {
+  if (direction.value == 0) return false;
+  if (outstanding(state) == Quantity{}) return sign(held(state)) != direction.value;
+  if (state.intent->cancelling && held(state) == Quantity{}) return true;
+  return sign(state.position + outstanding(state)) != direction.value;
+}
+
+// Its cause tells the four kinds apart: a withdrawal, an entry, the end of a position (no key) and a command.
+void begin_conversion(State& state, const IntentCreated& created) {
+  state.conversion = Subscription::Conversion{created.intent.number};
+  state.converts_back = false;
+  if (state.withdrawal && created.signal == state.withdrawal->key) {
+    ++state.withdrawal->conversions;
+  } else if (state.stage == Subscription::Stage::due && created.signal == state.heard->key) {
+    state.stage = Subscription::Stage::converted;
+    state.converts_back = true;  // in case the entry fails
+  } else if (!created.signal.empty()) {
+    state.answered.remember(wishes::conversion_key(created.signal), created.price_at, pair_amount(created.close));
+  }
+}
+
+void leave_contract(State& state) {
+  forget_terms(state);
+  state.ended = false;
+  state.currency_differs = !state.currency.empty();  // until the terms of the new one arrive
 }
 
 bool is_whole_lots(const State& state, Quantity quantity) {
   return state.lot <= Quantity{} || quantity.units() % state.lot.units() == 0;
 }
 
-void settle(State& state, const SplitRow& row, const LotFill& fill) {
+void settle(State& state, const SplitRow& row, const std::string& currency, const LotFill& fill) {
   const bool latest = state.intent && row.intent.number == state.intent->number;
   // A fill that comes after the rest was given back trades some of that after all.
   if (latest && outstanding(state) == Quantity{}) state.intent->released -= fill.quantity;
   if (latest) state.intent->filled += fill.quantity;
-  state.cash += row.cash;
-  state.buffer += row.residual;
+  state.buffer += add_cash(state, currency, row.cash, row.residual);
   state.fees += row.fee;
-  trade(state, fill, latest ? state.intent->stop_loss_ratio : std::nullopt);
+  if (fill.quantity != Quantity{}) trade(state, fill, latest ? state.intent->stop_loss_ratio : std::nullopt);
 }
 
 // Holds it flat as a signal would, but on a person's instruction.
@@ -51,6 +96,7 @@ void hold_flat(State& state, const IdempotencyKey& key) {
   state.heard = Subscription::Heard{key, Direction{}, std::nullopt, state.price, state.price_source, state.price_at, {}, true};
   state.flat_retries = 0;
   state.rolling = false;
+  state.stage = Subscription::Stage::none;
   if (outstanding(state) != Quantity{}) state.intent->newer_signal = true;
 }
 
@@ -58,6 +104,9 @@ void hold_flat(State& state, const IdempotencyKey& key) {
 
 void Subscription::evolve(State& state, const SubscriptionUpdated& updated) {
   if (!state.investor.empty() && updated.investor != state.investor) return;
+  if (!state.investor.empty() && updated.product != state.product) leave_contract(state);
+  if (updated.group && !state.slot) state.slot = Slot{*updated.group};
+  state.auto_convert = updated.auto_convert;
   state.investor = updated.investor;
   state.source = updated.source;
   state.product = updated.product;
@@ -70,7 +119,7 @@ void Subscription::evolve(State& state, const SubscriptionUpdated& updated) {
 
 void Subscription::evolve(State& state, const CapitalAllotted& allotted) {
   state.cash += allotted.amount;
-  state.taken.add(fingerprint_of(ScopedKey{{}, allotted.key}), 0);
+  if (!state.slot) state.taken.add(fingerprint_of(ScopedKey{{}, allotted.key}), 0);
 }
 
 void Subscription::evolve(State& state, const BufferAdjusted& adjusted, Row row) {
@@ -83,11 +132,14 @@ void Subscription::evolve(State& state, const SignalReceived& signal) {
   if (signal.product != state.product || signal.source != state.source) return;
   see_price(state, signal.mark, signal.mark_source, signal.mark_at);
   state.lot = signal.lot;
-  state.multiplier = signal.multiplier;
+  state.multiplier = multiplier_of(signal);
+  if (!state.currency_differs) see_rate(state, rate_or_zero(signal.rate));
   if (state.loss_exit) return;  // no signal interrupts the exit
   const bool exits = signal.direction.value == 0;
   if (signal.roll && !exits && !state.rolling) return;  // the roll has nothing to move
-  state.rolling = signal.roll && exits && !held_flat(state) && (held(state) != Quantity{} || outstanding(state) != Quantity{});
+  const bool invested = held(state) != Quantity{} || outstanding(state) != Quantity{} || state.stage != Stage::none;
+  state.rolling = signal.roll && exits && ((!held_flat(state) && invested) || (state.ended && state.rolling));
+  state.stage = wishes::stages_entries(state) && needs_entry(state, signal.direction) ? Stage::due : Stage::none;
   state.heard = Heard{signal.key,         signal.direction, signal.stop_loss_ratio, signal.mark,
                       signal.mark_source, signal.mark_at,   signal.received_at};
   state.heard->while_inactive = !state.terms.active;
@@ -108,14 +160,16 @@ void Subscription::evolve(State& state, const ShortfallUpdated& updated) { state
 
 void Subscription::evolve(State& state, const FillSplit& split, Row row) {
   const SplitRow& mine = split.rows.at(row.index);
+  if (!split.base_currency.empty()) return settle_conversion(state, mine);
   if (!is_whole_lots(state, mine.quantity)) state.pays_in_kind = true;
-  settle(state, mine, {mine.quantity, split.price, split.multiplier, split.execution, split.at});
+  settle(state, mine, split.currency, {mine.quantity, split.price, multiplier_of(split), split.execution, split.at});
   see_price(state, split.price, "fill", split.at);
 }
 
 void Subscription::evolve(State& state, const InternalNettingSettled& cross, Row row) {
   const SplitRow& mine = cross.rows.at(row.index);
-  settle(state, mine, {mine.quantity, cross.mid, cross.multiplier, cross.execution, cross.mid_at});
+  if (!cross.base_currency.empty()) return settle_conversion(state, mine);
+  settle(state, mine, cross.currency, {mine.quantity, cross.mid, multiplier_of(cross), cross.execution, cross.mid_at});
   see_price(state, cross.mid, cross.mid_source, cross.mid_at);
 }
 
@@ -125,25 +179,31 @@ void Subscription::evolve(State& state, const WithdrawalRequested& request, Row 
   const WithdrawalRow& mine = request.rows.at(row.index);
   state.withdrawal = Withdrawal{request.key, mine.amount, {}, request.minimum_unit, 0};
   see_price(state, mine.mark, "withdrawal", request.at);
+  if (row.index < request.rates.size()) see_rate(state, request.rates[row.index]);
 }
 
 // An operator's price need not be in whole minimum units: what is below them stays in this subscription's own cash.
 void Subscription::evolve(State& state, const DriftResolved& drift) {
   if (drift.resolution != DriftResolution::assigned) return;
   if (drift.kind == DriftKind::cash) {  // what trading cost, or brought
-    state.cash += drift.amount;
-    state.fees -= drift.amount;
+    add_cash(state, drift.cash_currency, drift.amount);
+    (state.foreign && drift.cash_currency.empty() ? state.conversion_fees : state.fees) -= drift.amount;
   }
   if (drift.kind != DriftKind::position) return;
-  state.cash -= notional(drift.price, drift.quantity, drift.multiplier);
-  trade(state, {drift.quantity, drift.price, drift.multiplier, ExecutionId("drift:" + std::to_string(drift.drift)), drift.at},
+  add_cash(state, drift.cash_currency, -notional(drift.price, drift.quantity, multiplier_of(drift)));
+  if (!drift.base_currency.empty()) return add_pair_quantity(state, drift.quantity);
+  trade(state, {drift.quantity, drift.price, multiplier_of(drift), ExecutionId("drift:" + std::to_string(drift.drift)), drift.at},
         std::nullopt);
   see_price(state, drift.price, "drift", drift.at);
 }
 
 void Subscription::evolve(State& state, const FillCorrected& corrected, Row row) {
   const CorrectedRow& mine = corrected.rows.at(row.index);
-  state.cash += mine.cash;
+  add_cash(state, corrected.currency, mine.cash);
+  if (!corrected.base_currency.empty()) {
+    state.conversion_fees += mine.fee;
+    return add_pair_quantity(state, corrected.change_of(mine.quantity));
+  }
   state.fees += mine.fee;
   // A price in a contract that it has left. The book denies a bust of such a fill.
   if (corrected.rules >= 6 && corrected.product != state.product) {
@@ -154,18 +214,29 @@ void Subscription::evolve(State& state, const FillCorrected& corrected, Row row)
 }
 
 void Subscription::evolve(State& state, const PriceReached& reached) {
-  if (reached.product == state.product) see_price(state, reached.price, reached.source, reached.at);
+  if (reached.product != state.product) return;
+  see_price(state, reached.price, reached.source, reached.at);
+  if (!state.currency_differs) see_rate(state, rate_or_zero(reached.rate));
 }
 
 // What comes back of an intent is its decision's; here is what the book says besides.
 void Subscription::evolve(State& state, const IntentsReturned& returned, Row row) {
-  if (!state.intent || returned.rows.at(row.index).intent.number != state.intent->number) return;
-  if (returned.rule == given_back::signals_stopped && !held_flat(state)) state.intent->newer_signal = false;
+  const IntentId& id = returned.rows.at(row.index).intent;
+  const bool stopped = returned.rule == given_back::signals_stopped;
+  if (stopped || returned.rule == given_back::not_judged) state.stage = Stage::none;
+  if (wishes::is_conversion(state, id) && !stopped) state.conversion->open = false;
+  if (!state.intent || id.number != state.intent->number) return;
+  if (stopped && !held_flat(state)) state.intent->newer_signal = false;
   if (returned.rule == given_back::order_unfilled && state.withdrawal && state.withdrawal->rounds > 0) --state.withdrawal->rounds;
 }
 
 void Subscription::evolve(State& state, const IntentCreated& created) {
   state.intents = created.intent.number;
+  if (created.reason == IntentReason::conversion) return begin_conversion(state, created);
+  if (created.reason == IntentReason::signal && created.close == Quantity{}) {  // the entry of a staged signal
+    state.stage = Stage::none;
+    if (state.slot) state.slot->granted = false;
+  }
   state.intent = Intent{};
   state.intent->number = created.intent.number;
   state.intent->reason = created.reason;
@@ -176,7 +247,9 @@ void Subscription::evolve(State& state, const IntentCreated& created) {
 }
 
 void Subscription::evolve(State& state, const IntentReleased& released) {
+  if (wishes::is_conversion(state, released.intent)) return;
   state.intent->released += released.quantity;
+  if (state.stage != Stage::none && !needs_entry(state, state.heard->direction)) state.stage = Stage::none;
   if (!given_back::is_dust(released.rule) || state.intent->close == Quantity{}) return;
   state.dust = state.position;
   state.stop_loss_ratio.reset();
@@ -188,7 +261,7 @@ void Subscription::evolve(State& state, const CapitalReleased& released) {
   state.cash -= released.amount;
   if (released.investor != state.investor) return;
   if (!state.withdrawal || state.withdrawal->key != released.key) {
-    state.answered.remember({{}, released.key}, released.at, released.amount);
+    if (!state.slot) state.answered.remember({{}, released.key}, released.at, released.amount);
     return;
   }
   state.withdrawal->released += released.amount;
@@ -211,5 +284,23 @@ void Subscription::evolve(State& state, const LossLimitReached& reached) {
 }
 
 void Subscription::evolve(State& state, const LossLimitClosed&) { state.loss_exit.reset(); }
+
+void Subscription::evolve(State& state, const ConvertCash& command) { see_rate(state, rate_or_zero(command.rate)); }
+
+void Subscription::evolve(State& state, const SlotUpdated& updated) {
+  state.slot->status = updated.status;
+  state.slot->number = updated.number;
+  state.slot->granted = false;
+}
+
+void Subscription::evolve(State& state, const SlotAssigned& assigned) {
+  if (!state.slot || assigned.investor != state.investor) return;
+  state.slot->minimum_unit = assigned.minimum_unit;
+  if (assigned.number != state.slot->number || !assigned.granted) return;
+  state.slot->status = SlotStatus::held;
+  state.slot->granted = true;
+  if (assigned.mark != Price{}) see_price(state, assigned.mark, "group", assigned.at);
+  see_rate(state, assigned.rate);
+}
 
 }  // namespace tally

@@ -16,17 +16,18 @@ IdempotencyKey loss_limit_key(const State& state, const Moment& moment) {
   return IdempotencyKey("loss-limit-" + std::to_string(fingerprint_of(subscription_version)));
 }
 
-bool is_closed(const State& state) { return !works(state) && !closable(state, held(state)); }
+bool is_closed(const State& state) { return !works(state) && !converting(state) && !closable(state, held(state)); }
 
 }  // namespace
 
 std::optional<Money> value_at_loss_limit(const State& state) {
   if (!state.loss_limit || state.loss_exit) return std::nullopt;
-  return state.loss_limit->level - state.cash - state.buffer;
+  return state.loss_limit->level - state.cash - state.buffer - state.receivable + state.payable;
 }
 
 bool enforce_loss_limit(const State& state, const Moment& moment, Outlet& out) {
   if (!state.loss_limit || state.loss_exit) return false;
+  if (state.foreign && state.foreign->rate == Price{} && state.foreign->net() != Money{}) return false;  // it cannot be valued
   const Money equity = virtual_capital(state, state.price);
   if (equity >= state.loss_limit->level) return false;
 
@@ -38,7 +39,7 @@ bool enforce_loss_limit(const State& state, const Moment& moment, Outlet& out) {
                      moment.now});
   if (works(state)) {
     supersede_intent(state, moment, out);
-  } else if (is_closed(state)) {
+  } else if (!closable(state, held(state))) {
     schedule_loss_payout(moment, out);
   } else {
     IntentCreated intent = next_intent(state, moment, IntentReason::withdrawal, key);

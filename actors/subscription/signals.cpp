@@ -3,58 +3,12 @@
 
 #include "actors/given_back.hpp"
 #include "actors/subscription/legacy_wording.hpp"
-#include "actors/subscription/sizing.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "messages/assert.hpp"
 
 namespace tally {
 namespace wishes {
 namespace {
-
-// The size of an opening, or why there is none.
-struct Sized {
-  Quantity quantity;
-  RuleId rule;          // empty: it may open
-  const char* reason = "";
-};
-
-Ratio entry_leverage(const State& state) {
-  return state.allows_credit ? state.terms.leverage_max : std::min(state.terms.leverage_max, Subscription::cash_entry_share);
-}
-
-Sized size_opening(const State& state, const Subscription::Heard& signal, Money virtual_capital, bool late,
-                   const Moment& moment) {
-  const auto refuse = [](RuleId rule, const char* reason) { return Sized{{}, rule, reason}; };
-  if (!state.terms.active)
-    return refuse(rules::inactive,
-                  worded(moment.rules, legacy::subscription_inactive, "the subscription is inactive, so only exits are allowed"));
-  if (late)
-    return refuse(rules::stale, worded(moment.rules, legacy::signal_stale,
-                                       "the signal is stale: it was delayed, or it arrived while the subscription was inactive"));
-  if (signal.direction.value < 0 && !state.allows_short)
-    return refuse(rules::short_not_allowed, "the venue does not allow short positions");
-  if (state.terms.stop_required && !signal.stop_loss_ratio)
-    return refuse(rules::stop_required,
-                  worded(moment.rules, legacy::stop_required, "the subscription requires a stop_loss_ratio for every entry"));
-  if (signal.price == Price{})
-    return refuse(rules::mark_missing,
-                  worded(moment.rules, legacy::no_price_for_sizing, "no mark price was available to size the position"));
-  if (virtual_capital <= Money{}) return refuse(rules::vc_exhausted, "no virtual capital is left");
-  if (state.investor_insolvent) return refuse(rules::vc_exhausted, "the investor's total equity is negative");
-  SubscriptionTerms terms = state.terms;
-  terms.leverage_max = entry_leverage(state);
-  try {
-    const Quantity size =
-        size_of({virtual_capital, signal.stop_loss_ratio.value_or(Ratio::whole(1)), signal.price, state.lot, state.multiplier},
-                terms);
-    if (size == Quantity{})
-      return refuse(rules::below_min_lot, worded(moment.rules, legacy::size_below_lot, "the position size is less than one lot"));
-    return {signal.direction.value > 0 ? size : -size, {}};
-  } catch (const DecimalError&) {
-    return refuse(rules::size_out_of_range,
-                  worded(moment.rules, legacy::size_out_of_range, "the position size exceeds the largest supported quantity"));
-  }
-}
 
 // When a flat that the market refused is tried again, after `tries` such returns in a row.
 std::int64_t flat_retry_ns(std::uint32_t tries) {
@@ -63,7 +17,7 @@ std::int64_t flat_retry_ns(std::uint32_t tries) {
   return std::min(wait, Subscription::flat_retry_max_ns);
 }
 
-std::string flat_retry_name(const State& state) { return "flat:" + std::to_string(state.intents); }
+std::string flat_retry_name(const State& state) { return "flat:" + std::to_string(state.intent ? state.intent->number : 0); }
 
 constexpr const char* reduction_retry = "reduction";
 
@@ -91,11 +45,6 @@ void retry_reduction_later(const State& state, const Moment& moment, Outlet& out
 
 bool is_late(const SignalReceived& signal, const Moment& moment) { return moment.now > signal.received_at; }
 
-// What it heard may have waited for an entity that was resumed since, or was not to be acted on when it came.
-bool is_stale(const Subscription::Heard& heard, const Moment& moment) {
-  return (heard.at != Time{} && heard.at < moment.resumed) || (heard.while_inactive && moment.rules >= 5);
-}
-
 bool is_ours(const State& state, const SignalReceived& signal) {
   return !state.investor.empty() && signal.product == state.product && signal.source == state.source;
 }
@@ -119,20 +68,21 @@ void keep_flat(const State& state, const Moment& moment, Outlet& out) {
   close_position(state, IntentReason::late_fill, moment, out);
 }
 
-// As much of an entry as its leverage allows, at the last price and beside the position that it `keeps`.
-Quantity affordable_part(const State& state, Quantity entry, Quantity keeps, Money equity) {
-  if (state.price <= Price{} || state.lot <= Quantity{}) return entry;
-  const Money budget = scaled(std::max(equity, Money{}), entry_leverage(state), Ratio::whole(1), Rounding::down);
-  const Money left = std::max(budget - abs(notional(state.price, keeps, state.multiplier)), Money{});
-  const Int128 lots = left.units() / notional(state.price, state.lot, state.multiplier).units();
-  const Quantity most = Quantity::from_units(lots * state.lot.units());
-  return std::clamp(entry, -most, most);
+// The unfilled part of an intent that a fact has cancelled, in new shares.
+Quantity rest_after_conversion(const State& state) {
+  const Subscription::Intent& over = *state.intent;
+  const Quantity rest = outstanding(state);
+  const Quantity entry = abs(rest) < abs(over.open) ? rest : over.open;
+  const Int128 lots = entry.units() * over.new_shares / over.old_shares / state.lot.units();
+  const Quantity exit = sign(state.position) == -sign(over.close) ? -state.position : Quantity{};
+  return exit + Quantity::from_units(lots * state.lot.units());
 }
 
 // Wants again what an order would have brought that was cancelled for others, as far as its terms still allow.
 // `released` left the cash in this decision.
 void ask_again(const State& state, Money released, const Moment& moment, Outlet& out) {
-  const Quantity rest = outstanding(state);
+  if (state.ended) return;
+  const Quantity rest = state.intent->new_shares == 0 ? outstanding(state) : rest_after_conversion(state);
   IntentCreated intent = next_intent(state, moment, IntentReason::signal, state.heard->key);
   if (sign(state.position) == -sign(rest)) intent.close = abs(state.position) < abs(rest) ? -state.position : rest;
   if (state.terms.active && !state.investor_insolvent && (state.allows_short || rest > Quantity{}))
@@ -163,6 +113,7 @@ IntentCreated next_intent(const State& state, const Moment& moment, IntentReason
   intent.price_at = state.price_at;
   intent.virtual_capital = virtual_capital(state, state.price);
   intent.signal = cause;
+  intent.report_end = stages_entries(state);
   return intent;
 }
 
@@ -174,6 +125,10 @@ void supersede_intent(const State& state, const Moment& moment, Outlet& out) {
 void open_position(const State& state, Money released, bool late, const Moment& moment, Outlet& out) {
   const Subscription::Heard& signal = *state.heard;
   if (sign(held(state)) == signal.direction.value) return;  // a repeated direction does not resize
+  if (state.stage != Subscription::Stage::none || stages_entries(state)) {  // follow_up creates the entry
+    if (closable(state, held(state))) close_position(state, IntentReason::signal, moment, out);
+    return;
+  }
 
   IntentCreated intent = next_intent(state, moment, IntentReason::signal, signal.key);
   if (signal.price != Price{}) {
@@ -182,16 +137,9 @@ void open_position(const State& state, Money released, bool late, const Moment& 
     intent.price_at = signal.price_at;
   }
   intent.virtual_capital = virtual_capital(state, intent.price) - released;
-  const Sized sized = size_opening(state, signal, intent.virtual_capital, late, moment);
+  const Sized sized = size_entry(state, signal.price, intent.virtual_capital, late, moment);
   intent.close = -held(state);
-  intent.open = sized.quantity;
-  intent.target = sized.quantity;
-  if (sized.rule.empty()) intent.stop_loss_ratio = signal.stop_loss_ratio.value_or(Ratio::whole(1));
-  if (sized.rule.empty()) intent.entry = state.entry;
-  const IntentId id = intent.intent;
-  out(std::move(intent));
-  // The wish stands in the log beside what became of it; a book has nothing to do about an intent of zero.
-  if (!sized.rule.empty()) out(IntentReleased{id, state.product, {}, sized.rule, sized.reason});
+  emit_entry(state, std::move(intent), sized, out);
 }
 
 void close_position(const State& state, IntentReason reason, const Moment& moment, Outlet& out) {
@@ -199,6 +147,7 @@ void close_position(const State& state, IntentReason reason, const Moment& momen
   const bool withdraws = state.withdrawal || state.loss_exit;
   IntentCreated intent = next_intent(state, moment, withdraws ? IntentReason::withdrawal : reason, state.heard->key);
   intent.close = -state.position;
+  intent.report_end = intent.report_end || state.stage != Subscription::Stage::none;
   out(std::move(intent));
 }
 
@@ -262,6 +211,7 @@ void Subscription::decide(const State& state, const RiskRejected& rejected, Row 
 void Subscription::decide(const State& state, const IntentsReturned& returned, Row row, const Moment& moment, Out<Events>& out) {
   if (returned.rule == given_back::signals_stopped) return;
   const ReturnedRow& back = returned.rows.at(row.index);
+  if (is_conversion(state, back.intent)) return after_conversion(state, returned, back.unfilled, moment, out);
   if (!state.intent || back.intent.number != state.intent->number) {
     if (!state.withdrawal || held_flat(state)) return keep_flat(state, moment, out);
     // What a withdrawal waited for is over, and a signal came before that was said: nobody else would go on with it.

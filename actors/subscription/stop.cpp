@@ -19,8 +19,7 @@ namespace {
 // The position's signed market value at the stop distance, which only raises an alert; none if there is no stop ratio.
 std::optional<Money> worth_at_stop(const State& state) {
   if (state.stop_alerted || !state.stop_loss_ratio || state.lots.empty()) return std::nullopt;
-  Money cost;
-  for (const Lot& lot : state.lots) cost += notional(lot.price, lot.quantity, state.multiplier);
+  const Money cost = cost_basis(state.lots, state.multiplier);
   return cost - scaled(abs(cost), *state.stop_loss_ratio, Ratio::whole(1), Rounding::up);
 }
 
@@ -42,10 +41,18 @@ using namespace wishes;
 void Subscription::watches(const State& state, PriceWatch& out) {
   const std::optional<Money> limit = value_at_loss_limit(state);
   const bool flat_below_limit = limit > Money{};  // its bound holds at no price, so the host reports it at once
-  if (state.position == Quantity{} && outstanding(state) == Quantity{} && !flat_below_limit) return;
-  out.held.push_back({state.product, state.position, state.multiplier, state.price});
-  if (const auto stop = worth_at_stop(state)) out.worth_least = *stop + Money::from_units(1);
-  if (state.withdrawal) out.worth_least = out.worth_most = worth(state);
+  const Money foreign = state.foreign ? state.foreign->net() : Money{};
+  if (state.position == Quantity{} && outstanding(state) == Quantity{} && foreign == Money{} && !flat_below_limit) return;
+  Watched& watched = out.held.emplace_back(Watched{state.product, state.position, state.multiplier, state.price});
+  // The stop distance is in the product's currency. If equity matters too, that bound is converted at the last rate.
+  const bool converts = state.foreign && state.foreign->rate > Price{} && (limit || state.withdrawal);
+  if (converts) {
+    watched.rate = state.foreign->rate;
+    watched.foreign_cash = foreign;
+  }
+  const auto bound = [&](Money value) { return converts ? converted(state, foreign + value) : value; };
+  if (const auto stop = worth_at_stop(state)) out.worth_least = bound(*stop) + Money::from_units(1);
+  if (state.withdrawal) out.worth_least = out.worth_most = bound(worth(state));
   out.worth_least = std::max(out.worth_least, limit);
 }
 

@@ -19,6 +19,9 @@
 //                subscription's, and is no position: the next opening begins as from flat
 //   loss limit   equity below the investor's loss limit deactivates it and closes its position at once (loss_limit.cpp)
 //   own means    at a venue without shorts it opens none, and at one without credit it spends and releases only its own cash
+//   facts        dividends, splits and settlements change it by their rows. An intent that a split cancels is renewed in new shares
+//   staged       a group's member, or one that converts its cash, exits first. Its entry follows when it has a slot and the
+//                currency, and is sized at the newest price (staged_entry.cpp)
 //   no rounding  virtual capital is exact; sizing rounds down to lots, releases to whole minimum units, nothing else does
 //
 //              opening signal                    fills, returns                   direction 0
@@ -29,27 +32,34 @@
 //       '--------------------------------------------------------- working                      held flat
 #pragma once
 
+#include "actors/capital.hpp"
 #include "actors/permanent_dedupe_index.hpp"
 #include "actors/entity.hpp"
 #include "market/lots/lots.hpp"
 #include "actors/price_watch.hpp"
+#include "messages/accounting.hpp"
+#include "messages/groups.hpp"
+#include "messages/holdings.hpp"
 
 namespace tally {
 
 struct Subscription {
   static constexpr EntityKind kind = EntityKind::subscription;
-  static constexpr int reducer_version = 5;
-  // Decided: SubscriptionUpdated, CapitalAllotted, SignalReceived, RiskRejected, IntentsReturned, ReleaseCapital,
-  // WithdrawalRequested, DriftResolved, FillCorrected, DeadlineReached, PriceReached, FlattenPositions. Only folded:
-  // BufferAdjusted, FillSplit, InternalNettingSettled, VenuePermissionsApplied, ShortfallUpdated.
+  static constexpr int reducer_version = 6;
+  // Only folded: BufferAdjusted, FillSplit, InternalNettingSettled, VenuePermissionsApplied, ShortfallUpdated, ProductTermsApplied,
+  // LotsReceived.
   using Inputs = inputs<SubscriptionUpdated, CapitalAllotted, BufferAdjusted, SignalReceived, FillSplit, InternalNettingSettled,
                         RiskRejected, IntentsReturned, ReleaseCapital, WithdrawalRequested, DriftResolved, FillCorrected,
-                        DeadlineReached, PriceReached, FlattenPositions, VenuePermissionsApplied, ShortfallUpdated>;
+                        DeadlineReached, PriceReached, FlattenPositions, VenuePermissionsApplied, ShortfallUpdated,
+                        ProductTermsApplied, CashAttributed, PositionsConverted, PositionsSettled, LotsReceived, ConvertCash,
+                        SlotAssigned>;
   using Events = events<IntentCreated, IntentReleased, IntentCancelRequested, SignalForcedFlatHandled, CapitalReleased,
-                        CommandDenied, AlertTriggered, DeadlineSet, LossLimitReached, LossLimitClosed>;
+                        CommandDenied, AlertTriggered, DeadlineSet, LossLimitReached, LossLimitClosed, LotsTransferred,
+                        SlotUpdated>;
 
   static constexpr std::uint32_t withdrawal_rounds_max = 3;  // of reductions that were traded whole; the last one closes everything
   static constexpr std::uint32_t reduction_retries_max = 7;  // of one of which nothing is traded: about two minutes
+  static constexpr std::uint32_t withdrawal_conversions_max = withdrawal_rounds_max + 1;
   static constexpr std::int64_t flat_retry_min_ns = ns_per_s;
   static constexpr std::int64_t flat_retry_max_ns = 64 * ns_per_s;
   // At a venue without credit, an entry spends at most this share of the equity. The rest covers fees and slippage.
@@ -79,6 +89,8 @@ struct Subscription {
     std::optional<Ratio> stop_loss_ratio;  // of what it opens
     bool cancelling = false;
     bool newer_signal = false;             // one came while it worked
+    std::int64_t new_shares = 0;           // set if a fact converted the position since; the quantities here are in old shares
+    std::int64_t old_shares = 0;
   };
 
   // What the investor's withdrawal wants from here.
@@ -88,7 +100,32 @@ struct Subscription {
     Money released;
     Money minimum_unit;
     std::uint32_t rounds = 0;              // reductions begun, without those that the market did not take whole
+    std::uint32_t conversions = 0;
   };
+
+  // The pair that converts its foreign cash.
+  struct Pair {
+    ProductId product;
+    Quantity lot;
+  };
+
+  // The latest intent in that pair. It runs beside `intent`, so that no exit waits for it.
+  struct Conversion {
+    std::uint64_t number = 0;
+    bool open = true;
+  };
+
+  // Its place in a group.
+  struct Slot {
+    GroupId group;
+    SlotStatus status = SlotStatus::free;
+    std::uint64_t number = 0;  // of the last SlotUpdated
+    bool granted = false;      // it has its capital, and the entry intent is still to be created
+    Money minimum_unit = one_cent;
+  };
+
+  // The progress of an entry that waits for an exit, a slot or a conversion.
+  enum class Stage : std::uint8_t { none, due, converted };
 
   // A loss limit that was reached, until the position is closed and the cash is released.
   struct LossExit {
@@ -96,18 +133,17 @@ struct Subscription {
     Money minimum_unit;
   };
 
-  struct State {
+  // Stake has the cash, which may be negative while leveraged, and the position, which is the sum of the lots.
+  struct State : Stake {
     InvestorId investor;                   // empty: not added yet
     SignalSourceId source;
     ProductId product;
     SubscriptionTerms terms;
     std::uint64_t version = 0;
 
-    Money cash;                            // allotted, spent and received; may be negative while leveraged
     Money buffer;                          // its stated share of the investor's buffer
-    Quantity position;                     // signed; the sum of its lots
     Lots lots;
-    Money realized;                        // before fees
+    Money realized;                        // before fees; in the product's currency, like `fees`
     Money fees;                            // > 0 is a cost
     std::optional<Ratio> stop_loss_ratio;  // frozen while the position is open
     bool stop_alerted = false;
@@ -116,7 +152,6 @@ struct Subscription {
     std::string price_source;
     Time price_at;
     Quantity lot;
-    std::int64_t multiplier = 1;
 
     std::optional<Heard> heard;
     std::optional<Intent> intent;
@@ -134,6 +169,20 @@ struct Subscription {
     bool allows_short = true;              // as the venue declared
     bool allows_credit = true;
     bool investor_insolvent = false;
+
+    Money income;                          // the sum of its cash rows, less what they changed in the lots; < 0 is a cost
+    Money foreign_income;                  // the same in `currency`
+    Money conversion_fees;                 // in the account's currency
+    bool ended = false;                    // its product was settled
+    std::vector<LotDelivery> deliveries;   // booked, and handed over in the same step
+    std::string currency;                  // of Stake::foreign
+    bool currency_differs = false;         // it was moved to a product in another currency, and cannot enter there
+    std::optional<Pair> pair;
+    bool auto_convert = false;
+    bool converts_back = false;            // the foreign cash is to be sold once it is flat
+    std::optional<Conversion> conversion;
+    std::optional<Slot> slot;
+    Stage stage = Stage::none;
   };
 
   // A stop distance or loss limit that is crossed; while a withdrawal waits for its cash, every price.
@@ -151,6 +200,12 @@ struct Subscription {
   static void decide(const State&, const DeadlineReached&, const Moment&, Out<Events>&);
   static void decide(const State&, const PriceReached&, const Moment&, Out<Events>&);
   static void decide(const State&, const FlattenPositions&, const Moment&, Out<Events>&);
+  static void decide(const State&, const CashAttributed&, const Moment&, Out<Events>&) {}  // follow_up passes the cash on
+  static void decide(const State&, const PositionsConverted&, const Moment&, Out<Events>&);
+  static void decide(const State&, const PositionsSettled&, const Moment&, Out<Events>&);
+  static void decide(const State&, const ConvertCash&, const Moment&, Out<Events>&);
+  static void decide(const State&, const SlotAssigned&, const Moment&, Out<Events>&);
+  static void follow_up(const State&, const Moment&, Out<Events>&);
 
   static void evolve(State&, const SubscriptionUpdated&);
   static void evolve(State&, const CapitalAllotted&);
@@ -166,6 +221,13 @@ struct Subscription {
   static void evolve(State&, const IntentsReturned&, Row);
   static void evolve(State&, const VenuePermissionsApplied&);
   static void evolve(State&, const ShortfallUpdated&);
+  static void evolve(State&, const ProductTermsApplied&, Row);
+  static void evolve(State&, const CashAttributed&, Row);
+  static void evolve(State&, const PositionsConverted&, Row);
+  static void evolve(State&, const PositionsSettled&, Row);
+  static void evolve(State&, const LotsReceived&);
+  static void evolve(State&, const ConvertCash&);
+  static void evolve(State&, const SlotAssigned&);
 
   static void evolve(State&, const IntentCreated&);
   static void evolve(State&, const IntentReleased&);
@@ -177,22 +239,31 @@ struct Subscription {
   static void evolve(State&, const DeadlineSet&);
   static void evolve(State&, const LossLimitReached&);
   static void evolve(State&, const LossLimitClosed&);
+  static void evolve(State&, const LotsTransferred&);
+  static void evolve(State&, const SlotUpdated&);
 
   static State shown(State state);   // for people: as it is, without each old key
 };
 BOOST_DESCRIBE_STRUCT(Subscription::Heard, (),
                       (key, direction, stop_loss_ratio, price, price_source, price_at, at, by_operator, while_inactive))
 BOOST_DESCRIBE_STRUCT(Subscription::Intent, (),
-                      (number, reason, close, open, filled, released, stop_loss_ratio, cancelling, newer_signal))
-BOOST_DESCRIBE_STRUCT(Subscription::Withdrawal, (), (key, asked, released, minimum_unit, rounds))
+                      (number, reason, close, open, filled, released, stop_loss_ratio, cancelling, newer_signal, new_shares,
+                       old_shares))
+BOOST_DESCRIBE_STRUCT(Subscription::Withdrawal, (), (key, asked, released, minimum_unit, rounds, conversions))
+BOOST_DESCRIBE_STRUCT(Subscription::Pair, (), (product, lot))
+BOOST_DESCRIBE_STRUCT(Subscription::Conversion, (), (number, open))
+BOOST_DESCRIBE_STRUCT(Subscription::Slot, (), (group, status, number, granted, minimum_unit))
+BOOST_DESCRIBE_ENUM(Subscription::Stage, none, due, converted)
 BOOST_DESCRIBE_STRUCT(Subscription::LossExit, (), (key, minimum_unit))
 BOOST_DESCRIBE_STRUCT(Subscription::State, (),
                       (investor, source, product, terms, version, cash, buffer, position, lots, realized, fees, stop_loss_ratio,
                        stop_alerted, price, price_source, price_at, lot, multiplier, heard, intent, intents, flat_retries,
                        withdrawal, answered, taken, entry, pays_in_kind, dust, rolling, loss_limit, loss_exit, allows_short,
-                       allows_credit, investor_insolvent))
+                       allows_credit, investor_insolvent, receivable, payable, foreign, margin, contract, income, foreign_income,
+                       conversion_fees, ended, deliveries, currency, currency_differs, pair, auto_convert, converts_back, conversion,
+                       slot, stage))
 
-// Allotted cash, marked position and its share of the buffer, exact. Asking changes nothing.
+// Its equity (capital.hpp) and its share of the buffer, in the account's currency.
 Money virtual_capital(const Subscription::State& state, Price mark);
 
 // What of its cash ReleaseCapital could have now, at the last price seen. What works counts as held already.

@@ -1,7 +1,7 @@
 // What its decisions share: inside the subscription only.
 #pragma once
 
-#include "actors/capital.hpp"
+#include "actors/stake_changes.hpp"
 #include "actors/subscription/rules.hpp"
 #include "actors/subscription/subscription.hpp"
 
@@ -20,6 +20,48 @@ inline bool opens(const Subscription::Intent& intent) { return abs(intent.releas
 
 // Whether a closing order could do anything about `position`: what is below a lot cannot be traded, and stays.
 inline bool closable(const State& state, Quantity position) { return position != Quantity{} && abs(position) >= state.lot; }
+
+// Whether its entries wait for the exit, and then for a slot or a conversion.
+inline bool stages_entries(const State& state) { return state.slot || (state.auto_convert && state.foreign); }
+
+inline bool converting(const State& state) { return state.conversion && state.conversion->open; }
+
+inline bool is_conversion(const State& state, const IntentId& intent) {
+  return state.conversion && state.conversion->number == intent.number;
+}
+
+// The signal may have waited for an entity that was resumed since, or it came while the subscription was inactive.
+inline bool is_stale(const Subscription::Heard& heard, const Moment& moment) {
+  return (heard.at != Time{} && heard.at < moment.resumed) || (heard.while_inactive && moment.rules >= 5);
+}
+
+// ---- folds (evolve.cpp) ----
+void see_price(State& state, Price price, std::string source, Time at);
+// To be called after the position changed. `side_before` is the sign that held() had.
+void note_position(State& state, int side_before, std::optional<Ratio> stop_loss_ratio);
+
+// ---- sizing an entry (entry.cpp) ----
+// The size of an entry, or why there is none.
+struct Sized {
+  Quantity quantity;
+  RuleId rule;  // empty: it may open
+  const char* reason = "";
+};
+// The refusals that do not depend on the capital.
+Sized entry_refusal(const State& state, Price price, bool late, const Moment& moment);
+// Sizes the latest signal's entry. With `will_convert`, the foreign cash that it holds now is no limit.
+Sized size_entry(const State& state, Price price, Money capital, bool late, const Moment& moment, bool will_convert = false);
+// Emits `intent` with this entry, and its release if it is refused.
+void emit_entry(const State& state, IntentCreated intent, const Sized& sized, Outlet& out);
+// As much of an entry as its leverage and margin allow, at the last price and beside the position that it `keeps`.
+Quantity affordable_part(const State& state, Quantity entry, Quantity keeps, Money equity);
+
+// ---- conversions (conversion.cpp) ----
+inline ScopedKey conversion_key(const IdempotencyKey& key) { return {Symbol("convert"), key}; }
+// The amount of foreign cash in whole lots of the pair; `rounding` applies to its magnitude. The subscription has a pair.
+Quantity conversion_quantity(const State& state, Money amount, Rounding rounding);
+void convert(const State& state, Quantity quantity, const IdempotencyKey& cause, const Moment& moment, Outlet& out);
+void after_conversion(const State& state, const IntentsReturned& returned, Quantity unfilled, const Moment& moment, Outlet& out);
 
 // The next intent, with everything filled in but its legs' sizes and what they were sized with.
 IntentCreated next_intent(const State& state, const Moment& moment, IntentReason reason, const IdempotencyKey& cause);
@@ -41,6 +83,11 @@ void close_position(const State& state, IntentReason reason, const Moment& momen
 // What to do once the latest intent is over, given back for the reason `why`.
 void after_intent(const State& state, const RuleId& why, const Moment& moment, Outlet& out);
 
+// At a venue without credit, a loan could only come from the other investors.
+inline Ratio leverage_allowed(const State& state) {
+  return state.allows_credit ? state.terms.leverage_max : std::min(state.terms.leverage_max, Ratio::whole(1));
+}
+
 struct WithdrawalStep {
   bool finished = false;
   Money released;
@@ -52,7 +99,7 @@ WithdrawalStep finish_withdrawal(const State& state, const Moment& moment, Outle
 
 inline constexpr const char* loss_payout_deadline = "loss-limit";
 
-// The position's signed market value below which the loss limit is reached; none if no limit is armed.
+// The market value of the position and the foreign balances below which the loss limit is reached; none if no limit is armed.
 std::optional<Money> value_at_loss_limit(const State& state);
 // Starts the exit if equity at the last price is below the loss limit, and returns whether it did.
 bool enforce_loss_limit(const State& state, const Moment& moment, Outlet& out);

@@ -1,0 +1,145 @@
+#include "actors/investor/checks.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+
+#include "actors/investor/legacy_wording.hpp"
+#include "actors/investor/settings.hpp"
+
+namespace tally::investor_checks {
+
+void deny(const IdempotencyKey& key, Denial denial, Outlet& out) {
+  out(CommandDenied{key, RuleId(denial.rule), std::move(denial.reason)});
+}
+
+bool repeats(const State& state, const IdempotencyKey& key, const Content& content, const Moment& moment, Outlet& out) {
+  const ScopedKey scoped{content.subscription.symbol(), key};
+  KeyMatch known = state.answered.look(scoped, content);
+  if (const auto& open = state.withdrawal; known == KeyMatch::no && open && scoped == ScopedKey{{}, open->key}) {
+    const bool same =
+        content.what == Investor::Asked::withdrawal && content.amount == open->asked && content.immediate == open->immediate;
+    known = same ? KeyMatch::same : KeyMatch::other;
+  }
+  if (known == KeyMatch::no && moment.rules >= 5 && state.released.find(fingerprint_of(scoped))) known = KeyMatch::other;
+  if (known == KeyMatch::other)
+    deny(key,
+         {"KEY_REUSED",
+          worded(moment.rules, legacy::investor_key_reused, "this idempotency key was already used for a different command")},
+         out);
+  return known != KeyMatch::no;
+}
+
+Denial judge_amount(Money amount, Money unit, const Moment& moment) {
+  if (amount <= Money{}) return {"AMOUNT_NOT_POSITIVE", "the amount must be above zero"};
+  if (amount > Investor::amount_max)
+    return {"AMOUNT_TOO_LARGE",
+            worded(moment.rules, legacy::amount_too_large, "the amount must not exceed 1,000,000,000,000,000")};
+  if (unit <= Money{} || whole_units(amount, unit).residual != Money{})
+    return {"AMOUNT_NOT_WHOLE_UNITS", "the amount is not a whole number of the currency's minimum units"};
+  return {};
+}
+
+Denial judge_terms(const SubscriptionTerms& terms, const Moment& moment) {
+  const auto refuse = [](const char* reason) { return Denial{"TERMS_OUT_OF_RANGE", reason}; };
+  if (terms.risk_fraction <= Ratio{} || terms.risk_fraction > Ratio::whole(1))
+    return refuse(worded(moment.rules, legacy::risk_fraction_range, "risk_fraction must be above 0 and at most 1"));
+  if (terms.leverage_max <= Ratio{} || terms.leverage_max > Investor::leverage_max)
+    return refuse(worded(moment.rules, legacy::leverage_range, "leverage_max must be above 0 and at most 10000"));
+  if (terms.loss_max && *terms.loss_max <= Money{})
+    return refuse(worded(moment.rules, legacy::loss_max_range, "loss_max must be above 0"));
+  if (terms.notional_max && *terms.notional_max <= Money{})
+    return refuse(worded(moment.rules, legacy::notional_max_range, "notional_max must be above 0"));
+  return {};
+}
+
+Denial judge_entry(const std::optional<EntryTerms>& entry, const Moment& moment) {
+  const auto refuse = [](const char* reason) { return Denial{"ENTRY_OUT_OF_RANGE", reason}; };
+  if (!entry) return {};
+  const auto far = [](std::int64_t ticks) { return std::abs(ticks) > Investor::entry_ticks_max; };
+  if (far(entry->ticks) || far(entry->limit_ticks))
+    return refuse(worded(moment.rules, legacy::entry_ticks_range,
+                         "an entry order's price must be within 1,000,000 ticks of the mark price"));
+  if (entry->patience_ms < 0 || entry->patience_ms > Investor::patience_ms_max)
+    return refuse(worded(moment.rules, legacy::entry_timeout_range, "an entry order's timeout must be between zero and one day"));
+  const bool ends_by_itself = entry->type == OrderType::market || entry->time_in_force != TimeInForce::until_cancelled;
+  if (!ends_by_itself && entry->patience_ms == 0)
+    return refuse(
+        worded(moment.rules, legacy::entry_timeout_missing, "a GTC limit or stop entry order requires a timeout (patience_ms)"));
+  return {};
+}
+
+// An investor who has nothing at all is most likely a mistyped name, so that case has a text of its own.
+Denial investor_cash_short(const State& state, const Moment& moment, LegacyText legacy_text, const char* pattern, Money requested,
+                           Money available) {
+  if (state.holdings.empty() && state.unallotted == Money{})
+    pattern = "the account holds no money for investor '{0}'. Check the name, or deposit first with `tally investor deposit`";
+  return {"INSUFFICIENT_CASH", worded(moment.rules, legacy_text, pattern, moment.self, requested, std::max(available, Money{}))};
+}
+
+Money debt_of(const State& state, const Investor::Holding& holding) {
+  const bool valued = state.insolvent || holding.stake.position == Quantity{};  // otherwise the mark may be old
+  return valued ? std::max(-equity(holding.stake, mark_of(state, holding.product)) - holding.buffer, Money{}) : Money{};
+}
+
+Money allottable(const State& state) { return state.unallotted - pooled_cash(state) - state.payable; }
+
+// Free cash that covers a debt is not the investor's to trade with. It may go into the subscription that has the debt.
+Denial judge_debts(const State& state, SubscriptionId target, Money amount) {
+  Money debts, repaid;
+  for (const auto& [subscription, holding] : state.holdings) {
+    const Money debt = debt_of(state, holding);
+    debts += debt;
+    if (subscription == target) repaid = std::min(amount, debt);
+  }
+  if (amount == repaid) return {};
+  if (state.insolvent)
+    return {"SHORTFALL_OPEN", "the investor's equity is negative. Deposit enough to cover the shortfall first"};
+  if (amount - repaid <= allottable(state) - debts) return {};
+  return {"INSUFFICIENT_CASH", recorded_money_text(debts) +
+                                   " of the free cash covers subscriptions with negative equity, and cannot be used for another. "
+                                   "Allot less, or deposit more"};
+}
+
+// Cash that a withdrawal collects is not allotted away meanwhile.
+Denial judge_allotment(const State& state, SubscriptionId target, Money amount, const Moment& moment) {
+  if (amount > Money{} && state.withdrawal)
+    return {"WITHDRAWAL_IN_PROGRESS",
+            worded(moment.rules, legacy::cash_reserved, "the free cash is reserved for a withdrawal. Retry after it is paid")};
+  if (amount > (amount > Money{} ? allottable(state) : state.unallotted))
+    return investor_cash_short(state, moment, legacy::unallotted_cash_short,
+                               "{1} was requested, but {0} has only {2} in free cash. Deposit more, or move cash out of a "
+                               "subscription with `tally subscription release`",
+                               amount, allottable(state));
+  return moment.rules >= 6 ? judge_debts(state, target, amount) : Denial{};
+}
+
+// A level above the equity would close the subscription at once, which is more likely a typing error.
+Denial judge_loss_limit(const std::optional<Money>& level, Money equity) {
+  if (!level || (*level > Money{} && *level <= equity)) return {};
+  return {"LOSS_LIMIT_OUT_OF_RANGE", "the loss limit must be above zero and at most the subscription's equity of " +
+                                         recorded_money_text(equity) +
+                                         ". It is the equity at which the subscription is closed, not the size of the loss"};
+}
+
+Denial judge_by_ceiling(const SubscriptionTerms& terms, const SubscriptionTerms& ceiling) {
+  auto breach = ceiling_breach(terms, ceiling);
+  return breach ? Denial{breach->rule, std::move(breach->reason)} : Denial{};
+}
+
+SubscriptionTerms ceiling_of_new(const State& state) {
+  return {state.risk_ceiling.value_or(Ratio::whole(1)), state.leverage_ceiling.value_or(Ratio::whole(1)), {}, {}, true, true};
+}
+
+SubscriptionUpdated next_version(const IdempotencyKey& key, SubscriptionId subscription, const Investor::Holding& held,
+                                 const SubscriptionTerms& terms, const SubscriptionTerms& ceiling, const Moment& moment) {
+  const InvestorId self(moment.self);
+  SubscriptionUpdated updated{key, subscription, held.version + 1, self, held.source, held.product, terms, moment.now};
+  updated.entry = held.entry;
+  if (ceiling != terms) updated.ceiling = ceiling;
+  updated.loss_limit = held.loss_limit;
+  updated.auto_convert = held.auto_convert;
+  updated.group = held.group;
+  return updated;
+}
+
+}  // namespace tally::investor_checks

@@ -1,0 +1,47 @@
+// Validation that the investor's commands share. Each judge_ function returns the first reason to deny, or an empty Denial.
+#pragma once
+
+#include "actors/investor/investor.hpp"
+#include "actors/wording.hpp"
+
+namespace tally::investor_checks {
+
+using State = Investor::State;
+using Content = Investor::Content;
+using Outlet = Out<Investor::Events>;
+
+struct Denial {
+  const char* rule = nullptr;
+  std::string reason{};
+  explicit operator bool() const { return rule != nullptr; }
+};
+
+void deny(const IdempotencyKey& key, Denial denial, Outlet& out);
+
+// Whether the key was used before. A retry changes nothing, and other content under the same key is denied here.
+bool repeats(const State& state, const IdempotencyKey& key, const Content& content, const Moment& moment, Outlet& out);
+
+// A holding's negative equity, as a positive amount. The investor's free cash must cover it.
+Money debt_of(const State& state, const Investor::Holding& holding);
+
+// Unallotted cash that is in no pool and is not owed.
+Money allottable(const State& state);
+
+Denial judge_amount(Money amount, Money unit, const Moment& moment);
+Denial judge_terms(const SubscriptionTerms& terms, const Moment& moment);
+Denial judge_entry(const std::optional<EntryTerms>& entry, const Moment& moment);
+Denial judge_debts(const State& state, SubscriptionId target, Money amount);
+Denial judge_allotment(const State& state, SubscriptionId target, Money amount, const Moment& moment);
+Denial judge_loss_limit(const std::optional<Money>& level, Money equity);
+Denial judge_by_ceiling(const SubscriptionTerms& terms, const SubscriptionTerms& ceiling);
+Denial investor_cash_short(const State& state, const Moment& moment, LegacyText legacy_text, const char* pattern, Money requested,
+                           Money available);
+
+// The ceiling of a subscription that the investor adds. Without an operator's consent, it borrows nothing.
+SubscriptionTerms ceiling_of_new(const State& state);
+
+// The next version of a subscription, with these terms and its other settings unchanged.
+SubscriptionUpdated next_version(const IdempotencyKey& key, SubscriptionId subscription, const Investor::Holding& held,
+                                 const SubscriptionTerms& terms, const SubscriptionTerms& ceiling, const Moment& moment);
+
+}  // namespace tally::investor_checks

@@ -1,0 +1,143 @@
+// The allotment of a group's capital to the members that request a slot.
+//
+// Requests are collected for the group's window. They then wait for the members that are exiting, unless the free slots and the
+// cash already suffice. Each entry gets the smaller of group equity / slots and free cash / entries. Capital is allotted only at
+// a deadline, because its input carries the current prices of all products.
+#include <algorithm>
+
+#include "actors/investor/checks.hpp"
+#include "actors/investor/groups.hpp"
+#include "actors/stake_changes.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::string_view group_deadline_prefix = "group:";
+
+DeadlineSet group_deadline(GroupId group, Time at, const Moment& moment) {
+  return {{Investor::kind, moment.self}, std::string(group_deadline_prefix) + std::string(group.text()), at};
+}
+
+std::optional<GroupId> group_of_deadline(std::string_view name) {
+  if (!name.starts_with(group_deadline_prefix)) return std::nullopt;
+  return GroupId(name.substr(group_deadline_prefix.size()));
+}
+
+struct GroupSurvey {
+  std::int64_t slots_in_use = 0;
+  bool exiting = false;
+  Money usable;  // the part of the pool that may be allotted
+};
+
+// The pool first covers the fees and slippage that overdrew members without leverage, and whatever else the investor owes.
+GroupSurvey survey_group(const Investor::State& state, GroupId name) {
+  GroupSurvey survey;
+  Money pool = state.groups.at(name).pool;
+  Money unclaimed = state.unallotted - state.payable - (state.withdrawal ? state.withdrawal->asked : Money{});
+  for (const auto& [subscription, holding] : state.holdings) {
+    unclaimed -= investor_checks::debt_of(state, holding);
+    if (holding.group != name) continue;
+    survey.slots_in_use += holding.slot == SlotStatus::held || holding.slot == SlotStatus::exiting ? 1 : 0;
+    survey.exiting = survey.exiting || holding.slot == SlotStatus::exiting;
+    const Stake& stake = holding.stake;
+    const bool may_borrow = stake.position != Quantity{} && holding.terms.leverage_max > Ratio::whole(1);
+    if (!may_borrow) pool += std::min(stake.cash + (stake.foreign ? converted(stake, stake.foreign->cash) : Money{}), Money{});
+  }
+  survey.usable = std::max(std::min(pool, unclaimed), Money{});
+  return survey;
+}
+
+Money equal_share(Money amount, std::int64_t parts, Money unit) {
+  return whole_units(Money::from_units(std::max(amount, Money{}).units() / parts), unit).whole;
+}
+
+Money member_equity(const Investor::State& state, SubscriptionId member) {
+  const Investor::Holding& holding = state.holdings.at(member);
+  return equity(holding.stake, mark_of(state, holding.product));
+}
+
+// Grants the `entries` oldest requests and refuses the others. A member may still own receivables or foreign cash, or have a
+// debt.
+void assign_slots(const Investor::State& state, GroupId name, std::int64_t entries, Money usable, const Moment& moment,
+                  Out<Investor::Events>& out) {
+  const Investor::Group& group = state.groups.at(name);
+  const InvestorId self(moment.self);
+  const Money unit = group.minimum_unit;
+  Money cash = usable;
+  for (std::int64_t i = 0; i < entries; ++i)
+    cash += std::max(member_equity(state, group.requests[static_cast<std::size_t>(i)].subscription), Money{});
+  const Money capital = std::min(equal_share(group_equity(state, name), group.slots, unit),
+                                 equal_share(cash, std::max<std::int64_t>(entries, 1), unit));
+  Money left = whole_units(group.pool, unit).whole;
+  for (const auto& [member, number] : group.requests) {
+    const bool granted = entries-- > 0;
+    const Money own = member_equity(state, member);
+    const Money most = std::min(left, whole_units(usable - std::min(own, Money{}), unit).whole);
+    const Money amount = granted ? std::clamp(whole_units(capital - own, unit).whole, Money{}, std::max(most, Money{})) : Money{};
+    left -= amount;
+    usable -= std::max(amount + std::min(own, Money{}), Money{});
+    if (amount > Money{})
+      out(CapitalAllotted{IdempotencyKey("slot-" + std::to_string(number)), self, member, amount, moment.now});
+    const Investor::Holding& holding = state.holdings.at(member);
+    const Price rate = holding.stake.foreign ? holding.stake.foreign->rate : Price{};
+    out(SlotAssigned{self, member, number, granted, mark_of(state, holding.product), rate, unit, moment.now});
+  }
+}
+
+void forget_request(Investor::Group& group, SubscriptionId member) {
+  std::erase_if(group.requests, [&](const Investor::SlotRequest& request) { return request.subscription == member; });
+  if (group.requests.empty()) group.window_end.reset();
+}
+
+}  // namespace
+
+void Investor::decide(const State& state, const SlotUpdated& updated, const Moment& moment, Out<Events>& out) {
+  const auto& name = state.holdings.at(updated.subscription).group;
+  if (!name) return;
+  const Group& group = state.groups.at(*name);
+  if (group.requests.empty()) return;
+  if (!group.window_end) return out(group_deadline(*name, moment.now + group.timing.window_ms * ns_per_ms, moment));
+  if (updated.status != SlotStatus::exiting && moment.now >= *group.window_end) out(group_deadline(*name, moment.now, moment));
+}
+
+void Investor::decide(const State& state, const DeadlineReached& deadline, const Moment& moment, Out<Events>& out) {
+  const std::optional<GroupId> name = group_of_deadline(deadline.name);
+  if (!name) return;
+  const Group& group = state.groups.at(*name);
+  if (!group.window_end || moment.now < *group.window_end) return;  // the deadline belongs to earlier requests
+
+  const GroupSurvey survey = survey_group(state, *name);
+  const auto requests = static_cast<std::int64_t>(group.requests.size());
+  const std::int64_t entries = std::clamp<std::int64_t>(group.slots - survey.slots_in_use, 0, requests);
+  const bool suffices = entries == requests && equal_share(survey.usable, requests, group.minimum_unit) >=
+                                                   equal_share(group_equity(state, *name), group.slots, group.minimum_unit);
+  const Time timeout = *group.window_end + group.timing.exit_wait_ms * ns_per_ms;
+  if (survey.exiting && !suffices && moment.now < timeout) return out(group_deadline(*name, timeout, moment));
+  assign_slots(state, *name, entries, survey.usable, moment, out);
+}
+
+void Investor::evolve(State& state, const SlotUpdated& updated) {
+  Holding& holding = state.holdings.at(updated.subscription);
+  if (!holding.group) return;
+  Group& group = state.groups.at(*holding.group);
+  holding.slot = updated.status;
+  if (updated.mark != Price{}) state.marks[holding.product] = updated.mark;
+  see_rate(holding.stake, updated.rate);
+  forget_request(group, updated.subscription);
+  if (updated.status == SlotStatus::requested) group.requests.push_back({updated.subscription, updated.number});
+}
+
+void Investor::evolve(State& state, const SlotAssigned& assigned) {
+  Holding& holding = state.holdings.at(assigned.subscription);
+  holding.slot = assigned.granted ? SlotStatus::held : SlotStatus::free;
+  forget_request(state.groups.at(*holding.group), assigned.subscription);
+}
+
+void Investor::evolve(State& state, const DeadlineSet& set) {
+  const std::optional<GroupId> name = group_of_deadline(set.name);
+  if (!name) return;
+  Group& group = state.groups.at(*name);
+  if (!group.window_end) group.window_end = set.at;
+}
+
+}  // namespace tally

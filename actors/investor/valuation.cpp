@@ -1,0 +1,80 @@
+// An investor's equity, the part of it that can be withdrawn, and the prices at which it crosses zero.
+#include <algorithm>
+
+#include "actors/investor/investor.hpp"
+
+namespace tally {
+namespace {
+
+Money foreign_net(const Stake& stake) { return stake.foreign ? stake.foreign->net() : Money{}; }
+
+}  // namespace
+
+Price mark_of(const Investor::State& state, ProductId product) {
+  const auto mark = state.marks.find(product);
+  return mark == state.marks.end() ? Price{} : mark->second;
+}
+
+Money pooled_cash(const Investor::State& state) {
+  Money sum;
+  for (const auto& [name, group] : state.groups) sum += group.pool;
+  return sum;
+}
+
+Money group_equity(const Investor::State& state, GroupId group) {
+  Money sum = state.groups.at(group).pool;
+  for (const auto& [subscription, holding] : state.holdings)
+    if (holding.group == group) sum += equity(holding.stake, mark_of(state, holding.product));
+  return sum;
+}
+
+Money virtual_capital(const Investor::State& state) {
+  Money sum = state.unallotted + state.buffer + state.receivable - state.payable;
+  for (const auto& [subscription, holding] : state.holdings) sum += equity(holding.stake, mark_of(state, holding.product));
+  return sum;
+}
+
+Money receivables(const Investor::State& state) {
+  Money sum = state.receivable;
+  for (const auto& [subscription, holding] : state.holdings) sum += receivables(holding.stake);
+  return sum;
+}
+
+Money withdrawable(const Investor::State& state, Money minimum_unit, Money virtual_capital, bool immediate) {
+  Money cash = state.unallotted - state.payable - (immediate ? Money{} : pooled_cash(state));
+  cash += whole_units(state.buffer, minimum_unit).whole;
+  if (state.payable > Money{}) cash = whole_units(cash, minimum_unit).whole;
+  return std::min(cash, whole_units(std::max(virtual_capital - receivables(state), Money{}), minimum_unit).whole);
+}
+
+Money withdrawable(const Investor::State& state, Money minimum_unit, Money virtual_capital) {
+  return withdrawable(state, minimum_unit, virtual_capital, false);
+}
+
+void Investor::watches(const State& state, PriceWatch& out) {
+  Money cash = state.unallotted + state.buffer + state.receivable - state.payable;
+  bool owes_more_than_cash = false;
+  for (const auto& [subscription, holding] : state.holdings) {
+    const Stake& stake = holding.stake;
+    cash += stake.cash + stake.receivable - stake.payable;
+    owes_more_than_cash = owes_more_than_cash || stake.position < Quantity{} || foreign_net(stake) < Money{};
+  }
+  if (cash >= Money{} && !owes_more_than_cash && !state.insolvent) return;
+  for (const auto& [subscription, holding] : state.holdings) {
+    const Stake& stake = holding.stake;
+    if (stake.position == Quantity{} && foreign_net(stake) == Money{}) continue;
+    auto place = std::ranges::lower_bound(out.held, holding.product, {}, &Watched::product);
+    if (place == out.held.end() || place->product != holding.product)
+      place = out.held.insert(place, {holding.product, {}, stake.multiplier, mark_of(state, holding.product)});
+    place->quantity += stake.position;
+    place->foreign_cash += foreign_net(stake);
+    if (stake.foreign) place->rate = stake.foreign->rate;
+  }
+  if (out.held.empty()) return;
+  if (state.insolvent)
+    out.worth_most = -cash - Money::from_units(1);
+  else
+    out.worth_least = -cash;
+}
+
+}  // namespace tally

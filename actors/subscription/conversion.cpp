@@ -1,0 +1,97 @@
+// Conversions of a subscription's cash: intents in the currency pair, which are netted and allocated like any other.
+#include <algorithm>
+
+#include "actors/denial.hpp"
+#include "actors/subscription/wishes.hpp"
+#include "actors/wording.hpp"
+
+namespace tally {
+namespace wishes {
+namespace {
+
+// The most foreign cash that a command may buy: what repays its debt in the currency, and what its free cash pays for.
+Money purchase_limit(const State& state) {
+  const Money spendable = std::clamp(state.cash, Money{}, free_cash(state));
+  return std::max(-state.foreign->cash, Money{}) + in_foreign_currency(spendable, state.foreign->rate);
+}
+
+std::optional<CommandDenied> conversion_denial(const State& state, const ConvertCash& command) {
+  const auto denied = [&](RuleId rule, std::string reason) { return CommandDenied{command.key, rule, std::move(reason)}; };
+  if (!state.foreign) return denied(rules::pair_missing, "the subscription's product is quoted in the account's currency");
+  if (!state.pair)
+    return denied(rules::pair_missing, "no product converts " + state.currency + ". Add a currency pair for it to the profile");
+  if (state.withdrawal) return denied(rules::withdrawal_in_progress, "a withdrawal is releasing this subscription's cash");
+  if (converting(state)) return denied(rules::conversion_in_progress, "another conversion is open. Retry when it is filled");
+  if (state.foreign->rate == Price{})
+    return denied(rules::rate_missing, "no exchange rate is known for " + state.currency + ". Start its price feed first");
+
+  const Money amount = command.amount.value_or(-state.foreign->cash);
+  const Money lot = pair_amount(state.pair->lot);
+  if (abs(amount) < lot || (command.amount && whole_units(amount, lot).residual != Money{}))
+    return denied(rules::below_min_lot,
+                  "the amount must be a multiple of " + lot.text() + ' ' + state.currency + ", and not zero");
+  const Money most = amount > Money{} ? purchase_limit(state) : convertible_cash(state, state.price);
+  if (abs(amount) <= most) return std::nullopt;
+  return denied(rules::insufficient_free_cash, "the amount exceeds the subscription's free cash. At most " +
+                                                   recorded_money_text(whole_units(most, lot).whole) + ' ' + state.currency +
+                                                   " can be " + (amount > Money{} ? "bought" : "sold"));
+}
+
+}  // namespace
+
+Quantity conversion_quantity(const State& state, Money amount, Rounding rounding) {
+  const Money lot = pair_amount(state.pair->lot);
+  const WholeUnits parts = whole_units(abs(amount), lot);
+  const Quantity size = pair_quantity(rounding == Rounding::up && parts.residual != Money{} ? parts.whole + lot : parts.whole);
+  return amount < Money{} ? -size : size;
+}
+
+void convert(const State& state, Quantity quantity, const IdempotencyKey& cause, const Moment& moment, Outlet& out) {
+  IntentCreated intent = next_intent(state, moment, IntentReason::conversion, cause);
+  intent.product = state.pair->product;
+  intent.close = quantity;
+  intent.target = pair_quantity(state.foreign->cash) + quantity;
+  intent.price = state.foreign->rate;
+  intent.price_source = "rate";
+  intent.price_at = moment.now;
+  intent.report_end = true;
+  out(std::move(intent));
+}
+
+// A conversion is not retried. The alert leaves that to a person.
+void after_conversion(const State& state, const IntentsReturned& returned, Quantity unfilled, const Moment& moment, Outlet& out) {
+  const bool failed = unfilled != Quantity{};
+  if (failed) {
+    out(IntentReleased{intent_id(moment, state.conversion->number), returned.batch.product, unfilled, returned.rule,
+                       returned.reason});
+    out(AlertTriggered{rules::conversion_failed, Severity::warning, std::string(moment.self.text()),
+                       "a conversion of " + abs(unfilled).text() + ' ' + state.currency + " was not filled: " + returned.reason,
+                       moment.now});
+  }
+  if (works(state) && state.withdrawal) supersede_intent(state, moment, out);  // a signal came in between
+  if (works(state)) return;
+  if (state.loss_exit) schedule_loss_payout(moment, out);
+  if (state.withdrawal && failed) finish_withdrawal(state, moment, out);
+  if (state.withdrawal && !failed) continue_withdrawal(state, moment, out);
+  if (failed && state.stage == Subscription::Stage::converted)
+    emit_entry(state, next_intent(state, moment, IntentReason::signal, state.heard->key),
+               {{}, rules::conversion_failed, "the currency for the entry could not be bought"}, out);
+}
+
+}  // namespace wishes
+
+void Subscription::decide(const State& state, const ConvertCash& command, const Moment& moment, Out<Events>& out) {
+  if (state.investor.empty()) return deny(command.key, "UNKNOWN_SUBSCRIPTION", "there is no subscription of this name", out);
+  if (command.investor != state.investor)
+    return deny(command.key, "OTHER_INVESTOR", "the subscription belongs to another investor", out);
+  const KeyMatch known = state.answered.look(wishes::conversion_key(command.key), command.amount.value_or(Money{}));
+  if (known == KeyMatch::other && command.amount)
+    return deny(command.key, "KEY_REUSED", "this idempotency key was already used with a different amount", out);
+  if (known != KeyMatch::no) return;  // a retry changes nothing
+  if (auto denial = wishes::conversion_denial(state, command)) return out(std::move(*denial));
+
+  const Money amount = command.amount.value_or(-state.foreign->cash);
+  wishes::convert(state, wishes::conversion_quantity(state, amount, Rounding::down), command.key, moment, out);
+}
+
+}  // namespace tally

@@ -1,0 +1,119 @@
+// The size of a subscription's entry, and the reasons for refusing one.
+#include <algorithm>
+
+#include "actors/subscription/legacy_wording.hpp"
+#include "actors/subscription/sizing.hpp"
+#include "actors/subscription/wishes.hpp"
+
+namespace tally::wishes {
+namespace {
+
+Sized refused_entry(RuleId rule, const char* reason) { return {{}, rule, reason}; }
+
+Ratio entry_leverage(const State& state) {
+  return state.allows_credit ? state.terms.leverage_max : std::min(state.terms.leverage_max, Subscription::cash_entry_share);
+}
+
+Money in_product_currency(const State& state, Money amount) {
+  return state.foreign ? in_foreign_currency(amount, state.foreign->rate) : amount;
+}
+
+// The terms with their amounts in the product's currency.
+SubscriptionTerms sizing_terms(const State& state, bool will_convert) {
+  SubscriptionTerms terms = state.terms;
+  terms.leverage_max = entry_leverage(state);
+  if (!state.foreign) return terms;
+  if (terms.loss_max) terms.loss_max = in_product_currency(state, *terms.loss_max);
+  if (terms.notional_max) terms.notional_max = in_product_currency(state, *terms.notional_max);
+  if (state.allows_credit || state.margin || will_convert) return terms;
+  const Money owned = std::max(state.foreign->cash - state.foreign->payable, Money{});  // the currency cannot be borrowed
+  const Money spendable = scaled(owned, Subscription::cash_entry_share, Ratio::whole(1), Rounding::down);
+  terms.notional_max = std::min(terms.notional_max.value_or(spendable), spendable);
+  return terms;
+}
+
+Opening opening_of(const State& state, Price price, Money capital) {
+  const Subscription::Heard& signal = *state.heard;
+  Opening opening{in_product_currency(state, capital), signal.stop_loss_ratio.value_or(Ratio::whole(1)), price, state.lot,
+                  state.multiplier};
+  if (state.contract) opening.exposure_price = exposure_price(state.contract, price, signal.direction.value < 0);
+  if (state.margin) opening.margin_per_lot = broker_margin(*state.margin, state.lot, price, state.multiplier);
+  return opening;
+}
+
+}  // namespace
+
+Sized entry_refusal(const State& state, Price price, bool late, const Moment& moment) {
+  const Subscription::Heard& signal = *state.heard;
+  if (!state.terms.active)
+    return refused_entry(rules::inactive, worded(moment.rules, legacy::subscription_inactive,
+                                                 "the subscription is inactive, so only exits are allowed"));
+  if (late)
+    return refused_entry(rules::stale,
+                         worded(moment.rules, legacy::signal_stale,
+                                "the signal is stale: it was delayed, or it arrived while the subscription was inactive"));
+  if (state.ended) return refused_entry(rules::product_ended, "the product has expired or was delisted");
+  if (signal.direction.value < 0 && !state.allows_short)
+    return refused_entry(rules::short_not_allowed, "the venue does not allow short positions");
+  if (state.terms.stop_required && !signal.stop_loss_ratio)
+    return refused_entry(rules::stop_required, worded(moment.rules, legacy::stop_required,
+                                                      "the subscription requires a stop_loss_ratio for every entry"));
+  if (price == Price{})
+    return refused_entry(rules::mark_missing,
+                         worded(moment.rules, legacy::no_price_for_sizing, "no mark price was available to size the position"));
+  if (state.currency_differs)
+    return refused_entry(rules::currency_differs,
+                         "the subscription was moved to a product in another currency. Add a new subscription for that product");
+  if (state.foreign && state.foreign->rate == Price{})
+    return refused_entry(rules::rate_missing, "no exchange rate was available to size the position");
+  return {};
+}
+
+Sized size_entry(const State& state, Price price, Money capital, bool late, const Moment& moment, bool will_convert) {
+  if (const Sized refusal = entry_refusal(state, price, late, moment); !refusal.rule.empty()) return refusal;
+  if (capital <= Money{}) return refused_entry(rules::vc_exhausted, "no virtual capital is left");
+  if (state.investor_insolvent) return refused_entry(rules::vc_exhausted, "the investor's total equity is negative");
+  try {
+    const Opening opening = opening_of(state, price, capital);
+    if (opening.margin_per_lot > opening.virtual_capital)
+      return refused_entry(rules::margin_insufficient, "the subscription's equity does not cover the margin of one lot");
+    const Quantity size = size_of(opening, sizing_terms(state, will_convert));
+    if (size == Quantity{})
+      return refused_entry(rules::below_min_lot,
+                           worded(moment.rules, legacy::size_below_lot, "the position size is less than one lot"));
+    return {state.heard->direction.value > 0 ? size : -size, {}};
+  } catch (const DecimalError&) {
+    return refused_entry(rules::size_out_of_range, worded(moment.rules, legacy::size_out_of_range,
+                                                          "the position size exceeds the largest supported quantity"));
+  }
+}
+
+void emit_entry(const State& state, IntentCreated intent, const Sized& sized, Outlet& out) {
+  intent.open = sized.quantity;
+  intent.target = sized.quantity;
+  if (sized.rule.empty()) {
+    intent.stop_loss_ratio = state.heard->stop_loss_ratio.value_or(Ratio::whole(1));
+    intent.entry = state.entry;
+  }
+  const IntentId id = intent.intent;
+  out(std::move(intent));
+  // A refused entry is recorded with its reason. The book ignores an intent of zero.
+  if (!sized.rule.empty()) out(IntentReleased{id, state.product, {}, sized.rule, sized.reason});
+}
+
+Quantity affordable_part(const State& state, Quantity entry, Quantity keeps, Money equity) {
+  if (state.price <= Price{} || state.lot <= Quantity{}) return entry;
+  if (state.foreign && state.foreign->rate == Price{}) return {};
+  const Money capital = in_product_currency(state, std::max(equity, Money{}));
+  const Price price = exposure_price(state.contract, state.price, entry < Quantity{});
+  const Money budget = scaled(capital, entry_leverage(state), Ratio::whole(1), Rounding::down);
+  const Money left = std::max(budget - abs(notional(price, keeps, state.multiplier)), Money{});
+  Int128 lots = left.units() / notional(price, state.lot, state.multiplier).units();
+  const auto margin_of = [&](Quantity position) { return broker_margin(*state.margin, position, state.price, state.multiplier); };
+  if (state.margin && margin_of(state.lot) > Money{})
+    lots = std::min(lots, std::max(capital - margin_of(keeps), Money{}).units() / margin_of(state.lot).units());
+  const Quantity most = Quantity::from_units(lots * state.lot.units());
+  return std::clamp(entry, -most, most);
+}
+
+}  // namespace tally::wishes

@@ -1,0 +1,134 @@
+// A subscription's rows of dividends, splits, deliveries and settlements. None of them creates an intent in its product.
+#include "actors/subscription/wishes.hpp"
+#include "market/lots/conversion.hpp"
+
+namespace tally {
+namespace wishes {
+namespace {
+
+bool corrects_trading_pnl(FactKind kind) {
+  return kind >= FactKind::split || kind == FactKind::return_of_capital || kind == FactKind::cash_in_lieu;
+}
+
+// A contract's end is the exit of a roll, so the roll's entry signal reopens the position in the next contract.
+void end_product(State& state) {
+  const bool invested = held(state) != Quantity{} || works(state) || state.stage != Subscription::Stage::none;
+  state.rolling = state.rolling || (invested && !held_flat(state));
+  state.ended = true;
+  state.stage = Subscription::Stage::none;
+}
+
+void convert_prices(State& state, const PositionsConverted& event) {
+  const auto convert_price = [&](Price& price, Time at) {
+    if (at <= event.effective_at) price = price_after_split(price, event.new_shares, event.old_shares);
+  };
+  if (event.kind != FactKind::split) {
+    if (event.mark != Price{} && state.price_at <= event.effective_at) state.price = event.mark;
+    return;
+  }
+  convert_price(state.price, state.price_at);
+  if (state.heard) convert_price(state.heard->price, state.heard->price_at);
+}
+
+// The book returns the open intent in old shares.
+void note_conversion(Subscription::Intent& intent, const PositionsConverted& event) {
+  const bool split = event.kind == FactKind::split;
+  intent.new_shares = std::max<std::int64_t>(intent.new_shares, 1) * (split ? event.new_shares : 1);
+  intent.old_shares = std::max<std::int64_t>(intent.old_shares, 1) * (split ? event.old_shares : 1);
+}
+
+LotDelivery delivery_of(const PositionsConverted& event, const ConvertedRow& row, const LotConversion& conversion) {
+  LotDelivery delivery{event.sequence, row.investor, row.subscription,    row.receiver,   event.into,  {},      row.cash,
+                       row.residual,   row.fee,      conversion.realized, event.currency, event.price, event.at};
+  for (const Lot& lot : conversion.delivered)
+    delivery.lots.push_back({lot.quantity, cost_basis(lot, 1), lot.execution, lot.opened_at});
+  return delivery;
+}
+
+// The position that a loss limit waited for may be gone.
+void after_fact(const State& state, const Moment& moment, Outlet& out) {
+  if (state.loss_exit && !works(state)) schedule_loss_payout(moment, out);
+}
+
+}  // namespace
+}  // namespace wishes
+
+void Subscription::evolve(State& state, const ProductTermsApplied& terms, Row row) {
+  if (terms.product != state.product || terms.rows.at(row.index).investor != state.investor) return;
+  state.lot = terms.lot;
+  state.currency_differs = !apply_terms(state, state.currency, terms);
+  if (state.currency_differs) return;
+  state.pair = terms.conversion_pair.empty() ? std::nullopt : std::optional(Pair{terms.conversion_pair, terms.conversion_lot});
+}
+
+void Subscription::evolve(State& state, const CashAttributed& event, Row row) {
+  const CashRow& mine = event.rows.at(row.index);
+  state.buffer += add_cash_row(state, event, mine);
+  if (!event.currency.empty() && mine.cash != Money{} && held(state) == Quantity{}) state.converts_back = state.auto_convert;
+  const bool changes_cost = event.kind == FactKind::return_of_capital || event.kind == FactKind::cash_in_lieu;
+  if (changes_cost && event.product == state.product)
+    state.realized += adjust_cost_basis(state.lots, event, mine, state.multiplier);
+  else if (wishes::corrects_trading_pnl(event.kind))
+    state.realized += mine.amount();
+  else
+    (event.currency.empty() ? state.income : state.foreign_income) += mine.amount();
+}
+
+void Subscription::evolve(State& state, const PositionsConverted& event, Row row) {
+  if (event.product != state.product) return;
+  const ConvertedRow& mine = event.rows.at(row.index);
+  const int side = sign(held(state));
+  if (event.ended) wishes::end_product(state);
+  if (wishes::works(state)) wishes::note_conversion(*state.intent, event);
+  wishes::convert_prices(state, event);
+  const LotConversion conversion = convert_lots(state.lots, event, mine, state.multiplier);
+  if (state.dust == state.position) state.dust = state.dust == Quantity{} ? Quantity{} : mine.after;
+  state.position = mine.after;
+  wishes::note_position(state, side, std::nullopt);
+  if (!mine.receiver.empty()) return state.deliveries.push_back(wishes::delivery_of(event, mine, conversion));
+  state.buffer += add_cash(state, event.currency, mine.cash, mine.residual);
+  state.realized += conversion.realized;
+  state.fees += mine.fee;
+}
+
+void Subscription::evolve(State& state, const PositionsSettled& event, Row row) {
+  if (event.product != state.product) return;
+  const SettledRow& mine = event.rows.at(row.index);
+  const int side = sign(held(state));
+  wishes::end_product(state);
+  state.buffer += add_cash(state, event.currency, mine.cash, mine.residual);
+  state.fees += mine.fee;
+  state.position += mine.quantity;
+  if (mine.quantity != Quantity{}) state.realized += take(state.lots, settlement_fill(event, mine));
+  wishes::note_position(state, side, std::nullopt);
+  wishes::see_price(state, event.price, "settlement", event.effective_at);
+}
+
+void Subscription::evolve(State& state, const LotsTransferred& transferred) {
+  std::erase_if(state.deliveries, [&](const LotDelivery& delivery) { return delivery.sequence == transferred.sequence; });
+}
+
+void Subscription::evolve(State& state, const LotsReceived& received) {
+  const LotDelivery& delivery = received.delivery;
+  Lots lots;
+  for (const TransferredLot& lot : delivery.lots) {
+    lots.push_back({lot.quantity, {}, lot.execution, lot.opened_at});
+    set_cost_basis(lots.back(), lot.cost, state.multiplier);
+  }
+  state.realized += delivery.realized + receive_lots(state.lots, lots, state.multiplier);
+  state.position += position_of(lots);
+  state.buffer += add_cash(state, delivery.currency, delivery.cash, delivery.residual);
+  state.fees += delivery.fee;
+  if (delivery.price != Price{}) wishes::see_price(state, delivery.price, "delivery", delivery.at);
+}
+
+void Subscription::decide(const State& state, const PositionsConverted&, const Moment& moment, Out<Events>& out) {
+  for (const LotDelivery& delivery : state.deliveries) out(LotsTransferred{delivery.subscription, delivery.sequence, delivery});
+  wishes::after_fact(state, moment, out);
+}
+
+void Subscription::decide(const State& state, const PositionsSettled&, const Moment& moment, Out<Events>& out) {
+  wishes::after_fact(state, moment, out);
+}
+
+}  // namespace tally

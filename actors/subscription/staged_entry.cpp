@@ -1,0 +1,101 @@
+// Entries that wait: for the exit of the opposite position, then for a slot in the group, then for the foreign currency.
+//
+//   signal --> exit --> SlotUpdated(requested) --> SlotAssigned --> conversion --> entry --> surplus cash returns to the group
+//   flat signal --> exit --> conversion back --> cash returns to the group --> SlotUpdated(free)
+//
+// follow_up() takes the one step that the state calls for, and is called again until none is left.
+#include <algorithm>
+
+#include "actors/subscription/wishes.hpp"
+
+namespace tally {
+namespace wishes {
+namespace {
+
+using Stage = Subscription::Stage;
+
+void emit_staged_entry(const State& state, const Sized& sized, const Moment& moment, Outlet& out) {
+  emit_entry(state, next_intent(state, moment, IntentReason::signal, state.heard->key), sized, out);
+}
+
+// The foreign cash to buy so that the entry borrows none. Shorts and margined products pay no notional.
+Quantity purchase_for_entry(const State& state, Quantity entry) {
+  if (entry <= Quantity{} || state.margin) return {};
+  Money cost = std::max(notional(state.price, entry, state.multiplier), Money{});
+  if (!state.allows_credit) cost = scaled(cost, Ratio::whole(1), Subscription::cash_entry_share, Rounding::up);
+  return conversion_quantity(state, std::max(cost - state.foreign->cash + state.foreign->payable, Money{}), Rounding::up);
+}
+
+bool advance_entry(const State& state, const Moment& moment, Outlet& out) {
+  const bool late = is_stale(*state.heard, moment);
+  const bool has_capital = !state.slot || state.slot->granted;
+  if (!has_capital && entry_refusal(state, state.price, late, moment).rule.empty()) return false;
+  const bool will_convert = state.auto_convert && state.foreign && state.pair && state.stage == Stage::due;
+  const Sized sized = size_entry(state, state.price, virtual_capital(state, state.price), late, moment, will_convert);
+  const Quantity purchase = will_convert ? purchase_for_entry(state, sized.quantity) : Quantity{};
+  if (purchase > Quantity{})
+    convert(state, purchase, state.heard->key, moment, out);
+  else
+    emit_staged_entry(state, sized, moment, out);
+  return true;
+}
+
+bool convert_back(const State& state, const Moment& moment, Outlet& out) {
+  if (!state.converts_back || !state.auto_convert || !state.foreign || !state.pair) return false;
+  const Quantity quantity = conversion_quantity(state, state.foreign->payable - state.foreign->cash, Rounding::down);
+  if (quantity == Quantity{}) return false;
+  convert(state, quantity, {}, moment, out);
+  return true;
+}
+
+// A member keeps only the cash that its position needs without leverage.
+bool return_surplus(const State& state, const Moment& moment, Outlet& out) {
+  if (!state.slot || (state.slot->granted && state.stage != Stage::none)) return false;
+  const Money free = free_cash(state, state.position, state.price, std::min(state.terms.leverage_max, Ratio::whole(1)));
+  const Money surplus = whole_units(std::min(free, state.cash), state.slot->minimum_unit).whole;
+  if (surplus <= Money{}) return false;
+  const std::string occasion = std::to_string(state.intents) + ' ' + std::to_string(moment.now.ns) + ' ' + state.cash.text();
+  const IdempotencyKey key("group-" + std::to_string(fingerprint_of(occasion)));
+  out(CapitalReleased{key, state.investor, SubscriptionId(moment.self), surplus, true, moment.now});
+  return true;
+}
+
+SlotStatus slot_status(const State& state) {
+  if (works(state)) {
+    const bool stays = opens(*state.intent) ? !state.intent->cancelling : state.position + outstanding(state) != Quantity{};
+    return stays ? SlotStatus::held : SlotStatus::exiting;
+  }
+  if (closable(state, held(state))) return unwanted(state) ? SlotStatus::exiting : SlotStatus::held;
+  if (state.slot->granted && state.stage != Stage::none) return SlotStatus::held;
+  const bool in_use = state.slot->status == SlotStatus::held || state.slot->status == SlotStatus::exiting;
+  if (converting(state) && in_use) return SlotStatus::exiting;
+  return state.stage == Stage::none ? SlotStatus::free : SlotStatus::requested;
+}
+
+void report_slot(const State& state, const Moment& moment, Outlet& out) {
+  const SlotStatus status = slot_status(state);
+  if (status == state.slot->status) return;
+  const Price rate = state.foreign ? state.foreign->rate : Price{};
+  out(SlotUpdated{state.investor, SubscriptionId(moment.self), state.slot->number + 1, status, state.price, rate});
+}
+
+}  // namespace
+}  // namespace wishes
+
+void Subscription::follow_up(const State& state, const Moment& moment, Out<Events>& out) {
+  using namespace wishes;
+  if (state.stage == Stage::none && !stages_entries(state)) return;
+  if (!works(state) && !converting(state) && !state.withdrawal) {
+    const bool flat = !closable(state, held(state));
+    if (flat && (state.stage == Stage::none ? convert_back(state, moment, out) : advance_entry(state, moment, out))) return;
+    if (return_surplus(state, moment, out)) return;
+  }
+  if (state.slot) report_slot(state, moment, out);
+}
+
+void Subscription::decide(const State& state, const SlotAssigned& assigned, const Moment& moment, Out<Events>& out) {
+  if (!state.slot || assigned.granted || assigned.number != state.slot->number || state.stage == Stage::none) return;
+  wishes::emit_staged_entry(state, {{}, rules::no_free_slot, "every slot of the group is in use"}, moment, out);
+}
+
+}  // namespace tally

@@ -1,0 +1,97 @@
+// What a subscription holds besides cash and trades: its product's special terms, foreign cash, and shares that were delivered.
+#pragma once
+
+#include "messages/ledger.hpp"
+
+namespace tally {
+
+// The signal source of every subscription that was created to receive a delivery.
+inline SignalSourceId delivery_source() { return SignalSourceId("delivered"); }
+
+// ---- commands ----
+// Exchanges a subscription's cash for its product's currency, or back, with an order in the currency pair.
+struct ConvertCash {
+  static constexpr About about{260, 1, Layer::command, "pnl.ledger", "subscription key", 3, Speaker::person, 6};
+  IdempotencyKey key;
+  InvestorId investor;
+  SubscriptionId subscription;
+  std::optional<Money> amount{};       // of the foreign currency: > 0 buys, < 0 sells; none: brings the balance to zero
+  std::optional<ExchangeRate> rate{};  // written by the command queue; none: the last rate that the subscription has seen
+};
+BOOST_DESCRIBE_STRUCT(ConvertCash, (), (key, investor, subscription, amount, rate))
+
+// ---- events ----
+struct SubscriptionOwner {
+  InvestorId investor;
+  SubscriptionId subscription;
+};
+BOOST_DESCRIBE_STRUCT(SubscriptionOwner, (), (investor, subscription))
+
+// A product's terms, passed to its subscriptions if it is foreign, margined or an option, or if shares of it were delivered.
+struct ProductTermsApplied {
+  static constexpr About about{261, 1, Layer::ledger, "system.subscription", "product number", all_fields, Speaker::shard, 6};
+  ProductId product;
+  std::uint64_t number = 0;  // the n-th of the product
+  Quantity lot;
+  std::int64_t multiplier = 1;
+  Ratio contract_size{};
+  std::string currency;       // empty: the account's
+  ProductId conversion_pair;  // empty: the currency cannot be converted
+  Quantity conversion_lot;
+  std::optional<MarginTerms> margin;
+  std::optional<ContractTerms> contract;
+  std::optional<ExchangeRate> rate;
+  std::vector<SubscriptionOwner> rows;  // ascending by subscription
+};
+BOOST_DESCRIBE_STRUCT(ProductTermsApplied, (),
+                      (product, number, lot, multiplier, contract_size, currency, conversion_pair, conversion_lot, margin,
+                       contract, rate, rows))
+
+struct TransferredLot {
+  Quantity quantity;  // signed, in the delivered product
+  Money cost;         // signed like the quantity
+  ExecutionId execution;
+  Time opened_at;
+};
+BOOST_DESCRIBE_STRUCT(TransferredLot, (), (quantity, cost, execution, opened_at))
+
+// One row of PositionsConverted with its cost basis, which only the delivering subscription knows. Amounts are in the product's
+// currency. The row is the ledger record of the position and the cash, so a reader must not add them a second time.
+struct LotDelivery {
+  std::uint64_t sequence = 0;  // of the PositionsConverted
+  InvestorId investor;
+  SubscriptionId subscription;
+  SubscriptionId receiver;
+  ProductId into;
+  std::vector<TransferredLot> lots;  // oldest first
+  Money cash;
+  Money residual;
+  Money fee;
+  Money realized;  // on a fraction of a share that was paid in cash
+  std::string currency;
+  Price price;  // of one delivered share
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(LotDelivery, (),
+                      (sequence, investor, subscription, receiver, into, lots, cash, residual, fee, realized, currency, price,
+                       at))
+
+// The delivering subscription hands the lots to its investor.
+struct LotsTransferred {
+  static constexpr About about{262, 1, Layer::ledger, "pnl.position", "subscription sequence", all_fields, Speaker::shard, 6};
+  SubscriptionId subscription;
+  std::uint64_t sequence = 0;
+  LotDelivery delivery;
+};
+BOOST_DESCRIBE_STRUCT(LotsTransferred, (), (subscription, sequence, delivery))
+
+// The investor passes them on to the receiving subscription.
+struct LotsReceived {
+  static constexpr About about{263, 1, Layer::ledger, "pnl.position", "subscription sequence", all_fields, Speaker::shard, 6};
+  SubscriptionId subscription;
+  std::uint64_t sequence = 0;
+  LotDelivery delivery;
+};
+BOOST_DESCRIBE_STRUCT(LotsReceived, (), (subscription, sequence, delivery))
+
+}  // namespace tally
