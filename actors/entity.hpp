@@ -20,6 +20,8 @@
 // entity's stream therefore meets the same calls of evolve in the same order.
 #pragma once
 
+#include <array>
+#include <boost/mp11/algorithm.hpp>
 #include <concepts>
 #include <cstdint>
 #include <span>
@@ -40,6 +42,20 @@ template <class T, class List>
 inline constexpr bool is_one_of = false;
 template <class T, template <class...> class List, class... Ts>
 inline constexpr bool is_one_of<T, List<Ts...>> = (std::same_as<T, Ts> || ...);
+
+// Calls `visit` with the message if its type is one of `Ts`. Unlike std::visit, it compiles nothing for the other message types.
+template <template <class...> class List, class... Ts, class Visit>
+void visit_one_of(List<Ts...>, const Message& body, Visit visit) {
+  using Call = void (*)(const Message&, Visit&);
+  static constexpr auto calls = [] {
+    std::array<Call, std::variant_size_v<AnyMessage>> table{};
+    ((table[boost::mp11::mp_find<AnyMessage, Ts>::value] =
+          [](const Message& message, Visit& to) { to(*std::get_if<Ts>(&message)); }),
+     ...);
+    return table;
+  }();
+  if (const Call call = calls[body.index()]) call(body, visit);
+}
 
 // When and to whom. `now` is the moment of the cascade, not of the step.
 struct Moment {
@@ -163,35 +179,23 @@ class Cell {
   }
 
   void evolve_event(const Message& body) {
-    std::visit(
-        [&]<class M>(const M& event) {
-          if constexpr (is_one_of<M, typename E::Events>) E::evolve(state_, event);
-        },
-        body);
+    visit_one_of(typename E::Events{}, body, [&](const auto& event) { E::evolve(state_, event); });
   }
 
   void evolve_input(const Message& body, Row row) {
-    std::visit(
-        [&]<class M>(const M& input) {
-          if constexpr (is_one_of<M, typename E::Inputs>) {
-            if constexpr (requires { E::evolve(state_, input, row); }) E::evolve(state_, input, row);
-            else if constexpr (requires { E::evolve(state_, input); }) E::evolve(state_, input);
-          }
-        },
-        body);
+    visit_one_of(typename E::Inputs{}, body, [&]([[maybe_unused]] const auto& input) {
+      if constexpr (requires { E::evolve(state_, input, row); }) E::evolve(state_, input, row);
+      else if constexpr (requires { E::evolve(state_, input); }) E::evolve(state_, input);
+    });
   }
 
   void decide(const Message& body, Row row, const Moment& moment, Out<typename E::Events>& out) {
-    std::visit(
-        [&]<class M>(const M& input) {
-          if constexpr (is_one_of<M, typename E::Inputs>) {
-            if constexpr (requires { E::decide(std::as_const(state_), input, row, moment, out); })
-              E::decide(std::as_const(state_), input, row, moment, out);
-            else if constexpr (requires { E::decide(std::as_const(state_), input, moment, out); })
-              E::decide(std::as_const(state_), input, moment, out);
-          }
-        },
-        body);
+    visit_one_of(typename E::Inputs{}, body, [&]([[maybe_unused]] const auto& input) {
+      if constexpr (requires { E::decide(std::as_const(state_), input, row, moment, out); })
+        E::decide(std::as_const(state_), input, row, moment, out);
+      else if constexpr (requires { E::decide(std::as_const(state_), input, moment, out); })
+        E::decide(std::as_const(state_), input, moment, out);
+    });
   }
 
   EntityRef ref_;

@@ -97,6 +97,13 @@ struct Topology<entity_list<Entities...>, route_list<Routes...>> {
   static void for_each_route(Visit visit) {
     (visit.template operator()<Routes>(), ...);
   }
+
+  // The message types that have a route, and the routes of one. Selecting by type keeps the compiler from instantiating code for
+  // every pair of a message type and a route.
+  using routed_types = boost::mp11::mp_unique<inputs<typename Routes::event...>>;
+  template <class M>
+  using routes_of = boost::mp11::mp_append<
+      route_list<>, std::conditional_t<std::same_as<typename Routes::event, M>, route_list<Routes>, route_list<>>...>;
 };
 
 }  // namespace tally

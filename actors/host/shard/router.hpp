@@ -37,17 +37,20 @@ class Router final : public Routing {
 
  private:
   void address(const Message& body, std::uint32_t index) {
-    std::visit(
-        [&]<class M>(const M& event) {
-          Topology::for_each_route([&]<class R>() {
-            if constexpr (std::same_as<typename R::event, M>) {
-              Keys keys(shard_, addresses_[Topology::template index_of<typename R::entity>]);
-              keys.now_routing(index, R::decides);
-              R::keys(event, keys);
-            }
-          });
-        },
-        body);
+    visit_one_of(typename Topology::routed_types{}, body,
+                 [&]<class M>(const M& event) { address_by(typename Topology::template routes_of<M>{}, event, index); });
+  }
+
+  template <class... Routes, class M>
+  void address_by(route_list<Routes...>, const M& event, std::uint32_t index) {
+    (address_by<Routes>(event, index), ...);
+  }
+
+  template <class R>
+  void address_by(const typename R::event& event, std::uint32_t index) {
+    Keys keys(shard_, addresses_[Topology::template index_of<typename R::entity>]);
+    keys.now_routing(index, R::decides);
+    R::keys(event, keys);
   }
 
   template <class Entity>
