@@ -93,7 +93,7 @@ struct FillSplit : FillShares {
   Ratio contract_size{};
   std::string currency{};       // of all amounts; empty: the account's
   std::string base_currency{};  // of a currency pair: the quantities are cash in this currency
-  ProductId fee_product{};      // the broker also took `fee_quantity` of this product; the treasury charges it to the rows
+  ProductId fee_product{};      // as in OrderFilled. If it is set, the treasury charges `fee_quantity` of it to the rows
   Quantity fee_quantity{};
 };
 BOOST_DESCRIBE_STRUCT(FillSplit, (FillShares), (lot, minimum_unit, contract_size, currency, base_currency, fee_product, fee_quantity))

@@ -231,8 +231,8 @@ struct OrderFilled {
   Quantity leaves_quantity;
   Time at;
   Quantity kept{};       // by the venue, of last_quantity: its fee. `fee` has it, too, at last_price
-  ProductId fee_product{};  // the broker also took `fee_quantity` of this product, which `fee` does not include
-  Quantity fee_quantity{};
+  ProductId fee_product{};  // the asset of `fee_quantity`; empty: it is no product of the account, and that fee is a drift
+  Quantity fee_quantity{};  // a fee in a third asset, which `fee` does not include
 
   // What the account's position changes by.
   Quantity change() const { return (side == Side::buy ? last_quantity : -last_quantity) - kept; }

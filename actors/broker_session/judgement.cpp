@@ -163,7 +163,7 @@ void judge_again(const ToldTrade& first, const ExecutionReported& trade, Draft& 
                         text_of(now), text_of(first)));
 }
 
-// A fee that was taken in another product of the account. It is emptied once a fill carries it.
+// A fee that was taken in a third asset. `product` is emptied once a fill carries it.
 struct FeeInProduct {
   ProductId product;
   Quantity quantity;
@@ -219,8 +219,9 @@ void judge_trade(const Order& order, const ExecutionReported& trade, Quantity ke
 
 bool judge_trade(const Order& order, const TradeReported& report, Draft& draft) {
   const Quantity quantity = Quantity::from_units(report.fee_amount.units() / Multiplier::ratio_one);
-  const bool in_product = draft.rules() >= 6 && !report.fee_product.empty() && quantity > Quantity{};
-  FeeInProduct fee = in_product ? FeeInProduct{report.fee_product, quantity} : FeeInProduct{};
+  const bool in_asset = draft.rules() >= 6 && !report.fee_asset.empty() && quantity > Quantity{};
+  const bool in_product = in_asset && !report.fee_product.empty();
+  FeeInProduct fee = in_asset ? FeeInProduct{report.fee_product, quantity} : FeeInProduct{};
   book_trade(order, report.trade, report.kept, fee, draft);
   return in_product && fee.product.empty();
 }

@@ -71,6 +71,7 @@ struct Batch {
   bool patience_over = false;
   std::vector<FilledCost> costs;        // by member; empty before the first partial fill
   FilledCost cost;                      // their sum
+  bool paid_in_asset = false;           // a fill's fee was in a third asset, so the sum is not the whole commission
   bool voided = false;                  // the product was converted or settled after the batch formed
 
   std::int64_t given() const { return crossed + filled; }
@@ -79,7 +80,7 @@ struct Batch {
 BOOST_DESCRIBE_STRUCT(Batch, (),
                       (id, phase, lot, multiplier, minimum_unit, sources, members, formed_at, mid_wait_ends, judged, over,
                        some_stopped, rules, side, shares, kept, weight, ordered, crossed, filled, cancel_requested, patient,
-                       patience_over, costs, cost, voided))
+                       patience_over, costs, cost, paid_in_asset, voided))
 
 // The lots that stand on each side.
 struct SideLots {

@@ -26,11 +26,13 @@ void record_costs(Batch& batch, const FillSplit& split) {
     batch.cost.notional += traded;
   }
   batch.cost.fee += split.fee;
+  batch.paid_in_asset = batch.paid_in_asset || split.fee_quantity != Quantity{};
 }
 
 bool reallocate_commission(const Batch& batch, const OrderFilled& fill, std::span<const std::int64_t> lots,
                            std::span<Money> fees) {
   if (batch.cost.notional == Money{} || fill.kept != Quantity{} || !batch.kept.empty()) return false;
+  if (batch.paid_in_asset || fill.fee_quantity != Quantity{}) return false;
   const auto traded = [&](Quantity quantity) { return abs(notional(fill.last_price, quantity, batch.multiplier)); };
   const FilledCost order{batch.cost.notional + traded(fill.last_quantity), batch.cost.fee + fill.fee};
   if (abs(fill.fee - part_of_fee(order.fee, traded(fill.last_quantity), order.notional)) <= proportional_within) return false;
