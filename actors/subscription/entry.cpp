@@ -66,6 +66,8 @@ Sized entry_refusal(const State& state, Price price, bool late, const Moment& mo
                          "the subscription was moved to a product in another currency. Add a new subscription for that product");
   if (state.foreign && state.foreign->rate == Price{})
     return refused_entry(rules::rate_missing, "no exchange rate was available to size the position");
+  if (state.foreign && state.auto_convert && !state.pair)
+    return refused_entry(rules::pair_missing, "the subscription converts its cash, but the profile has no pair for the currency");
   return {};
 }
 

@@ -20,13 +20,14 @@ inline const RuleId short_not_allowed{"SHORT_NOT_ALLOWED"};
 inline const RuleId product_ended{"PRODUCT_ENDED"};
 inline const RuleId currency_differs{"CURRENCY_DIFFERS"};
 inline const RuleId rate_missing{"RATE_MISSING"};
+inline const RuleId pair_missing{"PAIR_MISSING"};  // also denies a conversion
 inline const RuleId margin_insufficient{"MARGIN_INSUFFICIENT"};
 inline const RuleId no_free_slot{"NO_FREE_SLOT"};
 inline const RuleId conversion_failed{"CONVERSION_FAILED"};  // also an alert
 inline bool leaves_unsized(RuleId rule) {
   for (const RuleId known :
        {inactive, stale, stop_required, mark_missing, vc_exhausted, below_min_lot, size_out_of_range, short_not_allowed,
-        product_ended, currency_differs, rate_missing, margin_insufficient, no_free_slot, conversion_failed})
+        product_ended, currency_differs, rate_missing, pair_missing, margin_insufficient, no_free_slot, conversion_failed})
     if (rule == known) return true;
   return false;
 }
@@ -42,7 +43,6 @@ inline const RuleId withdrawal_in_progress{"WITHDRAWAL_IN_PROGRESS"};
 inline const RuleId insufficient_free_cash{"INSUFFICIENT_FREE_CASH"};
 inline const RuleId loss_limit_out_of_range{"LOSS_LIMIT_OUT_OF_RANGE"};
 inline const RuleId group_member{"GROUP_MEMBER"};
-inline const RuleId pair_missing{"PAIR_MISSING"};
 inline const RuleId conversion_in_progress{"CONVERSION_IN_PROGRESS"};
 
 // An alert.
