@@ -37,8 +37,8 @@ StrategyDefinition definition_of(StrategyRules rules, std::vector<StrategyIndica
 
 BENCHMARK(bare_crossing)->Unit(benchmark::kMillisecond);
 
-void run(benchmark::State& state, const StrategyDefinition& definition) {
-  const auto program = strategy::compile(definition);
+void run(benchmark::State& state, const StrategyDefinition& definition, const StrategyExtensions& extensions = {}) {
+  const auto program = strategy::compile(definition, extensions);
   std::size_t intents = 0;
   for (auto _ : state) {
     Strategy strategy(definition.strategy);
@@ -53,7 +53,7 @@ void run(benchmark::State& state, const StrategyDefinition& definition) {
 }
 
 // As backtests do it, which know the bars to come: 4,096 at once, in columns.
-void run_ahead(benchmark::State& state, const StrategyDefinition& definition) {
+void run_ahead(benchmark::State& state, const StrategyDefinition& definition, const StrategyExtensions& extensions = {}) {
   static const auto bars = [] {
     std::vector<BarObserved> all;
     const auto price = [](std::int64_t units) { return Price::from_units(units * 100'000); };
@@ -63,7 +63,7 @@ void run_ahead(benchmark::State& state, const StrategyDefinition& definition) {
     return all;
   }();
   constexpr std::size_t at_once = 4'096;
-  const auto program = strategy::compile(definition);
+  const auto program = strategy::compile(definition, extensions);
   const std::vector<std::uint32_t> series(at_once), series_of_role(1);
   std::vector<StrategyIntent> said;
   std::size_t intents = 0;
@@ -92,10 +92,17 @@ StrategyDefinition pullback() {
                        {{"trend", "ema(close, 20)@1h"}, {"momentum", "rsi(14)@5m"}, {"range", "atr(14)@5m"}});
 }
 
+// Rules with exits must run at no less than half the speed of the same rules without.
+StrategyExtensions all_exits() { return {{{"", "0.005", "0.01", "0.004", "120"}}}; }
+
 BENCHMARK_CAPTURE(run, crossing, crossing())->Unit(benchmark::kMillisecond);
 BENCHMARK_CAPTURE(run_ahead, crossing, crossing())->Unit(benchmark::kMillisecond);
+BENCHMARK_CAPTURE(run, crossing_with_exits, crossing(), all_exits())->Unit(benchmark::kMillisecond);
+BENCHMARK_CAPTURE(run_ahead, crossing_with_exits, crossing(), all_exits())->Unit(benchmark::kMillisecond);
 BENCHMARK_CAPTURE(run, rsi, rsi())->Unit(benchmark::kMillisecond);
 BENCHMARK_CAPTURE(run_ahead, rsi, rsi())->Unit(benchmark::kMillisecond);
+BENCHMARK_CAPTURE(run, rsi_with_exits, rsi(), all_exits())->Unit(benchmark::kMillisecond);
+BENCHMARK_CAPTURE(run_ahead, rsi_with_exits, rsi(), all_exits())->Unit(benchmark::kMillisecond);
 BENCHMARK_CAPTURE(run, pullback, pullback())->Unit(benchmark::kMillisecond);
 BENCHMARK_CAPTURE(run_ahead, pullback, pullback())->Unit(benchmark::kMillisecond);
 

@@ -17,10 +17,10 @@ constexpr std::size_t opaque_alternative = 0;
 // The indicators are defined in a higher layer (strategy/indicators/kinds.cpp). A test keeps this list equal to theirs.
 constexpr std::string_view topics_of_indicators[] = {
     "indicator.adx.v1", "indicator.atr.v1", "indicator.bb.v1", "indicator.cci.v1", "indicator.donchian.v1",
-    "indicator.ema.v1", "indicator.macd.v1", "indicator.mfi.v1", "indicator.minus_di.v1", "indicator.obv.v1",
-    "indicator.plus_di.v1", "indicator.roc.v1", "indicator.rsi.v1", "indicator.sma.v1", "indicator.stoch.v1",
-    "indicator.supertrend.v1", "indicator.trange.v1", "indicator.vwap.v1", "indicator.willr.v1", "indicator.wma.v1",
-    "indicator.zscore.v1",
+    "indicator.ema.v1", "indicator.highest.v1", "indicator.lowest.v1", "indicator.macd.v1", "indicator.mfi.v1",
+    "indicator.minus_di.v1", "indicator.obv.v1", "indicator.plus_di.v1", "indicator.roc.v1", "indicator.rsi.v1",
+    "indicator.sma.v1", "indicator.stddev.v1", "indicator.stoch.v1", "indicator.supertrend.v1", "indicator.trange.v1",
+    "indicator.vwap.v1", "indicator.willr.v1", "indicator.wma.v1", "indicator.zscore.v1",
 };
 
 std::vector<TopicRow> all_topics() {

@@ -55,8 +55,8 @@ void ProgramSupervisor::note_divergence(const Strategy& strategy) {
   divergence_ = "after a restart, the strategy's program gave other signals than before, first for the time step " +
                 iso_time(*at) +
                 ". Its entries are disabled, and its exits still work. Find the cause with tally strategy check. Then load a new "
-                "version, or run tally strategy start " +
-                std::string(strategy.program()->definition.strategy.text());
+                "version, or run tally strategy switch " +
+                std::string(strategy.program()->definition.strategy.text()) + " on";
   alert(strategy, "STRATEGY_DIVERGED", Severity::critical, divergence_);
 }
 

@@ -152,9 +152,7 @@ void Strategy::judge_together(std::span<const strategy::RoleColumns> roles, std:
     next[role] = next_decision(role, closes, moment, moments);
   };
   for (const RoleProgram& rules : program_->roles) {
-    next[rules.role] = moments;
-    if (!rules.judged) continue;
-    columns_->judge(*memory_, rules);
+    if (rules.judged) columns_->judge(*memory_, rules);
     look(rules.role, 0);
   }
   for (;;) {

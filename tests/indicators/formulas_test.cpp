@@ -203,6 +203,9 @@ const std::map<std::string, std::function<Values(Bars)>> formulas = {
     {"zscore(6)", [](Bars bars) { return windowed(bars, 6, [](Bars of) {
         const double wide = deviation(closes(of));
         return Values{wide > 1e-9 ? (of.back().close - mean(closes(of))) / wide : 0}; }); }},
+    {"stddev(6)", [](Bars bars) { return windowed(bars, 6, [](Bars of) { return Values{deviation(closes(of))}; }); }},
+    {"highest(6)", [](Bars bars) { return windowed(bars, 6, [](Bars of) { return Values{std::ranges::max(closes(of))}; }); }},
+    {"lowest(6)", [](Bars bars) { return windowed(bars, 6, [](Bars of) { return Values{std::ranges::min(closes(of))}; }); }},
     {"donchian(6)", [](Bars bars) { return windowed(bars, 6, [](Bars of) {
         return Values{highest(of), (highest(of) + lowest(of)) / 2, lowest(of)}; }); }},
     {"supertrend(4,1.5)", supertrend},

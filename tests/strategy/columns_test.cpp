@@ -140,7 +140,13 @@ TEST_CASE("Rules of any shape say the same over columns as bar by bar, and remem
     const Market market = random_market(dice, 900);
     const bool at_once = dice.below(3) == 0;  // then it is judged in several blocks
     const std::vector<std::uint32_t> series_of_role{2, 0};
-    Strategy by_bar = started(definition), by_column = started(definition);
+    StrategyExtensions extensions;
+    if (dice.below(2) == 0)
+      extensions.exits = {{"", dice.one_of({"", "0.01", "atr(5) / close"}), dice.one_of({"", "0.02"}), dice.one_of({"", "0.015"}),
+                           dice.one_of({"", "40"})}};
+    Strategy by_bar = started(definition, extensions), by_column = started(definition, extensions);
+    const strategy::CorporateAction split{ProductId("P-main"), Time{midnight + 300 * minute}, 21, 20};
+    if (dice.below(3) == 0) by_bar.schedule(split), by_column.schedule(split);
     strategy::MarketColumns columns;
     std::vector<StrategyIntent> said;
     for (std::size_t from = 0, to = 0; from < market.bars.size(); from = to) {

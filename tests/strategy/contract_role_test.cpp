@@ -215,6 +215,9 @@ TEST_CASE("Where no contract is found nothing is opened, and what is held stays 
   CHECK(account.signals == Signals{"ES-2013-12-20 1"});
   account.go_on({}, {true, true});
   CHECK(account.signals == Signals{"ES-2013-12-20 1", "ES-2013-12-20 0"});
+  CHECK(account.role.interrupted);  // so the roller keeps looking for a contract
+  account.record(said(1'000, 0));
+  CHECK_FALSE(account.role.interrupted);
 }
 
 TEST_CASE("A reversal that finds no contract closes what is held") {

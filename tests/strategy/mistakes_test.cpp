@@ -149,8 +149,8 @@ TEST_CASE("Mistakes of a definition") {
           d.roles = {"main", "close"};
         }) == "universe[1]:1: 'close' is reserved and cannot be used as a name");
   CHECK(wrong_definition([](D& d) {
-          for (int i = 0; i < 32; ++i) d.roles.push_back("r" + std::to_string(i));
-        }) == "universe:1: a universe can have at most 32 roles");
+          for (int i = 0; i < 2000; ++i) d.roles.push_back("r" + std::to_string(i));
+        }) == "universe:1: a universe can have at most 2000 roles");
   CHECK(wrong_definition([](D& d) { d.anchor = "1x"; d.timeframes = {}; }) ==
         "timeframes.anchor:1: '1x' is not a valid duration. Use a value such as 30s, 5m or 4h, up to 24h");
   CHECK(wrong_definition([](D& d) { d.anchor = "7m"; d.timeframes = {}; }) ==
@@ -161,8 +161,8 @@ TEST_CASE("Mistakes of a definition") {
           d.timeframes = {"5m", "30s"};
         }) == "timeframes.coarser[1]:1: '30s' must be a higher multiple of the anchor timeframe 1m");
   CHECK(wrong_definition([](D& d) { d.timeframes = {"5m", "5m"}; }) == "timeframes.coarser[1]:1: '5m' is listed twice");
-  CHECK(wrong_definition([](D& d) { d.timeframes = {"1w"}; }) ==
-        "timeframes.coarser[0]:1: '1w' is not a valid duration. Use a value such as 30s, 5m or 4h, up to 24h");
+  CHECK(wrong_definition([](D& d) { d.timeframes = {"2w"}; }) ==
+        "timeframes.coarser[0]:1: '2w' is not a valid duration. Use a value such as 30s, 5m or 4h, up to 24h");
   CHECK(wrong_definition([](D& d) { d.zone = "Europe/Osloo"; }).starts_with("timeframes.zone:1: "));
   CHECK(wrong_definition([](D& d) { d.parameters[0].value = ParameterValue::whole(101); }) ==
         "parameters.n.default:1: 101 is outside the range 1 to 100");
@@ -191,8 +191,8 @@ TEST_CASE("Mistakes of named indicators are told once, where they are defined") 
   };
   CHECK(named("emma(3)") == "indicators.fast:1: 'emma' is neither a function nor an indicator. Did you mean 'ema'?");
   CHECK(named("ema(close, $k)") == "indicators.fast:12: '$k' is not a parameter of this strategy");
-  CHECK(named("close + 1") == "indicators.fast:1: expected an indicator, such as ema(close, 20)");
-  CHECK(named("abs(close)") == "indicators.fast:1: expected an indicator, such as ema(close, 20)");
+  CHECK(named("close > 1") == "indicators.fast:1: expected a number, but 'close > 1' is a condition");
+  CHECK(named("abs(fast)") == "indicators.fast:5: 'fast' must be defined above the indicator that uses it");
   CHECK(named("ema(3)[1]") ==
         "indicators.fast:8: an indicator definition cannot have a lookback. Add it where you use the indicator: fast[1]");
   CHECK(named("ema(3)@2h") == "indicators.fast:7: '2h' is not listed under timeframes. Did you mean '1h'?");

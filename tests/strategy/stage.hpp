@@ -35,9 +35,9 @@ inline std::vector<StrategyBinding> bound(const StrategyDefinition& definition) 
   return bindings;
 }
 
-inline Strategy started(const StrategyDefinition& definition) {
+inline Strategy started(const StrategyDefinition& definition, const StrategyExtensions& extensions = {}) {
   Strategy strategy(definition.strategy);
-  strategy.adopt(strategy.adoption_of(*strategy::compile(definition), bound(definition)));
+  strategy.adopt(strategy.adoption_of(*strategy::compile(definition, extensions), bound(definition)));
   return strategy;
 }
 
@@ -76,9 +76,9 @@ inline std::string over(const StrategyDefinition& definition, const std::vector<
 }
 
 // "rules.main.long:9: 'fsat' is not known. Did you mean 'fast'?", one a line; empty where it compiles.
-inline std::string mistakes_in(const StrategyDefinition& definition) {
+inline std::string mistakes_in(const StrategyDefinition& definition, const StrategyExtensions& extensions = {}) {
   try {
-    strategy::compile(definition);
+    strategy::compile(definition, extensions);
     return {};
   } catch (const strategy::Mistakes& mistakes) {
     std::string lines;

@@ -6,6 +6,7 @@
 #include "node/config/scalar_place.hpp"
 #include "node/strategies/strategy_file.hpp"
 #include "tests/catch.hpp"
+#include "tests/temporary_directory.hpp"
 #include "tests/places.hpp"
 
 using namespace tally;
@@ -36,11 +37,12 @@ std::string with_long(const std::string& scalar) { return head + "rules:\n  main
 TEST_CASE("Every file of cfg/strategies compiles, and its defaults are those of the file") {
   int files = 0;
   for (const auto& found : std::filesystem::directory_iterator(TALLY_SOURCE_DIR "/cfg/strategies")) {
+    if (found.path().extension() != ".yaml") continue;
     CAPTURE(found.path().string());
     CHECK_NOTHROW(load_strategy_file(found.path().string()));
     ++files;
   }
-  CHECK(files == 3);
+  CHECK(files >= 7);
   const auto program =
       load_strategy_file(TALLY_SOURCE_DIR "/cfg/strategies/crossing.yaml", {{"fast", ParameterValue::whole(10)}});
   CHECK(program->definition.strategy.text() == "crossing");
@@ -142,4 +144,39 @@ TEST_CASE("A chosen parameter that is out of its bounds is told at the parameter
 TEST_CASE("A file that is not there is told like a mistake") {
   CHECK_THROWS_WITH(load_strategy_file("/nowhere/s.yaml"),
                     "/nowhere/s.yaml:1:1: cannot be read. Check that the file exists and is readable");
+}
+
+TEST_CASE("A calendar is read from keys or files, and its mistakes name the cause") {
+  const TemporaryDirectory directory;
+  std::ofstream(directory.path() / "hours.csv") << "market,weekday,start,end,state\nX,monday,04:00:00,09:30:00,premarket\n"
+                                                   "X,monday,09:30:00,12:00:00,market\nX,monday,13:00:00,16:00:00,market\n"
+                                                   "Y,sunday,00:00:00,1.00:00:00,market\n";
+  std::ofstream(directory.path() / "days.csv") << "market,date,kind,local_time\nX,2024-01-01,holiday,\n"
+                                                  "X,2024-01-08,early_close,13:00:00\n";
+  const auto hours = [&](const std::string& calendar) -> std::string {
+    try {
+      const auto program = load_strategy(head + rules + "calendar: " + calendar, (directory.path() / "s.yaml").string());
+      std::string text;
+      for (const StrategyHours& one : program->extensions.calendar)
+        text += one.day + ' ' + std::to_string(one.open) + '-' + std::to_string(one.close) + ' ';
+      return text;
+    } catch (const StrategyFileError& error) {
+      return error.found.at(0).problem;
+    }
+  };
+  CHECK(hours("{open: 09:30, close: '16:00', days: [friday]}") == "friday 570-960 ");
+  CHECK(hours("{sessions: hours.csv, holidays: days.csv, market: X}") == "monday 570-960 2024-01-01 0-0 2024-01-08 570-780 ");
+  CHECK(hours("{sessions: hours.csv, market: Y}") == "sunday 0-1440 ");
+  CHECK(hours("{sessions: hours.csv}").ends_with("lists several markets. Choose one with calendar.market"));
+  CHECK(hours("{open: 17:00, close: 16:00}").starts_with("'close' must be later than 'open'"));
+  CHECK(hours("{days: [mon]}") == "'mon' is not a weekday. Use monday to sunday");
+}
+
+TEST_CASE("A mistake in exits or a program is reported with its place") {
+  CHECK(told(head + "rules: {'*': {long: close > 1, exits: {trail: 3}}}\n") ==
+        "s:4:47: trail must be a fraction above 0 and at most 1, such as 0.03 for 3 %");
+  CHECK(told(head + rules + "exits: {stpo: 0.1}\n") == "s:5:9: 'stpo' is not a known key. Did you mean 'stop'?");
+  CHECK(told(head + rules + "program: {run: [x], files: [], lookback: 1}\n") ==
+        "s:4:1: a strategy has either rules or a program. Remove one of them");
+  CHECK(told(head + "program: {run: [x], files: [none.py], lookback: 1}\n").starts_with("s:4:28: cannot read the program's"));
 }

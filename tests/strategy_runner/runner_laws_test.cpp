@@ -100,10 +100,11 @@ struct Log {
 };
 
 struct Stage {
-  explicit Stage(std::uint64_t seed) : log(seed), tape(std::make_shared<FailingTape>([this] { return log.fails(); })) {
+  explicit Stage(std::uint64_t seed, const std::string& text = crossing)
+      : log(seed), tape(std::make_shared<FailingTape>([this] { return log.fails(); })) {
     spdlog::set_level(spdlog::level::critical);  // what fails here fails on purpose, some hundred times
     file = (directory.path() / "crossing.yaml").string();
-    std::ofstream(file) << crossing;
+    std::ofstream(file) << text;
   }
   std::unique_ptr<StrategyRunner> runner() {
     StrategyRunner::Ports ports{log.journal, account, tape, {}, [this] { return now; }, true};
@@ -145,13 +146,59 @@ std::vector<std::string> texts(const std::vector<StrategyIntent>& intents) {
   return all;
 }
 
+// A node whose log and tape work, and which is restarted on request.
+struct CalmStage : Stage {
+  explicit CalmStage(const std::string& text, const std::string& python = "") : Stage(1, text) {
+    log.trouble = false;
+    std::ofstream(directory.path() / "s.py") << python;
+    node = runner();
+    begin(*node);
+  }
+  void show(std::int64_t opened_minute, std::int64_t close) {
+    const Price price = Price::whole(close);
+    const Time opened{opened_minute * 60 * ns_per_s};
+    tape->show({traded, price, price, price, price, Quantity::whole(1), opened, opened + 60 * ns_per_s});
+    node->settle();
+  }
+  void restart(bool with_checkpoint) {
+    node.reset();
+    if (!with_checkpoint) log.journal->cache().write({}, std::vector<std::string>{"app/strategies/demo/venue/paper"});
+    node = runner();
+    node->settle();
+  }
+  // "minute:rule" of each intent, and the rule of each alert.
+  std::string story() {
+    const std::lock_guard lock(log.mutex);
+    std::string text;
+    for (const StrategyIntent& intent : log.facts<StrategyIntent>())
+      text += std::to_string(intent.anchor_closed_at.ns / (60 * ns_per_s)) + ':' + intent.rule + std::to_string(intent.direction.value) + ' ';
+    for (const AlertTriggered& alert : log.facts<AlertTriggered>()) text += std::string(alert.rule.text()) + ' ';
+    return text;
+  }
+  std::unique_ptr<StrategyRunner> node;
+};
+
+constexpr const char* python_strategy = R"(strategy: python
+universe: [main]
+timeframes: {anchor: 1m}
+program: {run: [python3, -m, tallystick, s.py], files: [s.py], lookback: 1}
+)";
+
+// It fails while the file "broken" exists, and its threshold is higher while "other" does.
+constexpr const char* python_code = R"(import os
+from tallystick import flat, long
+def decide(bars, parameters, state):
+    assert not os.path.exists("broken"), "on purpose"
+    return long(stop=0.1) if bars["main"].close[-1] > (15 if os.path.exists("other") else 10) else flat()
+)";
+
 }  // namespace
 
 TEST_CASE("However often log, tape and runner fail, every intent is recorded once, in order, with its signal beside it") {
   const auto bars = job::generate_bars(job::product_of("BTC-USD"), 7, 260).bars;
   for (std::uint64_t seed = 1; seed <= 12; ++seed) {
     CAPTURE(seed);
-    Stage stage(seed);
+    Stage stage(seed, crossing + std::string(seed % 2 == 0 ? "exits: {stop: 0.001, trail: 0.0015, bars: 6}\n" : ""));
     stage.now = bars.front().opened_at;  // nothing is late
     std::mt19937_64 random(seed);
     auto runner = stage.runner();
@@ -264,4 +311,67 @@ TEST_CASE("The kill switch can be thrown while the tape cannot be read, and hold
   CHECK_FALSE(runner->status().at(0).running);
   CHECK(stage.log.facts<StrategyIntent>().empty());
   CHECK(runner->status().at(0).counts.withheld_switched_off > 0);
+}
+
+TEST_CASE("A daily strategy runs on minute bars, across restarts, and its entry is not late after a weekend") {
+  CalmStage stage("strategy: d\nuniverse: [main]\ntimeframes: {anchor: 1d}\nrules: {main: {long: close > open, exit: low < 5}}\n");
+  const bool with_checkpoint = GENERATE(false, true);
+  stage.show(600, 10);
+  stage.restart(with_checkpoint);
+  stage.show(900, 11);
+  CHECK(stage.story().empty());
+  stage.node.reset();
+  stage.now = Time{3 * ns_per_day + 601 * 60 * ns_per_s};
+  stage.restart(with_checkpoint);
+  for (const auto& [minute, close] : {std::pair{600, 9}, {700, 4}, {1439, 8}}) stage.show(3 * 1440 + minute, close);
+  CHECK(stage.story() == "1440:long1 5760:exit0 ");
+  CHECK(stage.log.facts<SendSignal>().size() == 2);
+  CHECK(stage.node->status().at(0).other_bars == 0);
+}
+
+TEST_CASE("A split of the account's journal converts the stop, whether it is recorded before or after its first bar") {
+  const bool late = GENERATE(false, true), with_checkpoint = GENERATE(false, true);
+  CalmStage stage("strategy: s\nuniverse: [main]\ntimeframes: {anchor: 1m}\nrules: {main: {long: close > 150}}\n"
+                  "exits: {stop: 0.6}\n");
+  AccountFact split{FactKind::split, Time{60 * ns_per_s}, traded};
+  split.new_shares = 2, split.old_shares = 1;
+  stage.show(0, 200);
+  if (late) stage.show(1, 100);
+  stage.log.record({FactRecorded{{}, {}, 1, FactStatus::booked, split, {}}}, "test");
+  stage.show(2, 79);
+  stage.restart(with_checkpoint);
+  stage.show(3, 41);
+  stage.show(4, 40);
+  CHECK(stage.story() == "1:long1 5:stop0 ");
+}
+
+TEST_CASE("A program that fails raises one alert and no signal, and evaluates the waiting bars after its restart") {
+  CalmStage stage(python_strategy, python_code);
+  CHECK(stage.log.facts<StrategyVersionAdopted>().at(0).extensions->program->runtime.starts_with("python"));
+  stage.show(0, 20);
+  std::ofstream(stage.directory.path() / "broken").close();
+  stage.show(1, 1);
+  stage.node->settle();
+  CHECK(stage.story() == "1:program1 STRATEGY_FAILED ");
+  CHECK_THAT(stage.node->status().at(0).mistakes.at(0), ContainsSubstring("on purpose"));
+  std::filesystem::remove(stage.directory.path() / "broken");
+  const std::string recovered = "1:program1 2:program0 STRATEGY_FAILED STRATEGY_RECOVERED ";
+  for (int i = 0; i < 1'000 && stage.story() != recovered; ++i) std::this_thread::sleep_for(std::chrono::milliseconds(20));
+  CHECK(stage.story() == recovered);
+}
+
+TEST_CASE("A program that decides otherwise after a restart loses its entries, until its file changes") {
+  CalmStage stage(python_strategy, python_code);
+  stage.show(0, 12);
+  stage.show(1, 1);
+  std::ofstream(stage.directory.path() / "other").close();
+  stage.restart(GENERATE(false, true));
+  stage.show(2, 20);
+  CHECK(stage.story() == "1:program1 2:program0 STRATEGY_DIVERGED ");
+  CHECK_THAT(stage.log.facts<AlertTriggered>().at(0).text, ContainsSubstring("1970-01-01T00:01:00Z"));
+  std::ofstream(stage.directory.path() / "s.py", std::ios::app) << "# fixed\n";
+  stage.node->reload();
+  stage.show(3, 20);
+  CHECK(stage.story() == "1:program1 2:program0 4:program1 STRATEGY_DIVERGED ");
+  CHECK(stage.node->status().at(0).version == 2);
 }
