@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <string>
 
-#include "messages/decimal.hpp"
+#include "messages/multiplier.hpp"
 
 namespace tally {
 
@@ -41,7 +41,7 @@ struct Written {
   Written& operator-=(const Written& b) { return *this = *this - b; }
 };
 
-inline Written<Money> notional(const Written<Price>& price, const Written<Quantity>& quantity, std::int64_t multiplier) {
+inline Written<Money> notional(const Written<Price>& price, const Written<Quantity>& quantity, Multiplier multiplier) {
   return {notional(price.value, quantity.value, multiplier), price.decimals + quantity.decimals};
 }
 

@@ -39,8 +39,9 @@ constexpr std::int64_t money_per_quantity = Money::whole(1).units() / Quantity::
 
 }  // namespace
 
-std::string average_text(Money cost, Quantity position, std::int64_t multiplier) {
-  return shortest_text(nearest_double(Wide(cost.units()), Wide(position.units()) * multiplier * money_per_quantity));
+std::string average_text(Money cost, Quantity position, Multiplier multiplier) {
+  const Wide size = multiplier.is_whole() ? Wide(multiplier.whole) * money_per_quantity : Wide(multiplier.fraction.units());
+  return shortest_text(nearest_double(Wide(cost.units()), Wide(position.units()) * size));
 }
 
 std::string share_text(const FeeShare& share) {

@@ -3,7 +3,8 @@
 namespace tally {
 
 std::vector<LotFill> trades_of(const FillCorrected& correction, Quantity part) {
-  LotFill trade{part, {}, correction.multiplier, ExecutionId("correction:" + std::to_string(correction.number)), correction.at};
+  const ExecutionId execution("correction:" + std::to_string(correction.number));
+  LotFill trade{part, {}, multiplier_of(correction), execution, correction.at};
   std::vector<LotFill> trades;
   if (correction.price) {
     trade.price = *correction.price;

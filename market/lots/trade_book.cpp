@@ -1,5 +1,7 @@
 #include "market/lots/trade_book.hpp"
 
+#include <algorithm>
+
 #include "messages/assert.hpp"
 
 namespace tally {
@@ -12,8 +14,8 @@ void check_terms(const Rollup& total, const Trade& trade) {
                                                            ", but this trade is in " + trade.currency);
   if (trade.multiplier != total.multiplier)
     throw TradeRefused(TradeRefusal::multiplier_changed, trade.key.symbol + " was previously traded with multiplier " +
-                                                             std::to_string(total.multiplier) + ", but this trade has " +
-                                                             std::to_string(trade.multiplier));
+                                                             total.multiplier.text() + ", but this trade has " +
+                                                             trade.multiplier.text());
 }
 
 void count(Rollup& total, Money realized) {
@@ -40,7 +42,7 @@ void TradeBook::close(const Trade& trade, const LotFill& fill) {
                                 {opening.fee, part, opening.whole}, {trade.fee.value, part, trade.quantity.value}});
     booked_.closed += quantity;
     booked_.realized += realized;
-    total_.cost -= notional(opened, {match.quantity, quantity.decimals}, trade.multiplier);
+    total_.cost -= {match.cost, opened.decimals + quantity.decimals};
     count(total_, match.realized);
     left -= part;
     left_decimals = std::max(left_decimals, quantity.decimals);
@@ -53,7 +55,7 @@ void TradeBook::close(const Trade& trade, const LotFill& fill) {
 Booked& TradeBook::book(const Trade& trade, std::uint64_t number) {
   TALLY_ASSERT(trade.quantity.value > Quantity{});
   const Written<Quantity> signed_quantity = trade.side == Side::buy ? trade.quantity : -trade.quantity;
-  const LotFill fill{signed_quantity.value, trade.price.value, trade.multiplier, trade.id, trade.at};
+  const LotFill fill{signed_quantity.value, trade.price.value, trade.multiplier, trade.id, trade.at, trade.cost};
   booked_.segments.clear();
   booked_.closed = {};
   booked_.realized = {};
@@ -63,9 +65,9 @@ Booked& TradeBook::book(const Trade& trade, std::uint64_t number) {
   TALLY_ASSERT(realized == booked_.realized.value);
   while (openings_.size() > lots_.size() - (opens ? 1 : 0)) openings_.pop_front();
   if (opens) {
-    const Written<Quantity> opened = trade.side == Side::buy ? booked_.opened : -booked_.opened;
-    openings_.push_back({number, trade.fee.value, trade.quantity.value, opened.decimals, trade.price.decimals});
-    total_.cost += notional(trade.price, opened, trade.multiplier);
+    const int decimals = booked_.opened.decimals;
+    openings_.push_back({number, trade.fee.value, trade.quantity.value, decimals, trade.price.decimals});
+    total_.cost += {cost_basis(lots_.back(), trade.multiplier), trade.price.decimals + decimals};
   }
   if (total_.trades++ == 0) {
     total_.currency = trade.currency;
@@ -78,6 +80,34 @@ Booked& TradeBook::book(const Trade& trade, std::uint64_t number) {
   booked_.flip = opens && !booked_.segments.empty();
   booked_.after = &total_;
   return booked_;
+}
+
+void TradeBook::restate(Restatement change, std::uint64_t& number) {
+  if (total_.trades == 0) {
+    total_.currency = change.currency;
+    total_.multiplier = change.multiplier;
+  }
+  std::deque<Opening> openings;
+  auto next = lots_.begin();
+  for (const Lot& lot : change.lots) {
+    const auto known = std::ranges::find(next, lots_.end(), lot.execution, &Lot::execution);
+    if (known == lots_.end()) {
+      openings.push_back({++number, {}, abs(lot.quantity), 0, 0});
+      continue;
+    }
+    Opening& opening = openings.emplace_back(openings_[static_cast<std::size_t>(known - lots_.begin())]);
+    opening.whole = std::max(prorated(opening.whole, change.new_shares, change.old_shares), abs(lot.quantity));
+    next = known + 1;
+  }
+  openings_ = std::move(openings);
+  lots_ = std::move(change.lots);
+  Price& last = total_.last_price.value;
+  const Int128 converted = prorated_units(last.units(), change.old_shares.units(), change.new_shares.units());
+  if (converted != static_cast<std::int64_t>(converted)) decimal_text::overflow("a price after a split");
+  last = total_.trades == 0 && !lots_.empty() ? lots_.back().price : Price::from_units(static_cast<std::int64_t>(converted));
+  total_.realized.value += change.realized;
+  total_.position.value = position_of(lots_);
+  total_.cost.value = cost_basis(lots_, total_.multiplier);
 }
 
 void TradeBook::list_open(const BookKey& key, std::map<std::uint64_t, OpenLot>& open) const {
@@ -101,6 +131,12 @@ std::optional<Booked> TradeBooks::book(const Trade& trade) {
     case FillMemory::Seen::first: break;
   }
   return std::move(named.book.book(trade, ++trades_));
+}
+
+const TradeBook& TradeBooks::at(const BookKey& key) const {
+  static const TradeBook empty;
+  const auto found = books_.find(key);
+  return found == books_.end() ? empty : found->second.book;
 }
 
 std::vector<std::pair<BookKey, Rollup>> TradeBooks::rollups() const {

@@ -40,7 +40,8 @@ struct Trade {
   Written<Price> price;
   Written<Money> fee;          // > 0 is a cost, < 0 a rebate
   std::string currency;
-  std::int64_t multiplier = 1;
+  Multiplier multiplier = 1;
+  std::optional<Money> cost{};  // the amount paid (< 0: received), if it is not price x quantity x multiplier
 };
 
 // fee x part / whole.
@@ -63,7 +64,7 @@ struct Segment {
 // One book's totals.
 struct Rollup {
   std::string currency;
-  std::int64_t multiplier = 1;
+  Multiplier multiplier = 1;
   std::uint64_t trades = 0;
   std::uint64_t matches = 0;
   std::uint64_t winning = 0;   // matches that realized more than zero, before fees
@@ -106,12 +107,26 @@ struct TradeRefused : std::runtime_error {
   TradeRefusal reason;
 };
 
+// A book's lots after a change that is not a trade (conversion.hpp).
+struct Restatement {
+  Lots lots;
+  Money realized;
+  Multiplier multiplier = 1;  // with `currency`, the terms of a book that has no trades yet
+  std::string currency{};
+  Quantity new_shares = Quantity::whole(1);  // the ratio of a split
+  Quantity old_shares = Quantity::whole(1);
+};
+
 // One book, of trades that are told once. Whoever may hear of a trade twice, or of books by their names, has TradeBooks.
 class TradeBook {
  public:
   // Reads of the trade what is in numbers. What it did stays until the next one. `number`: of the trade, counted over all books.
   Booked& book(const Trade& trade, std::uint64_t number);
 
+  // Replaces the lots. `number` counts trades over all books, and is incremented for each lot that is new to this book.
+  void restate(Restatement change, std::uint64_t& number);
+
+  const Lots& lots() const { return lots_; }
   const Rollup& total() const { return total_; }
   // Adds what is open by the number of the trade that opened it.
   void list_open(const BookKey& key, std::map<std::uint64_t, OpenLot>& open) const;
@@ -139,6 +154,10 @@ class TradeBooks {
   // Books one trade; nothing where it is a repeat. Throws TradeRefused, after which nothing has changed, and
   // DecimalError where a number gets too large, after which these books are of no use.
   std::optional<Booked> book(const Trade& trade);
+
+  // An empty book if `key` has none.
+  const TradeBook& at(const BookKey& key) const;
+  void restate(const BookKey& key, Restatement change) { books_[key].book.restate(std::move(change), trades_); }
 
   // By key. A book that went flat stays, with its totals.
   std::vector<std::pair<BookKey, Rollup>> rollups() const;

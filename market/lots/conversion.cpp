@@ -1,0 +1,198 @@
+#include "market/lots/conversion.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace tally {
+namespace {
+
+Quantity times_count(Quantity quantity, std::int64_t count) {
+  return Quantity::from_units(prorated_units(quantity.units(), count, 1));
+}
+
+Money cash_before_fee(const ConvertedRow& row) { return row.cash + row.residual + row.fee; }
+
+void trade_for_cash(Lots& lots, const PositionsConverted& event, const ConvertedRow& row, Multiplier multiplier,
+                    LotConversion& result) {
+  const LotFill fill{row.after - row.before,     event.price,        multiplier,
+                     fact_execution(event.fact), event.effective_at, -cash_before_fee(row)};
+  result.matches = matches_of(lots, fill);
+  result.realized = fill.quantity == Quantity{} ? cash_before_fee(row) : take(lots, fill);
+}
+
+// Converts lots by the event's ratio and settles the difference to `position` with the row's cash. The fraction is traded in
+// units of 1/old_shares of a share, in which every quantity is exact.
+void split_and_settle(Lots& lots, const PositionsConverted& event, const ConvertedRow& row, Quantity position,
+                      Multiplier multiplier, LotConversion& result) {
+  const Quantity exact = times_count(position_of(lots), event.new_shares);
+  rescale_lots(lots, exact, multiplier);
+  const Quantity fraction = times_count(position, event.old_shares) - exact;
+  if (fraction == Quantity{}) {
+    result.realized += cash_before_fee(row);
+  } else {
+    const LotFill fill{fraction, {}, multiplier, fact_execution(event.fact), event.effective_at, -cash_before_fee(row)};
+    result.matches = matches_of(lots, fill);
+    result.realized += take(lots, fill);
+  }
+  rescale_lots(lots, position, multiplier);
+  for (TradeMatch& match : result.matches) {
+    match.quantity = Quantity::from_units(prorated_units(match.quantity.units(), 1, event.old_shares));
+    Lot closed{match.quantity, {}, {}, {}};
+    set_cost_basis(closed, match.cost, multiplier);
+    match.opened = closed.price;
+    match.closed = event.price;
+  }
+  std::erase_if(result.matches, [](const TradeMatch& match) { return match.quantity == Quantity{}; });
+}
+
+// A split that is booked late does not apply to shares that were traded since. Then a whole share or more differs from the
+// ratio, and the row's cash is too small to have paid for it.
+bool has_later_trades(const PositionsConverted& event, const ConvertedRow& row, Multiplier multiplier) {
+  const Quantity exact = Quantity::from_units(prorated_units(row.before.units(), event.new_shares, event.old_shares));
+  const Quantity difference = abs(row.after - exact);
+  const Money cash = abs(cash_before_fee(row));
+  return difference >= Quantity::whole(1) && notional(event.price, difference, multiplier) > cash + cash;
+}
+
+// The older lots take the whole change. If none is left, it is a trade for the row's cash.
+void split_older_lots(Lots& lots, const PositionsConverted& event, const ConvertedRow& row, Multiplier multiplier,
+                      LotConversion& result) {
+  const auto later = std::ranges::find_if(lots, [&](const Lot& lot) { return lot.opened_at >= event.effective_at; });
+  Lots older(lots.begin(), later);
+  const Quantity change = row.after - row.before, position = position_of(older) + change;
+  if (change == Quantity{}) {
+    result.realized = cash_before_fee(row);
+  } else if (sign(position) * sign(position_of(older)) > 0) {
+    rescale_lots(older, position, multiplier);
+    older.insert(older.end(), later, lots.end());
+    lots = std::move(older);
+    result.realized = cash_before_fee(row);
+  } else {
+    trade_for_cash(lots, event, row, multiplier, result);
+  }
+}
+
+// Moves a share of each lot's cost basis to a copy of the lot.
+Lots detach_cost(Lots& lots, Ratio share, Multiplier multiplier, Multiplier delivered_multiplier) {
+  Lots detached = lots;
+  for (std::size_t i = 0; i < lots.size(); ++i) {
+    const Money cost = cost_basis(lots[i], multiplier);
+    const Money moved = prorated(cost, share, Ratio::whole(1));
+    set_cost_basis(lots[i], cost - moved, multiplier);
+    set_cost_basis(detached[i], moved, delivered_multiplier);
+  }
+  return detached;
+}
+
+// The premium of the exercised contracts becomes part of the cost basis of the shares.
+void exercise_lots(Lots& lots, const PositionsConverted& event, const ConvertedRow& row, Multiplier multiplier,
+                   Multiplier delivered_multiplier, LotConversion& result) {
+  const Money cost = cost_basis(remove_lots(lots, row.before - row.after, multiplier), multiplier) - cash_before_fee(row);
+  if (row.delivered == Quantity{})
+    result.realized = -cost;
+  else
+    take(result.delivered,
+         {row.delivered, event.price, delivered_multiplier, fact_execution(event.fact), event.effective_at, cost});
+}
+
+// Lots that were held at the ex-date take their share, down to a cost basis of zero.
+Money return_capital(Lots& lots, Time ex_date, const CashRow& row, Multiplier multiplier) {
+  Money left = row.amount();
+  Quantity entitled = row.position;
+  Money realized;
+  for (Lot& lot : lots) {
+    if (lot.opened_at > ex_date || sign(lot.quantity) != sign(entitled)) continue;
+    const Quantity part = abs(lot.quantity) < abs(entitled) ? lot.quantity : entitled;
+    const Money share = prorated(left, part, entitled);
+    const Money cost = cost_basis(lot, multiplier) - share;
+    const bool exhausted = sign(cost) == -sign(lot.quantity);
+    set_cost_basis(lot, exhausted ? Money{} : cost, multiplier);
+    if (exhausted) realized -= cost;
+    left -= share;
+    entitled -= part;
+  }
+  return realized + left;
+}
+
+// The payment corrects the cost of a fraction that the split added, or else the proceeds of a fraction that it removed.
+Money reprice_fraction(Lots& lots, Time split_at, Money amount, Multiplier multiplier) {
+  const auto fraction = std::ranges::find_if(
+      lots, [&](const Lot& lot) { return lot.opened_at == split_at && lot.execution.text().starts_with("fact:"); });
+  if (fraction == lots.end()) return amount;
+  set_cost_basis(*fraction, cost_basis(*fraction, multiplier) - amount, multiplier);
+  return {};
+}
+
+}  // namespace
+
+ExecutionId fact_execution(std::uint64_t fact) { return ExecutionId("fact:" + std::to_string(fact)); }
+
+void rescale_lots(Lots& lots, Quantity position, Multiplier multiplier) {
+  const Quantity before = position_of(lots);
+  if (before == position) return;
+  Lots scaled;
+  Quantity seen, given;
+  Money cost;  // includes that of preceding lots that were rounded to nothing
+  for (Lot lot : lots) {
+    cost += cost_basis(lot, multiplier);
+    seen += lot.quantity;
+    lot.quantity = prorated(position, seen, before) - given;
+    if (lot.quantity == Quantity{}) continue;
+    given += lot.quantity;
+    set_cost_basis(lot, std::exchange(cost, {}), multiplier);
+    scaled.push_back(lot);
+  }
+  if (cost != Money{} && !scaled.empty()) set_cost_basis(scaled.back(), cost_basis(scaled.back(), multiplier) + cost, multiplier);
+  lots = std::move(scaled);
+}
+
+Lots remove_lots(Lots& lots, Quantity quantity, Multiplier multiplier) {
+  const LotFill fill{-quantity, {}, multiplier, {}, {}};
+  Lots removed;
+  for (const TradeMatch& match : matches_of(lots, fill)) {
+    removed.push_back({match.quantity, match.opened, match.opening, match.opened_at});
+    set_cost_basis(removed.back(), match.cost, multiplier);
+  }
+  take(lots, {-position_of(removed), {}, multiplier, {}, {}});
+  return removed;
+}
+
+LotConversion convert_lots(Lots& lots, const PositionsConverted& event, const ConvertedRow& row, Multiplier multiplier,
+                           Multiplier delivered_multiplier) {
+  LotConversion result;
+  if (event.kind == FactKind::broker_fee) {
+    trade_for_cash(lots, event, row, multiplier, result);
+  } else if (event.kind == FactKind::split && has_later_trades(event, row, multiplier)) {
+    split_older_lots(lots, event, row, multiplier, result);
+  } else if (event.kind == FactKind::split) {
+    split_and_settle(lots, event, row, row.after, multiplier, result);
+  } else if (event.kind == FactKind::share_exchange || event.kind == FactKind::spin_off) {
+    const bool exchange = event.kind == FactKind::share_exchange;
+    result.delivered = detach_cost(lots, exchange ? Ratio::whole(1) : event.cost_share, multiplier, delivered_multiplier);
+    if (exchange) lots.clear();
+    split_and_settle(result.delivered, event, row, row.delivered, delivered_multiplier, result);
+  } else if (event.kind == FactKind::exercise || event.kind == FactKind::assignment) {
+    exercise_lots(lots, event, row, multiplier, delivered_multiplier, result);
+  }
+  return result;
+}
+
+Money receive_lots(Lots& lots, const Lots& delivered, Multiplier multiplier) {
+  Money realized;
+  for (const Lot& lot : delivered)
+    realized += take(lots, {lot.quantity, lot.price, multiplier, lot.execution, lot.opened_at, cost_basis(lot, multiplier)});
+  return realized;
+}
+
+Money adjust_cost_basis(Lots& lots, const CashAttributed& event, const CashRow& row, Multiplier multiplier) {
+  if (row.amount() == Money{}) return {};
+  if (event.kind == FactKind::return_of_capital) return return_capital(lots, event.effective_at, row, multiplier);
+  if (event.kind == FactKind::cash_in_lieu) return reprice_fraction(lots, event.effective_at, row.amount(), multiplier);
+  return {};
+}
+
+LotFill settlement_fill(const PositionsSettled& event, const SettledRow& row) {
+  return {row.quantity, event.price, multiplier_of(event), fact_execution(event.fact), event.effective_at};
+}
+
+}  // namespace tally

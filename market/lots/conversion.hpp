@@ -1,0 +1,41 @@
+// Changes of FIFO lots that are not trades: splits, deliveries, returns of capital and settlements.
+//
+// Every function conserves money: cost basis after + cost basis delivered == cost basis before - cash received + realized P&L.
+// A converted lot keeps its execution id and its open date. A lot that a fact opens has the execution id "fact:NUMBER".
+#pragma once
+
+#include "market/lots/lots.hpp"
+#include "messages/accounting.hpp"
+
+namespace tally {
+
+struct LotConversion {
+  Lots delivered;                   // for the row's receiver, which books them with receive_lots
+  std::vector<TradeMatch> matches;  // the fraction of a share that was paid in cash, in new shares
+  Money realized;                   // before fees. It belongs to the subscription that gets the row's cash
+};
+
+// Applies one row of a split, share exchange, spin-off, exercise, assignment or fee in a third asset to lots whose position
+// is `row.before`. Afterwards their position is `row.after`, and that of the delivered lots is `row.delivered`.
+LotConversion convert_lots(Lots& lots, const PositionsConverted& event, const ConvertedRow& row, Multiplier multiplier,
+                           Multiplier delivered_multiplier = 1);
+
+// Adds delivered lots. Returns the realized P&L, which is zero unless they close lots of the opposite side.
+Money receive_lots(Lots& lots, const Lots& delivered, Multiplier multiplier);
+
+// Applies one row of a return of capital or of a later payment in lieu of a fraction, and returns the realized P&L: the part of
+// row.amount() that did not reduce a cost basis. For any other kind it changes nothing and returns zero.
+Money adjust_cost_basis(Lots& lots, const CashAttributed& event, const CashRow& row, Multiplier multiplier);
+
+// The fill that closes the row's position.
+LotFill settlement_fill(const PositionsSettled& event, const SettledRow& row);
+
+// Changes the quantities in proportion, so that they add up to `position`, which is not zero. Costs are unchanged.
+void rescale_lots(Lots& lots, Quantity position, Multiplier multiplier);
+
+// Removes `quantity` (signed as the lots) from the oldest lots, and returns it with its cost basis. No P&L is realized.
+Lots remove_lots(Lots& lots, Quantity quantity, Multiplier multiplier);
+
+ExecutionId fact_execution(std::uint64_t fact);
+
+}  // namespace tally
