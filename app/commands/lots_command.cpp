@@ -61,6 +61,8 @@ void lots(const CommandLine& line, const LotsAsked& asked) {
     rollup.push_back(rollup_json(key, total));
   }
   json::array unread(report.unread_columns.begin(), report.unread_columns.end());
+  json::object other_fees;
+  for (const auto& [asset, amount] : report.other_fees) other_fees[asset] = amount.text();
   print(line,
         json::object{{"list", report.list},
                      {"trades", report.trades},
@@ -68,6 +70,7 @@ void lots(const CommandLine& line, const LotsAsked& asked) {
                      {"matches", report.matches},
                      {"open_lots", report.open_lots},
                      {"unread_columns", std::move(unread)},
+                     {"other_fees", std::move(other_fees)},
                      {"rollup", std::move(rollup)}},
         table);
   if (line.json) return;
@@ -75,6 +78,8 @@ void lots(const CommandLine& line, const LotsAsked& asked) {
             << noun_count(report.matches, "match", "matches") << ", " << noun_count(report.open_lots, "open lot")
             << ". Files written to " << asked.out << '\n';
   for (const std::string& column : report.unread_columns) std::cout << "column '" << column << "' was ignored\n";
+  for (const auto& [asset, amount] : report.other_fees)
+    std::cout << "Fees of " << amount.text() << ' ' << asset << " are in a third asset and are not included above.\n";
 }
 
 }  // namespace
@@ -83,7 +88,8 @@ void add_lots_command(Command app, CommandLine& line) {
   Command command =
       app.add_subcommand("lots", "Match fills into FIFO lots and write the matches, open lots and totals as CSV files");
   const auto asked = std::make_shared<LotsAsked>();
-  command.add_option("--fills", asked->fills, "CSV file of fills (plain or gzip). See docs/reference/lots.md for the columns")
+  command.add_option("--fills", asked->fills,
+                     "CSV file of fills, or a statement of Interactive Brokers, Coinbase or Binance. See docs/reference/lots.md")
       .required();
   command.add_option("--out", asked->out, "Output directory for matches.csv, after_each_trade.csv, open_lots.csv and rollup.csv")
       .required();

@@ -3,6 +3,7 @@
 #include "files/csv_text.hpp"
 #include "files/lots/fill_file.hpp"
 #include "files/lots/fraction_text.hpp"
+#include "files/lots/statement_books.hpp"
 #include "files/staged_file.hpp"
 #include "files/time_text.hpp"
 
@@ -76,44 +77,84 @@ std::optional<Booked> book(TradeBooks& books, const FillFile& file, const Trade&
   }
 }
 
+// The four output files. Nothing appears in the directory before commit().
+class BookFileSet {
+ public:
+  BookFileSet(const std::filesystem::path& directory, const Cells& owner_columns, std::function<Cells(const BookKey&)> owner_cells)
+      : owner_cells_(std::move(owner_cells)),
+        matches_(directory / "matches.csv"),
+        after_(directory / "after_each_trade.csv"),
+        open_lots_(directory / "open_lots.csv"),
+        rollup_(directory / "rollup.csv") {
+    write(matches_, owner_columns, matches_head);
+    write(after_, owner_columns, after_head);
+    write(open_lots_, owner_columns, open_head);
+    write(rollup_, owner_columns, rollup_head);
+  }
+
+  void add(const Trade& trade, const std::optional<Booked>& booked, BookFilesReport& report) {
+    if (!booked) {
+      ++report.repeats;
+      return;
+    }
+    ++report.trades;
+    report.matches += booked->segments.size();
+    const Cells owner = owner_cells_(trade.key);
+    for (const Segment& segment : booked->segments) write(matches_, owner, match_cells(trade, segment));
+    write(after_, owner, after_cells(trade, *booked));
+  }
+
+  void commit(const TradeBooks& books, BookFilesReport& report) {
+    for (const OpenLot& open : books.open_lots()) {
+      ++report.open_lots;
+      write(open_lots_, owner_cells_(open.key), open_cells(open));
+    }
+    report.rollups = books.rollups();
+    for (const auto& [key, total] : report.rollups) write(rollup_, owner_cells_(key), rollup_cells(report.list, key, total));
+    for (StagedFile* whole : {&matches_, &after_, &open_lots_, &rollup_}) whole->finish();
+    for (StagedFile* whole : {&matches_, &after_, &open_lots_, &rollup_}) whole->commit();
+  }
+
+ private:
+  std::function<Cells(const BookKey&)> owner_cells_;
+  StagedFile matches_, after_, open_lots_, rollup_;
+};
+
+void write_statement_books(BrokerStatement& statement, const std::filesystem::path& file, const std::filesystem::path& directory,
+                           bool negative_prices, BookFilesReport& report) {
+  bool by_account = false;
+  for (const ImportedTrade& imported : statement.trades) {
+    if (const auto why = impossible_trade(imported.trade, negative_prices))
+      throw InputError(InputProblem::out_of_range, file.string(), imported.line, *why);
+    by_account |= !imported.trade.key.account.empty();
+    if (!imported.fee_asset.empty()) report.other_fees[imported.fee_asset] += imported.asset_fee;
+  }
+  std::filesystem::create_directories(directory);
+  BookFileSet files(directory, by_account ? Cells{"account_id"} : Cells{},
+                    [&](const BookKey& key) { return by_account ? Cells{key.account} : Cells{}; });
+  TradeBooks books;
+  book_statement(statement, file.string(), books, [&](const Trade& trade) { files.add(trade, books.book(trade), report); });
+  files.commit(books, report);
+}
+
 }  // namespace
 
 BookFilesReport write_book_files(const std::filesystem::path& fills, const std::filesystem::path& directory, bool negative_prices,
                                  const TableOptions& words) {
-  FillFile file(fills, negative_prices, words);
-  std::filesystem::create_directories(directory);
-  StagedFile matches(directory / "matches.csv"), after(directory / "after_each_trade.csv");
-  StagedFile open_lots(directory / "open_lots.csv"), rollup(directory / "rollup.csv");
-  write(matches, file.owner_columns(), matches_head);
-  write(after, file.owner_columns(), after_head);
-  write(open_lots, file.owner_columns(), open_head);
-  write(rollup, file.owner_columns(), rollup_head);
-
   BookFilesReport report;
   report.list = list_of(fills);
+  if (auto statement = read_broker_statement(fills, words)) {
+    write_statement_books(*statement, fills, directory, negative_prices, report);
+    report_notes(*statement, fills, words);
+    return report;
+  }
+  FillFile file(fills, negative_prices, words);
   report.unread_columns = file.unread_columns();
+  std::filesystem::create_directories(directory);
+  BookFileSet files(directory, file.owner_columns(), [&](const BookKey& key) { return file.owner_cells(key); });
   TradeBooks books;
-  for (Trade trade; file.next(trade);) {
-    const std::optional<Booked> booked = book(books, file, trade);
-    if (!booked) {
-      ++report.repeats;
-      continue;
-    }
-    ++report.trades;
-    report.matches += booked->segments.size();
-    const Cells owner = file.owner_cells(trade.key);
-    for (const Segment& segment : booked->segments) write(matches, owner, match_cells(trade, segment));
-    write(after, owner, after_cells(trade, *booked));
-  }
-  for (const OpenLot& open : books.open_lots()) {
-    ++report.open_lots;
-    write(open_lots, file.owner_cells(open.key), open_cells(open));
-  }
-  report.rollups = books.rollups();
-  for (const auto& [key, total] : report.rollups) write(rollup, file.owner_cells(key), rollup_cells(report.list, key, total));
-
-  for (StagedFile* whole : {&matches, &after, &open_lots, &rollup}) whole->finish();
-  for (StagedFile* whole : {&matches, &after, &open_lots, &rollup}) whole->commit();
+  for (Trade trade; file.next(trade);) files.add(trade, book(books, file, trade), report);
+  files.commit(books, report);
   return report;
 }
 

@@ -25,10 +25,12 @@ struct BookFilesReport {
   std::uint64_t open_lots = 0;
   std::vector<std::string> unread_columns;
   std::vector<std::pair<BookKey, Rollup>> rollups;
+  std::map<std::string, Money> other_fees{};  // by asset: fees that are not in the books, because they are in a third asset
 };
 
 // Reads `fills` once, writing as it goes; memory is that of the open lots and of seven days of fill ids. The four files
 // appear in `directory`, which is made where it is missing, when all are whole: a failure leaves none and changes none.
+// A broker's statement (files/statements/) is read into memory instead.
 // Throws InputError and std::system_error.
 BookFilesReport write_book_files(const std::filesystem::path& fills, const std::filesystem::path& directory,
                                  bool negative_prices = false, const TableOptions& words = {});

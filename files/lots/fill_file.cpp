@@ -9,23 +9,54 @@
 namespace tally {
 namespace {
 
-std::int64_t whole_number(const TableFile& rows, std::size_t column) {
+Multiplier multiplier_cell(const TableFile& rows, std::size_t column) {
   const Quantity value = rows.number<Quantity>(column).value;
   constexpr Int128 one = Quantity::whole(1).units();
-  if (value < Quantity::whole(1) || value > Quantity::whole(std::numeric_limits<std::int64_t>::max()) || value.units() % one != 0)
-    rows.fail(InputProblem::out_of_range, rows.header()[column] + " must be a positive integer");
-  return static_cast<std::int64_t>(value.units() / one);
+  const bool whole = value.units() % one == 0;
+  if (value <= Quantity{} || (whole ? value.units() / one : value.units()) > std::numeric_limits<std::int64_t>::max())
+    rows.fail(InputProblem::out_of_range, rows.header()[column] + " must be a positive number");
+  if (whole) return static_cast<std::int64_t>(value.units() / one);
+  return Multiplier::of(Ratio::from_units(static_cast<std::int64_t>(value.units())));
+}
+
+std::size_t mapped_column(const TableFile& rows, const std::string& name) {
+  try {
+    return rows.required_column(name);
+  } catch (const InputError& missing) {
+    rows.fail(missing.problem, missing.cause + ". If it has another name, pass --columns " + name + "=NAME");
+  }
+}
+
+std::optional<std::string> trade_refusal(const Trade& trade, bool negative_prices, Time now) {
+  if (trade.price.value < Price{} && !negative_prices) return "price is negative. Pass --negative-prices to allow this";
+  // A price of zero is allowed, because an option that expires is booked at it.
+  ProductDefined product;
+  set_multiplier(product, trade.multiplier);
+  product.negative_prices = true;
+  ExecutionReported report;
+  report.type = ExecutionType::trade;
+  report.last_quantity = trade.quantity.value;
+  report.last_price = trade.price.value;
+  report.fee = trade.fee.value;
+  if (const auto why = boundary::refusal(report, {{&product, 1}, now})) return why->text();
+  return std::nullopt;
 }
 
 }  // namespace
+
+std::optional<std::string> impossible_trade(const Trade& trade, bool negative_prices) {
+  const Time now = wall_time();
+  if (boundary::is_future(trade.at, now)) return "the trade is in the future. Check the timestamp and its time zone";
+  return trade_refusal(trade, negative_prices, now);
+}
 
 FillFile::FillFile(const std::filesystem::path& file, bool negative_prices, const TableOptions& words)
     : rows_(file, fill_table, words),
       negative_prices_(negative_prices),
       machine_(wall_time()),
-      symbol_(rows_.required_column("symbol")),
-      quantity_(rows_.required_column("qty")),
-      price_(rows_.required_column("price")),
+      symbol_(mapped_column(rows_, "symbol")),
+      quantity_(mapped_column(rows_, "qty")),
+      price_(mapped_column(rows_, "price")),
       side_(rows_.column("side")),
       fee_(rows_.column("fee")),
       currency_(rows_.column("currency")),
@@ -35,11 +66,15 @@ FillFile::FillFile(const std::filesystem::path& file, bool negative_prices, cons
       fill_(rows_.column("fill_id")),
       account_(rows_.column("account_id")),
       strategy_(rows_.column("strategy_id")) {
-  rows_.require_time("ts_utc");
+  try {
+    rows_.require_time("ts_utc");
+  } catch (const InputError& missing) {
+    fail(missing.problem, missing.cause + ". If it has another name, pass --columns time=NAME");
+  }
   if (!trade_) trade_ = fill_;
   if (!fill_) fill_ = trade_;
   if (rows_.documented() && side_) {
-    for (const char* const name : {"fee", "currency"}) rows_.required_column(name);
+    for (const char* const name : {"fee", "currency"}) mapped_column(rows_, name);
     if (!trade_) fail(InputProblem::missing_column, "the file needs a 'trade_id' or 'fill_id' column");
     if (!multiplier_) rows_.also_say("multiplier 1 assumed");
     std::vector<std::size_t> book{symbol_};
@@ -83,26 +118,15 @@ bool FillFile::next(Trade& trade) {
   }
   if (trade.quantity.value <= Quantity{})
     fail(InputProblem::out_of_range, "qty must be positive. Use the side column for the direction");
-  if (trade.price.value < Price{} && !negative_prices_)
-    fail(InputProblem::out_of_range, "price is negative. Pass --negative-prices to allow this");
   judge(trade);
   return true;
 }
 
-// Its price was judged: zero is none of a market's, but an option that expires is booked at it.
 void FillFile::judge(const Trade& trade) const {
   if (boundary::is_future(trade.at, machine_))
     fail(InputProblem::no_time,
          "'" + std::string(rows_.cell(*rows_.time_column())) + "' is in the future. Check the timestamp and its time zone");
-  ProductDefined product;
-  product.multiplier = trade.multiplier;
-  product.negative_prices = true;
-  ExecutionReported report;
-  report.type = ExecutionType::trade;
-  report.last_quantity = trade.quantity.value;
-  report.last_price = trade.price.value;
-  report.fee = trade.fee.value;
-  if (const auto why = boundary::refusal(report, {{&product, 1}, machine_})) fail(InputProblem::out_of_range, why->text());
+  if (const auto why = trade_refusal(trade, negative_prices_, machine_)) fail(InputProblem::out_of_range, *why);
 }
 
 void FillFile::read_ids(Trade& trade) const {
@@ -129,7 +153,7 @@ void FillFile::read_documented(Trade& trade) const {
   trade.price = rows_.number<Price>(price_);
   trade.fee = rows_.number<Money>(*fee_);
   trade.currency = text(*currency_);
-  trade.multiplier = multiplier_ ? whole_number(rows_, *multiplier_) : 1;
+  trade.multiplier = multiplier_ ? multiplier_cell(rows_, *multiplier_) : 1;
 }
 
 std::vector<std::string> FillFile::owner_cells(const BookKey& key) const {

@@ -17,6 +17,9 @@
 
 namespace tally {
 
+// The reason why no market can have made this trade (market/boundary/possible.hpp), or nothing.
+std::optional<std::string> impossible_trade(const Trade& trade, bool negative_prices);
+
 class FillFile {
  public:
   // Throws InputError, as does next(). A price below zero is an error unless `negative_prices`, and so is what no market can have

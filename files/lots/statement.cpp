@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "files/statements/export_rows.hpp"
+
 namespace tally {
 namespace {
 
@@ -29,6 +31,16 @@ std::optional<Side> side_named(std::string_view word) {
   if (key.ends_with("sell") || is_one_of(key, "s sto stc sell* sold* sld* short* verkauf* vente* salg* slj* venta* vendita*"))
     return Side::sell;
   return std::nullopt;
+}
+
+std::string quote_currency_of(std::string_view pair) {
+  for (const std::string_view currency : quote_currencies)
+    if (pair.size() > currency.size() && pair.ends_with(currency)) return std::string(currency);
+  return {};
+}
+
+std::size_t quote_currency_rank(std::string_view asset) {
+  return place_among("TRY BRL JPY PLN USD USDT BUSD USDC FDUSD TUSD DAI EUR GBP AUD BTC ETH BNB", asset);
 }
 
 ExecutionId execution_id(std::string_view text) {
@@ -145,45 +157,44 @@ bool Statement::read(Trade& trade) {
 
 void Statement::read_money(Trade& trade) {
   trade.currency = currency_ ? std::string(rows_.cell(*currency_)) : currency_of(trade.key.symbol);
-  trade.fee = fee_ && !rows_.blank(*fee_) ? fee_in(trade.currency, trade) : Written<Money>{};
   trade.multiplier = multiplier_of(trade);
+  trade.fee = {};
+  if (fee_ && !rows_.blank(*fee_)) read_fee(trade);
 }
 
-// A fee in the coin that was bought is worth what that costs.
-Written<Money> Statement::fee_in(const std::string& currency, const Trade& trade) const {
+void Statement::read_fee(Trade& trade) const {
   const NumberText amount = rows_.amount(*fee_);
-  const std::string of(amount.unit.empty() && fee_currency_ ? rows_.cell(*fee_currency_) : amount.unit);
-  Written<Money> fee = Written<Money>::parse(amount.text);
-  if (!of.empty() && of != currency && fee.value != Money{}) {
-    if (of != base_ && !std::string_view(trade.key.symbol).starts_with(of))
-      rows_.fail(InputProblem::doubt,
-                 "the fee is in " + of + " and cannot be converted to " + currency + ". Pass --columns fee=none to ignore fees");
-    fee = notional(trade.price, Written<Quantity>::parse(amount.text), 1);
-  }
-  return costs_below_zero_ ? -fee : fee;
+  const std::string asset(amount.unit.empty() && fee_currency_ ? rows_.cell(*fee_currency_) : amount.unit);
+  const Written<Money> fee = Written<Money>::parse(amount.text);
+  ImportedTrade charged{trade};
+  charge_fee(charged, costs_below_zero_ ? -fee : fee, asset, trade.key.symbol.starts_with(asset) ? asset : base_);
+  if (!charged.fee_asset.empty())
+    rows_.fail(InputProblem::doubt, "the fee is in " + asset + " and cannot be converted to " + trade.currency +
+                                        ". Pass --columns fee=none to ignore fees");
+  trade = std::move(charged.trade);
 }
 
 std::string Statement::currency_of(std::string_view symbol) const {
   if (total_ && !rows_.blank(*total_))
     if (const NumberText total = rows_.amount(*total_); !total.unit.empty()) return std::string(total.unit);
-  for (const std::string_view currency : quote_currencies)
-    if (symbol.size() > currency.size() && symbol.ends_with(currency)) return std::string(currency);
-  return "USD";  // shares of brokers who have no other
+  const std::string quote = quote_currency_of(symbol);
+  return quote.empty() ? "USD" : quote;  // shares of brokers who have no other
 }
 
 // Where the statement does not say it, of what was paid; 1 where that is not said either.
-std::int64_t Statement::multiplier_of(const Trade& trade) const {
+Multiplier Statement::multiplier_of(const Trade& trade) const {
   if (multiplier_ && !rows_.blank(*multiplier_)) {
-    const Quantity value = rows_.number<Quantity>(*multiplier_).value;
-    constexpr Int128 one = Quantity::whole(1).units();
-    if (value < Quantity::whole(1) || value.units() % one != 0 || value > Quantity::whole(1'000'000'000))
-      rows_.fail(InputProblem::out_of_range, "multiplier must be a positive integer");
-    return static_cast<std::int64_t>(value.units() / one);
+    const Ratio value = rows_.number<Ratio>(*multiplier_).value;
+    if (value <= Ratio{} || value > Ratio::whole(1'000'000'000))
+      rows_.fail(InputProblem::out_of_range, "multiplier must be positive and at most 1,000,000,000");
+    return Multiplier::of(value);
   }
   if (!proceeds_ || rows_.blank(*proceeds_)) return 1;
   const Money paid = abs(Written<Money>::parse(rows_.amount(*proceeds_).text).value);
   const Money once = abs(notional(trade.price.value, trade.quantity.value));
-  if (once == Money{}) return 1;
+  if (once == Money{} || paid == Money{}) return 1;
+  if (const Int128 divisor = prorated_units(once.units(), 1, paid.units()); divisor > 1 && divisor <= Multiplier::ratio_one)
+    return Multiplier::of(Ratio::from_units(Multiplier::ratio_one / static_cast<std::int64_t>(divisor)));
   const Int128 times = (paid.units() + once.units() / 2) / once.units();
   return static_cast<std::int64_t>(std::clamp<Int128>(times, 1, 1'000'000));
 }

@@ -23,9 +23,9 @@ class Statement {
   bool is_detail_wanted();
   std::optional<Side> side(bool sold);
   void read_money(Trade& trade);
-  Written<Money> fee_in(const std::string& currency, const Trade& trade) const;
+  void read_fee(Trade& trade) const;
   std::string currency_of(std::string_view symbol) const;
-  std::int64_t multiplier_of(const Trade& trade) const;
+  Multiplier multiplier_of(const Trade& trade) const;
 
   TableFile& rows_;
   std::size_t quantity_, price_;
@@ -37,6 +37,11 @@ class Statement {
 
 // "buy", "SELL", "Sell short", "Kauf" ... Nothing where it is neither.
 std::optional<Side> side_named(std::string_view word);
+
+// The quote currency at the end of a pair such as "BTCUSDT", or an empty text.
+std::string quote_currency_of(std::string_view pair);
+// Of two assets, the one with the lower rank is the quote currency of their pair.
+std::size_t quote_currency_rank(std::string_view asset);
 
 // An id of ours from one that may be longer: its end, which is what differs.
 ExecutionId execution_id(std::string_view text);

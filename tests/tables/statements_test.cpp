@@ -18,7 +18,7 @@ std::vector<std::string> fills_in(const std::string& text, TableOptions words = 
   for (Trade trade; fills.next(trade);)
     all.push_back(exact_iso_time(trade.at) + ' ' + trade.key.symbol + (trade.side == Side::buy ? " buy " : " sell ") +
                   trade.quantity.text() + ' ' + trade.price.text() + " fee " + trade.fee.text() + ' ' + trade.currency + " x" +
-                  std::to_string(trade.multiplier));
+                  trade.multiplier.text());
   return all;
 }
 
@@ -60,7 +60,7 @@ TEST_CASE("Binance's trades: amounts with their coins, newest first, a fee in th
   const std::string head = "\"Date(UTC)\",\"Pair\",\"Side\",\"Price\",\"Executed\",\"Amount\",\"Fee\"\n";
   CHECK(fills_in(head + "\"2024-01-02 14:31:00\",\"BTCUSDT\",\"SELL\",\"43,000.5\",\"0.5BTC\",\"21500.25USDT\",\"21.5USDT\"\n"
                         "\"2024-01-02 14:30:00\",\"BTCUSDT\",\"BUY\",\"43000\",\"0.5BTC\",\"21500USDT\",\"0.0005BTC\"\n") ==
-        Fills{"2024-01-02T14:30:00Z BTCUSDT buy 0.5 43000 fee 21.5000 USDT x1",
+        Fills{"2024-01-02T14:30:00Z BTCUSDT buy 0.4995 43000 fee 21.5000 USDT x1",
               "2024-01-02T14:31:00Z BTCUSDT sell 0.5 43000.5 fee 21.5 USDT x1"});
   const std::string other = head + "2024-01-02 14:30:00,BTCUSDT,BUY,43000,0.5BTC,21500USDT,0.01BNB\n";
   CHECK_THROWS_WITH(fills_in(other), ContainsSubstring("--columns fee=none"));
@@ -113,6 +113,7 @@ TEST_CASE("Without a side column, the sign of the quantity is the side") {
 
 TEST_CASE("An unreadable statement is refused with its real cause") {
   CHECK_THROWS_WITH(fills_in("Time,Ticker,Pieces,Price\n2024-01-02 10:00,A,3,5\n"), ContainsSubstring("column 'qty' is missing"));
+  CHECK_THROWS_WITH(fills_in("Time,Ticker,Pieces,Price\n2024-01-02 10:00,A,3,5\n"), ContainsSubstring("--columns qty=NAME"));
   CHECK_THROWS_WITH(fills_in("<Statement type=\"AF\">\n</Statement>\n"), ContainsSubstring("is XML"));
 }
 

@@ -1,0 +1,243 @@
+#include "app/commands/statement_reconciliation.hpp"
+
+#include <algorithm>
+#include <boost/json.hpp>
+#include <iostream>
+#include <set>
+
+#include "app/commands/submit.hpp"
+#include "app/commands/table_options.hpp"
+#include "app/noun_count.hpp"
+#include "files/statements/comparison.hpp"
+#include "files/tables/input_error.hpp"
+#include "files/time_text.hpp"
+#include "node/views/account_books.hpp"
+
+namespace tally {
+namespace {
+
+// A statement may cover several accounts of the broker, and ours is only one of them.
+void select_broker_account(BrokerStatement& statement, const std::string& wanted) {
+  std::set<std::string> accounts;
+  const auto select = [&](auto& rows, auto account_of) {
+    for (const auto& row : rows) accounts.insert(account_of(row));
+    std::erase_if(rows,
+                  [&](const auto& row) { return !wanted.empty() && !account_of(row).empty() && account_of(row) != wanted; });
+  };
+  const auto account_field = [](const auto& row) { return row.account; };
+  select(statement.trades, [](const ImportedTrade& row) { return row.trade.key.account; });
+  select(statement.facts, account_field);
+  select(statement.cash, account_field);
+  if (statement.positions) select(*statement.positions, account_field);
+  accounts.erase("");
+  if (wanted.empty() ? accounts.size() <= 1 : accounts.empty() || accounts.contains(wanted)) return;
+  std::string list;
+  for (const std::string& account : accounts) list += (list.empty() ? "" : ", ") + account;
+  throw CommandFailed(exit_usage, "the statement covers these broker accounts: " + list + ". Select one with --broker-account.");
+}
+
+BrokerStatement statement_to_reconcile(const StatementReconciliationOptions& options) {
+  if (options.file.empty()) throw CommandFailed(exit_usage, "--book, --map and --broker-account require --statement FILE.");
+  if (!options.table.symbol.empty())
+    throw CommandFailed(exit_usage, "--symbol cannot be used with --statement, because the whole account is compared.");
+  try {
+    BrokerStatement statement = read_statement_or_fills(options.file, options.table);
+    select_broker_account(statement, options.broker_account);
+    report_notes(statement, options.file, options.table);
+    return statement;
+  } catch (const InputError& error) {
+    throw CommandFailed(exit_usage, error.what());
+  }
+}
+
+// The time at which the broker saw an event. A fact that is booked today may belong to a past period.
+Time broker_time_of(const Message& event, const Entry& entry, const AccountBooks& present) {
+  if (const auto* fill = std::get_if<OrderFilled>(&event)) return fill->at;
+  if (const auto* converted = std::get_if<PositionsConverted>(&event)) return converted->effective_at;
+  if (const auto* settled = std::get_if<PositionsSettled>(&event)) return settled->effective_at;
+  if (const auto* cash = std::get_if<CashAttributed>(&event)) {
+    const auto known = present.facts.find(cash->fact);
+    if (known != present.facts.end()) return known->second.fact.pay_at.value_or(cash->effective_at);
+  }
+  return entry.at;
+}
+
+ComparedBooks books_for_period(const Journal& journal, Symbol account, const ComparedPeriod& period) {
+  const AccountBooks present = account_books(journal, account, {});
+  ComparedBooks books{present.account.currency, present.account.minimum_unit, present.products, {}, {}, {}, {}};
+  AccountBooks then;
+  then.account = present.account;
+  then.products = present.products;
+  std::map<std::uint64_t, Money> broker_cash;
+  for_each_entry(journal, account, 1, present.offset, [&](const Entry& entry) {
+    for (const Event& event : entry.events) {
+      const Time at = broker_time_of(event.body, entry, present);
+      if (at < period.to) then.fold(event.body);
+      if (const auto* cash = std::get_if<CashAttributed>(&event.body)) broker_cash[cash->fact] += cash->broker_cash;
+      if (const auto* fill = std::get_if<OrderFilled>(&event.body); fill != nullptr && period.contains(at)) {
+        const Multiplier multiplier = multiplier_of(present.products.at(fill->batch.product));
+        books.trades[fill->batch.product].add(fill->change(), notional(fill->last_price, fill->change(), multiplier), fill->fee);
+      }
+    }
+  });
+  books.positions = then.positions;
+  std::erase_if(books.positions, [&](const auto& position) { return !books.products.contains(position.first); });
+  books.cash = then.foreign_cash;
+  books.cash[books.currency] = then.cash;
+  for (const auto& [number, recorded] : present.facts)
+    books.facts.push_back({recorded.fact, recorded.status == FactStatus::reversed, broker_cash[number]});
+  return books;
+}
+
+StatementComparison compare_with_journal(const BrokerStatement& statement, const Journal& journal, Symbol account,
+                                         const StatementReconciliationOptions& options) {
+  const ComparedBooks books = books_for_period(journal, account, compared_period(statement));
+  std::map<std::string, ProductId> symbols;
+  for (const std::string& text : options.symbols) {
+    const std::size_t equals = text.rfind('=');
+    if (equals == std::string::npos) throw CommandFailed(exit_usage, "--map: '" + text + "' must have the form SYMBOL=PRODUCT.");
+    const auto product = parsed<ProductId>(text.substr(equals + 1), "--map");
+    if (!books.products.contains(product))
+      throw CommandFailed(exit_usage,
+                          "--map: the account has no product " + text.substr(equals + 1) + ". Add it to the profile.");
+    symbols[text.substr(0, equals)] = product;
+  }
+  return compare_statement(statement, books, symbols);
+}
+
+struct StatementBooking {
+  std::size_t booked = 0;
+  std::map<std::size_t, std::string> denied;  // the reason, by line
+};
+
+// Later facts of a product may depend on one that was denied, such as a dividend per share after a split.
+StatementBooking book_compared_facts(const CommandLine& line, NodeAccess& node, const StatementComparison& comparison) {
+  StatementBooking booking;
+  std::set<ProductId> blocked;
+  for (const ComparedFact& row : comparison.facts) {
+    if (!row.is_bookable()) continue;
+    if (blocked.contains(row.fact.product)) {
+      booking.denied[row.line] = "an earlier corporate action of this product was not booked";
+      continue;
+    }
+    const Message command = BookFact{key_or_fresh({}), parsed<OperatorId>(line.by, "--by"), row.fact};
+    try {
+      require_booked(node.submit(command, line.producer()), command);
+      ++booking.booked;
+    } catch (const Denied& denied) {
+      booking.denied[row.line] = denied.what();
+    } catch (const BadRequest& refused) {
+      booking.denied[row.line] = refused.what();
+    }
+    if (booking.denied.contains(row.line) && row.fact.kind >= FactKind::split) blocked.insert(row.fact.product);
+  }
+  return booking;
+}
+
+std::string compared_terms(const AccountFact& fact) {
+  std::string text;
+  const auto add = [&](const char* name, const auto& value) {
+    if (value) text += (text.empty() ? "" : ", ") + (name + value->text());
+  };
+  if (fact.new_shares != 0) text = std::to_string(fact.new_shares) + " for " + std::to_string(fact.old_shares);
+  if (!fact.into.text().empty()) text += " into " + std::string(fact.into.text());
+  text += fact.symbol;
+  add("amount ", fact.broker_amount);
+  add("tax ", fact.broker_tax);
+  add("fee ", fact.broker_fee);
+  add("per share ", fact.per_unit);
+  add("quantity ", fact.quantity);
+  add("price ", fact.price);
+  return fact.currency.empty() ? text : text + ' ' + fact.currency;
+}
+
+void print_comparison_json(const BrokerStatement& statement, const StatementComparison& comparison,
+                           const StatementBooking& booking) {
+  boost::json::array facts, amounts, unread;
+  for (const ComparedFact& row : comparison.facts)
+    facts.push_back(boost::json::object{{"line", row.line},
+                                        {"status", shape::enumerator_name(row.status)},
+                                        {"symbol", row.symbol},
+                                        {"fact", state_json(row.fact)},
+                                        {"note", row.note}});
+  for (const ComparedAmount& row : comparison.amounts)
+    amounts.push_back(boost::json::object{{"item", row.item},
+                                          {"name", row.name},
+                                          {"books", row.books},
+                                          {"statement", row.statement},
+                                          {"difference", row.difference},
+                                          {"agrees", row.agrees}});
+  for (const UnreadRow& row : statement.unread) unread.push_back(boost::json::object{{"line", row.line}, {"text", row.text}});
+  print_json(boost::json::object{{"format", statement.format},
+                                 {"differences", comparison.differences() + statement.unread.size()},
+                                 {"booked", booking.booked},
+                                 {"denied", booking.denied.size()},
+                                 {"facts", std::move(facts)},
+                                 {"amounts", std::move(amounts)},
+                                 {"unread", std::move(unread)}});
+}
+
+void print_comparison_tables(const StatementComparison& comparison) {
+  Table facts({{"LINE", true}, {"DATE"}, {"KIND"}, {"SYMBOL"}, {"TERMS"}, {"STATUS"}, {"NOTE"}});
+  for (const ComparedFact& row : comparison.facts)
+    facts.row({row.line == 0 ? "" : std::to_string(row.line), iso_date(row.fact.effective_at),
+               std::string(shape::enumerator_name(row.fact.kind)), row.symbol, compared_terms(row.fact),
+               std::string(shape::enumerator_name(row.status)), row.note});
+  Table amounts({{"ITEM"}, {"NAME"}, {"BOOKS", true}, {"STATEMENT", true}, {"DIFFERENCE", true}});
+  for (const ComparedAmount& row : comparison.amounts)
+    amounts.row({row.item, row.name, row.books, row.statement, row.agrees ? "" : row.difference});
+  for (const Table* table : {&facts, &amounts}) {
+    if (table->empty()) continue;
+    table->print(std::cout, on_terminal());
+    std::cout << '\n';
+  }
+}
+
+}  // namespace
+
+std::shared_ptr<const StatementReconciliationOptions> add_statement_reconciliation(Command reconcile) {
+  const auto options = std::make_shared<StatementReconciliationOptions>();
+  reconcile.add_option("--statement", options->file,
+                       "Compare with this broker statement instead of querying the broker. Nothing is booked without --book.");
+  reconcile.add_flag("--book", options->book, "Book the statement's dividends, splits and other facts that the account lacks.");
+  reconcile.add_option("--map", options->symbols, "SYMBOL=PRODUCT: the product of a symbol in the statement. May be repeated.");
+  reconcile.add_option("--broker-account", options->broker_account, "The broker's account id, if the statement covers several.");
+  add_table_options(reconcile, options->table);
+  reconcile.example("tally reconcile --statement activity.csv");
+  reconcile.example("tally reconcile --statement activity.csv --book");
+  return options;
+}
+
+void reconcile_statement(const CommandLine& line, const StatementReconciliationOptions& options) {
+  const BrokerStatement statement = statement_to_reconcile(options);
+  StatementComparison comparison;
+  StatementBooking booking;
+  if (options.book) {
+    const auto node = open_account(line.where);
+    booking = book_compared_facts(line, *node, compare_with_journal(statement, *node->journal(), node->account(), options));
+    comparison = compare_with_journal(statement, *node->journal(), node->account(), options);
+  } else {
+    const OpenedJournal opened = open_journal(line.where);
+    comparison = compare_with_journal(statement, *opened.journal, opened.account, options);
+  }
+  for (ComparedFact& row : comparison.facts)
+    if (const auto denied = booking.denied.find(row.line); denied != booking.denied.end()) row.note = denied->second;
+  const std::size_t differences = comparison.differences() + statement.unread.size();
+  const auto bookable = static_cast<std::size_t>(std::ranges::count_if(comparison.facts, &ComparedFact::is_bookable));
+  if (line.json) {
+    print_comparison_json(statement, comparison, booking);
+  } else {
+    print_comparison_tables(comparison);
+    if (options.book) std::cout << noun_count(booking.booked, "fact") << " booked.\n";
+    if (!options.book && bookable > 0)
+      std::cout << "Nothing was booked. Pass --book to book " << noun_count(bookable, "fact") << ".\n";
+    if (differences == 0) std::cout << "The books agree with the statement.\n";
+  }
+  if (!booking.denied.empty())
+    throw CommandFailed(exit_denied,
+                        noun_count(booking.denied.size(), "fact") + " could not be booked. The notes give the reasons.");
+  if (differences > 0)
+    throw CommandFailed(exit_differs, noun_count(differences, "difference") + " between the books and the statement.");
+}
+
+}  // namespace tally

@@ -1,0 +1,120 @@
+#include "files/statements/broker_statement.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "files/lots/fill_file.hpp"
+#include "files/statements/export_rows.hpp"
+#include "files/tables/utf8_text.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::size_t export_probe_bytes = std::size_t{1} << 16;
+
+// Words of which every supported export has one near its start. Other files are not read into memory.
+bool may_be_export(std::string_view start) {
+  const std::string key = name_key(start.substr(0, export_probe_bytes));
+  return std::ranges::any_of(std::array{"flexstatement", "header", "clientaccountid", "currencyprimary", "ibcommission",
+                                        "quantitytransacted", "dateutc", "timeutc", "utctime", "coinchange", "executedamountfee"},
+                             [&](const char* word) { return key.find(word) != std::string::npos; });
+}
+
+// Empty if the file cannot be an export.
+std::string export_text(const std::filesystem::path& file) {
+  std::string text;
+  try {
+    if (!std::filesystem::is_regular_file(file)) return {};  // a pipe can be read only once
+    Utf8Text input(file);
+    bool probed = false;
+    for (std::string_view piece = input.more(); !piece.empty(); piece = input.more()) {
+      text += piece;
+      if (text.size() >= export_probe_bytes && !std::exchange(probed, true) && !may_be_export(text)) return {};
+      if (text.size() > export_bytes_max) break;
+    }
+  } catch (const TextFileError&) {
+    return {};  // the reader of fills reports the cause with its line
+  }
+  if (text.size() > export_bytes_max)
+    throw InputError(InputProblem::unreadable, file.string(), 0, "the statement is larger than 256 MiB. Export a shorter period");
+  return text;
+}
+
+ExportSource export_source(const std::filesystem::path& file, const TableOptions& options) {
+  ExportSource source{file.string(), {}};
+  if (!options.time.empty()) source.times.dates = options.time == "day-first" ? DateOrder::day_first : DateOrder::month_first;
+  if (!options.file_zone.empty()) source.times.zone.emplace(options.file_zone);
+  return source;
+}
+
+std::optional<BrokerStatement> read_export(const ExportSource& source, const std::string& text) {
+  if (trimmed(text).starts_with('<') || text.find("<FlexStatement") != std::string::npos) return read_ibkr_xml(source, text);
+  const std::vector<ExportLine> lines = export_lines(text);
+  for (const auto reader : {read_ibkr_csv, read_coinbase, read_binance})
+    if (auto statement = reader(source, lines)) return statement;
+  return std::nullopt;
+}
+
+// One symbol may be listed in several currencies, and a book has only one.
+void separate_listings(BrokerStatement& statement) {
+  std::map<BookKey, std::string> currencies;
+  for (ImportedTrade& imported : statement.trades) {
+    Trade& trade = imported.trade;
+    if (currencies.try_emplace(trade.key, trade.currency).first->second == trade.currency) continue;
+    trade.key.symbol += '.' + trade.currency;
+    ++statement.notes["in a second currency booked as " + trade.key.symbol];
+  }
+}
+
+void keep_symbol(BrokerStatement& statement, const std::string& symbol) {
+  std::erase_if(statement.trades, [&](const ImportedTrade& one) { return one.trade.key.symbol != symbol; });
+  std::erase_if(statement.actions, [&](const ImportedAction& one) { return one.symbol != symbol && one.into != symbol; });
+  std::erase_if(statement.facts, [&](const ImportedFact& one) { return one.symbol != symbol; });
+  if (statement.positions) std::erase_if(*statement.positions, [&](const ImportedPosition& one) { return one.symbol != symbol; });
+}
+
+}  // namespace
+
+std::optional<BrokerStatement> read_broker_statement(const std::filesystem::path& file, const TableOptions& options) {
+  if (!options.columns.empty()) return std::nullopt;
+  std::optional<BrokerStatement> statement;
+  try {
+    statement = read_export(export_source(file, options), export_text(file));
+  } catch (const ZoneError& error) {
+    throw InputError(InputProblem::no_time, file.string(), 0, error.what());
+  } catch (const DecimalError& error) {
+    throw InputError(InputProblem::out_of_range, file.string(), 0, std::string("an amount is too large: ") + error.what());
+  } catch (const NameError& error) {
+    throw InputError(InputProblem::no_value, file.string(), 0, std::string("a trade id is not valid: ") + error.what());
+  }
+  if (!statement) return std::nullopt;
+  if (!options.symbol.empty()) keep_symbol(*statement, options.symbol);
+  std::ranges::stable_sort(statement->trades, {}, [](const ImportedTrade& one) { return one.trade.at; });
+  separate_listings(*statement);
+  std::ranges::stable_sort(statement->actions, {}, &ImportedAction::at);
+  std::ranges::stable_sort(statement->facts, {}, [](const ImportedFact& one) { return one.fact.effective_at; });
+  return statement;
+}
+
+BrokerStatement read_statement_or_fills(const std::filesystem::path& file, const TableOptions& options) {
+  if (auto statement = read_broker_statement(file, options)) return std::move(*statement);
+  BrokerStatement statement;
+  statement.format = "list of fills";
+  statement.has_trades = true;
+  FillFile fills(file, true, options);
+  for (Trade trade; fills.next(trade);) statement.trades.push_back({trade});
+  std::ranges::stable_sort(statement.trades, {}, [](const ImportedTrade& one) { return one.trade.at; });
+  return statement;
+}
+
+void report_notes(const BrokerStatement& statement, const std::filesystem::path& file, const TableOptions& options) {
+  if (!options.say) return;
+  std::string text = file.filename().string() + ": " + statement.format;
+  for (const auto& [note, rows] : statement.notes) text += "; " + std::to_string(rows) + (rows == 1 ? " row " : " rows ") + note;
+  options.say(text);
+  for (const UnreadRow& row : statement.unread)
+    options.say(file.filename().string() + ':' + std::to_string(row.line) + ": not booked: " + row.text);
+}
+
+}  // namespace tally

@@ -1,0 +1,122 @@
+// Coinbase's transaction history, in the layouts since 2020. Every row is valued in the user's own currency.
+#include <algorithm>
+#include <sstream>
+
+#include "files/statements/export_rows.hpp"
+#include "files/tables/column_names.hpp"
+
+namespace tally {
+namespace {
+
+bool is_coinbase_type(const std::string& type, std::string_view names) {
+  return place_among(names, type) != std::string_view::npos;
+}
+
+// The layout of 2020 has the currency in its column names: "EUR Subtotal". Removes it from them, and returns it.
+std::string strip_currency(std::vector<std::string>& names) {
+  const auto subtotal = std::ranges::find_if(names, [](const std::string& name) { return name.ends_with(" Subtotal"); });
+  if (subtotal == names.end()) return {};
+  std::string currency = subtotal->substr(0, subtotal->find(' '));
+  for (std::string& name : names)
+    if (name.starts_with(currency + ' ')) name.erase(0, currency.size() + 1);
+  return currency;
+}
+
+std::vector<std::string> note_words(const ExportRow& row) {
+  std::istringstream notes(row.text("notes"));
+  std::vector<std::string> words;
+  for (std::string word; notes >> word;) words.push_back(word);
+  return words;
+}
+
+// The other side of a trade between two coins: it has the row's value, in the opposite direction.
+void add_other_coin(const ExportRow& row, ImportedTerms terms, const std::string& coin, const std::string& quantity, Money value,
+                    BrokerStatement& statement) {
+  const Written<Quantity> size = rounded_quantity(row.parse_amount(quantity));
+  if (coin == terms.currency || size.value == Quantity{}) return;
+  terms.key.symbol = coin;
+  terms.quantity = terms.quantity.value < Quantity{} ? size : -size;
+  terms.price = {price_per_unit(value, size.value)};
+  terms.paid = value;
+  statement.trades.push_back(imported_trade(terms, row.line()));
+}
+
+// "Converted 0.3 BTC to 4 ETH". The subtotal and the total differ by the fee, but which is the larger depends on the layout.
+void add_coinbase_conversion(const ExportRow& row, ImportedTerms terms, BrokerStatement& statement) {
+  const std::vector<std::string> words = note_words(row);
+  if (words.size() != 6 || words[0] != "Converted")
+    row.fail(InputProblem::no_value, "a Convert row needs a note such as 'Converted 1 BTC to 20 ETH'. Export the file again");
+  if (words[2] != terms.key.symbol) {
+    ++statement.notes["for the second side of a conversion skipped"];
+    return;
+  }
+  const Money subtotal = terms.paid.value_or(abs(notional(terms.price.value, terms.quantity.value)));
+  const Money total = abs(row.amount_if("total*").value_or(Written<Money>{subtotal}).value);
+  terms.quantity.value = -abs(terms.quantity.value);
+  terms.paid = std::max(subtotal, total);
+  statement.trades.push_back(imported_trade(terms, row.line()));
+  statement.trades.back().trade.fee = {abs(total - subtotal)};
+  add_other_coin(row, terms, words[5], words[4], std::min(subtotal, total), statement);
+}
+
+void add_coinbase_trade(const ExportRow& row, ImportedTerms terms, bool buy, BrokerStatement& statement) {
+  terms.quantity.value = buy ? abs(terms.quantity.value) : -abs(terms.quantity.value);
+  ImportedTrade imported = imported_trade(terms, row.line());
+  const Written<Money> fee = row.amount_if("fees*").value_or(Written<Money>{});
+  imported.trade.fee = {abs(fee.value), fee.decimals};
+  statement.trades.push_back(std::move(imported));
+  // "Bought 1 ETH for 0.05 BTC on ETH-BTC". The amount includes the fee.
+  const std::vector<std::string> words = note_words(row);
+  if (words.size() >= 8 && words[3] == "for" && words[6] == "on" && terms.paid)
+    add_other_coin(row, terms, words[5], words[4], *terms.paid + (buy ? abs(fee.value) : -abs(fee.value)), statement);
+}
+
+void add_coinbase_row(const ExportRow& row, const std::string& header_currency, BrokerStatement& statement) {
+  const std::string written_type = row.required("transactiontype"), type = name_key(written_type);
+  ImportedTerms terms{{{}, {}, row.required("asset")},
+                      header_currency.empty() ? row.required("pricecurrency spotpricecurrency") : header_currency,
+                      row.time("timestamp"),
+                      rounded_quantity(row.amount("quantitytransacted")),
+                      rounded_price(row.amount_if("priceattransaction spotpriceattransaction").value_or(Written<Money>{}))};
+  terms.id = row.text("id");
+  if (const auto subtotal = row.amount_if("subtotal")) terms.paid = abs(subtotal->value);
+  if (terms.key.symbol == terms.currency || terms.quantity.value == Quantity{} ||
+      is_coinbase_type(type, "retailstakingtransfer retailunstakingtransfer vault*")) {
+    ++statement.notes["of type " + written_type + " skipped"];
+  } else if (type == "convert") {
+    add_coinbase_conversion(row, terms, statement);
+  } else if (type.ends_with("buy") || type.ends_with("sell") || type == "cardspend") {
+    add_coinbase_trade(row, terms, type.ends_with("buy"), statement);
+  } else if (const bool out = is_coinbase_type(type, "send withdrawal donation prodeposit exchangedeposit");
+             out || type.ends_with("income") || type.find("reward") != std::string::npos ||
+             is_coinbase_type(type,
+                              "receive deposit coinbaseearn airdrop prowithdrawal exchangewithdrawal retaileth2* assetmig*")) {
+    if (out) terms.quantity.value = -abs(terms.quantity.value);
+    statement.trades.push_back(imported_trade(terms, row.line()));
+    statement.trades.back().origin = TradeOrigin::transfer;
+  } else {
+    statement.unread.push_back({row.line(), written_type + " of " + terms.quantity.text() + ' ' + terms.key.symbol});
+  }
+}
+
+}  // namespace
+
+std::optional<BrokerStatement> read_coinbase(const ExportSource& source, const std::vector<ExportLine>& lines) {
+  const auto first = std::ranges::find_if(
+      lines, [](const ExportLine& line) { return std::ranges::find(line.cells, "Quantity Transacted") != line.cells.end(); });
+  if (first == lines.end()) return std::nullopt;
+  std::vector<std::string> names = first->cells;
+  const std::string currency = strip_currency(names);
+  const ExportHeader header = export_header(names);
+  std::vector<ExportRow> rows;
+  for (auto line = first + 1; line != lines.end(); ++line)
+    if (line->cells != first->cells) rows.emplace_back(source, header, *line);
+  if (!rows.empty() && rows.front().time("timestamp") > rows.back().time("timestamp")) std::ranges::reverse(rows);
+  BrokerStatement statement;
+  statement.format = "Coinbase transaction history";
+  statement.has_trades = true;
+  for (const ExportRow& row : rows) add_coinbase_row(row, currency, statement);
+  return statement;
+}
+
+}  // namespace tally

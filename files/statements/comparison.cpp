@@ -1,0 +1,321 @@
+#include "files/statements/comparison.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "files/tables/column_names.hpp"
+
+namespace tally {
+namespace {
+
+// A broker dates a fact in its own time zone, and may date it on the business day before or after.
+constexpr std::int64_t fact_dates_apart_max = 4 * ns_per_day;
+constexpr std::int64_t funding_times_apart_max = ns_per_day / 48;
+constexpr std::int64_t dividend_payment_delay_max = 60 * ns_per_day;
+constexpr std::int64_t fraction_sale_delay_max = 14 * ns_per_day;
+
+class SymbolProducts {
+ public:
+  SymbolProducts(const BrokerStatement& statement, const ComparedBooks& books, const std::map<std::string, ProductId>& symbols)
+      : given_(symbols), isins_(statement.isins), currency_(books.currency) {
+    for (const auto& [id, product] : books.products) {
+      by_key_.emplace(name_key(id.text()), id);
+      if (!product.isin.empty()) by_key_.emplace(name_key(product.isin), id);
+    }
+    for (const RegisteredFact& known : books.facts)
+      if (known.fact.kind == FactKind::ticker_change && !known.reversed)
+        by_key_.emplace(name_key(known.fact.symbol), known.fact.product);
+    for (const ImportedFact& one : statement.facts) {
+      if (one.fact.kind != FactKind::ticker_change) continue;
+      if (const auto product = find(one.symbol)) by_key_.emplace(name_key(one.fact.symbol), *product);
+      if (const auto product = find(one.fact.symbol)) by_key_.emplace(name_key(one.symbol), *product);
+    }
+  }
+
+  std::optional<ProductId> find(const std::string& symbol) const {
+    if (const auto found = given_.find(symbol); found != given_.end()) return found->second;
+    const auto isin = isins_.find(symbol);
+    for (const std::string& name : {isin == isins_.end() ? symbol : isin->second, symbol, symbol + currency_})
+      if (const auto found = by_key_.find(name_key(name)); found != by_key_.end()) return found->second;
+    return std::nullopt;
+  }
+
+  std::string name_of(const std::string& symbol) const {
+    const auto product = find(symbol);
+    return product ? std::string(product->text()) : symbol;
+  }
+
+ private:
+  const std::map<std::string, ProductId>& given_;
+  const std::map<std::string, std::string>& isins_;
+  std::string currency_;
+  std::map<std::string, ProductId> by_key_;
+};
+
+bool ends_contract(FactKind kind) {
+  return kind == FactKind::expiry || kind == FactKind::exercise || kind == FactKind::assignment;
+}
+
+// Facts of these kinds recur, so only one of the same day, or for the same month, is the same fact.
+bool is_posting(FactKind kind) {
+  return kind == FactKind::interest || kind == FactKind::account_charge || kind == FactKind::borrow_fee;
+}
+
+template <class T>
+bool both_differ(const std::optional<T>& a, const std::optional<T>& b) {
+  return a && b && *a != *b;
+}
+
+bool terms_differ(const AccountFact& ours, const AccountFact& theirs) {
+  if (ends_contract(ours.kind) && (ours.kind == FactKind::expiry) != (theirs.kind == FactKind::expiry)) return true;
+  return Int128{ours.new_shares} * theirs.old_shares != Int128{theirs.new_shares} * ours.old_shares ||
+         both_differ(ours.broker_amount, theirs.broker_amount) || both_differ(ours.broker_tax, theirs.broker_tax) ||
+         both_differ(ours.per_unit, theirs.per_unit) ||
+         (ours.kind == FactKind::cash_offer && both_differ(ours.price, theirs.price));
+}
+
+class StatementComparer {
+ public:
+  StatementComparer(const BrokerStatement& statement, const ComparedBooks& books, const std::map<std::string, ProductId>& symbols)
+      : statement_(statement), books_(books), products_(statement, books, symbols), matched_(books.facts.size()) {}
+
+  StatementComparison compare() {
+    for (const ImportedFact& imported : statement_.facts) result_.facts.push_back(resolved(imported));
+    for (const bool same_day : {true, false})
+      for (std::size_t i = 0; i < statement_.facts.size(); ++i)
+        match(result_.facts[i], statement_.facts[i].ex_date_unknown, same_day);
+    if (statement_.has_cash_facts) list_own_facts();
+    if (statement_.has_trades) compare_trades();
+    if (statement_.positions) compare_positions();
+    compare_cash();
+    return std::move(result_);
+  }
+
+ private:
+  // Binance's transaction history does not name the contract of a funding payment.
+  std::optional<ProductId> only_perpetual() const {
+    std::vector<ProductId> found;
+    for (const auto& [id, product] : books_.products)
+      if (product.margin && !product.contract) found.push_back(id);
+    return found.size() == 1 ? std::optional(found.front()) : std::nullopt;
+  }
+
+  ComparedFact resolved(const ImportedFact& imported) {
+    ComparedFact row{FactComparison::missing, imported.fact, imported.line, imported.symbol};
+    AccountFact& fact = row.fact;
+    if (imported.ex_date_unknown) row.note = "the statement has no ex-date, so the holders on the pay date receive it";
+    if (imported.symbol.empty() && fact.kind != FactKind::funding) return row;
+    const auto product = imported.symbol.empty() ? only_perpetual() : products_.find(imported.symbol);
+    const bool delivers = !imported.into.empty() && !ends_contract(fact.kind);
+    const auto into = products_.find(imported.into);
+    if (!product || (delivers && !into)) {
+      const std::string& unknown = product ? imported.into : imported.symbol;
+      row.status = FactComparison::unknown_product;
+      row.note = unknown.empty() ? "the statement does not name the product. Book it with `tally fact`"
+                                 : "add the product to the profile, or pass --map '" + unknown + "=PRODUCT'";
+      return row;
+    }
+    fact.product = *product;
+    if (delivers) fact.into = *into;
+    const ProductDefined& defined = books_.products.at(*product);
+    if (ends_contract(fact.kind) && fact.quantity && defined.contract &&
+        fact.effective_at.ns + ns_per_day > defined.contract->expires_at.ns) {
+      fact.kind = FactKind::exercise;
+      fact.quantity.reset();
+    }
+    if (fact.broker_position) settle_fraction(imported, books_.products.at(delivers ? *into : *product).lot, fact);
+    return row;
+  }
+
+  // The broker keeps a fraction of a share for some days and then sells it. That sale is the cash in lieu.
+  void settle_fraction(const ImportedFact& imported, Quantity lot, AccountFact& fact) {
+    const Quantity fraction = Quantity::from_units(lot > Quantity{} ? fact.broker_position->units() % lot.units() : 0);
+    if (fraction == Quantity{}) return;
+    fact.broker_position.reset();
+    for (const ImportedTrade& one : statement_.trades) {
+      const Trade& trade = one.trade;
+      const bool closes =
+          trade.key.symbol == (imported.into.empty() ? imported.symbol : imported.into) && change_of(trade) == -fraction;
+      if (!closes || std::abs(trade.at.ns - fact.effective_at.ns) > fraction_sale_delay_max) continue;
+      fact.broker_amount = fact.broker_amount.value_or(Money{}) - paid_for(trade) - trade.fee.value;
+      fraction_sales_.insert(&one);
+      return;
+    }
+  }
+
+  static Quantity change_of(const Trade& trade) { return trade.side == Side::buy ? trade.quantity.value : -trade.quantity.value; }
+  static Money paid_for(const Trade& trade) {
+    return trade.cost.value_or(notional(trade.price.value, change_of(trade), trade.multiplier));
+  }
+
+  std::string currency_of(const AccountFact& fact) const {
+    if (!fact.currency.empty()) return fact.currency;
+    const auto product = books_.products.find(fact.product);
+    return product == books_.products.end() || product->second.currency.empty() ? books_.currency : product->second.currency;
+  }
+
+  // The time between two reports, or nothing if they cannot be of the same fact.
+  std::optional<std::int64_t> time_apart(const AccountFact& ours, const AccountFact& theirs, bool ex_date_unknown) const {
+    const bool same_kind = ours.kind == theirs.kind || (ends_contract(ours.kind) && ends_contract(theirs.kind));
+    if (!same_kind || ours.product != theirs.product || currency_of(ours) != currency_of(theirs)) return std::nullopt;
+    const std::int64_t apart =
+        std::min(std::abs(theirs.effective_at.ns - ours.effective_at.ns),
+                 std::abs(theirs.pay_at.value_or(theirs.effective_at).ns - ours.pay_at.value_or(ours.effective_at).ns));
+    if (ours.kind == FactKind::funding) return apart <= funding_times_apart_max ? std::optional(apart) : std::nullopt;
+    const bool recurs = is_posting(ours.kind) && ours.broker_amount != theirs.broker_amount;
+    if (apart < (recurs ? ns_per_day : fact_dates_apart_max)) return apart;
+    const bool paid_later = ex_date_unknown && !ours.pay_at && !ours.broker_amount && ours.effective_at < theirs.effective_at &&
+                            apart <= dividend_payment_delay_max && !both_differ(ours.per_unit, theirs.per_unit);
+    return paid_later ? std::optional(apart) : std::nullopt;
+  }
+
+  void match(ComparedFact& row, bool ex_date_unknown, bool same_day) {
+    if (row.status != FactComparison::missing) return;
+    std::optional<std::size_t> best;
+    std::pair<bool, std::int64_t> best_rank;
+    for (std::size_t i = 0; i < books_.facts.size(); ++i) {
+      const RegisteredFact& known = books_.facts[i];
+      const auto apart = matched_[i] ? std::nullopt : time_apart(known.fact, row.fact, ex_date_unknown);
+      if (!apart || (same_day && *apart >= ns_per_day / 2) || (known.reversed && terms_differ(known.fact, row.fact))) continue;
+      if (best && std::pair(known.reversed, *apart) >= best_rank) continue;
+      best = i;
+      best_rank = {known.reversed, *apart};
+    }
+    if (!best) return;
+    matched_[*best] = true;
+    compare_with(books_.facts[*best], row);
+  }
+
+  static void compare_with(const RegisteredFact& known, ComparedFact& row) {
+    const AccountFact& ours = known.fact;
+    row.note.clear();
+    if (known.reversed) {
+      row.status = FactComparison::reversed;
+    } else if (terms_differ(ours, row.fact)) {
+      row.status = FactComparison::differs;
+      row.note = "the account has other terms or amounts. See `tally fact list`";
+    } else if (row.fact.broker_amount && !ours.broker_amount) {
+      AccountFact confirmed = ours;
+      confirmed.broker_amount = row.fact.broker_amount;
+      confirmed.broker_tax = row.fact.broker_tax;
+      confirmed.broker_fee = row.fact.broker_fee;
+      row.fact = std::move(confirmed);
+      row.status = FactComparison::unconfirmed;
+    } else {
+      row.status = FactComparison::booked;
+    }
+  }
+
+  // Facts that moved no cash at the broker, and commissions, have no row of their own in a statement.
+  void list_own_facts() {
+    const ComparedPeriod period = compared_period(statement_);
+    for (std::size_t i = 0; i < books_.facts.size(); ++i) {
+      const auto& [fact, reversed, broker_cash] = books_.facts[i];
+      const bool has_row = fact.kind < FactKind::broker_fee && broker_cash != Money{};
+      if (!matched_[i] && !reversed && has_row && period.contains(fact.pay_at.value_or(fact.effective_at)))
+        result_.facts.push_back({FactComparison::not_in_statement, fact, 0, std::string(fact.product.text())});
+    }
+  }
+
+  template <class D>
+  void add_amount(const char* item, const std::string& name, D ours, D theirs, D tolerance = {}) {
+    result_.amounts.push_back({item, name, ours.text(), theirs.text(), (theirs - ours).text(), abs(theirs - ours) <= tolerance});
+  }
+
+  // A statement adds the fills of an order, and may date them in another time zone, so totals are compared.
+  void compare_trades() {
+    std::map<std::string, std::pair<TradeTotals, TradeTotals>> totals;
+    for (const auto& [product, ours] : books_.trades) totals[std::string(product.text())].first = ours;
+    for (const ImportedTrade& one : statement_.trades)
+      if (one.origin == TradeOrigin::execution && !fraction_sales_.contains(&one))
+        totals[products_.name_of(one.trade.key.symbol)].second.add(change_of(one.trade), paid_for(one.trade),
+                                                                   one.trade.fee.value);
+    for (const auto& [name, both] : totals) {
+      const auto& [ours, theirs] = both;
+      const Money rounding = Money::from_units(books_.minimum_unit.units() * std::max(ours.count, theirs.count) / 2);
+      add_amount("bought", name, ours.bought, theirs.bought);
+      add_amount("sold", name, ours.sold, theirs.sold);
+      add_amount("proceeds", name, ours.amount, theirs.amount, rounding);
+      add_amount("fees", name, ours.fees, theirs.fees, rounding);
+    }
+  }
+
+  void compare_positions() {
+    std::map<std::string, std::pair<Quantity, Quantity>> positions;
+    for (const auto& [product, quantity] : books_.positions)
+      if (quantity != Quantity{} && books_.products.at(product).base_currency.empty())
+        positions[std::string(product.text())].first = quantity;
+    for (const ImportedPosition& position : *statement_.positions)
+      positions[products_.name_of(position.symbol)].second += position.quantity;
+    for (const auto& [name, both] : positions) add_amount("position", name, both.first, both.second);
+  }
+
+  // The books debit the notional of a future. The broker instead pays its P&L daily, up to the statement's closing price.
+  std::map<std::string, Money> expected_broker_cash() const {
+    std::map<std::string, Money> cash = books_.cash;
+    if (!statement_.positions) return cash;
+    for (const ImportedPosition& position : *statement_.positions) {
+      const auto id = products_.find(position.symbol);
+      if (!id || !position.mark || !books_.positions.contains(*id)) continue;
+      const ProductDefined& product = books_.products.at(*id);
+      if (product.margin && (!product.contract || product.contract->kind == ContractKind::future))
+        cash[product.currency.empty() ? books_.currency : product.currency] +=
+            notional(*position.mark, books_.positions.at(*id), multiplier_of(product));
+    }
+    return cash;
+  }
+
+  void compare_cash() {
+    if (statement_.cash.empty()) return;
+    std::map<std::string, std::pair<Money, Money>> balances;
+    for (const auto& [currency, amount] : expected_broker_cash()) balances[currency].first = amount;
+    for (const ImportedCash& cash : statement_.cash)
+      balances[cash.currency.empty() ? books_.currency : cash.currency].second += cash.amount;
+    const Money rounding = Money::from_units(books_.minimum_unit.units() / 2);
+    for (const auto& [currency, both] : balances) add_amount("cash", currency, both.first, both.second, rounding);
+  }
+
+  const BrokerStatement& statement_;
+  const ComparedBooks& books_;
+  SymbolProducts products_;
+  std::vector<bool> matched_;  // by the account's facts
+  std::set<const ImportedTrade*> fraction_sales_;
+  StatementComparison result_;
+};
+
+}  // namespace
+
+void TradeTotals::add(Quantity change, Money cost, Money fee) {
+  (change > Quantity{} ? bought : sold) += abs(change);
+  amount -= cost;
+  fees += fee;
+  ++count;
+}
+
+ComparedPeriod compared_period(const BrokerStatement& statement) {
+  if (statement.from && statement.to) return {*statement.from, *statement.to};
+  std::vector<Time> times;
+  for (const ImportedTrade& one : statement.trades) times.push_back(one.trade.at);
+  for (const ImportedFact& one : statement.facts) times.push_back(one.fact.pay_at.value_or(one.fact.effective_at));
+  if (times.empty()) return {Time{INT64_MAX}, Time{INT64_MAX}};
+  const auto [first, last] = std::ranges::minmax(times);
+  const Time from{first.ns / ns_per_day * ns_per_day};
+  // Balances without a date are those of the present.
+  if (statement.positions || !statement.cash.empty()) return {from, Time{INT64_MAX}};
+  return {from, Time{(last.ns / ns_per_day + 1) * ns_per_day}};
+}
+
+std::size_t StatementComparison::differences() const {
+  const auto is_open = [](const ComparedFact& row) {
+    return row.status != FactComparison::booked && row.status != FactComparison::reversed;
+  };
+  return static_cast<std::size_t>(std::ranges::count_if(facts, is_open) +
+                                  std::ranges::count(amounts, false, &ComparedAmount::agrees));
+}
+
+StatementComparison compare_statement(const BrokerStatement& statement, const ComparedBooks& books,
+                                      const std::map<std::string, ProductId>& symbols) {
+  return StatementComparer(statement, books, symbols).compare();
+}
+
+}  // namespace tally

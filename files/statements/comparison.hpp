@@ -1,0 +1,87 @@
+// The comparison of a broker's statement with an account's books. It is pure: it reports what to book, and books nothing.
+//
+// Once the missing and unconfirmed facts are booked, comparing the same statement again finds nothing to book.
+#pragma once
+
+#include "files/statements/broker_statement.hpp"
+#include "messages/configuration.hpp"
+
+namespace tally {
+
+// Trades, in the product's currency.
+struct TradeTotals {
+  Quantity bought, sold;
+  Money amount;  // received minus paid, before fees
+  Money fees;
+  std::int64_t count = 0;
+
+  void add(Quantity change, Money cost, Money fee);
+};
+
+struct RegisteredFact {
+  AccountFact fact;
+  bool reversed = false;
+  Money broker_cash{};  // the sum of its events
+};
+
+// The account at the end of the statement's period, and its activity within it.
+struct ComparedBooks {
+  std::string currency;
+  Money minimum_unit;
+  std::map<ProductId, ProductDefined> products;
+  std::map<ProductId, Quantity> positions;
+  std::map<std::string, Money> cash;  // by currency
+  std::map<ProductId, TradeTotals> trades;
+  std::vector<RegisteredFact> facts;  // of all time
+};
+
+struct ComparedPeriod {
+  Time from, to;  // `to` is exclusive
+
+  bool contains(Time at) const { return from <= at && at < to; }
+};
+
+// The period that the statement declares, or else the UTC days from its first row to its last.
+ComparedPeriod compared_period(const BrokerStatement& statement);
+
+enum class FactComparison : std::uint8_t {
+  booked,
+  missing,      // to be booked
+  unconfirmed,  // the account has it without the broker's amounts, which are to be booked
+  differs,      // the account has other terms or amounts
+  reversed,     // an operator reversed it, so it is not booked again
+  unknown_product,
+  not_in_statement,  // only the account has it
+};
+BOOST_DESCRIBE_ENUM(FactComparison, booked, missing, unconfirmed, differs, reversed, unknown_product, not_in_statement)
+
+struct ComparedFact {
+  FactComparison status = FactComparison::missing;
+  AccountFact fact;  // as it would be booked
+  std::size_t line = 0;
+  std::string symbol{};
+  std::string note{};
+
+  bool is_bookable() const { return status == FactComparison::missing || status == FactComparison::unconfirmed; }
+};
+
+struct ComparedAmount {
+  std::string item;  // "position", "cash", "bought", "sold", "proceeds" or "fees"
+  std::string name;  // a product, a currency, or a symbol that is not a product
+  std::string books, statement, difference;
+  bool agrees = true;
+};
+
+struct StatementComparison {
+  std::vector<ComparedFact> facts;  // those of the statement in order of effective time, then the account's own
+  std::vector<ComparedAmount> amounts;
+
+  std::size_t differences() const;
+};
+
+// A symbol is the product that `symbols` gives it, or else the one with the same name (ignoring case and separators, and with or
+// without the account's currency), ISIN or new ticker.
+StatementComparison compare_statement(const BrokerStatement& statement, const ComparedBooks& books,
+                                      const std::map<std::string, ProductId>& symbols = {});
+
+}  // namespace tally

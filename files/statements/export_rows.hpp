@@ -1,0 +1,95 @@
+// The rows of a broker's export, with cells that are found by column name. Unlike a TableFile, an export may have many headers.
+#pragma once
+
+#include <memory>
+
+#include "files/statements/broker_statement.hpp"
+#include "files/tables/input_error.hpp"
+#include "files/tables/row_time.hpp"
+
+namespace tally {
+
+inline constexpr std::size_t export_bytes_max = std::size_t{256} << 20;
+
+struct ExportLine {
+  std::size_t number = 0;
+  std::vector<std::string> cells;
+};
+
+// The non-empty lines of CSV text. The separator is a comma, or a semicolon or tab if the first line has more of those. A line
+// whose quotes do not pair is split at every separator.
+std::vector<ExportLine> export_lines(std::string_view text);
+
+// Column names as name_key writes them.
+using ExportHeader = std::shared_ptr<const std::vector<std::string>>;
+ExportHeader export_header(const std::vector<std::string>& names);
+
+// `names` has alternatives with blanks between, the best first, as for place_among.
+bool has_column(const ExportHeader& header, std::string_view names);
+
+struct ExportSource {
+  std::string file;
+  RowTime::Habit times;
+
+  Time start_of_day(std::int64_t day) const { return {times.zone ? times.zone->start_of(day) : day * ns_per_day}; }
+  std::int64_t day_of_time(Time at) const;
+};
+
+// Every function that parses a cell throws InputError with the row's line. Digits beyond a type's scale are rounded.
+class ExportRow {
+ public:
+  ExportRow(const ExportSource& source, ExportHeader header, ExportLine line)
+      : source_(&source), header_(std::move(header)), line_(std::move(line)) {}
+
+  std::size_t line() const { return line_.number; }
+  const ExportHeader& header() const { return header_; }
+  const ExportSource& source() const { return *source_; }
+
+  // The first of the named cells that has a value, or an empty text.
+  std::string text(std::string_view names) const;
+  std::string required(std::string_view names) const;
+  std::optional<Written<Money>> amount_if(std::string_view names) const;
+  Written<Money> amount(std::string_view names) const { return parse_amount(required(names)); }
+  Money amount_or_zero(std::string_view names) const { return amount_if(names).value_or(Written<Money>{}).value; }
+  Written<Money> parse_amount(std::string_view cell) const;
+  Time time(std::string_view names) const { return parse_time(required(names)); }
+  Time parse_time(std::string_view cell, std::string_view of_day = {}) const;  // a date is the start of that day
+
+  [[noreturn]] void fail(InputProblem problem, const std::string& cause) const;
+
+ private:
+  const ExportSource* source_;
+  ExportHeader header_;
+  ExportLine line_;
+};
+
+// These throw DecimalError if the value does not fit.
+Written<Quantity> rounded_quantity(const Written<Money>& number);
+Written<Price> rounded_price(const Written<Money>& number);
+Price price_per_unit(Money amount, Quantity quantity);  // zero if the quantity is
+
+// A trade without a fee. If `paid` (unsigned) is given and not zero, it replaces price x quantity x multiplier. A trade without
+// an id is named after its line.
+struct ImportedTerms {
+  BookKey key;
+  std::string currency;
+  Time at;
+  Written<Quantity> quantity;  // signed
+  Written<Price> price;
+  std::optional<Money> paid{};
+  std::string id{};
+  Multiplier multiplier = 1;
+};
+ImportedTrade imported_trade(const ImportedTerms& terms, std::size_t line);
+
+// Books a fee (> 0 is a cost) in `asset`. A fee in `coin`, the traded asset, is valued at the trade's price and changes its
+// quantity.
+void charge_fee(ImportedTrade& imported, const Written<Money>& fee, const std::string& asset, const std::string& coin);
+
+// One reader per broker. Each returns nothing if the file is not its own.
+std::optional<BrokerStatement> read_ibkr_csv(const ExportSource& source, const std::vector<ExportLine>& lines);
+std::optional<BrokerStatement> read_ibkr_xml(const ExportSource& source, const std::string& text);
+std::optional<BrokerStatement> read_coinbase(const ExportSource& source, const std::vector<ExportLine>& lines);
+std::optional<BrokerStatement> read_binance(const ExportSource& source, const std::vector<ExportLine>& lines);
+
+}  // namespace tally

@@ -1,0 +1,35 @@
+// The sections of an Interactive Brokers statement. Activity statements, Flex CSV and Flex XML differ in syntax and in some
+// column names, so all three are first read into these lists (ibkr_sections.cpp) and then interpreted by the same functions.
+#pragma once
+
+#include "files/statements/export_rows.hpp"
+
+namespace tally {
+
+struct IbkrCashRow {
+  std::string type;  // as name_key writes it: the section of an activity statement, or the type of a Flex cash transaction
+  ExportRow row;
+};
+
+struct IbkrSections {
+  std::vector<ExportRow> trades, transfers, actions, accruals, positions, balances, instruments;
+  std::vector<IbkrCashRow> cash;
+  std::string base_currency;
+};
+
+std::string ibkr_account(const ExportRow& row);
+std::string ibkr_currency(const ExportRow& row);
+std::string ibkr_symbol(const ExportRow& row);  // the ISIN, if the export has no symbols
+Time ibkr_time(const ExportRow& row);
+bool has_ibkr_code(const ExportRow& row, std::string_view code);
+
+// The symbol at the start of a description such as "ACME(US0000000001) Cash Dividend", or an empty text.
+std::string described_symbol(std::string_view description);
+std::string upper_case_text(std::string text);
+
+void read_ibkr_trades(const IbkrSections& sections, BrokerStatement& statement);
+void read_ibkr_cash(const IbkrSections& sections, BrokerStatement& statement);
+// Needs the trades and positions of `statement`.
+void read_ibkr_actions(const IbkrSections& sections, BrokerStatement& statement);
+
+}  // namespace tally

@@ -1,0 +1,178 @@
+// Cash transactions. Rows that make up one fact are added: a dividend with its payment in lieu, its tax, its fee and its
+// reversal.
+#include <algorithm>
+#include <tuple>
+
+#include "files/statements/ibkr.hpp"
+#include "files/tables/column_names.hpp"
+#include "files/tables/number_text.hpp"
+#include "market/calendar/zone.hpp"
+
+namespace tally {
+namespace {
+
+bool contains_text(const std::string& text, std::string_view part) { return text.find(part) != std::string::npos; }
+
+enum class CashPart : std::uint8_t { amount, tax, fee };
+
+struct CashMeaning {
+  FactKind kind = FactKind::dividend;
+  CashPart part = CashPart::amount;
+};
+
+std::optional<CashMeaning> cash_meaning(const std::string& type, const std::string& description, bool has_symbol) {
+  if (contains_text(type, "withholding")) return CashMeaning{has_symbol ? FactKind::dividend : FactKind::interest, CashPart::tax};
+  if (contains_text(type, "dividend"))
+    return CashMeaning{contains_text(description, "RETURN OF CAPITAL") ? FactKind::return_of_capital : FactKind::dividend};
+  if (contains_text(description, "BORROW FEE")) return CashMeaning{FactKind::borrow_fee};
+  if (contains_text(type, "interest")) return CashMeaning{FactKind::interest};
+  if (has_symbol && contains_text(description, "PER SHARE - FEE")) return CashMeaning{FactKind::dividend, CashPart::fee};
+  if (contains_text(type, "fees") || type == "commissionadjustments" || type == "salestax")
+    return CashMeaning{FactKind::account_charge};
+  return std::nullopt;
+}
+
+// "USD 0.24 PER SHARE" or "0.24 USD PER SHARE"
+std::optional<Money> described_rate(const ExportRow& row, const std::string& description) {
+  std::size_t end = description.find(" PER SHARE");
+  for (int word = 0; word < 2 && end != std::string::npos && end > 0; ++word) {
+    const std::size_t blank = description.rfind(' ', end - 1);
+    const std::string text = description.substr(blank + 1, end - blank - 1);
+    if (text.find_first_not_of("0123456789.") == std::string::npos && number_text(text, '.')) return row.parse_amount(text).value;
+    end = blank;
+  }
+  return std::nullopt;
+}
+
+// "FOR NOV-2022" as its first day and the first day of the next month.
+std::optional<std::pair<Time, Time>> described_month(const ExportSource& source, const std::string& description) {
+  const std::size_t at = description.rfind(" FOR ");
+  const std::string text = at == std::string::npos ? "" : description.substr(at + 5, 8);
+  if (text.size() != 8 || text[3] != '-') return std::nullopt;
+  const auto first = written_time("01-" + text);
+  if (!first || !first->day) return std::nullopt;
+  constexpr std::int64_t into_next_month = 31;
+  const std::int64_t next = day_of(date_text(*first->day + into_next_month).substr(0, 8) + "01");
+  return std::pair(source.start_of_day(*first->day), source.start_of_day(next));
+}
+
+struct CashSum {
+  const ExportRow* first = nullptr;
+  Money amount, tax, fee;
+  std::map<std::string, std::pair<Money, Money>> rates;  // by description: the rate and the amount paid at it
+  std::optional<Time> ex_date;
+  std::optional<std::pair<Time, Time>> month;
+};
+
+using CashKey = std::tuple<std::string, std::string, std::string, Time, FactKind>;  // account, symbol, currency, pay date
+
+void add_cash_row(const IbkrCashRow& cash, std::map<CashKey, CashSum>& sums, BrokerStatement& statement) {
+  const ExportRow& row = cash.row;
+  const std::string description = upper_case_text(row.text("description"));
+  if (cash.type.starts_with("deposits")) {
+    ++statement.notes["of deposits and withdrawals skipped"];
+    return;
+  }
+  std::string symbol = row.text("symbol");
+  if (symbol.empty()) symbol = described_symbol(row.text("description"));
+  if (symbol.empty()) symbol = row.text("isin");
+  const auto meaning = cash_meaning(cash.type, description, !symbol.empty());
+  const Money amount = row.amount(cash.type == "salestax" ? "salestax amount" : "amount").value;
+  if (!meaning) {
+    statement.unread.push_back({row.line(), row.text("type") + " of " + amount.text() + ' ' + ibkr_currency(row)});
+    return;
+  }
+  if (!symbol.empty() && !row.text("isin").empty()) statement.isins[symbol] = row.text("isin");
+  if (meaning->kind == FactKind::interest || meaning->kind == FactKind::account_charge) symbol.clear();
+  const Time paid_at = row.source().start_of_day(row.source().day_of_time(ibkr_time(row)));
+  CashSum& sum = sums[{ibkr_account(row), symbol, ibkr_currency(row), paid_at, meaning->kind}];
+  if (sum.first == nullptr) sum.first = &row;
+  if (!row.text("exdate").empty()) sum.ex_date = row.time("exdate");
+  if (!sum.month && meaning->kind != FactKind::account_charge) sum.month = described_month(row.source(), description);
+  (meaning->part == CashPart::amount ? sum.amount : meaning->part == CashPart::tax ? sum.tax : sum.fee) += amount;
+  if (const auto rate = described_rate(row, description); rate && meaning->part == CashPart::amount) {
+    auto& [per_share, paid] = sum.rates[description.substr(0, description.find(" - REVERSAL"))];
+    per_share = *rate;
+    paid += amount;
+  }
+}
+
+// The accrual with the nearest pay date, within a week.
+const ExportRow* accrual_of(const IbkrSections& sections, const std::string& symbol, Time paid_at) {
+  const ExportRow* best = nullptr;
+  std::int64_t distance = 7 * ns_per_day;
+  for (const ExportRow& row : sections.accruals) {
+    if (row.text("symbol isin") != symbol || row.text("paydate").empty() || row.text("exdate").empty()) continue;
+    const std::int64_t apart = std::abs(row.time("paydate").ns - paid_at.ns);
+    if (apart >= distance || row.time("exdate") > paid_at) continue;
+    best = &row;
+    distance = apart;
+  }
+  return best;
+}
+
+void describe_dividend(const IbkrSections& sections, const CashSum& sum, ImportedFact& added) {
+  AccountFact& fact = added.fact;
+  const Time paid_at = fact.effective_at;
+  const ExportRow* accrual = accrual_of(sections, added.symbol, paid_at);
+  Money rate;
+  for (const auto& [description, part] : sum.rates)
+    if (part.second != Money{}) rate += part.first;
+  if (rate == Money{} && accrual != nullptr) rate = accrual->amount_or_zero("grossrate");
+  if (rate != Money{}) fact.per_unit = rate;
+  added.ex_date_unknown = !sum.ex_date && accrual == nullptr;
+  if (added.ex_date_unknown) return;
+  fact.effective_at = sum.ex_date ? *sum.ex_date : accrual->time("exdate");
+  fact.pay_at = paid_at;
+}
+
+ImportedFact cash_fact(const IbkrSections& sections, const CashKey& key, const CashSum& sum) {
+  const auto& [account, symbol, currency, paid_at, kind] = key;
+  ImportedFact added{{}, sum.first->line(), account, symbol};
+  AccountFact& fact = added.fact;
+  fact.kind = kind;
+  fact.effective_at = paid_at;
+  fact.currency = currency;
+  fact.reference = sum.first->text("transactionid");
+  const bool per_share = kind == FactKind::dividend || kind == FactKind::return_of_capital;
+  if (per_share && sum.amount != Money{}) {
+    describe_dividend(sections, sum, added);
+    fact.broker_amount = sum.amount;
+    if (sum.tax != Money{}) fact.broker_tax = -sum.tax;
+    if (sum.fee != Money{}) fact.broker_fee = -sum.fee;
+    return added;
+  }
+  if (per_share) fact.kind = FactKind::withholding_tax;
+  fact.broker_amount = sum.amount + sum.tax + sum.fee;
+  if (sum.month && sum.month->second <= paid_at && sum.amount != Money{}) {
+    std::tie(fact.period_from, fact.effective_at) = *sum.month;
+    fact.pay_at = paid_at;
+  }
+  return added;
+}
+
+// An account identifies a fact by product, kind, currency and effective time, so two payments for one month become one fact.
+void add_cash_fact(ImportedFact added, std::vector<ImportedFact>& facts) {
+  const auto same = std::ranges::find_if(facts, [&](const ImportedFact& other) {
+    return other.fact.period_from && other.fact.effective_at == added.fact.effective_at && other.fact.kind == added.fact.kind &&
+           other.account == added.account && other.symbol == added.symbol && other.fact.currency == added.fact.currency;
+  });
+  if (same == facts.end())
+    facts.push_back(std::move(added));
+  else
+    *same->fact.broker_amount += *added.fact.broker_amount;
+}
+
+}  // namespace
+
+void read_ibkr_cash(const IbkrSections& sections, BrokerStatement& statement) {
+  const auto is_summary = [](const IbkrCashRow& cash) { return name_key(cash.row.text("levelofdetail")) == "summary"; };
+  const bool only_summaries = std::ranges::all_of(sections.cash, is_summary);
+  std::map<CashKey, CashSum> sums;
+  for (const IbkrCashRow& cash : sections.cash)
+    if (only_summaries || !is_summary(cash)) add_cash_row(cash, sums, statement);
+  for (const auto& [key, sum] : sums)
+    if (sum.amount != Money{} || sum.tax + sum.fee != Money{}) add_cash_fact(cash_fact(sections, key, sum), statement.facts);
+}
+
+}  // namespace tally
