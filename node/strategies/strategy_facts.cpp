@@ -27,7 +27,8 @@ StrategyFacts strategy_facts(const Journal& journal, Symbol account, Offset afte
   return strategy_facts(journal, account, after, [](const Entry&) {});
 }
 
-StrategyFacts strategy_facts(const Journal& journal, Symbol account, Offset after, const std::function<void(const Entry&)>& visit) {
+StrategyFacts strategy_facts(const Journal& journal, Symbol account, Offset after,
+                             const std::function<void(const Entry&)>& visit) {
   StrategyFacts found;
   const Symbol older(strategies_name);
   if (after == 0) for_each_entry(journal, older, 1, journal.end(older), [&](const Entry& entry) { take(entry, found.facts); });

@@ -23,6 +23,7 @@ bool is_model_fact(const Message& fact);
 // in the shard `strategies` comes before.
 StrategyFacts strategy_facts(const Journal& journal, Symbol account, Offset after);
 // The same, and shows each of the account's entries to `visit` on the way.
-StrategyFacts strategy_facts(const Journal& journal, Symbol account, Offset after, const std::function<void(const Entry&)>& visit);
+StrategyFacts strategy_facts(const Journal& journal, Symbol account, Offset after,
+                             const std::function<void(const Entry&)>& visit);
 
 }  // namespace tally

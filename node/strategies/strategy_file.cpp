@@ -285,10 +285,13 @@ class Reader {
 
   void program(const YAML::Node& node) {
     StrategyProgram& read = extensions_.program.emplace();
-    map(node, "program", {{"run", true}, {"files", true}, {"lookback", true}}, [&](const std::string& key, const YAML::Node& value) {
-      if (key == "lookback") read.lookback = count(value, scalar(value, "program.lookback"));
-      else (key == "run" ? read.run : read.files) = list(value, "program." + key);
-    });
+    map(node, "program", {{"run", true}, {"files", true}, {"lookback", true}},
+        [&](const std::string& key, const YAML::Node& value) {
+          if (key == "lookback")
+            read.lookback = count(value, scalar(value, "program.lookback"));
+          else
+            (key == "run" ? read.run : read.files) = list(value, "program." + key);
+        });
   }
 
   std::uint32_t count(const YAML::Node& node, const std::string& text) {

@@ -80,8 +80,14 @@ void StrategyMember::restore(const StrategyCheckpoint::Member& kept) {
 }
 
 StrategyCheckpoint::Member StrategyMember::checkpoint() const {
-  return {*running_,   strategy_.checkpoint(), began_after_, late_openings, other_bars, {switch_keys_.begin(), switch_keys_.end()},
-          missed_.checkpoint(), builder_.checkpoint()};
+  return {*running_,
+          strategy_.checkpoint(),
+          began_after_,
+          late_openings,
+          other_bars,
+          {switch_keys_.begin(), switch_keys_.end()},
+          missed_.checkpoint(),
+          builder_.checkpoint()};
 }
 
 void StrategyMember::take_fact(const Message& fact) {
@@ -112,8 +118,9 @@ bool StrategyMember::is_step(const StrategyIntent& intent) const {
 }
 
 bool StrategyMember::overtaken() const {
-  return (awaits_damper() && !strategy_.damping()) ||
-         std::any_of(to_come_.begin(), to_come_.end(), [&](const Message& fact) { return after_of(fact).ns < strategy_.moment(); });
+  return (awaits_damper() && !strategy_.damping()) || std::any_of(to_come_.begin(), to_come_.end(), [&](const Message& fact) {
+           return after_of(fact).ns < strategy_.moment();
+         });
 }
 
 // A version to come has a damper: what was recorded since is not all that the rules wished for.

@@ -15,7 +15,8 @@
 //  - A role that trades contracts (contract_roller.hpp) goes on after each bar with what is recorded of it.
 //  - What models advise (model_registry.hpp) of a bar stands in the entry of the intent that it led to; where there is none, in
 //    one of its own, after all bars that are there.
-//  - Splits and dividends come from the account's log (action_log.hpp). If one is recorded after its bars, the tape is taken again.
+//  - Splits and dividends come from the account's log (action_log.hpp). If one is recorded after its bars, the tape is taken
+//  again.
 //  - A strategy program that fails stops only its own strategy (program_supervisor.hpp).
 #pragma once
 

@@ -1,5 +1,6 @@
 // Notices that a strategy file has other content, and compiles it. A file is told apart by the hash of its bytes, not by its
-// time: one that was touched or written anew with the same content is no change. The files of its calendar and its program count too.
+// time: one that was touched or written anew with the same content is no change. The files of its calendar and its program count
+// too.
 #pragma once
 
 #include <optional>

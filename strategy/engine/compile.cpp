@@ -94,7 +94,8 @@ class Compiler {
   void compile_rules(const StrategyRules& rules, RoleProgram& role) {
     std::set<std::uint32_t> roles_read;
     const auto compile_one = [&](const char* key, const std::string& text, ValueType wanted, Routine& out) {
-      if (!text.empty()) at("rules." + rules.role + '.' + key, [&] { out = emitter_->compile(text, wanted, role.role, roles_read); });
+      if (!text.empty())
+        at("rules." + rules.role + '.' + key, [&] { out = emitter_->compile(text, wanted, role.role, roles_read); });
     };
     compile_one("long", rules.long_when, ValueType::condition, role.long_when);
     compile_one("short", rules.short_when, ValueType::condition, role.short_when);
@@ -103,14 +104,16 @@ class Compiler {
     compile_one("stop_loss_ratio", rules.stop_loss_ratio, ValueType::number, role.stop_loss_ratio);
     compile_one("size_hint", rules.size_hint, ValueType::number, role.size_hint);
     compile_one("confidence", rules.confidence, ValueType::number, role.confidence);
-    if (const StrategyExits* exits = entry_for(program_->extensions.exits, rules.role, "")) compile_exits(*exits, rules, role, roles_read);
+    if (const StrategyExits* exits = entry_for(program_->extensions.exits, rules.role, ""))
+      compile_exits(*exits, rules, role, roles_read);
     roles_read.erase(role.role);
     role.others_read.assign(roles_read.begin(), roles_read.end());
     role.judged = true;
     if (rules.role == every_role) program_->exits_first = true;
   }
 
-  void compile_exits(const StrategyExits& exits, const StrategyRules& rules, RoleProgram& role, std::set<std::uint32_t>& roles_read) {
+  void compile_exits(const StrategyExits& exits, const StrategyRules& rules, RoleProgram& role,
+                     std::set<std::uint32_t>& roles_read) {
     program_->tracks_positions = true;
     const std::string place = exits.role.empty() ? "exits." : "rules." + exits.role + ".exits.";
     const std::array texts = {&exits.stop, &exits.take, &exits.trail, &exits.bars};

@@ -17,7 +17,8 @@ std::vector<std::int64_t> close_units(std::span<const strategy::RoleColumns> rol
   for (std::size_t role = 0; role < roles.size(); ++role) {
     if (roles[role].units[static_cast<std::size_t>(strategy::Field::close)]) continue;
     units.resize(roles.size() * moments);
-    for (std::size_t i = 0; i < moments; ++i) units[role * moments + i] = strategy::price_units_of(roles[role].numbers.close[from + i]);
+    for (std::size_t i = 0; i < moments; ++i)
+      units[role * moments + i] = strategy::price_units_of(roles[role].numbers.close[from + i]);
   }
   return units;
 }

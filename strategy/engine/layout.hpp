@@ -19,7 +19,8 @@ class Layout {
   // `timeframe` is the anchor's or one of the definition's.
   std::uint32_t stream(std::uint32_t role, const std::string& timeframe) {
     for (std::uint32_t i = 0; i < program_.streams.size(); ++i)
-      if (const Stream& known = program_.streams[i]; known.role == role && !known.derived && known.timeframe == timeframe) return i;
+      if (const Stream& known = program_.streams[i]; known.role == role && !known.derived && known.timeframe == timeframe)
+        return i;
     program_.streams.push_back({role, bars::Timeframe::of_strategy(timeframe, program_.definition.zone), timeframe});
     return last(program_.streams);
   }

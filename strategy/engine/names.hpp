@@ -38,7 +38,8 @@ class Names {
  public:
   explicit Names(const StrategyDefinition& definition) : definition_(definition) {}
 
-  // The text that the next expressions were read from, and the timeframe of the series in them that have none (empty: the anchor).
+  // The text that the next expressions were read from, and the timeframe of the series in them that have none (empty: the
+  // anchor).
   struct Reading {
     std::string text, timeframe;
   };

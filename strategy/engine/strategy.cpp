@@ -68,7 +68,8 @@ void Strategy::adopt(const StrategyVersionAdopted& version, std::span<const Anch
   end_moment();  // when the tape is taken again: where the next bar ended it and was none itself
   strategy::ProgramPtr program = strategy::compile(version);
   if (program->extensions.program && !evaluators_)
-    throw std::invalid_argument("strategy '" + std::string(name_.text()) + "' is a program, and this command supports only rules");
+    throw std::invalid_argument("strategy '" + std::string(name_.text()) +
+                                "' is a program, and this command supports only rules");
   std::vector<Role> roles(program->roles.size());
   for (std::uint32_t i = 0; i < roles.size(); ++i) {
     if (const auto before = role_named(program->definition.roles[i])) roles[i] = roles_[*before];

@@ -93,7 +93,8 @@ class Strategy {
 
   // Announces a split or a dividend, in any order and at any time before its first bar, even before adopt(). A split converts
   // indicator windows and exit levels. A strategy program receives both kinds with their time step. Announcing one again replaces
-  // it. Actions are not part of a checkpoint. Returns false if bars after it were already taken, so that it had no effect on them.
+  // it. Actions are not part of a checkpoint. Returns false if bars after it were already taken, so that it had no effect on
+  // them.
   bool schedule(const strategy::CorporateAction& action);
   static constexpr std::size_t actions_max = 1'000'000;  // the oldest are forgotten
   // Withdraws an action. Returns false if it was already applied.
@@ -104,13 +105,13 @@ class Strategy {
   // Call it before adopt(), which throws std::invalid_argument for a strategy program otherwise.
   // `directory` becomes the Program::directory that the factory sees, because a recorded version has none.
   void evaluate_with(strategy::EvaluatorFactory factory, std::string directory);
-  // Null if the version has rules. If its program fails, foresee() and warm_up() throw strategy::ProgramFailed. advance() keeps the
-  // time steps for resume_program() instead.
+  // Null if the version has rules. If its program fails, foresee() and warm_up() throw strategy::ProgramFailed. advance() keeps
+  // the time steps for resume_program() instead.
   const strategy::ProgramRun* program_run() const { return run_ ? &*run_ : nullptr; }
   // Starts the program if it is not running, and evaluates the time steps that are waiting. The result is in intents().
   void resume_program();
-  // The first time step at which a replay gave other signals than before. Entries are withheld from then on, until the next version
-  // or until the strategy is switched on.
+  // The first time step at which a replay gave other signals than before. Entries are withheld from then on, until the next
+  // version or until the strategy is switched on.
   std::optional<Time> diverged_at() const { return diverged_at_ == INT64_MIN ? std::nullopt : std::optional(Time{diverged_at_}); }
 
   // ---- bars

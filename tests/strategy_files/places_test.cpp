@@ -32,6 +32,8 @@ const std::string head =
     "timeframes: {anchor: 1m, coarser: [5m]}\n";
 std::string with_long(const std::string& scalar) { return head + "rules:\n  main:\n    long: " + scalar + "\n"; }
 
+const std::string rules = "rules: {main: {long: close > 1}}\n";
+
 }  // namespace
 
 TEST_CASE("Every file of cfg/strategies compiles, and its defaults are those of the file") {
@@ -90,7 +92,6 @@ TEST_CASE("A mistake is found in plain, quoted, folded and literal scalars") {
 }
 
 TEST_CASE("Mistakes of keys and values stand where the key or value does") {
-  const std::string rules = "rules: {main: {long: close > 1}}\n";
   CHECK(told("- a\n") == "s:1:1: a strategy must be a mapping of keys to values");
   CHECK(told("") == "s:1:1: a strategy must be a mapping of keys to values");
   CHECK(told("a: [1\n").starts_with("s:2:1: invalid YAML: "));

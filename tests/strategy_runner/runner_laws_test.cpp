@@ -171,7 +171,8 @@ struct CalmStage : Stage {
     const std::lock_guard lock(log.mutex);
     std::string text;
     for (const StrategyIntent& intent : log.facts<StrategyIntent>())
-      text += std::to_string(intent.anchor_closed_at.ns / (60 * ns_per_s)) + ':' + intent.rule + std::to_string(intent.direction.value) + ' ';
+      text += std::to_string(intent.anchor_closed_at.ns / (60 * ns_per_s)) + ':' + intent.rule +
+              std::to_string(intent.direction.value) + ' ';
     for (const AlertTriggered& alert : log.facts<AlertTriggered>()) text += std::string(alert.rule.text()) + ' ';
     return text;
   }
