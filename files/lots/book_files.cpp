@@ -80,7 +80,8 @@ std::optional<Booked> book(TradeBooks& books, const FillFile& file, const Trade&
 // The four output files. Nothing appears in the directory before commit().
 class BookFileSet {
  public:
-  BookFileSet(const std::filesystem::path& directory, const Cells& owner_columns, std::function<Cells(const BookKey&)> owner_cells)
+  BookFileSet(const std::filesystem::path& directory, const Cells& owner_columns,
+              std::function<Cells(const BookKey&)> owner_cells)
       : owner_cells_(std::move(owner_cells)),
         matches_(directory / "matches.csv"),
         after_(directory / "after_each_trade.csv"),

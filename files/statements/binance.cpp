@@ -46,14 +46,14 @@ void add_binance_fill(const ExportRow& order, const ExportRow& fill, BrokerState
   std::string base = pair.substr(0, pair.rfind(quote));
   if (base.ends_with('/') || base.ends_with('-') || base.ends_with('_')) base.pop_back();
   const Written<Quantity> size =
-      rounded_quantity(coin_amount(fill, fill.required("executed filled quantity amount"), {base}).amount);
+      nearest_written_quantity(coin_amount(fill, fill.required("executed filled quantity amount"), {base}).amount);
   if (size.value == Quantity{}) return;
   ImportedTerms terms{
       {{}, {}, pair},
       quote,
       binance_time_of(fill),
       side == Side::buy ? size : -size,
-      rounded_price(coin_amount(fill, fill.required("tradingprice avgtradingprice averageprice price"), {}).amount)};
+      nearest_written_price(coin_amount(fill, fill.required("tradingprice avgtradingprice averageprice price"), {}).amount)};
   if (!total.empty()) terms.paid = coin_amount(fill, total, {quote}).amount.value;
   terms.id = fill.text("tradeid");
   ImportedTrade imported = imported_trade(terms, fill.line());
@@ -101,7 +101,7 @@ void add_balance_trade(const BalanceChanges& changes, BrokerStatement& statement
     return;
   }
   if (quote_currency_rank(base->first) < quote_currency_rank(quote->first)) std::swap(base, quote);
-  const Written<Quantity> size = rounded_quantity({base->second});
+  const Written<Quantity> size = nearest_written_quantity({base->second});
   ImportedTrade imported = imported_trade({{{}, {}, base->first + quote->first},
                                            quote->first,
                                            changes.at,

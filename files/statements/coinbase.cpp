@@ -32,7 +32,7 @@ std::vector<std::string> note_words(const ExportRow& row) {
 // The other side of a trade between two coins: it has the row's value, in the opposite direction.
 void add_other_coin(const ExportRow& row, ImportedTerms terms, const std::string& coin, const std::string& quantity, Money value,
                     BrokerStatement& statement) {
-  const Written<Quantity> size = rounded_quantity(row.parse_amount(quantity));
+  const Written<Quantity> size = nearest_written_quantity(row.parse_amount(quantity));
   if (coin == terms.currency || size.value == Quantity{}) return;
   terms.key.symbol = coin;
   terms.quantity = terms.quantity.value < Quantity{} ? size : -size;
@@ -73,11 +73,12 @@ void add_coinbase_trade(const ExportRow& row, ImportedTerms terms, bool buy, Bro
 
 void add_coinbase_row(const ExportRow& row, const std::string& header_currency, BrokerStatement& statement) {
   const std::string written_type = row.required("transactiontype"), type = name_key(written_type);
-  ImportedTerms terms{{{}, {}, row.required("asset")},
-                      header_currency.empty() ? row.required("pricecurrency spotpricecurrency") : header_currency,
-                      row.time("timestamp"),
-                      rounded_quantity(row.amount("quantitytransacted")),
-                      rounded_price(row.amount_if("priceattransaction spotpriceattransaction").value_or(Written<Money>{}))};
+  ImportedTerms terms{
+      {{}, {}, row.required("asset")},
+      header_currency.empty() ? row.required("pricecurrency spotpricecurrency") : header_currency,
+      row.time("timestamp"),
+      nearest_written_quantity(row.amount("quantitytransacted")),
+      nearest_written_price(row.amount_if("priceattransaction spotpriceattransaction").value_or(Written<Money>{}))};
   terms.id = row.text("id");
   if (const auto subtotal = row.amount_if("subtotal")) terms.paid = abs(subtotal->value);
   if (terms.key.symbol == terms.currency || terms.quantity.value == Quantity{} ||

@@ -129,13 +129,13 @@ void ExportRow::fail(InputProblem problem, const std::string& cause) const {
   throw InputError(problem, source_->file, line_.number, cause);
 }
 
-Written<Quantity> rounded_quantity(const Written<Money>& number) {
+Written<Quantity> nearest_written_quantity(const Written<Money>& number) {
   return {Quantity::from_units(prorated_units(number.value.units(), 1, money_units_per_nano)),
           std::min(number.decimals, Quantity::scale)};
 }
 
-Written<Price> rounded_price(const Written<Money>& number) {
-  const Written<Quantity> rounded = rounded_quantity(number);
+Written<Price> nearest_written_price(const Written<Money>& number) {
+  const Written<Quantity> rounded = nearest_written_quantity(number);
   return {checked_price(rounded.value.units()), rounded.decimals};
 }
 
@@ -169,7 +169,7 @@ void charge_fee(ImportedTrade& imported, const Written<Money>& fee, const std::s
   if (asset.empty() || asset == trade.currency || fee.value == Money{}) {
     trade.fee += fee;
   } else if (asset == coin) {
-    const Written<Quantity> kept = rounded_quantity(fee);
+    const Written<Quantity> kept = nearest_written_quantity(fee);
     const Written<Money> value = notional(trade.price, kept, trade.multiplier);
     trade.fee += value;
     trade.quantity += trade.side == Side::buy ? -kept : kept;

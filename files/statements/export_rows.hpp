@@ -64,8 +64,8 @@ class ExportRow {
 };
 
 // These throw DecimalError if the value does not fit.
-Written<Quantity> rounded_quantity(const Written<Money>& number);
-Written<Price> rounded_price(const Written<Money>& number);
+Written<Quantity> nearest_written_quantity(const Written<Money>& number);
+Written<Price> nearest_written_price(const Written<Money>& number);
 Price price_per_unit(Money amount, Quantity quantity);  // zero if the quantity is
 
 // A trade without a fee. If `paid` (unsigned) is given and not zero, it replaces price x quantity x multiplier. A trade without

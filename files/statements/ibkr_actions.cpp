@@ -66,7 +66,7 @@ std::vector<ActionLegs> grouped_legs(const std::vector<ExportRow>& rows) {
     group.subject = current_symbol(subject.empty() ? symbol : subject);
     group.terms = terms;
     const ActionLeg leg{&row, current_symbol(symbol), current_symbol(symbol) != symbol,
-                        rounded_quantity(row.amount("quantity")).value, row.amount_or_zero("proceeds")};
+                        nearest_written_quantity(row.amount("quantity")).value, row.amount_or_zero("proceeds")};
     const auto cancelled = std::ranges::find_if(group.legs, [&](const ActionLeg& other) {
       return other.row->text("description actiondescription") == description && other.quantity == -leg.quantity &&
              other.row->text("symbol") == row.text("symbol");
@@ -106,7 +106,8 @@ std::optional<ShareRatio> described_ratio(const ActionLegs& action) {
       return text.find_first_not_of("0123456789.") == std::string::npos && number_text(text, '.');
     };
     if (is_number(received) && is_number(given))
-      return lowest_terms(rounded_quantity(row.parse_amount(received)).value, rounded_quantity(row.parse_amount(given)).value);
+      return lowest_terms(nearest_written_quantity(row.parse_amount(received)).value,
+                          nearest_written_quantity(row.parse_amount(given)).value);
   }
   return std::nullopt;
 }

@@ -93,8 +93,8 @@ class IbkrCollector {
       if (!statement_.positions) statement_.positions.emplace();
       const auto mark = row.amount_if("closeprice markprice");
       statement_.positions->push_back({ibkr_account(row), ibkr_symbol(row),
-                                       rounded_quantity(row.amount("quantity position")).value,
-                                       mark ? std::optional(rounded_price(*mark).value) : std::nullopt});
+                                       nearest_written_quantity(row.amount("quantity position")).value,
+                                       mark ? std::optional(nearest_written_price(*mark).value) : std::nullopt});
     }
   }
 

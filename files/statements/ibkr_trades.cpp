@@ -39,7 +39,7 @@ bool is_cancellation(const ExportRow& row) {
 }
 
 Written<Quantity> signed_trade_quantity(const ExportRow& row) {
-  const Written<Quantity> quantity = rounded_quantity(row.amount("quantity"));
+  const Written<Quantity> quantity = nearest_written_quantity(row.amount("quantity"));
   const bool unsigned_sale = quantity.value > Quantity{} && row.text("buysell") == "SELL";
   return unsigned_sale ? -quantity : quantity;
 }
@@ -69,7 +69,7 @@ void remove_cancelled(std::vector<const ExportRow*>& rows, BrokerStatement& stat
 }
 
 Multiplier ibkr_multiplier_of(const ExportRow& row, const Written<Money>& number) {
-  const Price value = rounded_price(number).value;
+  const Price value = nearest_written_price(number).value;
   if (value <= Price{}) row.fail(InputProblem::out_of_range, "multiplier must be positive");
   return Multiplier::of(Ratio::from_units(value.units()));
 }
@@ -77,7 +77,7 @@ Multiplier ibkr_multiplier_of(const ExportRow& row, const Written<Money>& number
 // The declared multiplier, unless the proceeds contradict it: bonds declare 1 and are priced in percent.
 Multiplier checked_multiplier(const ExportRow& row, Multiplier declared) {
   const Money paid = abs(row.amount_or_zero(ibkr_proceeds));
-  const Price price = rounded_price(row.amount(ibkr_price)).value;
+  const Price price = nearest_written_price(row.amount(ibkr_price)).value;
   const Quantity quantity = signed_trade_quantity(row).value;
   const Money once = abs(notional(price, quantity)), expected = abs(notional(price, quantity, declared));
   if (paid == Money{} || once == Money{}) return declared;
@@ -117,7 +117,7 @@ void charge_commission(ImportedTrade& imported, const ExportRow& row) {
   const Written<Money> fee = -row.amount_if("ibcommission commfee commin* commission commtax").value_or(Written<Money>{});
   Trade& trade = imported.trade;
   if (is_ibkr_forex(row) && !currency.empty() && trade.key.symbol.starts_with(currency + '.'))
-    trade.fee = notional(trade.price, rounded_quantity(fee), 1);
+    trade.fee = notional(trade.price, nearest_written_quantity(fee), 1);
   else
     charge_fee(imported, fee, currency, {});
   if (const auto tax = row.amount_if("taxes tax"); tax && tax->value != Money{}) trade.fee -= *tax;
@@ -150,7 +150,7 @@ void price_exercises(const std::vector<const ExportRow*>& rows, BrokerStatement&
       if (!one.fact.quantity || one.fact.effective_at != ibkr_time(*row)) continue;
       if (!one.symbol.starts_with(ibkr_symbol(*row) + ' ')) continue;
       one.into = ibkr_symbol(*row);
-      if (close && close->value != Money{}) one.fact.price = rounded_price(*close).value;
+      if (close && close->value != Money{}) one.fact.price = nearest_written_price(*close).value;
     }
   }
 }
@@ -161,7 +161,7 @@ ImportedTrade ibkr_trade(const ExportRow& row, Multiplier multiplier) {
                                            ibkr_currency(row),
                                            ibkr_time(row),
                                            signed_trade_quantity(row),
-                                           rounded_price(row.amount(ibkr_price)),
+                                           nearest_written_price(row.amount(ibkr_price)),
                                            paid ? std::optional(paid->value) : std::nullopt,
                                            row.text("tradeid ibexecid execid transactionid"),
                                            multiplier},
@@ -175,7 +175,7 @@ ImportedTrade ibkr_trade(const ExportRow& row, Multiplier multiplier) {
 }
 
 void add_ibkr_transfer(const ExportRow& row, const std::map<std::string, Multiplier>& multipliers, BrokerStatement& statement) {
-  const Written<Quantity> quantity = rounded_quantity(row.amount_if("quantity qty").value_or(Written<Money>{}));
+  const Written<Quantity> quantity = nearest_written_quantity(row.amount_if("quantity qty").value_or(Written<Money>{}));
   if (quantity.value == Quantity{} || is_ibkr_forex(row) || name_key(row.text("levelofdetail")) == "lot") return;
   const auto known = multipliers.find(ibkr_symbol(row));
   const Multiplier multiplier = known != multipliers.end() ? known->second : is_ibkr_option(row) ? 100 : 1;
