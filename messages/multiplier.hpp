@@ -5,6 +5,7 @@
 #pragma once
 
 #include <boost/describe.hpp>
+#include <concepts>
 
 #include "messages/decimal.hpp"
 
@@ -26,6 +27,13 @@ struct Multiplier {
   constexpr bool is_positive() const { return is_whole() ? whole > 0 : fraction > Ratio{}; }
   std::string text() const { return is_whole() ? std::to_string(whole) : fraction.text(); }
   constexpr bool operator==(const Multiplier&) const = default;
+  constexpr bool operator==(std::integral auto value) const { return is_whole() && whole == value; }
+
+  // Keeps code compiling that reads a field which was an integer in earlier releases. Throws DecimalError for a fraction.
+  [[deprecated("a multiplier may be a fraction")]] operator std::int64_t() const {
+    if (!is_whole()) throw DecimalError("the multiplier " + text() + " is not an integer");
+    return whole;
+  }
 
   static constexpr std::int64_t ratio_one = Ratio::whole(1).units();
 };

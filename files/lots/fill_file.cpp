@@ -153,7 +153,7 @@ void FillFile::read_documented(Trade& trade) const {
   trade.price = rows_.number<Price>(price_);
   trade.fee = rows_.number<Money>(*fee_);
   trade.currency = text(*currency_);
-  trade.multiplier = multiplier_ ? multiplier_cell(rows_, *multiplier_) : 1;
+  trade.multiplier = multiplier_ ? multiplier_cell(rows_, *multiplier_) : Multiplier{};
 }
 
 std::vector<std::string> FillFile::owner_cells(const BookKey& key) const {

@@ -101,7 +101,8 @@ std::map<std::string, Multiplier> ibkr_multipliers(const std::vector<const Expor
   for (const auto& [symbol, row] : largest) {
     auto number = row->amount_if("multiplier");
     if (!number && described.contains(symbol)) number = described[symbol]->amount_if("multiplier");
-    Multiplier declared = number && number->value != Money{} ? ibkr_multiplier_of(*row, *number) : is_ibkr_option(*row) ? 100 : 1;
+    Multiplier declared =
+        number && number->value != Money{} ? ibkr_multiplier_of(*row, *number) : Multiplier(is_ibkr_option(*row) ? 100 : 1);
     if (place_among("bond* bill* treasurybill*", ibkr_category(*row)) != std::string_view::npos)
       declared = Multiplier::of(Ratio::parse("0.01"));
     multipliers[symbol] = checked_multiplier(*row, declared);
