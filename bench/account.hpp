@@ -48,8 +48,9 @@ class Wire {
 
 class Account {
  public:
-  explicit Account(std::shared_ptr<Journal> journal, SupervisionPolicy supervision = {})
-      : node("n1", std::move(journal), std::make_shared<TimeAuthority>(TimeAuthority::Mode::live)) {
+  explicit Account(std::shared_ptr<Journal> journal, SupervisionPolicy supervision = {},
+                   std::shared_ptr<TimeAuthority> time = std::make_shared<TimeAuthority>(TimeAuthority::Mode::live))
+      : node("n1", std::move(journal), std::move(time)) {
     ShardOptions options;
     options.shard = shard;
     options.program = &account_program();

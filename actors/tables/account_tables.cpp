@@ -25,7 +25,8 @@ PositionSide side_of(Quantity quantity) { return quantity < Quantity{} ? Positio
 
 Price AccountTables::average_of(const Book& book) {
   if (book.net == Quantity{}) return {};
-  return Price::from_units(static_cast<std::int64_t>(book.cost.units() / (Int128{book.net.units()} * book.multiplier)));
+  const Int128 volume = underlying_quantity(book.net, book.multiplier).units();
+  return volume == 0 ? Price{} : Price::from_units(static_cast<std::int64_t>(book.cost.units() / volume));
 }
 
 const std::vector<Change>& AccountTables::fold(const Entry& entry) {
@@ -60,7 +61,8 @@ const std::vector<Change>& AccountTables::value(const MarkCaptured& price) {
   changes_.clear();
   recorded_at_ = {};
   const auto seen = prices_.find(price.product);
-  if (seen == prices_.end() || seen->second.price != price.price) see(price.product, price.price, price.at);
+  const Price current = split_adjusted(splits_, price.product, price.price, price.at);
+  if (seen == prices_.end() || seen->second.price != current) see(price.product, current, price.at);
   return changes_;
 }
 
@@ -75,6 +77,8 @@ std::set<ProductId> AccountTables::held() const {
 
 AccountTables::Known AccountTables::known() const {
   Known known{account_, venue_, {followers_.begin(), followers_.end()}, books_, anchors_, wishes_, batches_, prices_, matches_, {}};
+  known.multipliers = multipliers_;
+  known.splits = splits_;
   for (const auto& [at, trade] : waiting_) {
     Known::Late late{at, {}, {}, {}, {}};
     if (const auto* split = std::get_if<FillSplit>(&trade)) late.split = *split;
@@ -96,6 +100,8 @@ void AccountTables::know(Known known) {
   batches_ = std::move(known.batches);
   prices_ = std::move(known.prices);
   matches_ = known.matches;
+  multipliers_ = std::move(known.multipliers);
+  splits_ = std::move(known.splits);
   waiting_.clear();
   const auto wait = [this](Time at, auto& trade) {
     if (trade) waiting_.emplace(at, *std::move(trade));
@@ -193,8 +199,9 @@ void AccountTables::take(const OrderFilled& fill) {
 }
 
 void AccountTables::take(const FillSplit& split) {
+  if (!split.base_currency.empty()) return;  // a conversion is cash, and opens no lot
   Segments segments;
-  LotFill part{{}, split.price, split.multiplier, split.execution, split.at};
+  LotFill part{{}, split.price, multiplier_of(split), split.execution, split.at};
   for (const SplitRow& row : split.rows) {
     part.quantity = row.quantity;
     trade(row.intent.subscription, split.batch.product, part, segments);
@@ -204,8 +211,9 @@ void AccountTables::take(const FillSplit& split) {
 }
 
 void AccountTables::take(const InternalNettingSettled& cross) {
+  if (!cross.base_currency.empty()) return;
   Segments segments;
-  LotFill part{{}, cross.mid, cross.multiplier, cross.execution, cross.mid_at};
+  LotFill part{{}, cross.mid, multiplier_of(cross), cross.execution, cross.mid_at};
   for (const SplitRow& row : cross.rows) {
     part.quantity = row.quantity;
     trade(row.intent.subscription, cross.batch.product, part, segments);
@@ -219,6 +227,7 @@ void AccountTables::take(const FillCorrected& corrected) {
   for (const LotFill& fill : trades_of(corrected, corrected.quantity))
     appended(ExecReportHistory{account_, corrected.order, fill.execution, corrected.product, action_of(fill.quantity),
                                abs(fill.quantity), fill.price, fill.at, std::exchange(fee, {}), venue_});
+  if (!corrected.base_currency.empty()) return;
   Segments segments;
   for (const CorrectedRow& row : corrected.rows)
     for (const LotFill& fill : trades_of(corrected, row.quantity))
@@ -228,8 +237,9 @@ void AccountTables::take(const FillCorrected& corrected) {
 
 void AccountTables::take(const DriftResolved& drift) {
   if (drift.kind != DriftKind::position || drift.resolution != DriftResolution::assigned || !drift.subscription) return;
+  if (!drift.base_currency.empty()) return;
   Segments segments;
-  const LotFill fill{drift.quantity, drift.price, drift.multiplier, ExecutionId("drift:" + std::to_string(drift.drift)),
+  const LotFill fill{drift.quantity, drift.price, multiplier_of(drift), ExecutionId("drift:" + std::to_string(drift.drift)),
                      drift.at};
   trade(*drift.subscription, drift.product, fill, segments);
   finish(fill, {}, segments);
@@ -239,7 +249,7 @@ void AccountTables::take(const DriftResolved& drift) {
 // One subscription's part: its own lots first, then the sums of its strategy.
 void AccountTables::trade(SubscriptionId subscription, ProductId product, const LotFill& fill, Segments& segments) {
   const auto it = followers_.find(subscription);
-  if (it == followers_.end()) return;
+  if (it == followers_.end() || fill.quantity == Quantity{}) return;
   Follower& follower = it->second;
   Lots& lots = follower.lots[product];
   const BookKey key{follower.source, product};
@@ -257,7 +267,7 @@ void AccountTables::trade(SubscriptionId subscription, ProductId product, const 
     if (lot.qtyOpen == Quantity{}) lot.qtyOpen = lot.qtyRem;
     lot.tsUpdated = fill.at;
     touched.insert(match.opening);
-    book.cost -= notional(match.opened, match.quantity, fill.multiplier);
+    book.cost -= match.cost;
     book.realized += match.realized;
     opened += match.quantity;
     const auto [segment, first] = segments.try_emplace({key, match.opening}, match);
@@ -328,7 +338,7 @@ void AccountTables::take(const PriceReached& reached) { see(reached.product, rea
 
 void AccountTables::take(const BarObserved& bar) {
   appended(Price1mHistory{bar.product, bar.closed_at, bar.open, bar.high, bar.low, bar.close, bar.volume});
-  see(bar.product, bar.close, bar.closed_at);
+  see(bar.product, split_adjusted(splits_, bar.product, bar.close, bar.closed_at), bar.closed_at);
 }
 
 void AccountTables::see(ProductId product, Price price, Time at) {

@@ -14,6 +14,7 @@
 
 #include "market/lots/lots.hpp"
 #include "actors/tables/rows.hpp"
+#include "actors/tables/split_history.hpp"
 #include "messages/entry.hpp"
 
 namespace tally::tables {
@@ -39,8 +40,8 @@ class AccountTables {
   struct Book {        // one (strategy, symbol)
     std::map<ExecutionId, OpenPositionsLots> lots;
     Quantity net;
-    Money cost;        // sum of price x signed quantity x multiplier of the open lots
-    std::int64_t multiplier = 1;
+    Money cost;        // the signed cost basis of the open lots
+    Multiplier multiplier = 1;
     Money realized;
     Time at;
     std::map<ExecutionId, ClientOrderId> orders;   // that opened the lots; crosses and drifts have none
@@ -69,6 +70,10 @@ class AccountTables {
   void take(const InternalNettingSettled& cross);
   void take(const FillCorrected& corrected);
   void take(const DriftResolved& drift);
+  void take(const ProductDefined& product);
+  void take(const CashAttributed& event);
+  void take(const PositionsConverted& event);
+  void take(const PositionsSettled& event);
   void take_waiting(Time upto);
   void take(const MarkCaptured& mark);
   void take(const PriceReached& reached);
@@ -79,6 +84,9 @@ class AccountTables {
   void take(const Other&) {}
 
   void trade(SubscriptionId subscription, ProductId product, const LotFill& fill, Segments& segments);
+  void restate(SubscriptionId subscription, ProductId product, Lots after, Money realized, Time at);
+  Lots lots_of(SubscriptionId subscription, ProductId product) const;
+  Multiplier multiplier(ProductId product) const;
   void finish(const LotFill& fill, const ClientOrderId& order, const Segments& segments);
   void see(ProductId product, Price price, Time at);
   void see_first(ProductId product, Price price, Time at);
@@ -103,6 +111,8 @@ class AccountTables {
     BOOST_DESCRIBE_CLASS(Seen, (), (price, at), (), ())
   };
   std::map<ProductId, Seen> prices_;
+  std::map<ProductId, Multiplier> multipliers_;
+  std::map<ProductId, SplitHistory> splits_;
   std::uint64_t matches_ = 0;
   Time at_;                          // of the entry that is folded
   Time recorded_at_;                 // of the same: prices that are later are not believed; ns 0: all are
@@ -132,7 +142,11 @@ struct AccountTables::Known {
   std::map<ProductId, Seen> prices;
   std::uint64_t matches = 0;
   std::vector<Late> waiting;
-  BOOST_DESCRIBE_CLASS(Known, (), (account, venue, followers, books, anchors, wishes, batches, prices, matches, waiting), (), ())
+  std::map<ProductId, Multiplier> multipliers{};
+  std::map<ProductId, SplitHistory> splits{};
+  BOOST_DESCRIBE_CLASS(Known, (),
+                       (account, venue, followers, books, anchors, wishes, batches, prices, matches, waiting, multipliers, splits),
+                       (), ())
 };
 
 }  // namespace tally::tables

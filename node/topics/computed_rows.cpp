@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "actors/tables/income_lines.hpp"
+#include "actors/tables/split_history.hpp"
+#include "market/lots/conversion.hpp"
 #include "market/lots/correction.hpp"
 
 namespace tally {
@@ -34,14 +37,15 @@ std::vector<Message> ComputedRows::take(const Message& event) {
     }
     holdings_.push_back({added->subscription, added->investor, added->source, added->product, {}, 1, {}, {}});
     of_product_[added->product].push_back(place->second);
-  } else if (const auto* split = std::get_if<FillSplit>(&event)) {
+  } else if (const auto* split = std::get_if<FillSplit>(&event); split && split->base_currency.empty()) {
     for (const SplitRow& row : split->rows)
-      trade(row.intent.subscription, {row.quantity, split->price, split->multiplier, split->execution, split->at}, row.fee, rows);
-  } else if (const auto* cross = std::get_if<InternalNettingSettled>(&event)) {
-    for (const SplitRow& row : cross->rows)
-      trade(row.intent.subscription, {row.quantity, cross->mid, cross->multiplier, cross->execution, cross->mid_at}, row.fee,
+      trade(row.intent.subscription, {row.quantity, split->price, multiplier_of(*split), split->execution, split->at}, row.fee,
             rows);
-  } else if (const auto* corrected = std::get_if<FillCorrected>(&event)) {
+  } else if (const auto* cross = std::get_if<InternalNettingSettled>(&event); cross && cross->base_currency.empty()) {
+    for (const SplitRow& row : cross->rows)
+      trade(row.intent.subscription, {row.quantity, cross->mid, multiplier_of(*cross), cross->execution, cross->mid_at}, row.fee,
+            rows);
+  } else if (const auto* corrected = std::get_if<FillCorrected>(&event); corrected && corrected->base_currency.empty()) {
     for (const CorrectedRow& row : corrected->rows) {
       if (correct_former_contract(*corrected, row, rows)) continue;
       Money fee = row.fee;
@@ -50,7 +54,7 @@ std::vector<Message> ComputedRows::take(const Message& event) {
         trade(row.intent.subscription, fill, std::exchange(fee, {}), each);
       if (!each.empty()) rows.push_back(std::move(each.back()));
     }
-  } else if (const auto* drift = std::get_if<DriftResolved>(&event)) {
+  } else if (const auto* drift = std::get_if<DriftResolved>(&event); drift && drift->base_currency.empty()) {
     if (drift->kind == DriftKind::cash && drift->resolution == DriftResolution::assigned && drift->subscription)
       if (const auto place = places_.find(*drift->subscription); place != places_.end()) {
         Holding& holding = holdings_[place->second];
@@ -59,8 +63,17 @@ std::vector<Message> ComputedRows::take(const Message& event) {
       }
     if (drift->kind != DriftKind::position || drift->resolution != DriftResolution::assigned || !drift->subscription) return rows;
     trade(*drift->subscription,
-          {drift->quantity, drift->price, drift->multiplier, ExecutionId("drift:" + std::to_string(drift->drift)), drift->at}, {},
-          rows);
+          {drift->quantity, drift->price, multiplier_of(*drift), ExecutionId("drift:" + std::to_string(drift->drift)), drift->at},
+          {}, rows);
+  } else if (const auto* cash = std::get_if<CashAttributed>(&event)) {
+    adjust(*cash, rows);
+  } else if (const auto* converted = std::get_if<PositionsConverted>(&event)) {
+    convert(*converted, rows);
+  } else if (const auto* settled = std::get_if<PositionsSettled>(&event)) {
+    for (const SettledRow& row : settled->rows)
+      if (row.quantity != Quantity{}) trade(row.subscription, settlement_fill(*settled, row), row.fee, rows);
+  } else if (const auto* product = std::get_if<ProductDefined>(&event)) {
+    multipliers_[product->product] = multiplier_of(*product);
   } else if (const auto* mark = std::get_if<MarkCaptured>(&event)) {
     see(mark->product, mark->price, mark->at, rows);
   }
@@ -99,6 +112,46 @@ void ComputedRows::trade(SubscriptionId subscription, const LotFill& fill, Money
   rows.emplace_back(row_of(holding, price, fill.at));
 }
 
+ComputedRows::Holding* ComputedRows::find(SubscriptionId subscription) {
+  const auto place = places_.find(subscription);
+  return place == places_.end() ? nullptr : &holdings_[place->second];
+}
+
+// Income is not part of PnlUpdated, so only a row that changes the cost basis or the realized P&L counts.
+void ComputedRows::adjust(const CashAttributed& event, std::vector<Message>& rows) {
+  for (const CashRow& row : event.rows) {
+    if (!changes_trading_pnl(line_of_row(event.kind, row)) || row.amount() == Money{}) continue;
+    Holding* holding = find(row.subscription);
+    if (!holding) continue;
+    Lots none;
+    holding->realized +=
+        trading_pnl_of(holding->product == event.product ? holding->lots : none, event, row, holding->multiplier);
+    rows.emplace_back(row_of(*holding, marks_[holding->product].first, event.at));
+  }
+}
+
+// A receiver is added here, because its SubscriptionUpdated follows the delivery.
+void ComputedRows::convert(const PositionsConverted& event, std::vector<Message>& rows) {
+  auto& [mark, marked_at] = marks_[event.product];
+  mark = price_after_conversion(event, mark, marked_at);
+  const Multiplier delivered_size = multipliers_[event.into];
+  if (!event.into.empty()) marks_.try_emplace(event.into, event.price, event.effective_at);
+  for (const ConvertedRow& row : event.rows) {
+    if (!row.receiver.empty() && places_.try_emplace(row.receiver, holdings_.size()).second) {
+      of_product_[event.into].push_back(holdings_.size());
+      holdings_.push_back({row.receiver, row.investor, delivery_source(), event.into, {}, delivered_size, {}, {}});
+    }
+    Holding* holding = find(row.subscription);
+    if (!holding || (row.before == Quantity{} && row.after == Quantity{} && row.receiver.empty())) continue;
+    const LotConversion conversion = convert_lots(holding->lots, event, row, holding->multiplier, delivered_size);
+    Holding& paid = row.receiver.empty() ? *holding : *find(row.receiver);
+    paid.realized += conversion.realized + receive_lots(paid.lots, conversion.delivered, delivered_size);
+    paid.fees += row.fee;
+    rows.emplace_back(row_of(*holding, marks_[event.product].first, event.at));
+    if (&paid != holding) rows.emplace_back(row_of(paid, marks_[event.into].first, event.at));
+  }
+}
+
 void ComputedRows::see(ProductId product, Price price, Time at, std::vector<Message>& rows) {
   auto& [known, known_at] = marks_[product];
   if (at < known_at || price == known) return;
@@ -109,8 +162,8 @@ void ComputedRows::see(ProductId product, Price price, Time at, std::vector<Mess
 }
 
 PnlUpdated ComputedRows::row_of(const Holding& holding, Price mark, Time at) const {
-  Money unrealized;
-  for (const Lot& lot : holding.lots) unrealized += notional(mark - lot.price, lot.quantity, holding.multiplier);
+  const Money unrealized =
+      notional(mark, position_of(holding.lots), holding.multiplier) - cost_basis(holding.lots, holding.multiplier);
   return {holding.subscription,
           holding.investor,
           holding.source,

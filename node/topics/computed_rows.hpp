@@ -34,13 +34,16 @@ class ComputedRows {
     SignalSourceId source;
     ProductId product;
     Lots lots;
-    std::int64_t multiplier = 1;
+    Multiplier multiplier = 1;
     Money realized, fees;
   };
 
   void follow_roll(std::size_t place, const SubscriptionUpdated& updated);
   bool correct_former_contract(const FillCorrected& corrected, const CorrectedRow& row, std::vector<Message>& rows);
   void trade(SubscriptionId subscription, const LotFill& fill, Money fee, std::vector<Message>& rows);
+  void adjust(const CashAttributed& event, std::vector<Message>& rows);
+  void convert(const PositionsConverted& event, std::vector<Message>& rows);
+  Holding* find(SubscriptionId subscription);
   void see(ProductId product, Price price, Time at, std::vector<Message>& rows);
   PnlUpdated row_of(const Holding& holding, Price mark, Time at) const;
 
@@ -49,6 +52,7 @@ class ComputedRows {
   std::unordered_map<SubscriptionId, std::size_t> places_;
   std::unordered_map<ProductId, std::vector<std::size_t>> of_product_;
   std::unordered_map<ProductId, std::pair<Price, Time>> marks_;
+  std::unordered_map<ProductId, Multiplier> multipliers_;
   std::optional<IndicatorTables> indicators_;
   std::vector<std::string> kind_topics_;
 };

@@ -1,31 +1,45 @@
 #include "node/views/account_books.hpp"
 
+#include "actors/stake_changes.hpp"
+#include "market/boundary/possible.hpp"
+#include "node/core/market_view.hpp"
 #include "node/storage/cached_fold.hpp"
 
 namespace tally {
 
-BOOST_DESCRIBE_STRUCT(AccountBooks, (), (offset, at, account, cash, positions, products, marks, flows, drifts))
+BOOST_DESCRIBE_STRUCT(AccountBooks, (),
+                      (offset, at, account, cash, positions, products, marks, flows, drifts, started_at, foreign_cash, rates,
+                       rate_quotes, splits, facts, income, high_water_marks, names, periods, closing))
 
 namespace {
 
 void fold(AccountBooks& books, const InvestorLedgerUpdated& moved) {
   InvestorFlows& flows = books.flows[moved.investor];
-  if (moved.amount < Money{}) flows.withdrawals -= moved.amount;
+  if (moved.reason != LedgerReason::deposit && moved.amount < Money{}) flows.withdrawals -= moved.amount;
   else flows.deposits += moved.amount;
   books.cash += moved.amount;
 }
 
-// Bought quantity costs, sold quantity pays; a fee always costs.
-void trade(AccountBooks& books, ProductId product, Quantity quantity, Price price, Money fee, std::int64_t multiplier) {
-  books.cash -= notional(price, quantity, multiplier) + fee;
-  books.positions[product] += quantity;
+Money& broker_cash(AccountBooks& books, const std::string& currency) {
+  return currency.empty() ? books.cash : books.foreign_cash[currency];
+}
+
+// Bought quantity costs, sold quantity pays; a fee always costs. A quantity of a currency pair is cash.
+void trade(AccountBooks& books, ProductId product, Quantity quantity, Price price, Money fee, Multiplier multiplier) {
+  const auto defined = books.products.find(product);
+  const bool known = defined != books.products.end();
+  (known ? broker_cash(books, defined->second.currency) : books.cash) -= notional(price, quantity, multiplier) + fee;
+  if (known && !defined->second.base_currency.empty())
+    books.foreign_cash[defined->second.base_currency] += pair_amount(quantity);
+  else
+    books.positions[product] += quantity;
 }
 
 void fold(AccountBooks& books, const OrderFilled& fill) {
   const ProductId product = fill.batch.product;
   const auto defined = books.products.find(product);
   trade(books, product, fill.change(), fill.last_price, fill.fee,
-        defined == books.products.end() ? 1 : defined->second.multiplier);
+        defined == books.products.end() ? Multiplier(1) : multiplier_of(defined->second));
 }
 
 void fold(AccountBooks& books, const DriftDetected& seen) {
@@ -42,14 +56,16 @@ void fold(AccountBooks& books, const DriftResolved& resolved) {
   drift.reason = resolved.reason;
   if (resolved.resolution != DriftResolution::assigned) return;
   if (resolved.kind == DriftKind::cash)
-    books.cash += resolved.amount;
+    broker_cash(books, resolved.cash_currency) += resolved.amount;
   else
-    trade(books, resolved.product, resolved.quantity, resolved.price, Money{}, resolved.multiplier);
+    trade(books, resolved.product, resolved.quantity, resolved.price, Money{}, multiplier_of(resolved));
+  if (resolved.kind == DriftKind::cash && resolved.investor && !resolved.subscription)
+    books.income[{*resolved.investor, {}}][{LineKind::adjustments, resolved.cash_currency}] += resolved.amount;
 }
 
 void fold(AccountBooks& books, const FillCorrected& corrected) {
-  trade(books, corrected.product, -corrected.quantity, corrected.was, corrected.fee, corrected.multiplier);
-  if (corrected.price) trade(books, corrected.product, corrected.quantity, *corrected.price, Money{}, corrected.multiplier);
+  trade(books, corrected.product, -corrected.quantity, corrected.was, corrected.fee, multiplier_of(corrected));
+  if (corrected.price) trade(books, corrected.product, corrected.quantity, *corrected.price, Money{}, multiplier_of(corrected));
 }
 
 void see(std::map<ProductId, MarkCaptured>& marks, const MarkCaptured& mark) {
@@ -57,12 +73,86 @@ void see(std::map<ProductId, MarkCaptured>& marks, const MarkCaptured& mark) {
   if (known.product.empty() || known.at <= mark.at) known = mark;
 }
 
-void fold(AccountBooks& books, const MarkCaptured& mark) { see(books.marks, mark); }
+void see_exchange_rate(AccountBooks& books, const std::string& currency, const ExchangeRate& rate) {
+  if (currency.empty() || rate.price <= Price{}) return;
+  ExchangeRate& known = books.rates[currency];
+  if (known.at <= rate.at) known = rate;
+}
+
+void see_product_rate(AccountBooks& books, ProductId product, const std::optional<ExchangeRate>& rate) {
+  if (!rate) return;
+  if (const auto defined = books.products.find(product); defined != books.products.end())
+    see_exchange_rate(books, defined->second.currency, *rate);
+}
+
+void fold(AccountBooks& books, const MarkCaptured& mark) {
+  see(books.marks, mark);
+  see_product_rate(books, mark.product, mark.rate);
+  if (const auto quote = books.rate_quotes.find(mark.product); quote != books.rate_quotes.end() && mark.price > Price{})
+    see_exchange_rate(books, quote->second.currency, {exchange_rate_of(mark.price, quote->second.inverted), mark.source, mark.at});
+}
+
+void fold(AccountBooks& books, const ProductDefined& product) {
+  books.products[product.product] = product;
+  if (!product.rate_product.empty())
+    books.rate_quotes[product.rate_product] = {product.currency, product.rate_inverted};
+  else if (!product.base_currency.empty())
+    books.rate_quotes.try_emplace(product.product, RateQuote{product.base_currency, false});
+}
+
+void fold(AccountBooks& books, const CashAttributed& event) {
+  broker_cash(books, event.currency) += event.broker_cash;
+  for (const CashRow& row : event.rows)
+    for_each_line(event.kind, row, [&](LineKind line, Money amount) {
+      if (!changes_trading_pnl(line)) books.income[{row.investor, row.subscription}][{line, event.currency}] += amount;
+    });
+}
+
+void fold(AccountBooks& books, const PositionsConverted& event) {
+  broker_cash(books, event.currency) += event.broker_cash;
+  for (const ConvertedRow& row : event.rows) {
+    books.positions[event.product] += row.after - row.before;
+    if (row.delivered != Quantity{}) books.positions[event.into] += row.delivered;
+  }
+  note_split(books.splits, event);
+  if (const auto mark = books.marks.find(event.product); mark != books.marks.end()) {
+    mark->second.price = price_after_conversion(event, mark->second.price, mark->second.at);
+    if (event.kind == FactKind::spin_off) mark->second.at = std::max(mark->second.at, event.effective_at + 1);
+  }
+  if (!event.into.empty()) books.marks.try_emplace(event.into, MarkCaptured{event.into, event.price, "delivery", event.effective_at, {}});
+}
+
+void fold(AccountBooks& books, const PositionsSettled& event) {
+  broker_cash(books, event.currency) += event.broker_cash;
+  for (const SettledRow& row : event.rows) books.positions[event.product] += row.quantity;
+}
+
+void fold(AccountBooks& books, const FeesAssessed& assessed) {
+  for (const FeeBalance& row : assessed.rows) {
+    if (row.kind != FactKind::performance_fee) continue;
+    if (row.rate == Ratio{})
+      books.high_water_marks.erase(row.investor);
+    else
+      books.high_water_marks[row.investor] = row.high_water_mark;
+  }
+}
+
+void fold(AccountBooks& books, const PeriodClosed& closed) {
+  const auto command = books.closing.extract(std::string(closed.key.text()));
+  books.periods.push_back({closed, command ? command.mapped() : 0});
+}
+
+void fold(AccountBooks& books, const CommandDenied& denied) {
+  if (!books.closing.empty()) books.closing.erase(std::string(denied.key.text()));
+}
 
 template <class M>
 void fold(AccountBooks& books, const M& body) {
   if constexpr (std::same_as<M, AccountConfigured>) books.account = body;
-  else if constexpr (std::same_as<M, ProductDefined>) books.products[body.product] = body;
+  else if constexpr (std::same_as<M, FactRecorded>) books.facts[body.number] = body;
+  else if constexpr (std::same_as<M, InvestorNamed>) books.names[body.investor][books.offset] = body.name;
+  else if constexpr (std::same_as<M, ClosePeriod>) books.closing.try_emplace(std::string(body.key.text()), books.offset);
+  else if constexpr (std::same_as<M, PriceReached> || std::same_as<M, SignalReceived>) see_product_rate(books, body.product, body.rate);
 }
 
 }  // namespace
@@ -75,13 +165,37 @@ std::string size_of(const DriftView& drift, const std::string& currency) {
 void AccountBooks::fold(const Entry& entry) {
   offset = entry.offset;
   at = entry.at;
-  for (const Event& event : entry.events) std::visit([&](const auto& body) { tally::fold(*this, body); }, event.body);
+  if (started_at == Time{} && !boundary::is_future(entry.at, entry.recorded_at)) started_at = entry.at;
+  for (const Event& event : entry.events) fold(event.body);
 }
 
-void AccountBooks::see(const MarkCaptured& mark) { tally::fold(*this, mark); }
+void AccountBooks::fold(const Message& event) {
+  std::visit([&](const auto& body) { tally::fold(*this, body); }, event);
+}
+
+void AccountBooks::see(const MarkCaptured& mark) {
+  MarkCaptured adjusted = mark;
+  adjusted.price = split_adjusted(splits, mark.product, mark.price, mark.at);
+  record(adjusted);
+}
+
+void AccountBooks::record(const MarkCaptured& mark) { tally::fold(*this, mark); }
+
+Price AccountBooks::rate_of(const std::string& currency) const {
+  if (currency.empty()) return Price::whole(1);
+  const auto rate = rates.find(currency);
+  return rate == rates.end() ? Price{} : rate->second.price;
+}
+
+std::string AccountBooks::name_of(InvestorId investor, Offset as_of) const {
+  const auto history = names.find(investor);
+  if (history == names.end()) return {};
+  const auto later = history->second.upper_bound(as_of);
+  return later == history->second.begin() ? std::string() : std::prev(later)->second;
+}
 
 AccountBooks account_books(const Journal& journal, Symbol account, Symbol venue) {
-  auto books = folded<AccountBooks>(journal, account, "books/1", [](AccountBooks& known, const Entry& entry) { known.fold(entry); });
+  auto books = folded<AccountBooks>(journal, account, "books/2", [](AccountBooks& known, const Entry& entry) { known.fold(entry); });
   if (venue.empty()) return books;
   using Marks = std::map<ProductId, MarkCaptured>;
   const auto marks = folded<Marks>(journal, venue, "marks/1", [](Marks& known, const Entry& entry) {

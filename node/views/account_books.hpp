@@ -2,11 +2,13 @@
 //
 // Two independent tracks. Money: what investors paid in and took out, and what the *provider's* fills (OrderFilled) and an
 // operator's assignments moved. Positions: the same fills. Splits and crosses are not looked at: if an entity lost or invented
-// a unit, these sums and the entities' states would differ.
+// a unit, these sums and the entities' states would differ. A fact, such as a dividend, counts with the broker's amount.
 #pragma once
 
 #include <map>
 
+#include "actors/tables/income_lines.hpp"
+#include "actors/tables/split_history.hpp"
 #include "messages/json_codec.hpp"
 #include "persistence/journal.hpp"
 
@@ -42,6 +44,22 @@ BOOST_DESCRIBE_STRUCT(DriftView, (),
 // How much it is, for a person: "-5", or money with its currency.
 std::string size_of(const DriftView& drift, const std::string& currency);
 
+struct ClosedPeriod {
+  PeriodClosed closed;
+  Offset command = 0;  // the entry of its ClosePeriod
+};
+BOOST_DESCRIBE_STRUCT(ClosedPeriod, (), (closed, command))
+
+// The currency whose exchange rate a product quotes.
+struct RateQuote {
+  std::string currency;
+  bool inverted = false;
+};
+BOOST_DESCRIBE_STRUCT(RateQuote, (), (currency, inverted))
+
+// Totals by line and currency (empty: the account's). A cost is negative.
+using IncomeTotals = std::map<std::pair<LineKind, std::string>, Money>;
+
 struct AccountBooks {
   Offset offset = 0;
   Time at;
@@ -52,9 +70,24 @@ struct AccountBooks {
   std::map<ProductId, MarkCaptured> marks;      // the newest
   std::map<InvestorId, InvestorFlows> flows;
   std::map<std::uint64_t, DriftView> drifts;    // by number
+  Time started_at{};                            // the first time that the account knew
+  std::map<std::string, Money> foreign_cash{};
+  std::map<std::string, ExchangeRate> rates{};  // the newest of each currency
+  std::map<ProductId, RateQuote> rate_quotes{};
+  std::map<ProductId, SplitHistory> splits{};
+  std::map<std::uint64_t, FactRecorded> facts{};  // the newest status of each
+  std::map<std::pair<InvestorId, SubscriptionId>, IncomeTotals> income{};  // an empty subscription: the investor's own
+  std::map<InvestorId, Money> high_water_marks{};                          // of the performance fee
+  std::map<InvestorId, std::map<Offset, std::string>> names{};             // display names, by the entry that set them
+  std::vector<ClosedPeriod> periods{};                                     // oldest first
+  std::map<std::string, Offset> closing{};  // undecided ClosePeriod commands, by key
 
   void fold(const Entry& entry);
-  void see(const MarkCaptured& mark);   // the newer one counts
+  void fold(const Message& event);        // one event of the entry at `offset`
+  void see(const MarkCaptured& mark);     // a price as the venue quoted it, before any split. The newer one counts
+  void record(const MarkCaptured& mark);  // a price from the account's journal, which is already adjusted for splits
+  Price rate_of(const std::string& currency) const;  // 1 for an empty currency; zero if no rate is known
+  std::string name_of(InvestorId investor, Offset as_of) const;
 };
 
 // Reads the whole shard. `venue` empty: marks are what the account captured; else its bars count as marks, too.

@@ -7,6 +7,7 @@
 #include "actors/investor/investor.hpp"
 #include "market/lots/correction.hpp"
 #include "actors/subscription/subscription.hpp"
+#include "actors/tables/income_lines.hpp"
 #include "files/time_text.hpp"
 #include "messages/shape.hpp"
 #include "node/storage/shard_reading.hpp"
@@ -33,7 +34,13 @@ class LedgerFile {
   bool wants(InvestorId investor) const { return !only_ || *only_ == investor; }
   std::string& text() { return text_; }
 
-  std::string money(Money amount) const { return amount.text() + ' ' + currency_; }
+  // An empty currency is the account's.
+  std::string money(Money amount, std::string_view currency = {}) const {
+    return amount.text() + ' ' + (currency.empty() ? currency_ : currency_of(currency));
+  }
+  void add(std::vector<Line>& lines, const std::string& account, Money amount, std::string_view currency) const {
+    if (amount != Money{}) lines.push_back({account, money(amount, currency)});
+  }
 
   void transaction(Time at, const std::string& what, const std::vector<Line>& lines) {
     text_ += iso_date(at) + " * " + what + '\n';
@@ -55,18 +62,31 @@ std::string part(std::string_view name) {
 }
 std::string cash_of(InvestorId investor) { return "Assets:" + part(investor.text()) + ":Cash"; }
 std::string buffer_of(InvestorId investor) { return "Assets:" + part(investor.text()) + ":Buffer"; }
+// An empty subscription is the investor's own level.
+std::string account_of(const char* top, InvestorId investor, SubscriptionId subscription, std::string_view last) {
+  return top + (':' + part(investor.text())) + (subscription.empty() ? "" : ':' + part(subscription.text())) + ':' + std::string(last);
+}
 std::string place_of(InvestorId investor, SubscriptionId subscription, const char* place) {
-  return "Assets:" + part(investor.text()) + ':' + part(subscription.text()) + ':' + place;
+  return account_of("Assets", investor, subscription, place);
 }
-std::string fees_of(InvestorId investor, SubscriptionId subscription) {
-  return "Expenses:" + part(investor.text()) + ':' + part(subscription.text()) + ":Fees";
+std::string fees_of(InvestorId investor, SubscriptionId subscription) { return account_of("Expenses", investor, subscription, "Fees"); }
+
+// A residual goes to the buffer only from a subscription, and only in the account's currency.
+void add_cash_lines(const LedgerFile& file, std::vector<Line>& lines, InvestorId investor, SubscriptionId subscription, Money cash,
+                    Money residual, std::string_view currency) {
+  if (!currency.empty() || subscription.empty()) cash += std::exchange(residual, {});
+  file.add(lines, place_of(investor, subscription, "Cash"), cash, currency);
+  file.add(lines, buffer_of(investor), residual, {});
 }
+
 struct Trade {
   ProductId product;
   Price price;
-  std::int64_t multiplier = 1;
+  Multiplier multiplier = 1;
   std::string what;
   Time at;
+  std::string_view currency{};
+  std::string_view base_currency{};  // of a currency pair
 };
 
 void write_row(LedgerFile& file, const Trade& trade, const SplitRow& row) {
@@ -74,18 +94,68 @@ void write_row(LedgerFile& file, const Trade& trade, const SplitRow& row) {
   const SubscriptionId subscription = row.intent.subscription;
   const Money cost = notional(trade.price, abs(row.quantity), trade.multiplier);
   std::vector<Line> lines;
+  const bool pair = !trade.base_currency.empty();
   if (row.quantity != Quantity{})
-    lines.push_back({place_of(row.investor, subscription, "Position"),
-                     row.quantity.text() + ' ' + commodity_of(trade.product.text()) + " @@ " + file.money(cost)});
-  if (row.fee != Money{}) lines.push_back({fees_of(row.investor, subscription), file.money(row.fee)});
-  if (row.cash != Money{}) lines.push_back({place_of(row.investor, subscription, "Cash"), file.money(row.cash)});
-  if (row.residual != Money{}) lines.push_back({buffer_of(row.investor), file.money(row.residual)});
+    lines.push_back({place_of(row.investor, subscription, pair ? "Cash" : "Position"),
+                     row.quantity.text() + ' ' + (pair ? currency_of(trade.base_currency) : commodity_of(trade.product.text())) +
+                         " @@ " + file.money(cost, trade.currency)});
+  file.add(lines, fees_of(row.investor, subscription), row.fee, trade.currency);
+  add_cash_lines(file, lines, row.investor, subscription, row.cash, row.residual, trade.currency);
   if (!lines.empty()) file.transaction(trade.at, trade.what + ' ' + text_of(row.intent), lines);
 }
 
+template <class E>
+std::string fact_title(const E& event) {
+  return std::string(shape::enumerator_name(event.kind)) + (event.product.empty() ? "" : ' ' + std::string(event.product.text())) +
+         (event.fact == 0 ? "" : " fact " + std::to_string(event.fact));
+}
+
+void write_cash_fact(LedgerFile& file, Time at, const CashAttributed& event) {
+  for (const CashRow& row : event.rows) {
+    if (!file.wants(row.investor)) continue;
+    std::vector<Line> lines;
+    add_cash_lines(file, lines, row.investor, row.subscription, row.cash, row.residual, event.currency);
+    file.add(lines, place_of(row.investor, row.subscription, "Receivable"), row.receivable, event.currency);
+    file.add(lines, place_of(row.investor, row.subscription, "Payable"), -row.payable, event.currency);
+    for_each_line(event.kind, row, [&](LineKind line, Money amount) {
+      const LineTitle& title = title_of(line);
+      const bool cost = title.section == LineSection::costs || title.section == LineSection::fees;
+      const char* top = title.section == LineSection::income ? "Income" : cost ? "Expenses" : "Equity";
+      file.add(lines, account_of(top, row.investor, row.subscription, title.ledger_account), -amount, event.currency);
+    });
+    if (!lines.empty()) file.transaction(at, fact_title(event), lines);
+  }
+}
+
+void write_conversion(LedgerFile& file, Time at, const PositionsConverted& event) {
+  for (const ConvertedRow& row : event.rows) {
+    if (!file.wants(row.investor)) continue;
+    const std::string other_side = account_of("Equity", row.investor, {}, "CorporateActions");
+    std::vector<Line> lines;
+    const auto add_shares = [&](SubscriptionId subscription, ProductId product, Quantity quantity) {
+      if (quantity == Quantity{}) return;
+      lines.push_back({place_of(row.investor, subscription, "Position"), quantity.text() + ' ' + commodity_of(product.text())});
+      lines.push_back({other_side, (-quantity).text() + ' ' + commodity_of(product.text())});
+    };
+    add_shares(row.subscription, event.product, row.after - row.before);
+    add_shares(row.receiver, event.into, row.delivered);
+    const SubscriptionId paid = row.receiver.empty() ? row.subscription : row.receiver;
+    add_cash_lines(file, lines, row.investor, paid, row.cash, row.residual, event.currency);
+    file.add(lines, fees_of(row.investor, paid), row.fee, event.currency);
+    file.add(lines, other_side, -(row.cash + row.residual + row.fee), event.currency);
+    if (!lines.empty()) file.transaction(at, fact_title(event), lines);
+  }
+}
+
+void write_settlement(LedgerFile& file, Time at, const PositionsSettled& event) {
+  const Trade trade{event.product, event.price, multiplier_of(event), fact_title(event), at, event.currency};
+  for (const SettledRow& row : event.rows)
+    write_row(file, trade, {{row.subscription, 0}, row.investor, row.quantity, row.cash, row.fee, row.residual});
+}
+
 void write_transfer(LedgerFile& file, Time at, const std::string& what, const std::string& from, const std::string& to,
-                    Money amount) {
-  if (amount != Money{}) file.transaction(at, what, {{to, file.money(amount)}, {from, file.money(-amount)}});
+                    Money amount, std::string_view currency = {}) {
+  if (amount != Money{}) file.transaction(at, what, {{to, file.money(amount, currency)}, {from, file.money(-amount, currency)}});
 }
 
 // The investor of each subscription: the first to add its name. An attempt by another investor is denied.
@@ -95,10 +165,9 @@ using Owners = std::map<SubscriptionId, InvestorId>;
 void write_cash_drift(LedgerFile& file, Owners& owners, Time at, const DriftResolved& drift) {
   const InvestorId investor = drift.subscription ? owners[*drift.subscription] : drift.investor.value_or(InvestorId{});
   if (!file.wants(investor)) return;
-  const std::string cash = drift.subscription ? place_of(investor, *drift.subscription, "Cash") : cash_of(investor);
-  const std::string fees =
-      drift.subscription ? fees_of(investor, *drift.subscription) : "Expenses:" + part(investor.text()) + ":Fees";
-  write_transfer(file, at, "drift " + std::to_string(drift.drift), fees, cash, drift.amount);
+  const SubscriptionId subscription = drift.subscription.value_or(SubscriptionId{});
+  write_transfer(file, at, "drift " + std::to_string(drift.drift), fees_of(investor, subscription),
+                 place_of(investor, subscription, "Cash"), drift.amount, drift.cash_currency);
 }
 
 void write_event(LedgerFile& file, Owners& owners, Time at, const Message& body) {
@@ -107,7 +176,7 @@ void write_event(LedgerFile& file, Owners& owners, Time at, const Message& body)
         if constexpr (std::same_as<M, SubscriptionUpdated>) {
           owners.try_emplace(fact.subscription, fact.investor);
         } else if constexpr (std::same_as<M, InvestorLedgerUpdated>) {
-          const char* other = fact.amount < Money{} ? ":Withdrawals" : ":Deposits";
+          const char* other = fact.reason != LedgerReason::deposit && fact.amount < Money{} ? ":Withdrawals" : ":Deposits";
           if (file.wants(fact.investor))
             write_transfer(file, at, std::string(shape::enumerator_name(fact.reason)) + ' ' + std::string(fact.key.text()),
                            "Equity:" + part(fact.investor.text()) + other, cash_of(fact.investor), fact.amount);
@@ -124,30 +193,39 @@ void write_event(LedgerFile& file, Owners& owners, Time at, const Message& body)
                          (std::same_as<M, CapitalAllotted> ? "allotted " : "released ") + std::string(fact.key.text()),
                          cash_of(fact.investor), place_of(fact.investor, fact.subscription, "Cash"), amount);
         } else if constexpr (std::same_as<M, FillSplit>) {
-          const Trade trade{fact.batch.product, fact.price, fact.multiplier, "fill " + std::string(fact.execution.text()),
-                            at};
+          const Trade trade{fact.batch.product, fact.price, multiplier_of(fact), "fill " + std::string(fact.execution.text()),
+                            at, fact.currency, fact.base_currency};
           for (const SplitRow& row : fact.rows) write_row(file, trade, row);
         } else if constexpr (std::same_as<M, InternalNettingSettled>) {
-          const Trade trade{fact.batch.product, fact.mid, fact.multiplier, "cross " + text_of(fact.batch), at};
+          const Trade trade{fact.batch.product, fact.mid, multiplier_of(fact), "cross " + text_of(fact.batch), at,
+                            fact.currency, fact.base_currency};
           for (const SplitRow& row : fact.rows) write_row(file, trade, row);
         } else if constexpr (std::same_as<M, FillCorrected>) {
           for (CorrectedRow row : fact.rows)
             for (const LotFill& fill : trades_of(fact, row.quantity)) {
-              const Trade trade{fact.product, fill.price, fact.multiplier, std::string(fill.execution.text()), at};
-              const Money cash = -notional(fill.price, fill.quantity, fact.multiplier) - row.fee;
+              const Trade trade{fact.product, fill.price, fill.multiplier, std::string(fill.execution.text()), at,
+                                fact.currency, fact.base_currency};
+              const Money cash = -notional(fill.price, fill.quantity, fill.multiplier) - row.fee;
               write_row(file, trade, {row.intent, row.investor, fill.quantity, cash, std::exchange(row.fee, {}), {}});
             }
         } else if constexpr (std::same_as<M, DriftResolved>) {
           if (fact.resolution != DriftResolution::assigned) return;
           if (fact.kind == DriftKind::cash) return write_cash_drift(file, owners, at, fact);
           if (!fact.subscription) return;
-          const Trade trade{fact.product, fact.price, fact.multiplier, "drift " + std::to_string(fact.drift), at};
+          const Trade trade{fact.product, fact.price, multiplier_of(fact), "drift " + std::to_string(fact.drift), at,
+                            fact.cash_currency, fact.base_currency};
           SplitRow row;
           row.intent.subscription = *fact.subscription;
           row.investor = owners[*fact.subscription];
           row.quantity = fact.quantity;
-          row.cash = -notional(fact.price, fact.quantity, fact.multiplier);
+          row.cash = -notional(fact.price, fact.quantity, trade.multiplier);
           write_row(file, trade, row);
+        } else if constexpr (std::same_as<M, CashAttributed>) {
+          write_cash_fact(file, at, fact);
+        } else if constexpr (std::same_as<M, PositionsConverted>) {
+          write_conversion(file, at, fact);
+        } else if constexpr (std::same_as<M, PositionsSettled>) {
+          write_settlement(file, at, fact);
         }
       },
       body);
@@ -156,17 +234,27 @@ void write_event(LedgerFile& file, Owners& owners, Time at, const Message& body)
 // An investor entity also exists for a name that only denied commands have used. It is not in `known`, and holds nothing.
 void write_assertions(LedgerFile& file, ShardReading& reading, const std::set<InvestorId>& known, Time at) {
   std::vector<Line> lines;
-  const auto assert_money = [&](const std::string& account, Money amount) {
-    lines.push_back({account, file.money(Money{}) + " = " + file.money(amount)});
+  const auto assert_money = [&](const std::string& account, Money amount, std::string_view currency = {}) {
+    lines.push_back({account, file.money(Money{}, currency) + " = " + file.money(amount, currency)});
+  };
+  const auto assert_accruals = [&](InvestorId investor, SubscriptionId subscription, const auto& balances, std::string_view currency) {
+    if (balances.receivable != Money{}) assert_money(place_of(investor, subscription, "Receivable"), balances.receivable, currency);
+    if (balances.payable != Money{}) assert_money(place_of(investor, subscription, "Payable"), -balances.payable, currency);
   };
   reading.for_each<Investor>([&](Symbol key, const Investor::State& state) {
     if (!file.wants(InvestorId(key)) || !known.contains(InvestorId(key))) return;
     assert_money(cash_of(InvestorId(key)), state.unallotted);
     assert_money(buffer_of(InvestorId(key)), state.buffer);
+    assert_accruals(InvestorId(key), {}, state, {});
   });
   reading.for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
     if (state.investor.empty() || !file.wants(state.investor)) return;
     assert_money(place_of(state.investor, SubscriptionId(key), "Cash"), state.cash);
+    assert_accruals(state.investor, SubscriptionId(key), state, {});
+    if (state.foreign) {
+      assert_money(place_of(state.investor, SubscriptionId(key), "Cash"), state.foreign->cash, state.currency);
+      assert_accruals(state.investor, SubscriptionId(key), *state.foreign, state.currency);
+    }
     const std::string commodity = commodity_of(state.product.text());
     lines.push_back({place_of(state.investor, SubscriptionId(key), "Position"),
                      "0 " + commodity + " = " + state.position.text() + ' ' + commodity});
@@ -204,6 +292,8 @@ std::string ledger_export(const Journal& journal, Symbol account, const std::opt
         investors.insert(paid->investor);
         if (!file) file.emplace(currency, only);
       }
+      if (const auto* cash = std::get_if<CashAttributed>(&event.body))
+        for (const CashRow& row : cash->rows) investors.insert(row.investor);
       if (file) write_event(*file, owners, at, event.body);
       else if (const auto* added = std::get_if<SubscriptionUpdated>(&event.body))
         owners.try_emplace(added->subscription, added->investor);

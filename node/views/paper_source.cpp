@@ -6,7 +6,7 @@ namespace tally {
 namespace {
 
 constexpr std::int64_t settled_after_ns = 10 * ns_per_s;
-constexpr const char* paper_kept_as = "paper/2";
+constexpr const char* paper_kept_as = "paper/3";
 
 struct KeptPaper {
   BarsPlace bars;

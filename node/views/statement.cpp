@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/investor/investor.hpp"
+#include "actors/stake_changes.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "actors/treasury/solvency.hpp"
 #include "actors/treasury/treasury.hpp"
@@ -13,19 +14,33 @@ namespace tally {
 namespace {
 
 std::optional<Price> average_price(const Subscription::State& state) {
-  const Int128 volume = static_cast<Int128>(abs(state.position).units()) * state.multiplier;
+  const Int128 volume = underlying_quantity(abs(state.position), state.multiplier).units();
   if (volume == 0) return std::nullopt;
   return Price::from_units(static_cast<std::int64_t>(cost_of(state.lots, state.multiplier).units() / volume));
 }
 
-// (mark - price) x quantity over the lots: what closing at the mark would realize.
-Money unrealized_at(const Subscription::State& state, Price mark) {
-  Money sum;
-  for (const Lot& lot : state.lots) sum += notional(mark - lot.price, lot.quantity, state.multiplier);
-  return sum;
+// The totals of one subscription, or of all of the investor's and their own.
+std::vector<KindAmount> income_of(const AccountBooks& books, InvestorId investor, std::optional<SubscriptionId> only) {
+  std::map<LineKind, Money> sums;
+  for (auto totals = books.income.lower_bound({investor, only.value_or(SubscriptionId{})});
+       totals != books.income.end() && totals->first.first == investor && (!only || totals->first.second == *only); ++totals)
+    for (const auto& [key, amount] : totals->second) sums[key.first] += in_account_currency(amount, books.rate_of(key.second));
+  std::vector<KindAmount> lines;
+  for (const auto& [line, amount] : sums)
+    if (amount != Money{}) lines.push_back({std::string(key_of(line)), std::string(title_of(line).label), amount});
+  return lines;
+}
+
+void add_foreign_cash(SubscriptionStatement& line, const Stake& stake, const std::string& currency) {
+  line.currency = currency;
+  if (stake.foreign->rate > Price{}) line.rate = stake.foreign->rate;
+  line.payable += converted(stake, stake.foreign->payable);
+  line.foreign_cash.push_back({currency, stake.foreign->cash});
 }
 
 SubscriptionStatement line_of(Symbol key, const Subscription::State& state, const AccountBooks& books) {
+  Stake stake = static_cast<const Stake&>(state);
+  see_rate(stake, books.rate_of(state.currency));
   SubscriptionStatement line;
   line.subscription = SubscriptionId(key);
   line.source = state.source;
@@ -37,29 +52,56 @@ SubscriptionStatement line_of(Symbol key, const Subscription::State& state, cons
   line.fees = state.fees;
   line.cash = state.cash;
   line.buffer = state.buffer;
+  line.income = income_of(books, state.investor, line.subscription);
+  line.receivable = receivables(stake);
+  line.payable = state.payable;
+  if (stake.foreign) add_foreign_cash(line, stake, state.currency);
   if (state.loss_limit) line.loss_limit = state.loss_limit->level;
-  line.virtual_capital = state.cash + state.buffer;
   if (const auto mark = books.marks.find(state.product); mark != books.marks.end()) {
     line.mark = mark->second.price;
     line.mark_at = mark->second.at;
-    line.unrealized = unrealized_at(state, mark->second.price);
-    line.virtual_capital += notional(mark->second.price, state.position, state.multiplier);
+    line.unrealized = notional(*line.mark, state.position, state.multiplier) - cost_basis(state.lots, state.multiplier);
   }
+  line.virtual_capital = equity(stake, line.mark.value_or(Price{})) + state.buffer;
   return line;
 }
 
-void add(InvestorStatement& investor, SubscriptionStatement line) {
-  investor.realized += line.realized;
-  investor.unrealized += line.unrealized;
-  investor.fees += line.fees;
+void add(InvestorStatement& investor, SubscriptionStatement line, Money conversion_fees) {
+  const auto in_account = [&](Money amount) {
+    return line.currency.empty() ? amount : in_account_currency(amount, line.rate.value_or(Price{}));
+  };
+  investor.realized += in_account(line.realized);
+  investor.unrealized += in_account(line.unrealized);
+  investor.fees += in_account(line.fees) + conversion_fees;
+  investor.receivable += line.receivable;
+  investor.payable += line.payable;
+  for (const CurrencyAmount& cash : line.foreign_cash) {
+    const auto known = std::ranges::find(investor.foreign_cash, cash.currency, &CurrencyAmount::currency);
+    if (known == investor.foreign_cash.end())
+      investor.foreign_cash.push_back(cash);
+    else
+      known->amount += cash.amount;
+  }
   investor.virtual_capital += line.virtual_capital - line.buffer;  // the buffer is counted once, with its owner
   investor.subscriptions.push_back(std::move(line));
+}
+
+// The FX effect is the part of the net P&L that amounts at the present rates do not explain.
+void add_result(InvestorStatement& investor, const AccountBooks& books) {
+  investor.name = books.name_of(investor.investor, books.offset);
+  investor.result = investor.virtual_capital - investor.deposits + investor.withdrawals;
+  if (const auto mark = books.high_water_marks.find(investor.investor); mark != books.high_water_marks.end())
+    investor.high_water_mark = mark->second;
+  if (investor.foreign_cash.empty()) return;
+  investor.fx_effect = investor.result - investor.realized - investor.unrealized + investor.fees;
+  for (const KindAmount& line : investor.income) investor.fx_effect -= line.amount;
 }
 
 // The treasury's view at the statement's prices.
 TreasuryState treasury_at_marks(ShardReading& reading, const AccountBooks& books) {
   TreasuryState treasury = reading.state<Treasury>(books.account.account.symbol());
   for (const auto& [product, mark] : books.marks) treasury.markets[product].price = mark.price;
+  for (const auto& [currency, rate] : books.rates) treasury.rates[currency] = rate;
   return treasury;
 }
 
@@ -92,14 +134,17 @@ std::map<InvestorId, InvestorStatement> investors_of(ShardReading& reading, cons
     investor.investor = InvestorId(key);
     investor.unallotted = state.unallotted;
     investor.buffer = state.buffer;
-    investor.virtual_capital = state.unallotted + state.buffer;
+    investor.receivable = state.receivable;
+    investor.payable = state.payable;
+    investor.virtual_capital = state.unallotted + state.buffer + state.receivable - state.payable;
+    investor.income = income_of(books, investor.investor, std::nullopt);
     if (const auto flows = books.flows.find(investor.investor); flows != books.flows.end()) {
       investor.deposits = flows->second.deposits;
       investor.withdrawals = flows->second.withdrawals;
     }
   });
   reading.for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
-    if (!state.investor.empty()) add(investors[state.investor], line_of(key, state, books));
+    if (!state.investor.empty()) add(investors[state.investor], line_of(key, state, books), state.conversion_fees);
   });
   const TreasuryState treasury = treasury_at_marks(reading, books);
   const std::vector<InvestorSolvency> solvency = solvency_of(treasury);
@@ -115,9 +160,10 @@ std::map<InvestorId, InvestorStatement> investors_of(ShardReading& reading, cons
   // Who never paid in and holds nothing was only asked about.
   std::erase_if(investors, [](const auto& pair) {
     const InvestorStatement& i = pair.second;
-    return i.subscriptions.empty() && i.deposits == Money{} && i.unallotted == Money{} && i.buffer == Money{};
+    return i.subscriptions.empty() && i.deposits == Money{} && i.unallotted == Money{} && i.buffer == Money{} &&
+           i.withdrawals == Money{} && i.income.empty();
   });
-  for (auto& [id, investor] : investors) investor.result = investor.virtual_capital - investor.deposits + investor.withdrawals;
+  for (auto& [id, investor] : investors) add_result(investor, books);
   return investors;
 }
 
@@ -125,8 +171,11 @@ Conservation conservation_of(const std::map<InvestorId, InvestorStatement>& inve
   Conservation check;
   std::map<ProductId, Quantity> held;
   for (const auto& [product, position] : books.positions) held[product];
+  std::map<std::string, ForeignCashCheck> currencies;
+  for (const auto& [currency, cash] : books.foreign_cash) currencies[currency].account = cash;
   for (const auto& [id, investor] : investors) {
     check.places += investor.unallotted + investor.buffer;
+    for (const CurrencyAmount& cash : investor.foreign_cash) currencies[cash.currency].subscriptions += cash.amount;
     for (const SubscriptionStatement& line : investor.subscriptions) {
       check.places += line.cash;
       held[line.product] += line.position;
@@ -139,6 +188,10 @@ Conservation conservation_of(const std::map<InvestorId, InvestorStatement>& inve
     const auto confirmed = books.positions.find(product);
     check.positions.push_back({product, quantity, confirmed == books.positions.end() ? Quantity{} : confirmed->second});
     check.holds = check.holds && check.positions.back().subscriptions == check.positions.back().account;
+  }
+  for (const auto& [currency, cash] : currencies) {
+    check.currencies.push_back({currency, cash.subscriptions, cash.account});
+    check.holds = check.holds && cash.subscriptions == cash.account;
   }
   return check;
 }
@@ -154,6 +207,7 @@ AccountStatement account_statement(const Journal& journal, Symbol account, Symbo
   AccountBooks books = account_books(journal, account, venue);
   std::set<ProductId> held;
   for (const auto& [product, quantity] : books.positions) held.insert(product);
+  for (const auto& [product, quote] : books.rate_quotes) held.insert(product);
   ShardReading reading(journal, account);
   for (const auto& [product, market] : reading.state<Treasury>(account).markets)
     if (market.open > 0) held.insert(product);  // also if it was only crossed internally

@@ -13,6 +13,20 @@
 
 namespace tally {
 
+// The total of one kind of income, cost or fee, in the account's currency at the present rate. A cost is negative.
+struct KindAmount {
+  std::string key;
+  std::string label;
+  Money amount;
+};
+BOOST_DESCRIBE_STRUCT(KindAmount, (), (key, label, amount))
+
+struct CurrencyAmount {
+  std::string currency;
+  Money amount;
+};
+BOOST_DESCRIBE_STRUCT(CurrencyAmount, (), (currency, amount))
+
 struct SubscriptionStatement {
   SubscriptionId subscription;
   SignalSourceId source;
@@ -30,10 +44,17 @@ struct SubscriptionStatement {
   Money virtual_capital;                // cash + marked position + buffer
   std::optional<Money> loss_limit{};    // the equity below which it is closed and withdrawn
   SubscriptionTerms ceiling{};          // the most that the investor may choose
+  std::vector<KindAmount> income{};
+  Money receivable{};                   // this and the next are in the account's currency
+  Money payable{};
+  std::vector<CurrencyAmount> foreign_cash{};
+  std::string currency{};               // of the prices, `realized`, `unrealized` and `fees`; empty: the account's
+  std::optional<Price> rate{};          // of that currency
 };
 BOOST_DESCRIBE_STRUCT(SubscriptionStatement, (),
                       (subscription, source, product, active, position, average_price, mark, mark_at, realized, unrealized, fees,
-                       cash, buffer, virtual_capital, loss_limit, ceiling))
+                       cash, buffer, virtual_capital, loss_limit, ceiling, income, receivable, payable, foreign_cash, currency,
+                       rate))
 
 struct InvestorStatement {
   InvestorId investor;
@@ -56,11 +77,19 @@ struct InvestorStatement {
   std::string withdrawal_hold_reason{};
   std::optional<Ratio> leverage_ceiling{};    // as set for the investor; each subscription also has its own
   std::optional<Ratio> risk_ceiling{};
+  std::string name{};                         // the display name
+  std::vector<KindAmount> income{};           // result == realized + unrealized - fees + income + fx_effect
+  Money fx_effect{};
+  Money receivable{};
+  Money payable{};
+  std::vector<CurrencyAmount> foreign_cash{};
+  std::optional<Money> high_water_mark{};
 };
 BOOST_DESCRIBE_STRUCT(InvestorStatement, (),
                       (investor, deposits, withdrawals, unallotted, buffer, realized, unrealized, fees, virtual_capital,
                        withdrawable, result, subscriptions, shortfall, held_back, shortfall_share, pending_withdrawal,
-                       withdrawal_hold, withdrawal_hold_reason, leverage_ceiling, risk_ceiling))
+                       withdrawal_hold, withdrawal_hold_reason, leverage_ceiling, risk_ceiling, name, income, fx_effect, receivable,
+                       payable, foreign_cash, high_water_mark))
 
 // The sum over the investors' places against the account's own track.
 struct PositionCheck {
@@ -70,14 +99,22 @@ struct PositionCheck {
 };
 BOOST_DESCRIBE_STRUCT(PositionCheck, (), (product, subscriptions, account))
 
+struct ForeignCashCheck {
+  std::string currency;
+  Money subscriptions;
+  Money account;
+};
+BOOST_DESCRIBE_STRUCT(ForeignCashCheck, (), (currency, subscriptions, account))
+
 struct Conservation {
   Money places;             // unallotted + buffers + subscriptions' cash
   Money account_cash;       // deposits - withdrawals + what the provider's fills paid and cost
   Money difference;
   std::vector<PositionCheck> positions;
   bool holds = false;       // to the last unit, in money and in every product
+  std::vector<ForeignCashCheck> currencies{};
 };
-BOOST_DESCRIBE_STRUCT(Conservation, (), (places, account_cash, difference, positions, holds))
+BOOST_DESCRIBE_STRUCT(Conservation, (), (places, account_cash, difference, positions, holds, currencies))
 
 struct AccountStatement {
   AccountId account;

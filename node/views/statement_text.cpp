@@ -9,9 +9,18 @@ namespace {
 
 std::string or_dash(const std::optional<Price>& price) { return price ? price->text() : "-"; }
 
+std::string lower_case_label(std::string label) {
+  if (label[1] >= 'a') label[0] = static_cast<char>(label[0] - 'A' + 'a');
+  return label;
+}
+
+// The line "fees" is a positive cost, so the lines that may be either show their sign.
+std::string with_plus(const std::string& amount) { return amount.starts_with('-') ? amount : '+' + amount; }
+
 void print_investor(std::ostream& out, const InvestorStatement& investor, const std::string& currency, Money unit, bool bold) {
   const auto shown = [unit](Money amount) { return money_text(amount, unit); };
-  out << '\n' << (bold ? "\x1b[1m" : "") << "Investor " << investor.investor.text() << (bold ? "\x1b[0m" : "") << '\n';
+  out << '\n' << (bold ? "\x1b[1m" : "") << "Investor " << investor.investor.text() << (bold ? "\x1b[0m" : "")
+      << (investor.name.empty() ? "" : ", " + investor.name) << '\n';
   Table lines({{"SUBSCRIPTION"},
                {"SOURCE"},
                {"PRODUCT"},
@@ -23,10 +32,14 @@ void print_investor(std::ostream& out, const InvestorStatement& investor, const 
                {"FEES", true},
                {"CASH", true},
                {"EQUITY", true}});
-  for (const SubscriptionStatement& line : investor.subscriptions)
+  for (const SubscriptionStatement& line : investor.subscriptions) {
+    const auto traded = [&](Money amount) {
+      return line.currency.empty() ? shown(amount) : money_text(amount, std::min(unit, one_cent)) + ' ' + line.currency;
+    };
     lines.row({std::string(line.subscription.text()), std::string(line.source.text()), std::string(line.product.text()),
-               line.position.text(), or_dash(line.average_price), or_dash(line.mark), shown(line.realized),
-               shown(line.unrealized), shown(line.fees), shown(line.cash), shown(line.virtual_capital)});
+               line.position.text(), or_dash(line.average_price), or_dash(line.mark), traded(line.realized),
+               traded(line.unrealized), traded(line.fees), shown(line.cash), shown(line.virtual_capital)});
+  }
   if (!lines.empty()) lines.print(out, false);
   Table sums({{currency}, {"", true}});
   sums.row({"deposits", shown(investor.deposits)});
@@ -34,9 +47,16 @@ void print_investor(std::ostream& out, const InvestorStatement& investor, const 
   sums.row({"realized P&L", shown(investor.realized)});
   sums.row({"unrealized P&L", shown(investor.unrealized)});
   sums.row({"fees", shown(investor.fees)});
+  for (const KindAmount& line : investor.income) sums.row({lower_case_label(line.label), with_plus(shown(line.amount))});
+  if (!investor.foreign_cash.empty()) sums.row({"FX effect", with_plus(shown(investor.fx_effect))});
   sums.row({"net P&L", shown(investor.result)});
   sums.row({"equity", shown(investor.virtual_capital)});
   sums.row({"free cash", shown(investor.unallotted)});
+  for (const CurrencyAmount& cash : investor.foreign_cash)
+    sums.row({"cash in " + cash.currency, money_text(cash.amount, std::min(unit, one_cent))});
+  if (investor.receivable != Money{}) sums.row({"receivable", shown(investor.receivable)});
+  if (investor.payable != Money{}) sums.row({"payable", shown(investor.payable)});
+  if (investor.high_water_mark) sums.row({"high-water mark", shown(*investor.high_water_mark)});
   sums.row({"rounding buffer", investor.buffer.text()});   // a residual, so it is exact
   const Money for_costs = investor.held_back - investor.shortfall_share;
   if (investor.shortfall > Money{}) sums.row({"shortfall (owed)", shown(investor.shortfall)});
@@ -71,6 +91,11 @@ void print_conservation(std::ostream& out, const AccountStatement& statement) {
   out << "\nConservation " << (check.holds ? "holds" : "IS BROKEN") << ": investor cash " << money_text(check.places, unit) << ' '
       << currency << ", account cash " << money_text(check.account_cash, unit) << ' ' << currency << ", difference "
       << money_text(check.difference, unit) << '\n';
+  for (const ForeignCashCheck& cash : check.currencies) {
+    const Money shown_to = std::min(unit, one_cent);
+    out << "  " << cash.currency << " cash: subscriptions " << money_text(cash.subscriptions, shown_to) << ", account "
+        << money_text(cash.account, shown_to) << (cash.subscriptions == cash.account ? "" : "  MISMATCH") << '\n';
+  }
   for (const PositionCheck& position : check.positions) {
     Quantity drift;
     for (const DriftView& open : statement.drifts)

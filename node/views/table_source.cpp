@@ -66,7 +66,7 @@ class AccountSource final : public TableSource {
   AccountSource(Where where, std::size_t index, std::int64_t lateness_ns)
       : where_(std::move(where)),
         index_(index),
-        kept_as_("-" + std::to_string(lateness_ns) + "/3"),
+        kept_as_("-" + std::to_string(lateness_ns) + "/4"),
         values_(index == index_of<tables::UnrealizedPnlLatest>),
         tables_(lateness_ns) {}
 

@@ -26,6 +26,7 @@ const char* intent_cause_words(IntentReason reason) {
     case IntentReason::late_fill: return "caused by a late fill";
     case IntentReason::withdrawal: return "caused by a withdrawal";
     case IntentReason::operator_command: return "caused by an operator's command";
+    case IntentReason::conversion: return "a currency conversion";
   }
   return "";
 }
@@ -200,6 +201,27 @@ class TraceFold {
              said("filled ", with_sign(row.quantity), " of ", with_sign(split.quantity), " at ", split.price, ", cash ", row.cash,
                   ", fee ", row.fee, ", residual ", row.residual));
     }
+  }
+
+  // A fact ends the latest intent of each subscription that it changes, so it is shown in that intent's trace.
+  void take(const PositionsConverted& event) {
+    for (const ConvertedRow& row : event.rows)
+      if (row.after != row.before)
+        of_fact(row.subscription, "PositionsConverted",
+                said(words(event.kind), ": position ", with_sign(row.before), " became ", with_sign(row.after)));
+  }
+
+  void take(const PositionsSettled& event) {
+    for (const SettledRow& row : event.rows)
+      if (row.quantity != Quantity{})
+        of_fact(row.subscription, "PositionsSettled",
+                said(words(event.kind), ": position ", with_sign(-row.quantity), " was settled at ", event.price));
+  }
+
+  void of_fact(SubscriptionId subscription, const char* what, const RedactableText& text) {
+    const auto latest = latest_of_subscription_.find(subscription);
+    if (IntentTrace* trace = latest == latest_of_subscription_.end() ? nullptr : find(latest->second))
+      record(*trace, reconciliation, what, text);
   }
 
   void take(const FillCorrected& corrected) {

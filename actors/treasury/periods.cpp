@@ -1,0 +1,109 @@
+#include "actors/treasury/periods.hpp"
+
+#include <algorithm>
+
+#include "actors/denial.hpp"
+#include "actors/treasury/treasury.hpp"
+#include "messages/hex.hpp"
+#include "messages/utf8.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::size_t period_label_bytes_max = 64;
+
+// Valid UTF-8 without control characters, line separators, or bidirectional overrides that would reorder the text around it.
+bool is_display_text(std::string_view text, std::size_t bytes_max) {
+  if (text.size() > bytes_max || as_utf8(text) != text) return false;
+  const auto byte = [text](std::size_t at) { return static_cast<unsigned char>(text[at]); };
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (byte(at) < 0x20 || byte(at) == 0x7F) return false;
+    if (byte(at) == 0xC2 && byte(at + 1) < 0xA0) return false;
+    if (byte(at) != 0xE2) continue;
+    if (byte(at + 1) == 0x80 && byte(at + 2) >= 0xA8 && byte(at + 2) <= 0xAE) return false;  // U+2028 to U+202E
+    if (byte(at + 1) == 0x81 && byte(at + 2) >= 0xA6 && byte(at + 2) <= 0xA9) return false;  // U+2066 to U+2069
+  }
+  return true;
+}
+
+std::string display_text_rule(const std::string& what, std::size_t bytes_max) {
+  return what + " must be one line of at most " + std::to_string(bytes_max) + " bytes of UTF-8, without control characters";
+}
+
+bool is_digest_text(const std::string& text) { return text.size() == 64 && from_hex(text); }
+
+bool is_well_formed(const ClosePeriod& command) {
+  const PeriodSeal& seal = command.seal;
+  return !seal.period.empty() && is_display_text(seal.period, period_label_bytes_max) &&
+         is_display_text(seal.time_zone, period_label_bytes_max) && seal.from < seal.to &&
+         seal.last_entry <= command.read_through && is_digest_text(seal.root) && is_digest_text(seal.entry_hash) &&
+         is_digest_text(command.secret) && command.prices.size() <= valuation_prices_max;
+}
+
+std::uint32_t period_content(const PeriodSeal& seal) { return static_cast<std::uint32_t>(fingerprint_of(seal.root)); }
+
+std::uint32_t name_content(InvestorId investor, const std::string& name) {
+  return static_cast<std::uint32_t>(fingerprint_of(std::string(investor.text()) + ' ' + name));
+}
+
+}  // namespace
+
+void Treasury::decide(const State& state, const ClosePeriod& command, const Moment& moment, Out<Events>& out) {
+  const PeriodRegister& periods = state.periods;
+  const PeriodSeal& seal = command.seal;
+  if (const auto content = periods.keys.find(fingerprint_of(command.key.text()))) {
+    if (*content == period_content(seal)) return;  // a retry
+    return deny(command.key, "KEY_REUSED", "this idempotency key was already used for another command", out);
+  }
+  if (command.by.empty()) return deny(command.key, "OPERATOR_MISSING", "the command names no operator", out);
+  if (!is_well_formed(command))
+    return deny(command.key, "PERIOD_INVALID", "the period's seal is malformed. Create it with `tally period close`", out);
+  if (!is_display_text(seal.note, period_note_bytes_max))
+    return deny(command.key, "TEXT_INVALID", display_text_rule("the note", period_note_bytes_max), out);
+  if (moment.now < seal.to) return deny(command.key, "PERIOD_NOT_ENDED", "the period " + seal.period + " has not ended yet", out);
+  if (!periods.last_period.empty() && seal.from != periods.closed_until)
+    return deny(command.key, "PERIOD_OUT_OF_ORDER",
+                "the last closed period is " + periods.last_period + ". Only the period that follows it can be closed", out);
+  const auto is_position = [](const auto& drift) { return drift.second.kind == DriftKind::position; };
+  if (const auto drift = std::ranges::find_if(state.drifts, is_position); drift != state.drifts.end())
+    return deny(command.key, "DRIFT_OPEN",
+                "position drift " + std::to_string(drift->first) + " is open, so equity is uncertain. Resolve it first", out);
+  for (const auto& [product, jump] : state.jumps)
+    if (jump.at <= seal.to)
+      return deny(
+          command.key, "PRICE_JUMP",
+          "a jump in the price of " + std::string(product.text()) + " may be a stock split. Book the split or confirm the price",
+          out);
+
+  out(PeriodClosed{command.key, command.by, seal, moment.now});
+  // The notifier sends this alert to every investor.
+  out(AlertTriggered{RuleId("PERIOD_CLOSED"), Severity::info, seal.period,
+                     "The period " + seal.period + " is closed. Its root hash is " + seal.root, moment.now});
+}
+
+void Treasury::decide(const State& state, const NameInvestor& command, const Moment& moment, Out<Events>& out) {
+  if (const auto content = state.periods.keys.find(fingerprint_of(command.key.text()))) {
+    if (*content == name_content(command.investor, command.name)) return;  // a retry
+    return deny(command.key, "KEY_REUSED", "this idempotency key was already used for another command", out);
+  }
+  if (command.by.empty()) return deny(command.key, "OPERATOR_MISSING", "the command names no operator", out);
+  if (!state.account_index.contains(command.investor))
+    return deny(command.key, "UNKNOWN_INVESTOR",
+                "there is no investor '" + std::string(command.investor.text()) + "'. Record their first deposit first", out);
+  if (!is_display_text(command.name, display_name_bytes_max))
+    return deny(command.key, "TEXT_INVALID", display_text_rule("a display name", display_name_bytes_max), out);
+
+  out(InvestorNamed{command.key, command.by, command.investor, command.name, moment.now});
+}
+
+void Treasury::evolve(State& state, const PeriodClosed& closed) {
+  state.periods.last_period = closed.seal.period;
+  state.periods.closed_until = closed.seal.to;
+  state.periods.keys.add(fingerprint_of(closed.key.text()), period_content(closed.seal));
+}
+
+void Treasury::evolve(State& state, const InvestorNamed& named) {
+  state.periods.keys.add(fingerprint_of(named.key.text()), name_content(named.investor, named.name));
+}
+
+}  // namespace tally

@@ -1,0 +1,190 @@
+// `tally period`, `tally returns` and `tally gains`. Reports are computed in this process, so they take no time from a running
+// node.
+#include <algorithm>
+#include <boost/json.hpp>
+#include <iostream>
+
+#include "app/commands/current_reads.hpp"
+#include "app/commands/submit.hpp"
+#include "files/time_text.hpp"
+#include "messages/money_text.hpp"
+#include "messages/utf8.hpp"
+#include "node/statements/closing.hpp"
+#include "node/statements/statement_folder.hpp"
+#include "node/statements/statement_tables.hpp"
+
+namespace tally {
+namespace {
+
+constexpr const char* any_period_help = "A month, quarter, year or range: 2026-03, 2026-Q1, 2026, FIRST..LAST or all";
+
+struct PeriodOptions {
+  std::string period, investor, key;
+  std::filesystem::path out;
+  CloseOptions close;
+  bool income = false;
+};
+
+std::size_t export_period(const CommandLine& line, const PeriodOptions& options) {
+  const OpenedJournal opened = open_journal(line.where);
+  const std::size_t count = write_statements(report_source(opened, line.where), options.period, options.out);
+  if (!line.json)
+    std::cout << "Wrote the statements of " << count << (count == 1 ? " investor to " : " investors to ") << options.out.string()
+              << '\n';
+  return count;
+}
+
+// Returns the seal, and whether the period was closed before. Opening the account first books the accruals that are due.
+std::pair<PeriodSeal, bool> seal_period(const CommandLine& line, const PeriodOptions& options) {
+  const IdempotencyKey key = key_or_fresh(options.key);
+  const auto by = parsed<OperatorId>(line.by, "--by");
+  if (as_utf8(options.close.note) != options.close.note) throw CommandFailed(exit_usage, "--note: the text is not valid UTF-8.");
+  const auto node = open_account(line.where);
+  const OpenedJournal opened{node->journal(), node->account(), node->venue()};
+  for (const PeriodClosed& closed : closed_periods(*opened.journal, opened.account))
+    if (closed.seal.period == options.period) return {closed.seal, true};
+  ClosePeriod command = prepare_close(report_source(opened, line.where), options.period, options.close);
+  command.key = key;
+  command.by = by;
+  require_booked(submit_once(*node, command, line.producer()).answer, command);
+  return {command.seal, false};
+}
+
+void close_period(const CommandLine& line, const PeriodOptions& options) {
+  const auto [seal, repeated] = seal_period(line, options);
+  if (!line.json)
+    std::cout << (repeated ? seal.period + " was already closed. Nothing was changed." : "Closed " + seal.period + '.')
+              << "\nRoot hash " << seal.root << "\nSend this hash to all investors in one message.\n";
+  boost::json::object result = state_json(seal).as_object();
+  result["repeated"] = repeated;
+  if (!options.out.empty()) result["investors"] = export_period(line, options);
+  if (line.json) print_json(result);
+}
+
+void add_period_close(Command group, CommandLine& line) {
+  Command command =
+      add_account_command(group, "close",
+                          "Close a period and publish the root hash of its statements. This cannot be undone. Anything "
+                          "that is booked later appears in a later statement.",
+                          line);
+  command.example("tally period close 2026-03 --out statements");
+  const auto options = std::make_shared<PeriodOptions>();
+  command.add_option("PERIOD", options->period, "The month, quarter or year after the last closed period, e.g. 2026-03")
+      .required();
+  command.add_option("--note", options->close.note, "A line of text that every statement prints");
+  command.add_flag("--allow-stale", options->close.allow_stale, "Close although the last price of a held product is old");
+  command.add_option("--out", options->out, "Also write all statements and proofs to this folder");
+  add_key(command, line, options->key);
+  command.callback([options, &line] { close_period(line, *options); });
+}
+
+void add_period_list(Command group, CommandLine& line) {
+  Command command = add_account_command(group, "list", "List the closed periods and their root hashes", line);
+  command.example("tally period list");
+  command.callback([current = add_current(command), &line] {
+    await_current(*current, line.where);
+    const OpenedJournal opened = open_journal(line.where);
+    Table table({{"PERIOD"}, {"CLOSED AT"}, {"BY"}, {"ROOT HASH"}});
+    boost::json::array rows;
+    for (const PeriodClosed& closed : closed_periods(*opened.journal, opened.account)) {
+      table.row({closed.seal.period, iso_time(closed.at), std::string(closed.by.text()), closed.seal.root});
+      rows.push_back(state_json(closed));
+    }
+    print(line, boost::json::object{{"periods", std::move(rows)}}, table);
+  });
+}
+
+void add_period_export(Command group, CommandLine& line) {
+  Command command = add_account_command(group, "export",
+                                        "Write every investor's statement as text, CSV and HTML. A closed period also gets the "
+                                        "proofs and the script that verifies them.",
+                                        line);
+  command.example("tally period export 2026-03 --out statements");
+  const auto options = std::make_shared<PeriodOptions>();
+  command.add_option("PERIOD", options->period, any_period_help).required();
+  command.add_option("--out", options->out, "The folder that gets one subfolder for each investor").required();
+  command.callback([options, current = add_current(command), &line] {
+    await_current(*current, line.where);
+    const std::size_t count = export_period(line, *options);
+    if (line.json) print_json(boost::json::object{{"period", options->period}, {"investors", count}});
+  });
+}
+
+Table returns_report_table(const ReturnsReport& report) {
+  Table table({{"INVESTOR"},
+               {"OPENING", true},
+               {"DEPOSITS", true},
+               {"WITHDRAWALS", true},
+               {"NET P&L", true},
+               {"CLOSING", true},
+               {"TIME-WEIGHTED", true},
+               {"MONEY-WEIGHTED", true}});
+  const auto rounded = [&](Money amount) { return rounded_to_unit(amount, report.minimum_unit); };
+  const auto shown = [&](Money amount) { return money_text(amount, report.minimum_unit); };
+  const auto add = [&](std::string_view name, const PeriodReturns& one) {
+    const Money profit = rounded(one.closing) - rounded(one.opening) - one.deposits + one.withdrawals;  // adds up as printed
+    table.row({std::string(name), shown(one.opening), shown(one.deposits), shown(one.withdrawals), shown(profit),
+               shown(one.closing), time_weighted_text(one), money_weighted_text(one)});
+  };
+  for (const InvestorReturns& investor : report.investors) add(investor.investor.text(), investor.returns);
+  if (report.account) add("(account)", *report.account);
+  return table;
+}
+
+void add_returns_command(Command app, CommandLine& line) {
+  Command command =
+      add_account_command(app, "returns",
+                          "Show time-weighted and money-weighted returns, net of fees. The money-weighted return is "
+                          "annualized (p.a.) for a year or more.",
+                          line);
+  command.example("tally returns").example("tally returns ann --period 2026-Q1");
+  const auto options = std::make_shared<PeriodOptions>();
+  options->period = "all";
+  command.add_option("INVESTOR", options->investor, "Show only this investor (default: all, and the account)");
+  command.add_option("--period", options->period, any_period_help).shows_default();
+  command.callback([options, current = add_current(command), &line] {
+    await_current(*current, line.where);
+    const auto only = parsed_if<InvestorId>(options->investor, "INVESTOR");
+    const OpenedJournal opened = open_journal(line.where);
+    const ReturnsReport report = returns_report(report_source(opened, line.where), only, options->period);
+    print(line, state_json(report), returns_report_table(report));
+  });
+}
+
+void add_gains_command(Command app, CommandLine& line) {
+  Command command =
+      add_account_command(app, "gains",
+                          "Export a year's realized gains or income as CSV, for a tax adviser. Lots are matched FIFO "
+                          "across each investor's subscriptions.",
+                          line);
+  command.example("tally gains ann --year 2026 > gains.csv").example("tally gains ann --year 2026 --income > income.csv");
+  const auto options = std::make_shared<PeriodOptions>();
+  command.add_option("INVESTOR", options->investor, "Export only this investor (default: all)");
+  command.add_option("--year,--period", options->period, "A year, or a range such as 2025-04-06..2026-04-05").required();
+  command.add_flag("--income", options->income, "Export income, tax, costs and fees by kind instead of the gains");
+  command.callback([options, current = add_current(command), &line] {
+    await_current(*current, line.where);
+    const auto only = parsed_if<InvestorId>(options->investor, "INVESTOR");
+    const OpenedJournal opened = open_journal(line.where);
+    const YearlyExport year = yearly_export({opened.journal.get(), opened.account}, only, options->period);
+    if (line.json) return print_json(state_json(year));
+    std::cout << (options->income ? income_csv(year) : gains_csv(year));
+  });
+}
+
+}  // namespace
+
+void add_period_commands(Command app, CommandLine& line) {
+  Command group = add_group(app, "period", "Close periods, and export their statements with proofs");
+  group.example("tally period close 2026-03 --out statements").example("tally period list");
+  add_period_close(group, line);
+  add_period_list(group, line);
+  add_period_export(group, line);
+  Command verifier = group.add_subcommand("verifier", "Print the Python script with which an investor verifies a statement");
+  verifier.example("tally period verifier > verify_statement.py");
+  verifier.callback([] { std::cout << statement_verifier(); });
+  add_returns_command(app, line);
+  add_gains_command(app, line);
+}
+
+}  // namespace tally

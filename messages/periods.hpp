@@ -1,0 +1,81 @@
+// Closing a statement period, and the names that statements print.
+//
+// Statements are not stored. They are computed from the journal, and ClosePeriod records every other input of that computation,
+// so each node of a cluster produces the same bytes at any later time.
+#pragma once
+
+#include "messages/ledger.hpp"
+
+namespace tally {
+
+inline constexpr std::size_t display_name_bytes_max = 200;
+inline constexpr std::size_t period_note_bytes_max = 1'000;
+inline constexpr std::size_t valuation_prices_max = 7'000;  // keeps the command below the control socket's limit
+
+// A price from the venue's bars that a statement used.
+struct ValuationPrice {
+  Time used_at;  // the time of the valuation
+  Time at;       // the time of the price
+  Price price;
+  ProductId product;
+};
+BOOST_DESCRIBE_STRUCT(ValuationPrice, (), (used_at, at, price, product))
+
+// The public part of a closed period. Investors may see all of it.
+struct PeriodSeal {
+  std::string period;  // "2026-03", "2026-Q1" or "2026"
+  std::string time_zone;
+  Time from;
+  Time to;                   // the first instant after the period
+  Offset last_entry = 0;     // the last one before `to`
+  std::string entry_hash;    // SHA-256 of that entry
+  std::uint16_t layout = 1;  // the version of the statement files
+  std::string note;          // printed on every statement
+  std::string root;          // of the Merkle tree over all statement files; 64 hexadecimal digits
+  bool operator==(const PeriodSeal&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(PeriodSeal, (), (period, time_zone, from, to, last_entry, entry_hash, layout, note, root))
+
+// ---- commands ----
+// Made by prepare_close (node/statements/closing.hpp). Investors must never see this message, because it holds `secret`.
+struct ClosePeriod {
+  static constexpr About about{300, 1, Layer::command, "system.period", "key", all_fields, Speaker::person, 6};
+  IdempotencyKey key;
+  OperatorId by;
+  PeriodSeal seal;
+  Offset read_through = 0;             // the end of the journal when the statements were computed
+  std::string secret;                  // 64 hexadecimal digits, from which every salt is derived
+  std::vector<ValuationPrice> prices;  // ascending by used_at
+};
+BOOST_DESCRIBE_STRUCT(ClosePeriod, (), (key, by, seal, read_through, secret, prices))
+
+struct NameInvestor {
+  static constexpr About about{301, 1, Layer::command, "system.investor", "investor key", all_fields, Speaker::person, 6};
+  IdempotencyKey key;
+  OperatorId by;
+  InvestorId investor;
+  std::string name;  // UTF-8 in any script, without control characters; empty removes the name
+};
+BOOST_DESCRIBE_STRUCT(NameInvestor, (), (key, by, investor, name))
+
+// ---- events ----
+struct PeriodClosed {
+  static constexpr About about{302, 1, Layer::ledger, "pnl.period", "key", all_fields, Speaker::shard, 6};
+  IdempotencyKey key;
+  OperatorId by;
+  PeriodSeal seal;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(PeriodClosed, (), (key, by, seal, at))
+
+struct InvestorNamed {
+  static constexpr About about{303, 1, Layer::ledger, "system.investor", "investor key", all_fields, Speaker::shard, 6};
+  IdempotencyKey key;
+  OperatorId by;
+  InvestorId investor;
+  std::string name;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(InvestorNamed, (), (key, by, investor, name, at))
+
+}  // namespace tally

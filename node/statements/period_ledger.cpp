@@ -1,0 +1,323 @@
+// The pass over the journal. period_statement.cpp turns its result into statements.
+#include "node/statements/period_ledger.hpp"
+
+#include <algorithm>
+#include <boost/json/serialize.hpp>
+
+#include "actors/capital.hpp"
+#include "market/boundary/possible.hpp"
+#include "messages/hex.hpp"
+#include "messages/json.hpp"
+#include "node/core/failure.hpp"
+#include "persistence/sha256.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::size_t ledger_read_count = 256;
+constexpr std::int64_t accrual_delay_max_ns = 3'600 * ns_per_s;  // from the first entry after a period to its last accrual
+constexpr std::int64_t zone_shift_max_ns = 26 * 3'600 * ns_per_s;
+// A close records at most this many bars for deposits and charts. Further valuations use the account's own marks.
+constexpr std::size_t earlier_bars_max = 2'000;
+constexpr std::size_t optional_bars_max = 5'000;
+
+// Calls visit(entry) for the entries from `next` to `last`, until it returns false.
+template <class Visit>
+void read_entries_while(const ReportSource& source, Offset next, Offset last, Visit visit) {
+  while (next <= last) {
+    const auto entries = source.journal->read(source.account, next, std::min<Offset>(ledger_read_count, last - next + 1));
+    if (entries.empty()) return;
+    for (const EntryPtr& entry : entries)
+      if (!visit(*entry)) return;
+    next = entries.back()->offset + 1;
+  }
+}
+
+bool is_accrual_until(const Message& event, Time end) {
+  if (const auto* cash = std::get_if<CashAttributed>(&event)) return cash->fact == 0 && cash->effective_at <= end;
+  const auto* assessed = std::get_if<FeesAssessed>(&event);
+  return assessed && assessed->effective_at <= end;
+}
+
+std::vector<ClosedPeriod> periods_through(const AccountBooks& index, const ClosedPeriod* last) {
+  return {index.periods.data(), last ? last + 1 : index.periods.data() + index.periods.size()};
+}
+
+std::vector<ValuationPrice> recorded_prices(const ReportSource& source, const std::vector<ClosedPeriod>& periods,
+                                            std::map<Time, Offset>& read_through) {
+  std::vector<ValuationPrice> prices;
+  for (const ClosedPeriod& period : periods) {
+    const ClosePeriod command = close_command_of(source, period);
+    prices.insert(prices.end(), command.prices.begin(), command.prices.end());
+    read_through[command.seal.to] = command.read_through;
+  }
+  return prices;
+}
+
+PeriodSeal open_seal(const AccountBooks& index, const PeriodRequest& request) {
+  const ReportPeriod period = resolve_period(index, request.period);
+  return {period.label, account_zone(index).name(), period.from, period.to, 0, {}, statement_layout, request.note, {}};
+}
+
+std::string change_type(const LedgerChange& change) {
+  if (change.cause == ChangeCause::cross) return "internal cross";
+  if (change.cause == ChangeCause::correction) return "correction";
+  if (change.cause == ChangeCause::drift) return "reconciliation";
+  if (change.cause == ChangeCause::fill) return change.base_currency.empty() ? "market" : "conversion";
+  std::string type(shape::enumerator_name(change.kind));
+  std::ranges::replace(type, '_', ' ');
+  return type;
+}
+
+StatementPosting posting_of(Time at, LineKind line, ProductId product, std::string currency, Money amount) {
+  return {at, std::string(key_of(line)), std::string(title_of(line).label), product, std::move(currency), amount};
+}
+
+}  // namespace
+
+Zone account_zone(const AccountBooks& index) { return Zone(index.account.time_zone.empty() ? "UTC" : index.account.time_zone); }
+
+const ClosedPeriod* find_closed(const AccountBooks& index, std::string_view label) {
+  const auto found =
+      std::ranges::find_if(index.periods, [&](const ClosedPeriod& one) { return one.closed.seal.period == label; });
+  return found == index.periods.end() ? nullptr : &*found;
+}
+
+// If the account's time zone has changed, a period still begins where the closed one before it ended.
+ReportPeriod resolve_period(const AccountBooks& index, std::string_view text) {
+  ReportPeriod period = report_period(text, account_zone(index));
+  if (!period.closable) return period;
+  for (const ClosedPeriod& one : index.periods)
+    for (Time* bound : {&period.from, &period.to})
+      if (std::abs(*bound - one.closed.seal.to) <= zone_shift_max_ns) *bound = one.closed.seal.to;
+  return period;
+}
+
+ClosePeriod close_command_of(const ReportSource& source, const ClosedPeriod& closed) {
+  if (closed.command > 0)
+    for (const EntryPtr& entry : source.journal->read(source.account, closed.command, 1))
+      for (const Event& event : entry->events)
+        if (const auto* command = std::get_if<ClosePeriod>(&event.body); command && command->seal == closed.closed.seal)
+          return *command;
+  throw Damaged("the command that closed " + closed.closed.seal.period + " is not in the journal. Run `tally journal verify`");
+}
+
+Time BookingClock::advance(const Entry& entry) {
+  for (; passed_ < periods_.size() && entry.offset > periods_[passed_].closed.seal.last_entry; ++passed_)
+    now_ = std::max(now_, periods_[passed_].closed.seal.to);
+  if (!boundary::is_future(entry.at, entry.recorded_at)) now_ = std::max(now_, entry.at);
+  return now_;
+}
+
+PeriodLedger::PeriodLedger(const ReportSource& source, const AccountBooks& index, const PeriodRequest& request)
+    : source_(source),
+      index_(index),
+      request_(request),
+      closed_(find_closed(index, request.period)),
+      earlier_(periods_through(index, closed_)),
+      through_(index.offset),
+      seal_(closed_ ? closed_->closed.seal : open_seal(index, request)),
+      zone_(seal_.time_zone),
+      start_(index.started_at),
+      prices_(books_, recorded_prices(source, earlier_, read_through_), closed_ ? nullptr : source.bars.get()),
+      lots_(LotMatching::subscription, [this](const LedgerChange& change) { fold_change(change); }) {
+  if (seal_.layout != statement_layout)
+    throw Failure("the period " + seal_.period + " was closed by a newer version of Tallystick. Use that version to read it");
+  if (start_ == Time{})
+    throw BadRequest("the account has no dates yet, because it has seen no price. `tally statement` shows its present state");
+  if (closed_) through_ = read_through_.at(seal_.to);
+  if (seal_.from == Time{}) seal_.from = start_;
+  if (seal_.to <= start_)
+    throw BadRequest("the period " + seal_.period + " ends before the account's first day, " + zone_.date(start_.ns));
+  now_ = year_from_ = data_end_ = start_;
+  opened_ = seal_.from <= start_;
+  next_boundary_ = boundary_after(start_);
+  read_journal();
+  finish();
+}
+
+void PeriodLedger::read_journal() {
+  BookingClock clock(start_, earlier_);
+  read_entries_while(source_, 1, through_, [&](const Entry& entry) {
+    const Time at = clock.advance(entry);
+    data_end_ = std::min(at, seal_.to);
+    if (!cross_boundaries(at)) return false;
+    now_ = at;
+    prices_.replay(at);
+    books_.offset = entry.offset;
+    for (std::size_t i = 0; i < entry.events.size(); ++i)
+      if (pulled_.empty() || pulled_.erase({entry.offset, i}) == 0) fold(entry.events[i].body);
+    next_entry_ = entry.offset + 1;
+    return true;
+  });
+}
+
+// Returns false once the period has ended.
+bool PeriodLedger::cross_boundaries(Time until) {
+  while (now_ < seal_.to && next_boundary_ <= until) {
+    cross(next_boundary_);
+    next_boundary_ = boundary_after(now_);
+  }
+  return now_ < seal_.to;
+}
+
+// After the last entry, the prices go on. A provisional period that is still running ends with the last of either.
+void PeriodLedger::finish() {
+  const bool complete = closed_ || request_.purpose == LedgerPurpose::closing;
+  while (now_ < seal_.to) {
+    data_end_ = std::max(data_end_, prices_.bars_end(next_boundary_));
+    if (!complete && data_end_ < next_boundary_) break;
+    cross_boundaries(next_boundary_);
+  }
+  if (now_ < seal_.to) {
+    if (!opened_)
+      throw BadRequest("the period " + seal_.period + " has not begun. The account's records end on " + zone_.date(data_end_.ns));
+    seal_.to = now_ = data_end_;
+    update_prices(now_, true);
+    add_curve_points(now_);
+  }
+  if (closed_) return;
+  seal_.last_entry = next_entry_ - 1;
+  const std::string entry =
+      boost::json::serialize(to_json(*source_.journal->read(source_.account, seal_.last_entry, 1).at(0), source_.account));
+  seal_.entry_hash = to_hex(sha256(std::as_bytes(std::span(entry))));
+}
+
+// The next moment at which everybody is valued.
+Time PeriodLedger::boundary_after(Time at) const {
+  const bool daily = at >= seal_.from && request_.purpose != LedgerPurpose::returns;
+  Time next = std::min(daily ? Time{zone_.day_end(at.ns)} : next_month_start(at, zone_), at < seal_.from ? seal_.from : seal_.to);
+  if (const auto closed_end = read_through_.upper_bound(at); closed_end != read_through_.end())
+    next = std::min(next, closed_end->first);
+  return next;
+}
+
+bool PeriodLedger::is_closed_end(Time at) const { return read_through_.contains(at); }
+
+void PeriodLedger::cross(Time at) {
+  const bool new_year = at == year_start(at, zone_), bound = at == seal_.from || at == seal_.to;
+  if (bound || is_closed_end(at) || at == next_month_start(at + -1, zone_)) pull_accruals(at);
+  now_ = at;
+  update_prices(at, bound || at == year_start(seal_.from, zone_));
+  const auto restart = [&](PeriodBook::Start PeriodBook::*start) {
+    account_.*start = {account_.portfolio.value(prices_), account_.flows.size()};
+    for (auto& [investor, book] : investors_) book.*start = {book.portfolio.value(prices_), book.flows.size()};
+  };
+  if (new_year && at < seal_.to) {
+    year_from_ = at;
+    restart(&PeriodBook::year);
+  }
+  if (at == seal_.from) {
+    opened_ = true;
+    restart(&PeriodBook::period);
+  }
+  add_curve_points(at);
+}
+
+void PeriodLedger::pull_accruals(Time at) {
+  const auto closed_end = read_through_.lower_bound(at);
+  std::optional<Time> first;
+  read_entries_while(source_, next_entry_, closed_end == read_through_.end() ? through_ : closed_end->second,
+                     [&](const Entry& entry) {
+                       if (!first) first = std::max(entry.at, at);
+                       if (entry.at > *first + accrual_delay_max_ns) return false;
+                       for (std::size_t i = 0; i < entry.events.size(); ++i)
+                         if (is_accrual_until(entry.events[i].body, at) && pulled_.emplace(entry.offset, i).second)
+                           fold(entry.events[i].body);
+                       return true;
+                     });
+}
+
+// Bars are taken once for each moment, so that a replay of the recorded ones gives the same prices to every valuation.
+void PeriodLedger::update_prices(Time at, bool essential) {
+  prices_.replay(at);
+  if (closed_ || at == priced_at_ || is_closed_end(at)) return;
+  const bool closing = request_.purpose == LedgerPurpose::closing;
+  if (closing && !read_through_.empty() && at < read_through_.rbegin()->first) return;
+  priced_at_ = at;
+  std::vector<ProductId> products;
+  for (const auto& [product, count] : held_)
+    if (count > 0) products.push_back(product);
+  const std::vector<ValuationPrice> bars = prices_.newer_bars(at, products);
+  if (closing && !essential && used_bars_.size() + bars.size() > (opened_ ? optional_bars_max : earlier_bars_max)) return;
+  for (const ValuationPrice& bar : bars) prices_.apply(bar);
+  if (closing) used_bars_.insert(used_bars_.end(), bars.begin(), bars.end());
+}
+
+bool PeriodLedger::has_details(InvestorId investor) const {
+  return opened_ && request_.purpose != LedgerPurpose::returns && (!request_.only || *request_.only == investor);
+}
+
+void PeriodLedger::add_curve_points(Time at) {
+  for (auto& [investor, book] : investors_) {
+    if (!has_details(investor)) continue;
+    if (!book.curve.empty() && book.curve.back().at == at) book.curve.pop_back();
+    book.curve.push_back({at, book.portfolio.value(prices_).equity()});
+  }
+}
+
+void PeriodLedger::fold(const Message& event) {
+  books_.fold(event);
+  lots_.fold(event);
+  if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event)) return fold_flow(*flow);
+  if (const auto* reached = std::get_if<PriceReached>(&event))
+    return books_.record({reached->product, reached->price, reached->source, reached->at, {}});
+  // Equity below zero makes the time-weighted return undefined, even between two cash flows.
+  if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount > Money{})
+    investors_[shortfall->investor].flows.push_back({now_, -shortfall->amount, {}});
+}
+
+void PeriodLedger::fold_flow(const InvestorLedgerUpdated& flow) {
+  update_prices(now_, false);
+  PeriodBook& book = investors_[flow.investor];
+  for (PeriodBook* one : {&book, &account_}) {
+    one->flows.push_back({now_, one->portfolio.value(prices_).equity(), flow.amount});
+    one->portfolio.balances[""].cash += flow.amount;
+  }
+  if (!has_details(flow.investor)) return;
+  const bool withdrawal = flow.reason != LedgerReason::deposit && flow.amount < Money{};
+  const LineKind line = withdrawal ? LineKind::withdrawals : LineKind::deposits;
+  book.lines[line] += flow.amount;
+  book.transfers.push_back(posting_of(now_, line, {}, books_.account.currency, flow.amount));
+  book.transfers.back().label = withdrawal ? "Withdrawal" : flow.amount < Money{} ? "Deposit reversed" : "Deposit";
+}
+
+void PeriodLedger::fold_change(const LedgerChange& change) {
+  PeriodBook& book = investors_[change.investor];
+  const Multiplier multiplier = lots_.multiplier(change.product);
+  if (const int opened = book.portfolio.apply(change, change.subscription, multiplier); opened != 0) {
+    held_[change.product] += opened;
+    // A trade's price values the position only until the first mark.
+    if (!books_.marks.contains(change.product)) books_.record({change.product, change.price, "trade", change.at, {}});
+  }
+  account_.portfolio.apply(change, {}, multiplier);
+  if (has_details(change.investor)) add_details(book, change);
+}
+
+void PeriodLedger::add_details(PeriodBook& book, const LedgerChange& change) {
+  const std::string currency = change.currency.empty() ? books_.account.currency : std::string(change.currency);
+  const auto add = [&](LineKind line, Money amount) {
+    if (amount == Money{}) return;
+    book.lines[line] += change.currency.empty() ? amount : in_account_currency(amount, books_.rate_of(currency));
+  };
+  const Time at = change.at == Time{} ? now_ : change.at;
+  add(LineKind::realized_pnl, change.realized);
+  add(LineKind::commissions, -change.fee);
+  if (change.cause == ChangeCause::cash_drift) {
+    add(LineKind::adjustments, change.cash);
+    book.transfers.push_back(posting_of(at, LineKind::adjustments, change.product, currency, change.cash));
+  } else if (change.row) {
+    for_each_line(change.kind, *change.row, [&](LineKind line, Money amount) {
+      if (!changes_trading_pnl(line)) add(line, amount);
+      // A daily accrual is dated on the day that it covers, not at the following midnight.
+      const bool covers_day = change.fact == 0 && at > seal_.from && at.ns == zone_.day_start(at.ns);
+      StatementPosting& posting = book.postings[{change.fact, line, change.product, currency}];
+      posting = posting_of(covers_day ? at + -1 : at, line, change.product, currency, posting.amount + amount);
+    });
+  } else if (change.quantity != Quantity{} || change.cash != Money{}) {
+    book.trades.push_back({at, change.subscription, change.product, change_type(change), change.quantity, change.price, currency,
+                           change.cash + change.fee, change.fee, change.realized});
+  }
+}
+
+}  // namespace tally

@@ -1,0 +1,130 @@
+// All investors' books for one period, from a single pass over the account's journal.
+//
+// An entry belongs to the period in which it was booked, so a late fact appears in a later statement. The exception is the
+// accrual of a period's last day. It is booked just after midnight, and counts for the day that it covers.
+#pragma once
+
+#include <set>
+
+#include "node/statements/period.hpp"
+#include "node/statements/portfolio.hpp"
+#include "node/statements/reports.hpp"
+
+namespace tally {
+
+// An investor's history, or the account's.
+struct PeriodBook {
+  // A valuation from which a return is measured.
+  struct Start {
+    PortfolioValue value;
+    std::size_t flows = 0;  // before it
+  };
+
+  Portfolio portfolio;
+  std::vector<CashFlow> flows;  // since inception
+  Start period;
+  Start year;
+  std::map<LineKind, Money> lines;  // of the period, at the rates of their booking dates
+  std::vector<StatementTrade> trades;
+  // By fact, line, product and currency, so that an accrual and its payment are one posting.
+  std::map<std::tuple<std::uint64_t, LineKind, ProductId, std::string>, StatementPosting> postings;
+  std::vector<StatementPosting> transfers;  // deposits, withdrawals and assigned drift
+  std::vector<DayEquity> curve;
+};
+
+enum class LedgerPurpose : std::uint8_t { returns, statements, closing };
+
+struct PeriodRequest {
+  std::string_view period;
+  LedgerPurpose purpose = LedgerPurpose::statements;
+  std::optional<InvestorId> only{};  // whose trades and daily equity are kept; none: everybody's
+  std::string note{};                // for closing
+};
+
+// The period that `text` names, with the bounds of the closed periods that it touches.
+ReportPeriod resolve_period(const AccountBooks& index, std::string_view text);
+Zone account_zone(const AccountBooks& index);
+const ClosedPeriod* find_closed(const AccountBooks& index, std::string_view label);
+ClosePeriod close_command_of(const ReportSource& source, const ClosedPeriod& closed);
+
+// The time at which each entry counts. It never decreases, and ignores a time in the future.
+class BookingClock {
+ public:
+  BookingClock(Time start, std::vector<ClosedPeriod> periods) : now_(start), periods_(std::move(periods)) {}
+  Time advance(const Entry& entry);
+
+ private:
+  Time now_;
+  std::vector<ClosedPeriod> periods_;
+  std::size_t passed_ = 0;
+};
+
+class PeriodLedger {
+ public:
+  // `index` is the account's books as of the end of its journal. It and `source` outlive the ledger.
+  PeriodLedger(const ReportSource& source, const AccountBooks& index, const PeriodRequest& request);
+  PeriodLedger(const PeriodLedger&) = delete;
+  PeriodLedger& operator=(const PeriodLedger&) = delete;
+
+  std::vector<InvestorId> investors() const;  // ascending
+  // Both throw NotFound for an investor who had no account by the end of the period.
+  PeriodStatement statement(InvestorId investor) const;
+  PeriodReturns returns(InvestorId investor) const;
+  PeriodReturns account_returns() const;
+
+  const AccountConfigured& account() const { return books_.account; }
+  const PeriodSeal& seal() const { return seal_; }  // without a root, unless the period is closed
+  const std::vector<ValuationPrice>& used_bars() const { return used_bars_; }
+  Time data_end() const { return data_end_; }  // of the journal and the bars, or the end of the period if that is earlier
+  // The held product or currency with the oldest price at the end of the period.
+  std::optional<std::pair<std::string, Time>> oldest_price() const;
+
+ private:
+  void read_journal();
+  bool cross_boundaries(Time until);
+  void finish();
+  Time boundary_after(Time at) const;
+  bool is_closed_end(Time at) const;
+  void cross(Time at);
+  void pull_accruals(Time at);
+  void update_prices(Time at, bool essential);
+  void add_curve_points(Time at);
+  void fold(const Message& event);
+  void fold_flow(const InvestorLedgerUpdated& flow);
+  void fold_change(const LedgerChange& change);
+  void add_details(PeriodBook& book, const LedgerChange& change);
+  bool has_details(InvestorId investor) const;
+  const PeriodBook& book_of(InvestorId investor) const;
+  PeriodReturns returns_since(const PeriodBook& book, const PeriodBook::Start& start, Time from) const;
+  void add_positions(PeriodStatement& statement, const PeriodBook& book) const;
+
+  const ReportSource& source_;
+  const AccountBooks& index_;
+  PeriodRequest request_;
+  const ClosedPeriod* closed_;
+  std::vector<ClosedPeriod> earlier_;    // the closed periods whose bounds and prices apply
+  std::map<Time, Offset> read_through_;  // by the end of each of them
+  Offset through_;
+  PeriodSeal seal_;
+  Zone zone_;
+  Time start_;  // of the account
+
+  AccountBooks books_;
+  ValuationPrices prices_;
+  LotLedger lots_;
+  std::unordered_map<InvestorId, PeriodBook> investors_;
+  PeriodBook account_;
+  std::map<ProductId, int> held_;  // the number of open positions
+
+  Time now_;
+  Time next_boundary_;
+  Time year_from_;
+  Time priced_at_;
+  Time data_end_;
+  Offset next_entry_ = 1;
+  bool opened_ = false;
+  std::set<std::pair<Offset, std::size_t>> pulled_;  // events that were folded ahead of their entry
+  std::vector<ValuationPrice> used_bars_;
+};
+
+}  // namespace tally

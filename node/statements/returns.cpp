@@ -1,0 +1,100 @@
+#include "node/statements/returns.hpp"
+
+#include <cmath>
+#include <vector>
+
+namespace tally {
+namespace {
+
+constexpr double days_per_return_year = 365;
+constexpr double log_growth_max = 32;
+
+double money_as_double(Money amount) { return static_cast<double>(amount.units()); }
+
+std::optional<Ratio> rate_as_ratio(double rate) {
+  if (!(std::abs(rate) < 1e9)) return std::nullopt;
+  return Ratio::from_units(std::llround(rate * 1e9));
+}
+
+std::optional<Ratio> time_weighted_return(Money opening, std::span<const CashFlow> flows, Money closing, Money unit) {
+  double growth = 1;
+  bool invested = false, negative = false;
+  const auto chain = [&](Money start, Money end) {
+    negative = negative || start <= -unit || end <= -unit;
+    if (start < unit) return;
+    growth *= money_as_double(end) / money_as_double(start);
+    invested = true;
+  };
+  Money start = opening;
+  for (const CashFlow& flow : flows) {
+    chain(start, flow.equity);
+    start = flow.equity + flow.amount;
+  }
+  chain(start, closing);
+  return invested && !negative ? rate_as_ratio(growth - 1) : std::nullopt;
+}
+
+struct InvestedAmount {
+  double amount = 0;
+  double share = 0;  // of the period that remains after it
+};
+
+// The logarithm of the growth factor for the period at which the amounts grow to zero. It is the solution nearest to no growth.
+std::optional<double> solve_log_growth(const std::vector<InvestedAmount>& amounts) {
+  const auto value_at = [&](double log_growth) {
+    double sum = 0;
+    for (const InvestedAmount& one : amounts) sum += one.amount * std::exp(log_growth * one.share);
+    return sum;
+  };
+  const double unchanged = value_at(0);
+  if (unchanged == 0) return 0;
+  const auto crossed = [&](double log_growth) { return unchanged > 0 ? value_at(log_growth) < 0 : value_at(log_growth) > 0; };
+  for (int doublings = 12; doublings >= 0; --doublings) {
+    const double reach = std::ldexp(log_growth_max, -doublings);
+    for (double outer : {reach, -reach}) {
+      if (!crossed(outer)) continue;
+      double inner = 0;
+      for (int step = 0; step < 60; ++step) {
+        const double middle = (inner + outer) / 2;
+        (crossed(middle) ? outer : inner) = middle;
+      }
+      return outer;
+    }
+  }
+  return std::nullopt;
+}
+
+void add_money_weighted(PeriodReturns& returns, std::span<const CashFlow> flows, const Zone& zone) {
+  const std::int64_t last_day = zone.day_number(returns.to.ns);
+  const auto days = static_cast<double>(last_day - zone.day_number(returns.from.ns));
+  std::vector<InvestedAmount> amounts{{money_as_double(returns.opening), 1}, {-money_as_double(returns.closing), 0}};
+  for (const CashFlow& flow : flows) {
+    const auto remaining = static_cast<double>(last_day - zone.day_number(flow.at.ns));
+    const double within_one_day = flow.amount > Money{} ? 1 : 0;
+    amounts.push_back({money_as_double(flow.amount), days > 0 ? remaining / days : within_one_day});
+  }
+  const auto log_growth = solve_log_growth(amounts);
+  if (!log_growth) return;
+  returns.money_weighted = rate_as_ratio(std::expm1(*log_growth));
+  if (days >= days_per_return_year)
+    returns.money_weighted_annualized = rate_as_ratio(std::expm1(*log_growth * days_per_return_year / days));
+}
+
+}  // namespace
+
+PeriodReturns period_returns(const CashFlow& opening, std::span<const CashFlow> flows, const CashFlow& closing,
+                             Money minimum_unit, const Zone& zone) {
+  PeriodReturns returns;
+  const bool opens_empty = abs(opening.equity) < minimum_unit;
+  returns.from = opens_empty && !flows.empty() ? flows.front().at : opening.at;
+  returns.to = closing.at;
+  returns.opening = opening.equity;
+  returns.closing = closing.equity;
+  for (const CashFlow& flow : flows) (flow.amount > Money{} ? returns.deposits : returns.withdrawals) += abs(flow.amount);
+  returns.profit = returns.closing - returns.opening - returns.deposits + returns.withdrawals;
+  returns.time_weighted = time_weighted_return(opening.equity, flows, closing.equity, minimum_unit);
+  if (opening.equity >= minimum_unit || returns.deposits > Money{}) add_money_weighted(returns, flows, zone);
+  return returns;
+}
+
+}  // namespace tally

@@ -1,0 +1,14 @@
+// All statements of a period as files, with one folder for each investor.
+#pragma once
+
+#include <filesystem>
+
+#include "node/statements/reports.hpp"
+
+namespace tally {
+
+// Writes FOLDER/INVESTOR/PERIOD.txt, .csv and .html. A closed period also gets PERIOD.proof.json there, and verify_statement.py
+// in `folder`. Only the owner can read new folders. Returns the number of investors. Throws Failure if a file cannot be written.
+std::size_t write_statements(const ReportSource& source, std::string_view period, const std::filesystem::path& folder);
+
+}  // namespace tally

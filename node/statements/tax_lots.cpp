@@ -1,0 +1,126 @@
+// The yearly export, from one pass over the journal with each investor's lots matched across their subscriptions.
+#include <algorithm>
+
+#include "actors/capital.hpp"
+#include "node/core/failure.hpp"
+#include "node/statements/period_ledger.hpp"
+
+namespace tally {
+namespace {
+
+class TaxYear {
+ public:
+  TaxYear(const AccountBooks& index, std::optional<InvestorId> only, ReportPeriod period)
+      : index_(index),
+        only_(only),
+        period_(std::move(period)),
+        zone_(account_zone(index)),
+        clock_(index.started_at, index.periods),
+        lots_(LotMatching::tax, [this](const LedgerChange& change) { fold_change(change); }) {}
+
+  void fold(const Entry& entry) {
+    now_ = clock_.advance(entry);
+    for (const Event& event : entry.events) {
+      books_.fold(event.body);
+      lots_.fold(event.body);
+    }
+  }
+
+  YearlyExport result() && {
+    YearlyExport year{period_.label, index_.account.currency, std::move(gains_), {}};
+    std::ranges::stable_sort(year.gains, {}, &RealizedGain::investor);
+    for (auto& [key, total] : income_)
+      if (total.amount != Money{}) year.income.push_back(std::move(total));
+    return year;
+  }
+
+ private:
+  // A late fact counts in the year in which it took effect. A daily accrual is dated at the midnight after its day.
+  void fold_change(const LedgerChange& change) {
+    if (only_ && *only_ != change.investor) return;
+    const std::string currency(change.currency);
+    const Time at = change.at == Time{} ? now_ : change.at + (change.row && change.fact == 0 ? -1 : 0);
+    if (!currency.empty() && change.quantity != Quantity{}) rates_[currency][at] = books_.rate_of(currency);
+    if (at < period_.from || at >= period_.to) return;
+    Money unmatched = change.realized;
+    for (const TradeMatch& match : change.matches) {
+      add_gain(change, match, at);
+      unmatched -= match.realized;
+    }
+    if (unmatched != Money{}) add_gain(change, {{}, {}, {}, {}, {}, at, at, unmatched, {}}, at);
+    if (change.cause == ChangeCause::cash_drift) add_income(change, LineKind::adjustments, change.cash);
+    if (!change.base_currency.empty()) add_income(change, LineKind::commissions, -change.fee);
+    if (change.row)
+      for_each_line(change.kind, *change.row, [&](LineKind line, Money amount) { add_income(change, line, amount); });
+  }
+
+  Price rate_when_opened(const std::string& currency, Time at) const {
+    const auto history = rates_.find(currency);
+    if (history == rates_.end()) return books_.rate_of(currency);
+    const auto later = history->second.upper_bound(at);
+    return (later == history->second.begin() ? later : std::prev(later))->second;
+  }
+
+  void add_gain(const LedgerChange& change, const TradeMatch& match, Time at) {
+    const std::string currency(change.currency);
+    const auto product = index_.products.find(change.product);
+    const bool is_short = match.quantity < Quantity{};
+    const Money closing = match.cost + match.realized;
+    RealizedGain gain;
+    gain.investor = change.investor;
+    gain.product = change.product;
+    if (product != index_.products.end()) gain.isin = product->second.isin;
+    gain.quantity = match.quantity;
+    gain.opened = zone_.date(match.opened_at.ns);
+    gain.closed = zone_.date(at.ns);
+    gain.days_held = zone_.day_number(at.ns) - zone_.day_number(match.opened_at.ns);
+    gain.currency = currency.empty() ? index_.account.currency : currency;
+    gain.proceeds = is_short ? -match.cost : closing;
+    gain.cost = is_short ? -closing : match.cost;
+    gain.gain = match.realized;
+    gain.open_rate = rate_when_opened(currency, match.opened_at);
+    gain.close_rate = books_.rate_of(currency);
+    gain.account_gain = in_account_currency(closing, gain.close_rate) - in_account_currency(match.cost, gain.open_rate);
+    gains_.push_back(std::move(gain));
+  }
+
+  // A settlement adjustment is already among the gains.
+  void add_income(const LedgerChange& change, LineKind line, Money amount) {
+    if (line == LineKind::settlement_adjustment) return;
+    const std::string currency(change.currency);
+    IncomeTotal& total = income_[{change.investor, line, change.product, currency}];
+    total.investor = change.investor;
+    total.kind = key_of(line);
+    total.product = change.product;
+    total.currency = currency.empty() ? index_.account.currency : currency;
+    total.amount += amount;
+    if (line == LineKind::dividends) total.from_issuer += change.row->from_issuer;
+    total.account_amount += in_account_currency(amount, books_.rate_of(currency));
+  }
+
+  const AccountBooks& index_;
+  std::optional<InvestorId> only_;
+  ReportPeriod period_;
+  Zone zone_;
+  BookingClock clock_;
+  Time now_;
+  AccountBooks books_;
+  LotLedger lots_;
+  std::map<std::string, std::map<Time, Price>> rates_;  // at each trade in a foreign currency
+  std::vector<RealizedGain> gains_;
+  std::map<std::tuple<InvestorId, LineKind, ProductId, std::string>, IncomeTotal> income_;
+};
+
+}  // namespace
+
+YearlyExport yearly_export(const ReportSource& source, const std::optional<InvestorId>& only, std::string_view period) {
+  const AccountBooks index = account_books(*source.journal, source.account, {});
+  const auto has_income = [&](const auto& totals) { return totals.first.first == *only; };
+  if (only && !index.flows.contains(*only) && std::ranges::none_of(index.income, has_income))
+    throw NotFound("there is no investor '" + std::string(only->text()) + "'. `tally statement` lists all investors.");
+  TaxYear year(index, only, resolve_period(index, period));
+  for_each_entry(*source.journal, source.account, 1, index.offset, [&](const Entry& entry) { year.fold(entry); });
+  return std::move(year).result();
+}
+
+}  // namespace tally

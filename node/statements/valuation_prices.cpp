@@ -1,0 +1,76 @@
+#include "node/statements/valuation_prices.hpp"
+
+#include "market/boundary/possible.hpp"
+#include "node/core/market_view.hpp"
+
+namespace tally {
+
+ValuationPrices::ValuationPrices(const AccountBooks& books, std::vector<ValuationPrice> recorded, BarTape* tape)
+    : books_(books), recorded_(std::move(recorded)), tape_(tape), tape_end_(tape ? tape->end().value_or(0) : 0) {}
+
+void ValuationPrices::replay(Time now) {
+  for (; replayed_ < recorded_.size() && recorded_[replayed_].used_at <= now; ++replayed_) apply(recorded_[replayed_]);
+}
+
+void ValuationPrices::apply(const ValuationPrice& price) {
+  DatedPrice& known = applied_[price.product];
+  if (known.at < price.at) known = {price.price, price.at};
+}
+
+void ValuationPrices::read_bars(Time until) {
+  while (true) {
+    for (; !ahead_.empty(); ahead_.pop_front()) {
+      const auto& [product, bar] = ahead_.front();
+      if (bar.at > until) return;
+      if (DatedPrice& last = last_bars_[product]; last.at <= bar.at) last = bar;
+      last_bar_at_ = std::max(last_bar_at_, bar.at);
+    }
+    if (tape_next_ > tape_end_) return;
+    const BarTape::Piece piece = tape_->read(tape_next_);
+    tape_next_ = piece.through < tape_next_ ? tape_end_ + 1 : piece.through + 1;
+    for (const EntryPtr& entry : piece.entries)
+      for (const Event& event : entry->events)
+        if (const auto* bar = std::get_if<BarObserved>(&event.body);
+            bar && !boundary::is_future(bar->closed_at, entry->recorded_at))
+          ahead_.emplace_back(bar->product, DatedPrice{bar->close, bar->closed_at});
+  }
+}
+
+Time ValuationPrices::bars_end(Time limit) {
+  read_bars(limit);
+  return ahead_.empty() ? last_bar_at_ : limit;
+}
+
+std::vector<ValuationPrice> ValuationPrices::newer_bars(Time now, const std::vector<ProductId>& products) {
+  read_bars(now);
+  std::vector<ValuationPrice> newer;
+  const auto add = [&](ProductId product) {
+    const auto bar = last_bars_.find(product);
+    if (bar != last_bars_.end() && bar->second.at > price(product).at)
+      newer.push_back({now, bar->second.at, bar->second.price, product});
+  };
+  for (const ProductId product : products) add(product);
+  for (const auto& [product, quote] : books_.rate_quotes) add(product);
+  return newer;
+}
+
+DatedPrice ValuationPrices::price(ProductId product) const {
+  const auto mark = books_.marks.find(product);
+  const DatedPrice own = mark == books_.marks.end() ? DatedPrice{} : DatedPrice{mark->second.price, mark->second.at};
+  const auto bar = applied_.find(product);
+  if (bar == applied_.end() || bar->second.at <= own.at) return own;
+  return {split_adjusted(books_.splits, product, bar->second.price, bar->second.at), bar->second.at};
+}
+
+DatedPrice ValuationPrices::dated_rate(const std::string& currency) const {
+  const auto own = books_.rates.find(currency);
+  DatedPrice newest = own == books_.rates.end() ? DatedPrice{} : DatedPrice{own->second.price, own->second.at};
+  for (const auto& [product, quote] : books_.rate_quotes) {
+    const auto bar = applied_.find(product);
+    if (quote.currency == currency && bar != applied_.end() && bar->second.at > newest.at && bar->second.price > Price{})
+      newest = {exchange_rate_of(bar->second.price, quote.inverted), bar->second.at};
+  }
+  return newest;
+}
+
+}  // namespace tally

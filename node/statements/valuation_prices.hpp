@@ -1,0 +1,51 @@
+// The prices at which past moments are valued: the newer of the account's own mark and the venue's last bar.
+//
+// A closed period uses only the bars that its ClosePeriod recorded, so its statements do not depend on the venue any more.
+#pragma once
+
+#include <deque>
+
+#include "node/venue/bar_tape.hpp"
+#include "node/views/account_books.hpp"
+
+namespace tally {
+
+struct DatedPrice {
+  Price price;
+  Time at;
+};
+
+class ValuationPrices {
+ public:
+  // `books` follows the journal. `recorded` ascends by used_at. `tape` may be null. Both references outlive this object.
+  ValuationPrices(const AccountBooks& books, std::vector<ValuationPrice> recorded, BarTape* tape);
+
+  // Applies the recorded prices up to `now`. Times never decrease.
+  void replay(Time now);
+  // Returns the last bars up to `now` that are newer than the known prices of `products` and of the exchange rates.
+  std::vector<ValuationPrice> newer_bars(Time now, const std::vector<ProductId>& products);
+  void apply(const ValuationPrice& price);
+  // The time of the last bar up to `limit`; `limit` itself if there are later bars.
+  Time bars_end(Time limit);
+
+  DatedPrice price(ProductId product) const;
+  DatedPrice dated_rate(const std::string& currency) const;  // zero if none is known
+  Price rate(const std::string& currency) const { return currency.empty() ? Price::whole(1) : dated_rate(currency).price; }
+
+ private:
+  void read_bars(Time until);
+
+  const AccountBooks& books_;
+  std::vector<ValuationPrice> recorded_;
+  std::size_t replayed_ = 0;
+  std::map<ProductId, DatedPrice> applied_;  // not adjusted for splits
+
+  BarTape* tape_;
+  Offset tape_end_ = 0;
+  Offset tape_next_ = 1;
+  std::deque<std::pair<ProductId, DatedPrice>> ahead_;  // the rest of one piece of the tape
+  std::map<ProductId, DatedPrice> last_bars_;
+  Time last_bar_at_;
+};
+
+}  // namespace tally

@@ -1,0 +1,56 @@
+// Realized gains and income of a year, for a tax adviser. Lots are matched FIFO per investor, across all subscriptions.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "messages/decimal.hpp"
+#include "messages/ids.hpp"
+
+namespace tally {
+
+// One closed part of a lot. For a short, `proceeds` are those of the opening sale.
+struct RealizedGain {
+  InvestorId investor;
+  ProductId product;
+  std::string isin;
+  Quantity quantity;   // < 0: a short
+  std::string opened;  // local dates
+  std::string closed;
+  std::int64_t days_held = 0;
+  std::string currency;
+  Money proceeds;  // less fees
+  Money cost;      // including fees
+  Money gain;
+  Price open_rate;  // of `currency`, in the account's currency
+  Price close_rate;
+  Money account_gain;  // proceeds and cost, each at the rate of its date
+};
+BOOST_DESCRIBE_STRUCT(RealizedGain, (),
+                      (investor, product, isin, quantity, opened, closed, days_held, currency, proceeds, cost, gain, open_rate,
+                       close_rate, account_gain))
+
+// The year's total of one kind of income, tax, cost or fee.
+struct IncomeTotal {
+  InvestorId investor;
+  std::string kind;  // StatementLine::key
+  ProductId product;
+  std::string currency;
+  Money amount;
+  Money from_issuer;     // the part of a dividend that did not come from other investors
+  Money account_amount;  // at the rates of the booking dates
+};
+BOOST_DESCRIBE_STRUCT(IncomeTotal, (), (investor, kind, product, currency, amount, from_issuer, account_amount))
+
+struct YearlyExport {
+  std::string period;
+  std::string currency;  // the account's
+  std::vector<RealizedGain> gains;
+  std::vector<IncomeTotal> income;
+};
+BOOST_DESCRIBE_STRUCT(YearlyExport, (), (period, currency, gains, income))
+
+std::string gains_csv(const YearlyExport& year);
+std::string income_csv(const YearlyExport& year);
+
+}  // namespace tally
