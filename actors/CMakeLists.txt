@@ -6,6 +6,7 @@ if(BUILDS_actors)
     "subscription/*.cpp reconciliation/*.cpp"
     "broker_session/*.cpp risk_authority/*.cpp"
     "netting_book/*.cpp"
+    "treasury/*.cpp accounting/*.cpp"
     "*/*.cpp"
     "host/shard/*.cpp host/deterministic/*.cpp host/backtest/*.cpp"
     "host/backtest/fast_path/*.cpp")  # test_fast_path links its own build of this unit

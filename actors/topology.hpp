@@ -14,6 +14,7 @@
 #include "actors/signal/signal.hpp"
 #include "actors/simulated_exchange/simulated_exchange.hpp"
 #include "actors/subscription/subscription.hpp"
+#include "actors/transfers/transfers.hpp"
 #include "actors/treasury/treasury.hpp"
 
 namespace tally::keys {
@@ -100,6 +101,32 @@ inline void to_treasury(const PriceReached& reached, Keys& out) {
 inline void if_querying(const PayoutHeld& held, Keys& out) {
   if (held.action == PayoutHoldAction::query_broker) out(out.shard());
 }
+// A row without a subscription belongs to the investor alone.
+template <class E>
+void rows_to_holders(const E& event, Keys& out) {
+  for (std::uint32_t i = 0; i < event.rows.size(); ++i)
+    if (!event.rows[i].subscription.empty()) out(event.rows[i].subscription, i);
+}
+inline void to_deliverer(const LotsTransferred& lots, Keys& out) { out(lots.delivery.investor); }
+inline void to_both_books(const PositionsConverted& converted, Keys& out) {
+  out(converted.product);
+  if (!converted.into.empty()) out(converted.into, NettingBook::row_of_delivery);
+}
+inline void to_listed_investors(const TransferPolicyApplied& applied, Keys& out) {
+  for (const InvestorId investor : applied.investors) out(investor);
+}
+inline void to_executing_investor(const CommandApproved& approved, Keys& out) {
+  if (!approved.investor.empty()) out(approved.investor);
+}
+inline void if_fee_terms(const CommandApproved& approved, Keys& out) {
+  if (approved.command.fees) out(out.shard());
+}
+inline void if_drift(const CommandApproved& approved, Keys& out) {
+  if (approved.command.drift) out(out.shard());
+}
+inline void if_fee(const CashAttributed& cash, Keys& out) {
+  if (is_fee(cash.kind)) out(out.shard());
+}
 
 }  // namespace tally::keys
 
@@ -107,12 +134,13 @@ namespace tally {
 
 // One trading account: everything of it is one shard.
 using AccountTopology = Topology<
-    entity_list<Signal, Investor, Subscription, NettingBook, RiskAuthority, BrokerSession, Reconciliation, Treasury>,
+    entity_list<Signal, Investor, Subscription, NettingBook, RiskAuthority, BrokerSession, Reconciliation, Treasury, Transfers>,
     route_list<
         // configuration
         folds<AccountConfigured, BrokerSession, keys::of_account>,
         decides<AccountConfigured, Reconciliation, keys::of_account>,
-        folds<ProductDefined, Signal, keys::of_product>,
+        folds<AccountConfigured, RiskAuthority, keys::of_account>,
+        decides<ProductDefined, Signal, keys::of_product>,
         folds<ProductDefined, NettingBook, keys::of_product>,
         folds<ProductDefined, RiskAuthority, keys::of_account>,
         folds<ProductDefined, BrokerSession, keys::of_account>,
@@ -135,7 +163,7 @@ using AccountTopology = Topology<
         decides<AllotCapital, Investor, keys::of_investor>,
         decides<ReleaseCapital, Subscription, keys::of_subscription>,
         decides<CapitalReleased, Investor, keys::of_investor>,
-        folds<SubscriptionUpdated, Signal, keys::of_product>,
+        decides<SubscriptionUpdated, Signal, keys::of_product>,
         decides<SubscriptionUpdated, Subscription, keys::of_subscription>,
         decides<SubscriptionUpdated, NettingBook, keys::to_both_contracts>,
         folds<SubscriptionUpdated, Reconciliation, keys::of_account>,
@@ -239,8 +267,8 @@ using AccountTopology = Topology<
         decides<VenuePermissionsReported, Treasury, keys::of_account>,
         folds<VenuePermissionsApplied, Subscription, keys::to_listed_subscriptions>,
         // the treasury's books
-        folds<AccountConfigured, Treasury, keys::of_account>,
-        folds<ProductDefined, Treasury, keys::of_account>,
+        decides<AccountConfigured, Treasury, keys::of_account>,
+        decides<ProductDefined, Treasury, keys::of_account>,
         folds<MarkCaptured, Treasury, keys::of_account>,
         folds<ReportMismatched, Treasury, keys::of_account>,
         folds<DriftDetected, Treasury, keys::of_account>,
@@ -255,12 +283,72 @@ using AccountTopology = Topology<
         decides<DriftResolved, Treasury, keys::of_account>,
         decides<ReconciliationCompleted, Treasury, keys::of_account>,
         decides<EntityResumed, Treasury, keys::of_account>,
+        decides<CapitalAllotted, Treasury, keys::of_account>,
+        decides<CapitalReleased, Treasury, keys::of_account>,
+        folds<BufferAdjusted, Treasury, keys::of_account>,
+        // dividends, splits, expiry and other facts
+        decides<BookFact, Treasury, keys::of_account>,
+        decides<ReverseFact, Treasury, keys::of_account>,
+        decides<FactMismatched, Reconciliation, keys::of_account>,
+        decides<CashAttributed, Subscription, keys::rows_to_holders>,
+        folds<CashAttributed, Investor, keys::rows_to_investors>,
+        folds<CashAttributed, RiskAuthority, keys::of_account>,
+        decides<CashAttributed, Reconciliation, keys::of_account>,
+        folds<PositionsConverted, Signal, keys::of_product>,
+        decides<PositionsConverted, Subscription, keys::rows_to_holders>,
+        decides<PositionsConverted, Investor, keys::rows_to_investors>,
+        decides<PositionsConverted, NettingBook, keys::to_both_books>,
+        decides<PositionsConverted, RiskAuthority, keys::of_account>,
+        decides<PositionsConverted, Reconciliation, keys::of_account>,
+        decides<PositionsSettled, Subscription, keys::rows_to_holders>,
+        folds<PositionsSettled, Investor, keys::rows_to_investors>,
+        decides<PositionsSettled, NettingBook, keys::of_product>,
+        folds<PositionsSettled, RiskAuthority, keys::of_account>,
+        decides<PositionsSettled, Reconciliation, keys::of_account>,
+        // deliveries, currencies and groups
+        decides<LotsTransferred, Investor, keys::to_deliverer>,
+        folds<LotsReceived, Subscription, keys::of_subscription>,
+        folds<ProductTermsApplied, Subscription, keys::rows_to_holders>,
+        folds<ProductTermsApplied, Investor, keys::rows_to_investors>,
+        decides<ConvertCash, Subscription, keys::of_subscription>,
+        decides<AddGroup, Investor, keys::of_investor>,
+        decides<ChangeGroup, Investor, keys::of_investor>,
+        decides<SlotUpdated, Investor, keys::of_investor>,
+        decides<SlotAssigned, Subscription, keys::of_subscription>,
+        // fees and periods
+        decides<SetFeeTerms, Treasury, keys::of_account>,
+        decides<ChargeFees, Treasury, keys::of_account>,
+        decides<ClosePeriod, Treasury, keys::of_account>,
+        decides<NameInvestor, Treasury, keys::of_account>,
+        // transfers and approvals
+        decides<SetTransferPolicy, Transfers, keys::of_account>,
+        decides<AnnounceDeposit, Transfers, keys::of_account>,
+        decides<AdvanceTransfer, Transfers, keys::of_account>,
+        decides<CancelTransfer, Transfers, keys::of_account>,
+        decides<ApprovalRequested, Transfers, keys::of_account>,
+        decides<ApprovedWithdrawalDenied, Transfers, keys::of_account>,
+        decides<PayoutHeld, Transfers, keys::of_account>,
+        decides<WithdrawalSettled, Transfers, keys::of_account>,
+        decides<SubscriptionUpdated, Transfers, keys::of_account>,
+        folds<InvestorLedgerUpdated, Transfers, keys::of_account>,
+        folds<DriftResolved, Transfers, keys::of_account>,
+        folds<CashAttributed, Transfers, keys::if_fee>,
+        decides<CommandApproved, Investor, keys::to_executing_investor>,
+        decides<CommandApproved, Treasury, keys::if_fee_terms>,
+        decides<CommandApproved, Reconciliation, keys::if_drift>,
+        folds<TransferPolicyApplied, Investor, keys::to_listed_investors>,
+        folds<TransferPolicyApplied, Treasury, keys::of_account>,
+        folds<TransferPolicyApplied, Reconciliation, keys::of_account>,
+        folds<TransferUpdated, Reconciliation, keys::of_account>,
         // starts and deadlines
         decides<ShardStarted, BrokerSession, keys::of_account>,
         decides<ShardStarted, RiskAuthority, keys::of_account>,
         decides<ShardStarted, Reconciliation, keys::of_account>,
         decides<EntityStopped, RiskAuthority, keys::of_account>,
         decides<InputQuarantined, RiskAuthority, keys::of_account>,
+        decides<DeadlineReached, Investor, keys::of_target<EntityKind::investor>>,
+        decides<DeadlineReached, Treasury, keys::of_target<EntityKind::treasury>>,
+        decides<DeadlineReached, Transfers, keys::of_target<EntityKind::transfers>>,
         decides<DeadlineReached, Subscription, keys::of_target<EntityKind::subscription>>,
         decides<DeadlineReached, NettingBook, keys::of_target<EntityKind::netting_book>>,
         decides<DeadlineReached, RiskAuthority, keys::of_target<EntityKind::risk_authority>>,

@@ -1,7 +1,8 @@
 // Facts that move money or positions without a trade: dividends, funding, interest, charges, splits, expiry and exercise.
 //
 // One struct describes a fact, whether it comes from a command, a file or the broker. The treasury allocates it to the holders at
-// its effective time, and three ledger events carry the result. Their rows are plain changes, so a reader needs no rule to fold them.
+// its effective time, and three ledger events carry the result. Their rows are plain changes, so a reader needs no rule to fold
+// them.
 #pragma once
 
 #include "messages/solvency.hpp"
@@ -17,7 +18,7 @@ enum class FactKind : std::uint8_t {
   borrow_fee,
   interest,
   account_charge,  // shared by equity x days, or borne by one investor
-  broker_fee,      // a commission that is reported apart from its fill, or paid in a third asset
+  broker_fee,      // a commission that is reported apart from its fill. A third asset that paid it leaves by PositionsConverted
   cash_in_lieu,    // the broker paid another price for the account's fraction of a share
   conversion,      // one leg of an exchange of two currencies; not income
   management_fee,
@@ -28,31 +29,31 @@ enum class FactKind : std::uint8_t {
   ticker_change,  // has no rows
   share_exchange,
   spin_off,
-  exercise,    // at expiry, for longs and shorts
+  exercise,    // at expiry, for longs and shorts; with a quantity, early and for the net position only
   assignment,  // early, for the net position only
   // PositionsSettled
   expiry,
   cash_offer,
   delisting
 };
-BOOST_DESCRIBE_ENUM(FactKind, dividend, withholding_tax, return_of_capital, funding, borrow_fee, interest, account_charge, broker_fee,
-                    cash_in_lieu, conversion, management_fee, performance_fee, provider_share, split, ticker_change, share_exchange,
-                    spin_off, exercise, assignment, expiry, cash_offer, delisting)
+BOOST_DESCRIBE_ENUM(FactKind, dividend, withholding_tax, return_of_capital, funding, borrow_fee, interest, account_charge,
+                    broker_fee, cash_in_lieu, conversion, management_fee, performance_fee, provider_share, split, ticker_change,
+                    share_exchange, spin_off, exercise, assignment, expiry, cash_offer, delisting)
 
 // A fact is identified by its product, kind, currency and effective time. A second report of it can add the broker's amounts.
 struct AccountFact {
   static constexpr std::size_t required = 2;  // in JSON
   FactKind kind = FactKind::dividend;
-  Time effective_at;                          // for a dividend or a split, the start of the ex-date at the exchange
-  ProductId product{};                        // empty for interest and account charges
-  std::string currency{};                     // empty: the product's, or else the account's
-  std::optional<Time> pay_at{};               // none: paid at once
-  std::optional<Time> period_from{};          // interest, borrow fees and charges cover the time from here to `effective_at`
-  std::optional<Money> per_unit{};            // what a long receives per share; a short pays it
-  bool per_old_share = false;                 // `per_unit` refers to the shares before a split with the same ex-date
-  std::optional<Ratio> rate{};                // funding rate; tax rate of a dividend; cost basis that a spin-off takes along
-  std::optional<Price> price{};               // funding mark, last close before a split, settlement price, underlying's price
-  std::int64_t new_shares = 0;                // with `old_shares`, the ratio of a split, share exchange or spin-off
+  Time effective_at;                  // for a dividend or a split, the start of the ex-date at the exchange
+  ProductId product{};                // empty for interest and account charges
+  std::string currency{};             // empty: the product's, or else the account's
+  std::optional<Time> pay_at{};       // none: paid at once
+  std::optional<Time> period_from{};  // start of the period of interest or a charge; for tax, its dividend's ex-date
+  std::optional<Money> per_unit{};    // what a long receives per share; a short pays it
+  bool per_old_share = false;         // `per_unit` refers to the shares before a split with the same ex-date
+  std::optional<Ratio> rate{};        // funding or interest rate; tax rate of a dividend; cost basis share of a spin-off
+  std::optional<Price> price{};       // funding mark, last close before a split, settlement price, underlying's price
+  std::int64_t new_shares = 0;        // with `old_shares`, the ratio of a split, share exchange or spin-off
   std::int64_t old_shares = 0;
   ProductId into{};                           // the product that is delivered
   std::string symbol{};                       // the new ticker
@@ -67,9 +68,9 @@ struct AccountFact {
   bool operator==(const AccountFact&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(AccountFact, (),
-                      (kind, effective_at, product, currency, pay_at, period_from, per_unit, per_old_share, rate, price, new_shares,
-                       old_shares, into, symbol, quantity, investor, broker_amount, broker_tax, broker_fee, broker_position, trade,
-                       reference))
+                      (kind, effective_at, product, currency, pay_at, period_from, per_unit, per_old_share, rate, price,
+                       new_shares, old_shares, into, symbol, quantity, investor, broker_amount, broker_tax, broker_fee,
+                       broker_position, trade, reference))
 
 // A subscription's position at a fact's effective time, or its part of a fill, or an investor's weight in a charge.
 struct FactHolder {
@@ -77,6 +78,7 @@ struct FactHolder {
   SubscriptionId subscription;  // empty: the investor
   Quantity position;
   Money weight{};
+  bool operator==(const FactHolder&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(FactHolder, (), (investor, subscription, position, weight))
 
@@ -89,8 +91,11 @@ struct BookFact {
   AccountFact fact;
   std::optional<std::vector<FactHolder>> holders{};  // written by the command queue for a past time; none: the present holders
   bool from_broker = false;                          // written by the command queue. A mismatch becomes a drift, not a denial
+  // Written by the command queue for funding: the holders before and after each fill within a minute of the effective time. If
+  // the broker's amount does not match `holders`, the first of these that it matches is used.
+  std::vector<std::vector<FactHolder>> nearby_holders{};
 };
-BOOST_DESCRIBE_STRUCT(BookFact, (), (key, by, fact, holders, from_broker))
+BOOST_DESCRIBE_STRUCT(BookFact, (), (key, by, fact, holders, from_broker, nearby_holders))
 
 // The account's node turns it into BookFact.
 struct FactReported {
@@ -115,7 +120,8 @@ BOOST_DESCRIBE_STRUCT(ReverseFact, (), (key, by, fact, reason))
 enum class FactStatus : std::uint8_t { scheduled, booked, confirmed, reversed };
 BOOST_DESCRIBE_ENUM(FactStatus, scheduled, booked, confirmed, reversed)
 
-// The register of facts. `confirmed` adds the broker's amounts to a fact that was already known.
+// The register of facts. `confirmed` adds the broker's amounts to a fact that was already booked. `fact` is everything that is
+// known so far. A report that adds nothing emits nothing.
 struct FactRecorded {
   static constexpr About about{233, 1, Layer::ledger, "pnl.fact", "number status at", all_fields, Speaker::shard, 6};
   IdempotencyKey key;
@@ -124,8 +130,20 @@ struct FactRecorded {
   FactStatus status = FactStatus::booked;
   AccountFact fact;
   Time at;
+  std::uint64_t digest = 0;  // of the command, to recognize its retry; 0: the treasury acted on its own
 };
-BOOST_DESCRIBE_STRUCT(FactRecorded, (), (key, by, number, status, fact, at))
+BOOST_DESCRIBE_STRUCT(FactRecorded, (), (key, by, number, status, fact, at, digest))
+
+// The inputs of a fact's allocation, which the treasury keeps so that it can correct the rows later. It moves no money.
+struct FactAllocated {
+  static constexpr About about{237, 1, Layer::system, "system.allocation", "fact paid at", all_fields, Speaker::shard, 6};
+  std::uint64_t fact = 0;
+  std::optional<std::vector<FactHolder>> holders;  // none: unchanged
+  bool accrued = false;                            // the holders' weights are their daily accruals of interest or borrow fees
+  bool paid = false;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(FactAllocated, (), (fact, holders, accrued, paid, at))
 
 // Changes of one subscription's balances, in the event's currency.
 struct CashRow {
@@ -140,13 +158,15 @@ struct CashRow {
   Money tax{};          // < 0 was withheld
   Money rounding{};     // the share of the broker's rounding
   Money from_issuer{};  // the part of a dividend that did not come from other investors
+  bool earned = false;  // the row of the manager or the signal provider who receives a fee
 
   Money amount() const { return cash + residual + receivable - payable; }  // the change of equity
 };
 BOOST_DESCRIBE_STRUCT(CashRow, (),
-                      (investor, subscription, position, cash, residual, receivable, payable, tax, rounding, from_issuer))
+                      (investor, subscription, position, cash, residual, receivable, payable, tax, rounding, from_issuer, earned))
 
-// An accrual, a payment or both. The rows' cash and residuals add up to `broker_cash`.
+// An accrual, a payment or both. The rows' cash and residuals add up to `broker_cash`. A correction or a reversal is another
+// event of the same fact and kind, with the differences as its rows.
 struct CashAttributed {
   static constexpr About about{234, 1, Layer::ledger, "pnl.fact", "sequence", all_fields, Speaker::shard, 6};
   std::uint64_t sequence = 0;  // the n-th of the treasury's ledger events
@@ -194,10 +214,11 @@ struct PositionsConverted {
   Money broker_cash;
   std::vector<ConvertedRow> rows;  // ascending by investor and subscription
   Time at;
+  Price mark{};  // of `product` afterwards, for a reader that does not know the time of its own mark; zero: unknown
 };
 BOOST_DESCRIBE_STRUCT(PositionsConverted, (),
                       (sequence, fact, kind, product, into, currency, new_shares, old_shares, cost_share, price, ended,
-                       effective_at, broker_cash, rows, at))
+                       effective_at, broker_cash, rows, at, mark))
 
 struct SettledRow {
   InvestorId investor;

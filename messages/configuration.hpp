@@ -10,6 +10,19 @@ namespace tally {
 inline constexpr Ratio default_price_jump_factor = Ratio::from_units(1'500'000'000);
 inline constexpr std::int64_t default_cash_transit_ms = 5 * (ns_per_day / ns_per_ms);
 inline constexpr std::int64_t default_rate_age_ms_max = 4 * (ns_per_day / ns_per_ms);  // covers a long weekend
+inline constexpr std::int64_t default_mark_age_ms_max = 5 * (ns_per_day / ns_per_ms);
+
+// The broker's yearly rates on the account's balance in one currency.
+struct InterestTerms {
+  static constexpr std::size_t required = 0;  // in JSON
+  std::string currency{};                     // empty: the account's
+  Ratio credit_rate{};
+  Ratio debit_rate{};
+  Money threshold{};  // only the balance above this earns interest
+  std::int64_t days_per_year = 360;
+  bool operator==(const InterestTerms&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(InterestTerms, (), (currency, credit_rate, debit_rate, threshold, days_per_year))
 
 struct AccountConfigured {
   static constexpr About about{10, 3, Layer::system, "system.account", "account", 5, Speaker::shard, 6, {{{1, 5}, {2, 6}}}};
@@ -23,10 +36,16 @@ struct AccountConfigured {
   Ratio price_jump_factor = default_price_jump_factor;     // a move by this factor may be a stock split
   std::int64_t cash_transit_ms = default_cash_transit_ms;  // how long a transfer may take to show in the broker's balance
   std::int64_t rate_age_ms_max = default_rate_age_ms_max;  // an older exchange rate denies entries and withdrawals
+  std::int64_t mark_age_ms_max = default_mark_age_ms_max;  // an older price of a held product delays the charging of fees
+  std::string time_zone{};                                 // of days, months and statements; empty: UTC
+  std::vector<InterestTerms> interest{};                   // accrues daily
+  bool awaits_postings = false;             // accrued interest and borrow fees wait for the broker's amount; false: paid monthly
+  std::optional<InvestorId> charges_to{};   // bears account charges alone, usually the manager
 };
 BOOST_DESCRIBE_STRUCT(AccountConfigured, (),
                       (account, venue, currency, minimum_unit, reconcile_every_ms, reconcile_overlap_ms, guarantor,
-                       price_jump_factor, cash_transit_ms, rate_age_ms_max))
+                       price_jump_factor, cash_transit_ms, rate_age_ms_max, mark_age_ms_max, time_zone, interest, awaits_postings,
+                       charges_to))
 
 enum class ContractKind : std::uint8_t { future, call, put };
 BOOST_DESCRIBE_ENUM(ContractKind, future, call, put)
@@ -73,11 +92,15 @@ struct ProductDefined {
   std::optional<ContractTerms> contract{};
   std::optional<Ratio> borrow_rate{};    // per year; the fee accrues daily while the account is net short
   std::string isin{};
+  ProductId conversion_pair{};           // the pair that converts its currency; empty: none
+  Quantity conversion_lot{};
+  ProductId rate_product{};              // its price is the exchange rate of `currency`
+  bool rate_inverted = false;            // that price is the account's currency in `currency`
 };
 BOOST_DESCRIBE_STRUCT(ProductDefined, (),
                       (product, lot, tick, multiplier, minimum_unit, netting_window_ms, mid_wait_ms, mid_age_ms_max,
                        negative_prices, dedupe_ttl_days, contract_size, currency, base_currency, margin, contract, borrow_rate,
-                       isin))
+                       isin, conversion_pair, conversion_lot, rate_product, rate_inverted))
 
 // The account's hard limits. A limit that is not set denies every opening it would have judged.
 struct RiskLimits {

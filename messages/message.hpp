@@ -9,10 +9,16 @@
 
 #include "messages/accounting.hpp"
 #include "messages/advice.hpp"
+#include "messages/alerts.hpp"
 #include "messages/cluster.hpp"
+#include "messages/fees.hpp"
+#include "messages/groups.hpp"
+#include "messages/holdings.hpp"
 #include "messages/instruments.hpp"
+#include "messages/periods.hpp"
 #include "messages/solvency.hpp"
 #include "messages/supervision.hpp"
+#include "messages/transfers.hpp"
 #include "messages/venue.hpp"
 #include "messages/venue_connection.hpp"
 
@@ -30,7 +36,7 @@ using AnyMessage = std::variant<
     Opaque,
     // market and configuration
     MarkCaptured, MidPriceCaptured, BarObserved, AccountConfigured, ProductDefined, VenueConfigured, VenueModelsConfigured,
-    CommandDenied, AlertTriggered,
+    CommandDenied, AlertTriggered, AlertAcknowledged,
     // signals and intents
     SendSignal, SignalReceived, SignalForcedFlatHandled, IntentCreated, IntentReleased, IntentCancelRequested,
     // strategies
@@ -62,7 +68,15 @@ using AnyMessage = std::variant<
     PriceConfirmed, VenuePermissionsApplied, PayoutRequested, PayoutCleared, PayoutHeld, ShortfallUpdated, LossLimitReached,
     LossLimitClosed,
     // accounting
-    BookFact, FactReported, ReverseFact, FactRecorded, CashAttributed, PositionsConverted, PositionsSettled,
+    BookFact, FactReported, ReverseFact, FactRecorded, CashAttributed, PositionsConverted, PositionsSettled, FactAllocated,
+    FactMismatched, ConvertCash, ProductTermsApplied, LotsTransferred, LotsReceived,
+    // fees and periods
+    SetFeeTerms, ChargeFees, FeeTermsSet, FeesAssessed, ClosePeriod, NameInvestor, PeriodClosed, InvestorNamed,
+    // transfers and approvals
+    SetTransferPolicy, AnnounceDeposit, AdvanceTransfer, CancelTransfer, ApprovalRequested, CommandApproved,
+    ApprovedWithdrawalDenied, TransferUpdated, TransferPolicyApplied,
+    // groups
+    AddGroup, ChangeGroup, GroupUpdated, SlotUpdated, SlotAssigned,
     // venues
     VenueConnected, BarQuoted>;
 

@@ -17,6 +17,7 @@ inline bool never_refused(const Message& input) {
   if (const auto* signal = std::get_if<SendSignal>(&input)) return signal->direction.value == 0;
   if (const auto* switched = std::get_if<StrategySwitched>(&input)) return !switched->running;
   if (const auto* changed = std::get_if<ChangeSubscription>(&input)) return !changed->terms.active;
+  if (const auto* fact = std::get_if<BookFact>(&input)) return fact->from_broker;
   return from_venue(input) ||
          holds_one_of<DeadlineReached, PriceReached, ShardStarted, HaltTrading, FlattenPositions, CorrectFill>(input) ||
          holds_one_of<EntityRestarted, EntityResumed, InputQuarantined>(input) ||

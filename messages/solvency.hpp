@@ -101,8 +101,9 @@ BOOST_DESCRIBE_STRUCT(PayoutRequested, (), (key, investor, amount, minimum_unit,
 struct ProductMark {
   ProductId product;
   Price price;
+  Price rate{};  // of the product's currency; zero: none
 };
-BOOST_DESCRIBE_STRUCT(ProductMark, (), (product, price))
+BOOST_DESCRIBE_STRUCT(ProductMark, (), (product, price, rate))
 
 // Valid only within its own cascade.
 struct PayoutCleared {

@@ -1,9 +1,11 @@
-// The treasury's folds. Its decisions are in treasury.cpp.
+// The treasury's folds. Those of its own facts and fees are in evolve_facts.cpp.
 #include <algorithm>
 
 #include "actors/drift_facts.hpp"
 #include "actors/proportion.hpp"
+#include "actors/treasury/books.hpp"
 #include "actors/treasury/treasury.hpp"
+#include "actors/treasury/valuation.hpp"
 #include "market/boundary/possible.hpp"
 
 namespace tally {
@@ -12,90 +14,62 @@ namespace {
 // A cross records only the time of its mid. It is taken to have happened at most this much later.
 constexpr std::int64_t cross_delay_ns = 5 * ns_per_s;
 
-InvestorIndex open_account(TreasuryState& state, InvestorId investor) {
-  const auto [index, added] = state.account_index.try_emplace(investor, static_cast<InvestorIndex>(state.accounts.size()));
-  if (added) state.accounts.push_back({investor, {}, {}, {}});
-  return index->second;
-}
-
-// Call it after the positions have changed.
-void book_cash(TreasuryState& state, InvestorIndex investor, Money amount) {
-  InvestorAccount& account = state.accounts[investor];
-  account.cash += amount;
-  if (account.positions.empty() && account.cash < Money{})
-    state.flat_debtors.insert(investor);
-  else if (!state.flat_debtors.empty())
-    state.flat_debtors.erase(investor);
-}
-
-bool is_price_jump(Price from, Price to, Ratio factor) {
-  if (from <= Price{} || to <= Price{}) return false;
-  const Int128 low = std::min(from, to).units(), high = std::max(from, to).units();
-  return high * Ratio::whole(1).units() >= low * factor.units();
-}
-
 void take_price(TreasuryState& state, ProductId product, HeldMarket& market, Price price, Time at) {
   if (at < market.marked_at) return;
   if (market.open > 0 && market.price && is_price_jump(*market.price, price, state.price_jump_factor)) {
     BrokerDoubt& jump = state.jumps.try_emplace(product, BrokerDoubt{at, 0}).first->second;
     jump.request = 0;
+    market.last_jump = PriceJump{*market.price, price, at};
   }
   market.price = price;
+  market.priced_at = at;
 }
 
-void take_mark(TreasuryState& state, ProductId product, Price price, Time at) {
+void take_rate(TreasuryState& state, const std::string& currency, const ExchangeRate& rate) {
+  if (currency.empty() || rate.price <= Price{}) return;
+  ExchangeRate& known = state.rates[currency];
+  if (rate.at >= known.at) known = rate;
+}
+
+void take_mark(TreasuryState& state, ProductId product, Price price, Time at, const std::optional<ExchangeRate>& rate) {
   if (price == Price{} && at == Time{}) return;
   HeldMarket& market = state.markets[product];
   take_price(state, product, market, price, at);
   market.marked_at = std::max(market.marked_at, at);
+  if (rate) take_rate(state, market.terms.currency, *rate);
 }
 
-// Books rows of one product. Rows and holders both ascend by subscription, so the next holder is usually the right one.
-class HolderLedger {
- public:
-  HolderLedger(TreasuryState& state, ProductId product, Time at)
-      : state_(state), product_(product), market_(state.markets[product]), at_(std::max(at, market_.marked_at)) {}
-
-  void book(SubscriptionId subscription, InvestorId investor, Quantity quantity, Money cash) {
-    auto& holders = market_.holders;
-    auto holder = holders.nth(next_);
-    if (holder == holders.end() || holder->first != subscription) {
-      holder = holders.lower_bound(subscription);
-      if (holder == holders.end() || holder->first != subscription)
-        holder = holders.emplace_hint(holder, subscription, ProductHolder{open_account(state_, investor), {}, {}});
-    }
-    next_ = holders.index_of(holder) + 1;
-    if (quantity != Quantity{}) move_position(holder->second, quantity);
-    book_cash(state_, holder->second.investor, cash);
+// A trade may arrive between the effective time of a scheduled fact and its deadline. It must not count for that fact.
+void keep_holders_of_due_facts(TreasuryState& state, ProductId product, Time traded_at) {
+  const auto listed = state.facts.by_product.find(product);
+  if (listed == state.facts.by_product.end()) return;
+  for (const auto& [effective_at, number] : listed->second.scheduled) {
+    if (effective_at > traded_at) return;
+    FactRecord& record = state.facts.records.at(number);
+    if (record.holders) continue;
+    record.holders = present_holders(state, product);
+    state.facts.holder_count += record.holders->size();
   }
-
- private:
-  void move_position(ProductHolder& holder, Quantity quantity) {
-    if (holder.position == Quantity{}) ++market_.open;
-    holder.position += quantity;
-    holder.traded_at = std::max(holder.traded_at, at_);
-    if (holder.position == Quantity{}) --market_.open;
-    auto& positions = state_.accounts[holder.investor].positions;
-    const auto net = positions.try_emplace(product_).first;
-    net->second += quantity;
-    if (net->second == Quantity{}) positions.erase(net);
-  }
-
-  TreasuryState& state_;
-  ProductId product_;
-  HeldMarket& market_;
-  Time at_;
-  std::size_t next_ = 0;
-};
+}
 
 // `at` is the time of the price, and `traded_by` the latest time at which the trade can have happened.
-void book_trade(TreasuryState& state, ProductId product, Price price, std::int64_t multiplier, Time at, Time traded_by,
-                const std::vector<SplitRow>& rows) {
+template <class Trade>
+void book_trade(TreasuryState& state, const Trade& trade, Price price, Time at, Time traded_by) {
+  const ProductId product = trade.batch.product;
+  keep_holders_of_due_facts(state, product, at);
   HeldMarket& market = state.markets[product];
-  market.multiplier = multiplier;
+  market.multiplier = multiplier_of(trade);
   take_price(state, product, market, price, at);
-  HolderLedger ledger(state, product, traded_by);
-  for (const SplitRow& row : rows) ledger.book(row.intent.subscription, row.investor, row.quantity, row.cash + row.residual);
+  if (!trade.base_currency.empty() && !state.rates.contains(trade.base_currency))
+    take_rate(state, trade.base_currency, {price, "fill", at});
+  HolderLedger ledger(state, product, traded_by, trade.currency);
+  for (const SplitRow& row : trade.rows) ledger.book(row.intent.subscription, row.investor, row.quantity, row.cash, row.residual);
+}
+
+void move_capital(TreasuryState& state, InvestorId investor, SubscriptionId subscription, Money amount) {
+  SubscriptionBook& book = state.subscriptions[open_subscription(state, subscription, investor)];
+  book.cash += amount;
+  record_fee_flow(state.fees, {investor, FactKind::provider_share, book.source}, amount, book.in_group);
 }
 
 // Adds what each investor would pay if `amount` were shared pro rata now.
@@ -135,47 +109,75 @@ void Treasury::evolve(State& state, const AccountConfigured& account) {
   state.minimum_unit = account.minimum_unit;
   state.guarantor = account.guarantor;
   state.price_jump_factor = account.price_jump_factor;
+  state.rate_age_ms_max = account.rate_age_ms_max;
+  state.mark_age_ms_max = account.mark_age_ms_max;
+  state.time_zone = account.time_zone;
+  state.interest = account.interest;
+  state.awaits_postings = account.awaits_postings;
+  state.charges_to = account.charges_to;
 }
 
 void Treasury::evolve(State& state, const ProductDefined& product) {
-  state.markets[product.product].multiplier = product.multiplier;
+  HeldMarket& market = state.markets[product.product];
+  market.multiplier = multiplier_of(product);
+  market.terms = product;
 }
 
 void Treasury::evolve(State& state, const ShardStarted& started) {
   if (started.generation > 0) state.unverified = BrokerDoubt{started.at, 0};  // a restored journal may lack its last trades
   // A mark with a timestamp in the future must not keep newer prices out for ever.
   for (auto& [product, market] : state.markets)
-    if (boundary::is_future(market.marked_at, started.at)) market.marked_at = {};
+    if (boundary::is_future(market.marked_at, started.at)) market.marked_at = market.priced_at = {};
 }
 
-void Treasury::evolve(State& state, const MarkCaptured& mark) { take_mark(state, mark.product, mark.price, mark.at); }
+void Treasury::evolve(State& state, const MarkCaptured& mark) { take_mark(state, mark.product, mark.price, mark.at, mark.rate); }
 
-void Treasury::evolve(State& state, const PriceReached& reached) { take_mark(state, reached.product, reached.price, reached.at); }
+void Treasury::evolve(State& state, const PriceReached& reached) {
+  take_mark(state, reached.product, reached.price, reached.at, reached.rate);
+}
 
-// A name belongs to the investor who added it first.
 void Treasury::evolve(State& state, const SubscriptionUpdated& updated) {
-  if (state.owners.contains(updated.subscription)) return;
-  const InvestorIndex owner = open_account(state, updated.investor);
-  state.owners.emplace(updated.subscription, owner);
-  state.accounts[owner].subscriptions.push_back(updated.subscription);
+  SubscriptionBook& book = state.subscriptions[open_subscription(state, updated.subscription, updated.investor)];
+  if (state.accounts[book.investor].investor != updated.investor) return;
+  if (!book.is_receiver) book.source = updated.source;
+  book.product = updated.product;
+  book.leverage_max = updated.terms.leverage_max;
+  book.in_group = updated.group.has_value();
 }
 
 void Treasury::evolve(State& state, const InvestorLedgerUpdated& moved) {
   const InvestorIndex investor = open_account(state, moved.investor);
   book_cash(state, investor, moved.amount);
   if (!state.insolvent.empty()) state.flows[investor] += moved.amount;
+  record_fee_flow(state.fees, {moved.investor, FactKind::performance_fee, {}}, moved.amount,
+                  moved.reason == LedgerReason::deposit);
 }
 
-void Treasury::evolve(State& state, const FillSplit& fill) {
-  book_trade(state, fill.batch.product, fill.price, fill.multiplier, fill.at, fill.at, fill.rows);
+void Treasury::evolve(State& state, const CapitalAllotted& allotted) {
+  move_capital(state, allotted.investor, allotted.subscription, allotted.amount);
 }
+
+void Treasury::evolve(State& state, const CapitalReleased& released) {
+  move_capital(state, released.investor, released.subscription, -released.amount);
+}
+
+void Treasury::evolve(State& state, const BufferAdjusted& adjusted) {
+  InvestorAccount& account = state.accounts[open_account(state, adjusted.investor)];
+  for (const BufferShare& share : adjusted.shares) account.buffer += share.amount;
+}
+
+void Treasury::evolve(State& state, const TransferPolicyApplied& applied) {
+  state.second_approval = applied.policy.control() == TransferControl::second_approval;
+}
+
+void Treasury::evolve(State& state, const FillSplit& fill) { book_trade(state, fill, fill.price, fill.at, fill.at); }
 
 void Treasury::evolve(State& state, const InternalNettingSettled& cross) {
-  book_trade(state, cross.batch.product, cross.mid, cross.multiplier, cross.mid_at, cross.mid_at + cross_delay_ns, cross.rows);
+  book_trade(state, cross, cross.mid, cross.mid_at, cross.mid_at + cross_delay_ns);
 }
 
 void Treasury::evolve(State& state, const FillCorrected& corrected) {
-  HolderLedger ledger(state, corrected.product, corrected.at);
+  HolderLedger ledger(state, corrected.product, corrected.at, corrected.currency);
   for (const CorrectedRow& row : corrected.rows)
     ledger.book(row.intent.subscription, row.investor, corrected.change_of(row.quantity), row.cash);
 }
@@ -215,16 +217,15 @@ void Treasury::evolve(State& state, const DriftResolved& resolved) {
   const bool changes_check = assigns_account_cash(resolved) && state.cash_check.missing + state.cash_check.awaited > Money{};
   if (changes_check || (ends_position && state.balance_reported)) state.unverified = BrokerDoubt{resolved.at, 0};
   if (resolved.resolution != DriftResolution::assigned) return;
-  const auto owner = resolved.subscription ? state.owners.find(*resolved.subscription) : state.owners.end();
-  const InvestorIndex investor =
-      owner != state.owners.end() ? owner->second : open_account(state, resolved.investor.value_or(InvestorId{}));
-  if (resolved.kind == DriftKind::cash) return book_cash(state, investor, resolved.amount);
+  const InvestorId taker = resolved.investor.value_or(InvestorId{});
+  if (!resolved.subscription) return book_cash(state, open_account(state, taker), resolved.amount);
+  const SubscriptionIndex book = open_subscription(state, *resolved.subscription, taker);
+  if (resolved.kind == DriftKind::cash) return book_subscription_cash(state, book, resolved.cash_currency, resolved.amount, {});
   HeldMarket& market = state.markets[resolved.product];
-  market.multiplier = resolved.multiplier;
+  market.multiplier = multiplier_of(resolved);
   if (!market.price) market.price = resolved.price;
-  HolderLedger(state, resolved.product, resolved.at)
-      .book(resolved.subscription.value_or(SubscriptionId{}), state.accounts[investor].investor, resolved.quantity,
-            -notional(resolved.price, resolved.quantity, resolved.multiplier));
+  HolderLedger(state, resolved.product, resolved.at, resolved.cash_currency)
+      .book(*resolved.subscription, taker, resolved.quantity, -notional(resolved.price, resolved.quantity, market.multiplier));
 }
 
 void Treasury::evolve(State& state, const VenueStateRequested& requested) {
@@ -291,6 +292,9 @@ void Treasury::evolve(State& state, const ShortfallUpdated& updated) {
 
 void Treasury::evolve(State& state, const PriceConfirmed& confirmed) {
   state.jumps.erase(confirmed.product);
+  HeldMarket& market = state.markets[confirmed.product];
+  market.last_jump.reset();
+  market.confirmed_at = confirmed.at;
   state.confirmed.add(fingerprint_of(confirmed.key.text()), static_cast<std::uint32_t>(fingerprint_of(confirmed.product.text())));
 }
 

@@ -11,10 +11,13 @@ namespace {
 
 using Solvencies = std::vector<InvestorSolvency>;
 
-Money market_value(const TreasuryState& state, ProductId product, Quantity quantity) {
-  const auto market = state.markets.find(product);
+// In the account's currency.
+Money value_of_drift(const TreasuryState& state, const UnassignedDrift& drift) {
+  const auto market = state.markets.find(drift.product);
   if (market == state.markets.end()) return {};
-  return notional(market->second.price.value_or(Price{}), quantity, market->second.multiplier);
+  const std::string& currency = market->second.terms.currency;
+  const Money value = market_value(market->second, drift.quantity);
+  return currency.empty() ? value : in_account_currency(value, rate_of(state, currency));
 }
 
 bool has_held_since(const TreasuryState& state, InvestorIndex investor, ProductId product, Time at) {
@@ -38,8 +41,9 @@ std::vector<InvestorIndex> possible_bearers(const TreasuryState& state, const Un
   return everybody;
 }
 
-// The price of another currency, if the account has a product that quotes it in its own.
+// The price of another currency, if its rate is recorded or the account has a product that quotes it in its own.
 std::optional<Price> exchange_rate(const TreasuryState& state, const std::string& currency) {
+  if (state.rates.contains(currency)) return rate_of(state, currency);
   for (const auto& [product, market] : state.markets)
     for (const char* separator : {"-", "/", ""})
       if (market.price > Price{} && product.text() == currency + separator + state.currency) return market.price;
@@ -50,7 +54,7 @@ std::optional<Price> exchange_rate(const TreasuryState& state, const std::string
 std::optional<Money> expected_cost(const TreasuryState& state, const UnassignedDrift& drift) {
   const auto loss = [](Money result) { return std::max(-result, Money{}); };
   if (drift.kind == DriftKind::position) {
-    const Money value = market_value(state, drift.product, drift.quantity);
+    const Money value = value_of_drift(state, drift);
     return drift.origin.cash ? loss(*drift.origin.cash + value) : abs(value);
   }
   if (drift.charges > Money{}) return drift.charges;
@@ -142,7 +146,7 @@ std::optional<PayoutHold> hold_by_drift(const TreasuryState& state, InvestorInde
 
 }  // namespace
 
-std::optional<PayoutHold> payout_hold(const TreasuryState& state, InvestorIndex investor) {
+std::optional<PayoutHold> payout_hold(const TreasuryState& state, InvestorIndex investor, Time now) {
   if (!state.stopped.empty())
     return PayoutHold{payout_rule::entity_stopped,
                       "a part of the account is stopped, so the books may be out of date. An operator must resume it first (see "
@@ -160,17 +164,13 @@ std::optional<PayoutHold> payout_hold(const TreasuryState& state, InvestorIndex 
                             " jumped as it would in a stock split. The broker must confirm the position first, or an operator "
                             "the price (see `tally price confirm`)",
                         jump};
+  if (const auto currency = stale_currency(state, investor, now))
+    return PayoutHold{payout_rule::rate_stale,
+                      "the exchange rate of " + *currency + " is missing or stale, so the investor's equity is not known"};
   if (state.unverified)
     return PayoutHold{payout_rule::reconciliation_pending, "the books must first be reconciled with the broker",
                       state.unverified};
   return std::nullopt;
-}
-
-Money equity_of(const TreasuryState& state, InvestorIndex investor) {
-  const InvestorAccount& account = state.accounts[investor];
-  Money sum = account.cash;
-  for (const auto& [product, position] : account.positions) sum += market_value(state, product, position);
-  return sum;
 }
 
 std::vector<InvestorSolvency> solvency_of(const TreasuryState& state) {

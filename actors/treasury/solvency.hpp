@@ -6,7 +6,7 @@
 //   no race   withdrawing one's own amount does not reduce the amount of anyone else
 #pragma once
 
-#include "actors/treasury/state.hpp"
+#include "actors/treasury/valuation.hpp"
 
 namespace tally {
 
@@ -16,6 +16,8 @@ inline const RuleId cash_missing{"CASH_MISSING"};
 inline const RuleId drift_open{"DRIFT_OPEN"};
 inline const RuleId cost_unpriced{"COST_UNPRICED"};
 inline const RuleId price_jump{"PRICE_JUMP"};
+inline const RuleId rate_stale{"RATE_STALE"};
+inline const RuleId fees_accrued{"FEES_ACCRUED"};
 inline const RuleId reconciliation_pending{"RECONCILIATION_PENDING"};
 inline const RuleId funds_held_back{"FUNDS_HELD_BACK"};
 }  // namespace payout_rule
@@ -26,9 +28,7 @@ struct PayoutHold {
   std::string reason;
   std::optional<BrokerDoubt> doubt{};  // set if the broker's response may end the hold, so that a new request waits for it
 };
-std::optional<PayoutHold> payout_hold(const TreasuryState& state, InvestorIndex investor);
-
-Money equity_of(const TreasuryState& state, InvestorIndex investor);
+std::optional<PayoutHold> payout_hold(const TreasuryState& state, InvestorIndex investor, Time now = {});
 
 struct InvestorSolvency {
   Money equity;

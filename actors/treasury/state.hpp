@@ -5,7 +5,10 @@
 #include <map>
 #include <set>
 
-#include "actors/key_fingerprints.hpp"
+#include "actors/capital.hpp"
+#include "actors/treasury/fact_register.hpp"
+#include "actors/treasury/fee_register.hpp"
+#include "actors/treasury/periods.hpp"
 #include "messages/orders.hpp"
 #include "messages/solvency.hpp"
 #include "messages/supervision.hpp"
@@ -14,33 +17,73 @@ namespace tally {
 
 // A position in TreasuryState::accounts. Allocating a fill needs no lookup by the investor's name.
 using InvestorIndex = std::uint32_t;
+using SubscriptionIndex = std::uint32_t;  // the same in TreasuryState::subscriptions
 
 struct InvestorAccount {
   InvestorId investor;
   Money cash;                                                 // free cash, buffer and the cash of all subscriptions
   boost::container::flat_map<ProductId, Quantity> positions;  // net over all subscriptions; zeros are left out
   std::vector<SubscriptionId> subscriptions;
+  Money buffer{};                                            // a part of `cash`
+  Money unpaid{};                                            // receivables less payables, those of the subscriptions included
+  Money payable{};                                           // the payables that no subscription carries
+  boost::container::flat_map<std::string, Money> foreign{};  // cash and receivables less payables, by currency
 };
-BOOST_DESCRIBE_STRUCT(InvestorAccount, (), (investor, cash, positions, subscriptions))
+BOOST_DESCRIBE_STRUCT(InvestorAccount, (), (investor, cash, positions, subscriptions, buffer, unpaid, payable, foreign))
+
+// One subscription's balances. Its position is in its product's HeldMarket.
+struct SubscriptionBook {
+  SubscriptionId subscription;
+  InvestorIndex investor = 0;
+  SignalSourceId source{};  // delivered shares keep the source of the position that they came from
+  ProductId product{};
+  Ratio leverage_max = Ratio::whole(1);
+  bool in_group = false;
+  bool is_receiver = false;  // it was created for delivered shares
+  Money cash{};              // without its share of the buffer
+  Money receivable{};
+  Money payable{};
+  ForeignCash foreign{};  // its rate is not used
+};
+BOOST_DESCRIBE_STRUCT(SubscriptionBook, (),
+                      (subscription, investor, source, product, leverage_max, in_group, is_receiver, cash, receivable, payable,
+                       foreign))
 
 // A subscription that holds a product, or once did.
 struct ProductHolder {
   InvestorIndex investor = 0;
   Quantity position;
   Time traded_at;
+  SubscriptionIndex book = 0;
 
   bool held_since(Time at) const { return position != Quantity{} || traded_at >= at; }
 };
-BOOST_DESCRIBE_STRUCT(ProductHolder, (), (investor, position, traded_at))
+BOOST_DESCRIBE_STRUCT(ProductHolder, (), (investor, position, traded_at, book))
+
+// The newest price move that may have been a stock split.
+struct PriceJump {
+  Price from;
+  Price to;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(PriceJump, (), (from, to, at))
 
 struct HeldMarket {
   std::optional<Price> price;  // the newest mark or fill
   Time marked_at;              // of the newest mark
-  std::int64_t multiplier = 1;
+  Multiplier multiplier = 1;
   std::uint32_t open = 0;  // holders with a position
   boost::container::flat_map<SubscriptionId, ProductHolder> holders;
+  ProductDefined terms{};  // its `product` is empty if the account has no such product
+  Time priced_at{};        // of `price`
+  Time confirmed_at{};     // when an operator last confirmed it
+  std::optional<PriceJump> last_jump{};
+  std::optional<Time> expiry_deadline{};
+  bool ended = false;  // it has expired, or was delisted or taken over
 };
-BOOST_DESCRIBE_STRUCT(HeldMarket, (), (price, marked_at, multiplier, open, holders))
+BOOST_DESCRIBE_STRUCT(HeldMarket, (),
+                      (price, marked_at, multiplier, open, holders, terms, priced_at, confirmed_at, last_jump, expiry_deadline,
+                       ended))
 
 // Something that only a reconciliation requested afterwards can settle.
 struct BrokerDoubt {
@@ -75,11 +118,19 @@ struct TreasuryState {
   Money minimum_unit = one_cent;
   std::optional<InvestorId> guarantor;
   Ratio price_jump_factor = default_price_jump_factor;
+  std::int64_t rate_age_ms_max = default_rate_age_ms_max;
+  std::int64_t mark_age_ms_max = default_mark_age_ms_max;
+  std::string time_zone;
+  std::vector<InterestTerms> interest;
+  bool awaits_postings = false;
+  std::optional<InvestorId> charges_to;
 
   std::vector<InvestorAccount> accounts;
   std::map<InvestorId, InvestorIndex> account_index;
-  std::map<SubscriptionId, InvestorIndex> owners;
+  std::vector<SubscriptionBook> subscriptions;
+  std::map<SubscriptionId, SubscriptionIndex> subscription_index;
   std::map<ProductId, HeldMarket> markets;
+  std::map<std::string, ExchangeRate> rates;  // by currency
 
   std::map<std::uint64_t, UnassignedDrift> drifts;    // open position and cash drifts, by number
   std::map<std::uint64_t, UnassignedDrift> replaced;  // the one that was superseded last, until its successor continues it
@@ -89,7 +140,7 @@ struct TreasuryState {
   bool balance_reported = false;                      // the broker reports its cash balance
   CashCheck cash_check;                               // the last comparison with that balance
 
-  std::set<InvestorIndex> flat_debtors;  // have no position and negative cash
+  std::set<InvestorIndex> flat_debtors;  // have no position, and negative or foreign cash
   std::set<InvestorIndex> insolvent;     // as recorded by ShortfallUpdated
   std::map<InvestorIndex, Money> flows;  // deposits less withdrawals since the oldest open shortfall began
   std::map<InvestorId, OpenPayout> payouts;
@@ -98,10 +149,23 @@ struct TreasuryState {
   bool allows_credit = true;
   std::uint64_t permissions_applied = 0;
   KeyFingerprints confirmed;  // keys of ConfirmPrice, each with its product
+
+  FactRegister facts;
+  FeeRegister fees;
+  PeriodRegister periods;
+  std::uint64_t sequence = 0;    // of the last ledger event
+  std::optional<Time> day_end;   // the next one; none: nothing accrues daily
+  bool second_approval = false;  // a higher fee needs a second operator
+
+  const SubscriptionBook& book_of(SubscriptionId subscription) const {
+    return subscriptions[subscription_index.at(subscription)];
+  }
 };
 BOOST_DESCRIBE_STRUCT(TreasuryState, (),
-                      (currency, minimum_unit, guarantor, price_jump_factor, accounts, account_index, owners, markets, drifts,
-                       replaced, jumps, unverified, stopped, balance_reported, cash_check, flat_debtors, insolvent, flows,
-                       payouts, allows_short, allows_credit, permissions_applied, confirmed))
+                      (currency, minimum_unit, guarantor, price_jump_factor, rate_age_ms_max, mark_age_ms_max, time_zone,
+                       interest, awaits_postings, charges_to, accounts, account_index, subscriptions, subscription_index, markets,
+                       rates, drifts, replaced, jumps, unverified, stopped, balance_reported, cash_check, flat_debtors, insolvent,
+                       flows, payouts, allows_short, allows_credit, permissions_applied, confirmed, facts, fees, periods,
+                       sequence, day_end, second_approval))
 
 }  // namespace tally

@@ -1,19 +1,19 @@
-// The treasury's decisions. Its folds are in evolve.cpp.
+// The treasury's decisions on payouts and shortfalls. Its folds are in evolve.cpp.
 #include "actors/treasury/treasury.hpp"
 
 #include <algorithm>
 
 #include "actors/denial.hpp"
+#include "actors/treasury/fact_booking.hpp"
+#include "actors/treasury/fee_assessment.hpp"
 #include "actors/treasury/solvency.hpp"
 #include "actors/wording.hpp"
 
 namespace tally {
 namespace {
 
-using TreasuryOut = Out<Treasury::Events>;
-
 // Records a change between negative and non-negative equity.
-void review_equity(const TreasuryState& state, InvestorIndex investor, const Moment& moment, TreasuryOut& out) {
+void review_equity(const TreasuryState& state, InvestorIndex investor, const Moment& moment, TreasuryDraft& out) {
   const Money shortfall = std::max(-equity_of(state, investor), Money{});
   if ((shortfall > Money{}) == state.insolvent.contains(investor)) return;
   const InvestorAccount& account = state.accounts[investor];
@@ -30,7 +30,7 @@ void review_equity(const TreasuryState& state, InvestorIndex investor, const Mom
 }
 
 // `may_query` is false if an earlier query for the same hold may still be unanswered.
-void hold_payout(const OpenPayout& payout, const PayoutHold& hold, bool may_query, const Moment& moment, TreasuryOut& out) {
+void hold_payout(const OpenPayout& payout, const PayoutHold& hold, bool may_query, const Moment& moment, TreasuryDraft& out) {
   const PayoutRequested& request = payout.request;
   if (request.deniable && !hold.doubt)
     return out(PayoutHeld{request.key, request.investor, hold.rule, hold.reason, PayoutHoldAction::deny});
@@ -45,8 +45,25 @@ void hold_payout(const OpenPayout& payout, const PayoutHold& hold, bool may_quer
                        moment.now});
 }
 
+// Brings the investor's accrued fees up to date. Returns false if the payout is denied, because they now take its cash.
+bool accrue_fees_before(const TreasuryState& state, const PayoutRequested& request, TreasuryDraft& out) {
+  if (state.fees.terms.empty()) return true;
+  FeeAssessment fees(state, {FeeOccasion::valuation, out.now()});
+  fees.add(request.investor);
+  fees.emit(out);
+  const InvestorAccount& account = state.accounts[state.account_index.at(request.investor)];
+  const Money added = fees.unallotted_payable_change(request.investor);
+  const Money free = whole_units(unallotted_cash(state, account) + account.buffer - added, request.minimum_unit).whole;
+  if (!request.deniable || request.immediate || added <= Money{} || free >= request.amount) return true;
+  out(PayoutHeld{request.key, request.investor, payout_rule::fees_accrued,
+                 recorded_money_text(request.amount) + " was requested, but after the fees that have accrued only " +
+                     recorded_money_text(std::max(free, Money{})) + " can be withdrawn from free cash",
+                 PayoutHoldAction::deny});
+  return false;
+}
+
 void clear_payout(const TreasuryState& state, const PayoutRequested& request, const InvestorSolvency& solvency,
-                  TreasuryOut& out) {
+                  TreasuryDraft& out) {
   const Money available = whole_units(solvency.available, request.minimum_unit).whole;
   const Money least = request.immediate ? request.minimum_unit : request.amount;
   if (request.deniable && solvency.held_back() > Money{} && available < least)
@@ -55,11 +72,16 @@ void clear_payout(const TreasuryState& state, const PayoutRequested& request, co
                               " can be withdrawn. The rest is held back for unassigned costs, deposits in transit or another "
                               "investor's shortfall (see `tally statement`)",
                           PayoutHoldAction::deny});
+  if (!accrue_fees_before(state, request, out)) return;
   PayoutCleared cleared{request.key, request.investor, solvency.held_back(), {}};
   const InvestorAccount& account = state.accounts[state.account_index.at(request.investor)];
   for (const auto& [product, market] : state.markets) {
-    const auto holds = [&holders = market.holders](SubscriptionId subscription) { return holders.contains(subscription); };
-    if (market.price && std::ranges::any_of(account.subscriptions, holds)) cleared.marks.push_back({product, *market.price});
+    const auto holds = [&state, &held = market](SubscriptionId subscription) {
+      return held.holders.contains(subscription) ||
+             (!held.terms.currency.empty() && state.book_of(subscription).product == held.terms.product);
+    };
+    if (market.price && market.terms.base_currency.empty() && std::ranges::any_of(account.subscriptions, holds))
+      cleared.marks.push_back({product, *market.price, rate_of(state, market.terms.currency)});
   }
   out(std::move(cleared));
 }
@@ -70,7 +92,7 @@ enum class ReviewScope : std::uint8_t {
   reconciled,  // as `debtors`, and no query to the broker is unanswered
 };
 
-void review_account(const TreasuryState& state, ReviewScope scope, const Moment& moment, TreasuryOut& out) {
+void review_account(const TreasuryState& state, ReviewScope scope, const Moment& moment, TreasuryDraft& out) {
   if (moment.rules < 6) return;
   if (scope == ReviewScope::everybody) {
     for (InvestorIndex investor = 0; investor < state.accounts.size(); ++investor) review_equity(state, investor, moment, out);
@@ -85,7 +107,7 @@ void review_account(const TreasuryState& state, ReviewScope scope, const Moment&
   for (const auto& [investor, payout] : state.payouts) {
     if (!payout.due) continue;
     const InvestorIndex index = state.account_index.at(investor);
-    if (const auto hold = payout_hold(state, index)) {
+    if (const auto hold = payout_hold(state, index, moment.now)) {
       hold_payout(payout, *hold, scope == ReviewScope::reconciled, moment, out);
       continue;
     }
@@ -94,10 +116,28 @@ void review_account(const TreasuryState& state, ReviewScope scope, const Moment&
   }
 }
 
+void review_after_input(const TreasuryState& state, ReviewScope scope, const Moment& moment, Out<Treasury::Events>& out) {
+  if (scope != ReviewScope::everybody && state.insolvent.empty() && state.flat_debtors.empty() && state.payouts.empty()) return;
+  TreasuryDraft draft(state, moment, out);
+  review_account(state, scope, moment, draft);
+}
+
+bool precedes_a_fact(const TreasuryState& state, ProductId product, Time filled_at) {
+  const auto listed = state.facts.by_product.find(product);
+  return listed != state.facts.by_product.end() && filled_at != Time{} && filled_at < listed->second.newest_booked;
+}
+
 }  // namespace
 
+void TreasuryDraft::review() {
+  if (may_cause_shortfall || !base_.insolvent.empty() || !base_.payouts.empty())
+    review_account(state(), ReviewScope::everybody, moment_, *this);
+}
+
 Treasury::State Treasury::shown(State state) {
-  state.confirmed = state.confirmed.counted();
+  for (KeyFingerprints* keys :
+       {&state.confirmed, &state.facts.keys, &state.facts.reports, &state.facts.reversed, &state.fees.keys, &state.periods.keys})
+    *keys = keys->counted();
   return state;
 }
 
@@ -115,14 +155,16 @@ void Treasury::watches(const State& state, PriceWatch& out) {
 }
 
 void Treasury::decide(const State& state, const ShardStarted&, const Moment& moment, Out<Events>& out) {
-  review_account(state, ReviewScope::debtors, moment, out);
+  review_after_input(state, ReviewScope::debtors, moment, out);
 }
 
 // An investor's own watch reports that their equity crossed zero. The treasury's watch only records the marks.
 void Treasury::decide(const State& state, const PriceReached& reached, const Moment& moment, Out<Events>& out) {
   if (moment.rules < 6 || reached.target.kind != EntityKind::investor) return;
-  if (const auto index = state.account_index.find(InvestorId(reached.target.key)); index != state.account_index.end())
-    review_equity(state, index->second, moment, out);
+  if (const auto index = state.account_index.find(InvestorId(reached.target.key)); index != state.account_index.end()) {
+    TreasuryDraft draft(state, moment, out);
+    review_equity(state, index->second, moment, draft);
+  }
 }
 
 void Treasury::decide(const State& state, const SubscriptionUpdated& updated, const Moment&, Out<Events>& out) {
@@ -131,35 +173,55 @@ void Treasury::decide(const State& state, const SubscriptionUpdated& updated, co
 }
 
 void Treasury::decide(const State& state, const InvestorLedgerUpdated& moved, const Moment& moment, Out<Events>& out) {
-  if (moved.reason == LedgerReason::deposit) review_account(state, ReviewScope::debtors, moment, out);
+  TreasuryDraft draft(state, moment, out);
+  assess_fees_after_flow(moved.investor, moved.reason == LedgerReason::withdrawal, draft);
+  if (moved.reason != LedgerReason::deposit) return;
+  // Only a payout depends on the fees that were just assessed.
+  review_account(state.payouts.empty() ? state : draft.state(),
+                 moved.amount < Money{} ? ReviewScope::everybody : ReviewScope::debtors, moment, draft);
 }
 
-void Treasury::decide(const State& state, const FillSplit&, const Moment& moment, Out<Events>& out) {
-  review_account(state, ReviewScope::debtors, moment, out);
+void Treasury::decide(const State& state, const FillSplit& fill, const Moment& moment, Out<Events>& out) {
+  const bool is_late = precedes_a_fact(state, fill.batch.product, fill.at);
+  if (!is_late && fill.fee_quantity == Quantity{}) return review_after_input(state, ReviewScope::debtors, moment, out);
+  TreasuryDraft draft(state, moment, out);
+  std::vector<FactHolder> changes;
+  for (const SplitRow& row : fill.rows) changes.push_back({row.investor, row.intent.subscription, row.quantity});
+  if (is_late) reallocate_after_fill(fill.batch.product, fill.at, changes, draft);
+  if (fill.fee_quantity != Quantity{}) book_fee_asset(fill, std::move(changes), draft);
+  draft.may_cause_shortfall = draft.may_cause_shortfall || !state.flat_debtors.empty();
+  draft.review();
 }
 
 void Treasury::decide(const State& state, const InternalNettingSettled&, const Moment& moment, Out<Events>& out) {
-  review_account(state, ReviewScope::debtors, moment, out);
+  review_after_input(state, ReviewScope::debtors, moment, out);
 }
 
-void Treasury::decide(const State& state, const FillCorrected&, const Moment& moment, Out<Events>& out) {
-  review_account(state, ReviewScope::debtors, moment, out);
+void Treasury::decide(const State& state, const FillCorrected& corrected, const Moment& moment, Out<Events>& out) {
+  if (corrected.price || !precedes_a_fact(state, corrected.product, corrected.filled_at))
+    return review_after_input(state, ReviewScope::debtors, moment, out);
+  TreasuryDraft draft(state, moment, out);
+  std::vector<FactHolder> changes;
+  for (const CorrectedRow& row : corrected.rows) changes.push_back({row.investor, row.intent.subscription, -row.quantity});
+  reallocate_after_fill(corrected.product, corrected.filled_at, changes, draft);
+  draft.may_cause_shortfall = true;
+  draft.review();
 }
 
 void Treasury::decide(const State& state, const DriftResolved&, const Moment& moment, Out<Events>& out) {
-  review_account(state, ReviewScope::debtors, moment, out);
+  review_after_input(state, ReviewScope::debtors, moment, out);
 }
 
 void Treasury::decide(const State& state, const ReconciliationCompleted&, const Moment& moment, Out<Events>& out) {
-  review_account(state, ReviewScope::reconciled, moment, out);
+  review_after_input(state, ReviewScope::reconciled, moment, out);
 }
 
 void Treasury::decide(const State& state, const EntityResumed&, const Moment& moment, Out<Events>& out) {
-  review_account(state, ReviewScope::reconciled, moment, out);
+  review_after_input(state, ReviewScope::reconciled, moment, out);
 }
 
 void Treasury::decide(const State& state, const PayoutRequested&, const Moment& moment, Out<Events>& out) {
-  review_account(state, ReviewScope::everybody, moment, out);
+  review_after_input(state, ReviewScope::everybody, moment, out);
 }
 
 void Treasury::decide(const State& state, const ConfirmPrice& command, const Moment& moment, Out<Events>& out) {
@@ -168,22 +230,21 @@ void Treasury::decide(const State& state, const ConfirmPrice& command, const Mom
     return deny(command.key, "KEY_REUSED", "this idempotency key was already used to confirm another product's price", out);
   }
   if (command.by.empty()) return deny(command.key, "OPERATOR_MISSING", "the command names no operator", out);
-  if (!state.jumps.contains(command.product))
+  const bool delays_fees = !state.fees.terms.empty() && is_mark_stale(state, command.product, moment.now);
+  if (!state.jumps.contains(command.product) && !delays_fees)
     return deny(command.key, "NO_PRICE_JUMP",
                 "there is no unconfirmed jump in the price of '" + std::string(command.product.text()) + "'", out);
 
-  const PriceConfirmed confirmed{command.key, command.by, command.product,
-                                 state.markets.at(command.product).price.value_or(Price{}), moment.now};
-  out(confirmed);
-  State after = state;  // a decision's own events are folded only after it
-  evolve(after, confirmed);
-  review_account(after, ReviewScope::everybody, moment, out);
+  TreasuryDraft draft(state, moment, out);
+  draft(PriceConfirmed{command.key, command.by, command.product, state.markets.at(command.product).price.value_or(Price{}),
+                       moment.now});
+  review_account(draft.state(), ReviewScope::everybody, moment, draft);
 }
 
 void Treasury::decide(const State& state, const VenuePermissionsReported& venue, const Moment&, Out<Events>& out) {
   if (venue.allows_short == state.allows_short && venue.allows_credit == state.allows_credit) return;
   VenuePermissionsApplied applied{state.permissions_applied + 1, venue.allows_short, venue.allows_credit, {}};
-  for (const auto& [subscription, owner] : state.owners) applied.subscriptions.push_back(subscription);
+  for (const auto& [subscription, index] : state.subscription_index) applied.subscriptions.push_back(subscription);
   out(std::move(applied));
 }
 

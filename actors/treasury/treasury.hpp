@@ -1,8 +1,12 @@
 // The account's treasury. An investor knows only their own books, so the treasury, which follows those of all investors and the
 // broker's reports, clears each payout. It also reports negative equity and passes the venue's permissions to the subscriptions.
+// For the same reason it allocates everything that moves money without a trade: dividends, splits, expiry, interest and fees.
 //
 // Invariants
-//   no money     it moves none. Its sums mirror the ledger events, and the investor entity makes the payment
+//   mirror       its sums follow the ledger events, its own included. The investor entity makes a payout
+//   exact        the rows of a fact add up to the broker's amount and position. Any other difference becomes a drift
+//   once         a fact is booked once and completely, however often it is reported. None sends an order
+//   fees         the rows of a fee add up to zero, and its terms apply only from when they were set
 //   clearance    a payout is cleared only while no hold applies (solvency.hpp), at the newest prices
 //   progress     a payout that waits is reviewed after each input that can end its hold
 //   shortfall    an investor's equity below zero is recorded once, and so is its return to zero or above
@@ -12,19 +16,24 @@
 #include "actors/entity.hpp"
 #include "actors/price_watch.hpp"
 #include "actors/treasury/state.hpp"
+#include "messages/transfers.hpp"
 
 namespace tally {
 
 struct Treasury {
   static constexpr EntityKind kind = EntityKind::treasury;
-  static constexpr int reducer_version = 1;
+  static constexpr int reducer_version = 2;
 
   using Inputs = inputs<AccountConfigured, ProductDefined, ShardStarted, MarkCaptured, PriceReached, SubscriptionUpdated,
                         InvestorLedgerUpdated, FillSplit, InternalNettingSettled, FillCorrected, ReportMismatched, DriftDetected,
                         DriftResolved, VenueStateRequested, ReconciliationCompleted, EntityStopped, EntityResumed,
-                        PayoutRequested, WithdrawalSettled, ConfirmPrice, VenuePermissionsReported>;
+                        PayoutRequested, WithdrawalSettled, ConfirmPrice, VenuePermissionsReported, CapitalAllotted,
+                        CapitalReleased, BufferAdjusted, DeadlineReached, BookFact, ReverseFact, SetFeeTerms, ChargeFees,
+                        ClosePeriod, NameInvestor, TransferPolicyApplied, CommandApproved>;
   using Events =
-      events<PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed, VenuePermissionsApplied, CommandDenied, AlertTriggered>;
+      events<PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed, VenuePermissionsApplied, CommandDenied, AlertTriggered,
+             DeadlineSet, FactRecorded, FactAllocated, FactMismatched, CashAttributed, PositionsConverted, PositionsSettled,
+             FeeTermsSet, FeesAssessed, PeriodClosed, InvestorNamed, ApprovalRequested>;
   using State = TreasuryState;
 
   // While a payout is open, every price of a held product.
@@ -43,6 +52,22 @@ struct Treasury {
   static void decide(const State&, const PayoutRequested&, const Moment&, Out<Events>&);
   static void decide(const State&, const ConfirmPrice&, const Moment&, Out<Events>&);
   static void decide(const State&, const VenuePermissionsReported&, const Moment&, Out<Events>&);
+  // facts.cpp
+  static void decide(const State&, const BookFact&, const Moment&, Out<Events>&);
+  static void decide(const State&, const ReverseFact&, const Moment&, Out<Events>&);
+  // calendar.cpp
+  static void decide(const State&, const AccountConfigured&, const Moment&, Out<Events>&);
+  static void decide(const State&, const ProductDefined&, const Moment&, Out<Events>&);
+  static void decide(const State&, const DeadlineReached&, const Moment&, Out<Events>&);
+  // fees.cpp
+  static void decide(const State&, const SetFeeTerms&, const Moment&, Out<Events>&);
+  static void decide(const State&, const CommandApproved&, const Moment&, Out<Events>&);
+  static void decide(const State&, const ChargeFees&, const Moment&, Out<Events>&);
+  static void decide(const State&, const CapitalAllotted&, const Moment&, Out<Events>&);
+  static void decide(const State&, const CapitalReleased&, const Moment&, Out<Events>&);
+  // periods.cpp
+  static void decide(const State&, const ClosePeriod&, const Moment&, Out<Events>&);
+  static void decide(const State&, const NameInvestor&, const Moment&, Out<Events>&);
 
   static void evolve(State&, const AccountConfigured&);
   static void evolve(State&, const ProductDefined&);
@@ -63,12 +88,28 @@ struct Treasury {
   static void evolve(State&, const EntityResumed&);
   static void evolve(State&, const PayoutRequested&);
   static void evolve(State&, const WithdrawalSettled&);
+  static void evolve(State&, const CapitalAllotted&);
+  static void evolve(State&, const CapitalReleased&);
+  static void evolve(State&, const BufferAdjusted&);
+  static void evolve(State&, const TransferPolicyApplied&);
 
   static void evolve(State&, const PayoutCleared&);
   static void evolve(State&, const PayoutHeld&);
   static void evolve(State&, const ShortfallUpdated&);
   static void evolve(State&, const PriceConfirmed&);
   static void evolve(State&, const VenuePermissionsApplied&);
+  static void evolve(State&, const DeadlineSet&);
+  static void evolve(State&, const FactRecorded&);
+  static void evolve(State&, const FactAllocated&);
+  static void evolve(State&, const FactMismatched&);
+  static void evolve(State&, const CashAttributed&);
+  static void evolve(State&, const PositionsConverted&);
+  static void evolve(State&, const PositionsSettled&);
+  static void evolve(State&, const FeeTermsSet&);
+  static void evolve(State&, const FeesAssessed&);
+  static void evolve(State&, const PeriodClosed&);
+  static void evolve(State&, const InvestorNamed&);
+  static void evolve(State&, const ApprovalRequested&) {}
   static void evolve(State&, const CommandDenied&) {}
   static void evolve(State&, const AlertTriggered&) {}
 

@@ -1,0 +1,190 @@
+#include "actors/accounting/position_allocation.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+#include "actors/netting_book/split.hpp"
+#include "market/lots/lots.hpp"
+
+namespace tally::accounting {
+namespace {
+
+Int128 checked_product(Int128 value, Int128 factor) { return prorated_units(value, factor, 1); }
+
+Int128 floor_quotient(Int128 value, Int128 divisor) { return value / divisor - (value % divisor < 0 ? 1 : 0); }
+
+std::uint64_t tie_in(const AccountFact& fact, const FactHolder& holder) {
+  return tie_of(std::string(fact.product.text()) + '@' + std::to_string(fact.effective_at.ns), holder.subscription.text());
+}
+
+// Rounds each exact value down to a multiple of `step`, then gives one more step to the largest remainders until `total` is
+// reached.
+std::vector<Int128> round_to_steps(const AccountFact& fact, std::span<const FactHolder> holders, const std::vector<Int128>& exact,
+                                   Int128 step, Int128 total) {
+  std::vector<Int128> steps;
+  std::vector<std::tuple<Int128, std::uint64_t, std::size_t>> order;
+  for (std::size_t i = 0; i < exact.size(); ++i) {
+    steps.push_back(floor_quotient(exact[i], step));
+    total -= steps[i];
+    if (const Int128 remainder = exact[i] - steps[i] * step; remainder > 0)
+      order.emplace_back(-remainder, tie_in(fact, holders[i]), i);
+  }
+  std::ranges::sort(order);
+  for (std::size_t i = 0; i < order.size() && static_cast<Int128>(i) < total; ++i) ++steps[std::get<2>(order[i])];
+  return steps;
+}
+
+// Sets each row's cash to its amount less its share of the broker's fee, which the net side bears.
+void pay_rows(const std::vector<Money>& amounts, Money fee, const Weights& bearers, Money unit, PositionAllocation& result) {
+  const std::vector<Money> fees = shares_of(fee, bearers);
+  result.unexplained -= fee - total_of(fees);
+  for (std::size_t i = 0; i < amounts.size(); ++i) {
+    const WholeUnits parts = whole_units(amounts[i] - fees[i], unit);
+    result.rows[i].cash = parts.whole;
+    result.rows[i].residual = parts.residual;
+    result.rows[i].fee = fees[i];
+    result.broker_cash += amounts[i] - fees[i];
+  }
+}
+
+PositionAllocation unchanged_rows(std::span<const FactHolder> holders) {
+  PositionAllocation result;
+  for (const FactHolder& holder : holders)
+    result.rows.push_back({holder.investor, holder.subscription, holder.position, holder.position});
+  return result;
+}
+
+// The broker's rounding of the gross amount is booked like a fee. A larger difference is unexplained.
+Money fee_with_rounding(const AccountFact& fact, Money exact, Money unit, PositionAllocation& result) {
+  const Money difference = fact.broker_amount.value_or(exact) - exact;
+  if (abs(difference) > unit) result.unexplained += difference;
+  return fact.broker_fee.value_or(Money{}) - (abs(difference) > unit ? Money{} : difference);
+}
+
+// The account's position afterwards, in lots. `exact` and `step` are quantities times `old_shares`.
+Int128 broker_lots(const AccountFact& fact, Int128 exact, Int128 step, Quantity lot, PositionAllocation& result) {
+  const Int128 truncated = exact / step;
+  if (!fact.broker_position) return truncated;
+  const Int128 reported = fact.broker_position->units() / lot.units();
+  const Int128 distance = checked_product(reported, step) - exact;
+  const Int128 lots = distance > -step && distance < step ? reported : truncated;
+  result.unexplained_quantity = *fact.broker_position - Quantity::from_units(lots * lot.units());
+  return lots;
+}
+
+// The account's own cash in lieu. A fraction that the issuer rounded up is free. The broker sells a fraction later, at a price
+// that is plausible up to twice the value of a lot.
+Money cash_in_lieu(const AccountFact& fact, Money value, bool rounded_up, const AllocationTerms& terms,
+                   PositionAllocation& result) {
+  const Money expected = rounded_up ? Money{} : nearest_unit(value, terms.unit);
+  if (!fact.broker_amount) return expected;
+  const Money lot_value = abs(notional(fraction_price(fact), terms.lot, terms.multiplier));
+  const bool plausible = result.fraction != Quantity{} && abs(*fact.broker_amount) <= lot_value + lot_value + terms.unit;
+  if (!plausible) result.unexplained += *fact.broker_amount - expected;
+  return plausible ? *fact.broker_amount : expected;
+}
+
+// Early, the contracts are allotted to one side in whole lots.
+std::vector<Int128> exercised_contracts(const AccountFact& fact, std::span<const FactHolder> holders, Quantity lot) {
+  std::vector<Int128> contracts = positions_of(holders);
+  if (!fact.quantity) return contracts;
+  const int side = fact.kind == FactKind::assignment ? -1 : 1;
+  const Weights weights = side_of(contracts, side);
+  std::vector<Share> shares;
+  std::int64_t total = 0;
+  for (std::size_t i = 0; i < holders.size(); ++i) {
+    const Int128 lots = weights[i] / lot.units();
+    if (__builtin_add_overflow(total, lots, &total)) decimal_text::overflow("a number of contracts");
+    shares.push_back({static_cast<std::int64_t>(lots), 0, tie_in(fact, holders[i])});
+  }
+  std::vector<std::int64_t> allotted(holders.size());
+  const Int128 given = std::min<Int128>(fact.quantity->units() / lot.units(), total);
+  if (given > 0) allot(shares, total, static_cast<std::int64_t>(given), allotted);
+  for (std::size_t i = 0; i < holders.size(); ++i) contracts[i] = lot.units() * allotted[i] * side;
+  return contracts;
+}
+
+}  // namespace
+
+Price fraction_price(const AccountFact& fact) {
+  const Price price = fact.price.value_or(Price{});
+  return fact.kind == FactKind::spin_off ? price : price_after_split(price, fact.new_shares, fact.old_shares);
+}
+
+PositionAllocation allocate_ratio(const AccountFact& fact, std::span<const FactHolder> holders, const AllocationTerms& terms) {
+  PositionAllocation result = unchanged_rows(holders);
+  const std::vector<Int128> positions = positions_of(holders);
+  std::vector<Int128> exact;
+  for (const Int128 position : positions) exact.push_back(checked_product(position, fact.new_shares));
+  const Int128 net = checked_product(net_position(holders).units(), fact.new_shares);
+  const Int128 step = checked_product(terms.lot.units(), fact.old_shares);
+  const Int128 total = broker_lots(fact, net, step, terms.lot, result);
+  const std::vector<Int128> lots = round_to_steps(fact, holders, exact, step, total);
+  result.fraction = Quantity::from_units(net - total * step);
+
+  const auto value_of = [&](Int128 fraction) {
+    const Money scaled_up = notional(fraction_price(fact), Quantity::from_units(fraction), terms.multiplier);
+    return Money::from_units(prorated_units(scaled_up.units(), 1, fact.old_shares));
+  };
+  std::vector<Int128> fractions;
+  std::vector<Money> amounts;
+  for (std::size_t i = 0; i < holders.size(); ++i) {
+    ConvertedRow& row = result.rows[i];
+    (fact.kind == FactKind::split ? row.after : row.delivered) = Quantity::from_units(lots[i] * terms.lot.units());
+    if (fact.kind == FactKind::share_exchange) row.after = {};
+    fractions.push_back(exact[i] - lots[i] * step);
+    amounts.push_back(value_of(fractions[i]));
+  }
+  const bool rounded_up = sign(result.fraction) * sign(Quantity::from_units(net)) < 0;
+  const Money paid = cash_in_lieu(fact, value_of(result.fraction.units()), rounded_up, terms, result);
+  const std::vector<Money> rest = shares_of(paid - total_of(amounts), net_side_of(fractions));
+  for (std::size_t i = 0; i < amounts.size(); ++i) amounts[i] += rest[i];
+  pay_rows(amounts, fact.broker_fee.value_or(Money{}), net_side_of(positions), terms.unit, result);
+  return result;
+}
+
+PositionAllocation allocate_exercise(const AccountFact& fact, std::span<const FactHolder> holders, const ContractTerms& contract,
+                                     const AllocationTerms& terms) {
+  PositionAllocation result = unchanged_rows(holders);
+  const std::vector<Int128> contracts = exercised_contracts(fact, holders, terms.lot);
+  std::vector<Money> amounts;
+  for (std::size_t i = 0; i < holders.size(); ++i) {
+    ConvertedRow& row = result.rows[i];
+    row.after -= Quantity::from_units(contracts[i]);
+    const Quantity shares = underlying_quantity(Quantity::from_units(contracts[i]), terms.multiplier);
+    row.delivered = contract.kind == ContractKind::call ? shares : -shares;
+    amounts.push_back(-notional(contract.strike, row.delivered));
+  }
+  pay_rows(amounts, fee_with_rounding(fact, total_of(amounts), terms.unit, result), net_side_of(contracts), terms.unit, result);
+  return result;
+}
+
+PositionAllocation allocate_settlement(const AccountFact& fact, std::span<const FactHolder> holders, bool margined,
+                                       const AllocationTerms& terms) {
+  PositionAllocation result = unchanged_rows(holders);
+  std::vector<Money> amounts;
+  for (ConvertedRow& row : result.rows) {
+    row.after = {};
+    amounts.push_back(notional(fact.price.value_or(Price{}), row.before, terms.multiplier));
+  }
+  const Money fee = margined ? fact.broker_fee.value_or(Money{}) : fee_with_rounding(fact, total_of(amounts), terms.unit, result);
+  pay_rows(amounts, fee, net_side_of(positions_of(holders)), terms.unit, result);
+  return result;
+}
+
+PositionAllocation allocate_fee_asset(Quantity quantity, Price mark, std::span<const FactHolder> holders,
+                                      const AllocationTerms& terms) {
+  PositionAllocation result = unchanged_rows(holders);
+  const Weights longs = side_of(positions_of(holders), 1);
+  const std::vector<Int128> sold = shares_of(quantity.units(), longs);
+  std::vector<Money> amounts;
+  for (std::size_t i = 0; i < holders.size(); ++i) {
+    result.rows[i].after -= Quantity::from_units(sold[i]);
+    amounts.push_back(notional(mark, Quantity::from_units(sold[i]), terms.multiplier));
+  }
+  pay_rows(amounts, Money{}, longs, terms.unit, result);
+  std::erase_if(result.rows, [](const ConvertedRow& row) { return row.before == row.after; });
+  return result;
+}
+
+}  // namespace tally::accounting

@@ -1,0 +1,84 @@
+#include "actors/treasury/books.hpp"
+
+#include <algorithm>
+
+namespace tally {
+
+InvestorIndex open_account(TreasuryState& state, InvestorId investor) {
+  const auto [index, added] = state.account_index.try_emplace(investor, static_cast<InvestorIndex>(state.accounts.size()));
+  if (added) state.accounts.push_back({investor, {}, {}, {}});
+  return index->second;
+}
+
+// A name belongs to the investor who used it first.
+SubscriptionIndex open_subscription(TreasuryState& state, SubscriptionId subscription, InvestorId investor) {
+  const auto [index, added] =
+      state.subscription_index.try_emplace(subscription, static_cast<SubscriptionIndex>(state.subscriptions.size()));
+  if (added) {
+    const InvestorIndex owner = open_account(state, investor);
+    state.subscriptions.push_back({subscription, owner});
+    state.accounts[owner].subscriptions.push_back(subscription);
+  }
+  return index->second;
+}
+
+void book_cash(TreasuryState& state, InvestorIndex investor, Money amount) {
+  InvestorAccount& account = state.accounts[investor];
+  account.cash += amount;
+  if (account.positions.empty() && (account.cash + account.unpaid < Money{} || !account.foreign.empty()))
+    state.flat_debtors.insert(investor);
+  else if (!state.flat_debtors.empty())
+    state.flat_debtors.erase(investor);
+}
+
+void book_subscription_cash(TreasuryState& state, SubscriptionIndex subscription, const std::string& currency, Money cash,
+                            Money residual) {
+  SubscriptionBook& book = state.subscriptions[subscription];
+  InvestorAccount& account = state.accounts[book.investor];
+  if (currency.empty()) {
+    book.cash += cash;
+    account.buffer += residual;
+    return book_cash(state, book.investor, cash + residual);
+  }
+  book.foreign.cash += cash + residual;
+  if ((account.foreign[currency] += cash + residual) == Money{}) account.foreign.erase(currency);
+  book_cash(state, book.investor, {});
+}
+
+bool is_price_jump(Price from, Price to, Ratio factor) {
+  if (from <= Price{} || to <= Price{}) return false;
+  const Int128 low = std::min(from, to).units(), high = std::max(from, to).units();
+  return high * Ratio::whole(1).units() >= low * factor.units();
+}
+
+void HolderLedger::book(SubscriptionId subscription, InvestorId investor, Quantity quantity, Money cash, Money residual) {
+  auto& holders = market_.holders;
+  auto holder = holders.nth(next_);
+  if (holder == holders.end() || holder->first != subscription) {
+    holder = holders.lower_bound(subscription);
+    if (holder == holders.end() || holder->first != subscription) {
+      const SubscriptionIndex book = open_subscription(state_, subscription, investor);
+      holder = holders.emplace_hint(holder, subscription, ProductHolder{state_.subscriptions[book].investor, {}, {}, book});
+    }
+  }
+  next_ = holders.index_of(holder) + 1;
+  if (quantity != Quantity{}) move_position(holder->second, quantity);
+  book_subscription_cash(state_, holder->second.book, currency_, cash, residual);
+}
+
+void HolderLedger::move_position(ProductHolder& holder, Quantity quantity) {
+  if (!market_.terms.base_currency.empty()) {  // a position in a currency pair is cash in that currency
+    const Money amount = notional(Price::whole(1), quantity, market_.multiplier);
+    return book_subscription_cash(state_, holder.book, market_.terms.base_currency, amount, {});
+  }
+  if (holder.position == Quantity{}) ++market_.open;
+  holder.position += quantity;
+  holder.traded_at = std::max(holder.traded_at, at_);
+  if (holder.position == Quantity{}) --market_.open;
+  auto& positions = state_.accounts[holder.investor].positions;
+  const auto net = positions.try_emplace(product_).first;
+  net->second += quantity;
+  if (net->second == Quantity{}) positions.erase(net);
+}
+
+}  // namespace tally

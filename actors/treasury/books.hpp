@@ -1,0 +1,44 @@
+// The operations by which the treasury's folds change its books.
+#pragma once
+
+#include "actors/treasury/state.hpp"
+
+namespace tally {
+
+InvestorIndex open_account(TreasuryState& state, InvestorId investor);
+SubscriptionIndex open_subscription(TreasuryState& state, SubscriptionId subscription, InvestorId investor);
+
+// Call it after the positions have changed.
+void book_cash(TreasuryState& state, InvestorIndex investor, Money amount);
+
+// In a foreign currency the residual stays in the subscription's cash. Otherwise it goes to the buffer.
+void book_subscription_cash(TreasuryState& state, SubscriptionIndex subscription, const std::string& currency, Money cash,
+                            Money residual);
+
+bool is_price_jump(Price from, Price to, Ratio factor);
+
+// Books rows of one product. Rows and holders both ascend by subscription, so the next holder is usually the right one.
+class HolderLedger {
+ public:
+  // `currency` is that of the cash, and must outlive the ledger.
+  HolderLedger(TreasuryState& state, ProductId product, Time at, const std::string& currency)
+      : state_(state),
+        product_(product),
+        market_(state.markets[product]),
+        at_(std::max(at, market_.marked_at)),
+        currency_(currency) {}
+
+  void book(SubscriptionId subscription, InvestorId investor, Quantity quantity, Money cash, Money residual = {});
+
+ private:
+  void move_position(ProductHolder& holder, Quantity quantity);
+
+  TreasuryState& state_;
+  ProductId product_;
+  HeldMarket& market_;
+  Time at_;
+  const std::string& currency_;
+  std::size_t next_ = 0;
+};
+
+}  // namespace tally

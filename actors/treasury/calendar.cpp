@@ -1,0 +1,217 @@
+// The treasury's deadlines: the end of each day, ex-dates and pay dates, and the expiry of contracts.
+//
+// Days that a node missed are accrued one by one when it starts, each with the prices that the host records for that day.
+#include "actors/treasury/calendar.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+
+#include "actors/treasury/fact_booking.hpp"
+#include "actors/treasury/fee_assessment.hpp"
+#include "actors/wording.hpp"
+#include "market/calendar/civil_day.hpp"
+#include "market/calendar/zone.hpp"
+
+namespace tally {
+namespace {
+
+constexpr int expiry_warning_weekdays = 3;
+
+// None for UTC. The node validates the name, so an unknown one means that this machine's tzdata lacks it.
+std::optional<Zone> zone_of(const TreasuryState& state) {
+  try {
+    return state.time_zone.empty() ? std::nullopt : std::optional(Zone(state.time_zone));
+  } catch (const ZoneError&) {
+    return std::nullopt;
+  }
+}
+
+Time end_of_day(const TreasuryState& state, Time at) {
+  const std::optional<Zone> zone = zone_of(state);
+  return {zone ? zone->day_end(at.ns) : (at.ns / ns_per_day + 1) * ns_per_day};
+}
+
+Time weekdays_before(Time at, int weekdays) {
+  while (weekdays > 0) {
+    at = at + -ns_per_day;
+    if ((at.ns / ns_per_day + 3) % 7 < 5) --weekdays;  // 1 January 1970 was a Thursday
+  }
+  return at;
+}
+
+// Each holder's accruals are one receivable or one payable, whichever their sum is.
+void accrue(const TreasuryState& state, const AccountFact& fact, const std::vector<FactHolder>& holders,
+            const std::vector<Money>& amounts, TreasuryDraft& draft) {
+  const auto open = state.facts.accruals.find({fact.kind, fact.product, fact.currency});
+  std::vector<CashRow> before, after;
+  for (std::size_t i = 0; i < holders.size(); ++i) {
+    Money sum;
+    if (open != state.facts.accruals.end())
+      if (const auto own = open->second.amounts.find({holders[i].investor, holders[i].subscription});
+          own != open->second.amounts.end())
+        sum = own->second;
+    before.push_back(accounting::unpaid_row(holders[i], sum));
+    after.push_back(accounting::unpaid_row(holders[i], sum + amounts[i]));
+  }
+  emit_cash(state, 0, fact, accounting::row_differences(before, after, allocation_terms(state, fact).unit), draft);
+}
+
+void accrue_holding_costs(const TreasuryState& state, Time day_end, TreasuryDraft& draft) {
+  for (const auto& [product, market] : state.markets) {
+    if (!market.terms.borrow_rate || market.open == 0 || !market.price) continue;
+    const AccountFact fact{FactKind::borrow_fee, day_end, product, market.terms.currency};
+    const std::vector<FactHolder> holders = present_holders(state, product);
+    accrue(state, fact, holders,
+           accounting::daily_borrow_fee(holders, *market.price, *market.terms.borrow_rate, allocation_terms(state, fact)), draft);
+  }
+  for (const InterestTerms& terms : state.interest) {
+    if (terms.days_per_year <= 0) continue;
+    const AccountFact fact{FactKind::interest, day_end, {}, terms.currency == state.currency ? "" : terms.currency};
+    const std::vector<FactHolder> holders = interest_balances(state, fact.currency);
+    accrue(state, fact, holders, accounting::daily_interest(holders, terms, allocation_terms(state, fact).unit), draft);
+  }
+}
+
+// A month's accruals become a fact, which the broker's posting confirms.
+void post_accruals(const TreasuryState& state, Time month_end, TreasuryDraft& draft) {
+  for (const auto& [key, accrual] : state.facts.accruals) {
+    FactRecord record{{}, {key.kind, month_end, key.product, key.currency}, FactStatus::booked};
+    take_accruals(accrual, record);
+    record.paid = !state.awaits_postings;
+    const std::uint64_t number = draft.next_fact();
+    record.key = IdempotencyKey("accrual:" + std::to_string(number));
+    book_change(state, {number, std::nullopt, std::move(record)}, draft);
+  }
+}
+
+void end_day(const TreasuryState& state, Time at, TreasuryDraft& draft) {
+  const Time next = end_of_day(state, at);
+  if (end_of_day(state, at + -1) == at) {  // otherwise the clock was reset, or the time zone has changed
+    const bool ends_month = month_number(state, at) != month_number(state, at + -1);
+    accrue_holding_costs(state, at, draft);
+    if (ends_month) post_accruals(draft.state(), at, draft);
+    if (!state.fees.terms.empty()) assess_fees_at_day_end(at, draft);
+  }
+  draft.set_deadline(std::string(treasury_deadline::day_end), next);
+}
+
+// A scheduled fact that can no longer be booked is cancelled.
+bool book_scheduled(const TreasuryState& state, std::uint64_t number, TreasuryDraft& draft) {
+  FactChange change{number, state.facts.records.at(number), state.facts.records.at(number)};
+  const std::optional<FactRefusal> refused = book_due_fact(state, change, draft);
+  if (!refused) return true;
+  change.after.status = FactStatus::reversed;
+  book_change(state, change, draft);
+  draft.alert("FACT_NOT_BOOKED", Severity::critical, change.after.fact.product.text(),
+              "Scheduled fact " + std::to_string(number) + " was cancelled: " + refused->reason + ".");
+  return false;
+}
+
+void reach_fact(const TreasuryState& state, const DeadlineReached& reached, TreasuryDraft& draft) {
+  const std::uint64_t number = std::strtoull(reached.name.c_str() + reached.name.rfind(':') + 1, nullptr, 10);
+  if (!state.facts.open.contains(number)) return;
+  const FactRecord& record = state.facts.records.at(number);
+  const bool is_scheduled = record.status == FactStatus::scheduled;
+  const std::optional<Time> due = is_scheduled ? record.fact.effective_at : record.fact.pay_at;
+  if (!due) return;
+  if (*due > draft.now()) return draft.set_deadline(reached.name, *due);
+  if (is_scheduled) return void(book_scheduled(state, number, draft));
+  FactChange payment{number, record, record};
+  payment.after.paid = true;
+  book_change(state, payment, draft);
+}
+
+void expire_contract(ProductId product, Time expires_at, TreasuryDraft& draft) {
+  const std::uint64_t reported = find_fact(draft.state().facts, product, [&](const FactRecord& record) {
+    return record.status == FactStatus::scheduled && ends_product(record.fact) && record.fact.effective_at <= expires_at;
+  });
+  if (reported != 0 && book_scheduled(draft.state(), reported, draft)) return;
+  const TreasuryState& state = draft.state();
+  const HeldMarket& market = state.markets.at(product);
+  const std::uint64_t number = draft.next_fact();
+  const FactRecord record{IdempotencyKey("expiry:" + std::to_string(number)),
+                          {FactKind::expiry, expires_at, product, market.terms.currency}};
+  const std::string name(product.text());
+  if (const auto refused = book_due_fact(state, {number, std::nullopt, record}, draft))
+    return draft.alert("FACT_NOT_BOOKED", Severity::critical, name, name + " has expired, but " + refused->reason + ".");
+  if (market.open > 0)
+    draft.alert("CONTRACT_EXPIRED", Severity::warning, name,
+                name +
+                    " has expired, and was settled by the last known prices. If the broker's price or fee differs, book it with "
+                    "`tally fact expiry`.");
+}
+
+void warn_of_delivery(const TreasuryState& state, const HeldMarket& market, TreasuryDraft& draft) {
+  const ContractTerms& contract = *market.terms.contract;
+  AccountFact outcome{FactKind::expiry, contract.expires_at, market.terms.product};
+  decide_exercise(state, outcome);
+  if (contract.kind == ContractKind::future || contract.cash_settled || (outcome.kind == FactKind::expiry && outcome.price))
+    return;
+  std::map<InvestorId, Money> costs;
+  for (const FactHolder& holder : present_holders(state, outcome.product))
+    costs[holder.investor] += abs(notional(contract.strike, holder.position, market.multiplier));
+  for (const auto& [investor, cost] : costs) {
+    const Money value = market.terms.currency.empty() ? cost : in_account_currency(cost, rate_of(state, market.terms.currency));
+    if (value <= equity_of(state, state.account_index.at(investor))) continue;
+    draft.alert("DELIVERY_UNAFFORDABLE", Severity::critical, investor.text(),
+                "The expiry of " + std::string(outcome.product.text()) + " would deliver shares for " +
+                    recorded_money_text(value) + " to " + std::string(investor.text()) +
+                    ", which is more than their equity. Close the position before then.");
+  }
+}
+
+void reach_contract(const TreasuryState& state, const DeadlineReached& reached, TreasuryDraft& draft) {
+  const std::string name = reached.name.substr(reached.name.find(':') + 1);
+  const HeldMarket& market = state.markets.at(ProductId(name));
+  if (market.ended || !market.terms.contract) return;
+  const Time expires_at = market.terms.contract->expires_at;
+  if (reached.name.starts_with(treasury_deadline::expiry))
+    return expires_at <= draft.now() ? expire_contract(market.terms.product, expires_at, draft)
+                                     : draft.set_deadline(reached.name, expires_at);
+  if (market.open == 0 || expires_at <= draft.now()) return;
+  draft.alert(
+      "EXPIRY_APPROACHING", Severity::warning, name,
+      name + " expires on " + date_text(expires_at.ns / ns_per_day) + ". Positions that are still open then will be settled.");
+  warn_of_delivery(state, market, draft);
+}
+
+}  // namespace
+
+std::int64_t month_number(const TreasuryState& state, Time at) {
+  const std::optional<Zone> zone = zone_of(state);
+  const CivilDay day = civil_day(zone ? zone->day_number(at.ns) : at.ns / ns_per_day);
+  return std::int64_t{day.year} * 12 + day.month - 1;
+}
+
+void start_daily_accruals(const TreasuryState& state, TreasuryDraft& draft) {
+  if (!state.day_end) draft.set_deadline(std::string(treasury_deadline::day_end), end_of_day(state, draft.now()));
+}
+
+void Treasury::decide(const State& state, const AccountConfigured& account, const Moment& moment, Out<Events>& out) {
+  TreasuryDraft draft(state, moment, out);
+  if (!account.interest.empty()) start_daily_accruals(state, draft);
+}
+
+void Treasury::decide(const State& state, const ProductDefined& product, const Moment& moment, Out<Events>& out) {
+  TreasuryDraft draft(state, moment, out);
+  if (product.borrow_rate) start_daily_accruals(state, draft);
+  const HeldMarket& market = state.markets.at(product.product);
+  if (!product.contract || market.ended || market.expiry_deadline == product.contract->expires_at) return;
+  const std::string name(product.product.text());
+  draft.set_deadline(std::string(treasury_deadline::expiry) + name, product.contract->expires_at);
+  if (const Time warning = weekdays_before(product.contract->expires_at, expiry_warning_weekdays); warning > moment.now)
+    draft.set_deadline(std::string(treasury_deadline::warning) + name, warning);
+}
+
+void Treasury::decide(const State& state, const DeadlineReached& reached, const Moment& moment, Out<Events>& out) {
+  TreasuryDraft draft(state, moment, out);
+  if (reached.name == treasury_deadline::day_end)
+    end_day(state, reached.at, draft);
+  else if (reached.name.starts_with(treasury_deadline::fact))
+    reach_fact(state, reached, draft);
+  else if (reached.name.starts_with(treasury_deadline::expiry) || reached.name.starts_with(treasury_deadline::warning))
+    reach_contract(state, reached, draft);
+  draft.review();
+}
+
+}  // namespace tally

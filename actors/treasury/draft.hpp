@@ -1,0 +1,59 @@
+// The events of one decision of the treasury, for decisions that take several steps.
+//
+// An entity's own events are folded only after its decision. A later step that depends on them calls state(), which copies the
+// state once and folds them into the copy. A decision of one step copies nothing.
+#pragma once
+
+#include <functional>
+
+#include "actors/treasury/treasury.hpp"
+
+namespace tally {
+
+class TreasuryDraft {
+ public:
+  TreasuryDraft(const TreasuryState& state, const Moment& moment, Out<Treasury::Events>& out)
+      : base_(state), moment_(moment), out_(out), sequence_(state.sequence), fact_count_(state.facts.count) {}
+
+  // A reference into the result is valid until the next call.
+  const TreasuryState& state() {
+    if (!unfolded_.empty() && !copy_) copy_ = base_;
+    for (const auto& fold : unfolded_) fold(*copy_);
+    unfolded_.clear();
+    return copy_ ? *copy_ : base_;
+  }
+  const Moment& moment() const { return moment_; }
+  Time now() const { return moment_.now; }
+
+  template <class E>
+  void operator()(E event) {
+    out_(event);
+    unfolded_.emplace_back([emitted = std::move(event)](TreasuryState& folded) { Treasury::evolve(folded, emitted); });
+  }
+  void alert(std::string_view rule, Severity severity, std::string_view subject, std::string text) {
+    out_(AlertTriggered{RuleId(rule), severity, std::string(subject), std::move(text), now()});
+  }
+  void set_deadline(std::string name, Time at) {
+    (*this)(DeadlineSet{{EntityKind::treasury, moment_.self}, std::move(name), at});
+  }
+
+  std::uint64_t next_sequence() { return ++sequence_; }
+  std::uint64_t next_fact() { return ++fact_count_; }
+
+  // Set if the events may have made an investor's equity negative.
+  bool may_cause_shortfall = false;
+
+  // Records shortfalls, and clears the payouts that the events have released (treasury.cpp).
+  void review();
+
+ private:
+  const TreasuryState& base_;
+  const Moment& moment_;
+  Out<Treasury::Events>& out_;
+  std::uint64_t sequence_;
+  std::uint64_t fact_count_;
+  std::optional<TreasuryState> copy_;
+  std::vector<std::function<void(TreasuryState&)>> unfolded_;
+};
+
+}  // namespace tally

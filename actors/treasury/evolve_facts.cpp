@@ -1,0 +1,123 @@
+// The treasury's folds of its own facts and fees.
+#include "actors/treasury/books.hpp"
+#include "actors/treasury/fact_booking.hpp"
+
+namespace tally {
+namespace {
+
+void book_unpaid(TreasuryState& state, SubscriptionIndex subscription, const std::string& currency, const CashRow& row) {
+  SubscriptionBook& book = state.subscriptions[subscription];
+  InvestorAccount& account = state.accounts[book.investor];
+  (currency.empty() ? book.receivable : book.foreign.receivable) += row.receivable;
+  (currency.empty() ? book.payable : book.foreign.payable) += row.payable;
+  (currency.empty() ? account.unpaid : account.foreign[currency]) += row.receivable - row.payable;
+}
+
+// A mark from before the event must not come back.
+void set_price(HeldMarket& market, Price price, Time effective_at) {
+  market.price = price;
+  market.priced_at = std::max(market.priced_at, effective_at + 1);
+  market.marked_at = std::max(market.marked_at, effective_at + 1);
+}
+
+// A price jump that the event explains no longer holds withdrawals.
+void explain_jump(TreasuryState& state, const PositionsConverted& event, HeldMarket& market) {
+  if (!market.last_jump) return;
+  const bool is_split = event.kind == FactKind::split;
+  const Int128 expected = is_split ? Int128{market.last_jump->from.units()} * event.old_shares / event.new_shares : 0;
+  const bool fits =
+      expected > 0 && expected == static_cast<std::int64_t>(expected) &&
+      !is_price_jump(Price::from_units(static_cast<std::int64_t>(expected)), market.last_jump->to, state.price_jump_factor);
+  if (!fits && !event.ended && event.kind != FactKind::spin_off) return;
+  state.jumps.erase(event.product);
+  market.last_jump.reset();
+}
+
+void book_delivery(TreasuryState& state, const PositionsConverted& event, const ConvertedRow& row) {
+  const SignalSourceId source = state.book_of(row.subscription).source;
+  SubscriptionBook& receiver = state.subscriptions[open_subscription(state, row.receiver, row.investor)];
+  receiver.source = source;
+  receiver.product = event.into;
+  receiver.is_receiver = true;
+  HolderLedger(state, event.into, event.effective_at, event.currency)
+      .book(row.receiver, row.investor, row.delivered, row.cash, row.residual);
+}
+
+}  // namespace
+
+void Treasury::evolve(State& state, const DeadlineSet& set) {
+  if (set.name == treasury_deadline::day_end) state.day_end = set.at;
+  if (set.name.starts_with(treasury_deadline::expiry))
+    state.markets[ProductId(set.name.substr(treasury_deadline::expiry.size()))].expiry_deadline = set.at;
+}
+
+void Treasury::evolve(State& state, const FactRecorded& recorded) { record_fact(state.facts, recorded); }
+
+void Treasury::evolve(State& state, const FactAllocated& allocated) { record_allocation(state.facts, allocated); }
+
+// The key of a report that was not booked is remembered too, so that a second copy makes no second drift.
+void Treasury::evolve(State& state, const FactMismatched& mismatch) {
+  const std::uint64_t key = fingerprint_of(mismatch.key.text());
+  if (!state.facts.keys.find(key)) state.facts.keys.add(key, 0);
+}
+
+void Treasury::evolve(State& state, const CashAttributed& cash) {
+  state.sequence = cash.sequence;
+  for (const CashRow& row : cash.rows) {
+    if (row.subscription.empty()) {
+      const InvestorIndex investor = open_account(state, row.investor);
+      state.accounts[investor].unpaid += row.receivable - row.payable;
+      state.accounts[investor].payable += row.payable;
+      book_cash(state, investor, row.cash + row.residual);
+      continue;
+    }
+    const SubscriptionIndex subscription = open_subscription(state, row.subscription, row.investor);
+    book_unpaid(state, subscription, cash.currency, row);
+    book_subscription_cash(state, subscription, cash.currency, row.cash, row.residual);
+  }
+  if (is_fee(cash.kind))
+    record_fee_rows(state.fees, cash);
+  else if (cash.fact == 0)
+    record_accrual(state.facts, cash);
+}
+
+void Treasury::evolve(State& state, const PositionsConverted& event) {
+  state.sequence = event.sequence;
+  HolderLedger ledger(state, event.product, event.effective_at, event.currency);
+  for (const ConvertedRow& row : event.rows) {
+    if (row.receiver.empty()) {
+      ledger.book(row.subscription, row.investor, row.after - row.before, row.cash, row.residual);
+      continue;
+    }
+    ledger.book(row.subscription, row.investor, row.after - row.before, {});
+    book_delivery(state, event, row);
+  }
+  HeldMarket& market = state.markets[event.product];
+  if (event.mark != Price{} && event.mark != market.price) set_price(market, event.mark, event.effective_at);
+  explain_jump(state, event, market);
+  market.ended = market.ended || event.ended;
+  if (event.into.empty() || event.price == Price{}) return;
+  if (HeldMarket& into = state.markets[event.into]; !into.price || into.priced_at <= event.effective_at) {
+    into.price = event.price;
+    into.priced_at = event.effective_at;
+  }
+}
+
+void Treasury::evolve(State& state, const PositionsSettled& event) {
+  state.sequence = event.sequence;
+  HolderLedger ledger(state, event.product, event.effective_at, event.currency);
+  for (const SettledRow& row : event.rows) ledger.book(row.subscription, row.investor, row.quantity, row.cash, row.residual);
+  HeldMarket& market = state.markets[event.product];
+  set_price(market, event.price, event.effective_at);
+  market.ended = true;
+  state.jumps.erase(event.product);
+}
+
+void Treasury::evolve(State& state, const FeeTermsSet& set) { record_fee_terms(state.fees, set); }
+
+void Treasury::evolve(State& state, const FeesAssessed& assessed) {
+  state.sequence = assessed.sequence;
+  record_assessment(state.fees, assessed);
+}
+
+}  // namespace tally

@@ -1,0 +1,195 @@
+#include "actors/treasury/fact_register.hpp"
+
+#include <cstdlib>
+
+namespace tally {
+namespace {
+
+constexpr std::int64_t posting_delay_max_ns = 20 * ns_per_day;  // from the end of a month to the broker's interest posting
+constexpr std::int64_t split_dating_max_ns = 7 * ns_per_day;    // two reports of one split may give different dates
+
+// Several facts of these kinds may share a product and a day, so their amounts identify them too.
+bool is_repeatable(const AccountFact& fact) {
+  return fact.kind == FactKind::withholding_tax || fact.kind == FactKind::account_charge || fact.kind == FactKind::broker_fee ||
+         fact.kind == FactKind::interest || fact.kind == FactKind::borrow_fee || fact.quantity.has_value();
+}
+
+template <class Value>
+std::string text_or_dash(const std::optional<Value>& value) {
+  return value ? std::string(value->text()) + ' ' : "- ";
+}
+
+std::string text_or_dash(const std::optional<Time>& time) { return time ? std::to_string(time->ns) + ' ' : "- "; }
+
+std::string subject_text(const AccountFact& fact) {
+  return std::to_string(static_cast<int>(fact.kind)) + ' ' + std::string(fact.product.text()) + ' ' + fact.currency + ' ';
+}
+
+// A fee in a third asset is identified by its quantity, because its value depends on the mark.
+std::string amounts_text(const AccountFact& fact) {
+  return (fact.quantity ? text_or_dash(fact.quantity) : text_or_dash(fact.broker_amount)) + text_or_dash(fact.investor) +
+         std::string(fact.trade.text());
+}
+
+// Funding is paid at least hourly at some venues. Sources agree on the date of anything else, but not on its time zone.
+std::int64_t time_tolerance_ns(FactKind kind) {
+  return kind == FactKind::funding ? 120 * ns_per_s : ns_per_day / 2 + 2 * 3'600 * ns_per_s;
+}
+
+std::uint64_t identity_of(const AccountFact& fact) {
+  const std::int64_t step = fact.kind == FactKind::funding ? 60 * ns_per_s : ns_per_day;
+  return fingerprint_of(subject_text(fact) + std::to_string((fact.effective_at.ns + step / 2) / step) + ' ' +
+                        (is_repeatable(fact) ? amounts_text(fact) : ""));
+}
+
+// A fingerprint cannot be removed. One whose fact was reversed is added again under the next value.
+std::pair<std::uint64_t, std::optional<std::uint64_t>> look_up_report(const FactRegister& facts, std::uint64_t fingerprint) {
+  for (;; ++fingerprint) {
+    const auto number = facts.reports.find(fingerprint);
+    if (!number || !facts.reversed.find(*number)) return {fingerprint, number};
+  }
+}
+
+void remember_report(FactRegister& facts, std::uint64_t fingerprint, std::uint64_t number) {
+  if (const auto [free, known] = look_up_report(facts, fingerprint); !known)
+    facts.reports.add(free, static_cast<std::uint32_t>(number));
+}
+
+bool references_differ(const AccountFact& a, const AccountFact& b) {
+  return !a.reference.empty() && !b.reference.empty() && a.reference != b.reference;
+}
+
+bool is_posting_of(const FactRecord& record, const AccountFact& report) {
+  const std::int64_t delay = report.effective_at - record.fact.effective_at;
+  const bool covers = !report.period_from || *report.period_from + ns_per_day <= record.fact.effective_at;
+  return record.accrued && !record.fact.broker_amount && covers && delay >= -2 * ns_per_day && delay <= posting_delay_max_ns;
+}
+
+bool terms_differ(const AccountFact& a, const AccountFact& b) {
+  const auto differ = [&](auto field) { return a.*field && b.*field && a.*field != b.*field; };
+  return differ(&AccountFact::per_unit) || Int128{a.new_shares} * b.old_shares != Int128{b.new_shares} * a.old_shares ||
+         (a.kind == FactKind::funding && (differ(&AccountFact::rate) || differ(&AccountFact::broker_amount)));
+}
+
+bool is_same_fact(const FactRecord& record, const AccountFact& report) {
+  const AccountFact& known = record.fact;
+  if (ends_product(known) && ends_product(report)) return true;
+  if (known.kind != report.kind || known.currency != report.currency) return false;
+  const std::int64_t tolerance = time_tolerance_ns(known.kind), distance = std::abs(known.effective_at - report.effective_at);
+  if (record.accrued)
+    return is_posting_of(record, report) || (known.broker_amount == report.broker_amount && distance <= posting_delay_max_ns);
+  if (is_repeatable(known) || is_repeatable(report))
+    return distance <= tolerance && amounts_text(known) == amounts_text(report) && !references_differ(known, report);
+  // With other terms it is another fact, such as a special dividend, unless it has the same time or the awaited broker's amount.
+  const bool contradicts = distance == 0 || (report.broker_amount && !known.broker_amount);
+  if (terms_differ(known, report) && (!contradicts || references_differ(known, report))) return false;
+  if (has_share_ratio(known.kind)) return known.into == report.into && distance <= split_dating_max_ns;
+  const Time paid_at = report.pay_at.value_or(report.effective_at);
+  return distance <= tolerance || (report.broker_amount && known.pay_at && std::abs(*known.pay_at - paid_at) <= tolerance);
+}
+
+std::size_t holder_count_of(const FactRecord& record) { return record.holders ? record.holders->size() : 0; }
+
+// Dividends go last, because their tax may be corrected months later. The newest fact always stays.
+void drop_old_facts(FactRegister& facts) {
+  const auto is_full = [&] {
+    return facts.records.size() - facts.open.size() > facts_kept_max || facts.holder_count > fact_holders_max;
+  };
+  for (const bool drops_dividends : {false, true}) {
+    for (auto record = facts.records.begin(); is_full() && record->first + facts_kept_max / 100 <= facts.count;) {
+      const auto& [number, kept] = *record;
+      if (facts.open.contains(number) || (kept.fact.kind == FactKind::dividend && !drops_dividends)) {
+        ++record;
+        continue;
+      }
+      facts.holder_count -= holder_count_of(kept);
+      facts.by_product[kept.fact.product].numbers.erase(number);
+      record = facts.records.erase(record);
+    }
+  }
+}
+
+}  // namespace
+
+bool ends_product(const AccountFact& fact) {
+  return is_settlement(fact.kind) || fact.kind == FactKind::share_exchange || (fact.kind == FactKind::exercise && !fact.quantity);
+}
+
+Time holding_time(const AccountFact& fact) {
+  return fact.kind == FactKind::withholding_tax ? fact.period_from.value_or(fact.effective_at) : fact.effective_at;
+}
+
+std::uint64_t digest_of(const AccountFact& fact) {
+  const std::string text = subject_text(fact) + std::to_string(fact.effective_at.ns) + ' ' + text_or_dash(fact.pay_at) +
+                           text_or_dash(fact.period_from) + text_or_dash(fact.per_unit) + (fact.per_old_share ? "old " : "new ") +
+                           text_or_dash(fact.rate) + text_or_dash(fact.price) + std::to_string(fact.new_shares) + ':' +
+                           std::to_string(fact.old_shares) + ' ' + std::string(fact.into.text()) + ' ' + fact.symbol + ' ' +
+                           text_or_dash(fact.broker_amount) + text_or_dash(fact.broker_tax) + text_or_dash(fact.broker_fee) +
+                           text_or_dash(fact.broker_position) + amounts_text(fact) + ' ' + fact.reference;
+  return fingerprint_of(text) | 1U;
+}
+
+std::optional<std::uint64_t> fact_of_report(const FactRegister& facts, std::uint64_t digest) {
+  return look_up_report(facts, digest).second;
+}
+
+std::optional<std::uint64_t> dropped_fact(const FactRegister& facts, const AccountFact& report) {
+  const auto number = look_up_report(facts, identity_of(report)).second;
+  return number && !facts.records.contains(*number) ? number : std::nullopt;
+}
+
+std::uint64_t same_fact(const FactRegister& facts, const AccountFact& report) {
+  const std::uint64_t same_terms = find_fact(facts, report.product, [&](const FactRecord& record) {
+    return !terms_differ(record.fact, report) && is_same_fact(record, report);
+  });
+  if (same_terms != 0) return same_terms;
+  return find_fact(facts, report.product, [&](const FactRecord& record) { return is_same_fact(record, report); });
+}
+
+void record_fact(FactRegister& facts, const FactRecorded& recorded) {
+  const std::uint64_t number = recorded.number;
+  const AccountFact& fact = recorded.fact;
+  facts.count = std::max(facts.count, number);
+  FactRecord& record = facts.records.try_emplace(number, FactRecord{recorded.key, fact}).first->second;
+  ProductFacts& listed = facts.by_product[fact.product];
+  listed.numbers.insert(number);
+  listed.scheduled.erase({record.fact.effective_at, number});
+  record.fact = fact;
+  record.status = recorded.status;
+  if (recorded.digest != 0) facts.keys.add(fingerprint_of(recorded.key.text()), static_cast<std::uint32_t>(recorded.digest));
+  if (recorded.status == FactStatus::reversed) {
+    facts.reversed.add(number, 0);
+    facts.open.erase(number);
+    return drop_old_facts(facts);
+  }
+  if (recorded.digest != 0) remember_report(facts, recorded.digest, number);
+  remember_report(facts, identity_of(fact), number);
+  if (!record.paid) facts.open.insert(number);
+  if (recorded.status == FactStatus::scheduled)
+    listed.scheduled.emplace(fact.effective_at, number);
+  else
+    listed.newest_booked = std::max(listed.newest_booked, holding_time(fact));
+}
+
+void record_allocation(FactRegister& facts, const FactAllocated& allocated) {
+  const auto found = facts.records.find(allocated.fact);
+  if (found == facts.records.end()) return;
+  FactRecord& record = found->second;
+  if (allocated.accrued && !record.accrued) facts.accruals.erase({record.fact.kind, record.fact.product, record.fact.currency});
+  if (allocated.holders) {
+    facts.holder_count += allocated.holders->size() - holder_count_of(record);
+    record.holders = allocated.holders;
+  }
+  record.accrued = allocated.accrued;
+  record.paid = allocated.paid;
+  if (allocated.paid) facts.open.erase(allocated.fact);
+  drop_old_facts(facts);
+}
+
+void record_accrual(FactRegister& facts, const CashAttributed& accrual) {
+  const AccrualKey key{accrual.kind, accrual.product, accrual.currency};
+  OpenAccrual& open = facts.accruals.try_emplace(key, OpenAccrual{accrual.effective_at + -ns_per_day, {}}).first->second;
+  for (const CashRow& row : accrual.rows) open.amounts[{row.investor, row.subscription}] += row.amount();
+}
+
+}  // namespace tally

@@ -1,0 +1,102 @@
+// The treasury's register of facts, and the interest and borrow fees that have accrued since the last posting.
+//
+// Recent facts are kept with their holders, so that a later report or a late fill can correct their rows. Older ones are reduced
+// to fingerprints, which still prevent a second booking. A fact that is scheduled or unpaid is never dropped.
+#pragma once
+
+#include <map>
+#include <set>
+
+#include "actors/key_fingerprints.hpp"
+#include "messages/accounting.hpp"
+
+namespace tally {
+
+inline constexpr std::size_t facts_open_max = 20'000;     // scheduled or unpaid
+inline constexpr std::size_t facts_kept_max = 2'000;      // other than those
+inline constexpr std::size_t fact_holders_max = 200'000;  // in all facts that are kept
+
+struct FactRecord {
+  IdempotencyKey key;
+  AccountFact fact;
+  FactStatus status = FactStatus::scheduled;
+  // A scheduled fact has them only if a fill dated after its effective time arrived before its deadline.
+  std::optional<std::vector<FactHolder>> holders{};
+  bool accrued = false;  // as in FactAllocated
+  bool paid = false;
+};
+BOOST_DESCRIBE_STRUCT(FactRecord, (), (key, fact, status, holders, accrued, paid))
+
+struct ProductFacts {
+  std::set<std::uint64_t> numbers;
+  std::set<std::pair<Time, std::uint64_t>> scheduled;
+  Time newest_booked;  // an earlier fill is late
+};
+BOOST_DESCRIBE_STRUCT(ProductFacts, (), (numbers, scheduled, newest_booked))
+
+struct AccrualKey {
+  FactKind kind = FactKind::interest;
+  ProductId product;
+  std::string currency;
+  auto operator<=>(const AccrualKey&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(AccrualKey, (), (kind, product, currency))
+
+struct OpenAccrual {
+  Time from;
+  std::map<std::pair<InvestorId, SubscriptionId>, Money> amounts;
+};
+BOOST_DESCRIBE_STRUCT(OpenAccrual, (), (from, amounts))
+
+struct FactRegister {
+  std::uint64_t count = 0;
+  std::map<std::uint64_t, FactRecord> records;
+  std::map<ProductId, ProductFacts> by_product;  // the empty product lists interest and account charges
+  std::set<std::uint64_t> open;                  // scheduled or unpaid
+  std::uint64_t holder_count = 0;
+  KeyFingerprints keys;      // idempotency keys, each with its command's digest
+  KeyFingerprints reports;   // digests of reports and identities of facts, each with the fact's number
+  KeyFingerprints reversed;  // numbers
+  std::map<AccrualKey, OpenAccrual> accruals;
+};
+BOOST_DESCRIBE_STRUCT(FactRegister, (), (count, records, by_product, open, holder_count, keys, reports, reversed, accruals))
+
+// Kinds whose allocation is a CashAttributed event.
+constexpr bool is_cash_fact(FactKind kind) { return kind <= FactKind::cash_in_lieu; }
+constexpr bool has_share_ratio(FactKind kind) {
+  return kind == FactKind::split || kind == FactKind::share_exchange || kind == FactKind::spin_off;
+}
+constexpr bool is_settlement(FactKind kind) { return kind >= FactKind::expiry; }
+bool ends_product(const AccountFact& fact);
+
+// The instant whose holders a fact belongs to.
+Time holding_time(const AccountFact& fact);
+
+// Of every field. Never zero.
+std::uint64_t digest_of(const AccountFact& fact);
+
+// The fact that was booked from exactly this report; none if there is none, or if it was reversed.
+std::optional<std::uint64_t> fact_of_report(const FactRegister& facts, std::uint64_t digest);
+
+// A fact that is the same as `report`, and is no longer kept.
+std::optional<std::uint64_t> dropped_fact(const FactRegister& facts, const AccountFact& report);
+
+// The newest kept fact of a product that is not reversed and satisfies `matches`; 0: none.
+template <class Matches>
+std::uint64_t find_fact(const FactRegister& facts, ProductId product, Matches matches) {
+  const auto listed = facts.by_product.find(product);
+  if (listed == facts.by_product.end()) return 0;
+  for (auto number = listed->second.numbers.rbegin(); number != listed->second.numbers.rend(); ++number)
+    if (const FactRecord& record = facts.records.at(*number); record.status != FactStatus::reversed && matches(record))
+      return *number;
+  return 0;
+}
+
+// The kept fact that `report` describes again, perhaps with other amounts; 0: none.
+std::uint64_t same_fact(const FactRegister& facts, const AccountFact& report);
+
+void record_fact(FactRegister& facts, const FactRecorded& recorded);
+void record_allocation(FactRegister& facts, const FactAllocated& allocated);
+void record_accrual(FactRegister& facts, const CashAttributed& accrual);
+
+}  // namespace tally

@@ -1,0 +1,280 @@
+// The treasury's decisions on reported facts: whether a report is new, repeats a known fact, or adds the broker's amounts to it.
+#include <algorithm>
+#include <cstdlib>
+
+#include "actors/denial.hpp"
+#include "actors/treasury/fact_booking.hpp"
+#include "market/boundary/possible.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::size_t nearby_holders_max = 64;
+constexpr std::int64_t tax_posting_delay_ns = 5 * ns_per_day;
+
+// A known fact, and what a report adds to it.
+struct FactAmendment {
+  std::uint64_t number = 0;
+  AccountFact report;
+};
+
+FactRefusal fact_conflict(std::uint64_t number, const AccountFact& known, const std::string& what) {
+  const std::string remedy = is_cash_fact(known.kind)
+                                 ? "Reverse it first with `tally fact reverse " + std::to_string(number) + "`"
+                                 : "Positions cannot be converted back. Resolve any difference as a drift";
+  return {RuleId("FACT_CONFLICT"),
+          "the " + fact_title(known) + " is already booked as fact " + std::to_string(number) + " with " + what + ". " + remedy};
+}
+
+// A statement lists the tax of a dividend on a line of its own. If the dividend was booked with a tax rate, that line is the
+// broker's amount for the same tax.
+std::optional<FactAmendment> tax_of_dividend(const TreasuryState& state, const BookFact& command, const AccountFact& tax) {
+  const std::uint64_t number = taxed_dividend(state, tax);
+  if (number == 0 || *tax.broker_amount >= Money{}) return std::nullopt;
+  const FactRecord& dividend = state.facts.records.at(number);
+  const Time paid_at = dividend.fact.pay_at.value_or(dividend.fact.effective_at);
+  if (std::abs(tax.effective_at - paid_at) > tax_posting_delay_ns) return std::nullopt;
+  const accounting::AllocationTerms terms = allocation_terms(state, tax);
+  Money booked;
+  for (const CashRow& row : accounting::allocate_cash(dividend.fact, *dividend.holders, false, true, terms).rows)
+    booked += row.tax;
+  const bool replaces_estimate = !dividend.fact.broker_tax && (command.from_broker || !tax.reference.empty());
+  if (booked == Money{} || (abs(booked - *tax.broker_amount) > terms.unit && !replaces_estimate)) return std::nullopt;
+  FactAmendment amendment{number, dividend.fact};
+  amendment.report.broker_tax = -*tax.broker_amount;
+  return amendment;
+}
+
+std::optional<FactAmendment> fraction_of_split(const TreasuryState& state, const AccountFact& payment) {
+  for (auto kept = state.facts.records.rbegin(); kept != state.facts.records.rend(); ++kept) {
+    const auto& [number, record] = *kept;
+    const AccountFact& split = record.fact;
+    if (!has_share_ratio(split.kind) || !record.paid || split.effective_at > payment.effective_at + ns_per_day) continue;
+    if (split.product != payment.product && split.into != payment.product) continue;
+    FactAmendment amendment{number, split};
+    amendment.report.broker_amount = payment.broker_amount;
+    if (payment.broker_amount) return amendment;
+    const accounting::AllocationTerms terms = allocation_terms(state, split);
+    const Money value =
+        notional(*payment.price, accounting::allocate_ratio(split, *record.holders, terms).fraction, terms.multiplier);
+    amendment.report.broker_amount = accounting::nearest_unit(Money::from_units(value.units() / split.old_shares), terms.unit);
+    return amendment;
+  }
+  return std::nullopt;
+}
+
+// What a report says differently about the terms by which a fact was booked; empty: nothing.
+std::string contradiction(const TreasuryState& state, const AccountFact& known, AccountFact& report) {
+  if (ends_product(known)) {
+    const bool has_no_details = report.kind == FactKind::expiry && !report.price;
+    if (report.price) decide_exercise(state, report);
+    const bool paid_in_cash = report.kind == FactKind::exercise && is_settlement(known.kind) && known.price != Price{};
+    if (has_no_details || paid_in_cash)
+      report.price.reset();
+    else if (report.kind != known.kind && !(is_settlement(report.kind) && is_settlement(known.kind)))
+      return "another outcome";
+  }
+  if (report.per_unit && known.per_unit && report.per_unit != known.per_unit) return "another amount per share";
+  if (known.kind == FactKind::funding && report.rate && known.rate && report.rate != known.rate) return "another rate";
+  if (Int128{known.new_shares} * report.old_shares != Int128{report.new_shares} * known.old_shares) return "another ratio";
+  if (known.kind == FactKind::ticker_change && known.symbol != report.symbol) return "another symbol";
+  // Receivers exist only for the shares that were delivered.
+  const bool delivered = !known.into.empty() && has_share_ratio(known.kind);
+  if (delivered && report.broker_position && report.broker_position != known.broker_position) report.broker_position.reset();
+  return {};
+}
+
+void add_broker_amounts(AccountFact& known, const AccountFact& report) {
+  const auto take = [&](auto field) { known.*field = report.*field ? report.*field : known.*field; };
+  if (!known.quantity || known.kind != FactKind::broker_fee) take(&AccountFact::broker_amount);
+  take(&AccountFact::broker_tax);
+  take(&AccountFact::broker_fee);
+  take(&AccountFact::broker_position);
+  if (is_settlement(known.kind) || (known.kind == FactKind::funding && known.rate)) take(&AccountFact::price);
+  if (known.kind == FactKind::dividend) take(&AccountFact::rate);
+  if (!known.per_unit && !(known.kind == FactKind::funding && known.rate)) take(&AccountFact::per_unit);
+}
+
+// Until its time, a later report of a fact replaces the earlier one.
+std::optional<FactRefusal> amend_scheduled(const TreasuryState& state, FactChange change, AccountFact report,
+                                           TreasuryDraft& draft) {
+  const AccountFact& known = change.before->fact;
+  const auto keep = [&](auto field) { report.*field = report.*field ? report.*field : known.*field; };
+  if (report.kind == known.kind) {
+    for (const auto field :
+         {&AccountFact::per_unit, &AccountFact::broker_amount, &AccountFact::broker_tax, &AccountFact::broker_fee})
+      keep(field);
+    keep(&AccountFact::pay_at);
+    keep(&AccountFact::rate);
+    keep(&AccountFact::price);
+  }
+  if (report == known) return std::nullopt;
+  change.after.fact = report;
+  return report.effective_at > draft.now() ? book_change(state, change, draft) : book_due_fact(state, change, draft);
+}
+
+std::optional<FactRefusal> amend_fact(const TreasuryState& state, FactChange change, AccountFact report, TreasuryDraft& draft) {
+  const AccountFact& known = change.before->fact;
+  if (change.before->status == FactStatus::scheduled) return amend_scheduled(state, change, report, draft);
+  if (const std::string what = contradiction(state, known, report); !what.empty()) {
+    if (change.denies_mismatch || !is_cash_fact(known.kind)) return fact_conflict(change.number, known, what);
+    report.rate.reset();  // the broker's amount will not match the booked terms, and becomes a drift
+  }
+  FactRecord& record = change.after;
+  add_broker_amounts(record.fact, report);
+  if (!record.paid && report.pay_at) record.fact.pay_at = report.pay_at;
+  if (record.fact == known) return std::nullopt;
+  if (record.fact.reference.empty()) record.fact.reference = report.reference;
+  record.status = FactStatus::confirmed;
+  const bool has_arrived = report.broker_amount && (!change.denies_mismatch || !record.fact.pay_at);
+  record.paid = record.paid || has_arrived || (record.fact.pay_at && *record.fact.pay_at <= draft.now());
+  return book_change(state, change, draft);
+}
+
+// The venue may take its snapshot for funding a few seconds off the hour.
+void choose_funding_holders(const TreasuryState& state, const BookFact& command, FactRecord& record) {
+  if (record.fact.kind != FactKind::funding || !record.fact.broker_amount || !record.fact.price || !record.holders) return;
+  const auto matches = [&](const std::vector<FactHolder>& holders) {
+    return accounting::allocate_cash(record.fact, holders, false, true, allocation_terms(state, record.fact)).unexplained ==
+           Money{};
+  };
+  if (matches(*record.holders)) return;
+  for (std::size_t i = 0; i < std::min(command.nearby_holders.size(), nearby_holders_max); ++i) {
+    std::vector<FactHolder> holders = command.nearby_holders[i];
+    if (validate_holders(state, record.fact, holders) || !matches(holders)) continue;
+    record.holders = std::move(holders);
+    return;
+  }
+}
+
+std::optional<FactRefusal> book_new_fact(const TreasuryState& state, const BookFact& command, FactChange change,
+                                         TreasuryDraft& draft) {
+  FactRecord& record = change.after;
+  const AccountFact& fact = record.fact;
+  if (const auto number = dropped_fact(state.facts, fact))
+    return FactRefusal{RuleId("FACT_TOO_OLD"), "the " + fact_title(fact) + " was booked as fact " + std::to_string(*number) +
+                                                   ", which is too old to be corrected. Assign any difference as a drift"};
+  if (std::max(fact.effective_at, fact.pay_at.value_or(Time{})) > draft.now() && state.facts.open.size() >= facts_open_max)
+    return FactRefusal{RuleId("TOO_MANY_FACTS"), std::to_string(facts_open_max) +
+                                                     " facts are already scheduled or unpaid. Book this one nearer to its date"};
+  if (fact.effective_at > draft.now()) return book_change(state, change, draft);
+  record.holders = command.holders;
+  if (record.holders)
+    if (auto refused = validate_holders(state, fact, *record.holders)) return refused;
+  const auto accrual = state.facts.accruals.find({fact.kind, fact.product, fact.currency});
+  if (accrual != state.facts.accruals.end() && !fact.investor && accrual->second.from < fact.effective_at)
+    take_accruals(accrual->second, record);
+  choose_funding_holders(state, command, record);
+  return book_due_fact(state, std::move(change), draft);
+}
+
+std::optional<FactRefusal> book_report(const TreasuryState& state, const BookFact& command, std::uint64_t digest,
+                                       TreasuryDraft& draft) {
+  AccountFact fact = command.fact;
+  if (auto refused = validate_fact(state, fact)) return refused;
+  std::optional<FactAmendment> amendment;
+  if (const std::uint64_t number = same_fact(state.facts, fact); number != 0)
+    amendment = {number, fact};
+  else if (fact.kind == FactKind::withholding_tax)
+    amendment = tax_of_dividend(state, command, fact);
+  else if (fact.kind == FactKind::cash_in_lieu)
+    amendment = fraction_of_split(state, fact);
+  if (!amendment && fact.kind == FactKind::cash_in_lieu)
+    return FactRefusal{RuleId("UNKNOWN_FACT"), "the " + fact_title(fact) + " belongs to no booked split. Book the split first"};
+
+  FactChange change{0, std::nullopt, {command.key, fact}, command.key, command.by, digest, !command.from_broker};
+  if (!amendment) return book_new_fact(state, command, std::move(change), draft);
+  change.number = amendment->number;
+  change.before = change.after = state.facts.records.at(amendment->number);
+  if (fact.kind == FactKind::funding && fact.broker_amount && change.after.paid && !command.nearby_holders.empty()) {
+    add_broker_amounts(change.after.fact, fact);
+    choose_funding_holders(state, command, change.after);
+  }
+  return amend_fact(state, std::move(change), amendment->report, draft);
+}
+
+// The broker has moved the money, so its report cannot be denied.
+void reject_broker_report(const TreasuryState& state, const BookFact& command, const FactRefusal& refusal, TreasuryDraft& draft) {
+  const AccountFact& fact = command.fact;
+  const auto bounded = [](const std::optional<Money>& amount) {
+    return std::clamp(amount.value_or(Money{}), -boundary::amount_max, boundary::amount_max);
+  };
+  const bool is_booked = refusal.rule == RuleId("FACT_TOO_OLD") || refusal.rule == RuleId("FACT_CONFLICT");
+  const Money amount = is_booked ? Money{} : bounded(fact.broker_amount) - bounded(fact.broker_tax) - bounded(fact.broker_fee);
+  if (amount != Money{})
+    draft(FactMismatched{command.key,
+                         fact.product,
+                         {},
+                         amount,
+                         fact.currency == state.currency ? "" : fact.currency,
+                         fact_title(fact),
+                         std::clamp(fact.effective_at, Time{}, draft.now())});
+  draft.alert("FACT_NOT_BOOKED", Severity::critical, fact.product.text(),
+              "A report from the broker was not booked: " + refusal.reason +
+                  (amount == Money{} ? "." : ". Its amount is a drift (see `tally drift list`)."));
+}
+
+std::optional<FactRefusal> check_reversal(const TreasuryState& state, const ReverseFact& command) {
+  const std::string name = "fact " + std::to_string(command.fact);
+  if (command.by.empty()) return FactRefusal{RuleId("OPERATOR_MISSING"), "the command names no operator"};
+  if (command.reason.empty()) return FactRefusal{RuleId("REASON_MISSING"), "a reversal needs a reason"};
+  if (command.fact == 0 || command.fact > state.facts.count)
+    return FactRefusal{RuleId("UNKNOWN_FACT"), "there is no " + name + " (see `tally fact list`)"};
+  if (state.facts.reversed.find(command.fact)) return FactRefusal{RuleId("FACT_REVERSED"), name + " is already reversed"};
+  const auto record = state.facts.records.find(command.fact);
+  if (record == state.facts.records.end())
+    return FactRefusal{RuleId("FACT_TOO_OLD"), name + " is too old to be reversed. Assign any difference as a drift"};
+  const AccountFact& fact = record->second.fact;
+  const bool moved_positions = (!is_cash_fact(fact.kind) && fact.kind != FactKind::ticker_change) || fact.quantity;
+  if (record->second.status != FactStatus::scheduled && moved_positions)
+    return FactRefusal{RuleId("FACT_IRREVERSIBLE"),
+                       name + " changed positions, and cannot be reversed. Correct a split with the " +
+                           "inverse split, and a settlement price by booking it again with the right one"};
+  return std::nullopt;
+}
+
+// Whether the key is known. A retry emits nothing.
+bool repeats_fact_key(const TreasuryState& state, const IdempotencyKey& key, std::uint64_t digest, TreasuryDraft& draft) {
+  const auto content = state.facts.keys.find(fingerprint_of(key.text()));
+  if (content && *content != static_cast<std::uint32_t>(digest))
+    deny(key, "KEY_REUSED", "this idempotency key was already used for another fact", draft);
+  return content.has_value();
+}
+
+}  // namespace
+
+void Treasury::decide(const State& state, const BookFact& command, const Moment& moment, Out<Events>& out) {
+  TreasuryDraft draft(state, moment, out);
+  const std::uint64_t digest = digest_of(command.fact);
+  if (command.from_broker && state.facts.keys.find(fingerprint_of(command.key.text()))) return;
+  if (repeats_fact_key(state, command.key, digest, draft) || fact_of_report(state.facts, digest)) return;
+  if (command.by.empty() && !command.from_broker)
+    return deny(command.key, "OPERATOR_MISSING", "the command names no operator", out);
+
+  std::optional<FactRefusal> refused;
+  try {
+    refused = book_report(state, command, digest, draft);
+  } catch (const DecimalError&) {  // from matching the report, before any event
+    refused = FactRefusal{RuleId("FACT_INVALID"), "the " + fact_title(command.fact) + " gives amounts that are out of range"};
+  }
+  if (!refused) return draft.review();
+  if (command.from_broker) return reject_broker_report(state, command, *refused, draft);
+  out(CommandDenied{command.key, refused->rule, refused->reason});
+}
+
+void Treasury::decide(const State& state, const ReverseFact& command, const Moment& moment, Out<Events>& out) {
+  TreasuryDraft draft(state, moment, out);
+  const std::uint64_t digest = fingerprint_of("reverse " + std::to_string(command.fact)) | 1U;
+  if (repeats_fact_key(state, command.key, digest, draft)) return;
+  std::optional<FactRefusal> refused = check_reversal(state, command);
+  if (!refused) {
+    const FactRecord& record = state.facts.records.at(command.fact);
+    FactChange change{command.fact, record, record, command.key, command.by, digest};
+    change.after.status = FactStatus::reversed;
+    refused = book_change(state, change, draft);
+  }
+  if (refused) return out(CommandDenied{command.key, refused->rule, refused->reason});
+  draft.review();
+}
+
+}  // namespace tally

@@ -1,0 +1,290 @@
+#include "actors/treasury/fee_assessment.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/accounting/shares.hpp"
+#include "actors/proportion.hpp"
+#include "actors/treasury/valuation.hpp"
+
+namespace tally {
+namespace {
+
+constexpr Ratio fee_days_per_year = Ratio::whole(365);
+constexpr FactKind fee_order[] = {FactKind::provider_share, FactKind::management_fee, FactKind::performance_fee};
+
+// The unallotted cash or a subscription, before any fee that is not paid yet.
+struct FeeSource {
+  SubscriptionId subscription;
+  SignalSourceId source;
+  Money equity;
+  Money free_cash;
+};
+
+Money at_least_zero(Money amount) { return std::max(amount, Money{}); }
+
+// One investor's assessment.
+class InvestorAssessment {
+ public:
+  InvestorAssessment(const TreasuryState& state, const FeeRequest& request, InvestorId investor, FeeAssessment::Rows& rows)
+      : state_(state), request_(request), investor_(investor), rows_(rows), unit_(state.minimum_unit) {
+    if (const auto known = state.fees.balances.find(investor); known != state.fees.balances.end()) fees_ = known->second;
+    before_ = fees_.lines;
+    list_sources();
+  }
+
+  std::vector<FeeBalance> run() {
+    open_lines();
+    Money equity = equity_of(state_, state_.account_index.at(investor_));
+    for (FeeLine& line : fees_.lines) {
+      equity += payable_of(line.balance);
+      line.balance.charged = {};
+    }
+    const bool leaves = has_left(equity);
+    for (const FactKind kind : fee_order)
+      for (std::size_t i = 0; i < fees_.lines.size(); ++i)
+        if (fees_.lines[i].balance.kind == kind) equity -= assess(i, equity, leaves);
+    for (const FactKind kind : fee_order) book(kind);
+    return changed_balances();
+  }
+
+ private:
+  Money whole(Money amount) const { return whole_units(amount, unit_).whole; }
+  Money payable_of(const FeeBalance& balance) const { return balance.due + whole(balance.accrued); }
+
+  Money placed_on(SubscriptionId subscription) const {
+    Money sum;
+    for (const FactKind kind : fee_order)
+      if (const auto placed = fees_.payables.find({kind, subscription}); placed != fees_.payables.end()) sum += placed->second;
+    return sum;
+  }
+
+  void list_sources() {
+    const InvestorAccount& account = state_.accounts[state_.account_index.at(investor_)];
+    const Money unallotted = unallotted_cash(state_, account) + placed_on({});
+    sources_.push_back({{}, {}, unallotted, whole(at_least_zero(unallotted))});
+    for (const SubscriptionId subscription : account.subscriptions) {
+      const SubscriptionBook& book = state_.book_of(subscription);
+      Stake stake = stake_of(state_, book);
+      stake.payable -= placed_on(subscription);
+      const Price mark = mark_of(state_, book);
+      const Money free = std::min(book.cash, free_cash(stake, abs(stake.position), mark, book.leverage_max));
+      sources_.push_back({subscription, book.source, equity(stake, mark), whole(at_least_zero(free))});
+    }
+  }
+
+  void open_line(FactKind kind, SignalSourceId source) {
+    const FeeTerms* terms = fee_terms_of(state_.fees, {investor_, kind, source});
+    if (!terms || terms->rate == Ratio{} || terms->recipient == investor_) return;
+    const auto is_same = [&](const FeeLine& line) { return line.balance.kind == kind && line.balance.source == source; };
+    if (std::ranges::none_of(fees_.lines, is_same)) fees_.lines.push_back({{investor_, kind, source, terms->recipient, {}}});
+  }
+
+  void open_lines() {
+    open_line(FactKind::management_fee, {});
+    open_line(FactKind::performance_fee, {});
+    for (const FeeSource& source : sources_)
+      if (!source.subscription.empty()) open_line(FactKind::provider_share, source.source);
+  }
+
+  // Whether a withdrawal has left nothing but the fees. Their payables were brought up to date before it.
+  bool has_left(Money equity) const {
+    for (const FeeLine& line : fees_.lines) equity -= payable_of(line.balance);
+    return request_.occasion == FeeOccasion::flow && request_.collects && equity < unit_;
+  }
+
+  Money equity_following(SignalSourceId source) const {
+    Money sum;
+    for (const FeeSource& candidate : sources_)
+      if (!candidate.subscription.empty() && candidate.source == source) sum += candidate.equity;
+    return sum;
+  }
+
+  void charge(FeeBalance& balance, Money amount) const {
+    balance.charged += whole(amount);
+    balance.due += whole(amount);
+  }
+
+  static Money share_of_gain(const FeeBalance& balance, Money equity) {
+    return scaled(at_least_zero(equity - balance.high_water_mark), balance.rate, Ratio::whole(1), Rounding::down);
+  }
+
+  // An outflow of a fraction of net equity charges that fraction of the accrued fee, and shrinks the mark by it. `equity` is
+  // what remains, before this fee.
+  void take_outflow(FeeBalance& balance, Money outflow, Money equity) const {
+    const Money accrued = share_of_gain(balance, equity + outflow);
+    const Money net = equity + outflow - accrued;
+    if (net - outflow < unit_) {
+      charge(balance, accrued);
+      balance.high_water_mark = equity - balance.charged;
+      return;
+    }
+    charge(balance, proportion_of(accrued, outflow.units(), net.units()));
+    const Money shrink = proportion_of(abs(balance.high_water_mark), outflow.units(), net.units());
+    balance.high_water_mark -= balance.high_water_mark < Money{} ? -shrink : shrink;
+  }
+
+  // A provider's share measures subscriptions, whose equity falls only when a fee is paid from them. Its mark therefore includes
+  // what was charged, and pay() lowers it.
+  void assess_gain(FeeLine& line, Money equity, bool period_ends) const {
+    FeeBalance& balance = line.balance;
+    if (line.outflow > Money{}) take_outflow(balance, line.outflow, equity);
+    balance.accrued = share_of_gain(balance, equity - balance.charged);
+    if (period_ends && whole(balance.accrued) > Money{}) {
+      charge(balance, std::exchange(balance.accrued, {}));
+      balance.high_water_mark = equity - balance.charged;
+    }
+    if (balance.kind == FactKind::provider_share) balance.high_water_mark += balance.charged;
+  }
+
+  // Rounding the daily amount up to 1e-18 keeps a sum that is a whole number of units from being rounded down to one less.
+  void assess_management(FeeBalance& balance, Money equity, bool period_ends) const {
+    for (const FeeLine& line : fees_.lines)
+      if (line.balance.kind != FactKind::provider_share) equity -= line.balance.due;
+    if (request_.occasion == FeeOccasion::day_end)
+      balance.accrued += scaled(at_least_zero(equity), balance.rate, fee_days_per_year, Rounding::up);
+    if (!period_ends) return;
+    charge(balance, balance.accrued);
+    balance.accrued -= balance.charged;
+  }
+
+  // New terms start from the present equity, but a loss that is carried forward stays.
+  void adopt_terms(FeeBalance& balance, Money equity, bool is_new) const {
+    const FeeTerms* terms = fee_terms_of(state_.fees, {investor_, balance.kind, balance.source});
+    const Ratio rate = terms->recipient == investor_ ? Ratio{} : terms->rate;
+    if (rate == balance.rate && terms->recipient == balance.recipient) return;
+    balance.rate = rate;
+    balance.recipient = terms->recipient;
+    if (balance.kind != FactKind::management_fee)
+      balance.high_water_mark = is_new ? equity : std::max(balance.high_water_mark, equity);
+  }
+
+  // `equity` is before this fee and the later ones. Returns the fee's payable.
+  Money assess(std::size_t index, Money equity, bool leaves) {
+    FeeLine& line = fees_.lines[index];
+    FeeBalance& balance = line.balance;
+    const Money measured = balance.kind == FactKind::provider_share ? equity_following(balance.source) : equity - balance.due;
+    adopt_terms(balance, measured, index >= before_.size());
+    const bool period_ends = leaves || (request_.charges && request_.charges(balance));
+    if (balance.kind == FactKind::management_fee)
+      assess_management(balance, equity, period_ends);
+    else
+      assess_gain(line, measured, period_ends);
+    return payable_of(balance);
+  }
+
+  CashRow& row_of(FactKind kind, InvestorId investor, SubscriptionId subscription, bool earned) {
+    CashRow& row = rows_.try_emplace({kind, investor, subscription, earned}, CashRow{investor, subscription}).first->second;
+    row.earned = earned;
+    return row;
+  }
+
+  void move_payable(FactKind kind, SubscriptionId subscription, Money change) {
+    if (change == Money{}) return;
+    fees_.payables[{kind, subscription}] += change;
+    row_of(kind, investor_, subscription, false).payable += change;
+  }
+
+  void pay(FeeBalance& balance) {
+    for (FeeSource& source : sources_) {
+      const Money paid = std::min(balance.due, source.free_cash);
+      if (paid == Money{}) continue;
+      balance.due -= paid;
+      source.free_cash -= paid;
+      source.equity -= paid;
+      row_of(balance.kind, investor_, source.subscription, false).cash -= paid;
+      row_of(balance.kind, balance.recipient, {}, true).cash += paid;
+      move_payable(balance.kind, source.subscription, -std::min(paid, fees_.payables[{balance.kind, source.subscription}]));
+      for (FeeLine& line : fees_.lines)
+        if (line.balance.kind == FactKind::provider_share && line.balance.source == source.source)
+          line.balance.high_water_mark -= paid;
+    }
+  }
+
+  // A payable grows in proportion to equity, so that it reduces both the capital for sizing and the cash that can be withdrawn.
+  // A provider's share is carried by the subscriptions that earned it. A payable shrinks where it is.
+  void place_payable(FactKind kind, Money total) {
+    Money change = total;
+    accounting::Weights placed, equities;
+    for (const FeeSource& source : sources_) {
+      placed.push_back(fees_.payables[{kind, source.subscription}].units());
+      change -= Money::from_units(placed.back());
+      const bool carries =
+          kind != FactKind::provider_share || std::ranges::any_of(fees_.lines, [&](const FeeLine& line) {
+            return line.balance.kind == kind && line.balance.source == source.source && payable_of(line.balance) > Money{};
+          });
+      equities.push_back(carries ? at_least_zero(source.equity - placed_on(source.subscription)).units() : 0);
+    }
+    if (!accounting::has_weight(equities)) equities.front() = 1;
+    const auto units = accounting::shares_of(change.units() / unit_.units(), change < Money{} ? placed : equities);
+    for (std::size_t i = 0; i < sources_.size(); ++i)
+      move_payable(kind, sources_[i].subscription, Money::from_units(units[i] * unit_.units()));
+  }
+
+  void book(FactKind kind) {
+    Money total;
+    for (std::size_t i = 0; i < fees_.lines.size(); ++i) {
+      FeeBalance& balance = fees_.lines[i].balance;
+      if (balance.kind != kind) continue;
+      if (request_.collects && !state_.payouts.contains(investor_)) pay(balance);
+      total += payable_of(balance);
+      if (i < before_.size()) row_of(kind, before_[i].balance.recipient, {}, true).receivable -= payable_of(before_[i].balance);
+      row_of(kind, balance.recipient, {}, true).receivable += payable_of(balance);
+    }
+    place_payable(kind, total);
+  }
+
+  // After a flow every balance is listed, because its fold has changed the marks.
+  std::vector<FeeBalance> changed_balances() {
+    std::vector<FeeBalance> changed;
+    for (std::size_t i = 0; i < fees_.lines.size(); ++i) {
+      if (i < before_.size()) before_[i].balance.charged = {};
+      const bool same = i < before_.size() && before_[i].balance == fees_.lines[i].balance && before_[i].outflow == Money{};
+      if (!same || request_.occasion == FeeOccasion::flow) changed.push_back(fees_.lines[i].balance);
+    }
+    return changed;
+  }
+
+  const TreasuryState& state_;
+  const FeeRequest& request_;
+  InvestorId investor_;
+  FeeAssessment::Rows& rows_;
+  Money unit_;
+  InvestorFees fees_;
+  std::vector<FeeLine> before_;
+  std::vector<FeeSource> sources_;  // in the order in which they pay
+};
+
+}  // namespace
+
+void FeeAssessment::add(InvestorId investor) {
+  const std::vector<FeeBalance> changed = InvestorAssessment(state_, request_, investor, rows_).run();
+  balances_.insert(balances_.end(), changed.begin(), changed.end());
+}
+
+Money FeeAssessment::unallotted_payable_change(InvestorId investor) const {
+  Money change;
+  for (const FactKind kind : fee_order)
+    if (const auto row = rows_.find({kind, investor, {}, false}); row != rows_.end()) change += row->second.payable;
+  return change;
+}
+
+void FeeAssessment::emit(TreasuryDraft& draft, FeesAssessed assessed, bool always) const {
+  if (balances_.empty() && !always) return;
+  assessed.sequence = draft.next_sequence();
+  assessed.occasion = request_.occasion;
+  assessed.effective_at = request_.effective_at;
+  assessed.rows = balances_;
+  assessed.at = draft.now();
+  draft(std::move(assessed));
+  for (const FactKind kind : fee_order) {
+    std::vector<CashRow> rows;
+    for (const auto& [key, row] : rows_)
+      if (std::get<0>(key) == kind && (row.cash != Money{} || row.receivable != Money{} || row.payable != Money{}))
+        rows.push_back(row);
+    if (!rows.empty())
+      draft(CashAttributed{draft.next_sequence(), 0, kind, {}, {}, request_.effective_at, {}, std::move(rows), draft.now()});
+  }
+}
+
+}  // namespace tally

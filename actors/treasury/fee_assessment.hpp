@@ -1,0 +1,51 @@
+// The calculation of fees from each investor's equity, and the rows that accrue and pay them.
+//
+// Invariants
+//   order      the provider's share comes first, then the management fee, then the performance fee. Each is computed on what the
+//              previous ones leave
+//   rounding   only whole minimum units are booked, rounded down
+//   transfer   the payer's payable is the recipient's receivable, and a payment never overdraws or sells anything
+#pragma once
+
+#include <tuple>
+
+#include "actors/treasury/draft.hpp"
+
+namespace tally {
+
+struct FeeRequest {
+  FeeOccasion occasion = FeeOccasion::valuation;
+  Time effective_at;
+  // Pays charged fees from free cash. It must be false if the investor may spend that cash in the same step.
+  bool collects = false;
+  std::function<bool(const FeeBalance&)> charges{};  // whether a fee's period ends; empty: none does
+};
+
+class FeeAssessment {
+ public:
+  FeeAssessment(const TreasuryState& state, FeeRequest request) : state_(state), request_(std::move(request)) {}
+
+  // Investors are added in ascending order.
+  void add(InvestorId investor);
+
+  const std::vector<FeeBalance>& balances() const { return balances_; }  // those that changed
+  Money unallotted_payable_change(InvestorId investor) const;
+
+  // `assessed` gives the key, the named investor and the deferral. Without changes, nothing is emitted unless `always` is set.
+  void emit(TreasuryDraft& draft, FeesAssessed assessed = {}, bool always = false) const;
+
+  // The rows by kind, investor, subscription, and whether they are the recipient's.
+  using Rows = std::map<std::tuple<FactKind, InvestorId, SubscriptionId, bool>, CashRow>;
+
+ private:
+  const TreasuryState& state_;
+  FeeRequest request_;
+  std::vector<FeeBalance> balances_;
+  Rows rows_;
+};
+
+// fees.cpp
+void assess_fees_at_day_end(Time day_end, TreasuryDraft& draft);
+void assess_fees_after_flow(InvestorId investor, bool collects, TreasuryDraft& draft);
+
+}  // namespace tally

@@ -1,0 +1,61 @@
+// The fee terms of an account, and each investor's fee balances.
+#pragma once
+
+#include <map>
+
+#include "actors/key_fingerprints.hpp"
+#include "messages/fees.hpp"
+
+namespace tally {
+
+inline constexpr std::size_t fee_terms_max = 100'000;
+
+struct FeeScope {
+  InvestorId investor;  // empty: the default
+  FactKind kind = FactKind::management_fee;
+  SignalSourceId source;
+  auto operator<=>(const FeeScope&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(FeeScope, (), (investor, kind, source))
+
+struct FeeLine {
+  FeeBalance balance;
+  Money outflow{};  // withdrawn or released since the last assessment
+};
+BOOST_DESCRIBE_STRUCT(FeeLine, (), (balance, outflow))
+
+// A kind of fee, and the subscription that carries a part of its payable. An empty subscription is the unallotted cash.
+using FeePlace = std::pair<FactKind, SubscriptionId>;
+
+struct InvestorFees {
+  std::vector<FeeLine> lines;
+  std::map<FeePlace, Money> payables;
+};
+BOOST_DESCRIBE_STRUCT(InvestorFees, (), (lines, payables))
+
+struct FeeRegister {
+  std::map<FeeScope, FeeTerms> terms;
+  std::map<InvestorId, InvestorFees> balances;
+  Time charged_until;    // fee periods that ended by then have been charged
+  KeyFingerprints keys;  // of SetFeeTerms and ChargeFees, each with its content
+};
+BOOST_DESCRIBE_STRUCT(FeeRegister, (), (terms, balances, charged_until, keys))
+
+constexpr bool is_fee(FactKind kind) { return kind >= FactKind::management_fee && kind <= FactKind::provider_share; }
+
+// The investor's own terms, or else the default; null: neither.
+const FeeTerms* fee_terms_of(const FeeRegister& fees, const FeeScope& scope);
+
+std::uint32_t fee_terms_digest(const std::vector<FeeTerms>& terms);
+std::uint32_t fee_charge_digest(InvestorId named);
+
+// Money that enters or leaves what a high-water mark measures, and is not a gain or a loss. `scope` names the fee. An amount that
+// enters raises the mark. One that leaves lowers it in proportion at the next assessment, or at once by its size if it is
+// `internal`.
+void record_fee_flow(FeeRegister& fees, const FeeScope& scope, Money amount, bool internal);
+
+void record_fee_terms(FeeRegister& fees, const FeeTermsSet& set);
+void record_assessment(FeeRegister& fees, const FeesAssessed& assessed);
+void record_fee_rows(FeeRegister& fees, const CashAttributed& cash);
+
+}  // namespace tally

@@ -1,0 +1,206 @@
+// The treasury's decisions on fees: their terms, and when they are assessed and charged. The amounts are in fee_assessment.cpp.
+#include <algorithm>
+
+#include "actors/denial.hpp"
+#include "actors/treasury/calendar.hpp"
+#include "actors/treasury/fee_assessment.hpp"
+#include "actors/treasury/valuation.hpp"
+#include "actors/wording.hpp"
+
+namespace tally {
+namespace {
+
+constexpr Ratio management_rate_max = Ratio::from_units(200'000'000);  // 20 % a year; more is a mistaken percentage
+
+FactRefusal invalid_terms(std::string reason) { return {RuleId("FEE_TERMS_INVALID"), std::move(reason)}; }
+
+FactRefusal unknown_fee_payer(InvestorId investor) {
+  return {RuleId("UNKNOWN_INVESTOR"),
+          "the account has no investor '" + std::string(investor.text()) + "'. Book their deposit first"};
+}
+
+std::optional<FactRefusal> check_terms(const TreasuryState& state, const FeeTerms& terms) {
+  if (!is_fee(terms.kind)) return invalid_terms("the kind must be management_fee, performance_fee or provider_share");
+  const bool is_management = terms.kind == FactKind::management_fee;
+  if (terms.rate < Ratio{} || terms.rate >= Ratio::whole(1) || (is_management && terms.rate > management_rate_max))
+    return invalid_terms("the rate " + terms.rate.text() + " is out of range. Give a fraction, such as " +
+                         (is_management ? "0.02 for 2 % a year, up to 0.2" : "0.2 for 20 %, below 1"));
+  if (terms.recipient.empty()) return invalid_terms("the fee needs a recipient");
+  if (terms.recipient == terms.investor) return invalid_terms("an investor cannot pay a fee to themselves");
+  if (terms.source.empty() == (terms.kind == FactKind::provider_share))
+    return invalid_terms("a provider's share needs a signal source, and no other fee can have one");
+  const std::int64_t months = terms.period_months;
+  if (months != 0 && months != 1 && months != 3 && months != 6 && months != 12)
+    return invalid_terms("the period must be 1, 3, 6 or 12 months, or 0 for fees that are charged by command");
+  if (!terms.investor.empty() && !state.account_index.contains(terms.investor)) return unknown_fee_payer(terms.investor);
+  return std::nullopt;
+}
+
+std::optional<FactRefusal> check_fee_command(const TreasuryState& state, const SetFeeTerms& command, Time now) {
+  if (command.by.empty()) return FactRefusal{RuleId("OPERATOR_MISSING"), "the command names no operator"};
+  if (command.terms.empty() || command.terms.size() > fee_terms_per_command_max)
+    return invalid_terms("a command sets between 1 and " + std::to_string(fee_terms_per_command_max) + " fees");
+  if (state.fees.terms.size() + command.terms.size() > fee_terms_max)
+    return invalid_terms("the account has reached its limit of " + std::to_string(fee_terms_max) + " fee terms");
+  std::set<FeeScope> scopes;
+  for (const FeeTerms& terms : command.terms) {
+    if (auto refused = check_terms(state, terms)) return refused;
+    if (!scopes.insert({terms.investor, terms.kind, terms.source}).second) return invalid_terms("the command sets one fee twice");
+  }
+  const auto measures_gains = [](const FeeTerms& terms) { return terms.kind != FactKind::management_fee; };
+  return std::ranges::any_of(command.terms, measures_gains) ? valuation_doubt(state, now) : std::nullopt;
+}
+
+// The terms that will replace those of a balance; null: it keeps them.
+const FeeTerms* replacement_for(const TreasuryState& state, const SetFeeTerms& command, const FeeBalance& balance) {
+  const FeeScope scope{balance.investor, balance.kind, balance.source};
+  const FeeTerms* next = nullptr;
+  for (const FeeTerms& terms : command.terms) {
+    if (terms.kind != scope.kind || terms.source != scope.source) continue;
+    if (terms.investor == scope.investor || (terms.investor.empty() && !next && !state.fees.terms.contains(scope))) next = &terms;
+  }
+  const FeeTerms* present = fee_terms_of(state.fees, scope);
+  const bool same = next && present && next->rate == present->rate && next->recipient == present->recipient &&
+                    next->period_months == present->period_months;
+  return same ? nullptr : next;
+}
+
+bool raises_a_fee(const TreasuryState& state, const SetFeeTerms& command) {
+  return std::ranges::any_of(command.terms, [&](const FeeTerms& terms) {
+    const FeeTerms* present = fee_terms_of(state.fees, {terms.investor, terms.kind, terms.source});
+    return present ? terms.rate > present->rate || terms.recipient != present->recipient : terms.rate > Ratio{};
+  });
+}
+
+void add_investors(const TreasuryState& state, const std::vector<FeeTerms>& terms, FeeAssessment& assessment) {
+  std::set<InvestorId> named;
+  for (const FeeTerms& one : terms) named.insert(one.investor);
+  if (!named.contains({})) return void(std::ranges::for_each(named, [&](InvestorId investor) { assessment.add(investor); }));
+  for (const auto& [investor, index] : state.account_index) assessment.add(investor);
+}
+
+// A fee stays owed to the recipient who earned it, and a balance has only one.
+std::optional<FactRefusal> check_recipients(const TreasuryState& state, const SetFeeTerms& command,
+                                            const FeeAssessment& closing) {
+  std::map<FeeScope, FeeBalance> balances;
+  for (const auto& [investor, fees] : state.fees.balances)
+    for (const FeeLine& line : fees.lines)
+      if (line.balance.due > Money{}) balances[{investor, line.balance.kind, line.balance.source}] = line.balance;
+  for (const FeeBalance& balance : closing.balances()) balances[{balance.investor, balance.kind, balance.source}] = balance;
+  for (const auto& [scope, balance] : balances) {
+    const FeeTerms* next = replacement_for(state, command, balance);
+    if (balance.due == Money{} || !next || next->recipient == balance.recipient) continue;
+    return FactRefusal{RuleId("FEES_OUTSTANDING"), std::string(scope.investor.text()) + " owes " +
+                                                       recorded_money_text(balance.due) + " to " +
+                                                       std::string(balance.recipient.text()) +
+                                                       " and has no free cash. The recipient can change once that is paid"};
+  }
+  return std::nullopt;
+}
+
+// Whether the key is known. A retry emits nothing.
+bool repeats_fee_key(const TreasuryState& state, const IdempotencyKey& key, std::uint32_t digest, TreasuryDraft& draft) {
+  const auto content = state.fees.keys.find(fingerprint_of(key.text()));
+  if (content && *content != digest)
+    deny(key, "KEY_REUSED", "this idempotency key was already used for another fee command", draft);
+  return content.has_value();
+}
+
+void set_fee_terms(const TreasuryState& state, const SetFeeTerms& command, bool approved, TreasuryDraft& draft) {
+  if (repeats_fee_key(state, command.key, fee_terms_digest(command.terms), draft)) return;
+  if (const auto refused = check_fee_command(state, command, draft.now()))
+    return draft(CommandDenied{command.key, refused->rule, refused->reason});
+  FeeAssessment closing(state, {FeeOccasion::terms, draft.now(), true,
+                                [&](const FeeBalance& balance) { return replacement_for(state, command, balance) != nullptr; }});
+  add_investors(state, command.terms, closing);
+  if (const auto refused = check_recipients(state, command, closing))
+    return draft(CommandDenied{command.key, refused->rule, refused->reason});
+  if (state.second_approval && !approved && raises_a_fee(state, command))
+    return draft(ApprovalRequested{command.key, command.by, {.fees = command}, draft.now()});
+
+  closing.emit(draft);
+  draft(FeeTermsSet{command.key, command.by, command.terms, draft.now()});
+  start_daily_accruals(state, draft);
+  const TreasuryState& with_terms = draft.state();
+  FeeAssessment opening(with_terms, {FeeOccasion::terms, draft.now()});
+  add_investors(with_terms, command.terms, opening);
+  opening.emit(draft);
+}
+
+// A group moves its capital into a member at each entry and out at each exit. Only a first allotment needs an assessment.
+void assess_capital_move(const TreasuryState& state, InvestorId investor, SubscriptionId subscription, TreasuryDraft& draft) {
+  if (state.fees.terms.empty() || !state.subscription_index.contains(subscription)) return;
+  const SubscriptionBook& book = state.book_of(subscription);
+  if (!fee_terms_of(state.fees, {investor, FactKind::provider_share, book.source})) return;
+  const auto fees = state.fees.balances.find(investor);
+  const auto follows_source = [&](const FeeLine& line) { return line.balance.source == book.source; };
+  if (book.in_group && fees != state.fees.balances.end() && std::ranges::any_of(fees->second.lines, follows_source)) return;
+  assess_fees_after_flow(investor, false, draft);
+}
+
+}  // namespace
+
+void assess_fees_at_day_end(Time day_end, TreasuryDraft& draft) {
+  const TreasuryState& state = draft.state();
+  const std::int64_t month = month_number(state, day_end), charged_month = month_number(state, state.fees.charged_until);
+  const std::optional<FactRefusal> doubt = month > charged_month ? valuation_doubt(state, day_end) : std::nullopt;
+  const auto period_ends = [&](const FeeBalance& balance) {
+    const std::int64_t months = fee_terms_of(state.fees, {balance.investor, balance.kind, balance.source})->period_months;
+    return !doubt && months > 0 && month / months > charged_month / months;
+  };
+  FeeAssessment assessment(state, {FeeOccasion::day_end, day_end, true, period_ends});
+  for (const auto& [investor, index] : state.account_index) assessment.add(investor);
+  FeesAssessed assessed;
+  assessed.deferred = doubt.has_value();
+  assessment.emit(draft, assessed, month > charged_month);
+  if (doubt) draft.alert("FEES_DEFERRED", Severity::warning, "fees", "Fees are not charged yet, because " + doubt->reason + ".");
+}
+
+void assess_fees_after_flow(InvestorId investor, bool collects, TreasuryDraft& draft) {
+  const TreasuryState& state = draft.state();
+  if (state.fees.terms.empty()) return;
+  FeeAssessment assessment(state, {FeeOccasion::flow, draft.now(), collects});
+  assessment.add(investor);
+  assessment.emit(draft);
+}
+
+void Treasury::decide(const State& state, const SetFeeTerms& command, const Moment& moment, Out<Events>& out) {
+  TreasuryDraft draft(state, moment, out);
+  set_fee_terms(state, command, false, draft);
+}
+
+void Treasury::decide(const State& state, const CommandApproved& approved, const Moment& moment, Out<Events>& out) {
+  TreasuryDraft draft(state, moment, out);
+  if (approved.command.fees) set_fee_terms(state, *approved.command.fees, true, draft);
+}
+
+void Treasury::decide(const State& state, const ChargeFees& command, const Moment& moment, Out<Events>& out) {
+  TreasuryDraft draft(state, moment, out);
+  if (repeats_fee_key(state, command.key, fee_charge_digest(command.investor), draft)) return;
+  if (command.by.empty()) return deny(command.key, "OPERATOR_MISSING", "the command names no operator", out);
+  if (state.fees.terms.empty())
+    return deny(command.key, "NO_FEE_TERMS", "the account has no fees. Set them with `tally fee set`", out);
+  const bool is_unknown = !command.investor.empty() && !state.account_index.contains(command.investor);
+  if (const auto refused = is_unknown ? unknown_fee_payer(command.investor) : valuation_doubt(state, moment.now))
+    return out(CommandDenied{command.key, refused->rule, refused->reason});
+
+  FeeAssessment assessment(state, {FeeOccasion::command, moment.now, true, [](const FeeBalance&) { return true; }});
+  for (const auto& [investor, index] : state.account_index)
+    if (command.investor.empty() || command.investor == investor) assessment.add(investor);
+  FeesAssessed assessed;
+  assessed.key = command.key;
+  assessed.named = command.investor;
+  assessment.emit(draft, assessed, true);
+}
+
+void Treasury::decide(const State& state, const CapitalAllotted& allotted, const Moment& moment, Out<Events>& out) {
+  TreasuryDraft draft(state, moment, out);
+  assess_capital_move(state, allotted.investor, allotted.subscription, draft);
+}
+
+void Treasury::decide(const State& state, const CapitalReleased& released, const Moment& moment, Out<Events>& out) {
+  TreasuryDraft draft(state, moment, out);
+  if (released.amount > Money{}) assess_capital_move(state, released.investor, released.subscription, draft);
+}
+
+}  // namespace tally

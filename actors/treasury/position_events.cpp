@@ -1,0 +1,174 @@
+// The events of facts that change positions: splits, deliveries and settlements.
+#include <algorithm>
+#include <tuple>
+
+#include "actors/treasury/fact_booking.hpp"
+#include "market/lots/lots.hpp"
+
+namespace tally {
+namespace {
+
+// "SUBSCRIPTION.PRODUCT", or a name made from its hash if that is too long or belongs to another subscription.
+SubscriptionId receiver_of(const TreasuryState& state, const ConvertedRow& row, ProductId into) {
+  std::string name = std::string(row.subscription.text()) + '.' + std::string(into.text());
+  for (;; name = "delivery-" + std::to_string(fingerprint_of(name) % 1'000'000'000'000)) {
+    if (name.size() > Symbol::length_max) continue;
+    const auto index = state.subscription_index.find(SubscriptionId(name));
+    if (index == state.subscription_index.end()) return SubscriptionId(name);
+    const SubscriptionBook& book = state.subscriptions[index->second];
+    if (book.is_receiver && book.product == into && state.accounts[book.investor].investor == row.investor)
+      return book.subscription;
+  }
+}
+
+ProductId delivered_product(const TreasuryState& state, const AccountFact& fact) {
+  const bool is_option = fact.kind == FactKind::exercise || fact.kind == FactKind::assignment;
+  return is_option ? state.markets.at(fact.product).terms.contract->underlying : fact.into;
+}
+
+Quantity position_now(const HeldMarket& market, SubscriptionId subscription) {
+  const auto holder = market.holders.find(subscription);
+  return holder == market.holders.end() ? Quantity{} : holder->second.position;
+}
+
+// Applies the allocated changes to the present positions, which differ if the fact is booked late.
+std::vector<ConvertedRow> present_rows(const TreasuryState& state, const AccountFact& fact, std::vector<ConvertedRow> rows,
+                                       bool with_flat) {
+  const HeldMarket& market = state.markets.at(fact.product);
+  std::set<SubscriptionId> listed;
+  for (ConvertedRow& row : rows) {
+    const Quantity change = row.after - row.before;
+    row.before = position_now(market, row.subscription);
+    row.after = row.before + change;
+    if (row.delivered != Quantity{}) row.receiver = receiver_of(state, row, delivered_product(state, fact));
+    listed.insert(row.subscription);
+  }
+  for (const SubscriptionBook& book : state.subscriptions)
+    if (with_flat && book.product == fact.product && !listed.contains(book.subscription) &&
+        position_now(market, book.subscription) == Quantity{})
+      rows.push_back({state.accounts[book.investor].investor, book.subscription, {}, {}});
+  std::ranges::sort(rows, [](const ConvertedRow& a, const ConvertedRow& b) {
+    return std::tie(a.investor, a.subscription) < std::tie(b.investor, b.subscription);
+  });
+  return rows;
+}
+
+// A price from before a split is converted, and one from before a spin-off loses the value of the delivered shares.
+Price mark_afterwards(const HeldMarket& market, const AccountFact& fact) {
+  const Price mark = market.price.value_or(Price{});
+  if (market.priced_at > fact.effective_at) return mark;
+  if (fact.kind == FactKind::split) return price_after_split(mark, fact.new_shares, fact.old_shares);
+  if (fact.kind != FactKind::spin_off) return mark;
+  const Int128 left = mark.units() - prorated_units(fact.price.value_or(Price{}).units(), fact.new_shares, fact.old_shares);
+  return left > 0 ? Price::from_units(static_cast<std::int64_t>(left)) : mark;
+}
+
+// A conversion that has no ratio and no rows yet.
+PositionsConverted conversion_of(std::uint64_t number, const AccountFact& fact, TreasuryDraft& draft) {
+  PositionsConverted event;
+  event.sequence = draft.next_sequence();
+  event.fact = number;
+  event.kind = fact.kind;
+  event.product = fact.product;
+  event.currency = fact.currency;
+  event.price = has_share_ratio(fact.kind) ? accounting::fraction_price(fact) : fact.price.value_or(Price{});
+  event.effective_at = fact.effective_at;
+  event.at = draft.now();
+  return event;
+}
+
+void emit_settlement(const TreasuryState& state, std::uint64_t number, const AccountFact& fact,
+                     const accounting::PositionAllocation& allocation, TreasuryDraft& draft) {
+  PositionsSettled event{
+      draft.next_sequence(),  number, fact.kind,  fact.product, fact.currency, *fact.price, 1, {}, fact.effective_at,
+      allocation.broker_cash, {},     draft.now()};
+  set_multiplier(event, state.markets.at(fact.product).multiplier);
+  for (const ConvertedRow& row : present_rows(state, fact, allocation.rows, true))
+    event.rows.push_back({row.investor, row.subscription, row.after - row.before, row.cash, row.residual, row.fee});
+  draft(std::move(event));
+}
+
+std::vector<CashRow> cash_rows_of(const TreasuryState& state, const AccountFact& fact, const std::vector<ConvertedRow>& rows,
+                                  bool of_fees) {
+  std::vector<CashRow> cash;
+  for (const ConvertedRow& row : rows) {
+    const SubscriptionId payee =
+        row.delivered == Quantity{} ? row.subscription : receiver_of(state, row, delivered_product(state, fact));
+    cash.push_back({row.investor, payee, row.before, of_fees ? -row.fee : row.cash + row.residual + row.fee});
+  }
+  return cash;
+}
+
+// The issuer rounded the account's fraction differently than was booked, so other holders get the last lots.
+void emit_other_rounding(const TreasuryState& state, std::uint64_t number, const AccountFact& fact,
+                         const accounting::PositionAllocation& before, const accounting::PositionAllocation& after,
+                         TreasuryDraft& draft) {
+  PositionsConverted event = conversion_of(number, fact, draft);
+  event.broker_cash = after.broker_cash - before.broker_cash;
+  event.mark = state.markets.at(event.product).price.value_or(event.price);
+  std::vector<ConvertedRow> rows;
+  for (std::size_t i = 0; i < after.rows.size(); ++i) {
+    const ConvertedRow &was = before.rows[i], &is = after.rows[i];
+    const WholeUnits cash = whole_units(is.cash + is.residual - was.cash - was.residual, allocation_terms(state, fact).unit);
+    rows.push_back({is.investor, is.subscription, was.after, is.after, {}, {}, cash.whole, cash.residual, is.fee - was.fee});
+  }
+  event.rows = present_rows(state, fact, std::move(rows), false);
+  draft(std::move(event));
+}
+
+}  // namespace
+
+void emit_positions(const TreasuryState& state, std::uint64_t number, const AccountFact& fact,
+                    const accounting::PositionAllocation& allocation, TreasuryDraft& draft) {
+  const HeldMarket& market = state.markets.at(fact.product);
+  draft.may_cause_shortfall = draft.may_cause_shortfall || !allocation.rows.empty();
+  if (is_settlement(fact.kind)) return emit_settlement(state, number, fact, allocation, draft);
+  PositionsConverted event = conversion_of(number, fact, draft);
+  event.into = delivered_product(state, fact);
+  if (has_share_ratio(fact.kind)) std::tie(event.new_shares, event.old_shares) = std::pair(fact.new_shares, fact.old_shares);
+  if (fact.kind != FactKind::split)
+    event.cost_share = fact.kind == FactKind::spin_off ? fact.rate.value_or(Ratio{}) : Ratio::whole(1);
+  event.ended = ends_product(fact);
+  event.broker_cash = allocation.broker_cash;
+  event.mark = mark_afterwards(market, fact);
+  // If prices after the split have been seen, a flat subscription remembers nothing in old shares.
+  const bool converts_flat = fact.kind == FactKind::split && market.priced_at <= fact.effective_at;
+  event.rows = present_rows(state, fact, allocation.rows, event.ended || converts_flat);
+  draft(std::move(event));
+  if (fact.kind == FactKind::split && !allocation.rows.empty())
+    draft.alert("SPLIT_BOOKED", Severity::info, fact.product.text(),
+                std::string(fact.product.text()) + " was split " + std::to_string(fact.new_shares) + " for " +
+                    std::to_string(fact.old_shares) + ". Limits that are given in shares are unchanged, so review them.");
+}
+
+void emit_position_correction(const TreasuryState& state, std::uint64_t number, const AccountFact& fact,
+                              const accounting::PositionAllocation& before, const accounting::PositionAllocation& after,
+                              TreasuryDraft& draft) {
+  const auto same_position = [](const ConvertedRow& a, const ConvertedRow& b) { return a.after == b.after; };
+  if (!std::ranges::equal(before.rows, after.rows, same_position))
+    return emit_other_rounding(state, number, fact, before, after, draft);
+  for (const bool of_fees : {false, true}) {
+    AccountFact line = fact;
+    line.kind = of_fees ? FactKind::broker_fee : has_share_ratio(fact.kind) ? FactKind::cash_in_lieu : fact.kind;
+    emit_cash(state, number, line,
+              accounting::row_differences(cash_rows_of(state, fact, before.rows, of_fees),
+                                          cash_rows_of(state, fact, after.rows, of_fees), allocation_terms(state, fact).unit),
+              draft);
+  }
+}
+
+void emit_fee_asset_sale(const TreasuryState& state, std::uint64_t number, const AccountFact& fact, TreasuryDraft& draft) {
+  AccountFact sale = fact;
+  sale.product = fact.into;
+  std::vector<FactHolder> owners = present_holders(state, sale.product);
+  std::erase_if(owners, [&](const FactHolder& holder) { return fact.investor && holder.investor != *fact.investor; });
+  accounting::PositionAllocation sold =
+      accounting::allocate_fee_asset(*fact.quantity, *fact.price, owners, allocation_terms(state, sale));
+  PositionsConverted event = conversion_of(number, sale, draft);
+  event.broker_cash = sold.broker_cash;
+  event.mark = state.markets.at(sale.product).price.value_or(event.price);
+  event.rows = std::move(sold.rows);
+  draft(std::move(event));
+}
+
+}  // namespace tally

@@ -1,0 +1,167 @@
+#include "actors/treasury/valuation.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+namespace tally {
+namespace {
+
+bool is_older_than(Time at, std::int64_t age_ms_max, Time now) { return (now - at) / ns_per_ms > age_ms_max; }
+
+struct CurrencyValues {
+  Money home;
+  boost::container::flat_map<std::string, Money> foreign;
+};
+
+// Balances and positions, each in its own currency.
+CurrencyValues values_by_currency(const TreasuryState& state, const InvestorAccount& account) {
+  CurrencyValues values{account.cash + account.unpaid, account.foreign};
+  for (const auto& [product, position] : account.positions) {
+    const HeldMarket& market = state.markets.at(product);
+    (market.terms.currency.empty() ? values.home : values.foreign[market.terms.currency]) += market_value(market, position);
+  }
+  return values;
+}
+
+bool is_rate_stale(const TreasuryState& state, const std::string& currency, Time now) {
+  const auto rate = state.rates.find(currency);
+  return rate == state.rates.end() || is_older_than(rate->second.at, state.rate_age_ms_max, now);
+}
+
+// The part of a position's market value that changes the balance on which interest is paid.
+Money value_in_balance(const HeldMarket& market, Quantity position) {
+  const bool is_short_stock = position < Quantity{} && !market.terms.contract;
+  const bool is_option = market.terms.contract && market.terms.contract->kind != ContractKind::future;
+  return is_short_stock || (market.terms.margin && !is_option) ? market_value(market, position) : Money{};
+}
+
+}  // namespace
+
+Price rate_of(const TreasuryState& state, const std::string& currency) {
+  const auto rate = state.rates.find(currency);
+  return rate == state.rates.end() ? Price{} : rate->second.price;
+}
+
+Money market_value(const HeldMarket& market, Quantity quantity) {
+  return notional(market.price.value_or(Price{}), quantity, market.multiplier);
+}
+
+Money equity_of(const TreasuryState& state, InvestorIndex investor) {
+  CurrencyValues values = values_by_currency(state, state.accounts[investor]);
+  for (const auto& [currency, value] : values.foreign) values.home += in_account_currency(value, rate_of(state, currency));
+  return values.home;
+}
+
+Money unallotted_cash(const TreasuryState& state, const InvestorAccount& account) {
+  Money cash = account.cash - account.buffer - account.payable;
+  for (const SubscriptionId subscription : account.subscriptions) cash -= state.book_of(subscription).cash;
+  return cash;
+}
+
+Stake stake_of(const TreasuryState& state, const SubscriptionBook& book) {
+  Stake stake{book.cash, {}, 1, book.receivable, book.payable};
+  const auto found = state.markets.find(book.product);
+  if (found == state.markets.end()) return stake;
+  const HeldMarket& market = found->second;
+  if (const auto holder = market.holders.find(book.subscription); holder != market.holders.end())
+    stake.position = holder->second.position;
+  stake.multiplier = market.multiplier;
+  stake.margin = market.terms.margin;
+  stake.contract = market.terms.contract;
+  if (market.terms.currency.empty()) return stake;
+  stake.foreign = book.foreign;
+  stake.foreign->rate = rate_of(state, market.terms.currency);
+  return stake;
+}
+
+Price mark_of(const TreasuryState& state, const SubscriptionBook& book) {
+  const auto market = state.markets.find(book.product);
+  return market == state.markets.end() ? Price{} : market->second.price.value_or(Price{});
+}
+
+void sort_holders(std::vector<FactHolder>& holders) {
+  std::ranges::sort(holders, [](const FactHolder& a, const FactHolder& b) {
+    return std::tie(a.investor, a.subscription) < std::tie(b.investor, b.subscription);
+  });
+}
+
+std::vector<FactHolder> present_holders(const TreasuryState& state, ProductId product) {
+  std::vector<FactHolder> holders;
+  if (const auto market = state.markets.find(product); market != state.markets.end())
+    for (const auto& [subscription, holder] : market->second.holders)
+      if (holder.position != Quantity{})
+        holders.push_back({state.accounts[holder.investor].investor, subscription, holder.position});
+  sort_holders(holders);
+  return holders;
+}
+
+std::vector<FactHolder> interest_balances(const TreasuryState& state, const std::string& currency) {
+  std::vector<FactHolder> holders;
+  for (const InvestorAccount& account : state.accounts) {
+    Money home = account.cash;
+    for (const SubscriptionId subscription : account.subscriptions) {
+      const SubscriptionBook& book = state.book_of(subscription);
+      const auto market = state.markets.find(book.product);
+      if (market == state.markets.end() || market->second.terms.currency != currency) continue;
+      const Money value = value_in_balance(market->second, stake_of(state, book).position);
+      if (currency.empty())
+        home += value;
+      else
+        holders.push_back({account.investor, subscription, {}, book.foreign.cash + value});
+    }
+    if (currency.empty()) holders.push_back({account.investor, {}, {}, home});
+  }
+  std::erase_if(holders, [](const FactHolder& holder) { return holder.weight == Money{}; });
+  sort_holders(holders);
+  return holders;
+}
+
+std::optional<std::string> stale_currency(const TreasuryState& state, InvestorIndex investor, Time now) {
+  const CurrencyValues values = values_by_currency(state, state.accounts[investor]);
+  for (const auto& [currency, value] : values.foreign)
+    if (value != Money{} && is_rate_stale(state, currency, now)) return currency;
+  return std::nullopt;
+}
+
+bool is_mark_stale(const TreasuryState& state, ProductId product, Time now) {
+  const auto market = state.markets.find(product);
+  return market != state.markets.end() && market->second.open > 0 &&
+         is_older_than(std::max(market->second.priced_at, market->second.confirmed_at), state.mark_age_ms_max, now);
+}
+
+std::optional<FactRefusal> valuation_doubt(const TreasuryState& state, Time now) {
+  for (const auto& [number, drift] : state.drifts)
+    if (drift.kind == DriftKind::position)
+      return FactRefusal{RuleId("DRIFT_OPEN"), "the broker's position in " + std::string(drift.product.text()) +
+                                                   " differs from the books. Resolve the drift first (see `tally drift list`)"};
+  for (const auto& [product, market] : state.markets) {
+    if (market.open == 0) continue;
+    const std::string name(product.text());
+    if (is_mark_stale(state, product, now))
+      return FactRefusal{
+          RuleId("MARK_STALE"),
+          "the price of " + name + " is stale. Check its market data, or confirm the price with `tally price confirm`"};
+    if (state.jumps.contains(product) && market.last_jump && !is_older_than(market.last_jump->at, state.mark_age_ms_max, now))
+      return FactRefusal{RuleId("PRICE_JUMP"),
+                         "the price of " + name +
+                             " jumped as it would in a stock split. Book the split, or confirm the price with "
+                             "`tally price confirm`"};
+  }
+  for (InvestorIndex investor = 0; investor < state.accounts.size(); ++investor)
+    if (const auto currency = stale_currency(state, investor, now))
+      return FactRefusal{RuleId("RATE_STALE"),
+                         "the exchange rate of " + *currency + " is missing or stale. Check its market data"};
+  return std::nullopt;
+}
+
+std::vector<ProductId> products_to_mark(const TreasuryState& state) {
+  std::set<ProductId> products;
+  for (const auto& [product, market] : state.markets) {
+    if (market.open > 0 || (!market.terms.currency.empty() && !market.holders.empty() && !market.ended)) products.insert(product);
+    if (market.open > 0 && market.terms.contract && !market.terms.contract->underlying.empty())
+      products.insert(market.terms.contract->underlying);
+  }
+  return {products.begin(), products.end()};
+}
+
+}  // namespace tally

@@ -1,0 +1,88 @@
+// The fees that a manager and signal providers earn. Each investor has their own accruals and high-water marks.
+//
+// FeesAssessed records the calculation. The money moves in CashAttributed events of the same entry, whose rows add up to zero.
+#pragma once
+
+#include "messages/accounting.hpp"
+
+namespace tally {
+
+inline constexpr std::size_t fee_terms_per_command_max = 16;
+
+// Terms replace earlier ones of the same kind, investor and source. An investor's own terms take precedence over the default.
+// A recipient never pays their own fee.
+struct FeeTerms {
+  static constexpr std::size_t required = 3;  // in JSON
+  FactKind kind = FactKind::management_fee;   // or performance_fee, or provider_share
+  Ratio rate;                                 // of equity per year, or of the gain above the high-water mark; 0: no fee
+  InvestorId recipient;                       // the manager or the signal provider, who is an investor of the account
+  InvestorId investor{};                      // empty: the default for all investors
+  SignalSourceId source{};                    // only for a provider's share
+  std::int64_t period_months = 1;             // paid at the end of 1, 3, 6 or 12 calendar months; 0: only by ChargeFees
+  bool operator==(const FeeTerms&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(FeeTerms, (), (kind, rate, recipient, investor, source, period_months))
+
+// ---- commands ----
+// Fees that have accrued are first charged under the old terms. The new terms apply only to later days and later gains.
+struct SetFeeTerms {
+  static constexpr About about{240, 1, Layer::command, "pnl.fee", "key", all_fields, Speaker::person, 6};
+  IdempotencyKey key;
+  OperatorId by;
+  std::vector<FeeTerms> terms;
+};
+BOOST_DESCRIBE_STRUCT(SetFeeTerms, (), (key, by, terms))
+
+// Ends the fee period now, and charges all accrued fees.
+struct ChargeFees {
+  static constexpr About about{241, 1, Layer::command, "pnl.fee", "key", 2, Speaker::person, 6};
+  IdempotencyKey key;
+  OperatorId by;
+  InvestorId investor{};  // empty: every investor
+};
+BOOST_DESCRIBE_STRUCT(ChargeFees, (), (key, by, investor))
+
+// ---- events ----
+struct FeeTermsSet {
+  static constexpr About about{242, 1, Layer::ledger, "pnl.fee", "key", all_fields, Speaker::shard, 6};
+  IdempotencyKey key;
+  OperatorId by;
+  std::vector<FeeTerms> terms;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(FeeTermsSet, (), (key, by, terms, at))
+
+// One fee of one investor, after an assessment. The investor's payable is `due` plus `accrued`, rounded down to the minimum unit.
+struct FeeBalance {
+  InvestorId investor;
+  FactKind kind = FactKind::management_fee;
+  SignalSourceId source;  // of a provider's share
+  InvestorId recipient;
+  Ratio rate;
+  Money high_water_mark{};  // zero for a management fee
+  Money accrued{};          // exact, and not charged yet. Unless it is a management fee, it falls again if equity does
+  Money due{};              // charged, and not paid yet because the investor has no free cash
+  Money charged{};          // by this assessment
+  bool operator==(const FeeBalance&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(FeeBalance, (), (investor, kind, source, recipient, rate, high_water_mark, accrued, due, charged))
+
+// flow: a deposit, a withdrawal, or capital that moved into or out of a subscription.
+enum class FeeOccasion : std::uint8_t { day_end, valuation, flow, terms, command };
+BOOST_DESCRIBE_ENUM(FeeOccasion, day_end, valuation, flow, terms, command)
+
+// Lists only the balances that changed.
+struct FeesAssessed {
+  static constexpr About about{243, 1, Layer::ledger, "pnl.fee", "sequence", all_fields, Speaker::shard, 6};
+  std::uint64_t sequence = 0;  // as in CashAttributed
+  FeeOccasion occasion = FeeOccasion::day_end;
+  IdempotencyKey key;  // of ChargeFees; otherwise empty
+  InvestorId named;    // ChargeFees::investor
+  Time effective_at;
+  bool deferred = false;         // a fee period has ended, but stale prices or a drift delay its charge
+  std::vector<FeeBalance> rows;  // ascending by investor
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(FeesAssessed, (), (sequence, occasion, key, named, effective_at, deferred, rows, at))
+
+}  // namespace tally
