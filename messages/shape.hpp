@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "messages/boxed.hpp"
 #include "messages/message.hpp"
 
 namespace tally::shape {
@@ -39,6 +40,8 @@ template <class T>
 inline constexpr bool is_optional = false;
 template <class T>
 inline constexpr bool is_optional<std::optional<T>> = true;
+template <class T>
+inline constexpr bool is_optional<Boxed<T>> = true;
 
 template <class T>
 inline constexpr bool is_pair = false;

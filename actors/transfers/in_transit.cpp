@@ -1,0 +1,41 @@
+#include "actors/transfers/in_transit.hpp"
+
+#include <algorithm>
+
+namespace tally {
+namespace {
+
+constexpr std::size_t combined_withdrawals_max = 12;  // with more, any amount up to their sum counts as explained
+
+Money sum_in_transit(const std::map<std::uint64_t, Money>& amounts) {
+  Money sum;
+  for (const auto& [number, amount] : amounts) sum += amount;
+  return sum;
+}
+
+}  // namespace
+
+void TransfersInTransit::take(const Transfer& transfer) {
+  deposits.erase(transfer.number);
+  withdrawals.erase(transfer.number);
+  if (transfer.status == TransferStatus::announced) deposits[transfer.number] = transfer.amount;
+  if (transfer.status == TransferStatus::collected || transfer.status == TransferStatus::sent)
+    withdrawals[transfer.number] = transfer.amount;
+}
+
+Money TransfersInTransit::explained(Money unbooked) const {
+  const Money announced = sum_in_transit(deposits);
+  if (withdrawals.size() > combined_withdrawals_max)
+    return std::clamp(unbooked, Money{}, announced + sum_in_transit(withdrawals));
+  std::vector<Money> sums{Money{}};
+  for (const auto& [number, amount] : withdrawals)
+    for (std::size_t i = 0, count = sums.size(); i < count; ++i) sums.push_back(sums[i] + amount);
+  Money best;
+  for (const Money sum : sums) {
+    const Money candidate = std::clamp(unbooked, sum, sum + announced);
+    if (abs(unbooked - candidate) < abs(unbooked - best)) best = candidate;
+  }
+  return best;
+}
+
+}  // namespace tally

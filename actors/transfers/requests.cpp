@@ -1,0 +1,135 @@
+// The transfers entity's decisions on other entities' events: requests for approval, and the outcome of withdrawals.
+#include <algorithm>
+#include <charconv>
+
+#include "actors/transfers/transfer_steps.hpp"
+#include "actors/wording.hpp"
+
+namespace tally {
+namespace {
+
+// Empty if the withdrawal needs no second operator.
+std::string withdrawal_approval_reason(const TransfersState& state, const Transfer& transfer) {
+  if (state.policy.control() != TransferControl::second_approval) return "";
+  const Money limit = *state.policy.approval_above;
+  if (transfer.amount > limit) return "the amount is above " + recorded_money_text(limit);
+  static const TransferHistory none;
+  const auto found = state.histories.find(transfer.investor);
+  const TransferHistory& history = found == state.histories.end() ? none : found->second;
+  Money sum = transfer.amount;
+  std::size_t count = 0;
+  for (const auto& [number, recent] : history.recent) {
+    if (transfer.requested_at - recent.at >= ns_per_day) continue;
+    sum += recent.amount;
+    ++count;
+  }
+  if (sum > limit)
+    return "the investor's requests of the last 24 hours add up to " + recorded_money_text(sum) + ", which is above " +
+           recorded_money_text(limit);
+  if (count >= Transfers::recent_max) return "the investor made too many requests in the last 24 hours";
+  const bool known_payee = transfer.payee.empty() || std::ranges::find(history.payees, transfer.payee) != history.payees.end();
+  return known_payee ? "" : "the payee is new";
+}
+
+void request_withdrawal(const TransfersState& state, const ApprovalRequested& request, TransferSteps& steps) {
+  const WithdrawFunds& withdrawal = *request.command.withdrawal;
+  const std::string content =
+      "withdrawal " + withdrawal.amount.text() + (withdrawal.immediate ? " ! " : " - ") + withdrawal.payee;
+  if (!steps.begin(withdrawal.investor, request.key, request.by, content, false) || !steps.has_room(withdrawal.investor)) return;
+  Transfer transfer = steps.create(TransferKind::withdrawal, withdrawal.investor);
+  transfer.amount = withdrawal.amount;
+  transfer.payee = withdrawal.payee;
+  transfer.command = request.command;
+  transfer.approval_reason = withdrawal_approval_reason(state, transfer);
+  steps.submit(std::move(transfer));
+}
+
+void request_change(const ApprovalRequested& request, TransferSteps& steps) {
+  const GuardedCommand& command = request.command;
+  const InvestorId investor = command.ceiling ? command.ceiling->investor : InvestorId{};
+  Transfer described;
+  described.command = command;
+  if (!steps.begin(investor, request.key, request.by, transfer_text(described)) || !steps.has_room(investor)) return;
+  const TransferKind kind = command.ceiling ? TransferKind::leverage
+                            : command.fees  ? TransferKind::fee_terms
+                                            : TransferKind::drift_assignment;
+  Transfer transfer = steps.create(kind, investor);
+  transfer.command = command;
+  transfer.approval_reason = command.ceiling ? "it raises leverage"
+                             : command.fees  ? "it raises a fee or changes its recipient"
+                                             : "it assigns money or a position";
+  steps.submit(std::move(transfer));
+}
+
+const Transfer* withdrawal_in_collection(const TransfersState& state, InvestorId investor, const IdempotencyKey& key) {
+  for (const auto& [number, transfer] : state.open)
+    if (transfer.status == TransferStatus::approved && transfer.investor == investor && transfer.key == key) return &transfer;
+  return nullptr;
+}
+
+}  // namespace
+
+void Transfers::decide(const State& state, const ApprovalRequested& request, const Moment& moment, Out<Events>& out) {
+  TransferSteps steps(state, moment, out);
+  if (request.command.withdrawal) return request_withdrawal(state, request, steps);
+  request_change(request, steps);
+}
+
+void Transfers::decide(const State& state, const ApprovedWithdrawalDenied& denied, const Moment& moment, Out<Events>& out) {
+  if (const auto found = state.open.find(denied.transfer); found != state.open.end())
+    TransferSteps(state, moment, out).close(found->second, TransferStatus::failed, denied.reason);
+}
+
+void Transfers::decide(const State& state, const PayoutHeld& held, const Moment& moment, Out<Events>& out) {
+  if (held.action != PayoutHoldAction::deny) return;
+  if (const Transfer* transfer = withdrawal_in_collection(state, held.investor, held.key))
+    TransferSteps(state, moment, out).close(*transfer, TransferStatus::failed, held.reason);
+}
+
+// A loss limit withdraws without a request. Its money is collected at once, and needs any approval before it is sent.
+void Transfers::decide(const State& state, const WithdrawalSettled& settled, const Moment& moment, Out<Events>& out) {
+  const Transfer* requested = withdrawal_in_collection(state, settled.investor, settled.key);
+  if (!requested && (!state.policy.enabled || settled.paid == Money{})) return;
+  TransferSteps steps(state, moment, out);
+  if (settled.paid == Money{}) return steps.close(*requested, TransferStatus::cancelled, "nothing was paid");
+  Transfer transfer = requested ? *requested : steps.create(TransferKind::withdrawal, settled.investor);
+  transfer.key = settled.key;
+  transfer.amount = settled.paid;
+  transfer.status = TransferStatus::collected;
+  if (!requested) transfer.approval_reason = withdrawal_approval_reason(state, transfer);
+  steps.record(transfer);
+  if (transfer.awaits_approval())
+    return steps.alert("APPROVAL_NEEDED", Severity::warning, transfer,
+                       "is collected and needs approval before it is sent: " + transfer.approval_reason);
+  steps.alert("WITHDRAWAL_COLLECTED", Severity::info, transfer, "is collected and can be sent");
+}
+
+// An investor who did not know the policy yet could not enforce it.
+void Transfers::decide(const State& state, const SubscriptionUpdated& updated, const Moment& moment, Out<Events>& out) {
+  if (state.policy.control() != TransferControl::second_approval || !state.uninformed.contains(updated.investor) ||
+      updated.terms.leverage_max <= Ratio::whole(1))
+    return;
+  GuardedCommand lowering;
+  lowering.ceiling = SetInvestorCeiling{
+      IdempotencyKey("transfer-policy:leverage"), OperatorId("transfer-policy"), updated.investor, Ratio::whole(1), {}};
+  out(CommandApproved{0, updated.investor, std::move(lowering), moment.now});
+}
+
+void Transfers::decide(const State& state, const DeadlineReached& deadline, const Moment& moment, Out<Events>& out) {
+  const std::string_view digits = std::string_view(deadline.name).substr(deadline.name.find(':') + 1);
+  std::uint64_t number = 0;
+  std::from_chars(digits.data(), digits.data() + digits.size(), number);
+  const auto found = state.open.find(number);
+  if (found == state.open.end() || found->second.status != TransferStatus::requested) return;
+  TransferSteps steps(state, moment, out);
+  steps.close(found->second, TransferStatus::expired, "no second operator approved it in time");
+  steps.alert("APPROVAL_EXPIRED", Severity::warning, found->second, "has expired without approval");
+}
+
+void Transfers::conclude(const State& state, const Moment& moment, Out<Events>& out) {
+  if (state.uninformed.empty()) return;
+  out(TransferPolicyApplied{
+      state.policies_applied + 1, state.policy, {state.uninformed.begin(), state.uninformed.end()}, moment.now});
+}
+
+}  // namespace tally

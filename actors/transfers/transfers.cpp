@@ -1,0 +1,169 @@
+// The transfers entity's decisions on operators' commands.
+#include "actors/transfers/transfers.hpp"
+
+#include <algorithm>
+
+#include "actors/investor/investor.hpp"
+#include "actors/transfers/transfer_steps.hpp"
+#include "actors/wording.hpp"
+#include "messages/shape.hpp"
+
+namespace tally {
+namespace {
+
+std::string transfer_state_text(const Transfer& transfer) {
+  return "transfer " + std::to_string(transfer.number) + " (" + transfer_text(transfer) + ") is " +
+         std::string(shape::enumerator_name(transfer.status));
+}
+
+bool accepts_amount(Money amount, Money unit, TransferSteps& steps) {
+  if (amount <= Money{})
+    steps.deny("AMOUNT_NOT_POSITIVE", "the amount must be above zero");
+  else if (amount > Investor::amount_max)
+    steps.deny("AMOUNT_TOO_LARGE", "the amount must not exceed 1,000,000,000,000,000");
+  else if (unit <= Money{} || whole_units(amount, unit).residual != Money{})
+    steps.deny("AMOUNT_NOT_WHOLE_UNITS", "the amount is not a whole number of the currency's minimum units");
+  else
+    return true;
+  return false;
+}
+
+// Without the workflow, nobody could finish the transfers that are open.
+bool accepts_policy(const TransfersState& state, const TransferPolicy& policy, TransferSteps& steps) {
+  const auto moves_money = [](const auto& open) { return open.second.kind <= TransferKind::withdrawal; };
+  if (policy.enabled || std::ranges::none_of(state.open, moves_money)) return true;
+  steps.deny("TRANSFERS_OPEN", "deposits or withdrawals are open. Confirm or cancel them first (see `tally transfer list`)");
+  return false;
+}
+
+const Transfer* known_transfer(const TransfersState& state, std::uint64_t number, InvestorId only, TransferSteps& steps) {
+  const Transfer* transfer = state.find(number);
+  if (transfer && (only.empty() || (transfer->investor == only && transfer->kind <= TransferKind::withdrawal))) return transfer;
+  steps.deny("TRANSFER_UNKNOWN", "there is no transfer " + std::to_string(number) + ". See `tally transfer list --all`");
+  return nullptr;
+}
+
+void approve_transfer(const TransfersState& state, Transfer transfer, const AdvanceTransfer& command, const Moment& moment,
+                      TransferSteps& steps) {
+  if (!transfer.is_open() || !transfer.awaits_approval())
+    return steps.deny("TRANSFER_STATE", transfer_state_text(transfer) + ", and does not wait for approval");
+  if (transfer.expires_at && moment.now >= *transfer.expires_at)
+    return steps.deny("APPROVAL_EXPIRED", "the request has expired. Request it again");
+  if (command.by == transfer.requested_by)
+    return steps.deny("SAME_OPERATOR",
+                      std::string(command.by.text()) + " made this request, so another operator must approve it");
+  if (transfer.kind == TransferKind::withdrawal && (command.amount != transfer.amount || command.payee != transfer.payee))
+    return steps.deny("APPROVAL_MISMATCH", "the approval must state the amount and payee of " + transfer_text(transfer));
+  if (transfer.command.policy && !accepts_policy(state, transfer.command.policy->policy, steps)) return;
+
+  transfer.approved_by = command.by;
+  if (transfer.status == TransferStatus::collected) return steps.record(transfer);
+  steps.release(std::move(transfer));
+}
+
+void advance_withdrawal(Transfer transfer, const AdvanceTransfer& command, TransferSteps& steps) {
+  const bool sends = command.action == TransferAction::send;
+  if (transfer.status != TransferStatus::collected && (sends || transfer.status != TransferStatus::sent))
+    return steps.deny("TRANSFER_STATE",
+                      transfer_state_text(transfer) + ". Only a collected withdrawal can be " + (sends ? "sent" : "confirmed"));
+  if (transfer.awaits_approval())
+    return steps.deny("APPROVAL_REQUIRED", "the withdrawal must be approved first: " + transfer.approval_reason);
+  if (command.amount && *command.amount != transfer.amount)
+    return steps.deny("AMOUNT_MISMATCH", "the withdrawal is for " + recorded_money_text(transfer.amount) +
+                                             ". Book a bank charge with `tally fact charge --investor`");
+  transfer.status = sends ? TransferStatus::sent : TransferStatus::confirmed;
+  steps.record(transfer);
+}
+
+// Books an announced deposit, or takes a confirmed one back.
+void advance_deposit(Transfer transfer, const AdvanceTransfer& command, const Moment& moment, TransferSteps& steps,
+                     Out<Transfers::Events>& out) {
+  const bool reverses = command.action == TransferAction::reverse;
+  if (transfer.status != (reverses ? TransferStatus::confirmed : TransferStatus::announced))
+    return steps.deny("TRANSFER_STATE",
+                      transfer_state_text(transfer) + (reverses ? ". Only a confirmed deposit can be reversed"
+                                                                : ". Only an announced deposit can be confirmed"));
+  if (reverses && command.note.empty()) return steps.deny("REASON_MISSING", "specify why the deposit is reversed");
+  if (!reverses) transfer.amount = command.amount.value_or(transfer.amount);
+  if (!accepts_amount(transfer.amount, command.minimum_unit, steps)) return;
+
+  transfer.status = reverses ? TransferStatus::reversed : TransferStatus::confirmed;
+  steps.record(transfer);
+  GuardedCommand booking;
+  const IdempotencyKey key("transfer:" + std::to_string(transfer.number) + (reverses ? ":reversal" : ""));
+  booking.deposit = DepositFunds{key, transfer.investor, reverses ? -transfer.amount : transfer.amount, command.minimum_unit};
+  out(CommandApproved{transfer.number, transfer.investor, std::move(booking), moment.now});
+  if (reverses) steps.alert("DEPOSIT_REVERSED", Severity::warning, transfer, "was reversed by " + std::string(command.by.text()));
+}
+
+}  // namespace
+
+void Transfers::decide(const State& state, const SetTransferPolicy& command, const Moment& moment, Out<Events>& out) {
+  TransferSteps steps(state, moment, out);
+  const TransferPolicy& policy = command.policy;
+  if (!steps.begin({}, command.key, command.by, policy_text(policy))) return;
+  if (policy.approval_above && (*policy.approval_above < Money{} || !policy.enabled))
+    return steps.deny("POLICY_OUT_OF_RANGE", "the approval limit must be at least zero, and needs the workflows to be enabled");
+  if (policy.approval_expiry_ms < 1'000 || policy.approval_expiry_ms > expiry_ms_max)
+    return steps.deny("POLICY_OUT_OF_RANGE", "a request must expire after one second to 30 days");
+  if (!accepts_policy(state, policy, steps)) return;
+
+  Transfer transfer = steps.create(TransferKind::policy, {});
+  transfer.command.policy = command;
+  if (state.policy.control() == TransferControl::second_approval && policy != state.policy) {
+    if (!steps.has_room({})) return;
+    transfer.approval_reason = "it changes the approval limit";
+  }
+  steps.submit(std::move(transfer));
+}
+
+void Transfers::decide(const State& state, const AnnounceDeposit& command, const Moment& moment, Out<Events>& out) {
+  TransferSteps steps(state, moment, out);
+  if (!steps.begin(command.investor, command.key, command.by, "deposit " + command.amount.text() + ' ' + command.reference))
+    return;
+  if (!state.policy.enabled)
+    return steps.deny("TRANSFERS_OFF",
+                      "transfer workflows are off. Turn them on with `tally transfer policy --on`, or book "
+                      "the deposit at once with `tally investor deposit`");
+  if (command.investor.empty()) return steps.deny("NAME_MISSING", "a deposit requires an investor");
+  if (!accepts_amount(command.amount, command.minimum_unit, steps) || !steps.has_room(command.investor)) return;
+
+  Transfer transfer = steps.create(TransferKind::deposit, command.investor);
+  transfer.amount = command.amount;
+  transfer.reference = command.reference;
+  steps.record(transfer);
+  steps.alert("DEPOSIT_ANNOUNCED", Severity::info, transfer, "is announced. Confirm it when the broker shows it");
+}
+
+void Transfers::decide(const State& state, const AdvanceTransfer& command, const Moment& moment, Out<Events>& out) {
+  TransferSteps steps(state, moment, out);
+  const std::string action(shape::enumerator_name(command.action));
+  const std::string amount = command.amount ? command.amount->text() : "-";
+  if (!steps.begin({}, command.key, command.by, action + ' ' + std::to_string(command.transfer) + ' ' + amount)) return;
+  const Transfer* known = known_transfer(state, command.transfer, {}, steps);
+  if (!known) return;
+  Transfer transfer = *known;
+  transfer.note = command.note;
+  if (command.action == TransferAction::approve) return approve_transfer(state, std::move(transfer), command, moment, steps);
+  if (transfer.kind == TransferKind::withdrawal && command.action != TransferAction::reverse)
+    return advance_withdrawal(std::move(transfer), command, steps);
+  if (transfer.kind == TransferKind::deposit && command.action != TransferAction::send)
+    return advance_deposit(std::move(transfer), command, moment, steps, out);
+  steps.deny("TRANSFER_STATE", "'" + action + "' does not apply to " + transfer_text(transfer));
+}
+
+void Transfers::decide(const State& state, const CancelTransfer& command, const Moment& moment, Out<Events>& out) {
+  TransferSteps steps(state, moment, out);
+  if (!steps.begin({}, command.key, command.by, "cancel " + std::to_string(command.transfer))) return;
+  const Transfer* transfer = known_transfer(state, command.transfer, command.investor, steps);
+  if (!transfer) return;
+  if (transfer->status > TransferStatus::requested) {
+    const bool collecting = transfer->is_open() && transfer->status == TransferStatus::approved;
+    return steps.deny("TRANSFER_STATE", transfer_state_text(*transfer) +
+                                            (collecting ? ". Use `tally investor cancel-withdrawal` while its payout waits"
+                                                        : ", and can no longer be cancelled"));
+  }
+  steps.close(*transfer, TransferStatus::cancelled, command.note);
+}
+
+}  // namespace tally

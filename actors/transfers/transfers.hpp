@@ -1,0 +1,98 @@
+// The account's list of deposits, withdrawals and changes that wait for an operator.
+//
+// Invariants
+//   off          without an enabled policy it emits nothing but denials
+//   no money     it moves none. The investor entity books deposits and withdrawals, and validates them again first
+//   two people   a request that needs approval is passed on only if another operator approves it before it expires
+//   payable      a collected withdrawal stays open until an operator has seen it at the broker
+//   a retry      (same key, same content) emits nothing, however late it comes
+#pragma once
+
+#include <map>
+#include <set>
+
+#include "actors/entity.hpp"
+#include "actors/key_fingerprints.hpp"
+
+namespace tally {
+
+struct RecentWithdrawal {
+  Money amount;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(RecentWithdrawal, (), (amount, at))
+
+struct TransferHistory {
+  std::map<std::uint64_t, RecentWithdrawal> recent;  // by transfer; older than 24 hours only until the next request
+  std::vector<std::string> payees;                   // approved ones, the newest last
+};
+BOOST_DESCRIBE_STRUCT(TransferHistory, (), (recent, payees))
+
+struct TransfersState {
+  TransferPolicy policy;
+  std::set<InvestorId> investors;
+  std::set<InvestorId> uninformed;  // have not received the policy, which is enabled
+  std::map<InvestorId, TransferHistory> histories;
+  std::map<std::uint64_t, Transfer> open;
+  std::map<std::uint64_t, Transfer> closed;  // the newest ones
+  std::uint64_t transfers = 0;
+  std::uint64_t steps = 0;
+  std::uint64_t policies_applied = 0;
+  KeyFingerprints answered;
+
+  const Transfer* find(std::uint64_t number) const;
+};
+BOOST_DESCRIBE_STRUCT(TransfersState, (),
+                      (policy, investors, uninformed, histories, open, closed, transfers, steps, policies_applied, answered))
+
+struct Transfers {
+  static constexpr EntityKind kind = EntityKind::transfers;
+  static constexpr int reducer_version = 1;
+
+  static constexpr std::size_t open_max = 20'000;
+  static constexpr std::size_t waiting_per_investor_max = 32;  // announced or requested
+  static constexpr std::size_t closed_max = 4'096;
+  static constexpr std::size_t recent_max = 256;  // of one investor; further requests need approval
+  static constexpr std::size_t payees_max = 16;
+  static constexpr std::int64_t expiry_ms_max = 30 * (ns_per_day / ns_per_ms);
+
+  using Inputs = inputs<SetTransferPolicy, AnnounceDeposit, AdvanceTransfer, CancelTransfer, ApprovalRequested,
+                        ApprovedWithdrawalDenied, PayoutHeld, WithdrawalSettled, InvestorLedgerUpdated, SubscriptionUpdated,
+                        CashAttributed, DriftResolved, DeadlineReached>;
+  using Events = events<TransferUpdated, TransferPolicyApplied, CommandApproved, DeadlineSet, CommandDenied, AlertTriggered>;
+  using State = TransfersState;
+
+  static void decide(const State&, const SetTransferPolicy&, const Moment&, Out<Events>&);
+  static void decide(const State&, const AnnounceDeposit&, const Moment&, Out<Events>&);
+  static void decide(const State&, const AdvanceTransfer&, const Moment&, Out<Events>&);
+  static void decide(const State&, const CancelTransfer&, const Moment&, Out<Events>&);
+  static void decide(const State&, const ApprovalRequested&, const Moment&, Out<Events>&);
+  static void decide(const State&, const ApprovedWithdrawalDenied&, const Moment&, Out<Events>&);
+  static void decide(const State&, const PayoutHeld&, const Moment&, Out<Events>&);
+  static void decide(const State&, const WithdrawalSettled&, const Moment&, Out<Events>&);
+  static void decide(const State&, const SubscriptionUpdated&, const Moment&, Out<Events>&);
+  static void decide(const State&, const DeadlineReached&, const Moment&, Out<Events>&);
+  static void conclude(const State&, const Moment&, Out<Events>&);  // passes the policy to new investors
+
+  static void evolve(State&, const InvestorLedgerUpdated&);
+  static void evolve(State&, const SubscriptionUpdated&);
+  static void evolve(State&, const CashAttributed&);
+  static void evolve(State&, const DriftResolved&);
+
+  static void evolve(State&, const TransferUpdated&);
+  static void evolve(State&, const TransferPolicyApplied&);
+  static void evolve(State&, const CommandApproved&) {}
+  static void evolve(State&, const DeadlineSet&) {}
+  static void evolve(State&, const CommandDenied&) {}
+  static void evolve(State&, const AlertTriggered&) {}
+
+  static State shown(State state);  // for display: without the fingerprints of old keys
+};
+
+// The key of a step. The keys that start a transfer count within its investor, all others within the account.
+std::uint64_t transfer_key_fingerprint(InvestorId scope, const IdempotencyKey& key);
+
+// "a withdrawal of 5,000.00 by ann to DE02 1203", for alerts and listings.
+std::string transfer_text(const Transfer& transfer);
+
+}  // namespace tally
