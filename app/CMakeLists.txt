@@ -9,6 +9,7 @@ tally_library(app
   "backtest/*.cpp"
   "-O1 drill/*.cpp job/job.cpp"  # job.cpp has a using-directive, so it must come last in its unit
   "-O1 job/*.cpp job/scenarios/*.cpp"
+  "-O1 notify/*.cpp"
   "*.cpp */*.cpp"
   EXCEPT tally.cpp tallyd.cpp huge_pages.cpp job/scenarios/stage.cpp job/scenarios/play.cpp)
 target_compile_definitions(tally_app PRIVATE TALLY_VERSION="${PROJECT_VERSION}")

@@ -4,6 +4,7 @@
 #include <iostream>
 
 #include "app/commands/advice_commands.hpp"
+#include "app/commands/alert_commands.hpp"
 #include "app/commands/allocate_command.hpp"
 #include "app/commands/backtest_command.hpp"
 #include "app/commands/backup_commands.hpp"
@@ -91,6 +92,12 @@ int main(int argc, char** argv) {
   add_signal_commands(app, line);
   add_subscription_commands(app, line);
   add_investor_commands(app, line);
+  add_group_commands(app, line);
+  add_transfer_commands(app, line);
+  add_fact_commands(app, line);
+  add_fee_commands(app, line);
+  add_period_commands(app, line);
+  add_alert_commands(app, line);
   add_order_commands(app, line);
   add_risk_commands(app, line);
   add_stop_commands(app, line);
@@ -128,9 +135,10 @@ int main(int argc, char** argv) {
   add_drill_commands(app, line);
   app.list_under("Getting started", {"demo", "backtest", "scenario", "statement"});
   app.list_under("Web console", {"console", "user"});
-  app.list_under("Investors and signals", {"investor", "subscription", "signal", "allocate", "scoreboard"});
+  app.list_under("Investors and signals", {"investor", "subscription", "group", "signal", "allocate", "scoreboard"});
+  app.list_under("Accounting", {"fact", "fee", "transfer", "period", "returns", "gains"});
   app.list_under("Risk and operations", {"halt", "flatten", "risk", "reconcile", "drift", "price", "order", "trace", "tree",
-                                         "entity", "time", "broker", "backup", "restore"});
+                                         "entity", "alert", "notify", "time", "broker", "backup", "restore"});
   app.list_under("Strategies and market data",
                  {"strategy", "features", "model", "play", "feed", "tape", "bars", "book", "resample", "indicators", "resolve"});
   app.list_under("Journal and reporting", {"table", "topic", "journal", "replay", "schema"});

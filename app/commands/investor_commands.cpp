@@ -1,19 +1,10 @@
-#include <boost/json.hpp>
-#include <fstream>
-#include <iostream>
-
-#include "app/commands/current_reads.hpp"
 #include "app/commands/submit.hpp"
-#include "node/views/ledger_export.hpp"
-#include "node/views/statement_text.hpp"
 
 namespace tally {
 namespace {
 
-namespace json = boost::json;
-
 struct FundsAsked {
-  std::string investor, amount, key;
+  std::string investor, amount, payee, key;
   bool immediate = false;
 };
 
@@ -31,6 +22,8 @@ void withdraw(const CommandLine& line, const FundsAsked& asked) {
   command.investor = parsed<InvestorId>(asked.investor, "INVESTOR");
   command.amount = parsed<Money>(asked.amount, "AMOUNT");
   command.immediate = asked.immediate;
+  command.by = parsed<OperatorId>(line.by, "--by");
+  command.payee = asked.payee;
   submit_and_print(line, command);
 }
 
@@ -69,44 +62,6 @@ void add_ceiling(Command group, CommandLine& line) {
   });
 }
 
-// As JSON: the whole account, or where one is named the account with that investor alone.
-void statement(const CommandLine& line, const std::string& name, bool ledger) {
-  const std::optional<InvestorId> only = parsed_if<InvestorId>(name, "INVESTOR");
-  const OpenedJournal opened = open_journal(line.where);
-  AccountStatement all = present_statement(opened, line.where);
-  if (only) {
-    std::erase_if(all.investors, [&](const InvestorStatement& i) { return i.investor != *only; });
-    if (all.investors.empty())
-      throw CommandFailed(exit_not_found, "there is no investor '" + name + "'. `tally statement` lists all investors.");
-  }
-  if (ledger) std::cout << ledger_export(*opened.journal, opened.account, only);
-  else if (line.json) print_json(state_json(all));
-  else print_statement(std::cout, all, only, on_terminal());
-  if (!all.conservation.holds)
-    throw CommandFailed(exit_differs, "conservation check failed: the books differ from the account's equity by " +
-                                          all.conservation.difference.text() +
-                                          ". Run `tally journal verify` and `tally replay` to find the cause.");
-}
-
-void add_statement(Command parent, const std::string& name, CommandLine& line) {
-  Command command = add_account_command(parent, "statement",
-                                        "Show each investor's equity, cash, positions and P&L. The command also checks that the "
-                                        "investors' books add up to the account's equity, and exits with code 6 if they do "
-                                        "not.", line);
-  struct Asked {
-    std::string investor;
-    bool ledger = false;
-  };
-  command.example(name).example(name + " ann --json");
-  const auto asked = std::make_shared<Asked>();
-  command.add_option("INVESTOR", asked->investor, "Show only this investor (default: all)");
-  command.add_flag("--ledger", asked->ledger, "Print a plain-text accounting journal for ledger or hledger");
-  command.callback([asked, current = add_current(command), &line] {
-    await_current(*current, line.where);
-    statement(line, asked->investor, asked->ledger);
-  });
-}
-
 }  // namespace
 
 void add_investor_commands(Command app, CommandLine& line) {
@@ -125,7 +80,8 @@ void add_investor_commands(Command app, CommandLine& line) {
   in.callback([paid, &line] { deposit(line, *paid); });
 
   Command out = add_account_command(group, "withdraw",
-                                    "Record a withdrawal", line);
+                                    "Record a withdrawal. With a transfer policy, it may wait for a second operator (see "
+                                    "`tally transfer`).", line);
   out.example("tally investor withdraw ann 2500")
       .example("tally investor withdraw ann 8000 --immediate");
   const auto taken = std::make_shared<FundsAsked>();
@@ -135,13 +91,17 @@ void add_investor_commands(Command app, CommandLine& line) {
                  "unit.").required();
   out.add_flag("--immediate", taken->immediate,
                "If free cash is not enough, reduce this investor's positions. The investor bears the trading costs.");
+  out.add_option("--payee", taken->payee,
+                 "Bank account to pay, if it is not the investor's usual one. With an approval limit, a new payee needs a "
+                 "second operator.");
   add_key(out, line, taken->key);
   out.callback([taken, &line] { withdraw(line, *taken); });
 
   add_cancel_withdrawal(group, line);
   add_ceiling(group, line);
-  add_statement(group, "tally investor statement", line);
-  add_statement(app, "tally statement", line);
+  add_investor_name_command(group, line);
+  add_statement_command(group, "tally investor statement", line);
+  add_statement_command(app, "tally statement", line);
 }
 
 }  // namespace tally

@@ -4,6 +4,7 @@
 #include <thread>
 
 #include "app/commands/name_and_value.hpp"
+#include "app/commands/statement_reconciliation.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
 #include "node/answers/state_after.hpp"
@@ -172,7 +173,8 @@ void add_reconciliation_commands(Command app, CommandLine& line) {
   now.example("tally reconcile");
   const auto key = std::make_shared<std::string>();
   add_key(now, line, *key);
-  now.callback([key, &line] { reconcile(line, *key); });
+  const auto statement = add_statement_reconciliation(now);
+  now.callback([key, statement, &line] { statement->requested() ? reconcile_statement(line, *statement) : reconcile(line, *key); });
 
   Command group = add_group(app, "drift",
                             "List and resolve reconciliation breaks (drift). A break is a difference between the books and the "

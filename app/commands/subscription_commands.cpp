@@ -14,7 +14,7 @@ namespace {
 namespace json = boost::json;
 
 struct TermsAsked {
-  std::string risk, leverage, loss, notional_cap, stop_required, active, loss_limit;
+  std::string risk, leverage, loss, notional_cap, stop_required, active, loss_limit, auto_convert;
 };
 
 struct SubscriptionAsked {
@@ -45,6 +45,9 @@ void add_terms(Command command, SubscriptionAsked& asked, bool adding) {
   command.add_option("--loss-limit", terms.loss_limit,
                      "Close, deactivate and withdraw the subscription if its equity falls below this amount, or none. The exit "
                      "is a market order, so a price gap can lose more.");
+  command.add_option("--auto-convert", terms.auto_convert,
+                     "For a product in a foreign currency: whether to buy the currency before each entry and sell it after the "
+                     "exit. Otherwise the subscription borrows it.").one_of({"true", "false"});
   add_entry_options(command, asked.entry);
 }
 
@@ -75,6 +78,7 @@ void add(const CommandLine& line, const SubscriptionAsked& asked) {
   command.terms = changed({}, asked.terms);
   command.loss_limit = cap(asked.terms.loss_limit, {}, "--loss-limit");
   command.entry = changed({}, asked.entry);
+  command.auto_convert = asked.terms.auto_convert == "true";
   submit_and_print(line, command);
 }
 
@@ -116,6 +120,7 @@ void change(const CommandLine& line, const SubscriptionAsked& asked) {
   command.only = fields_given(asked);
   command.terms = changed({}, asked.terms);
   command.loss_limit = cap(asked.terms.loss_limit, {}, "--loss-limit");
+  if (!asked.terms.auto_convert.empty()) command.auto_convert = asked.terms.auto_convert == "true";
   changed(state.entry, asked.entry);  // reports options that do not fit the order type
   const EntryTerms any_type{.type = OrderType::limit};
   if (const auto entry = changed(any_type, asked.entry); entry != any_type || !asked.entry.type.empty()) command.entry = entry;
@@ -191,11 +196,30 @@ void add_capital_command(Command group, const char* name, const char* what, Comm
   command.callback([asked, &line] { move_capital<Move>(line, *asked); });
 }
 
+void add_convert_command(Command group, CommandLine& line) {
+  Command command = add_account_command(group, "convert",
+                                        "Buy or sell the currency of a subscription's product. This is a market order in the "
+                                        "currency pair, in whole lots, and it is netted like any other order.", line);
+  command.example("tally subscription convert ann-spy 15000").example("tally subscription convert ann-spy");
+  const auto asked = std::make_shared<CapitalAsked>();
+  command.add_option("NAME", asked->subscription, "Subscription name").required();
+  command.add_option("AMOUNT", asked->amount,
+                     "Amount of the foreign currency to buy. A negative amount sells (default: bring the foreign balance to zero).");
+  add_key(command, line, asked->key);
+  command.callback([asked, &line] {
+    const auto node = open_account(line.where);
+    const auto subscription = parsed<SubscriptionId>(asked->subscription, "NAME");
+    const InvestorId investor = ShardReading(*node->journal(), node->account()).state<Subscription>(subscription.symbol()).investor;
+    if (investor.empty()) throw unknown_subscription(asked->subscription);
+    submit_and_print(line, *node, ConvertCash{key_or_fresh(asked->key), investor, subscription, parsed_if<Money>(asked->amount, "AMOUNT")});
+  });
+}
+
 }  // namespace
 
 void add_subscription_commands(Command app, CommandLine& line) {
   Command group = add_group(app, "subscription",
-                            "Manage subscriptions. Manage subscriptions. In a subscription, one investor follows one signal "
+                            "Manage subscriptions. In a subscription, one investor follows one signal "
                                 "source on one product, with separate capital.");
   group.example("tally subscription list");
   Command add_one = add_account_command(group, "add", "Let an investor follow the trading signals of one strategy or signal "
@@ -226,6 +250,7 @@ void add_subscription_commands(Command app, CommandLine& line) {
 
   add_capital_command<AllotCapital>(group, "allot", "Move free cash from the investor into a subscription", line);
   add_capital_command<ReleaseCapital>(group, "release", "Move free cash from a subscription back to the investor", line);
+  add_convert_command(group, line);
   add_account_command(group, "list", "List subscriptions with their positions, cash and settings", line)
       .example("tally subscription list")
       .callback([&line] { list_subscriptions(line); });

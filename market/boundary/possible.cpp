@@ -38,7 +38,7 @@ bool beyond(Money amount) { return amount > amount_max || amount < -amount_max; 
 
 bool beyond(Price price, Quantity quantity, ProductId product, const Context& context) {
   const ProductDefined* const known = context.find(product);
-  return beyond_measure([&] { return notional(price, quantity, known ? known->multiplier : 1); });
+  return beyond_measure([&] { return notional(price, quantity, known ? multiplier_of(*known) : Multiplier(1)); });
 }
 
 // Whether what the account holds would be worth too much. At a price not far from the last one it is worth about what it was.

@@ -7,6 +7,8 @@
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/programs.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
+#include "actors/subscription/subscription.hpp"
+#include "actors/transfers/transfers.hpp"
 #include "messages/catalog.hpp"
 #include "messages/formats.hpp"
 #include "node/core/command_intake.hpp"
@@ -14,6 +16,8 @@
 #include "node/core/fresh_key.hpp"
 #include "node/account/profile_guard.hpp"
 #include "node/account/complete_command.hpp"
+#include "node/account/fact_holders.hpp"
+#include "node/account/profile_commands.hpp"
 #include "node/account/recorded_fill.hpp"
 #include "node/storage/shard_configuration.hpp"
 #include "node/strategies/left_behind.hpp"
@@ -64,6 +68,13 @@ std::string left_by(const CorrectFill& correction, ShardReading account, Symbol 
          "For the difference, see tally drift list and docs/operations.md#position-drift";
 }
 
+std::vector<ProductId> products_named_in(const Message& command) {
+  if (const auto* add = std::get_if<AddSubscription>(&command)) return {add->product};
+  if (const auto* group = std::get_if<AddGroup>(&command)) return group->products;
+  if (const auto* group = std::get_if<ChangeGroup>(&command)) return group->products;
+  return {};
+}
+
 Node::Done with_note(Node::Done done, std::string note) {
   if (note.empty()) return done;
   return [done = std::move(done), note = std::move(note)](Outcome outcome) {
@@ -106,6 +117,7 @@ void AccountNode::start_shards(const ActingRight& right, const StartingPoint& ac
   wanted.push_back(std::move(limits));
   auto budgets = budgets_command(profile_, fresh_key(), OperatorId(profile_producer));
   if (budgets && (can_say(*budgets) || !changes_nothing_at_first(*budgets))) wanted.push_back(std::move(*budgets));
+  for (Message& command : accounting_commands(profile_, account_point)) wanted.push_back(std::move(command));
   for (const Message& message : wanted)
     if (!can_say(message))
       throw ProfileError("the profile uses a setting that some cluster nodes do not support yet (" +
@@ -115,6 +127,9 @@ void AccountNode::start_shards(const ActingRight& right, const StartingPoint& ac
   if (!venue_is_remote())
     if (const std::string why = venue_guard_->objection(embedded_venue_traits); !why.empty()) throw ProfileError(why);
 
+  outlook_ = account_point.outlook;
+  if (outlook_.charges_fees) market_.expect_fees();
+  for (const ProductDefined& product : profile_.products) market_.define(product);
   for (const auto& [product, mark] : account_point.marks) market_.set(mark);
   for (const auto& [product, top] : account_point.tops) market_.set(top);
   time_->set(account_point.at);
@@ -141,12 +156,7 @@ void AccountNode::start_shards(const ActingRight& right, const StartingPoint& ac
   options.program = &account_program();
   sources_.know(account_point.sources);
   investors_.know(account_point.investors);
-  options.told = [this](const Entry& entry) {
-    sources_.take(entry);
-    investors_.take(entry);
-    denials_.take(entry);
-    venue_guard_->take(entry);
-  };
+  options.told = [this](const Entry& entry) { take_committed(entry); };
   options.standby = right.standby;
   options.external_venue = venue_is_remote();
   node_->start_shard(options);
@@ -164,6 +174,17 @@ void AccountNode::start_shards(const ActingRight& right, const StartingPoint& ac
   configure_shard(*node_, *journal_, account(), account_point, std::move(wanted));
   tell_marks(market_.marks());   // what prices did while no node ran
   node_->settle();
+}
+
+void AccountNode::take_committed(const Entry& entry) {
+  sources_.take(entry);
+  investors_.take(entry);
+  denials_.take(entry);
+  venue_guard_->take(entry);
+  std::lock_guard lock(outlook_mutex_);
+  const bool charged_fees = outlook_.charges_fees;
+  for (const Event& event : entry.events) outlook_.take(event.body);
+  if (outlook_.charges_fees && !charged_fees) market_.expect_fees();
 }
 
 void AccountNode::start_venue_shard(ShardOptions options) {
@@ -257,28 +278,43 @@ std::string AccountNode::refusal_of(const Message& command) const {
   if (!can_say(command)) return "NOT_YET: some cluster nodes do not support this command. Upgrade all nodes first";
   if (const std::string field = too_long_text_in(command); !field.empty())
     return "TEXT_TOO_LONG: " + field + " is longer than " + std::to_string(command_text_max) + " bytes";
-  const auto* add = std::get_if<AddSubscription>(&command);
-  if (!add) return "";
-  std::string known;
-  for (const ProductDefined& product : profile_.products) {
-    if (product.product == add->product) return "";
-    if (known.size() < products_listed_bytes) known += (known.empty() ? "" : ", ") + std::string(product.product.text());
+  for (const ProductId named : products_named_in(command)) {
+    if (std::ranges::find(profile_.products, named, &ProductDefined::product) != profile_.products.end()) continue;
+    std::string known;
+    for (const ProductDefined& product : profile_.products)
+      if (known.size() < products_listed_bytes) known += (known.empty() ? "" : ", ") + std::string(product.product.text());
+    return "PRODUCT_UNKNOWN: this account has no product '" + std::string(named.text()) + "'. Its products are " + known;
   }
-  return "PRODUCT_UNKNOWN: this account has no product '" + std::string(add->product.text()) + "'. Its products are " + known;
+  return "";
+}
+
+// Checks a withdrawal, and the approval of one. The approval is also told whose prices it needs.
+std::string AccountNode::refusal_of_withdrawal(Message& command) const {
+  Boxed<WithdrawFunds> withdrawal;
+  if (const auto* requested = std::get_if<WithdrawFunds>(&command)) withdrawal = *requested;
+  if (auto* step = std::get_if<AdvanceTransfer>(&command)) {
+    ShardReading reading(*journal_, account());
+    const Transfer* transfer = reading.state<Transfers>(account()).find(step->transfer);
+    if (transfer && transfer->status == TransferStatus::requested) withdrawal = transfer->command.withdrawal;
+    step->prices_for = withdrawal ? withdrawal->investor : InvestorId{};
+  }
+  if (!withdrawal) return "";
+  const std::string why = venue_guard_->withdrawal_refusal();
+  return why.empty() ? worth_in_doubt(*journal_, account(), *withdrawal, link_->tells_prices()) : why;
 }
 
 void AccountNode::command(Message message, const std::string& producer, Node::Done done) {
   const auto refuse_with = [&](std::string why) { done(Outcome{false, std::move(why), 0, {}}); };
   write_minimum_unit(message, profile_.account.minimum_unit);
+  if (auto* withdrawal = std::get_if<WithdrawFunds>(&message)) {
+    std::lock_guard lock(outlook_mutex_);
+    if (!outlook_.tracks_transfers) withdrawal->by = {};  // keeps the version that older nodes read
+  }
   fit_to_format(message);
   if (std::string why = refusal_of(message); !why.empty()) return refuse_with(std::move(why));
   if (std::string why = refusal_of_contract_change(message, *journal_, account()); !why.empty())
     return refuse_with(std::move(why));
-  if (const auto* withdrawal = std::get_if<WithdrawFunds>(&message)) {
-    std::string why = venue_guard_->withdrawal_refusal();
-    if (why.empty()) why = worth_in_doubt(*journal_, account(), *withdrawal, link_->tells_prices());
-    if (!why.empty()) return refuse_with(std::move(why));
-  }
+  if (std::string why = refusal_of_withdrawal(message); !why.empty()) return refuse_with(std::move(why));
   if (auto* correction = std::get_if<CorrectFill>(&message)) {
     if (!complete_correction(*correction, *journal_, account()))
       return refuse_with("FILL_UNKNOWN: the account has no such fill. See tally table exec_report_history");
@@ -287,6 +323,13 @@ void AccountNode::command(Message message, const std::string& producer, Node::Do
   if (const auto why = boundary::refusal(message, ground())) return done(refused_with(why->rule.text(), why->text()));
   for (std::string& doubt : doubts_about(message, sources_, investors_)) done = with_note(std::move(done), std::move(doubt));
   complete_command(message, *journal_, account(), profile_.products, subscription_names_);
+  if (auto* fact = std::get_if<BookFact>(&message)) {
+    fact->from_broker = false;
+    complete_fact(*fact, *journal_, account(), time_->now());
+  }
+  if (auto* conversion = std::get_if<ConvertCash>(&message))
+    conversion->rate =
+        market_.rate(ShardReading(*journal_, account()).state<Subscription>(conversion->subscription.symbol()).product);
   fit_to_format(message);
   std::vector<Message> messages;
   messages.push_back(std::move(message));
@@ -340,6 +383,12 @@ bool AccountNode::admit(Message& said) {
   for (const boundary::Refusal& refusal : judged.refused) refuse(refusal);
   if (!judged.goes_on && refusals_.may_ask(wall_clock()))
     node_->submit(account(), {RequestReconciliation{fresh_key(), "impossible report"}}, name_);
+  if (const auto* reported = judged.goes_on ? std::get_if<FactReported>(&said) : nullptr) {
+    BookFact command{IdempotencyKey(reported->id.text()), venue_as_operator, reported->fact, {}, true};
+    complete_fact(command, *journal_, account(), time_->now());
+    said = std::move(command);
+    return can_say(said);  // otherwise the next reconciliation finds the difference
+  }
   const auto* revision = judged.goes_on ? std::get_if<TradeRevisionReported>(&said) : nullptr;
   if (!revision) return judged.goes_on;
   auto correction = correction_of(*revision, *journal_, account());
@@ -392,6 +441,7 @@ void AccountNode::see(std::span<const MarkCaptured> marks, std::span<const MidPr
 
 // Entities that wait for a price are told in the order in which prices come.
 void AccountNode::tell_marks(std::vector<MarkCaptured> marks) {
+  market_.attach_rates(marks);
   if (!marks.empty()) node_->see_prices(account(), std::move(marks));
 }
 
@@ -404,13 +454,38 @@ void AccountNode::show(std::span<const BarObserved> bars, const std::string& sou
     if (why && done) done(refused_with(why->rule.text(), why->text()));
     if (!why) possible.push_back(bar);
   }
-  see(possible, source);
+  // A split before the bars must cancel open orders before they trade, and a later one must wait for the bars' fills.
+  while (const auto due = possible.empty() ? std::nullopt : deadline_by(EntityKind::treasury, possible.front().opened_at))
+    advance_to(*due);
+  const auto waiting = possible.empty() ? std::nullopt : deadline_by(EntityKind::treasury, possible.front().closed_at);
+  if (waiting) advance_to(*waiting + -1);
+  else see(possible, source);
   const auto taped = [tape = tape_, done = std::move(done)](const Outcome& outcome) {
     tape->more();
     if (done) done(outcome);
   };
   for (const BarObserved& bar : possible) node_->submit(venue(), {bar}, source, taped);
+  if (waiting) {
+    node_->settle();
+    see(possible, source);
+  }
   node_->clock_moved();
+}
+
+void AccountNode::advance_to(Time time) {
+  settle();
+  time_->set(time);
+  node_->see_prices(account(), {});  // unlike clock_moved(), settle() waits for this and the deadlines before it
+  settle();
+}
+
+std::optional<Time> AccountNode::deadline_by(EntityKind kind, Time time) {
+  if (time_->mode() == TimeAuthority::Mode::live) return std::nullopt;
+  std::lock_guard lock(outlook_mutex_);
+  const std::set<Time>* deadlines = outlook_.deadlines_of(kind);
+  if (!deadlines || deadlines->empty()) return std::nullopt;
+  const auto next = deadlines->upper_bound(time_->now());
+  return next != deadlines->end() && *next <= time ? std::optional(*next) : std::nullopt;
 }
 
 bool AccountNode::judged_up_to(Offset number) const {
@@ -428,7 +503,7 @@ std::optional<Money> AccountNode::worth_of(const OrderCommanded& order) const {
   const auto mark = market_.mark(order.batch.product);
   if (!mark) return std::nullopt;
   for (const ProductDefined& known : profile_.products)
-    if (known.product == order.batch.product) return abs(notional(mark->price, order.quantity, known.multiplier));
+    if (known.product == order.batch.product) return abs(notional(mark->price, order.quantity, multiplier_of(known)));
   return std::nullopt;
 }
 

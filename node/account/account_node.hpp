@@ -14,9 +14,11 @@
 
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <span>
 
 #include "node/account/denial_log.hpp"
+#include "node/storage/accounting_outlook.hpp"
 #include "node/storage/heard_sources.hpp"
 #include "node/storage/known_investors.hpp"
 #include "node/core/market_view.hpp"
@@ -65,7 +67,8 @@ class AccountNode {
   // time it is; then the venue trades on them, and deadlines that are due are taken. Returns when they are handed in, not when
   // they are digested; `done` is called for each bar, from an actor's thread, once its entry is durable or refused. One that
   // cannot be (market/boundary/possible.hpp) is refused at once, and on record; the others go on. Throws std::logic_error where the
-  // venue is remote: it is shown bars itself, and passes them on.
+  // venue is remote: it is shown bars itself, and passes them on. If a fact or a day end is due by the bars' close, it waits until
+  // everything before that deadline is done.
   void show(std::span<const BarObserved> bars, const std::string& source, Node::Done done = nullptr);
   // What the boundary refused on its way here is on record.
   void refuse(const boundary::Refusal& refusal);
@@ -75,6 +78,11 @@ class AccountNode {
 
   // Returns when what was handed in so far is done, what strategies say of it included.
   void settle();
+
+  // On a clock of bars: the next deadline of the treasury or of an investor, if it is not later than `time`.
+  std::optional<Time> deadline_by(EntityKind kind, Time time);
+  // Moves a clock of bars to `time`, and waits for the deadlines that are due and for everything that they lead to.
+  void advance_to(Time time);
 
   Node& node() { return *node_; }
   const MarketView& market() const { return market_; }
@@ -105,6 +113,8 @@ class AccountNode {
   bool can_say(const Message& message) const;
   void fit_to_format(Message& message) const;
   std::string refusal_of(const Message& command) const;
+  std::string refusal_of_withdrawal(Message& command) const;
+  void take_committed(const Entry& entry);
   void see(std::span<const BarObserved> bars, const std::string& source);
   void tell_marks(std::vector<MarkCaptured> marks);
   boundary::Context ground() const;
@@ -126,6 +136,8 @@ class AccountNode {
   DenialLog denials_;  // of the account's committed entries, from its shard's thread
   RefusalLog refusals_;
   SubscriptionNames subscription_names_;
+  std::mutex outlook_mutex_;
+  AccountingOutlook outlook_;
   std::unique_ptr<VenueGuard> venue_guard_;
   std::shared_ptr<BarTape> tape_;
   std::unique_ptr<VenuePort> link_;

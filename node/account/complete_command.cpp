@@ -8,10 +8,25 @@
 #include "node/storage/shard_reading.hpp"
 
 namespace tally {
+namespace {
+
+template <class GroupCommand>
+void complete_group(GroupCommand& command, const Journal& journal, Symbol account, SubscriptionNames& names) {
+  std::vector<SubscriptionId> members;
+  try {
+    for (const ProductId product : command.products) members.push_back(member_of_group(command.group, product));
+  } catch (const NameError&) {  // the investor entity denies a name that is too long
+  }
+  command.name_taken = names.is_taken(journal, account, command.investor, members);
+}
+
+}  // namespace
 
 void complete_command(Message& command, const Journal& journal, Symbol account, std::span<const ProductDefined> products,
                       SubscriptionNames& names) {
   if (auto* add = std::get_if<AddSubscription>(&command)) add->name_taken = names.is_taken(journal, account, *add);
+  if (auto* group = std::get_if<AddGroup>(&command)) complete_group(*group, journal, account, names);
+  if (auto* group = std::get_if<ChangeGroup>(&command)) complete_group(*group, journal, account, names);
   if (auto* flatten = std::get_if<FlattenPositions>(&command)) {
     ShardReading reading(journal, account);
     const RiskState& risk = reading.state<RiskAuthority>(account);

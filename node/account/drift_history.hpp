@@ -1,7 +1,5 @@
-// The facts that make up an open drift, each with the subscriptions that held the product at its effective time.
-//
-// A fill counts by the venue's timestamp and an internal cross by its recorded time. If that time equals the fact's, the order in
-// the journal decides. A busted fill never counts.
+// The facts that make up an open drift, each with the subscriptions that held the product at its effective time
+// (position_trail.hpp).
 #pragma once
 
 #include "node/account/pro_rata.hpp"

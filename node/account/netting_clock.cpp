@@ -34,13 +34,13 @@ void end_netting_windows(AccountNode& node, Time next_close) {
   std::int64_t longest_ns = 0;
   for (const ProductDefined& product : node.profile().products)
     longest_ns = std::max(longest_ns, product.netting_window_ms * ns_per_ms);
-  if (longest_ns == 0) return;
   for (;;) {
-    const std::optional<Time> end = next_window_end(node.journal(), node.account(), node.time().now(), longest_ns);
+    std::optional<Time> end = node.deadline_by(EntityKind::investor, next_close);
+    if (longest_ns > 0)
+      if (const auto window = next_window_end(node.journal(), node.account(), node.time().now(), longest_ns))
+        end = std::min(end.value_or(*window), *window);
     if (!end || *end >= next_close) return;
-    node.time().set(*end);
-    node.node().see_prices(node.account(), {});  // unlike clock_moved(), settle() waits for this and the deadlines before it
-    node.settle();
+    node.advance_to(*end);
   }
 }
 

@@ -10,7 +10,8 @@ namespace tally {
 
 class AccountNode;
 
-// Moves the node's clock to the end of each netting window that ends before `next_close`, and waits for the resulting orders.
+// Moves the node's clock to the end of each netting window, and each window of a group, that ends before `next_close`, and
+// waits for the resulting orders.
 // Call it before showing the bars that close then. It does nothing on a live clock.
 void end_netting_windows(AccountNode& node, Time next_close);
 

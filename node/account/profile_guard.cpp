@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <optional>
+#include <tuple>
 
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
@@ -30,12 +31,21 @@ std::optional<Change> change_of(const ProductDefined& before, const ProductDefin
   if (!after)
     return Change{"omits " + name, is_held,
                   "Nothing could close that position. Restore the product, close the position, then remove the product"};
-  if (after->multiplier != before.multiplier)
+  if (multiplier_of(*after) != multiplier_of(before))
     return Change{
-        "sets a multiplier of " + std::to_string(after->multiplier) + " for " + name + " (previously " +
-            std::to_string(before.multiplier) + ")",
+        "sets a multiplier of " + multiplier_of(*after).text() + " for " + name + " (previously " + multiplier_of(before).text() +
+            ")",
         is_held,
         "That position was priced with the old multiplier. Start with the old value, close the position, then change it"};
+  if (after->currency != before.currency || after->base_currency != before.base_currency)
+    return Change{"changes the currency of " + name, [](Quantity) { return true; },
+                  "A subscription keeps its currency for life. Restore the old value, and add a product with another name"};
+  const auto option_terms = [](const std::optional<ContractTerms>& terms) {
+    return std::tuple(terms->kind, terms->strike, terms->underlying);
+  };
+  if (before.contract && (!after->contract || option_terms(after->contract) != option_terms(before.contract)))
+    return Change{"changes the contract terms of " + name, is_held,
+                  "That position is in the old contract. Restore the old terms, and add a product with another name"};
   if (rest_of(before.lot, after->lot) == Quantity{}) return std::nullopt;  // finer
   return Change{
       "sets a lot size of " + after->lot.text() + " for " + name + " (previously " + before.lot.text() + ")",

@@ -10,7 +10,8 @@ namespace tally {
 
 // Throws ProfileError if `wanted`, the profile's complete account configuration,
 //   - changes the currency after a deposit,
-//   - removes a product, or changes its multiplier, while it has a position or an open order, or
+//   - removes a product, or changes its multiplier or contract terms, while it has a position or an open order,
+//   - changes the currency of a product that has a subscription, or
 //   - changes a lot size so that a position or an open order would leave a remainder that no order can close.
 void refuse_change_of_what_is_held(const Journal& journal, Symbol account, const StartingPoint& point,
                                    const std::vector<Message>& wanted);

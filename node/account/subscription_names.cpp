@@ -1,10 +1,13 @@
 #include "node/account/subscription_names.hpp"
 
+#include <algorithm>
+
 #include "node/storage/cached_fold.hpp"
 
 namespace tally {
 
-bool SubscriptionNames::is_taken(const Journal& journal, Symbol account, const AddSubscription& add) {
+bool SubscriptionNames::is_taken(const Journal& journal, Symbol account, InvestorId investor,
+                                 std::span<const SubscriptionId> names) {
   const auto fold = [](Owners& owners, const Entry& entry) {
     owners.through = entry.offset;
     for (const Event& event : entry.events)
@@ -15,8 +18,10 @@ bool SubscriptionNames::is_taken(const Journal& journal, Symbol account, const A
   if (owners_.through == 0) owners_ = folded<Owners>(journal, account, "subscription_names/1", fold);
   for_each_entry(journal, account, owners_.through + 1, journal.committed(account),
                  [&](const Entry& entry) { fold(owners_, entry); });
-  const auto owner = owners_.investors.find(add.subscription);
-  return owner != owners_.investors.end() && owner->second != add.investor;
+  return std::ranges::any_of(names, [&](SubscriptionId name) {
+    const auto owner = owners_.investors.find(name);
+    return owner != owners_.investors.end() && owner->second != investor;
+  });
 }
 
 }  // namespace tally

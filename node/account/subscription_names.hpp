@@ -4,6 +4,7 @@
 
 #include <map>
 #include <mutex>
+#include <span>
 
 #include "persistence/journal.hpp"
 
@@ -11,8 +12,11 @@ namespace tally {
 
 class SubscriptionNames {
  public:
-  // Whether another investor has the name, as of the committed entries. Reads the entries since the last call.
-  bool is_taken(const Journal& journal, Symbol account, const AddSubscription& add);
+  // Whether another investor has one of the names, as of the committed entries. Reads the entries since the last call.
+  bool is_taken(const Journal& journal, Symbol account, InvestorId investor, std::span<const SubscriptionId> names);
+  bool is_taken(const Journal& journal, Symbol account, const AddSubscription& add) {
+    return is_taken(journal, account, add.investor, {&add.subscription, 1});
+  }
 
  private:
   struct Owners {

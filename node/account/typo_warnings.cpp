@@ -8,6 +8,11 @@ std::vector<std::string> doubts_about(const Message& command, const HeardSources
     doubts.push_back(sources.doubt(add->source));
     doubts.push_back(investors.doubt(add->investor));
   }
+  if (const auto* group = std::get_if<AddGroup>(&command)) {
+    doubts.push_back(sources.doubt(group->source));
+    doubts.push_back(investors.doubt(group->investor));
+  }
+  if (const auto* deposit = std::get_if<AnnounceDeposit>(&command)) doubts.push_back(investors.doubt(deposit->investor));
   if (const auto* budgets = std::get_if<ChangeBudgets>(&command))
     for (const BudgetChange& budget : budgets->budgets)
       if (budget.weight) doubts.push_back(sources.doubt(budget.source));

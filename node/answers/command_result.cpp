@@ -54,6 +54,8 @@ void add_what_followed(std::vector<EntryPtr>& answer, const Journal& journal, Sy
   const auto other = [&](const Event& event) {
     const auto* cancelled = std::get_if<WithdrawalCancelled>(&event.body);
     if (cancelled && cancelled->withdrawal == key && cancelled->investor == whose_money(message)) return false;
+    const auto* updated = std::get_if<TransferUpdated>(&event.body);
+    if (updated && updated->transfer.key == key && updated->investor == whose_money(message)) return false;
     return event.stream.kind == EntityKind::none || key_of(event.body) != key ||
            row_of(event.body).about.key != row_of(message).about.key || fact(event.body) != fact(message);
   };
@@ -109,7 +111,9 @@ std::vector<EntryPtr> first_answer(const Journal& journal, Symbol account, const
       };
       if (cascade.size() > 1 && !any_event(cascade, stopped_over_it)) {
         forget_who_went_on(cascade, journal, account, before);
-        if ((any_event(cascade, is_a<WithdrawalRequested>) || any_event(cascade, is_a<PayoutRequested>)) &&
+        if (cascade.size() == 2 && any_event(cascade, is_a<ApprovalRequested>)) continue;  // a retry of the request
+        if ((any_event(cascade, is_a<WithdrawalRequested>) || any_event(cascade, is_a<PayoutRequested>) ||
+             any_event(cascade, is_a<ApprovalRequested>)) &&
             !any_event(cascade, is_a<WithdrawalSettled>))
           add_what_followed(cascade, journal, account, message, before);
         return cascade;
@@ -134,7 +138,9 @@ std::vector<Waiting> waits_in(const CommandAnswer& answer) {
 
 CommandResult submit_once(NodeAccess& node, const Message& message, const std::string& producer) {
   CommandResult result{node.submit(message, producer)};
-  if (result.answer.cascade.size() > 1 || !result.answer.waits.empty()) return result;
+  const std::vector<EntryPtr>& cascade = result.answer.cascade;
+  const bool repeats_request = cascade.size() == 2 && any_event(cascade, is_a<ApprovalRequested>);
+  if ((cascade.size() > 1 && !repeats_request) || !result.answer.waits.empty()) return result;
   std::vector<EntryPtr> first;
   try {
     first = first_answer(*node.journal(), node.account(), message, result.answer.cascade.front()->offset);
@@ -188,6 +194,7 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
   std::map<InvestorId, PayoutHeld> waiting_payouts;
   std::set<IdempotencyKey> cancelled;
   std::map<InvestorId, Money> held_back;
+  const char* const paid = any_event(answer.cascade, is_a<TransferUpdated>) ? "collected " : "paid ";
   const auto whose = [&](const auto& withdrawal) {  // empty where the command itself asked for it
     for (const Event& event : answer.cascade.front()->events)
       if (const auto* asked = std::get_if<WithdrawFunds>(&event.body); asked && asked->key == withdrawal.key)
@@ -219,7 +226,7 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
       const char* cause =
           held_back[settled->investor] > Money{} ? " is held back or could not be released" : " could not be released";
       const Money missing = settled->asked - settled->paid;
-      remarks.push_back(whose(*settled) + "paid " + money_for_people(settled->paid) +
+      remarks.push_back(whose(*settled) + paid + money_for_people(settled->paid) +
                         (missing == Money{} ? ""
                                             : " of " + money_for_people(settled->asked) + " requested. The remaining " +
                                                   money_for_people(missing) + cause));
@@ -253,6 +260,12 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
 void require_booked(const CommandAnswer& answer, const Message& message) {
   if (const auto denied = denial_in(answer.cascade, key_of(message)))
     throw Denied("denied " + std::string(denied->rule.text()) + ": " + denied->reason);
+  for (const EntryPtr& entry : answer.cascade)
+    for (const Event& event : entry->events)
+      if (const auto* denied = std::get_if<CommandDenied>(&event.body);
+          denied && std::holds_alternative<AdvanceTransfer>(message))
+        throw Denied("the request was approved, but is no longer valid. It was denied " + std::string(denied->rule.text()) +
+                     ": " + denied->reason);
   for (const Waiting& waiting : waits_in(answer))
     if (waiting.entry == answer.cascade.front()->offset)
       throw Failure("WAITS: the command is recorded but not booked, because " + text_of(waiting.entity) +

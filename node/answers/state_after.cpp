@@ -5,6 +5,7 @@
 #include "actors/risk_authority/scopes.hpp"
 #include "messages/money_text.hpp"
 #include "messages/shape.hpp"
+#include "node/answers/accounting_answers.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/risk_text.hpp"
 #include "node/views/statement.hpp"
@@ -26,6 +27,7 @@ std::string terms_of(const SubscriptionUpdated& now) {
   if (now.terms.loss_max) text += ", risk amount for sizing capped at " + money_for_people(*now.terms.loss_max);
   if (now.terms.notional_max) text += ", maximum notional " + money_for_people(*now.terms.notional_max);
   if (now.loss_limit) text += ", loss limit at an equity of " + money_for_people(now.loss_limit->level);
+  if (now.auto_convert) text += ", converting currency before each entry and after each exit";
   return text + (now.terms.active ? "" : " (inactive: opens no new positions)");
 }
 
@@ -53,7 +55,11 @@ std::string limits_of(const LimitsChanged& now, bool budgets) {
 struct Sentence {
   const Message& asked;
 
-  std::string operator()(const SubscriptionUpdated& now) const { return terms_of(now); }
+  std::string operator()(const SubscriptionUpdated& now) const {
+    const bool of_group = std::holds_alternative<AddGroup>(asked) || std::holds_alternative<ChangeGroup>(asked);
+    return of_group || std::holds_alternative<BookFact>(asked) ? "" : terms_of(now);
+  }
+  std::string operator()(const AlertAcknowledged&) const { return "The alerts are acknowledged"; }
   std::string operator()(const InvestorCeilingSet& set) const {
     std::string text = name(set.investor) + " may choose at most";
     if (set.leverage_max) text += " leverage " + set.leverage_max->text() + (set.risk_fraction ? " and" : "");
@@ -68,6 +74,9 @@ struct Sentence {
   std::string operator()(const SignalReceived& heard) const { return signal_of(heard); }
   std::string operator()(const LimitsChanged& now) const { return limits_of(now, std::holds_alternative<ChangeBudgets>(asked)); }
   std::string operator()(const IntentCreated& wish) const {
+    if (wish.reason == IntentReason::conversion)
+      return name(wish.intent.subscription) + (wish.close > Quantity{} ? " buys " : " sells ") + abs(wish.close).text() + ' ' +
+             name(wish.product);
     return name(wish.intent.subscription) + " has a target position of " + wish.target.text() + ' ' + name(wish.product);
   }
   std::string operator()(const OrderCommanded& order) const {
@@ -157,12 +166,20 @@ std::vector<std::string> said_by(const Message& message, const CommandAnswer& an
     lines.resize(lines_max);
     lines.push_back("and " + std::to_string(more) + " more (use --json to see all)");
   }
+  const Lines accounting = accounting_lines(message, answer);
+  lines.insert(lines.begin(), accounting.begin(), accounting.end());
   return lines;
 }
 
 std::vector<std::string> state_after(const Message& message, const CommandAnswer& answer, NodeAccess& node) {
   Lines lines = said_by(message, answer);
-  if (const auto investor = whose_money(message))
+  std::optional<InvestorId> investor = whose_money(message);
+  for (const EntryPtr& entry : answer.cascade)
+    for (const Event& event : entry->events)
+      if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event.body);
+          moved && std::holds_alternative<AdvanceTransfer>(message))
+        investor = moved->investor;
+  if (investor)
     for (std::string& line : money_of(*investor, answer, node)) lines.push_back(std::move(line));
   return lines;
 }

@@ -4,6 +4,7 @@
 
 #include "files/yaml_document.hpp"
 #include "node/control/line_socket.hpp"
+#include "node/config/read_accounting.hpp"
 
 namespace tally {
 namespace {
@@ -14,14 +15,14 @@ BrokerProduct read_product(YamlSection section) {
   product.symbol = section.value<std::string>("symbol");
   product.defined.lot = section.value<Quantity>("lot");
   product.defined.tick = section.value<Price>("tick");
-  product.defined.multiplier = section.value<std::int64_t>("multiplier");
+  section.value<std::string>("multiplier");  // required
+  read_multiplier(section, product.defined);
   if (section.has("negativePrices")) product.defined.negative_prices = section.value<bool>("negativePrices");
   section.finish();
   if (product.defined.product.empty()) section.refuse("product", "must not be empty");
   if (product.symbol.empty()) section.refuse("symbol", "must not be empty");
   if (product.defined.lot <= Quantity{}) section.refuse("lot", "must be greater than zero");
   if (product.defined.tick <= Price{}) section.refuse("tick", "must be greater than zero");
-  if (product.defined.multiplier < 1) section.refuse("multiplier", "must be at least 1");
   return product;
 }
 

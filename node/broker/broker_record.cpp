@@ -157,6 +157,7 @@ bool BrokerRecord::is_news(const Message& report) const {
   if (const auto* trade = std::get_if<TradeReported>(&report)) return is_new_trade(trade->trade);
   if (const auto* revision = std::get_if<TradeRevisionReported>(&report)) return !revisions_.contains(revision->revision);
   if (const auto* fact = std::get_if<VenueFactReported>(&report)) return !facts_.contains(fact_key(*fact));
+  if (const auto* fact = std::get_if<FactReported>(&report)) return !facts_.contains(IdempotencyKey(fact->id.text()));
   if (const auto* instrument = std::get_if<InstrumentReported>(&report)) {
     const auto before = instruments_.find(instrument->product);
     return before == instruments_.end() || !same_bounds(before->second, *instrument);
@@ -188,6 +189,8 @@ void BrokerRecord::take(const Message& message, Time at) {
     take(*revision, at);
   else if (const auto* fact = std::get_if<VenueFactReported>(&message))
     take(*fact, at);
+  else if (const auto* reported = std::get_if<FactReported>(&message))
+    take(*reported, at);
   else if (const auto* state = std::get_if<VenueStateReported>(&message))
     take(*state, at);
   else if (const auto* note = std::get_if<AlertTriggered>(&message))
@@ -292,6 +295,10 @@ void BrokerRecord::take(const VenueFactReported& fact, Time at) {
   if (!facts_.insert(fact_key(fact)).second) return;
   remember(at, fact);
   if (!fact.product.empty()) move(fact.product, fact.quantity);
+}
+
+void BrokerRecord::take(const FactReported& reported, Time at) {
+  if (facts_.emplace(reported.id.text()).second) remember(at, reported);
 }
 
 void BrokerRecord::remember(Time at, Message message) { beside_.emplace_back(at, std::move(message)); }

@@ -99,6 +99,7 @@ class BrokerRecord {
   void take_trade(const Trade& trade, Time at);
   void take(const TradeRevisionReported& revision, Time at);
   void take(const VenueFactReported& fact, Time at);
+  void take(const FactReported& reported, Time at);
   void take(const VenueStateReported& state, Time at);
   void take(const AlertTriggered& note);
   void close(Known& known, Time at);

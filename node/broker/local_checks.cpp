@@ -41,10 +41,11 @@ BrokerCheck check_product(const BrokerProduct& product, const Profile& profile) 
   const std::string what(product.defined.product.text());
   const auto known = std::ranges::find(profile.products, product.defined.product, &ProductDefined::product);
   if (known == profile.products.end()) return {what, Verdict::warning, "not defined in the account's profile"};
-  if (known->lot != product.defined.lot || known->tick != product.defined.tick || known->multiplier != product.defined.multiplier)
+  if (known->lot != product.defined.lot || known->tick != product.defined.tick ||
+      multiplier_of(*known) != multiplier_of(product.defined))
     return {what, Verdict::missing,
             "lot, tick and multiplier must match the profile: " + known->lot.text() + ", " + known->tick.text() + ", " +
-                std::to_string(known->multiplier)};
+                multiplier_of(*known).text()};
   return {what, Verdict::good, "matches the profile"};
 }
 

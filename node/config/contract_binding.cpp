@@ -6,6 +6,7 @@
 #include "files/chains/future_chain_file.hpp"
 #include "files/chains/holiday_file.hpp"
 #include "files/yaml_section.hpp"
+#include "node/config/read_accounting.hpp"
 
 namespace tally {
 namespace {
@@ -50,11 +51,17 @@ void check_words(const YamlSection& section, const ContractOptions& words) {
 ProductDefined read_common(YamlSection& section, ProductDefined product) {
   product.lot = section.has("lot") ? section.value<Quantity>("lot") : Quantity::whole(1);
   product.tick = section.value<Price>("tick");
-  product.multiplier = section.value<std::int64_t>("multiplier");
+  section.value<std::string>("multiplier");  // required
+  product.margin.reset();
+  product.contract.reset();
+  product.borrow_rate.reset();
+  product.base_currency.clear();
+  product.isin.clear();
+  read_multiplier(section, product);
+  if (section.has("margin")) product.margin = read_margin(section.section("margin"));
   product.negative_prices = section.has("negativePrices") && section.value<bool>("negativePrices");
   if (product.lot <= Quantity{}) section.refuse("lot", "must be greater than zero");
   if (product.tick <= Price{}) section.refuse("tick", "must be greater than zero");
-  if (product.multiplier < 1) section.refuse("multiplier", "must be at least 1");
   return product;
 }
 

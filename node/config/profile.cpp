@@ -9,6 +9,7 @@
 #include "files/yaml_document.hpp"
 #include "node/config/check_costs.hpp"
 #include "node/config/public_origin.hpp"
+#include "node/config/read_accounting.hpp"
 #include "node/config/read_price_freshness.hpp"
 #include "node/config/read_feed_settings.hpp"
 #include "node/config/read_indicator_settings.hpp"
@@ -54,8 +55,12 @@ void read_solvency_keys(YamlSection& section, AccountConfigured& account) {
 }
 
 void read_account(YamlSection section, Profile& profile) {
-  section.fill(profile.account, {"venue", "reconcile_overlap_ms", "guarantor", "price_jump_factor", "cash_transit_ms"});
+  profile.account.account = section.value<AccountId>("account");
+  profile.account.currency = section.value<std::string>("currency");
+  profile.account.minimum_unit = section.value<Money>("minimumUnit");
+  profile.account.reconcile_every_ms = section.value<std::int64_t>("reconcileEveryMs");
   read_solvency_keys(section, profile.account);
+  read_accounting_keys(section, profile.account);
   if (section.has("reconcileOverlapMs")) profile.account.reconcile_overlap_ms = section.value<std::int64_t>("reconcileOverlapMs");
   section.finish();
   if (profile.account.account.empty()) section.refuse("account", "must not be empty");
@@ -99,7 +104,8 @@ void read_venue_reach(YamlSection& section, VenueReach& reach) {
 }
 
 void read_venue(YamlSection section, Profile& profile) {
-  section.fill(profile.venue);
+  section.fill(profile.venue, {"per_unit", "per_order_min", "per_order_share_max"});
+  read_commission(section, profile.venue);
   read_venue_reach(section, profile.venue_reach);
   profile.venue_models = read_venue_models(section, profile.venue.venue);
   section.finish();
@@ -121,14 +127,16 @@ void read_products(YamlSection& top, const NettingSettings& netting, Profile& pr
   std::set<ProductId> names;
   for (YamlSection& section : listed) {
     ProductDefined product;
-    section.fill(product,
-                 {"minimum_unit", "netting_window_ms", "mid_wait_ms", "mid_age_ms_max", "negative_prices", "dedupe_ttl_days"});
+    product.product = section.value<ProductId>("product");
+    product.lot = section.value<Quantity>("lot");
+    product.tick = section.value<Price>("tick");
+    section.value<std::string>("multiplier");  // required in a profile
+    read_product_terms(section, product);
     if (section.has("negativePrices")) product.negative_prices = section.value<bool>("negativePrices");  // most have none
     section.finish();
     if (product.product.empty()) section.refuse("product", "must not be empty");
     if (product.lot <= Quantity{}) section.refuse("lot", "must be greater than zero");
     if (product.tick <= Price{}) section.refuse("tick", "must be greater than zero");
-    want_at_least(section, "multiplier", product.multiplier, 1);
     if (!names.insert(product.product).second)
       section.refuse("product", "'" + std::string(product.product.text()) + "' is defined twice");
     product.minimum_unit = profile.account.minimum_unit;
@@ -138,6 +146,7 @@ void read_products(YamlSection& top, const NettingSettings& netting, Profile& pr
     profile.products.push_back(product);
   }
   if (profile.products.empty()) top.refuse("products", "must name at least one product");
+  link_products(top, "products", profile.account.currency, read_currencies(top), profile.products);
   if (profile.venue_models) check_halts(top, "venue", *profile.venue_models, profile.products);
 }
 
@@ -340,6 +349,9 @@ Profile profile_of(YamlSection top) {
   if (top.has("prices")) profile.prices_timeframe = read_prices_timeframe(top.section("prices"));
   if (top.has("fluss")) profile.price_freshness_ns = read_price_freshness(top.section("fluss"), profile.feeds);
   if (top.has("indicators")) profile.indicators = read_indicator_settings(top, profile.products);
+  read_interest(top, profile.account);
+  profile.fees = read_fees(top);
+  profile.transfers = read_transfer_policy(top);
   top.finish();
   return profile;
 }

@@ -10,6 +10,7 @@
 
 #include "actors/host/live/node.hpp"
 #include "files/yaml_section.hpp"
+#include "messages/transfers.hpp"
 #include "messages/venue.hpp"
 #include "node/config/feed_setting.hpp"
 #include "node/config/indicator_setting.hpp"
@@ -109,6 +110,8 @@ struct Profile {
   Lateness lateness;
   std::string prices_timeframe;             // of the bars in price_1m_history; empty: as the venue was shown them
   std::int64_t price_freshness_ns = 0;      // fluss.freshness.price; 0: not set
+  std::vector<FeeTerms> fees{};
+  std::optional<TransferPolicy> transfers{};  // none: the policy stays as it is
 };
 
 // Throws ProfileError: one line, file:line:column and what to do about it.

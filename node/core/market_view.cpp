@@ -8,13 +8,39 @@ namespace {
 // A price of midnight is the last one of the day that ends.
 std::int64_t day_of(Time at) { return (at.ns - 1) / ns_per_day; }
 
+constexpr Time end_of_time{INT64_MAX};
+
+template <class... Types>
+bool is_any_of(const Message& message) {
+  return (std::holds_alternative<Types>(message) || ...);
+}
+
 }  // namespace
+
+Price exchange_rate_of(Price quote, bool inverted) {
+  if (!inverted) return quote;
+  constexpr std::int64_t one_squared = Price::whole(1).units() * Price::whole(1).units();
+  return Price::from_units((one_squared + quote.units() / 2) / quote.units());
+}
+
+void MarketView::define(const ProductDefined& product) {
+  std::lock_guard lock(mutex_);
+  if (!product.base_currency.empty()) pairs_.insert(product.product);
+  if (!product.rate_product.empty())
+    rates_[product.product] = {product.rate_product, product.rate_inverted, product.conversion_pair};
+}
+
+void MarketView::expect_fees() {
+  std::lock_guard lock(mutex_);
+  expects_fees_ = true;
+}
 
 void MarketView::set(const MarkCaptured& mark) {
   std::lock_guard lock(mutex_);
   Seen& seen = seen_[mark.product];
   if (seen.mark && mark.at < seen.mark->at) return;
   if (seen.mark && day_of(seen.mark->at) < day_of(mark.at)) seen.of_day_before = seen.mark;
+  if (seen.mark && seen.mark->at < mark.at) seen.previous = std::move(seen.mark);
   seen.mark = mark;
   seen.mark->asked_by.reset();
 }
@@ -42,14 +68,15 @@ void MarketView::show(const BarObserved& bar, Price half_spread, const std::stri
 std::optional<MarkCaptured> MarketView::mark(ProductId product) const {
   std::lock_guard lock(mutex_);
   const auto it = seen_.find(product);
-  return it == seen_.end() ? std::nullopt : it->second.mark;
+  if (it == seen_.end() || !it->second.mark) return std::nullopt;
+  return with_rate(*it->second.mark, end_of_time);
 }
 
 std::vector<MarkCaptured> MarketView::marks() const {
   std::lock_guard lock(mutex_);
   std::vector<MarkCaptured> all;
   for (const auto& [product, seen] : seen_)
-    if (seen.mark) all.push_back(*seen.mark);
+    if (seen.mark) all.push_back(with_rate(*seen.mark, end_of_time));
   return all;
 }
 
@@ -59,34 +86,103 @@ std::optional<MidPriceCaptured> MarketView::top(ProductId product) const {
   return it == seen_.end() ? std::nullopt : it->second.top;
 }
 
+std::optional<ExchangeRate> MarketView::rate(ProductId product) const {
+  std::lock_guard lock(mutex_);
+  return rate_as_of(product, end_of_time);
+}
+
+void MarketView::attach_rates(std::vector<MarkCaptured>& marks) const {
+  std::lock_guard lock(mutex_);
+  if (rates_.empty()) return;
+  std::set<ProductId> moved;
+  for (MarkCaptured& mark : marks) {
+    moved.insert(mark.product);
+    mark = with_rate(std::move(mark), end_of_time);
+  }
+  for (const auto& [product, source] : rates_)
+    if (moved.contains(source.product) && !moved.contains(product))
+      if (const MarkCaptured* mark = mark_as_of(product, end_of_time)) marks.push_back(with_rate(*mark, end_of_time));
+}
+
+// The newest one that is not later than `at`. If all are later, the oldest one that is still known.
+const MarkCaptured* MarketView::mark_as_of(ProductId product, Time at) const {
+  const auto it = seen_.find(product);
+  if (it == seen_.end()) return nullptr;
+  const MarkCaptured* found = nullptr;
+  for (const auto* mark : {&it->second.mark, &it->second.previous, &it->second.of_day_before})
+    if (*mark && (!found || found->at > at)) found = &**mark;
+  return found;
+}
+
+// After a restart, the rate that was recorded with the product's last mark may be the only one.
+std::optional<ExchangeRate> MarketView::rate_as_of(ProductId product, Time at) const {
+  const auto source = rates_.find(product);
+  if (source == rates_.end()) return std::nullopt;
+  const MarkCaptured* own = mark_as_of(product, at);
+  const MarkCaptured* quote = mark_as_of(source->second.product, at);
+  auto recorded = own ? own->rate : std::nullopt;
+  if (!quote || quote->price <= Price{} || (recorded && recorded->at > quote->at)) return recorded;
+  return ExchangeRate{exchange_rate_of(quote->price, source->second.inverted), quote->source, quote->at};
+}
+
+MarkCaptured MarketView::with_rate(MarkCaptured mark, Time at) const {
+  if (!rates_.empty()) mark.rate = rate_as_of(mark.product, at);
+  return mark;
+}
+
+bool MarketView::needs_all_marks(const Message& input) const {
+  if (const auto* trade = std::get_if<TradeReported>(&input)) return !trade->fee_product.empty();
+  if (expects_fees_ && is_any_of<ReleaseCapital>(input)) return true;
+  return is_any_of<RequestReconciliation, ConfirmRearm, ConfirmPrice, BookFact, ReverseFact, SetFeeTerms, ChargeFees, ClosePeriod>(
+      input);
+}
+
 void MarketView::capture(const Message& input, std::vector<Message>& captured) const {
   std::lock_guard lock(mutex_);
-  if (const auto* signal = std::get_if<SendSignal>(&input)) return capture_one(signal->product, captured);
-  if (const auto* withdrawal = std::get_if<WithdrawFunds>(&input)) return capture_marks(withdrawal->investor, captured);
+  if (const auto* signal = std::get_if<SendSignal>(&input)) {
+    if (const auto source = rates_.find(signal->product); source != rates_.end()) capture_one(source->second.pair, captured);
+    return capture_one(signal->product, captured);
+  }
+  if (const auto* deadline = std::get_if<DeadlineReached>(&input)) return capture_at_deadline(*deadline, captured);
+  if (const auto* withdrawal = std::get_if<WithdrawFunds>(&input)) return capture_for_investor(withdrawal->investor, captured);
   if (const auto* change = std::get_if<ChangeSubscription>(&input); change && change->loss_limit)
     return capture_marks(change->investor, captured);
-  if (std::holds_alternative<RequestReconciliation>(input) || std::holds_alternative<ConfirmRearm>(input) ||
-      std::holds_alternative<ConfirmPrice>(input))
-    return capture_marks({}, captured);
-  const auto* deadline = std::get_if<DeadlineReached>(&input);
-  if (!deadline) return;
-  if (deadline->target.kind == EntityKind::netting_book) capture_one(ProductId(deadline->target.key), captured);
-  if (deadline->target.kind == EntityKind::risk_authority) capture_marks_of_day(deadline->at, captured);
-  if (deadline->target.kind == EntityKind::subscription)
+  if (const auto* step = std::get_if<AdvanceTransfer>(&input))
+    return step->prices_for.empty() ? capture_marks({}, captured) : capture_for_investor(step->prices_for, captured);
+  if (is_any_of<ConvertCash>(input))
+    for (const ProductId pair : pairs_) capture_one(pair, captured);
+  if (needs_all_marks(input)) capture_marks({}, captured);
+}
+
+void MarketView::capture_at_deadline(const DeadlineReached& deadline, std::vector<Message>& captured) const {
+  const EntityRef& target = deadline.target;
+  if (target.kind == EntityKind::netting_book) capture_one(ProductId(target.key), captured);
+  if (target.kind == EntityKind::risk_authority) capture_marks_of_day(deadline.at, captured);
+  if (target.kind == EntityKind::investor) capture_for_investor(InvestorId(target.key), captured);
+  if (target.kind == EntityKind::subscription)
     for (const auto& [product, seen] : seen_) capture_one(product, captured);
+  if (target.kind == EntityKind::treasury)
+    for (const auto& [product, seen] : seen_)
+      if (const MarkCaptured* mark = mark_as_of(product, deadline.at)) captured.emplace_back(with_rate(*mark, deadline.at));
+}
+
+void MarketView::capture_for_investor(InvestorId investor, std::vector<Message>& captured) const {
+  capture_marks(investor, captured);
+  for (const ProductId pair : pairs_)
+    if (const auto it = seen_.find(pair); it != seen_.end() && it->second.top) captured.emplace_back(*it->second.top);
 }
 
 void MarketView::capture_one(ProductId product, std::vector<Message>& captured) const {
   const auto it = seen_.find(product);
   if (it == seen_.end()) return;
-  if (it->second.mark) captured.emplace_back(*it->second.mark);
+  if (it->second.mark) captured.emplace_back(with_rate(*it->second.mark, end_of_time));
   if (it->second.top) captured.emplace_back(*it->second.top);
 }
 
 void MarketView::capture_marks(const std::optional<InvestorId>& asked_by, std::vector<Message>& captured) const {
   for (const auto& [product, seen] : seen_) {
     if (!seen.mark) continue;
-    MarkCaptured mark = *seen.mark;
+    MarkCaptured mark = with_rate(*seen.mark, end_of_time);
     mark.asked_by = asked_by;
     captured.emplace_back(std::move(mark));
   }
@@ -96,7 +192,7 @@ void MarketView::capture_marks(const std::optional<InvestorId>& asked_by, std::v
 void MarketView::capture_marks_of_day(Time at, std::vector<Message>& captured) const {
   for (const auto& [product, seen] : seen_) {
     const bool over = seen.mark && day_of(at) < day_of(seen.mark->at);
-    if (const auto& mark = over ? seen.of_day_before : seen.mark) captured.emplace_back(*mark);
+    if (const auto& mark = over ? seen.of_day_before : seen.mark) captured.emplace_back(with_rate(*mark, over ? at : end_of_time));
   }
 }
 

@@ -2,19 +2,29 @@
 // beside the inputs that need them when these are sequenced.
 //
 // Promises: an older price never replaces a newer one. What is captured is what was seen, with its source and its own time:
-// whether it is too old is for the entities to judge.
+// whether it is too old is for the entities to judge. The mark of a foreign product carries the newest exchange rate. Prices are
+// not adjusted for splits here; the shard's host does that.
 #pragma once
 
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 
 #include "messages/message.hpp"
 
 namespace tally {
 
+// The rate that a positive price of ProductDefined::rate_product gives, to the nearest 1e-9.
+Price exchange_rate_of(Price quote, bool inverted);
+
 class MarketView {
  public:
+  // Needed only for foreign products and currency pairs.
+  void define(const ProductDefined& product);
+  // From now on, fees are assessed when capital leaves a subscription, which needs prices.
+  void expect_fees();
+
   void set(const MarkCaptured& mark);
   void set(const MidPriceCaptured& top);
 
@@ -24,6 +34,10 @@ class MarketView {
   std::optional<MarkCaptured> mark(ProductId product) const;
   std::vector<MarkCaptured> marks() const;   // ascending by product
   std::optional<MidPriceCaptured> top(ProductId product) const;
+  std::optional<ExchangeRate> rate(ProductId product) const;  // of the product's currency
+
+  // Attaches the rates to new marks, and appends the marks of the products whose rate these marks change.
+  void attach_rates(std::vector<MarkCaptured>& marks) const;
 
   // ShardOptions::capture: the prices that `input` needs beside it.
   //   SendSignal                     mark and top of its product
@@ -31,6 +45,9 @@ class MarketView {
   //                                  marks, the last ones of the deadline's UTC day where the next one has begun meanwhile
   //   WithdrawFunds                  one mark a product, asked by the investor. The same for a change that sets a loss limit
   //   RequestReconciliation, ConfirmRearm, ConfirmPrice   all marks: what is judged next is judged on present prices
+  //   facts, fees, closing a period  all marks
+  //   DeadlineReached                of the treasury: all marks, as of the deadline; of an investor: as for WithdrawFunds
+  //   whatever may convert currency  also mark and top of the currency pairs
   void capture(const Message& input, std::vector<Message>& captured) const;
 
  private:
@@ -38,7 +55,20 @@ class MarketView {
     std::optional<MarkCaptured> mark;
     std::optional<MarkCaptured> of_day_before;  // the last one until the UTC day of `mark` began
     std::optional<MidPriceCaptured> top;
+    std::optional<MarkCaptured> previous;
   };
+  struct RateSource {
+    ProductId product;
+    bool inverted = false;
+    ProductId pair;
+  };
+
+  const MarkCaptured* mark_as_of(ProductId product, Time at) const;
+  MarkCaptured with_rate(MarkCaptured mark, Time at) const;
+  std::optional<ExchangeRate> rate_as_of(ProductId product, Time at) const;
+  bool needs_all_marks(const Message& input) const;
+  void capture_at_deadline(const DeadlineReached& deadline, std::vector<Message>& captured) const;
+  void capture_for_investor(InvestorId investor, std::vector<Message>& captured) const;
 
   void capture_one(ProductId product, std::vector<Message>& captured) const;
   void capture_marks(const std::optional<InvestorId>& asked_by, std::vector<Message>& captured) const;
@@ -46,6 +76,9 @@ class MarketView {
 
   mutable std::mutex mutex_;
   std::map<ProductId, Seen> seen_;
+  std::map<ProductId, RateSource> rates_;  // by foreign product
+  std::set<ProductId> pairs_;
+  bool expects_fees_ = false;
 };
 
 }  // namespace tally

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "actors/treasury/treasury.hpp"
+#include "actors/treasury/valuation.hpp"
+#include "market/lots/conversion.hpp"
 #include "messages/formats.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/core/shard_names.hpp"
@@ -10,6 +13,15 @@ namespace tally {
 namespace {
 
 constexpr const char* paper_producer = "paper";
+
+constexpr std::size_t paper_facts_max = 1'024;
+
+// Whether a fact means the same for any position. The others are costs of the live account's own positions.
+bool applies_per_share(const AccountFact& fact) {
+  if (fact.kind == FactKind::dividend || fact.kind == FactKind::return_of_capital) return fact.per_unit.has_value();
+  if (fact.kind == FactKind::funding) return fact.per_unit || fact.rate;
+  return fact.kind >= FactKind::split && !fact.quantity;
+}
 
 // A limit that is not set denies; these bind nothing.
 RiskLimits no_cap() {
@@ -48,6 +60,8 @@ PaperAccount::PaperAccount(SignalSourceId strategy, const PaperSettings& setting
   account.account = account_;
   account.venue = market.venue.venue;
   account.reconcile_every_ms = 0;
+  account.interest.clear();
+  account.awaits_postings = false;
   pair_.submit(account, now, paper_producer);
   for (const auto& [id, product] : market.products) define(product, now);
   pair_.submit(started, now, paper_producer);  // sets the rules, and compares with the venue, which arms openings
@@ -59,6 +73,7 @@ PaperAccount::PaperAccount(SignalSourceId strategy, const PaperSettings& setting
   for (const MarkCaptured& mark : known.marks) view_.set(mark);
   for (const MidPriceCaptured& top : known.tops) view_.set(top);
   state_ = std::move(known.state);
+  for (const auto& [id, product] : state_.products) view_.define(product);
   pair_.know(known.pair);
 }
 
@@ -78,6 +93,7 @@ void PaperAccount::define(const ProductDefined& product, Time now) {
   ProductDefined one = product;
   one.netting_window_ms = 0;   // there is nobody to net with
   state_.products[one.product] = one;
+  view_.define(one);
   pair_.configure_venue(one, now);
   pair_.submit(one, now, paper_producer);
 }
@@ -133,41 +149,75 @@ void PaperAccount::open(ProductId product, Time now) {
   pair_.submit(std::move(subscription), now, paper_producer);
 }
 
+void PaperAccount::follow(const FactRecorded& live, Time now) {
+  take_deadlines(now + 1);
+  const OperatorId by(paper_producer);
+  if (live.status == FactStatus::reversed) {
+    if (const auto known = state_.facts.extract(live.number))
+      pair_.submit(ReverseFact{next_key(), by, known.mapped(), "reversed in the live account"}, now, paper_producer);
+    return;
+  }
+  AccountFact fact = live.fact;
+  if (!applies_per_share(fact) || (live.status == FactStatus::confirmed && !state_.facts.contains(live.number))) return;
+  fact.broker_amount = fact.broker_tax = fact.broker_fee = std::nullopt;
+  fact.broker_position.reset();
+  recorded_fact_ = 0;
+  pair_.submit(BookFact{next_key(), by, std::move(fact)}, now, paper_producer);
+  if (recorded_fact_ != 0) state_.facts[live.number] = recorded_fact_;
+  if (state_.facts.size() > paper_facts_max) state_.facts.erase(state_.facts.begin());
+}
+
 void PaperAccount::hear(const Entry& entry) {
   for (const Event& event : entry.events) {
-    if (const auto* paid = std::get_if<InvestorLedgerUpdated>(&event.body)) {
-      state_.cash += paid->amount;
-      if (paid->reason == LedgerReason::deposit) state_.paid_in += paid->amount;
-    }
+    if (const auto* paid = std::get_if<InvestorLedgerUpdated>(&event.body); paid && paid->reason == LedgerReason::deposit)
+      state_.paid_in += paid->amount;
     if (const auto* fill = std::get_if<FillSplit>(&event.body)) {
-      state_.cash -= notional(fill->price, fill->quantity, fill->multiplier) + fill->fee;
-      state_.positions[fill->batch.product] += fill->quantity;
-      match(*fill);
-      state_.fees += fill->fee;
+      match(fill->batch.product, {fill->quantity, fill->price, multiplier_of(*fill), fill->execution, fill->at}, fill->order);
+      const auto rate = view_.rate(fill->batch.product);
+      state_.fees += rate ? in_account_currency(fill->fee, rate->price) : fill->fee;
       ++state_.fills;
     }
+    if (const auto* recorded = std::get_if<FactRecorded>(&event.body)) recorded_fact_ = recorded->number;
+    if (const auto* converted = std::get_if<PositionsConverted>(&event.body)) convert(*converted);
+    if (const auto* settled = std::get_if<PositionsSettled>(&event.body))
+      for (const SettledRow& row : settled->rows)
+        if (row.quantity != Quantity{} && row.subscription.text() == settled->product.text())
+          match(settled->product, settlement_fill(*settled, row), {});
   }
 }
 
-void PaperAccount::match(const FillSplit& fill) {
-  const LotFill whole{fill.quantity, fill.price, fill.multiplier, fill.execution, fill.at};
-  Lots& lots = state_.lots[fill.batch.product];   // one subscription a product: its lots are the strategy's
-  const std::vector<TradeMatch> matches = matches_of(lots, whole);
-  take(lots, whole);
+void PaperAccount::match(ProductId product, const LotFill& fill, const ClientOrderId& order) {
+  Lots& lots = state_.lots[product];   // one subscription a product: its lots are the strategy's
+  const std::vector<TradeMatch> matches = matches_of(lots, fill);
+  take(lots, fill);
   const auto is_open = [&](const ExecutionId& lot) { return std::ranges::find(lots, lot, &Lot::execution) != lots.end(); };
   for (const TradeMatch& closed : matches) {
-    closed_.push_back({++state_.closings, fill.batch.product, closed, state_.orders[closed.opening], fill.order});
+    closed_.push_back({++state_.closings, product, closed, state_.orders[closed.opening], order});
     if (!is_open(closed.opening)) state_.orders.erase(closed.opening);
   }
-  if (is_open(fill.execution)) state_.orders[fill.execution] = fill.order;
+  if (is_open(fill.execution)) state_.orders[fill.execution] = order;
 }
 
+// Delivered shares count in the equity, but are no trade of the strategy.
+void PaperAccount::convert(const PositionsConverted& converted) {
+  const auto multiplier = [this](ProductId product) {
+    const auto defined = state_.products.find(product);
+    return defined == state_.products.end() ? Multiplier(1) : multiplier_of(defined->second);
+  };
+  for (const ConvertedRow& row : converted.rows)
+    if (row.subscription.text() == converted.product.text())
+      convert_lots(state_.lots[converted.product], converted, row, multiplier(converted.product), multiplier(converted.into));
+}
+
+// The treasury's own price is newer than the last bar only if a split has converted it since.
 Money PaperAccount::equity() const {
-  Money equity = state_.cash;
-  for (const auto& [product, quantity] : state_.positions)
-    if (const auto bar = state_.bars.find(product); bar != state_.bars.end())
-      equity += notional(bar->second.close, quantity, state_.products.at(product).multiplier);
-  return equity;
+  TreasuryState books = pair_.account().state<Treasury>(account_.text());
+  for (auto& [product, market] : books.markets) {
+    const auto bar = state_.bars.find(product);
+    if (bar != state_.bars.end() && bar->second.closed_at > market.marked_at) market.price = bar->second.close;
+    if (auto rate = view_.rate(product)) books.rates[market.terms.currency] = *std::move(rate);
+  }
+  return books.accounts.empty() ? Money{} : equity_of(books, 0);
 }
 
 IdempotencyKey PaperAccount::next_key() { return IdempotencyKey("paper-" + std::to_string(++state_.keys)); }

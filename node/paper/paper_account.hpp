@@ -3,7 +3,8 @@
 // sizing. Nothing that happens here reaches a live account.
 //
 // Each product of the strategy is one subscription with the settings' capital, paid in at its first signal. Signals, bars and
-// configuration come in the order in which they were recorded.
+// configuration come in the order in which they were recorded. The live account's dividends, funding, splits and settlements are
+// booked on the paper positions too, without the broker's amounts. Interest, charges and fees are not.
 #pragma once
 
 #include <map>
@@ -37,14 +38,14 @@ class PaperAccount {
     Money minimum_unit;
     std::map<ProductId, BarObserved> bars;
     std::map<ProductId, ProductDefined> products;
-    std::map<ProductId, Quantity> positions;
     std::map<ProductId, Lots> lots;
     std::set<ProductId> opened;
     std::uint64_t closings = 0;
     std::int64_t half_spread_ticks = 0;
-    Money cash, paid_in, fees;
+    Money paid_in, fees;
     std::uint64_t fills = 0, keys = 0;
     std::map<ExecutionId, ClientOrderId> orders{};   // that opened the lots
+    std::map<std::uint64_t, std::uint64_t> facts{};  // the newest live facts, each with its number here
   };
   // Where it stands, when what was closed has been taken.
   struct Known {
@@ -69,12 +70,13 @@ class PaperAccount {
   // Deadlines up to its close, then what the venue does in it.
   void show(const BarObserved& bar);
   void signal(const SignalReceived& signal, Time now);
+  void follow(const FactRecorded& live, Time now);
 
   AccountId account() const { return account_; }
   Money paid_in() const { return state_.paid_in; }
   Money fees() const { return state_.fees; }
   std::uint64_t fills() const { return state_.fills; }
-  Money equity() const;             // cash and positions at the last closes
+  Money equity() const;             // cash, receivables and positions at the last closes
   // What was closed since this was called last, oldest first.
   std::vector<Closed> take_closed() { return std::exchange(closed_, {}); }
 
@@ -83,7 +85,8 @@ class PaperAccount {
   void take_deadlines(Time before);
   void capture(const Message& input, std::vector<Message>& captured) const { view_.capture(input, captured); }
   void hear(const Entry& entry);
-  void match(const FillSplit& fill);
+  void match(ProductId product, const LotFill& fill, const ClientOrderId& order);
+  void convert(const PositionsConverted& converted);
   void open(ProductId product, Time now);
   IdempotencyKey next_key();
 
@@ -94,13 +97,14 @@ class PaperAccount {
   MarketView view_;
   State state_;
   std::vector<Closed> closed_;
-  backtest::AccountPair pair_;      // last: its hooks use the others
+  std::uint64_t recorded_fact_ = 0;  // the number that the last fact got
+  mutable backtest::AccountPair pair_;      // last: its hooks use the others
 };
 
 BOOST_DESCRIBE_STRUCT(PaperAccount::Market, (), (account, venue, venue_models, venue_started, products))
 BOOST_DESCRIBE_STRUCT(PaperAccount::State, (),
-                      (minimum_unit, bars, products, positions, lots, opened, closings, half_spread_ticks, cash, paid_in, fees, fills,
-                       keys, orders))
+                      (minimum_unit, bars, products, lots, opened, closings, half_spread_ticks, paid_in, fees, fills, keys, orders,
+                       facts))
 BOOST_DESCRIBE_STRUCT(PaperAccount::Known, (), (venue, marks, tops, state, pair))
 
 }  // namespace tally

@@ -89,6 +89,8 @@ void PaperBook::take_account(const Entry& entry, std::vector<tables::Change>& ou
       market_.products[product->product] = *product;
       for (const auto& [strategy, account] : accounts_) account->define(*product, entry.at);
     }
+    if (const auto* fact = std::get_if<FactRecorded>(&event.body))
+      for (const auto& [strategy, account] : accounts_) account->follow(*fact, entry.at);
     const auto* signal = std::get_if<SignalReceived>(&event.body);
     if (!signal) continue;
     auto& account = accounts_[signal->source];

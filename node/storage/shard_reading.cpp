@@ -28,7 +28,11 @@ void leave_snapshot(const Journal& journal, Symbol shard) {
 }  // namespace
 
 ShardReading::ShardReading(const Journal& journal, Symbol shard, FromNothing)
-    : host_(program_of(shard), shard, [](const Entry&) {}, &journal) {}
+    : host_(program_of(shard), shard,
+            [this](const Entry& entry) {
+              if (tried_) tried_->push_back(entry);
+            },
+            &journal) {}
 
 ShardReading::ShardReading(const Journal& journal, Symbol shard) : ShardReading(journal, shard, FromNothing{}) {
   leave_snapshot(journal, shard);
@@ -44,6 +48,12 @@ bool ShardReading::follow(std::span<const EntryPtr> entries) {
   if (one_stopped) return false;
   host_.follow(entries);
   return true;
+}
+
+std::vector<Entry> ShardReading::try_out(std::vector<Message> input, Time now) {
+  tried_.emplace();
+  host_.submit(std::move(input), std::max(now, core().now), "preview");
+  return *std::exchange(tried_, std::nullopt);
 }
 
 boost::json::value ShardReading::state_json_of(const EntityRef& entity) {

@@ -22,6 +22,9 @@ class ShardReading {
   // False where an entity that was taken to have heard the last entry before had not: begin anew.
   bool follow(std::span<const EntryPtr> entries);
 
+  // Runs an input and its cascade in memory, and returns their entries. Nothing is recorded, but later readings include the result.
+  std::vector<Entry> try_out(std::vector<Message> input, Time now);
+
   // Calls visit(key, state) for each entity of a kind, ascending by key.
   template <class E, class Visit>
   void for_each(Visit visit) {
@@ -43,6 +46,7 @@ class ShardReading {
   const ShardState& core() const { return host_.core().state(); }
 
  private:
+  std::optional<std::vector<Entry>> tried_;  // during try_out
   DeterministicHost host_;
 };
 

@@ -37,6 +37,9 @@ std::string to_row(const StartingPoint& point, const std::string& mark) {
   if (point.venue_models) messages.push_back(to_json(Message(*point.venue_models)));
   if (point.limits) messages.push_back(to_json(Message(*point.limits)));
   if (point.budgets) messages.push_back(to_json(Message(*point.budgets)));
+  if (point.fees) messages.push_back(to_json(Message(*point.fees)));
+  if (point.transfers) messages.push_back(to_json(Message(*point.transfers)));
+  for (const Message& event : point.outlook.events()) messages.push_back(to_json(event));
   add_values(messages, point.products);
   add_values(messages, point.marks);
   add_values(messages, point.tops);
@@ -95,6 +98,7 @@ void StartingPoint::fold(const Entry& entry, Time machine) {
   if (!comes_later(entry.at)) at = entry.at;
   for (const Event& event : entry.events) {
     trades.fold(event.body);
+    outlook.take(event.body);
     if (const auto* paid = std::get_if<InvestorLedgerUpdated>(&event.body)) note_investor(investors, *paid);
     if (event.stream.kind != EntityKind::none) continue;
     if (const auto source = source_in(event.body)) sources.insert(*source);
@@ -117,6 +121,10 @@ void StartingPoint::fold(const Entry& entry, Time machine) {
             if (is_profiles(body.by)) limits = body;
           } else if constexpr (std::same_as<M, ChangeBudgets>) {
             if (is_profiles(body.by)) budgets = body;
+          } else if constexpr (std::same_as<M, SetFeeTerms>) {
+            if (is_profiles(body.by)) fees = body;
+          } else if constexpr (std::same_as<M, SetTransferPolicy>) {
+            if (is_profiles(body.by)) transfers = body;
           }
         },
         event.body);

@@ -9,6 +9,7 @@
 #include <set>
 
 #include "node/core/trade_origins.hpp"
+#include "node/storage/accounting_outlook.hpp"
 #include "persistence/journal.hpp"
 
 namespace tally {
@@ -32,6 +33,9 @@ struct StartingPoint {
   std::set<SignalSourceId> strategies;  // that ever ran here
   std::set<InvestorId> investors;       // as KnownInvestors keeps them
   TradeOrigins trades{};                // whether they were simulated or real
+  std::optional<SetFeeTerms> fees{};    // as a profile last requested
+  std::optional<SetTransferPolicy> transfers{};
+  AccountingOutlook outlook{};
 
   void fold(const Entry& entry, Time machine = {});  // machine: its own clock
 };

@@ -349,7 +349,7 @@ void RemoteVenueLink::take_line(Connection& connection, const std::string& line)
   protocol::FromVenue said = protocol::read_from_venue(line);
   if (auto* report = std::get_if<protocol::Report>(&said)) {
     const bool revision = std::holds_alternative<TradeRevisionReported>(report->message);
-    if (revision) await_delivery();
+    if (revision || std::holds_alternative<FactReported>(report->message)) await_delivery();  // both look up earlier fills
     if (!options_.admit || options_.admit(report->message)) deliver(std::move(report->message), report->number);
     if (revision) compare_revised();
     return;

@@ -1,0 +1,155 @@
+#include "app/commands/fact_import.hpp"
+
+#include <boost/json.hpp>
+#include <iostream>
+
+#include "actors/host/live/time_authority.hpp"
+#include "actors/treasury/treasury.hpp"
+#include "app/commands/submit.hpp"
+#include "app/noun_count.hpp"
+#include "node/account/fact_holders.hpp"
+#include "node/answers/accounting_answers.hpp"
+#include "node/answers/state_after.hpp"
+#include "node/config/profile.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/market_view.hpp"
+#include "node/views/present_prices.hpp"
+
+namespace tally {
+namespace {
+
+// The time that the account's next command would have.
+Time account_time(const Where& where, Time newest_entry, std::span<const MarkCaptured> marks) {
+  const DataDirectory data = data_directory(where);
+  if (auto client = ControlClient::connect(data.socket())) {
+    client->about(where.account);
+    return Time{client->ask({{"op", "time"}}).at("now").to_number<std::int64_t>()};
+  }
+  if (read_profile(profile_file(where.profile, data.path, where.account)).clock == ClockChoice::live) return wall_clock();
+  for (const MarkCaptured& mark : marks) newest_entry = std::max(newest_entry, mark.at);
+  return newest_entry;
+}
+
+void read_fact_outcome(std::span<const Entry> cascade, PreviewedFact& previewed) {
+  FactShares shares;
+  for (const Entry& entry : cascade)
+    for (const Event& event : entry.events) {
+      shares.take(event.body);
+      if (const auto* recorded = std::get_if<FactRecorded>(&event.body); recorded && previewed.outcome == FactOutcome::known)
+        previewed.outcome = recorded->status == FactStatus::scheduled ? FactOutcome::schedule
+                            : recorded->status == FactStatus::booked  ? FactOutcome::book
+                                                                      : FactOutcome::confirm;
+      if (const auto* denied = std::get_if<CommandDenied>(&event.body); denied && denied->key == previewed.key) {
+        previewed.outcome = FactOutcome::denied;
+        previewed.reason = std::string(denied->rule.text()) + ": " + denied->reason;
+      }
+    }
+  previewed.broker_cash = shares.broker_cash();
+}
+
+void refuse_denied_facts(std::span<const PreviewedFact> facts) {
+  const auto denied = std::ranges::find(facts, FactOutcome::denied, &PreviewedFact::outcome);
+  if (denied == facts.end()) return;
+  throw Denied("line " + std::to_string(denied->line) + " is denied (" + denied->reason +
+               "). Nothing was booked. Correct or remove the line, then import again.");
+}
+
+void print_fact_preview(std::span<const PreviewedFact> facts) {
+  constexpr const char* outcomes[] = {"new", "scheduled", "confirms a known fact", "already recorded", "DENIED "};
+  Table table({{"LINE", true}, {"EFFECTIVE"}, {"KIND"}, {"PRODUCT"}, {"DETAILS"}, {"BROKER CASH", true}, {"RESULT"}});
+  for (const PreviewedFact& row : facts)
+    table.row({std::to_string(row.line), fact_time_text(row.fact.effective_at), fact_kind_text(row.fact.kind),
+               std::string(row.fact.product.text()), fact_details_text(row.fact),
+               row.broker_cash == Money{} ? "" : money_for_people(row.broker_cash),
+               outcomes[static_cast<std::size_t>(row.outcome)] + row.reason});
+  table.print(std::cout, on_terminal());
+}
+
+}  // namespace
+
+std::vector<PreviewedFact> preview_facts(const CommandLine& line, std::span<const FactRow> rows,
+                                         std::vector<CommandAnswer>* answers) {
+  const OpenedJournal opened = open_journal(line.where);
+  ShardReading reading(*opened.journal, opened.account);
+  const Offset end = opened.journal->committed(opened.account);
+  MarketView market;
+  std::set<ProductId> products;
+  for (const auto& [product, held] : reading.state<Treasury>(opened.account).markets) {
+    market.define(held.terms);
+    products.insert(product);
+  }
+  const std::vector<MarkCaptured> marks = present_prices(opened, line.where, products);
+  for (const MarkCaptured& mark : marks) market.set(mark);
+  const Time now = account_time(line.where, reading.core().now, marks);
+
+  std::vector<PreviewedFact> previewed;
+  std::vector<Entry> unrecorded;
+  std::map<std::uint64_t, int> repeats;
+  for (const FactRow& row : rows) {
+    const std::uint64_t digest = digest_of(row.fact);
+    const IdempotencyKey key("import:" + std::to_string(digest) + ':' + std::to_string(++repeats[digest]));
+    BookFact command{key, parsed<OperatorId>(line.by, "--by"), row.fact};
+    complete_fact(command, *opened.journal, opened.account, now, reading, end, unrecorded);
+    std::vector<Message> input;
+    if (previewed.empty()) market.capture(command, input);  // once, because a split converts the prices that are known
+    input.emplace_back(std::move(command));
+    const std::vector<Entry> cascade = reading.try_out(std::move(input), now);
+    read_fact_outcome(cascade, previewed.emplace_back(PreviewedFact{row.line, key, row.fact}));
+    unrecorded.insert(unrecorded.end(), cascade.begin(), cascade.end());
+    if (!answers) continue;
+    CommandAnswer& answer = answers->emplace_back();
+    for (const Entry& entry : cascade) answer.cascade.push_back(std::make_shared<Entry>(entry));
+  }
+  return previewed;
+}
+
+std::size_t book_facts(const CommandLine& line, std::span<const PreviewedFact> facts) {
+  refuse_denied_facts(facts);
+  std::unique_ptr<NodeAccess> node;
+  std::size_t booked = 0;
+  for (const PreviewedFact& row : facts) {
+    if (row.outcome == FactOutcome::known) continue;
+    if (!node) node = open_account(line.where);
+    const Message command = BookFact{row.key, parsed<OperatorId>(line.by, "--by"), row.fact};
+    try {
+      require_booked(node->submit(command, line.producer()), command);
+    } catch (const Denied& denied) {
+      throw Denied("line " + std::to_string(row.line) + " was " + denied.what() +
+                   ". The account changed after the preview. The " +
+                   "facts before that line are booked, and a second import skips them.");
+    }
+    ++booked;
+  }
+  return booked;
+}
+
+void import_facts(const CommandLine& line, std::span<const FactRow> rows, bool book) {
+  const std::vector<PreviewedFact> facts = preview_facts(line, rows);
+  const auto count = [&](FactOutcome outcome) {
+    return static_cast<std::size_t>(std::ranges::count(facts, outcome, &PreviewedFact::outcome));
+  };
+  if (!line.json) print_fact_preview(facts);
+  const std::size_t booked = book && count(FactOutcome::denied) == 0 ? book_facts(line, facts) : 0;
+  if (line.json) print_json(boost::json::object{{"booked", booked}, {"facts", state_json(facts)}});
+  refuse_denied_facts(facts);
+  if (line.json) return;
+  const std::size_t fresh = facts.size() - count(FactOutcome::known);
+  if (fresh == 0)
+    std::cout << "Nothing is new, so nothing was changed.\n";
+  else if (book)
+    std::cout << "Recorded " << noun_count(booked, "fact") << ". See tally fact list.\n";
+  else
+    std::cout << "This is a preview. To record " << noun_count(fresh, "fact") << ", repeat the command with --book.\n";
+}
+
+Zone zone_of_dates(const OpenedJournal& opened, const std::string& named) {
+  const std::string name =
+      named.empty() ? ShardReading(*opened.journal, opened.account).state<Treasury>(opened.account).time_zone : named;
+  try {
+    return Zone(name.empty() ? "UTC" : name);
+  } catch (const ZoneError& error) {
+    throw CommandFailed(exit_usage, std::string("--zone: ") + error.what());
+  }
+}
+
+}  // namespace tally

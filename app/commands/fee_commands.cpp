@@ -1,0 +1,120 @@
+#include <boost/json.hpp>
+#include <iostream>
+
+#include "actors/treasury/treasury.hpp"
+#include "app/commands/submit.hpp"
+#include "messages/money_text.hpp"
+#include "node/answers/accounting_answers.hpp"
+#include "node/config/read_accounting.hpp"
+#include "node/storage/shard_reading.hpp"
+
+namespace tally {
+namespace {
+
+struct FeeOptions {
+  std::string management, performance, provider_share, recipient, investor, source, period = "month", key;
+};
+
+void set_fee_terms(const CommandLine& line, const FeeOptions& options) {
+  if (options.provider_share.empty() != options.source.empty())
+    throw CommandFailed(exit_usage, "--provider-share and --source must be used together.");
+  SetFeeTerms command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"), {}};
+  const auto add = [&](FactKind kind, const std::string& rate, const char* option) {
+    if (rate.empty()) return;
+    command.terms.push_back(
+        {kind, parsed<Ratio>(rate, option), parsed<InvestorId>(options.recipient, "--to"),
+         parsed_if<InvestorId>(options.investor, "--investor").value_or(InvestorId{}),
+         kind == FactKind::provider_share ? parsed<SignalSourceId>(options.source, "--source") : SignalSourceId{},
+         fee_period_named(options.period).value_or(1)});
+  };
+  add(FactKind::management_fee, options.management, "--management");
+  add(FactKind::performance_fee, options.performance, "--performance");
+  add(FactKind::provider_share, options.provider_share, "--provider-share");
+  if (command.terms.empty()) throw CommandFailed(exit_usage, "pass --management, --performance or --provider-share.");
+  submit_and_print(line, command);
+}
+
+void list_fees(const CommandLine& line, const std::string& only) {
+  const OpenedJournal opened = open_journal(line.where);
+  ShardReading reading(*opened.journal, opened.account);
+  const TreasuryState& treasury = reading.state<Treasury>(opened.account);
+  std::vector<FeeTerms> terms;
+  for (const auto& [scope, one] : treasury.fees.terms)
+    if (only.empty() || one.investor.empty() || one.investor.text() == only) terms.push_back(one);
+  std::vector<FeeBalance> balances;
+  for (const auto& [investor, fees] : treasury.fees.balances)
+    for (const FeeLine& fee : fees.lines)
+      if (only.empty() || investor.text() == only) balances.push_back(fee.balance);
+  if (line.json) return print_json(boost::json::object{{"terms", state_json(terms)}, {"balances", state_json(balances)}});
+
+  std::cout << (terms.empty() ? "No fees are set. See `tally fee set --help`.\n" : "Terms:\n");
+  for (const FeeTerms& one : terms) std::cout << "  " << fee_terms_text(one) << '\n';
+  if (balances.empty()) return;
+  Table table(
+      {{"INVESTOR"}, {"FEE"}, {"SOURCE"}, {"TO"}, {"RATE", true}, {"HIGH-WATER MARK", true}, {"ACCRUED", true}, {"DUE", true}});
+  const Money unit = treasury.minimum_unit;
+  for (const FeeBalance& fee : balances)
+    table.row({std::string(fee.investor.text()), fact_kind_text(fee.kind), std::string(fee.source.text()),
+               std::string(fee.recipient.text()), fee.rate.text(),
+               fee.kind == FactKind::management_fee ? "" : money_text(fee.high_water_mark, unit),
+               money_text(whole_units(fee.accrued, unit).whole, unit), money_text(fee.due, unit)});
+  std::cout << "\nBalances as of the last day end, deposit, withdrawal or charge:\n";
+  table.print(std::cout, on_terminal());
+}
+
+void add_fee_set(Command group, CommandLine& line) {
+  Command command = add_account_command(
+      group, "set",
+      "Set a management fee, a performance fee or a signal provider's share. Fees that have accrued are first charged under the "
+      "old terms. A rate of 0 ends a fee. Fees that you omit are unchanged.",
+      line);
+  command.example("tally fee set --management 0.02 --performance 0.2 --to manager --period quarter")
+      .example("tally fee set --performance 0.1 --investor ann --to manager")
+      .example("tally fee set --provider-share 0.1 --source crossing --to pat");
+  const auto options = std::make_shared<FeeOptions>();
+  command.add_option("--management", options->management, "Fraction of equity per year, e.g. 0.02 for 2 %. It accrues daily.");
+  command.add_option("--performance", options->performance,
+                     "Fraction of each investor's gain above their high-water mark, e.g. 0.2");
+  command.add_option("--provider-share", options->provider_share,
+                     "Fraction of the gain from one signal source, above its high-water mark");
+  command.add_option("--source", options->source, "Signal source of --provider-share");
+  command.add_option("--to", options->recipient, "Investor who receives the fee. A new name is added to the account.").required();
+  command.add_option("--investor", options->investor,
+                     "Apply the terms to this investor only (default: all who have no terms of their own)");
+  command
+      .add_option("--period", options->period,
+                  "Calendar period at whose end the fee is charged. With manual, only `tally fee charge` does.")
+      .one_of({"month", "quarter", "half-year", "year", "manual"})
+      .shows_default();
+  add_key(command, line, options->key);
+  command.callback([options, &line] { set_fee_terms(line, *options); });
+}
+
+}  // namespace
+
+void add_fee_commands(Command app, CommandLine& line) {
+  Command group = add_group(app, "fee", "Set, list and charge management fees, performance fees and signal providers' shares");
+  group.example("tally fee set --management 0.02 --performance 0.2 --to manager").example("tally fee list");
+  add_fee_set(group, line);
+
+  const auto options = std::make_shared<FeeOptions>();
+  Command list =
+      add_account_command(group, "list", "List the fee terms, and each investor's high-water marks and accrued fees", line);
+  list.example("tally fee list").example("tally fee list ann --json");
+  list.add_option("INVESTOR", options->investor, "Show only this investor (default: all)");
+  list.callback([options, &line] { list_fees(line, options->investor); });
+
+  Command charge = add_account_command(group, "charge",
+                                       "End the fee period now, and charge all accrued fees at the current prices. A fee is paid "
+                                       "from free cash, and no position is sold for it.",
+                                       line);
+  charge.example("tally fee charge").example("tally fee charge ann");
+  charge.add_option("INVESTOR", options->investor, "Charge only this investor (default: all)");
+  add_key(charge, line, options->key);
+  charge.callback([options, &line] {
+    submit_and_print(line, ChargeFees{key_or_fresh(options->key), parsed<OperatorId>(line.by, "--by"),
+                                      parsed_if<InvestorId>(options->investor, "INVESTOR").value_or(InvestorId{})});
+  });
+}
+
+}  // namespace tally

@@ -1,0 +1,168 @@
+#include <boost/json.hpp>
+#include <sstream>
+
+#include "actors/investor/investor.hpp"
+#include "app/commands/currency_unit.hpp"
+#include "app/commands/entry_options.hpp"
+#include "app/commands/listing.hpp"
+#include "app/commands/submit.hpp"
+#include "messages/money_text.hpp"
+#include "node/storage/shard_reading.hpp"
+
+namespace tally {
+namespace {
+
+struct GroupOptions {
+  std::string group, investor, source, capital, risk = "1", leverage = "1", stop_required = "false", active, key;
+  std::vector<std::string> products;
+  std::optional<std::int64_t> slots;
+  std::int64_t window_ms = GroupTiming{}.window_ms;
+  bool auto_convert = false;
+  EntryOptions entry;
+};
+
+std::vector<ProductId> group_products(const std::vector<std::string>& lists) {
+  std::vector<ProductId> products;
+  for (const std::string& list : lists) {
+    std::istringstream names(list);
+    for (std::string name; std::getline(names, name, ',');) products.push_back(parsed<ProductId>(name, "--products"));
+  }
+  return products;
+}
+
+void create_group(const CommandLine& line, const GroupOptions& options) {
+  AddGroup command;
+  command.key = key_or_fresh(options.key);
+  command.group = parsed<GroupId>(options.group, "NAME");
+  command.investor = parsed<InvestorId>(options.investor, "--investor");
+  command.source = parsed<SignalSourceId>(options.source, "--source");
+  command.products = group_products(options.products);
+  command.capital = parsed<Money>(options.capital, "--capital");
+  command.slots = options.slots.value_or(1);
+  command.terms.risk_fraction = parsed<Ratio>(options.risk, "--risk");
+  command.terms.leverage_max = parsed<Ratio>(options.leverage, "--leverage");
+  command.terms.stop_required = options.stop_required == "true";
+  command.entry = changed({}, options.entry);
+  command.auto_convert = options.auto_convert;
+  command.timing.window_ms = options.window_ms;
+  submit_and_print(line, command);
+}
+
+void change_group(const CommandLine& line, const GroupOptions& options) {
+  if (options.capital.empty() && !options.slots && options.active.empty() && options.products.empty())
+    throw CommandFailed(exit_usage, "pass --capital, --slots, --active or --products.");
+  const auto node = open_account(line.where);
+  ChangeGroup command{key_or_fresh(options.key), parsed<GroupId>(options.group, "NAME"), {}};
+  ShardReading(*node->journal(), node->account()).for_each<Investor>([&](Symbol key, const Investor::State& state) {
+    if (!state.groups.contains(command.group) || (!options.investor.empty() && key.text() != options.investor)) return;
+    if (!command.investor.empty())
+      throw CommandFailed(exit_usage, "several investors have a group of this name. Pass --investor.");
+    command.investor = InvestorId(key);
+  });
+  if (command.investor.empty())
+    throw CommandFailed(exit_not_found, "there is no group '" + options.group + "'. `tally group list` lists them.");
+  command.capital = parsed_if<Money>(options.capital, "--capital").value_or(Money{});
+  command.slots = options.slots;
+  if (!options.active.empty()) command.active = options.active == "true";
+  command.products = group_products(options.products);
+  submit_and_print(line, *node, command);
+}
+
+void list_group(Listing& listing, Symbol investor, const Investor::State& state, GroupId name, Money unit) {
+  const Investor::Group& group = state.groups.at(name);
+  boost::json::array products, held;
+  std::string held_text;
+  for (const auto& [subscription, holding] : state.holdings) {
+    if (holding.group != name) continue;
+    products.emplace_back(holding.product.text());
+    if (holding.stake.position == Quantity{}) continue;
+    held.emplace_back(holding.product.text());
+    held_text += (held_text.empty() ? "" : ", ") + holding.stake.position.text() + ' ' + std::string(holding.product.text());
+  }
+  const auto as_json = [&] {
+    return boost::json::object{{"group", name.text()}, {"investor", investor.text()}, {"source", group.source.text()},
+                               {"slots", group.slots}, {"pool", group.pool.text()},   {"products", products},
+                               {"held", held}};
+  };
+  listing.row(as_json, [&]() -> std::vector<std::string> {
+    return {std::string(name.text()),
+            std::string(investor.text()),
+            std::string(group.source.text()),
+            std::to_string(products.size()),
+            std::to_string(group.slots),
+            money_text(group.pool, unit),
+            held_text};
+  });
+}
+
+void list_groups(const CommandLine& line) {
+  const OpenedJournal opened = open_journal(line.where);
+  const Money unit = currency_unit(opened);
+  Listing listing(line,
+                  {{"GROUP"}, {"INVESTOR"}, {"SOURCE"}, {"PRODUCTS", true}, {"SLOTS", true}, {"POOL CASH", true}, {"POSITIONS"}});
+  ShardReading(*opened.journal, opened.account).for_each<Investor>([&](Symbol investor, const Investor::State& state) {
+    for (const auto& [name, group] : state.groups) list_group(listing, investor, state, name, unit);
+  });
+  listing.end();
+}
+
+void add_group_creation(Command parent, CommandLine& line) {
+  Command command = add_account_command(
+      parent, "add",
+      "Set up a rotation. Each entry gets the group's equity divided by its slots, and an entry is skipped if no slot is free. "
+      "Each product becomes a subscription named NAME.PRODUCT.",
+      line);
+  command.example("tally group add etfs --investor ann --source momentum --products SPY,EFA,TLT --capital 30000 --slots 2");
+  const auto options = std::make_shared<GroupOptions>();
+  command.add_option("NAME", options->group, "Name of the new group").required();
+  command.add_option("--investor", options->investor, "Investor who owns the group").required();
+  command.add_option("--source", options->source, "Signal source to follow").required();
+  command.add_option("--products", options->products, "Products, separated by commas").required();
+  command.add_option("--capital", options->capital, "Capital to reserve from the investor's free cash").required();
+  command.add_option("--slots", options->slots, "Number of positions that can be open at once").required();
+  command.add_option("--risk", options->risk, "Risk fraction for sizing within a slot, as in `tally subscription add`")
+      .shows_default();
+  command.add_option("--leverage", options->leverage, "Maximum notional of a position divided by its slot's capital")
+      .shows_default();
+  command.add_option("--stop-required", options->stop_required, "Whether entry signals must specify a stop distance")
+      .one_of({"true", "false"})
+      .shows_default();
+  command.add_flag("--auto-convert", options->auto_convert,
+                   "Buy a foreign product's currency before an entry, and sell it after the exit");
+  command.add_option("--window-ms", options->window_ms, "Signals within this time of the first entry count as one rebalancing")
+      .shows_default();
+  add_entry_options(command, options->entry);
+  add_key(command, line, options->key);
+  command.callback([options, &line] { create_group(line, *options); });
+}
+
+}  // namespace
+
+void add_group_commands(Command app, CommandLine& line) {
+  Command parent = add_group(app, "group",
+                             "Manage rotations. In a group, one investor follows one signal source over many products, with one "
+                             "pool of capital and a number of slots.");
+  parent.alias("rotation").example("tally group list");
+  add_group_creation(parent, line);
+
+  Command change =
+      add_account_command(parent, "change", "Change a group's capital, slots or products. Open positions are not resized.", line);
+  change.example("tally group change etfs --capital 5000 --slots 3").example("tally group change etfs --active false");
+  const auto options = std::make_shared<GroupOptions>();
+  change.add_option("NAME", options->group, "Group name").required();
+  change.add_option("--investor", options->investor, "Owner of the group, if several investors use this name");
+  change.add_option("--capital", options->capital,
+                    "Amount to add to the pool. A negative amount returns to the investor's free cash.");
+  change.add_option("--slots", options->slots, "Number of positions that can be open at once");
+  change.add_option("--active", options->active, "Whether to follow entry signals. Exit signals are always followed.")
+      .one_of({"true", "false"});
+  change.add_option("--products", options->products, "Products to add, separated by commas");
+  add_key(change, line, options->key);
+  change.callback([options, &line] { change_group(line, *options); });
+
+  add_account_command(parent, "list", "List groups with their slots, uninvested cash and positions", line)
+      .example("tally group list")
+      .callback([&line] { list_groups(line); });
+}
+
+}  // namespace tally

@@ -1,0 +1,56 @@
+// Every fact of an account with its allocation so far, read from the journal. The treasury keeps only the recent ones.
+#pragma once
+
+#include <map>
+
+#include "persistence/journal.hpp"
+
+namespace tally {
+
+// One subscription's or investor's part of a fact, added up over its bookings and corrections.
+struct FactShare {
+  InvestorId investor;
+  SubscriptionId subscription;
+  Quantity position{};  // at the effective time
+  Money amount{};       // the change of cash, buffer, receivables and payables
+  Money unpaid{};       // the part of `amount` that is still receivable (> 0) or payable (< 0)
+  Money tax{};
+  Money fee{};
+  Quantity position_change{};
+  SubscriptionId receiver{};
+  Quantity delivered{};
+};
+BOOST_DESCRIBE_STRUCT(FactShare, (),
+                      (investor, subscription, position, amount, unpaid, tax, fee, position_change, receiver, delivered))
+
+class FactShares {
+ public:
+  // Ignores everything but CashAttributed, PositionsConverted and PositionsSettled.
+  void take(const Message& event);
+
+  std::vector<FactShare> rows() const;  // ascending by investor and subscription
+  Money broker_cash() const { return broker_cash_; }
+  const std::string& currency() const { return currency_; }  // empty: the account's
+
+ private:
+  FactShare& row(InvestorId investor, SubscriptionId subscription, Quantity position);
+
+  std::map<std::pair<InvestorId, SubscriptionId>, FactShare> rows_;
+  Money broker_cash_;
+  std::string currency_;
+};
+
+struct FactHistory {
+  FactRecorded newest;
+  IdempotencyKey first_key;
+  Money broker_cash{};
+};
+
+// The fact that a ledger event belongs to; 0 if there is none.
+std::uint64_t fact_number_of(const Message& event);
+
+// By number. Both read the whole journal.
+std::map<std::uint64_t, FactHistory> fact_histories(const Journal& journal, Symbol account);
+FactShares fact_shares(const Journal& journal, Symbol account, std::uint64_t fact);
+
+}  // namespace tally

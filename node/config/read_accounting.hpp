@@ -1,0 +1,60 @@
+// Readers of the accounting settings that profiles and backtest configurations share (docs/configuration.md#accounting).
+// Every key is optional. All of them throw ProfileError.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "files/yaml_section.hpp"
+#include "messages/transfers.hpp"
+#include "messages/venue.hpp"
+
+namespace tally {
+
+struct CurrencySetting {
+  ProductId rate;         // the product whose price is the exchange rate
+  bool inverted = false;  // that price is one unit of the account's currency in this one
+  Money minimum_unit = one_cent;
+};
+using CurrencySettings = std::map<std::string, CurrencySetting>;
+
+// `multiplier`, which may be a fraction. The product's lot must be set.
+void read_multiplier(YamlSection& section, ProductDefined& product);
+
+// perContract and fraction.
+MarginTerms read_margin(YamlSection section);
+
+// multiplier, currency, baseCurrency, margin, contract, borrowRate and isin. The product's lot must be set.
+void read_product_terms(YamlSection& section, ProductDefined& product);
+
+// The key `currencies` of `top`.
+CurrencySettings read_currencies(YamlSection& top);
+
+// Call it once all products are read. It checks their references to each other, clears a currency that is the account's, and
+// gives each foreign product its rate product, minimum unit and conversion pair. A currency that has a pair product needs no
+// setting. Errors name `key` of `top`.
+void link_products(const YamlSection& top, std::string_view key, const std::string& account_currency,
+                   const CurrencySettings& currencies, std::vector<ProductDefined>& products);
+
+// timeZone, rateAgeMsMax, valuationAgeMsMax, awaitPostings and chargesTo.
+void read_accounting_keys(YamlSection& section, AccountConfigured& account);
+
+// The key `interest` of `top`: a list with one item per currency.
+void read_interest(YamlSection& top, AccountConfigured& account);
+
+// perUnit, perOrderMin and perOrderShareMax.
+void read_commission(YamlSection& section, VenueConfigured& venue);
+
+// The key `fees` of `top`. Empty if it is missing.
+std::vector<FeeTerms> read_fees(YamlSection& top);
+
+// The key `transfers` of `top`.
+std::optional<TransferPolicy> read_transfer_policy(YamlSection& top);
+
+// FeeTerms::period_months of "month", "quarter", "half-year", "year" or "manual", and back.
+std::optional<std::int64_t> fee_period_named(std::string_view name);
+std::string fee_period_name(std::int64_t months);
+
+}  // namespace tally

@@ -1,0 +1,41 @@
+// The few facts about an account's accounting that its node needs without reading an entity.
+#pragma once
+
+#include <set>
+
+#include "messages/message.hpp"
+
+namespace tally {
+
+struct AccountingOutlook {
+  std::set<Time> treasury_deadlines;  // that have not been reached
+  std::set<Time> group_deadlines;     // of investors, whose groups allot capital then
+  bool charges_fees = false;
+  bool tracks_transfers = false;
+
+  std::set<Time>* deadlines_of(EntityKind kind) {
+    if (kind == EntityKind::treasury) return &treasury_deadlines;
+    return kind == EntityKind::investor ? &group_deadlines : nullptr;
+  }
+
+  void take(const Message& event) {
+    if (const auto* set = std::get_if<DeadlineSet>(&event))
+      if (auto* times = deadlines_of(set->target.kind)) times->insert(set->at);
+    if (const auto* reached = std::get_if<DeadlineReached>(&event))
+      if (auto* times = deadlines_of(reached->target.kind)) times->erase(reached->at);
+    if (std::holds_alternative<FeeTermsSet>(event)) charges_fees = true;
+    if (const auto* applied = std::get_if<TransferPolicyApplied>(&event)) tracks_transfers = applied->policy.enabled;
+  }
+
+  // Events from which take() rebuilds it.
+  std::vector<Message> events() const {
+    std::vector<Message> all;
+    for (const Time at : treasury_deadlines) all.emplace_back(DeadlineSet{{EntityKind::treasury, {}}, "", at});
+    for (const Time at : group_deadlines) all.emplace_back(DeadlineSet{{EntityKind::investor, {}}, "", at});
+    if (charges_fees) all.emplace_back(FeeTermsSet{});
+    if (tracks_transfers) all.emplace_back(TransferPolicyApplied{0, {true}, {}, {}});
+    return all;
+  }
+};
+
+}  // namespace tally
