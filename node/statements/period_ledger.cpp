@@ -36,7 +36,7 @@ void read_entries_while(const ReportSource& source, Offset next, Offset last, Vi
 bool is_accrual_until(const Message& event, Time end) {
   if (const auto* cash = std::get_if<CashAttributed>(&event)) return cash->fact == 0 && cash->effective_at <= end;
   const auto* assessed = std::get_if<FeesAssessed>(&event);
-  return assessed && assessed->effective_at <= end;
+  return assessed && assessed->occasion == FeeOccasion::day_end && assessed->effective_at <= end;
 }
 
 std::vector<ClosedPeriod> periods_through(const AccountBooks& index, const ClosedPeriod* last) {
@@ -67,6 +67,14 @@ std::string change_type(const LedgerChange& change) {
   std::string type(shape::enumerator_name(change.kind));
   std::ranges::replace(type, '_', ' ');
   return type;
+}
+
+// The treasury accrues the performance fee on the day's gain only after a deposit. That fee belongs to the time before the
+// deposit, or else a large deposit would dilute it and raise the return.
+Money net_of_performance_fee(Money equity, const FeeBalance& fee) {
+  if (fee.rate == Ratio{}) return equity;
+  const Money gross = equity + fee.accrued;
+  return gross - scaled(std::max(gross - fee.high_water_mark, Money{}), fee.rate, Ratio::whole(1), Rounding::down);
 }
 
 StatementPosting posting_of(Time at, LineKind line, ProductId product, std::string currency, Money amount) {
@@ -262,6 +270,9 @@ void PeriodLedger::fold(const Message& event) {
   if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event)) return fold_flow(*flow);
   if (const auto* reached = std::get_if<PriceReached>(&event))
     return books_.record({reached->product, reached->price, reached->source, reached->at, {}});
+  if (const auto* assessed = std::get_if<FeesAssessed>(&event))
+    for (const FeeBalance& row : assessed->rows)
+      if (row.kind == FactKind::performance_fee) investors_[row.investor].performance_fee = row;
   // Equity below zero makes the time-weighted return undefined, even between two cash flows.
   if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount > Money{})
     investors_[shortfall->investor].flows.push_back({now_, -shortfall->amount, {}});
@@ -271,7 +282,10 @@ void PeriodLedger::fold_flow(const InvestorLedgerUpdated& flow) {
   update_prices(now_, false);
   PeriodBook& book = investors_[flow.investor];
   for (PeriodBook* one : {&book, &account_}) {
-    one->flows.push_back({now_, one->portfolio.value(prices_).equity(), flow.amount});
+    const Money equity = one->portfolio.value(prices_).equity();
+    one->flows.push_back(
+        {now_, flow.amount > Money{} ? net_of_performance_fee(equity, one->performance_fee) : equity, flow.amount});
+    one->performance_fee.high_water_mark += flow.amount;  // until the treasury's assessment follows
     one->portfolio.balances[""].cash += flow.amount;
   }
   if (!has_details(flow.investor)) return;

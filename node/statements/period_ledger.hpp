@@ -30,6 +30,7 @@ struct PeriodBook {
   std::map<std::tuple<std::uint64_t, LineKind, ProductId, std::string>, StatementPosting> postings;
   std::vector<StatementPosting> transfers;  // deposits, withdrawals and assigned drift
   std::vector<DayEquity> curve;
+  FeeBalance performance_fee{};
 };
 
 enum class LedgerPurpose : std::uint8_t { returns, statements, closing };

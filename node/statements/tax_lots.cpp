@@ -22,7 +22,7 @@ class TaxYear {
     now_ = clock_.advance(entry);
     for (const Event& event : entry.events) {
       books_.fold(event.body);
-      lots_.fold(event.body);
+      fold_as_corrected(event.body);
     }
   }
 
@@ -35,6 +35,23 @@ class TaxYear {
   }
 
  private:
+  // A fill counts at its corrected price, and a busted one not at all. Of a correction, only the change of the fee remains.
+  void fold_as_corrected(const Message& event) {
+    if (const auto* correction = std::get_if<FillCorrected>(&event)) {
+      if (!index_.corrections.at({correction->order, correction->execution})) return;
+      FillCorrected fees = *correction;
+      for (CorrectedRow& row : fees.rows) row.quantity = {};
+      return lots_.fold(fees);
+    }
+    const auto* fill = std::get_if<FillSplit>(&event);
+    const auto price = fill ? index_.corrections.find({fill->order, fill->execution}) : index_.corrections.end();
+    if (price == index_.corrections.end()) return lots_.fold(event);
+    if (!price->second) return;
+    FillSplit corrected = *fill;
+    corrected.price = *price->second;
+    lots_.fold(corrected);
+  }
+
   // A late fact counts in the year in which it took effect. A daily accrual is dated at the midnight after its day.
   void fold_change(const LedgerChange& change) {
     if (only_ && *only_ != change.investor) return;

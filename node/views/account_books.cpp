@@ -9,7 +9,7 @@ namespace tally {
 
 BOOST_DESCRIBE_STRUCT(AccountBooks, (),
                       (offset, at, account, cash, positions, products, marks, flows, drifts, started_at, foreign_cash, rates,
-                       rate_quotes, splits, facts, income, high_water_marks, names, periods, closing))
+                       rate_quotes, splits, facts, income, high_water_marks, names, periods, corrections, closing))
 
 namespace {
 
@@ -64,6 +64,7 @@ void fold(AccountBooks& books, const DriftResolved& resolved) {
 }
 
 void fold(AccountBooks& books, const FillCorrected& corrected) {
+  books.corrections[{corrected.order, corrected.execution}] = corrected.price;
   trade(books, corrected.product, -corrected.quantity, corrected.was, corrected.fee, multiplier_of(corrected));
   if (corrected.price) trade(books, corrected.product, corrected.quantity, *corrected.price, Money{}, multiplier_of(corrected));
 }
@@ -89,7 +90,8 @@ void fold(AccountBooks& books, const MarkCaptured& mark) {
   see(books.marks, mark);
   see_product_rate(books, mark.product, mark.rate);
   if (const auto quote = books.rate_quotes.find(mark.product); quote != books.rate_quotes.end() && mark.price > Price{})
-    see_exchange_rate(books, quote->second.currency, {exchange_rate_of(mark.price, quote->second.inverted), mark.source, mark.at});
+    see_exchange_rate(books, quote->second.currency,
+                      {exchange_rate_of(mark.price, quote->second.inverted), mark.source, mark.at});
 }
 
 void fold(AccountBooks& books, const ProductDefined& product) {
@@ -119,7 +121,8 @@ void fold(AccountBooks& books, const PositionsConverted& event) {
     mark->second.price = price_after_conversion(event, mark->second.price, mark->second.at);
     if (event.kind == FactKind::spin_off) mark->second.at = std::max(mark->second.at, event.effective_at + 1);
   }
-  if (!event.into.empty()) books.marks.try_emplace(event.into, MarkCaptured{event.into, event.price, "delivery", event.effective_at, {}});
+  if (!event.into.empty())
+    books.marks.try_emplace(event.into, MarkCaptured{event.into, event.price, "delivery", event.effective_at, {}});
 }
 
 void fold(AccountBooks& books, const PositionsSettled& event) {
@@ -152,7 +155,8 @@ void fold(AccountBooks& books, const M& body) {
   else if constexpr (std::same_as<M, FactRecorded>) books.facts[body.number] = body;
   else if constexpr (std::same_as<M, InvestorNamed>) books.names[body.investor][books.offset] = body.name;
   else if constexpr (std::same_as<M, ClosePeriod>) books.closing.try_emplace(std::string(body.key.text()), books.offset);
-  else if constexpr (std::same_as<M, PriceReached> || std::same_as<M, SignalReceived>) see_product_rate(books, body.product, body.rate);
+  else if constexpr (std::same_as<M, PriceReached> || std::same_as<M, SignalReceived>)
+    see_product_rate(books, body.product, body.rate);
 }
 
 }  // namespace
@@ -195,7 +199,8 @@ std::string AccountBooks::name_of(InvestorId investor, Offset as_of) const {
 }
 
 AccountBooks account_books(const Journal& journal, Symbol account, Symbol venue) {
-  auto books = folded<AccountBooks>(journal, account, "books/2", [](AccountBooks& known, const Entry& entry) { known.fold(entry); });
+  auto books =
+      folded<AccountBooks>(journal, account, "books/2", [](AccountBooks& known, const Entry& entry) { known.fold(entry); });
   if (venue.empty()) return books;
   using Marks = std::map<ProductId, MarkCaptured>;
   const auto marks = folded<Marks>(journal, venue, "marks/1", [](Marks& known, const Entry& entry) {

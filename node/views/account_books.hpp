@@ -80,6 +80,7 @@ struct AccountBooks {
   std::map<InvestorId, Money> high_water_marks{};                          // of the performance fee
   std::map<InvestorId, std::map<Offset, std::string>> names{};             // display names, by the entry that set them
   std::vector<ClosedPeriod> periods{};                                     // oldest first
+  std::map<std::pair<ClientOrderId, ExecutionId>, std::optional<Price>> corrections{};  // of fills; none: busted
   std::map<std::string, Offset> closing{};  // undecided ClosePeriod commands, by key
 
   void fold(const Entry& entry);

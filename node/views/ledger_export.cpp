@@ -64,16 +64,19 @@ std::string cash_of(InvestorId investor) { return "Assets:" + part(investor.text
 std::string buffer_of(InvestorId investor) { return "Assets:" + part(investor.text()) + ":Buffer"; }
 // An empty subscription is the investor's own level.
 std::string account_of(const char* top, InvestorId investor, SubscriptionId subscription, std::string_view last) {
-  return top + (':' + part(investor.text())) + (subscription.empty() ? "" : ':' + part(subscription.text())) + ':' + std::string(last);
+  const std::string middle = subscription.empty() ? "" : part(subscription.text()) + ':';
+  return top + (':' + part(investor.text())) + ':' + middle + std::string(last);
 }
 std::string place_of(InvestorId investor, SubscriptionId subscription, const char* place) {
   return account_of("Assets", investor, subscription, place);
 }
-std::string fees_of(InvestorId investor, SubscriptionId subscription) { return account_of("Expenses", investor, subscription, "Fees"); }
+std::string fees_of(InvestorId investor, SubscriptionId subscription) {
+  return account_of("Expenses", investor, subscription, "Fees");
+}
 
 // A residual goes to the buffer only from a subscription, and only in the account's currency.
-void add_cash_lines(const LedgerFile& file, std::vector<Line>& lines, InvestorId investor, SubscriptionId subscription, Money cash,
-                    Money residual, std::string_view currency) {
+void add_cash_lines(const LedgerFile& file, std::vector<Line>& lines, InvestorId investor, SubscriptionId subscription,
+                    Money cash, Money residual, std::string_view currency) {
   if (!currency.empty() || subscription.empty()) cash += std::exchange(residual, {});
   file.add(lines, place_of(investor, subscription, "Cash"), cash, currency);
   file.add(lines, buffer_of(investor), residual, {});
@@ -106,7 +109,8 @@ void write_row(LedgerFile& file, const Trade& trade, const SplitRow& row) {
 
 template <class E>
 std::string fact_title(const E& event) {
-  return std::string(shape::enumerator_name(event.kind)) + (event.product.empty() ? "" : ' ' + std::string(event.product.text())) +
+  return std::string(shape::enumerator_name(event.kind)) +
+         (event.product.empty() ? "" : ' ' + std::string(event.product.text())) +
          (event.fact == 0 ? "" : " fact " + std::to_string(event.fact));
 }
 
@@ -237,8 +241,10 @@ void write_assertions(LedgerFile& file, ShardReading& reading, const std::set<In
   const auto assert_money = [&](const std::string& account, Money amount, std::string_view currency = {}) {
     lines.push_back({account, file.money(Money{}, currency) + " = " + file.money(amount, currency)});
   };
-  const auto assert_accruals = [&](InvestorId investor, SubscriptionId subscription, const auto& balances, std::string_view currency) {
-    if (balances.receivable != Money{}) assert_money(place_of(investor, subscription, "Receivable"), balances.receivable, currency);
+  const auto assert_accruals = [&](InvestorId investor, SubscriptionId subscription, const auto& balances,
+                                   std::string_view currency) {
+    if (balances.receivable != Money{})
+      assert_money(place_of(investor, subscription, "Receivable"), balances.receivable, currency);
     if (balances.payable != Money{}) assert_money(place_of(investor, subscription, "Payable"), -balances.payable, currency);
   };
   reading.for_each<Investor>([&](Symbol key, const Investor::State& state) {
