@@ -33,6 +33,7 @@ products:
     tick: 0.01
     multiplier: 1              # currency units per price point and unit of quantity
     # negativePrices: true     # optional: allow zero and negative prices, as in oil and power
+    # optional: currency, baseCurrency, margin, contract, borrowRate, isin (see docs/configuration.md#accounting)
   - product: EUR-USD
     lot: 1000
     tick: 0.00001
@@ -41,6 +42,11 @@ products:
     lot: 1
     tick: 0.01
     multiplier: 1
+
+# Optional sections, which are off unless you add them (see docs/configuration.md#accounting):
+# interest: [{creditRate: 0.04, debitRate: 0.065}]
+# fees: [{to: manager, management: 0.02, performance: 0.2, period: quarter}]
+# transfers: {approvalAbove: 10000}
 
 netting:
   windowMs: 0                  # intents within this window are netted; 0: only those from the same input
