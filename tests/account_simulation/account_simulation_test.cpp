@@ -4,6 +4,7 @@
 #include <iostream>
 
 #include "messages/catalog.hpp"
+#include "tests/account_simulation/accounting_world.hpp"
 #include "tests/account_simulation/generators.hpp"
 #include "tests/account_simulation/runner.hpp"
 #include "tests/catch.hpp"
@@ -22,9 +23,9 @@ constexpr std::uint64_t seeds_by_default = 300;
 #endif
 constexpr std::uint64_t seeds_for_coverage = 300;
 
-SeedRange seeds_from_environment() {
+SeedRange seeds_from_environment(std::uint64_t by_default) {
   using simulation::number_from;
-  SeedRange range{number_from("TALLY_SIMULATION_FIRST", 1), number_from("TALLY_SIMULATION_SEEDS", seeds_by_default)};
+  SeedRange range{number_from("TALLY_SIMULATION_FIRST", 1), number_from("TALLY_SIMULATION_SEEDS", by_default)};
   if (std::getenv("TALLY_SEED")) range = {number_from("TALLY_SEED", 1), 1};
   if (std::getenv("TALLY_SIMULATION_TRACE")) range.detail = LogDetail::everything;
   return range;
@@ -37,15 +38,37 @@ std::vector<std::string_view> commands_and_reports() {
   return names;
 }
 
+template <class Generators>
+std::vector<std::string_view> produced_by(const Generators& all) {
+  std::vector<std::string_view> names;
+  for (const auto& generator : all) names.insert(names.end(), generator.produces.begin(), generator.produces.end());
+  return names;
+}
+
 // A simulation that passes because nothing happens proves nothing.
-void check_coverage(const Coverage& coverage, std::uint64_t seeds) {
-  const auto check_reached = [&](const std::vector<std::string_view>& names, std::uint64_t least) {
+auto coverage_check(const Coverage& coverage) {
+  return [&coverage](const std::vector<std::string_view>& names, std::uint64_t least) {
     for (const std::string_view name : names) {
       INFO(name);
       CHECK(coverage.of(name) >= least);
     }
   };
-  check_reached(commands_and_reports(), 3);
+}
+
+Coverage run_without_failure(const SeedRange& range, const std::string& test) {
+  const RunSummary summary = run_seeds(range, TALLY_BINARY_DIR "/test_account_simulation '" + test + "'", std::cout);
+  if (std::getenv("TALLY_SIMULATION_COVERAGE")) {
+    for (const CatalogRow& type : catalog())
+      if (const std::uint64_t count = summary.coverage.of(type.name); count > 0) std::cout << count << ' ' << type.name << '\n';
+    for (const auto& [situation, count] : summary.coverage.situations) std::cout << count << ' ' << situation << '\n';
+  }
+  REQUIRE(summary.failures.size() == 0);
+  return summary.coverage;
+}
+
+void check_coverage(const Coverage& coverage, std::uint64_t seeds) {
+  const auto check_reached = coverage_check(coverage);
+  check_reached(produced_by(generators()), 3);
   check_reached(
       {"FillSplit", "CommandDenied", "withdrawal paid in full", "books compared with the true balances", "exports checked"},
       seeds);
@@ -83,21 +106,32 @@ void check_coverage(const Coverage& coverage, std::uint64_t seeds) {
 }  // namespace
 
 TEST_CASE("No investor can spend, lose or withdraw another investor's money, in random histories of a whole account") {
-  const SeedRange range = seeds_from_environment();
-  const RunSummary summary = run_seeds(range, TALLY_BINARY_DIR "/test_account_simulation 'No investor*'", std::cout);
-  if (std::getenv("TALLY_SIMULATION_COVERAGE")) {
-    for (const CatalogRow& type : catalog())
-      if (const std::uint64_t count = summary.coverage.of(type.name); count > 0) std::cout << count << ' ' << type.name << '\n';
-    for (const auto& [situation, count] : summary.coverage.situations) std::cout << count << ' ' << situation << '\n';
-  }
-  REQUIRE(summary.failures.size() == 0);
-  if (range.count >= seeds_for_coverage) check_coverage(summary.coverage, range.count);
+  const SeedRange range = seeds_from_environment(seeds_by_default);
+  const Coverage coverage = run_without_failure(range, "No investor*");
+  if (range.count >= seeds_for_coverage) check_coverage(coverage, range.count);
+}
+
+TEST_CASE(
+    "Each subscription gets what it would get alone at the broker, in random weeks of facts, fees, transfers and rotations") {
+  SeedRange range = seeds_from_environment(seeds_by_default / 3);
+  range.scenario = accounting_scenario_of;
+  const Coverage coverage = run_without_failure(range, "Each subscription*");
+  if (range.count < seeds_for_coverage / 3) return;
+  const auto check_reached = coverage_check(coverage);
+  check_reached(produced_by(accounting_generators()), 3);
+  check_reached({"dividend", "funding", "split", "InternalNettingSettled", "partial fill", "FeesAssessed", "SlotAssigned"},
+                range.count / 2);
+  check_reached({"return_of_capital", "borrow_fee", "interest", "account_charge", "spin_off", "share_exchange", "cash_offer",
+                 "delisting", "expiry", "exercise", "assignment", "fees checked", "withdrawal approved by a second operator",
+                 "NO_FREE_SLOT", "fee in a third asset", "commission reallocated"},
+                3);
 }
 
 TEST_CASE("Every command and every venue report has a generator in the account simulation") {
   for (const std::string_view name : commands_and_reports()) {
     INFO(name << " has no generator. Add one to tests/account_simulation, and teach the oracle what it does");
-    CHECK(std::ranges::any_of(generators(), [&](const Generator& one) { return std::ranges::count(one.produces, name) > 0; }));
+    CHECK(std::ranges::count(produced_by(generators()), name) + std::ranges::count(produced_by(accounting_generators()), name) >
+          0);
   }
 }
 

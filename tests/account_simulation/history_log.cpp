@@ -88,7 +88,11 @@ void HistoryLog::take_event(const Event& event) {
   if (const auto* fill = std::get_if<OrderFilled>(&body)) {
     if (fill->leaves_quantity > Quantity{}) coverage.count("partial fill");
     if (fill->kept > Quantity{}) coverage.count("fee in kind");
+    if (!fill->fee_product.empty()) coverage.count("fee in a third asset");
   }
+  if (const auto* split = std::get_if<FillSplit>(&body))
+    if (std::ranges::any_of(split->rows, [](const SplitRow& row) { return row.fee < Money{}; }))
+      coverage.count("commission reallocated");
   if (const auto* corrected = std::get_if<FillCorrected>(&body))
     coverage.count(corrected->rows.empty() ? "unallocated fill" : corrected->price ? "price corrected" : "fill busted");
   if (const auto* order = std::get_if<OrderCommanded>(&body); order && order->type != OrderType::market)

@@ -2,19 +2,20 @@
 
 #include <ostream>
 
+#include "tests/account_simulation/accounting_world.hpp"
 #include "tests/account_simulation/world.hpp"
 
 namespace tally::account_simulation {
 namespace {
 
-void print_failure(std::uint64_t seed, const std::string& invariant, LogDetail detail, const std::string& program,
+void print_failure(std::uint64_t seed, const std::string& invariant, const SeedRange& range, const std::string& program,
                    std::ostream& out) {
-  const Scenario shortest = shrink(scenario_of(seed), [&](const Scenario& candidate) {
+  const Scenario shortest = shrink(range.scenario(seed), [&](const Scenario& candidate) {
     HistoryLog silent(LogDetail::none);
     const std::optional<Violation> violation = run_scenario(candidate, silent);
     return violation && violation->invariant == invariant;
   });
-  HistoryLog log(detail);
+  HistoryLog log(range.detail);
   const std::optional<Violation> violation = run_scenario(shortest, log);
   out << "Seed " << seed << ", shrunk to " << shortest.steps.size() << " steps, at a " << (shortest.spot ? "spot" : "margin")
       << " venue" << (shortest.reports_cash ? "" : " that reports no balance")
@@ -27,7 +28,10 @@ void print_failure(std::uint64_t seed, const std::string& invariant, LogDetail d
 
 std::optional<Violation> run_scenario(const Scenario& scenario, HistoryLog& log) {
   try {
-    World(scenario, log).run();
+    if (scenario.accounting)
+      AccountingWorld(scenario, log).run();
+    else
+      World(scenario, log).run();
     return std::nullopt;
   } catch (const Violation& violation) {
     return violation;
@@ -55,7 +59,7 @@ RunSummary run_seeds(const SeedRange& range, const std::string& program, std::os
   RunSummary summary;
   for (std::uint64_t seed = range.first; seed < range.first + range.count; ++seed) {
     HistoryLog log(LogDetail::none);
-    if (const std::optional<Violation> violation = run_scenario(scenario_of(seed), log))
+    if (const std::optional<Violation> violation = run_scenario(range.scenario(seed), log))
       summary.failures[violation->invariant].push_back(seed);
     summary.coverage.add(log.coverage);
   }
@@ -63,7 +67,7 @@ RunSummary run_seeds(const SeedRange& range, const std::string& program, std::os
     out << "\nINVARIANT VIOLATED: " << invariant << "\nIn " << seeds.size() << " of " << range.count << " seeds:";
     for (std::size_t i = 0; i < std::min(seeds.size(), seeds_listed_max); ++i) out << ' ' << seeds[i];
     out << (seeds.size() > seeds_listed_max ? " ...\n" : "\n");
-    print_failure(seeds.front(), invariant, range.detail, program, out);
+    print_failure(seeds.front(), invariant, range, program, out);
   }
   return summary;
 }

@@ -18,6 +18,7 @@ struct SeedRange {
   std::uint64_t first = 1;
   std::uint64_t count = 1;
   LogDetail detail = LogDetail::money;  // of the histories that are printed
+  Scenario (*scenario)(std::uint64_t seed) = scenario_of;
 };
 
 struct RunSummary {

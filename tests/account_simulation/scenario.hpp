@@ -15,12 +15,13 @@ namespace tally::account_simulation {
 using account::Random;
 
 struct Step {
-  std::size_t generator = 0;  // index in generators()
+  std::size_t generator = 0;  // index in generators() or accounting_generators()
   std::uint64_t seed = 0;
 };
 
 struct Scenario {
   std::uint64_t seed = 0;
+  bool accounting = false;      // weeks of facts and fees at a reliable broker; of the other settings only `promptness` applies
   bool spot = false;            // a cash venue, which allows neither shorts nor credit; otherwise a margin venue
   bool reports_cash = true;     // the broker's account state includes its balance
   bool slow_transfers = false;  // deposits and withdrawals may reach the broker late

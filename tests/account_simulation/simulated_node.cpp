@@ -1,14 +1,26 @@
 #include "tests/account_simulation/simulated_node.hpp"
 
 #include "actors/host/shard/replayer.hpp"
+#include "actors/netting_book/netting_book.hpp"
 #include "actors/programs.hpp"
 #include "messages/stored_codec.hpp"
 #include "node/account/complete_command.hpp"
+#include "node/account/fact_holders.hpp"
 #include "node/account/recorded_fill.hpp"
 
 namespace tally::account_simulation {
 
-SimulatedNode::SimulatedNode(const Time& clock) : clock_(clock), host_(make_host()) { host_->watch_prices(); }
+SimulatedNode::SimulatedNode(const Time& clock, const Universe& names) : clock_(clock), universe_(names), host_(make_host()) {
+  for (const ProductDefined& product : names.products) market_.define(product);
+  host_->watch_prices();
+}
+
+bool SimulatedNode::has_open_intents() {
+  return std::ranges::any_of(universe_.products, [&](const ProductDefined& product) {
+    const NettingBook::State& book = state<NettingBook>(product.product.symbol());
+    return !book.open.empty() || !book.shared.waiting.empty();
+  });
+}
 
 std::unique_ptr<DeterministicHost> SimulatedNode::make_host() {
   const auto append = [this](const Entry& entry) { journal_.append(shard(), entry); };
@@ -23,7 +35,14 @@ bool SimulatedNode::complete(Message& input) {
   }
   if (auto* correction = std::get_if<CorrectFill>(&input)) return complete_correction(*correction, journal_, shard());
   if (!refusal_of_contract_change(input, journal_, shard()).empty()) return false;
-  complete_command(input, journal_, shard(), universe().products, names_);
+  complete_command(input, journal_, shard(), universe_.products, names_);
+  if (const auto* report = std::get_if<FactReported>(&input))
+    input = BookFact{IdempotencyKey(report->id.text()), venue_as_operator, report->fact, {}, true};
+  if (auto* fact = std::get_if<BookFact>(&input)) complete_fact(*fact, journal_, shard(), clock_);
+  if (auto* conversion = std::get_if<ConvertCash>(&input))
+    for (const ProductDefined& product : universe_.products)
+      if (!product.currency.empty()) conversion->rate = market_.rate(product.product);
+  if (std::holds_alternative<SetFeeTerms>(input)) market_.expect_fees();
   return true;
 }
 
@@ -57,10 +76,12 @@ void SimulatedNode::run_due_inputs() {
 
 void SimulatedNode::show_price(ProductId product, Price price, BookState book) {
   const MarkCaptured mark{product, price, "feed", clock_, {}};
-  const Price tick = universe().definition(product).tick;
+  const Price tick = universe_.definition(product).tick;
   market_.set(mark);
   market_.set(MidPriceCaptured{product, book, price - tick, price + tick, price, "feed", 0, clock_});
-  host_->watches().see({&mark, 1});
+  std::vector<MarkCaptured> marks{mark};
+  market_.attach_rates(marks);
+  host_->watches().see(marks);
   run_due_inputs();
 }
 

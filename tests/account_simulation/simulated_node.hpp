@@ -17,9 +17,10 @@ class SimulatedNode {
  public:
   static constexpr std::string_view injected_failure = "injected failure";
 
-  explicit SimulatedNode(const Time& clock);
+  explicit SimulatedNode(const Time& clock, const Universe& names = universe());
 
-  // Writes the fields that a node's command queue writes, and turns a revision into a correction. False if the node refuses it.
+  // Writes the fields that a node's command queue writes, and turns a revision or a fact's report into a command. False if
+  // the node refuses it.
   bool complete(Message& input);
   // Runs the input's cascade, and then everything that falls due at the same moment.
   void submit(Message input);
@@ -34,6 +35,13 @@ class SimulatedNode {
   void end_injected_failure() { host_->on_fault(nullptr); }
   const auto& stopped() const { return host_->core().state().stopped; }
 
+  template <class E>
+  const typename E::State& state(Symbol key) {
+    return host_->cell({E::kind, key}).template state_of<E>();
+  }
+  // Whether a netting book has an intent that is not over.
+  bool has_open_intents();
+
   std::vector<MarkCaptured> marks() const { return market_.marks(); }
   const MemoryJournal& journal() const { return journal_; }
   Symbol shard() const { return universe().account.symbol(); }
@@ -43,6 +51,7 @@ class SimulatedNode {
   void sequence(Message input);
 
   const Time& clock_;
+  const Universe& universe_;
   MemoryJournal journal_;
   MarketView market_;
   SubscriptionNames names_;

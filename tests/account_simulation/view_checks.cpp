@@ -15,8 +15,20 @@ const TopicFilter& pnl_topic() {
   return filter;
 }
 
-// The sums of a ledger file's postings, by account and commodity. Also checks that the file balances and that its assertions
-// hold.
+Rows api_rows(AccountMirror& mirror, std::string_view path, const Principal& who) {
+  static const RemoteJournal unconnected("", 0);
+  Named parameters;
+  parameters.set("limit", "1000");
+  QueryContext query{mirror, unconnected, who, parameters};
+  const auto read = std::ranges::find(reads(), path, &Read::path);
+  if (read == reads().end()) violate("the API agrees with the oracle", "there is no read", path);
+  return read->rows(query);
+}
+
+std::string_view api_field(const KeyedRow& row, std::string_view name) { return row.row.at(name).as_string(); }
+
+}  // namespace
+
 std::map<std::pair<std::string, std::string>, Money> ledger_balances(const std::string& text, std::string_view invariant) {
   std::map<std::pair<std::string, std::string>, Money> balances;
   Money unbalanced;
@@ -39,20 +51,6 @@ std::map<std::pair<std::string, std::string>, Money> ledger_balances(const std::
   }
   return balances;
 }
-
-Rows api_rows(AccountMirror& mirror, std::string_view path, const Principal& who) {
-  static const RemoteJournal unconnected("", 0);
-  Named parameters;
-  parameters.set("limit", "1000");
-  QueryContext query{mirror, unconnected, who, parameters};
-  const auto read = std::ranges::find(reads(), path, &Read::path);
-  if (read == reads().end()) violate("the API agrees with the oracle", "there is no read", path);
-  return read->rows(query);
-}
-
-std::string_view api_field(const KeyedRow& row, std::string_view name) { return row.row.at(name).as_string(); }
-
-}  // namespace
 
 ViewChecks::ViewChecks(const Journal& journal, const Oracle& oracle)
     : journal_(journal), oracle_(oracle), mirror_(journal, universe().account.symbol()), computed_(pnl_topic(), {}) {}

@@ -8,6 +8,10 @@
 
 namespace tally::account_simulation {
 
+// The sums of a ledger file's postings, by account and commodity. Also checks that the file balances and that its assertions
+// hold.
+std::map<std::pair<std::string, std::string>, Money> ledger_balances(const std::string& text, std::string_view invariant);
+
 class ViewChecks {
  public:
   ViewChecks(const Journal& journal, const Oracle& oracle);

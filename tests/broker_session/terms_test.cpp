@@ -115,6 +115,19 @@ TEST_CASE("What is kept of a trade that nobody here ordered is not the account's
   CHECK(session.take(stranger).empty());
 }
 
+TEST_CASE("A fee in another product of the account travels with its fill, and is no drift") {
+  Session session;
+  session.take(ShardStarted{"node", "build", session.now, 0, 6});
+  TradeReported paid = kept(session.order(1, lots(5)), "e1", lots(5), "0");
+  paid.fee_asset = "BNB";
+  paid.fee_amount = Money::parse("0.01125");
+  paid.fee_product = ProductId("BNB-USDT");
+  const Said said = session.take(paid);
+  CHECK(only<OrderFilled>(said).at(0).fee_quantity == Quantity::parse("0.01125"));
+  CHECK_FALSE(has<ReportMismatched>(said));
+  CHECK(session.take(paid).empty());
+}
+
 TEST_CASE("A fee in another asset is told once, with its asset") {
   Session session;
   session.take(ShardStarted{"node", "build", session.now, 0, 4});

@@ -115,6 +115,26 @@ TEST_CASE("The rows of a divided fill are read back from columns, which are far 
   }
 }
 
+TEST_CASE("A journal entry keeps a fill's rows in columns, with and without a fractional multiplier") {
+  test::RandomValues random(3);
+  FillSplit split = divided(random, {30});
+  split.lot = Quantity::whole(1);
+  split.multiplier = 1;
+  split.contract_size = Ratio::parse(GENERATE("0", "0.01"));
+  split.quantity = Quantity::whole(30);
+  split.fee = {};
+  for (SplitRow& row : split.rows) {
+    const WholeUnits change = whole_units(-notional(split.price, split.lot, multiplier_of(split)), split.minimum_unit);
+    row = {row.intent, row.investor, split.lot, change.whole, {}, change.residual};
+  }
+  Entry entry;
+  entry.events.push_back({{}, 0, split});
+  std::vector<std::byte> bytes;
+  store_entry(entry, bytes);
+  CHECK(bytes.size() < store_state(split.rows).size());
+  CHECK(same(std::get<FillSplit>(read_entry(bytes).events.at(0).body), split));
+}
+
 TEST_CASE("Rows that do not follow from their fill are kept as they are") {
   const auto change = [](auto& amount, std::int64_t by) {
     amount = std::remove_reference_t<decltype(amount)>::from_units(amount.units() + by);

@@ -69,7 +69,7 @@ class Account : public OneEntity<RiskAuthority> {
     if (const auto known = state().products.find(ProductId(product)); known != state().products.end()) {
       formed.mark = known->second.mark;
       formed.mark_at = known->second.mark_at;
-      formed.multiplier = known->second.multiplier;
+      set_multiplier(formed, known->second.multiplier);
     }
     std::uint64_t number = 0;
     for (const Wish& wish : wishes)
