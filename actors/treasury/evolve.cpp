@@ -15,7 +15,7 @@ namespace {
 constexpr std::int64_t cross_delay_ns = 5 * ns_per_s;
 
 void take_price(TreasuryState& state, ProductId product, HeldMarket& market, Price price, Time at) {
-  if (at < market.marked_at) return;
+  if (at < market.marked_at && market.marked_at != Time{}) return;  // a backtest may begin before 1970
   if (market.open > 0 && market.price && is_price_jump(*market.price, price, state.price_jump_factor)) {
     BrokerDoubt& jump = state.jumps.try_emplace(product, BrokerDoubt{at, 0}).first->second;
     jump.request = 0;

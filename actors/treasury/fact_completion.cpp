@@ -168,7 +168,7 @@ std::uint64_t taxed_dividend(const TreasuryState& state, const AccountFact& tax)
     if (record.fact.kind != FactKind::dividend || record.status == FactStatus::scheduled || record.status == FactStatus::reversed)
       continue;
     const bool fits = tax.period_from ? std::abs(ex_date - *tax.period_from) < ns_per_day : ex_date <= tax.effective_at;
-    if (fits && ex_date >= newest_at) std::tie(newest, newest_at) = std::pair(number, ex_date);
+    if (fits && (newest == 0 || ex_date >= newest_at)) std::tie(newest, newest_at) = std::pair(number, ex_date);
   }
   return newest;
 }

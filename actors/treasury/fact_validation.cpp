@@ -10,7 +10,9 @@ namespace {
 
 using Refused = std::optional<FactRefusal>;
 
-constexpr Time fact_time_max{7'000'000'000 * ns_per_s};  // the year 2191, so that differences of times fit
+// The years 1906 and 2191, so that differences of times fit.
+constexpr Time fact_time_min{-2'000'000'000 * ns_per_s};
+constexpr Time fact_time_max{7'000'000'000 * ns_per_s};
 constexpr std::size_t fact_text_bytes_max = 200;
 
 FactRefusal invalid_fact(const AccountFact& fact, const std::string& problem) {
@@ -29,7 +31,7 @@ FactRefusal unknown_product(ProductId product) {
 
 Refused check_ranges(const AccountFact& fact) {
   for (const auto& time : {std::optional(fact.effective_at), fact.pay_at, fact.period_from})
-    if (time && (*time <= Time{} || *time > fact_time_max))
+    if (time && (*time == Time{} || *time < fact_time_min || *time > fact_time_max))
       return invalid_fact(fact, "has a date that is missing or out of range");
   if (fact.period_from && *fact.period_from > fact.effective_at)
     return invalid_fact(fact, "has a period that starts after its date");
