@@ -76,6 +76,7 @@ class BarRows {
   bool next(BarRow& row);
   // Of the row read last, of quotes: the smaller one of both sizes; 0 where the file knows none.
   WrittenDecimal offered() const;
+  const TableFile& table() const { return *rows_; }  // at the row read last, for its other columns
   std::string where() const;  // "bars.csv.gz line 17"
   // What was taken for what, for a reader that ends before the file does.
   void say_taken();
