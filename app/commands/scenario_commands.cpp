@@ -25,11 +25,13 @@ void add_scenario_commands(Command app, CommandLine& line) {
   group.example("tally scenario run partial-fill");
   Command one = group.add_subcommand("run", "Run one scenario. The command exits with code 6 if one of the scenario's checks "
       "fails.");
-  one.example("tally scenario run partial-fill");
+  one.example("tally scenario run partial-fill").example("tally scenario run year --ledger year.journal");
   const auto name = std::make_shared<std::string>();
   one.add_option("NAME", *name, "Scenario name (see `tally scenario list`)").required();
+  const auto ledger = std::make_shared<std::string>();
+  one.add_option("--ledger", *ledger, "Write the scenario's books to this file, in the format of ledger and hledger");
   one.add_flag("--json", line.json, "Print JSON instead of a table");
-  one.callback([name, &line] { line.exit_code = run_scenario(*name, line.json); });
+  one.callback([name, ledger, &line] { line.exit_code = run_scenario(*name, line.json, *ledger); });
   Command names = group.add_subcommand("list", "List the scenarios");
   names.example("tally scenario list");
   names.add_flag("--json", line.json, "Print JSON instead of a table");

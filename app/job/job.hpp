@@ -40,6 +40,6 @@ std::span<const ScenarioName> scenario_names();
 
 // Plays one scenario in the deterministic host, prints its story, its trace and its verdict. Returns exit_done, or
 // exit_differs where an expectation does not hold. Throws CommandFailed where there is none of that name.
-int run_scenario(const std::string& name, bool json);
+int run_scenario(const std::string& name, bool json, const std::string& ledger_file = {});  // writes the ledger export there
 
 }  // namespace tally

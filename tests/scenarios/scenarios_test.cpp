@@ -38,7 +38,7 @@ TEST_CASE("Scenario trace-replay: a journal decided again is the same, and a fal
 }
 
 TEST_CASE("Each named scenario runs to a verdict, and a name that is none is an error") {
-  REQUIRE(scenario_names().size() == 5);
+  REQUIRE(scenario_names().size() == 6);
   for (const ScenarioName& name : scenario_names()) CHECK(run_scenario(name.name, true) == exit_done);
   CHECK_THROWS_AS(run_scenario("nonsense", false), CommandFailed);
 }

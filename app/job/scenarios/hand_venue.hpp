@@ -103,7 +103,9 @@ class HandVenue {
       if (execution.at >= request.executions_from) state.executions.push_back(execution);
     for (const auto& [id, order] : orders_)
       if (order.open) state.open_orders.push_back(report(order, ExecutionType::status, now));
-    for (const auto& [product, quantity] : positions_) state.positions.push_back({product, quantity});
+    std::map<ProductId, Quantity> positions = positions_;
+    for (const VenuePosition& adjustment : request.adjustments) positions[adjustment.product] += adjustment.quantity;
+    for (const auto& [product, quantity] : positions) state.positions.push_back({product, quantity});
     state.at = now;
     state.account = request.account;
     return state;

@@ -58,4 +58,6 @@ void partial_fill(Play&);
 void reconciliation_mismatch(Play&);
 void trace_replay(Play&);
 
+void year(Play&);
+
 }  // namespace tally::scenario

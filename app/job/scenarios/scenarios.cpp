@@ -7,6 +7,8 @@
 #include "messages/json_codec.hpp"
 #include "app/exit_code.hpp"
 #include "app/trace_labels.hpp"
+#include "files/staged_file.hpp"
+#include "node/views/ledger_export.hpp"
 #include "node/views/trace.hpp"
 
 namespace tally {
@@ -15,11 +17,12 @@ namespace {
 struct Scenario {
   ScenarioName name;
   void (*play)(scenario::Play&);
+  bool traced = true;  // prints the trace of each intent
 };
 
-const std::array<Scenario, 5>& scenarios() {
+const std::array<Scenario, 6>& scenarios() {
   using namespace scenario;
-  static const std::array<Scenario, 5> all = {
+  static const std::array<Scenario, 6> all = {
       Scenario{{"risk-rejection", "Risk checks deny an entry order. No order is sent and the intent is released."},
           risk_rejection},
       Scenario{{"provider-rejection", "The broker rejects an approved order. Positions are unchanged."},
@@ -28,6 +31,8 @@ const std::array<Scenario, 5>& scenarios() {
       Scenario{{"reconciliation-mismatch", "Reconciliation finds a position break, and an operator resolves it."},
                reconciliation_mismatch},
       Scenario{{"trace-replay", "Replaying the journal gives identical results, byte for byte."}, trace_replay},
+      Scenario{{"year", "Four investors with opposite positions go through a year of dividends, splits, expiries and fees."},
+               year, false},
   };
   return all;
 }
@@ -65,12 +70,18 @@ std::span<const ScenarioName> scenario_names() {
   return names;
 }
 
-int run_scenario(const std::string& name, bool json) {
+int run_scenario(const std::string& name, bool json, const std::string& ledger_file) {
   for (const Scenario& scenario : scenarios()) {
     if (scenario.name.name != name) continue;
     scenario::Play play;
     scenario.play(play);
-    const auto traced = traces(play.stage.journal(), play.stage.shard(), {});
+    const auto traced = scenario.traced ? traces(play.stage.journal(), play.stage.shard(), {}) : std::vector<IntentTrace>();
+    if (!ledger_file.empty()) {
+      StagedFile out(ledger_file);
+      out.stream() << ledger_export(play.stage.journal(), play.stage.shard(), std::nullopt);
+      out.finish();
+      out.commit();
+    }
     if (json)
       std::cout << serialize(boost::json::object{{"scenario", name},
                                                  {"holds", play.holds()},

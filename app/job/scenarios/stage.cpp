@@ -72,20 +72,27 @@ std::unique_ptr<DeterministicHost> Stage::make_host() {
 std::vector<Message> Stage::captured_for(const Message& message) const {
   std::vector<Message> captured;
   if (const auto* signal = std::get_if<SendSignal>(&message)) capture(signal->product, captured);
-  if (const auto* deadline = std::get_if<DeadlineReached>(&message);
-      deadline && deadline->target.kind == EntityKind::netting_book)
-    capture(ProductId(deadline->target.key), captured);
-  if (const auto* withdraw = std::get_if<WithdrawFunds>(&message))
-    for (const auto& [product, at] : market)
-      captured.push_back(MarkCaptured{product, at.mark, "test", now, withdraw->investor});
+  if (const auto* withdraw = std::get_if<WithdrawFunds>(&message)) capture_marks(withdraw->investor, captured);
+  if (std::holds_alternative<BookFact>(message) || std::holds_alternative<ChargeFees>(message)) capture_marks({}, captured);
+  if (std::holds_alternative<ConvertCash>(message))
+    for (const auto& [product, at] : market) capture(product, captured);
+  const auto* deadline = std::get_if<DeadlineReached>(&message);
+  const EntityKind target = deadline ? deadline->target.kind : EntityKind::none;
+  if (target == EntityKind::netting_book) capture(ProductId(deadline->target.key), captured);
+  if (target == EntityKind::investor) capture_marks(InvestorId(deadline->target.key), captured);
+  if (target == EntityKind::treasury) capture_marks({}, captured);
   return captured;
+}
+
+void Stage::capture_marks(const std::optional<InvestorId>& asked_by, std::vector<Message>& captured) const {
+  for (const auto& [product, at] : market) captured.push_back(MarkCaptured{product, at.mark, "test", now, asked_by, at.rate});
 }
 
 void Stage::capture(ProductId product, std::vector<Message>& captured) const {
   const auto it = market.find(product);
   if (it == market.end()) return;
   const Market& at = it->second;
-  captured.push_back(MarkCaptured{product, at.mark, "test", now, {}});
+  captured.push_back(MarkCaptured{product, at.mark, "test", now, {}, at.rate});
   const bool two = at.book == BookState::two_sided;
   captured.push_back(MidPriceCaptured{product, at.book, at.mark - at.half_spread, at.mark + at.half_spread,
                                       two ? at.mark : Price{}, "test", 7, now + -at.age_ms * ns_per_ms});

@@ -18,6 +18,7 @@ struct Market {
   Price half_spread;
   BookState book = BookState::two_sided;
   std::int64_t age_ms = 0;
+  std::optional<ExchangeRate> rate{};  // of a foreign product
 };
 
 class Stage {
@@ -72,6 +73,7 @@ class Stage {
   void put_snapshots();
   void begin_anew(std::uint64_t generation);
   std::vector<Message> captured_for(const Message& message) const;
+  void capture_marks(const std::optional<InvestorId>& asked_by, std::vector<Message>& captured) const;
   void capture(ProductId product, std::vector<Message>& captured) const;
   void collect_effects();
 
