@@ -3,14 +3,16 @@
 #include <algorithm>
 
 #include "market/bars/timeframe.hpp"
-#include "strategy/engine/damping.hpp"
+#include "strategy/engine/compile.hpp"
+#include "app/backtest/config_accounts.hpp"
 #include "app/backtest/config_contracts.hpp"
-#include "app/backtest/config_entry.hpp"
 #include "app/backtest/config_limits.hpp"
 #include "app/backtest/config_market.hpp"
 #include "app/backtest/config_terms.hpp"
 #include "app/backtest/market_feed.hpp"
+#include "app/backtest/scheduled_inputs.hpp"
 #include "files/bars/bars.hpp"
+#include "files/tables/column_names.hpp"
 #include "files/time_text.hpp"
 #include "files/yaml_document.hpp"
 #include "node/config/data_directory.hpp"
@@ -58,9 +60,9 @@ class Reader {
     if (const auto output = value_if<std::string>(top_, "output")) config_.output = beside(*output);
     if (top_.has("bars") || !binds_contracts()) read_bars();
     read_market(top_, config_);
-    read_strategies();
-    read_investors();
-    read_subscriptions();
+    read_input_files(top_, root_, config_);
+    if (top_.has("strategies") || config_.signal_files.empty()) read_strategies();
+    read_accounts(top_, config_);
     read_terms(top_, root_, config_);
     top_.finish();
     return std::move(config_);
@@ -85,10 +87,7 @@ class Reader {
     const auto same = [&](const ProductDefined& known) { return known.product == product; };
     return std::any_of(config_.profile.products.begin(), config_.profile.products.end(), same);
   }
-  bool has_bars(ProductId product) const {
-    const auto same = [&](const BarSource& source) { return source.product == product; };
-    return std::any_of(config_.bars.begin(), config_.bars.end(), same);
-  }
+  bool has_bars(ProductId product) const { return config_.bars_of(product) != nullptr; }
 
   // Roles that trade contracts bring their own bars.
   bool binds_contracts() const {
@@ -111,6 +110,7 @@ class Reader {
       if (section.has("file")) read_file_source(section, source);
       else if (section.has("tape")) read_tape_source(section, source);
       else read_generated(section.section("generate"), source);
+      if (section.has("adjusted")) source.adjusted = section.value<PriceAdjustment>("adjusted");
       section.finish();
       config_.bars.push_back(std::move(source));
     }
@@ -175,40 +175,51 @@ class Reader {
       choice.file = beside(section.value<std::string>("file")).string();
       if (section.has("name")) choice.name = section.value<SignalSourceId>("name");
       if (section.has("anchor")) choice.anchor = section.value<std::string>("anchor");
-      YamlSection bind = section.section("bind");
-      for (const std::string& role : keys_of(node["bind"])) {
-        if (node["bind"][role].IsMap()) {
-          read_contract_role(bind.section(role), role, choice, config_);
-          continue;
-        }
-        const auto product = bind.value<ProductId>(role);
-        if (!has_bars(product)) bind.refuse(role, "the 'bars' section does not list '" + std::string(product.text()) + "'");
-        for (const StrategyBinding& other : choice.bind)
-          if (other.product == product)
-            bind.refuse(role, "'" + std::string(product.text()) + "' is already bound to role " + other.role);
-        choice.bind.push_back({role, product});
-      }
+      std::optional<YamlSection> bind;
+      if (section.has("bind")) read_bindings(bind.emplace(section.section("bind")), node["bind"], choice);
       if (section.has("parameters")) {
         YamlSection parameters = section.section("parameters");
         for (const std::string& name : keys_of(node["parameters"]))
           choice.parameters[name] = parameters.value<ParameterValue>(name);
       }
       section.finish();
-      load(section, bind, choice);
+      load(section, choice);
+      if (!bind) bind_by_name(choice);
+      check_strategy(section, bind ? *bind : section, choice);
       config_.strategies.push_back(std::move(choice));
     }
     if (config_.strategies.empty()) top_.refuse("strategies", "must have at least one entry");
   }
 
-  // Reads and compiles its file; every role has a product, and no other is bound.
-  void load(YamlSection& section, YamlSection& bind, StrategyChoice& choice) {
+  void read_bindings(YamlSection& bind, const YAML::Node& node, StrategyChoice& choice) {
+    for (const std::string& role : keys_of(node)) {
+      if (node[role].IsMap()) {
+        read_contract_role(bind.section(role), role, choice, config_);
+        continue;
+      }
+      const auto product = bind.value<ProductId>(role);
+      if (!has_bars(product)) bind.refuse(role, "the 'bars' section does not list '" + std::string(product.text()) + "'");
+      for (const StrategyBinding& other : choice.bind)
+        if (other.product == product) bind.refuse(role, "'" + std::string(product.text()) + "' is already bound to role " + other.role);
+      choice.bind.push_back({role, product});
+    }
+  }
+
+  void bind_by_name(StrategyChoice& choice) const {
+    std::map<std::string, ProductId> products;
+    for (const BarSource& bars : config_.bars) products.emplace(name_key(bars.product.text()), bars.product);
+    for (const std::string& role : choice.program->definition.roles)
+      if (auto found = products.extract(name_key(role))) choice.bind.push_back({role, found.mapped()});
+  }
+
+  void load(YamlSection& section, StrategyChoice& choice) {
     try {
       choice.program = load_strategy_file(choice.file, choice.parameters);
       if (choice.name || !choice.anchor.empty()) {
         StrategyDefinition ours = choice.program->definition;
         if (choice.name) ours.strategy = *choice.name;
         if (!choice.anchor.empty()) ours.anchor = choice.anchor;
-        choice.program = strategy::with_damper(strategy::compile(ours), choice.program->damper);
+        choice.program = strategy::recompile(*choice.program, ours);
       }
     } catch (const StrategyFileError& error) {
       std::string lines;
@@ -217,6 +228,13 @@ class Reader {
     } catch (const strategy::Mistakes& error) {
       section.refuse("parameters", error.what());
     }
+    if (choice.program->extensions.program && !config_.files_below.empty())
+      section.refuse("file", "'" + std::filesystem::path(choice.file).filename().string() + "' runs a program, which is not " +
+                                 "allowed from the console or with --files-below. Run this backtest on the command line instead");
+  }
+
+  // Every role has a product, and no other is bound.
+  void check_strategy(YamlSection& section, YamlSection& bind, const StrategyChoice& choice) {
     const StrategyDefinition& definition = choice.program->definition;
     const auto bound = [&](const std::string& role) {
       return std::any_of(choice.bind.begin(), choice.bind.end(), [&](const StrategyBinding& b) { return b.role == role; });
@@ -238,65 +256,6 @@ class Reader {
                                          std::string(mine.product.text()) + "'. Give one of the two strategies another 'name'.");
   }
 
-  bool speaks(SignalSourceId source, ProductId product) const {
-    for (const StrategyChoice& choice : config_.strategies)
-      if (choice.source() == source)
-        for (const StrategyBinding& binding : choice.bind)
-          if (binding.product == product) return true;
-    return false;
-  }
-
-  void read_investors() {
-    for (YamlSection& section : top_.list("investors")) {
-      InvestorChoice choice;
-      section.fill(choice);
-      section.finish();
-      for (const InvestorChoice& other : config_.investors)
-        if (other.investor == choice.investor) section.refuse("investor", "is listed twice");
-      if (choice.deposit <= Money{}) section.refuse("deposit", "must be greater than zero");
-      if (choice.deposit.units() % config_.profile.account.minimum_unit.units() != 0)
-        section.refuse("deposit", "must be a multiple of " + config_.profile.account.minimum_unit.text());
-      config_.investors.push_back(choice);
-    }
-    if (config_.investors.empty()) top_.refuse("investors", "must have at least one entry");
-  }
-
-  void read_subscriptions() {
-    std::map<InvestorId, Money> left;
-    for (const InvestorChoice& choice : config_.investors) left[choice.investor] = choice.deposit;
-    for (YamlSection& section : top_.list("subscriptions")) {
-      AddSubscription add;
-      add.subscription = section.value<SubscriptionId>("subscription");
-      add.investor = section.value<InvestorId>("investor");
-      add.source = section.value<SignalSourceId>("source");
-      add.product = section.value<ProductId>("product");
-      add.capital = section.value<Money>("capital");
-      section.fill(add.terms);
-      const bool in_book = std::ranges::count(config_.books, add.product, &BookSource::product) > 0;
-      if (section.has("entry")) add.entry = read_entry_terms(section.section("entry"), in_book);
-      section.finish();
-      add.minimum_unit = config_.profile.account.minimum_unit;
-      for (const AddSubscription& other : config_.subscriptions)
-        if (other.subscription == add.subscription) section.refuse("subscription", "is listed twice");
-      const auto investor = left.find(add.investor);
-      if (investor == left.end())
-        section.refuse("investor", "the 'investors' section does not list '" + std::string(add.investor.text()) + "'");
-      if (!defined(add.product))
-        section.refuse("product", "the profile does not define product '" + std::string(add.product.text()) + "'");
-      if (!speaks(add.source, add.product))
-        section.refuse("source",
-                       "no strategy named '" + std::string(add.source.text()) + "' trades " + std::string(add.product.text()));
-      if (add.capital < Money{} || add.capital.units() % add.minimum_unit.units() != 0)
-        section.refuse("capital", "must be zero or a positive multiple of " + add.minimum_unit.text());
-      if (add.capital > investor->second)
-        section.refuse("capital", "exceeds the investor's free cash of " + investor->second.text());
-      investor->second -= add.capital;
-      add.key = IdempotencyKey("sub-" + std::to_string(config_.subscriptions.size() + 1));
-      config_.subscriptions.push_back(std::move(add));
-    }
-    if (config_.subscriptions.empty()) top_.refuse("subscriptions", "must have at least one entry");
-  }
-
   YAML::Node root_;
   YamlSection top_;
   Config config_;
@@ -311,8 +270,18 @@ const ProductDefined* Config::product(ProductId id) const {
   return nullptr;
 }
 
+const BarSource* Config::bars_of(ProductId id) const {
+  const auto found = std::ranges::find(bars, id, &BarSource::product);
+  return found == bars.end() ? nullptr : &*found;
+}
+
+bool Config::is_traded(ProductId id) const {
+  return std::ranges::count(subscriptions, id, &AddSubscription::product) != 0 ||
+         std::ranges::any_of(groups, [&](const AddGroup& group) { return std::ranges::count(group.products, id) != 0; });
+}
+
 strategy::ProgramPtr with_parameters(const strategy::Program& program, const ParameterChoices& instead) {
-  return strategy::with_damper(strategy::compile(strategy::bind(program.definition, instead)), program.damper);
+  return strategy::recompile(program, strategy::bind(program.definition, instead));
 }
 
 std::string run_id_of_text(const std::string& text) {

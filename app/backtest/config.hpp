@@ -16,7 +16,9 @@
 #include "app/backtest/ranges.hpp"
 #include "files/bar_rows.hpp"
 #include "files/bars/bar_generator.hpp"
+#include "files/facts/price_history.hpp"
 #include "files/statistics/equity_report.hpp"
+#include "messages/groups.hpp"
 #include "node/config/profile.hpp"
 #include "node/config/contract_binding.hpp"
 #include "node/strategies/strategy_file.hpp"
@@ -47,6 +49,7 @@ struct BarSource {
   std::size_t count = 0;              // number of synthetic bars
   job::MarketTraits traits;
   std::optional<std::uint64_t> seed;  // none: the run's seed
+  std::optional<PriceAdjustment> adjusted{};  // none: inferred from the file
 };
 
 // The order book in which a product trades instead of in its bars: recorded in files, or generated from the bars.
@@ -84,6 +87,41 @@ struct ModelOfRun {
   advice::ModelPtr model;
 };
 
+struct FactFileSource {
+  std::string file;
+  TableOptions options{};
+  bool skips_other_products = false;  // false: a row of a product without bars is an error
+};
+
+struct ScheduledFact {
+  AccountFact fact;
+  std::string origin;        // file and line, for an error
+  bool from_prices = false;  // read from a column of the price file
+  Time due{};                // when it is submitted to the account
+};
+
+struct SignalFileSource {
+  SignalSourceId source;
+  std::string file;
+  TableOptions options{};
+  ProductId product{};  // selects rows, or replaces a missing product column; may be empty
+};
+
+struct ScheduledSignal {
+  Time at;
+  SignalSourceId source;
+  ProductId product;
+  Direction direction;
+  std::optional<Ratio> stop_loss_ratio;
+};
+
+// The series whose closes are the exchange rate of a foreign currency.
+struct RateSeries {
+  std::string currency;
+  std::size_t series = 0;
+  bool inverted = false;
+};
+
 struct InvestorChoice {
   InvestorId investor;
   Money deposit;
@@ -116,6 +154,12 @@ struct Config {
   std::string latencies;        // file of measured latencies; empty: the profile's model
   std::vector<InvestorChoice> investors;
   std::vector<AddSubscription> subscriptions;
+  std::vector<AddGroup> groups;
+  std::vector<RateSeries> rates;
+  std::vector<FactFileSource> fact_files;
+  std::vector<SignalFileSource> signal_files;
+  std::vector<ScheduledFact> facts;      // by due time. This and the next are filled by load_scheduled_inputs()
+  std::vector<ScheduledSignal> signals;  // by time, exits first
   EquityTerms statistics;
   std::int64_t equity_every_ns = 0;
   std::uint64_t seed = 1;  // for the simulated exchange and for synthetic bars
@@ -129,6 +173,8 @@ struct Config {
   bool fast_path = true;  // false: the entities decide every input. Changes neither the results nor the run id
 
   const ProductDefined* product(ProductId id) const;  // includes contracts; null if unknown
+  const BarSource* bars_of(ProductId id) const;       // null if it has none
+  bool is_traded(ProductId id) const;                 // by a subscription or a group
 };
 
 // Throws ProfileError with file:line:column and a remedy. Pass `files_below` for an untrusted configuration: the files that it

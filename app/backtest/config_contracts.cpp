@@ -166,6 +166,10 @@ void read_contract_role(YamlSection section, const std::string& role, StrategyCh
   ContractBinding& binding = chosen.binding =
       read_contract_binding(section, role, config.profile.products.front(), daily ? "UTC" : "America/New_York", find);
   ContractFile file{section.has("bars") ? find(section.value<std::string>("bars")) : binding.files.chain, side_of(section)};
+  const std::string settlement = section.has("settlement") ? section.value<std::string>("settlement") : "cash";
+  if (settlement != "cash" && settlement != "physical")
+    section.refuse("settlement", "'" + settlement + "' is not one of cash, physical");
+  binding.product.contract.emplace().cash_settled = settlement == "cash";  // the roller fills in each contract's other terms
   section.finish();
 
   const ProductId underlying = binding.underlying;
@@ -193,7 +197,8 @@ void read_contract_role(YamlSection section, const std::string& role, StrategyCh
 
   const BarsByName contracts = read_contract_bars(file, binding, holidays, config.timeframe_ns);
   if (contracts.empty()) section.refuse("underlying", "no contract has a bar in " + file.path.string());
-  if (!is_known(config.profile.products, underlying)) config.profile.products.push_back(product_of(binding, underlying));
+  if (!is_known(config.profile.products, underlying))
+    config.profile.products.emplace_back(product_of(binding, underlying)).contract.reset();
   if (series == config.bars.end()) add_series(config, underlying, BarsOf::role, {read_by_role(contracts, *chosen.rule), {}});
   for (const auto& [contract, bars] : contracts) {
     const ProductId id(contract);

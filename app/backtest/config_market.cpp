@@ -4,6 +4,7 @@
 
 #include "files/text_lines.hpp"
 #include "node/config/check_costs.hpp"
+#include "node/config/read_accounting.hpp"
 #include "node/config/read_venue_models.hpp"
 
 namespace tally::backtest {
@@ -15,17 +16,11 @@ VenueModelsConfigured& models_of(Config& config) {
   return *models;
 }
 
-const BarSource* bars_of(const Config& config, ProductId product) {
-  const auto same = [&](const BarSource& source) { return source.product == product; };
-  const auto found = std::find_if(config.bars.begin(), config.bars.end(), same);
-  return found == config.bars.end() ? nullptr : &*found;
-}
-
 BookSource read_book(YamlSection& section, const Config& config) {
   BookSource book;
   book.product = section.value<ProductId>("product");
   const std::string name(book.product.text());
-  const BarSource* bars = bars_of(config, book.product);
+  const BarSource* bars = config.bars_of(book.product);
   if (!bars) section.refuse("product", "the 'bars' section does not list '" + name + "'");
   for (const BookSource& other : config.books)
     if (other.product == book.product) section.refuse("product", "'" + name + "' is listed twice");
@@ -47,15 +42,22 @@ BookSource read_book(YamlSection& section, const Config& config) {
 
 // As a profile's; what it says of netting holds for all products alike.
 void read_product(YamlSection& section, Profile& profile) {
-  ProductDefined product = profile.products.front();
+  const ProductDefined& first = profile.products.front();
+  ProductDefined product;
+  product.product = section.value<ProductId>("product");
+  product.lot = section.value<Quantity>("lot");
+  product.tick = section.value<Price>("tick");
+  product.minimum_unit = profile.account.minimum_unit;
+  product.netting_window_ms = first.netting_window_ms;
+  product.mid_wait_ms = first.mid_wait_ms;
+  product.mid_age_ms_max = first.mid_age_ms_max;
+  product.dedupe_ttl_days = first.dedupe_ttl_days;
   product.negative_prices = section.has("negativePrices") && section.value<bool>("negativePrices");
-  section.fill(product, {"minimum_unit", "netting_window_ms", "mid_wait_ms", "mid_age_ms_max", "negative_prices",
-                         "dedupe_ttl_days"});
-  section.finish();
   if (product.product.empty()) section.refuse("product", "must not be empty");
   if (product.lot <= Quantity{}) section.refuse("lot", "must be greater than zero");
   if (product.tick <= Price{}) section.refuse("tick", "must be greater than zero");
-  if (product.multiplier < 1) section.refuse("multiplier", "must be at least 1");
+  read_product_terms(section, product);
+  section.finish();
   const auto same = std::ranges::find(profile.products, product.product, &ProductDefined::product);
   if (same == profile.products.end()) profile.products.push_back(product);
   else *same = product;
@@ -71,16 +73,51 @@ void read_costs(YamlSection section, VenueConfigured& venue) {
     if (section.has(key)) *ticks = section.value<std::int64_t>(key);
     if (*ticks < 0) section.refuse(key, "must be at least 0");
   }
+  if (section.has("perUnit") || section.has("perOrderMin") || section.has("perOrderShareMax")) read_commission(section, venue);
   section.finish();
   if (venue.slippage < Ratio{} || venue.slippage > Ratio::whole(1)) section.refuse("slippage", "must be between 0 and 1");
   check_fees(section, venue);
 }
 
+void read_account_keys(YamlSection section, AccountConfigured& account) {
+  if (section.has("currency")) account.currency = section.value<std::string>("currency");
+  if (account.currency.empty()) section.refuse("currency", "must not be empty");
+  read_accounting_keys(section, account);
+  section.finish();
+}
+
+// The profile's own currencies stay, unless the configuration lists them again.
+void link_currencies(YamlSection& top, Profile& profile) {
+  CurrencySettings currencies = read_currencies(top);
+  for (const ProductDefined& product : profile.products)
+    if (!product.rate_product.empty() && product.currency != profile.account.currency)
+      currencies.try_emplace(product.currency, CurrencySetting{product.rate_product, product.rate_inverted, product.minimum_unit});
+  link_products(top, "products", profile.account.currency, currencies, profile.products);
+}
+
+void find_rate_series(const YamlSection& top, Config& config) {
+  for (const BarSource& bars : config.bars) {
+    const ProductDefined& product = *config.product(bars.product);
+    if (product.currency.empty() || std::ranges::count(config.rates, product.currency, &RateSeries::currency) != 0) continue;
+    const BarSource* rate = config.bars_of(product.rate_product);
+    if (!rate)
+      top.refuse("bars", "must list '" + std::string(product.rate_product.text()) + "', which gives the rate of " + product.currency);
+    config.rates.push_back({product.currency, static_cast<std::size_t>(rate - config.bars.data()), product.rate_inverted});
+  }
+}
+
 }  // namespace
 
 void read_products_and_costs(YamlSection& top, Config& config) {
+  Profile& profile = config.profile;
+  if (top.has("account")) read_account_keys(top.section("account"), profile.account);
+  profile.account.awaits_postings = false;  // no broker posts interest in a backtest
   if (top.has("products"))
-    for (YamlSection& section : top.list("products")) read_product(section, config.profile);
+    for (YamlSection& section : top.list("products")) read_product(section, profile);
+  link_currencies(top, profile);
+  if (top.has("interest")) profile.account.interest.clear();
+  read_interest(top, profile.account);
+  if (top.has("fees")) profile.fees = read_fees(top);
   if (top.has("liquidation")) {
     config.liquidation = top.value<std::optional<Ratio>>("liquidation");
     if (config.liquidation && (*config.liquidation < Ratio{} || *config.liquidation >= Ratio::whole(1)))
@@ -114,6 +151,7 @@ std::filesystem::path file_beside(const Config& config, const std::string& named
 }
 
 void read_market(YamlSection& top, Config& config) {
+  find_rate_series(top, config);
   if (top.has("models")) {
     YamlSection section = top.section("models");
     config.profile.venue_models = read_venue_models(section, config.profile.venue.venue);

@@ -9,6 +9,8 @@
 #include "app/backtest/config_limits.hpp"
 #include "app/exit_code.hpp"
 #include "files/bar_rows.hpp"
+#include "files/signals/signal_file.hpp"
+#include "files/tables/column_names.hpp"
 #include "files/time_text.hpp"
 #include "node/config/data_directory.hpp"
 #include "market/bars/timeframe.hpp"
@@ -55,6 +57,24 @@ BarsArgument bars_of(const std::string& text) {
   if (seed != std::string::npos) bars.seed = from.substr(seed + 1);
   bars.distance_ns = ns_per_minute;
   return bars;
+}
+
+std::vector<std::string> with_directories_listed(const std::vector<std::string>& arguments) {
+  std::vector<std::string> all;
+  for (const std::string& text : arguments) {
+    if (std::error_code unreadable; !fs::is_directory(text, unreadable) || is_tape_directory(text)) {
+      all.push_back(text);
+      continue;
+    }
+    std::set<std::string> files;
+    for (const fs::directory_entry& entry : fs::directory_iterator(text))
+      if (const std::string name = entry.path().filename().string(); name.find(".csv") != std::string::npos)
+        files.insert(name.substr(0, name.find(".csv")) + '=' + entry.path().string());
+    if (files.empty())
+      refuse("--bars: directory " + text + " has no CSV files. Pass a file, a tape or a directory of price files.");
+    all.insert(all.end(), files.begin(), files.end());
+  }
+  return all;
 }
 
 // The decimals that a number needs, whatever zeros it is written with.
@@ -172,7 +192,8 @@ fs::path strategy_file(const std::string& named) {
   if (named.find('/') == std::string::npos && fs::exists(ours)) return ours;
   std::string names;
   if (fs::exists(folder))
-    for (const fs::directory_entry& entry : fs::directory_iterator(folder)) names += ' ' + entry.path().stem().string();
+    for (const fs::directory_entry& entry : fs::directory_iterator(folder))
+      if (entry.path().extension() == ".yaml") names += ' ' + entry.path().stem().string();
   refuse("--strategy: cannot find file '" + named + "'. Bundled examples:" + names);
 }
 
@@ -193,15 +214,22 @@ struct Assignment {
   std::map<std::string, std::string> bind;
 };
 
-std::vector<Assignment> assignments_of(const StrategyDefinition& definition, const std::vector<BarsArgument>& bars) {
+std::vector<Assignment> assignments_of(const StrategyDefinition& definition, const std::vector<BarsArgument>& bars,
+                                       bool grouped) {
   const std::string name(definition.strategy.text());
   std::vector<Assignment> runs;
   if (definition.roles.size() == 1) {
+    const bool renamed = bars.size() > 1 && !grouped;  // a group follows one source
     for (const BarsArgument& one : bars)
-      runs.push_back(
-          {bars.size() == 1 ? name : name + '-' + one.product, bars.size() > 1, {{definition.roles.front(), one.product}}});
+      runs.push_back({renamed ? name + '-' + one.product : name, renamed, {{definition.roles.front(), one.product}}});
     return runs;
   }
+  Assignment by_name{name, false, {}};
+  std::map<std::string, std::string> products;
+  for (const BarsArgument& one : bars) products.emplace(name_key(one.product), one.product);
+  for (const std::string& role : definition.roles)
+    if (auto found = products.extract(name_key(role))) by_name.bind[role] = found.mapped();
+  if (by_name.bind.size() == definition.roles.size()) return {by_name};
   std::string roles;
   for (const std::string& role : definition.roles) roles += (roles.empty() ? "" : ", ") + role;
   if (bars.size() != definition.roles.size())
@@ -212,12 +240,22 @@ std::vector<Assignment> assignments_of(const StrategyDefinition& definition, con
   return runs;
 }
 
-std::string products_text(const std::vector<BarsArgument>& bars) {
+// An option's value as a YAML scalar. Checked here, so that an error names the option instead of a line of the configuration.
+std::string number_option(const char* option, const std::string& text) try {
+  if (Ratio::parse(text) < Ratio{}) refuse(std::string(option) + ": " + text + " must not be negative");
+  return text;
+} catch (const DecimalError& error) {
+  refuse(std::string(option) + ": " + error.what());
+}
+
+std::string products_text(const std::vector<BarsArgument>& bars, const DefaultSettings& settings) {
   std::string text;
   for (const BarsArgument& one : bars) {
     if (one.file.empty()) continue;  // the profile knows it
     text += "  - {product: " + quoted(one.product) + ", tick: " + step(one.price_decimals) +
-            ", lot: " + step(one.volume_decimals) + ", multiplier: 1}\n";
+            ", lot: " + step(one.volume_decimals) +
+            ", multiplier: " + (settings.multiplier.empty() ? "1" : number_option("--multiplier", settings.multiplier)) +
+            (settings.margin.empty() ? "" : ", margin: {fraction: " + number_option("--margin", settings.margin) + '}') + "}\n";
   }
   return text.empty() ? text : "products:                     # tick and lot are inferred from the decimals in the file\n" + text;
 }
@@ -234,14 +272,16 @@ std::string words_text(const TableOptions& words) {
   return text;
 }
 
-std::string bars_text(const std::vector<BarsArgument>& bars, const fs::path& folder, const TableOptions& words) {
+std::string bars_text(const std::vector<BarsArgument>& bars, const fs::path& folder, const TableOptions& words,
+                      const std::string& adjusted) {
   std::string text = "bars:\n";
   for (const BarsArgument& one : bars) {
     text += "  - {product: " + quoted(one.product) + ", ";
     if (one.tape)
       text += "tape: " + seen_from(folder, one.file) + (words.symbol.empty() ? "" : ", symbol: " + quoted(words.symbol)) + "}\n";
     else if (!one.file.empty())
-      text += "file: " + seen_from(folder, one.file) + words_text(words) + "}\n";
+      text += "file: " + seen_from(folder, one.file) + words_text(words) + (adjusted.empty() ? "" : ", adjusted: " + adjusted) +
+              "}\n";
     else
       text += "generate: {count: " + one.count + (one.seed.empty() ? "" : ", seed: " + one.seed) + "}}\n";
   }
@@ -263,24 +303,109 @@ std::string strategies_text(const std::vector<Assignment>& runs, const std::stri
 }
 
 // A stop ratio sizes the position. Without one, a position uses all of the capital.
-std::string subscriptions_text(const std::vector<Assignment>& runs, const StrategyDefinition& definition,
-                               const std::optional<EntryTerms>& entry) {
-  const bool stops =
-      std::ranges::none_of(definition.rules, [](const StrategyRules& rules) { return rules.stop_loss_ratio.empty(); });
-  std::size_t count = 0;
+std::string terms_text(bool stops, const std::optional<EntryTerms>& entry) {
+  return std::string("    riskFraction: ") +
+         (stops ? "0.01          # notional = capital x riskFraction / stop ratio; no stop order is placed\n"
+                : "1             # the strategy has no stop ratio, so each position uses all of the capital\n") +
+         "    leverageMax: 1\n    lossMax: none\n    notionalMax: none\n    stopRequired: " + (stops ? "true" : "false") +
+         "\n    active: true\n" + (entry ? "    entry: " + entry_terms_text(*entry) + '\n' : "");
+}
+
+std::string subscriptions_text(const std::vector<Assignment>& runs, const std::string& terms, const std::string& slots) {
+  std::string text = "investors:\n  - {investor: me, deposit: " + std::to_string(deposit) + "}\n";
+  if (!slots.empty())
+    return text + "groups:                       # all products share one pool of capital\n  - group: me\n    investor: me\n" +
+           "    source: " + quoted(runs.front().name) + "\n    capital: " + std::to_string(deposit) +
+           "\n    slots: " + number_option("--slots", slots) + '\n' + terms;
+  std::size_t count = 0, number = 0;
   for (const Assignment& run : runs) count += run.bind.size();
-  std::string text = "investors:\n  - {investor: me, deposit: " + std::to_string(deposit) + "}\nsubscriptions:\n";
-  std::size_t number = 0;
+  text += "subscriptions:\n";
   for (const Assignment& run : runs)
     for (const auto& [role, product] : run.bind)
       text += "  - subscription: me-" + std::to_string(++number) + "\n    investor: me\n    source: " + quoted(run.name) +
               "\n    product: " + quoted(product) +
-              "\n    capital: " + std::to_string(deposit / static_cast<std::int64_t>(count)) + "\n    riskFraction: " +
-              (stops ? "0.01          # notional = capital x riskFraction / stop ratio; no stop order is placed\n"
-                     : "1             # the strategy has no stop ratio, so each position uses all of the capital\n") +
-              "    leverageMax: 1\n    lossMax: none\n    notionalMax: none\n    stopRequired: " + (stops ? "true" : "false") +
-              "\n    active: true\n" + (entry ? "    entry: " + entry_terms_text(*entry) + '\n' : "");
+              "\n    capital: " + std::to_string(deposit / static_cast<std::int64_t>(count)) + '\n' + terms;
   return text;
+}
+
+// A commission replaces the default fees, which are fractions of the notional.
+std::string costs_text(const DefaultSettings& settings) {
+  std::string commission;
+  for (const auto& [option, key, value] : {std::tuple{"--commission", "perUnit", &settings.commission},
+                                           {"--commission-min", "perOrderMin", &settings.commission_min},
+                                           {"--commission-max", "perOrderShareMax", &settings.commission_max}})
+    if (!value->empty()) commission += std::string(", ") + key + ": " + number_option(option, *value);
+  const std::string rate = !settings.fee_rate.empty() ? number_option("--fee-rate", settings.fee_rate)
+                           : commission.empty()       ? ""
+                                                      : "0";
+  return "costs:                        # fees are fractions of the notional; the half spread is in ticks\n  {takerFee: " +
+         (rate.empty() ? "0.0004, makerFee: 0.0002" : rate + ", makerFee: " + rate) +
+         ", halfSpreadTicks: 1, slippageTicks: 0, slippage: 0" + commission + "}\n";
+}
+
+std::string fees_text(const DefaultSettings& settings) {
+  std::string text;
+  for (const auto& [option, kind, value] : {std::tuple{"--management-fee", "management", &settings.management_fee},
+                                            {"--performance-fee", "performance", &settings.performance_fee}})
+    if (!value->empty()) text += std::string("  ") + kind + ": " + number_option(option, *value) + '\n';
+  return text.empty() ? text : "fees:                         # results are net of these\n  to: manager\n" + text;
+}
+
+// Only the keys that also apply to a file of facts or signals.
+std::string file_entry_text(const fs::path& folder, const std::string& file, const TableOptions& words) {
+  TableOptions shared;
+  shared.time = words.time;
+  shared.file_zone = words.file_zone;
+  return "file: " + seen_from(folder, file) + words_text(shared) + "}\n";
+}
+
+std::string facts_text(const std::vector<std::string>& files, const fs::path& folder, const TableOptions& words) {
+  std::string text = files.empty() ? "" : "facts:\n";
+  for (const std::string& file : files) text += "  - {" + file_entry_text(folder, file, words);
+  return text;
+}
+
+// The sections that name the source of the signals, and the products that it trades.
+struct DefaultSource {
+  std::string name, text;
+  std::vector<Assignment> runs;
+  bool stops = false;  // every entry has a stop ratio
+};
+
+DefaultSource strategy_source(const fs::path& file, const strategy::Program& program, const std::vector<BarsArgument>& bars,
+                              const fs::path& folder, bool grouped) {
+  const StrategyDefinition& definition = program.definition;
+  const std::string timeframe = length_text(bars.front().distance_ns);
+  if (program.anchor_ns > bars.front().distance_ns)
+    refuse("strategy '" + file.string() + "' needs " + definition.anchor + " bars, but the data has " + timeframe +
+           " bars. Convert them with `tally resample --to " + definition.anchor + " --bars FILE --out RESAMPLED.csv`.");
+  const std::vector<Assignment> runs = assignments_of(definition, bars, grouped);
+  const auto lacks_stop = [](const StrategyRules& rules) { return rules.stop_loss_ratio.empty(); };
+  return {std::string(definition.strategy.text()),
+          strategies_text(runs, seen_from(folder, file), program.anchor_ns < bars.front().distance_ns ? timeframe : ""), runs,
+          !definition.rules.empty() && std::ranges::none_of(definition.rules, lacks_stop)};
+}
+
+// `argument` is FILE or SOURCE=FILE.
+DefaultSource file_source(const std::string& argument, const std::vector<BarsArgument>& bars, const fs::path& folder,
+                          const TableOptions& words) {
+  std::error_code unreadable;
+  const std::size_t equals = fs::exists(argument, unreadable) ? std::string::npos : argument.find('=');
+  const std::string name = equals == std::string::npos ? "signals" : argument.substr(0, equals);
+  const std::string file = equals == std::string::npos ? argument : argument.substr(equals + 1);
+  DefaultSource source{name, "signals:\n  - {source: " + quoted(name) + ", " + file_entry_text(folder, file, words), {}, true};
+  source.runs.push_back({name, false, {}});
+  const TableOptions options{"", words.time, words.file_zone, "", {}};
+  for (const SignalRow& row : read_signal_file(file, options, bars.size() == 1 ? ProductId(bars.front().product) : ProductId())) {
+    const std::string product(row.product.text());
+    if (source.runs.front().bind.emplace(product, product).second &&
+        std::ranges::count(bars, product, &BarsArgument::product) == 0)
+      refuse(file + ':' + std::to_string(row.line) + ": there are no bars of product '" + product + "'. Pass --bars " + product +
+             "=FILE.");
+    source.stops = source.stops && (row.direction.value == 0 || row.stop_loss_ratio);
+  }
+  if (source.runs.front().bind.empty()) refuse(file + " has no signals. Add rows with ts_utc, product and direction.");
+  return source;
 }
 
 std::string periods_text(const std::vector<BarsArgument>& bars) {
@@ -302,15 +427,30 @@ std::string periods_text(const std::vector<BarsArgument>& bars) {
 
 }  // namespace
 
+const char* DefaultSettings::first_option_of_defaults() const {
+  for (const auto& [option, value] : {std::pair{"--signals", &signals},
+                                      {"--slots", &slots},
+                                      {"--fee-rate", &fee_rate},
+                                      {"--commission", &commission},
+                                      {"--commission-min", &commission_min},
+                                      {"--commission-max", &commission_max},
+                                      {"--management-fee", &management_fee},
+                                      {"--performance-fee", &performance_fee},
+                                      {"--multiplier", &multiplier},
+                                      {"--margin", &margin}})
+    if (!value->empty()) return option;
+  return nullptr;
+}
+
 std::string made_up_config(const std::vector<std::string>& asked, const std::string& strategy, const TableOptions& words,
-                           const std::optional<EntryTerms>& entry, const fs::path& folder) {
-  const fs::path file = strategy_file(strategy);
-  const strategy::ProgramPtr program = program_of(file);
+                           const std::optional<EntryTerms>& entry, const fs::path& folder, const DefaultSettings& settings) {
+  const fs::path file = settings.signals.empty() ? strategy_file(strategy) : fs::path();
+  const strategy::ProgramPtr program = settings.signals.empty() ? program_of(file) : nullptr;
   std::vector<BarsArgument> bars;
-  for (const std::string& text : asked) {
+  for (const std::string& text : with_directories_listed(asked)) {
     bars.push_back(bars_of(text));
     if (bars.back().tape)
-      measure_tape(bars.back(), words.symbol, program->anchor_ns);
+      measure_tape(bars.back(), words.symbol, program ? program->anchor_ns : ns_per_minute);
     else if (!bars.back().file.empty())
       measure_file(bars.back(), words);
     if (bars.back().distance_ns != bars.front().distance_ns)
@@ -318,23 +458,16 @@ std::string made_up_config(const std::vector<std::string>& asked, const std::str
              " bars and " + bars.back().product + " has " + length_text(bars.back().distance_ns) +
              " bars. Use `tally resample` to convert the shorter ones.");
   }
-  const StrategyDefinition& definition = program->definition;
   const std::string timeframe = length_text(bars.front().distance_ns);
-  if (program->anchor_ns > bars.front().distance_ns)
-    refuse("strategy '" + file.string() + "' needs " + definition.anchor + " bars, but the data has " + timeframe +
-           " bars. Convert them with `tally resample --to " + definition.anchor + " --bars FILE --out RESAMPLED.csv`.");
-  const std::vector<Assignment> runs = assignments_of(definition, bars);
+  const DefaultSource source = program ? strategy_source(file, *program, bars, folder, !settings.slots.empty())
+                                       : file_source(settings.signals, bars, folder, words);
   return "# Default configuration from `tally backtest`. Check the costs and the position size. See docs/backtesting.md.\n"
          "backtest: " +
-         quoted(std::string(definition.strategy.text())) + "\ntimeframe: " + timeframe +
-         "                 # the shortest interval between two bars in the data\n" + products_text(bars) +
-         bars_text(bars, folder, words) +
-         strategies_text(runs, seen_from(folder, file), program->anchor_ns < bars.front().distance_ns ? timeframe : "") +
-         subscriptions_text(runs, definition, entry) +
-         "costs:                        # fees are fractions of the notional; the half spread is in ticks\n"
-         "  {takerFee: 0.0004, makerFee: 0.0002, halfSpreadTicks: 1, slippageTicks: 0, slippage: 0}\n"
-         "statistics: {zone: UTC, " +
-         periods_text(bars) + ", riskFree: 0}\n" +
+         quoted(source.name) + "\ntimeframe: " + timeframe +
+         "                 # the shortest interval between two bars in the data\n" + products_text(bars, settings) +
+         bars_text(bars, folder, words, settings.adjusted) + facts_text(settings.facts, folder, words) + source.text +
+         subscriptions_text(source.runs, terms_text(source.stops, entry), settings.slots) + costs_text(settings) +
+         fees_text(settings) + "statistics: {zone: UTC, " + periods_text(bars) + ", riskFree: 0}\n" +
          "liquidation: 0                # positions are closed if equity falls below this fraction of their value\n" +
          default_limits_text();
 }

@@ -15,10 +15,26 @@
 
 namespace tally::backtest {
 
+// The options that go into the default configuration, as the user wrote them. An empty one is not set.
+struct DefaultSettings {
+  std::vector<std::string> facts;
+  std::string adjusted;
+  std::string signals;  // a file that replaces the strategy
+  std::string slots;    // one group over all products, instead of a subscription for each
+  std::string fee_rate, commission, commission_min, commission_max;
+  std::string management_fee, performance_fee;
+  std::string multiplier, margin;
+
+  // The name of an option that is set and cannot amend a configuration file; null if there is none.
+  const char* first_option_of_defaults() const;
+};
+
 // Each of `bars` is PRODUCT=FILE, PRODUCT=TAPE, PRODUCT=generate[:COUNT[:SEED]], or FILE, which names the product after the file.
+// A directory that is not a tape stands for the CSV files in it.
 // `strategy` is a file or the name of a bundled example. `words` holds the options for reading the files. Paths in the result are
 // relative to `folder`. Throws CommandFailed for invalid arguments and TextFileError for an unreadable file.
 std::string made_up_config(const std::vector<std::string>& bars, const std::string& strategy, const TableOptions& words,
-                           const std::optional<EntryTerms>& entry, const std::filesystem::path& folder);
+                           const std::optional<EntryTerms>& entry, const std::filesystem::path& folder,
+                           const DefaultSettings& settings = {});
 
 }  // namespace tally::backtest

@@ -16,7 +16,7 @@ double ratio(double above, double below) { return above / below; }
 }  // namespace
 
 void TradeMeter::add(const RoundTrip& trip) {
-  const double net = number_of(trip.net());
+  const double net = number_of(trip.net()) * trip.rate;
   ++trades;
   winning += net > 0;
   losing += net < 0;
@@ -27,8 +27,8 @@ void TradeMeter::add(const RoundTrip& trip) {
   streak_ = net < 0 ? streak_ + 1 : 0;
   losing_streak = std::max(losing_streak, streak_);
   held_s += static_cast<double>(trip.closed_at - trip.opened_at) / 1e9;
-  best_moments += number_of(trip.best.result);
-  worst_moments += number_of(trip.worst.result);
+  best_moments += number_of(trip.best.result) * trip.rate;
+  worst_moments += number_of(trip.worst.result) * trip.rate;
 }
 
 void ExposureMeter::add(Money gross_exposure, Money equity) {
@@ -37,15 +37,6 @@ void ExposureMeter::add(Money gross_exposure, Money equity) {
   sum_.add(share);
   ++count_;
   largest_ = std::max(largest_, share);
-}
-
-double buy_and_hold(std::span<const FromTo> products) {
-  statistics::Sum grown;
-  for (const FromTo& product : products) {
-    if (product.first <= Price{}) return Conduct::none;
-    grown.add(number_of(product.last) / number_of(product.first));
-  }
-  return grown.value() / static_cast<double>(products.size()) - 1;
 }
 
 std::vector<Figure> figures_of(const TradeMeter& meter) {

@@ -67,15 +67,6 @@ struct Conduct {
   std::optional<EquityReport> ruin{};  // the equity curve, if it reached zero; only its drawdowns and total return are defined
 };
 
-// A product's first open and last close.
-struct FromTo {
-  Price first;
-  Price last;
-};
-// The return of an equally weighted buy-and-hold portfolio, without costs. NaN if there is no product or a first price is not
-// positive.
-double buy_and_hold(std::span<const FromTo> products);
-
 // All statistics of a run. Those of the equity curve are omitted if there is no equity report. A ratio of 0/0 is NaN.
 std::vector<Figure> figures_of(const std::optional<EquityReport>& equity, const Conduct& conduct, const TradeMeter& trades);
 

@@ -57,7 +57,12 @@ std::vector<Input> inputs_of(const Config& config, const std::map<std::size_t, s
                                 ? file("configuration", config.file)
                                 : Input{"configuration", config.file.filename().string(), hash_of_text(config.made_up)},
                             file("profile", config.profile_file)};
-  for (const StrategyChoice& choice : config.strategies) inputs.push_back(file("strategy", choice.file));
+  for (const StrategyChoice& choice : config.strategies) {
+    inputs.push_back(file("strategy", choice.file));
+    const strategy::Program& program = *choice.program;
+    if (program.extensions.program)
+      inputs.push_back({"program", inputs.back().name, program.extensions.program->hash});
+  }
   for (const StrategyChoice& choice : config.strategies)
     for (const ContractRoleChoice& role : choice.contracts)
       for (const std::filesystem::path& path : role.files) inputs.push_back(file("contracts", path));
@@ -92,6 +97,8 @@ std::vector<Input> inputs_of(const Config& config, const std::map<std::size_t, s
         "generate:book:" + std::string(book.product.text()) + ':' + std::to_string(book.seed.value_or(config.seed));
     inputs.push_back({"book", how, hash_of_messages(generated_messages(config, book))});
   }
+  for (const FactFileSource& facts : config.fact_files) inputs.push_back(file("facts", facts.file));
+  for (const SignalFileSource& signals : config.signal_files) inputs.push_back(file("signals", signals.file));
   if (!config.latencies.empty()) inputs.push_back(file("latencies", config.latencies));
   for (const ModelOfRun& model : config.advised_by)
     inputs.push_back({"model", model.name, std::string(model.model->hash().text())});
@@ -108,6 +115,8 @@ std::string run_id_of(const Config& config, const std::vector<Input>& inputs) {
     for (const std::string* word : {&bars.words.columns, &bars.words.time, &bars.words.file_zone, &bars.words.symbol,
                                     &bars.words.bad_bars})
       if (!word->empty()) all += "of the bars " + *word + '\n';
+  for (const BarSource& bars : config.bars)
+    if (bars.adjusted) all += std::string("adjusted ") + boost::describe::enum_to_string(*bars.adjusted, "") + '\n';
   for (const StrategyChoice& choice : config.strategies)
     for (const auto& [name, value] : choice.parameters) all += name + ' ' + value.text() + '\n';
   for (const SweepAxis& axis : config.sweep) {

@@ -11,7 +11,7 @@ namespace tally::backtest {
 
 struct Input {
   std::string what;    // configuration, profile, strategy, contracts, bars, depth, quotes, trades, book, latencies,
-                       // model
+                       // model, program, facts, signals
   std::string name;    // as the file is called; of what is generated how it is made
   std::string sha256;  // of its bytes; of what is generated of that text
 };

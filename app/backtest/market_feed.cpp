@@ -1,9 +1,11 @@
 #include "app/backtest/market_feed.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include "market/boundary/possible.hpp"
 #include "files/bars/bar_stream.hpp"
+#include "files/time_text.hpp"
 #include "files/wall_time.hpp"
 
 namespace tally::backtest {
@@ -33,18 +35,61 @@ TableOptions table_options_of(const BarSource& source) {
   return words;
 }
 
+// Warns of a price jump between two bars that no fact explains, because it would be traded as a crash or a rally.
+class SplitDetector {
+ public:
+  SplitDetector(const Config& config, const BarSource& source) : say_(source.words.say) {
+    constexpr double allowance = 0.97;  // the price also moves on the day of a split
+    factor_ = allowance * static_cast<double>(config.profile.account.price_jump_factor.units()) / 1e9;
+    const ProductDefined& product = *config.product(source.product);
+    if (product.contract || product.negative_prices || source.adjusted.value_or(PriceAdjustment::none) != PriceAdjustment::none)
+      left_ = 0;
+    from_ = config.from.value_or(Time{INT64_MIN});
+    for (const ScheduledFact& scheduled : config.facts)
+      if (scheduled.fact.product == source.product && scheduled.fact.kind != FactKind::dividend && scheduled.fact.kind != FactKind::funding)
+        explained_.push_back(scheduled.fact.effective_at);
+  }
+
+  void see(Price previous_close, Time previous_at, const BarObserved& bar) {
+    const auto before = static_cast<double>(previous_close.units()), after = static_cast<double>(bar.open.units());
+    if (before >= after * factor_ || after >= before * factor_) [[unlikely]]
+      warn(previous_close, previous_at, bar);
+  }
+
+ private:
+  void warn(Price previous_close, Time previous_at, const BarObserved& bar) {
+    const auto is_between = [&](Time at) { return previous_at <= at && at < bar.closed_at; };
+    if (!say_ || left_ == 0 || previous_close <= Price{} || bar.open <= Price{} || bar.opened_at <= from_) return;
+    if (std::ranges::any_of(explained_, is_between)) return;
+    const double jump = static_cast<double>(previous_close.units()) / static_cast<double>(bar.open.units());
+    auto ratio = share_ratio_near(jump, 0.07, 1);
+    if (!ratio) ratio = share_ratio_near(jump, 0.07, 2);
+    --left_;
+    say_(std::string(bar.product.text()) + " jumps from " + previous_close.text() + " to " + bar.open.text() + " on " +
+         iso_date(bar.opened_at) + ", which looks like " + (ratio ? "a " + ratio->text() : "a") +
+         " split. If it is one, the results are wrong. List it in a file for --facts, or use adjusted prices");
+  }
+
+  std::function<void(const std::string&)> say_;
+  double factor_ = 0;
+  int left_ = 5;  // warnings
+  Time from_;
+  std::vector<Time> explained_;
+};
+
 // One file's bars.
 class FileBars {
  public:
   FileBars(const BarSource& source, const ProductDefined& product, std::int64_t length, Time until,
-           std::shared_ptr<std::uint64_t> left_out)
+           std::shared_ptr<std::uint64_t> left_out, SplitDetector splits)
       : rows_(std::make_shared<BarRows>(source.file, source.side, table_options_of(source))),
         product_(product),
         machine_(wall_time()),
         at_end_(source.stamped_at_end),
         length_(length),
         until_(until),
-        left_out_(std::move(left_out)) {
+        left_out_(std::move(left_out)),
+        splits_(std::move(splits)) {
     if (const auto usual = rows_->usual_length_ns(); usual && *usual > length_)
       throw TextFileError(source.file + ": its bars are " + std::to_string(*usual / ns_per_s) + " s long, but the timeframe is " +
                           std::to_string(length_ / ns_per_s) + " s. Use shorter bars or raise 'timeframe'.");
@@ -60,6 +105,7 @@ class FileBars {
       if (!row_.priced) ++*left_out_;
     } while (!row_.priced);
     const Time before = bar.closed_at;
+    const Price previous_close = bar.close;
     try {
       set_bar(bar, row_, rows_->middles(), at_end_, length_);
       quotes = quotes_of(row_, bar);
@@ -71,6 +117,7 @@ class FileBars {
       fail(bar.closed_at <= before ? "bars are not in time order"
                                    : "bars are less than one timeframe apart. Remove duplicate rows, or set 'timeframe' to the "
                                        "length of the bars.");
+    if (seen_ && bar.closed_at <= until_) splits_.see(previous_close, before, bar);
     seen_ = true;
     if (bar.closed_at <= until_) return true;
     rows_->say_taken();
@@ -87,6 +134,7 @@ class FileBars {
   std::int64_t length_;
   Time until_;
   std::shared_ptr<std::uint64_t> left_out_;
+  SplitDetector splits_;
   BarRow row_;
   std::optional<std::string> contract_;
   bool seen_ = false;
@@ -146,7 +194,8 @@ MarketFeed::Read MarketFeed::reader_of(const Config& config, std::size_t place, 
   const BarSource& source = config.bars[place];
   const Time until = config.until.value_or(Time{INT64_MAX});
   if (source.made) return BarsInMemory{source.made, source.made_quotes, until};
-  if (!source.file.empty()) return FileBars(source, *config.product(source.product), config.timeframe_ns, until, left_out_);
+  if (!source.file.empty())
+    return FileBars(source, *config.product(source.product), config.timeframe_ns, until, left_out_, SplitDetector(config, source));
   return [next = generated_stream(config, source), generated, place, until](BarObserved& bar, std::optional<BarQuoted>&) {
     if (!next(bar)) return false;
     if (generated) generated(place, bar);
@@ -164,10 +213,16 @@ bool MarketFeed::next(MarketChunk& chunk, std::size_t most, Time opened_before) 
       if (sources_[i].open && (first == sources_.size() || sources_[i].bar.closed_at < sources_[first].bar.closed_at))
         first = i;
     if (first == sources_.size() || sources_[first].bar.opened_at >= opened_before) return !chunk.bars.empty();
-    Source& source = sources_[first];
-    if (chunk.bars.size() >= most && source.bar.closed_at > chunk.bars.back().closed_at) return true;
-    chunk.append(source.bar, static_cast<std::uint32_t>(first), source.quotes ? &*source.quotes : nullptr);
-    source.open = source.read(source.bar, source.quotes);
+    if (chunk.bars.size() >= most && sources_[first].bar.closed_at > chunk.bars.back().closed_at) return true;
+    // The rest of the time step follows without another search, which matters in a large universe.
+    const Time closed_at = sources_[first].bar.closed_at;
+    for (std::size_t i = first; i < sources_.size(); ++i) {
+      Source& source = sources_[i];
+      if (!source.open || source.bar.closed_at != closed_at) continue;
+      if (source.bar.opened_at >= opened_before) break;
+      chunk.append(source.bar, static_cast<std::uint32_t>(i), source.quotes ? &*source.quotes : nullptr);
+      source.open = source.read(source.bar, source.quotes);
+    }
   }
 }
 

@@ -20,13 +20,13 @@ std::optional<PriceCosts> price_costs_of(const VenueConfigured& settings, const 
   const auto quote = matching::quote(free, nullptr, product, order, arrived, bar, order.quantity, matching::Within::here);
   if (!quote || quote->at != at) return std::nullopt;
   Money half_spread =
-      notional(Price::from_units(product.tick.units() * settings.half_spread_ticks), abs(quantity), product.multiplier);
+      notional(Price::from_units(product.tick.units() * settings.half_spread_ticks), abs(quantity), multiplier_of(product));
   if (quotes) {
     const BarObserved side = matching::side_of_market(order.side, free, product, bar, quotes).bar;
     const auto quoted = matching::quote(free, nullptr, product, order, arrived, side, order.quantity, matching::Within::here);
-    half_spread = notional(quoted.value_or(*quote).price - quote->price, quantity, product.multiplier);
+    half_spread = notional(quoted.value_or(*quote).price - quote->price, quantity, multiplier_of(product));
   }
-  const Money worse = std::max(notional(price - quote->price, quantity, product.multiplier), Money{});
+  const Money worse = std::max(notional(price - quote->price, quantity, multiplier_of(product)), Money{});
   const Money spread = std::clamp(half_spread, Money{}, worse);
   return PriceCosts{spread, worse - spread};
 }

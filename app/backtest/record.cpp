@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/capital.hpp"
 #include "actors/host/backtest/engine.hpp"
 #include "strategy/statistics/ratio.hpp"
 #include "app/backtest/price_costs.hpp"
@@ -13,6 +14,9 @@ namespace tally::backtest {
 namespace {
 
 constexpr std::size_t heaviest_max = 20;
+
+// A quantity of a currency pair is an amount of its base currency.
+Money cash_of(Quantity quantity) { return notional(Price::whole(1), quantity, 1); }
 
 // A fee by quantity, the last one taking what rounding left.
 class FeeParts {
@@ -44,11 +48,14 @@ void Markers::add(const Marker& marker) {
   }
 }
 
-Recorder::Recorder(const Config& config, Listeners listeners, BarOf bar_of, QuotesOf quotes_of)
+Recorder::Recorder(const Config& config, Listeners listeners, BarOf bar_of, QuotesOf quotes_of, RateOf rate_of)
     : config_(config), listeners_(std::move(listeners)), bar_of_(std::move(bar_of)), quotes_of_(std::move(quotes_of)),
-      account_(config.profile.account.account.symbol()), trips_(config.bars.size()), first_(config.bars.size()),
-      gaps_(config.bars.size(), bars::SessionGaps(config.timeframe_ns)), prices_(config.bars.size()), markers_(config.bars.size()) {
+      rate_of_(std::move(rate_of)), account_(config.profile.account.account.symbol()), trips_(config.bars.size()),
+      first_(config.bars.size()), gaps_(config.bars.size(), bars::SessionGaps(config.timeframe_ns)), benchmark_(config),
+      prices_(config.bars.size()), markers_(config.bars.size()) {
   for (const AddSubscription& add : config.subscriptions) source_of_[add.subscription] = add.source;
+  for (const AddGroup& group : config.groups)
+    for (const ProductId member : group.products) source_of_[member_of_group(group.group, member)] = group.source;
   for (std::size_t i = 0; i < config.bars.size(); ++i) series_of_[config.bars[i].product] = i;
   for (const InvestorChoice& choice : config.investors) {
     initial_ += choice.deposit;
@@ -74,7 +81,10 @@ void Recorder::entry(Symbol shard, const Entry& entry) {
             take(body, entry.at);
           else if constexpr (std::same_as<M, VenueFactReported>)
             take(body);
-          else if constexpr (std::same_as<M, InvestorLedgerUpdated>) {
+          else if constexpr (std::same_as<M, CashAttributed> || std::same_as<M, PositionsConverted> ||
+                             std::same_as<M, PositionsSettled>) {
+            if (liquidations_.empty()) take(body);  // the account's books still have the liquidated positions
+          } else if constexpr (std::same_as<M, InvestorLedgerUpdated>) {
             investors_[body.investor].cash += body.amount;
             cash_ += body.amount;
           } else if constexpr (std::same_as<M, SignalReceived>)
@@ -107,24 +117,33 @@ void Recorder::take_word(const Message& word) {
   else ++happened_.intents;
 }
 
+void Recorder::expect_signal(const SendSignal& signal) {
+  ++happened_.intents;
+  if (signal.direction.value != 0)
+    stop_ratios_[pair_of(signal.source, signal.product)] = static_cast<double>(signal.stop_loss_ratio.value_or(Ratio{}).units()) / 1e9;
+}
+
 void Recorder::take(const FillSplit& split) {
   ++happened_.fills;
   const ProductId product = split.batch.product;
-  add_rows(product, split.rows);
-  const Money paid = notional(split.price, split.quantity, split.multiplier);
-  cash_ -= paid + split.fee;
-  fees_ += split.fee;
-  turnover_ += abs(paid);
-  held(product).position += split.quantity;
+  Held& its_held = held(product);
+  const ProductDefined& defined = *its_held.product;
+  add_rows(defined, split.rows);
+  const Money paid = notional(split.price, split.quantity, multiplier_of(split));
+  (defined.currency.empty() ? cash_ : other_.cash[defined.currency]) -= paid + split.fee;
+  fees_ += in_account(split.fee, defined.currency);
   last_fill_ = split.at;
   add_costs(split);
+  if (!defined.base_currency.empty()) return void(other_.cash[defined.base_currency] += cash_of(split.quantity));
+  turnover_ += in_account(abs(paid), defined.currency);
+  its_held.position += split.quantity;
   for (const SourceQuantity& part : split.sources) {
     Money fee;
     for (const SplitRow& row : split.rows)
       if (source_of(row.intent.subscription) == part.source) fee += row.fee;
     if (!rolls_.all().empty()) rolls_.take(part.source, product, split.at, part.quantity, fee, costs_of(split, part.quantity));
     if (part.quantity == Quantity{}) continue;
-    Book& its = traded(part.source, product, {part.quantity, split.price, split.multiplier, split.execution, split.at},
+    Book& its = traded(part.source, product, {part.quantity, split.price, multiplier_of(split), split.execution, split.at},
                        split.order.text());
     its.trade.fee.value = fee;
     book(its);
@@ -150,35 +169,41 @@ void Recorder::add_costs(const FillSplit& split) {
   const auto costs = costs_of(split, split.quantity);
   costs_known_ = costs_known_ && costs;
   if (!costs) return;
-  spread_ += costs->spread;
-  slippage_ += costs->slippage;
+  const std::string& currency = held(split.batch.product).product->currency;
+  spread_ += in_account(costs->spread, currency);
+  slippage_ += in_account(costs->slippage, currency);
 }
 
 void Recorder::take(const InternalNettingSettled& cross, Time at) {
   ++happened_.crosses;
   const ProductId product = cross.batch.product;
-  add_rows(product, cross.rows);
+  const ProductDefined& defined = *held(product).product;
+  add_rows(defined, cross.rows);
+  if (!defined.base_currency.empty()) return;
   for (const SourceQuantity& part : cross.sources)
     if (part.quantity != Quantity{})  // a strategy whose subscriptions crossed each other alone has traded nothing
-      book(traded(part.source, product, {part.quantity, cross.mid, cross.multiplier, cross.execution, at}));
+      book(traded(part.source, product, {part.quantity, cross.mid, multiplier_of(cross), cross.execution, at}));
 }
 
 // Nobody ordered it, and the account holds it as nobody's: here everyone's part is closed at its price, which is what they lost.
 void Recorder::take(const VenueFactReported& closed) {
   if (closed.quantity == Quantity{}) return;
   ++happened_.liquidations;
-  const std::int64_t multiplier = product(closed.product).multiplier;
+  const ProductDefined& defined = product(closed.product);
+  if (!defined.base_currency.empty()) return;  // foreign cash stays, and is valued at its rate
+  const Multiplier multiplier = multiplier_of(defined);
   const Money fee = -closed.amount;
   if (liquidations_.empty() || liquidations_.back().at != closed.at) liquidations_.push_back({closed.at, {}, {}});
   std::string& what = liquidations_.back().what;
   what += (what.empty() ? "" : ", ") + std::string(closed.quantity > Quantity{} ? "bought " : "sold ") + abs(closed.quantity).text() +
           ' ' + std::string(closed.product.text()) + " at " + closed.price.text();
-  cash_ -= notional(closed.price, closed.quantity, multiplier) + fee;
-  fees_ += fee;
-  turnover_ += abs(notional(closed.price, closed.quantity, multiplier));
+  const Money paid = notional(closed.price, closed.quantity, multiplier);
+  (defined.currency.empty() ? cash_ : other_.cash[defined.currency]) -= paid + fee;
+  fees_ += in_account(fee, defined.currency);
+  turnover_ += in_account(abs(paid), defined.currency);
   held(closed.product).position += closed.quantity;
   last_fill_ = closed.at;
-  liquidations_.back().left = cash_;  // the last of them leaves nothing but cash
+  liquidations_.back().left = value_of(cash_, other_, {});  // the last of them leaves nothing but cash
 
   std::vector<Quantity> parts;
   for (const auto& [name, investor] : investors_)
@@ -188,8 +213,9 @@ void Recorder::take(const VenueFactReported& closed) {
     const auto held = investor.position.find(closed.product);
     if (held == investor.position.end()) continue;
     const Money part = of_investors.next(held->second);
-    investor.cash += notional(closed.price, held->second, multiplier) - part;
-    investor.fees += part;
+    (defined.currency.empty() ? investor.cash : investor.other.cash[defined.currency]) +=
+        notional(closed.price, held->second, multiplier) - part;
+    investor.fees += in_account(part, defined.currency);
     held->second = {};
   }
 
@@ -221,7 +247,19 @@ std::vector<TradingStop> Recorder::stops() const {
   return stops;
 }
 
-void Recorder::add_rows(ProductId product, const std::vector<SplitRow>& rows) {
+void Recorder::add_foreign_rows(const ProductDefined& product, const std::vector<SplitRow>& rows) {
+  for (const SplitRow& row : rows) {
+    InvestorResult& investor = investors_[row.investor];
+    (product.currency.empty() ? investor.cash : investor.other.cash[product.currency]) += row.cash + row.residual;
+    investor.fees += in_account(row.fee, product.currency);
+    if (product.base_currency.empty()) investor.position[product.product] += row.quantity;
+    else investor.other.cash[product.base_currency] += cash_of(row.quantity);
+  }
+}
+
+void Recorder::add_rows(const ProductDefined& defined, const std::vector<SplitRow>& rows) {
+  if (!defined.currency.empty() || !defined.base_currency.empty()) return add_foreign_rows(defined, rows);
+  const ProductId product = defined.product;
   for (const SplitRow& row : rows) {
     Share& share = shares_[pair_of(row.investor, product)];
     if (!share.investor) {
@@ -243,20 +281,27 @@ Recorder::Held& Recorder::held(ProductId id) {
   return held;
 }
 
-Recorder::Book& Recorder::traded(SignalSourceId source, ProductId product, const LotFill& part, std::string_view order) {
+Recorder::Book& Recorder::book_of(SignalSourceId source, ProductId product, Multiplier multiplier) {
   const auto [found, first] = books_.try_emplace(pair_of(source, product));
   Book& book = found->second;
   Trade& trade = book.trade;
   if (first) {
     book.names = found->first;
     trade.key = {std::string(account_.text()), std::string(source.text()), std::string(product.text())};
-    trade.currency = config_.profile.account.currency;
+    book.product = &this->product(product);
+    trade.currency = book.product->currency.empty() ? config_.profile.account.currency : book.product->currency;
     if (const auto series = series_of_.find(product); series != series_of_.end()) {
       book.series = series->second;
-      book.trips = &trips_.of(trade.key, part.multiplier, book.series);
+      book.trips = &trips_.of(trade.key, multiplier, book.series, book.product->currency);
       books_with_trips_.push_back(&book);
     }
   }
+  return book;
+}
+
+Recorder::Book& Recorder::traded(SignalSourceId source, ProductId product, const LotFill& part, std::string_view order) {
+  Book& book = book_of(source, product, part.multiplier);
+  Trade& trade = book.trade;
   trade.id = part.execution;
   trade.order = order;
   trade.fill = part.execution.text();
@@ -279,7 +324,7 @@ void Recorder::book(Book& book) {
     for (const Segment& segment : booked.segments) listeners_.segment(trade, segment);
   if (!book.trips) return;
   const auto stop = stop_ratios_.find(book.names);
-  trips_.add(*book.trips, trade, stop == stop_ratios_.end() ? 0 : stop->second);
+  trips_.add(*book.trips, trade, stop == stop_ratios_.end() ? 0 : stop->second, rate_of(book.product->currency));
   mark_trade(book, before);
 }
 
@@ -342,7 +387,10 @@ void Recorder::pass(const MarketChunk& chunk, const strategy::Closes& closes, Ti
 }
 
 void Recorder::weigh(const RoundTrip& trip) {
-  const auto heavier = [](const RoundTrip& a, const RoundTrip& b) { return abs(a.net()) > abs(b.net()); };
+  const auto heavier = [](const RoundTrip& a, const RoundTrip& b) {
+    if (a.rate == b.rate) return abs(a.net()) > abs(b.net());
+    return number_of(abs(a.net())) * a.rate > number_of(abs(b.net())) * b.rate;
+  };
   if (heaviest_.size() == heaviest_max && !heavier(trip, heaviest_.back())) return;
   heaviest_.insert(std::ranges::upper_bound(heaviest_, trip, heavier), trip);
   if (heaviest_.size() > heaviest_max) heaviest_.pop_back();
@@ -351,10 +399,7 @@ void Recorder::weigh(const RoundTrip& trip) {
 Conduct Recorder::conduct(Time began, Time now, const Mark& mark) const {
   Conduct conduct;
   if (initial_ > Money{}) conduct.earned = statistics::ratio_of(equity(mark) - initial_, initial_);
-  std::vector<FromTo> products;
-  for (std::size_t i = 0; i < first_.size(); ++i)
-    if (first_[i] && config_.bars[i].of == BarsOf::product) products.push_back({*first_[i], mark(config_.bars[i].product)});
-  conduct.buy_and_hold = buy_and_hold(products);
+  conduct.buy_and_hold = benchmark_.total_return(first_, mark);
   if (now > began) conduct.time_in_market = static_cast<double>(trips_.held_ns(now)) / static_cast<double>(now - began);
   conduct.mean_exposure = exposure_.mean();
   conduct.largest_exposure = exposure_.largest();
@@ -367,16 +412,36 @@ Conduct Recorder::conduct(Time began, Time now, const Mark& mark) const {
 
 void Recorder::price(std::size_t series, Time at, Price close) { prices_[series].add(at.ns, number_of(close)); }
 
+Money Recorder::in_account(Money amount, const std::string& currency) const {
+  return currency.empty() ? amount : in_account_currency(amount, rate_of_(currency));
+}
+
+double Recorder::rate_of(const std::string& currency) const { return currency.empty() ? 1 : number_of(rate_of_(currency)); }
+
+// `positions`: market values by currency. Each currency is added up first and converted once.
+Money Recorder::value_of(Money cash, const OtherBalances& other, std::map<std::string, Money> positions) const {
+  for (const auto* balances : {&other.cash, &other.owed})
+    for (const auto& [currency, amount] : *balances) positions[currency] += amount;
+  for (const auto& [currency, amount] : positions) cash += in_account(amount, currency);
+  return cash;
+}
+
 Money Recorder::worth(const InvestorResult& investor, const Mark& mark) const {
-  Money worth = investor.cash;
-  for (const auto& [id, quantity] : investor.position) worth += notional(mark(id), quantity, product(id).multiplier);
-  return worth;
+  std::map<std::string, Money> positions;
+  for (const auto& [id, quantity] : investor.position)
+    positions[product(id).currency] += notional(mark(id), quantity, multiplier_of(product(id)));
+  return value_of(investor.cash, investor.other, std::move(positions));
 }
 
 Money Recorder::equity(const Mark& mark) const {
   Money equity = cash_;
-  for (const auto& [id, held] : held_) equity += notional(mark(id), held.position, held.product->multiplier);
-  return equity;
+  std::map<std::string, Money> foreign;
+  for (const auto& [id, held] : held_) {
+    if (held.position == Quantity{}) continue;
+    const ProductDefined& product = *held.product;
+    (product.currency.empty() ? equity : foreign[product.currency]) += notional(mark(id), held.position, multiplier_of(product));
+  }
+  return other_.cash.empty() && other_.owed.empty() && foreign.empty() ? equity : value_of(equity, other_, std::move(foreign));
 }
 
 // Samples that are a day or more apart are taken at UTC boundaries, which may lie on a later day than the bars that they follow.
@@ -395,10 +460,12 @@ void Recorder::sample(Time at, const Mark& mark) {
   peak_equity_ = std::max({peak_equity_, number_of(initial_), number});
   if (peak_equity_ > 0) drawdowns_.add(at.ns, number / peak_equity_ - 1);
   Money worth;
-  for (const auto& [id, held] : held_) worth += abs(notional(mark(id), held.position, held.product->multiplier));
+  for (const auto& [id, held] : held_)
+    if (held.position != Quantity{})
+      worth += in_account(abs(notional(mark(id), held.position, multiplier_of(*held.product))), held.product->currency);
   exposure_.add(worth, now);
   const std::optional<std::int64_t> day = day_of_sample();
-  if (listeners_.equity) listeners_.equity(at, now, cash_, day);
+  if (listeners_.equity) listeners_.equity(at, now, other_.cash.empty() ? cash_ : value_of(cash_, {other_.cash, {}}, {}), day);
   if (!equity_) {
     EquityTerms terms = config_.statistics;
     terms.midnight_ends_day = true;

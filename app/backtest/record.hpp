@@ -12,6 +12,7 @@
 
 #include "market/bars/session_gaps.hpp"
 #include "actors/host/backtest/strategy_set.hpp"
+#include "app/backtest/benchmark.hpp"
 #include "app/backtest/config.hpp"
 #include "app/backtest/figures.hpp"
 #include "app/backtest/rolls.hpp"
@@ -37,14 +38,21 @@ struct Happened {
   std::uint64_t alerts = 0;
   std::uint64_t liquidations = 0;
   std::uint64_t events = 0;
+  std::uint64_t facts = 0;
 };
 BOOST_DESCRIBE_STRUCT(Happened, (),
                       (bars, rows_without_price, intents, signals, orders, fills, crosses, risk_rejections, venue_rejections,
-                       releases, alerts, liquidations, events))
+                       releases, alerts, liquidations, events, facts))
 
 struct BookResult {
   Rollup total;
   TradeMeter meter;
+};
+
+// Balances besides cash in the account's currency, by currency. The empty name is the account's.
+struct OtherBalances {
+  std::map<std::string, Money> cash;
+  std::map<std::string, Money> owed;  // receivables less payables
 };
 
 struct InvestorResult {
@@ -52,6 +60,8 @@ struct InvestorResult {
   Money cash;  // with buffers
   Money fees;
   std::map<ProductId, Quantity> position;
+  OtherBalances other{};
+  Money income{};  // the sum of the investor's part of Recorder::income()
 };
 
 // The first or last fill of a round trip.
@@ -93,9 +103,13 @@ class Recorder {
   // That bar's bids and asks; null if the data has none.
   using QuotesOf = std::function<const BarQuoted*(ProductId)>;
 
-  Recorder(const Config& config, Listeners listeners, BarOf bar_of = {}, QuotesOf quotes_of = {});
+  // The newest rate of a foreign currency; zero if it has none yet.
+  using RateOf = std::function<Price(const std::string& currency)>;
+
+  Recorder(const Config& config, Listeners listeners, BarOf bar_of = {}, QuotesOf quotes_of = {}, RateOf rate_of = {});
 
   void entry(Symbol shard, const Entry& entry);
+  void expect_signal(const SendSignal& signal);  // one that follows from no strategy's intent
   // Equity at that time, at these marks (0 where a product has none yet).
   using Mark = std::function<Price(ProductId)>;
   void sample(Time at, const Mark& mark);
@@ -125,6 +139,12 @@ class Recorder {
   Money cash() const { return cash_; }
   Money fees() const { return fees_; }
   Money turnover() const { return turnover_; }
+  // Income and costs other than trading, in the account's currency at the rate of their booking. A cost is negative.
+  const std::map<FactKind, Money>& income() const { return income_; }
+  Benchmark& benchmark() { return benchmark_; }
+  const Benchmark& benchmark() const { return benchmark_; }
+  Money in_account(Money amount, const std::string& currency) const;  // at the newest rate
+  // Excludes the fees that a manager or a signal provider has earned.
   Money equity(const Mark& mark) const;
   Money worth(const InvestorResult& investor, const Mark& mark) const;
 
@@ -151,6 +171,7 @@ class Recorder {
     std::uint64_t trip = 0;             // Marker::trip of its newest round trip
     Quantity position;
     std::uint64_t names = 0;            // its key in books_
+    const ProductDefined* product = nullptr;
   };
   struct Held {
     const ProductDefined* product = nullptr;
@@ -174,6 +195,17 @@ class Recorder {
   void take(const FillSplit& split);
   void take(const InternalNettingSettled& cross, Time at);
   void take(const VenueFactReported& closed);
+  void take(const CashAttributed& fact);
+  void take(const PositionsConverted& fact);
+  void take(const PositionsSettled& fact);
+  void convert_book(SignalSourceId source, const PositionsConverted& fact, const ConvertedRow& sum);
+  void add_income(InvestorResult& investor, FactKind kind, Money amount, const std::string& currency);
+  void pay(InvestorResult& investor, Money amount, const std::string& currency);
+  void add_fee(InvestorResult& investor, Money fee, const std::string& currency);
+  void add_foreign_rows(const ProductDefined& product, const std::vector<SplitRow>& rows);
+  double rate_of(const std::string& currency) const;
+  Money value_of(Money cash, const OtherBalances& other, std::map<std::string, Money> positions) const;
+  Book& book_of(SignalSourceId source, ProductId product, Multiplier multiplier);
   // What a strategy had of something that was traded; its trade is filled in but for its fee.
   Book& traded(SignalSourceId source, ProductId product, const LotFill& part, std::string_view order = {});
   void book(Book& book);
@@ -183,7 +215,7 @@ class Recorder {
   // Of that part of a fill; none where they cannot be told.
   std::optional<PriceCosts> costs_of(const FillSplit& split, Quantity quantity) const;
   void weigh(const RoundTrip& trip);
-  void add_rows(ProductId product, const std::vector<SplitRow>& rows);
+  void add_rows(const ProductDefined& product, const std::vector<SplitRow>& rows);
   SignalSourceId source_of(SubscriptionId subscription) const;
   Held& held(ProductId id);
   const ProductDefined& product(ProductId id) const;
@@ -192,6 +224,7 @@ class Recorder {
   Listeners listeners_;
   BarOf bar_of_;
   QuotesOf quotes_of_;
+  RateOf rate_of_;
   Symbol account_;
   ByName<SubscriptionId, SignalSourceId> source_of_;
   ByName<ProductId, std::size_t> series_of_;
@@ -212,6 +245,9 @@ class Recorder {
   boost::unordered_flat_map<std::uint64_t, Share> shares_;  // by investor and product
   ByName<ProductId, Held> held_;
   Money initial_, cash_, fees_, turnover_;
+  OtherBalances other_;
+  std::map<FactKind, Money> income_;
+  Benchmark benchmark_;
   std::optional<EquityRecord> equity_;
   std::string no_statistics_ = "no bars were processed";
   Thinned curve_;

@@ -46,6 +46,7 @@ class Page {
     html_ += equity_section(config_, run_) + months_section(summary_) + price_section(config_, run_);
     side_by_side(&Page::drawdowns, &Page::costs);
     side_by_side(&Page::conduct, &Page::tails);
+    income();
     open_positions();
     trips();
     rolls();
@@ -158,7 +159,7 @@ class Page {
     for (const FinalPosition& position : summary_.open_positions) {
       const RoundTrip& trip = position.open.trip;
       const bool has_stop = trip.stop_ratio > 0;
-      row({escaped(trip.key.strategy), escaped(trip.key.symbol), position.open.position.text(),
+      row({escaped(trip.key.strategy), product_cell(trip.key.symbol), position.open.position.text(),
            fill_time_text(config_, trip.opened_at), rounded_price(trip.entry_price), rounded_price(number_of(position.mark)),
            toned(number_of(position.pnl), money(position.pnl)), has_stop ? percent(trip.stop_ratio) : "–",
            has_stop ? toned(is_beyond_stop(trip) ? -1 : 0, percent(trip.adverse_move)) : "–"});
@@ -187,13 +188,30 @@ class Page {
     end_table();
   }
 
+  void income() {
+    if (summary_.income.empty()) return;
+    table("Income and holding costs", {"Kind", escaped(summary_.currency), "Of initial equity"});
+    for (const IncomeLine& line : summary_.income) {
+      const double amount = number_of(line.amount);
+      row({escaped(income_label(line.kind)), toned(amount, money(line.amount)), percent(amount / number_of(record_.initial()))});
+    }
+    html_ += "</tbody></table></div><p class=\"note\">Equity and all returns include these amounts, whether they are paid or "
+             "still accrued.</p></section>";
+  }
+
+  // The product's name, with its currency if the amounts in its row are not in the account's.
+  std::string product_cell(const std::string& name) const {
+    const std::string& currency = config_.product(ProductId(name))->currency;
+    return escaped(currency.empty() ? name : name + " (" + currency + ')');
+  }
+
   void trips() {
     if (record_.heaviest_trips().empty()) return;
     table("Round trips with the largest P&amp;L impact",
           {"Strategy", "Product", "Entry", "Exit", "Max position", "Net P&amp;L", "MFE", "MAE"});
     for (const RoundTrip& trip : record_.heaviest_trips()) {
       const double net = number_of(trip.net());
-      row({escaped(trip.key.strategy), escaped(trip.key.symbol), fill_time_text(config_, trip.opened_at),
+      row({escaped(trip.key.strategy), product_cell(trip.key.symbol), fill_time_text(config_, trip.opened_at),
            fill_time_text(config_, trip.closed_at), (trip.bought ? "" : "-") + trip.quantity.text(), toned(net, grouped(net, 2)),
            money(trip.best.result), money(trip.worst.result)});
     }
@@ -220,7 +238,7 @@ class Page {
       const Rollup& total = book.total;
       const Money open = notional(run_.mark(ProductId(key.second)), total.position.value, total.multiplier) - total.cost.value;
       const double net = number_of(total.net().value);
-      row({escaped(key.first), escaped(key.second), std::to_string(total.trades), std::to_string(book.meter.trades),
+      row({escaped(key.first), product_cell(key.second), std::to_string(total.trades), std::to_string(book.meter.trades),
            percent(figure_named(figures_of(book.meter), "trade_win_rate")), money(total.realized.value),
            money(total.fees.value), toned(net, grouped(net, 2)), money(open), total.position.value.text()});
     }
@@ -228,7 +246,7 @@ class Page {
   }
 
   void investors() {
-    table("Investors", {"Investor", "Deposited", "Equity", "Net P&amp;L", "Return", "Fees", "Positions"});
+    table("Investors", {"Investor", "Deposited", "Equity", "Net P&amp;L", "Return", "Fees", "Income and costs", "Positions"});
     for (const auto& [name, investor] : record_.investors()) {
       const double worth = number_of(record_.worth(investor, mark())), paid = number_of(investor.deposit);
       std::string positions;
@@ -236,7 +254,7 @@ class Page {
         if (quantity != Quantity{})
           positions += (positions.empty() ? "" : ", ") + quantity.text() + ' ' + escaped(std::string(product.text()));
       row({escaped(std::string(name.text())), grouped(paid, 2), grouped(worth, 2),
-           toned(worth - paid, grouped(worth - paid, 2)), percent(worth / paid - 1), money(investor.fees),
+           toned(worth - paid, grouped(worth - paid, 2)), percent(worth / paid - 1), money(investor.fees), money(investor.income),
            positions.empty() ? "flat" : positions});
     }
     end_table();
@@ -305,6 +323,8 @@ class Page {
          venue.participation == Ratio{} ? "unlimited" : percent(static_cast<double>(venue.participation.units()) / 1e9)});
     row({"taker, maker fee", percent(static_cast<double>(venue.taker_fee.units()) / 1e9) + ", " +
                                  percent(static_cast<double>(venue.maker_fee.units()) / 1e9)});
+    if (venue.per_unit != Money{} || venue.per_order_min != Money{})
+      row({"commission", venue.per_unit.text() + " per unit, at least " + venue.per_order_min.text() + " per order"});
     for (const auto& [what, how] : models_text(config_)) row({what, escaped(how)});
     for (const StrategyChoice& choice : config_.strategies) {
       std::string settings;
@@ -319,14 +339,19 @@ class Page {
            escaped(std::string(add.investor.text()) + " follows " + std::string(add.source.text()) + " in " +
                    std::string(add.product.text()) + " with " + money(add.capital) + ", risk fraction " +
                    add.terms.risk_fraction.text() + ", max leverage " + add.terms.leverage_max.text())});
+    for (const AddGroup& add : config_.groups)
+      row({"group " + escaped(std::string(add.group.text())),
+           escaped(std::string(add.investor.text()) + " follows " + std::string(add.source.text()) + " in " +
+                   noun_count(add.products.size(), "product") + " with " + money(add.capital) + " and " +
+                   noun_count(static_cast<std::uint64_t>(add.slots), "slot"))});
     end_table();
   }
 
   void limits() {
     html_ +=
         "<footer><p>This is a historical simulation, not investment advice. It does not model the order book within a bar, "
-        "market impact beyond the settings above, financing, dividends, borrow costs or outages. The results depend only on "
-        "the inputs listed above.</p></footer>";
+        "market impact beyond the settings above, or outages. Dividends, funding, interest and borrow fees count only if the "
+        "inputs specify them. The results depend only on the inputs listed above.</p></footer>";
   }
 
   const Config& config_;
@@ -363,7 +388,8 @@ std::string report_json(const Config& config, const Summary& summary, const std:
     investors.push_back(json::object{{"investor", name.text()},
                                      {"deposit", investor.deposit.text()},
                                      {"equity", record.worth(investor, mark).text()},
-                                     {"fees", investor.fees.text()}});
+                                     {"fees", investor.fees.text()},
+                                     {"income", investor.income.text()}});
   for (const Input& input : inputs)
     sources.push_back(json::object{{"what", input.what}, {"name", input.name}, {"sha256", input.sha256}});
   for (std::size_t i = 0; i < config.bars.size(); ++i)
@@ -385,7 +411,7 @@ std::string report_json(const Config& config, const Summary& summary, const std:
                           {"investors", std::move(investors)},
                           {"inputs", std::move(sources)},
                           {"equity", curve_json(record.equity_curve().points())},
-                          {"benchmark", curve_json(benchmark_curve(config, record))},
+                          {"benchmark", curve_json(benchmark_curve(record))},
                           {"prices", std::move(prices)}};
   std::string text = summary_json(summary, "");
   text.back() = ',';

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "app/backtest/chart.hpp"
 #include "app/backtest/trading_day.hpp"
@@ -59,33 +60,17 @@ std::string bar_end_text(const Config& config, Time closed_at) {
 }
 
 bool is_charted(const Config& config, const Recorder& record, std::size_t series) {
-  return config.bars[series].of != BarsOf::contract || record.markers()[series].trips > 0;
+  constexpr std::size_t charts_max = 24;  // a large universe shows only its first products that were traded
+  const auto is_traded = [](const Markers& markers) { return markers.trips > 0; };
+  const bool traded = is_traded(record.markers()[series]);
+  if (config.bars[series].of == BarsOf::contract) return traded;
+  if (std::cmp_less_equal(std::ranges::count(config.bars, BarsOf::product, &BarSource::of), charts_max)) return true;
+  return traded && std::cmp_less(std::ranges::count_if(std::span(record.markers()).first(series), is_traded), charts_max);
 }
 
-// Each product is held from its first open. Until then, its share of the money is cash.
-std::vector<ThinPoint> benchmark_curve(const Config& config, const Recorder& record) {
-  std::vector<std::size_t> held;
-  std::vector<ThinPoint> curve;
-  for (std::size_t series = 0; series < config.bars.size(); ++series) {
-    const std::optional<Price>& first = record.first_prices()[series];
-    if (!first || config.bars[series].of != BarsOf::product) continue;
-    if (*first <= Price{}) return {};
-    held.push_back(series);
-  }
-  if (held.empty()) return {};
-  curve = held.size() == 1 ? record.price_curves()[held.front()].points() : record.equity_curve().points();
-  const double share = number_of(record.initial()) / static_cast<double>(held.size());
-  for (ThinPoint& point : curve) {
-    double value = 0;
-    for (const std::size_t series : held) {
-      const std::vector<ThinPoint>& prices = record.price_curves()[series].points();
-      const auto after = std::ranges::upper_bound(prices, point.at, {}, &ThinPoint::at);
-      value +=
-          after == prices.begin() ? share : share * std::prev(after)->last / number_of(record.first_prices()[series].value());
-    }
-    point.low = point.high = point.last = value;
-  }
-  return curve;
+std::vector<ThinPoint> benchmark_curve(const Recorder& record) {
+  return record.benchmark().curve(number_of(record.initial()), record.first_prices(), record.price_curves(),
+                                  record.equity_curve());
 }
 
 std::string equity_section(const Config& config, const Run& run) {
@@ -94,9 +79,9 @@ std::string equity_section(const Config& config, const Run& run) {
   Chart equity = chart_of_run(config, "Equity");
   equity.lines.push_back({"Strategy", "line", record.equity_curve().points()});
   equity.legend = legend_entry("line", "Strategy, " + escaped(config.profile.account.currency));
-  if (std::vector<ThinPoint> benchmark = benchmark_curve(config, record); benchmark.size() >= 2) {
+  if (std::vector<ThinPoint> benchmark = benchmark_curve(record); benchmark.size() >= 2) {
     equity.lines.push_back({"Buy and hold", "benchmark", std::move(benchmark)});
-    equity.legend += legend_entry("benchmark", "Benchmark: buy and hold, without costs");
+    equity.legend += legend_entry("benchmark", "Benchmark: buy and hold, total return without costs");
   }
 
   Chart drawdown = chart_of_run(config, "Drawdown");

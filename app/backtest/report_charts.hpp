@@ -6,7 +6,7 @@
 namespace tally::backtest {
 
 // The value of the initial equity in an equally weighted buy-and-hold portfolio. Empty if the run has no benchmark.
-std::vector<ThinPoint> benchmark_curve(const Config& config, const Recorder& record);
+std::vector<ThinPoint> benchmark_curve(const Recorder& record);
 
 // Whether the report shows a series. Of the contracts that a role may trade, it shows only those that were traded.
 bool is_charted(const Config& config, const Recorder& record, std::size_t series);

@@ -15,11 +15,12 @@ Money part_of(Money fee, Quantity part, Quantity whole) {
 
 }  // namespace
 
-RoundTrips::Held& RoundTrips::of(const BookKey& key, std::int64_t multiplier, std::size_t series) {
+RoundTrips::Held& RoundTrips::of(const BookKey& key, Multiplier multiplier, std::size_t series, const std::string& currency) {
   const auto [it, first] = held_.try_emplace(key);
   Held& held = it->second;
   if (first) {
     held.trip.key = key;
+    held.trip.currency = currency;
     held.trip.book = held_.size() - 1;
     held.multiplier = multiplier;
     held.series = series;
@@ -28,10 +29,16 @@ RoundTrips::Held& RoundTrips::of(const BookKey& key, std::int64_t multiplier, st
   return held;
 }
 
-void RoundTrips::add(Held& held, const Trade& trade, double stop_ratio) {
+void RoundTrips::add(Held& held, const Trade& trade, double stop_ratio, double rate) {
   const Quantity quantity = trade.quantity.value;
   pending_.push_back(
-      {&held, trade.side == Side::buy ? quantity : -quantity, trade.price.value, trade.fee.value, trade.at, stop_ratio});
+      {&held, trade.side == Side::buy ? quantity : -quantity, trade.price.value, trade.fee.value, trade.at, stop_ratio, rate});
+}
+
+void RoundTrips::adjust(Held& held, const TripAdjustment& adjustment, double rate) {
+  pending_.push_back({&held, adjustment.quantity, adjustment.mark, adjustment.fee, adjustment.at, 0, rate,
+                      static_cast<std::int64_t>(adjustments_.size())});
+  adjustments_.push_back(adjustment);
 }
 
 // A trade at the moment in which a bar closes comes after it: the bar saw what was held before.
@@ -41,9 +48,13 @@ void RoundTrips::pass(std::span<const BarObserved> bars, const strategy::Closes&
   for (const Pending& trade : pending_) {
     past = std::max(past, trade.at);
     see(bars, closes, trade.held->series, std::min(past, until));
-    book(trade, closed);
+    if (trade.adjustment < 0)
+      book(trade, closed);
+    else
+      apply(trade, closed);
   }
   pending_.clear();
+  adjustments_.clear();
   for (std::size_t series = 0; series < seen_.size(); ++series) see(bars, closes, series, until);
 }
 
@@ -109,12 +120,37 @@ void RoundTrips::book(const Pending& trade, const OnClosed& closed) {
   change(held, beginning);
 }
 
+void RoundTrips::apply(const Pending& pending, const OnClosed& closed) {
+  Held& held = *pending.held;
+  if (held.position == Quantity{}) {
+    if (pending.quantity != Quantity{}) change(held, pending);
+    return;
+  }
+  const TripAdjustment& adjustment = adjustments_[static_cast<std::size_t>(pending.adjustment)];
+  RoundTrip& trip = held.trip;
+  trip.income += adjustment.income;
+  if (adjustment.quantity == Quantity{} && adjustment.proceeds == Money{}) return;
+  judge(held, held.highest);
+  judge(held, held.lowest);
+  held.position += adjustment.quantity;
+  held.flow += adjustment.proceeds;
+  held.changed_at = adjustment.at;
+  held.highest = held.lowest = {adjustment.mark, adjustment.at};
+  trip.fees += adjustment.fee;
+  trip.rate = pending.rate;
+  trip.entry_price *= adjustment.price_factor;
+  trip.quantity =
+      std::max(adjustment.price_factor > 1 && held.position != Quantity{} ? Quantity{} : trip.quantity, abs(held.position));
+  if (held.position == Quantity{}) end(held, adjustment.at, closed);
+}
+
 void RoundTrips::change(Held& held, const Pending& trade) {
   RoundTrip& trip = held.trip;
   if (held.position == Quantity{}) {
     RoundTrip begun;
     begun.key = std::move(trip.key);
     begun.book = trip.book;
+    begun.currency = std::move(trip.currency);
     begun.bought = trade.quantity > Quantity{};
     begun.opened_at = begun.best.at = begun.worst.at = trade.at;
     begun.stop_ratio = trade.stop_ratio;
@@ -136,6 +172,10 @@ void RoundTrips::change(Held& held, const Pending& trade) {
   held.highest = held.lowest = {trade.price, trade.at};
   judge(held, held.highest);
   trip.fees += trade.fee;
+  trip.rate = trade.rate;
+  if (held.position == Quantity{} && trip.entry_price != 0)
+    trip.exit_loss =
+        (trip.entry_price - static_cast<double>(trade.price.units()) / 1e9) / std::abs(trip.entry_price) * (trip.bought ? 1 : -1);
   trip.quantity = std::max(trip.quantity, abs(held.position));
   ++trip.fills;
 }

@@ -6,6 +6,7 @@
 #include "messages/formats.hpp"
 #include "node/account/account_node.hpp"
 #include "node/core/command_intake.hpp"
+#include "node/programs/child_evaluator.hpp"
 
 namespace tally::backtest {
 namespace {
@@ -19,7 +20,8 @@ Symbol venue_shard(const Profile& profile) { return venue_shard_of(profile.venue
 Run::Run(const Config& config, std::vector<strategy::ProgramPtr> programs, std::string run_id, Listeners listeners)
     : config_(config), programs_(std::move(programs)), run_id_(std::move(run_id)), listeners_(std::move(listeners)),
       record_(config, listeners_.record, [this](ProductId product) { return last_bar(product); },
-              [this](ProductId product) { return engine_.last_quotes(product); }),
+              [this](ProductId product) { return engine_.last_quotes(product); },
+              [this](const std::string& currency) { return rate_of(currency).value_or(ExchangeRate{}).price; }),
       engine_(config.profile.account.account.symbol(), venue_shard(config.profile), products(), config.equity_every_ns,
               hooks()) {}
 
@@ -54,21 +56,32 @@ void Run::finish() {
 std::vector<std::string> Run::warnings() const {
   std::vector<std::string> all =
       stranded_contract_warnings(config_, record_, [this](ProductId product) { return last_bar(product); }, engine_.now());
-  all.insert(all.end(), wick_warnings_.begin(), wick_warnings_.end());
+  all.insert(all.end(), price_warnings_.begin(), price_warnings_.end());
+  for (std::string& warning : signal_file_warnings(config_, began_.value_or(Time{}), engine_.now())) all.push_back(std::move(warning));
   for (const WarmUpCheck& check : warm_up_checks_)
     if (auto warning = check.warning(config_.from.has_value())) all.push_back(std::move(*warning));
   return all;
 }
 
-const BarObserved* Run::last_bar(ProductId product) const {
-  for (std::size_t i = 0; i < config_.bars.size(); ++i)
-    if (config_.bars[i].product == product) return engine_.last_bar(i);
-  return nullptr;
-}
+const BarObserved* Run::last_bar(ProductId product) const { return engine_.last_bar(engine_.series_of(product)); }
 
 Price Run::mark(ProductId product) const {
   const BarObserved* bar = last_bar(product);
+  if (const auto restated = restated_.find(product); restated != restated_.end())
+    if (!bar || bar->closed_at <= restated->second.first) return restated->second.second;
   return bar ? bar->close : Price{};
+}
+
+std::optional<ExchangeRate> Run::rate_of(const std::string& currency) const {
+  const auto rate = std::ranges::find(config_.rates, currency, &RateSeries::currency);
+  const BarObserved* bar = rate == config_.rates.end() ? nullptr : engine_.last_bar(rate->series);
+  if (!bar || bar->close <= Price{}) return std::nullopt;
+  return ExchangeRate{exchange_rate_of(bar->close, rate->inverted), source, bar->closed_at};
+}
+
+void Run::show(const BarObserved& bar) {
+  if (const std::size_t series = engine_.series_of(bar.product); series < half_spreads_.size())
+    market_.show(bar, half_spreads_[series], source);
 }
 
 std::vector<Figure> Run::figures(const std::optional<EquityReport>& equity) const {
@@ -90,7 +103,7 @@ void Run::begin(const MarketChunk& first) {
 }
 
 void Run::set_up_account() {
-  setting_up_ = true;
+  for (const ProductDefined& product : config_.profile.products) market_.define(product);
   for (Message& message : account_configuration(config_.profile)) submit(std::move(message), "the profile");
   if (const VenueReach& venue = config_.profile.venue_reach; !venue.allow_short || !venue.allow_credit)
     submit(VenuePermissionsReported{config_.profile.account.account, venue.allow_short, venue.allow_credit}, "the profile");
@@ -104,16 +117,23 @@ void Run::set_up_account() {
   }
   for (const AddSubscription& add : config_.subscriptions)
     submit(add, "subscription '" + std::string(add.subscription.text()) + "'");
-  setting_up_ = false;
+  for (const AddGroup& add : config_.groups) submit(add, "group '" + std::string(add.group.text()) + "'");
+  if (config_.profile.fees.empty()) return;
+  market_.expect_fees();
+  submit(SetFeeTerms{IdempotencyKey("fees"), OperatorId("backtest"), config_.profile.fees}, "the fees");
 }
 
-// A run without a part of its setup would look like a strategy that does not trade.
 void Run::submit(Message message, const std::string& what) {
   write_minimum_unit(message, config_.profile.account.minimum_unit);
-  engine_.pair().submit(std::move(message), *began_, "backtest");
-  if (setup_denial_)
-    throw ProfileError(config_.file.string() + ": the account denied " + what + " (" + std::string(setup_denial_->rule.text()) +
-                       "): " + setup_denial_->reason);
+  submit_or_throw(std::move(message), *began_, config_.file.string() + ": the account denied " + what);
+}
+
+// A run without a part of its setup would look like a strategy that does not trade, and one without a fact would be wrong.
+void Run::submit_or_throw(Message message, Time now, const std::string& denied) {
+  checks_denials_ = true;
+  engine_.pair().submit(std::move(message), now, "backtest");
+  checks_denials_ = false;
+  if (denial_) throw ProfileError(denied + " (" + std::string(denial_->rule.text()) + "): " + denial_->reason);
 }
 
 void Run::add_strategy(std::size_t index) {
@@ -121,14 +141,18 @@ void Run::add_strategy(std::size_t index) {
   const std::vector<std::uint32_t> series = series_of_role(index);
   Strategy strategy(program.definition.strategy, run_id_);
   strategy.heed(config_.advice);
+  if (program.extensions.program) strategy.evaluate_with(make_child_evaluator, program.directory);
+  for (const ScheduledFact& scheduled : config_.facts)
+    if (const auto action = strategy::corporate_action_of(scheduled.fact)) strategy.schedule(*action);
   strategy.explain(static_cast<bool>(listeners_.journal));
   StrategyVersionAdopted version = strategy.adoption_of(program, config_.strategies[index].bind);
   if (!before_.empty()) version.after = *began_;
   strategy.adopt(version);
-  if (listeners_.warm_up) warm_up_checks_.emplace_back(programs_[index], series);
+  const bool checks_warm_up = listeners_.warm_up && !program.extensions.program;
+  if (checks_warm_up) warm_up_checks_.emplace_back(programs_[index], series);
   for (const std::span<const MarketChunk> chunks : before_) {
     warm_up_strategy(strategy, series, chunks, *began_);
-    if (listeners_.warm_up)
+    if (checks_warm_up)
       for (const MarketChunk& chunk : chunks) warm_up_checks_.back().take(chunk, false);
   }
   engine_.add(std::move(strategy), version, series, *began_);
@@ -145,10 +169,18 @@ void Run::halt(Time now) {
 
 // Looks for events of the account that the user must be told about.
 void Run::note(const Event& event) {
-  if (const auto* denied = std::get_if<CommandDenied>(&event.body); denied && setting_up_) setup_denial_ = *denied;
+  if (const auto* denied = std::get_if<CommandDenied>(&event.body); denied && checks_denials_) denial_ = *denied;
+  if (const auto* converted = std::get_if<PositionsConverted>(&event.body); converted && !converted->into.empty()) {
+    if (!last_bar(converted->into)) restated_[converted->into] = {converted->at, converted->price};
+    if (converted->kind == FactKind::spin_off && converted->mark != Price{})
+      restated_[converted->product] = {converted->at, converted->mark};
+  }
+  const auto* settled = std::get_if<PositionsSettled>(&event.body);
+  if (const BarObserved* bar = settled ? last_bar(settled->product) : nullptr)
+    if (auto warning = stale_settlement_warning(*settled, *bar)) price_warnings_.push_back(std::move(*warning));
   const auto* liquidation = std::get_if<VenueFactReported>(&event.body);
   if (const BarObserved* bar = liquidation ? last_bar(liquidation->product) : nullptr)
-    if (auto warning = wick_warning(*liquidation, *bar)) wick_warnings_.push_back(std::move(*warning));
+    if (auto warning = wick_warning(*liquidation, *bar)) price_warnings_.push_back(std::move(*warning));
 }
 
 EngineHooks Run::hooks() {
@@ -157,10 +189,10 @@ EngineHooks Run::hooks() {
         Price::from_units(config_.product(bars.product)->tick.units() * config_.profile.venue.half_spread_ticks));
   EngineHooks hooks;
   hooks.capture = [this](const Message& input, std::vector<Message>& captured) { market_.capture(input, captured); };
-  hooks.show = [this](const BarObserved& bar) {
-    for (std::size_t i = 0; i < config_.bars.size(); ++i)
-      if (config_.bars[i].product == bar.product) market_.show(bar, half_spreads_[i], source);
-  };
+  hooks.show = [this](const BarObserved& bar) { show(bar); };
+  if (!config_.facts.empty() || !config_.signals.empty())
+    hooks.scheduled = {[this] { return next_input(); }, [this](Time now) { take_inputs(now); }};
+  if (!config_.rates.empty()) hooks.rate_of = [this](ProductId product) { return rate_of(config_.product(product)->currency); };
   hooks.sink = [this](Symbol shard, const Entry& entry) {
     record_.entry(shard, entry);
     if (shard == config_.profile.account.account.symbol())
@@ -222,7 +254,11 @@ void Run::record_step(SignalSourceId strategy, std::vector<Message> messages, Ti
     else engine_.note(strategy, std::move(message), now);
   }
   for (Message& command : commands) {
-    if (std::holds_alternative<ProductDefined>(command)) engine_.pair().configure_venue(command, now);
+    if (const auto* contract = std::get_if<ProductDefined>(&command)) {
+      defined_contracts_.insert(contract->product);
+      market_.define(*contract);
+      engine_.pair().configure_venue(command, now);
+    }
     engine_.pair().submit(std::move(command), now, "strategy");
   }
 }
@@ -240,9 +276,7 @@ std::vector<std::uint32_t> Run::series_of_role(std::size_t strategy) const {
   std::vector<std::uint32_t> series;
   for (const std::string& role : programs_[strategy]->definition.roles)
     for (const StrategyBinding& binding : config_.strategies[strategy].bind)
-      if (binding.role == role)
-        for (std::uint32_t i = 0; i < config_.bars.size(); ++i)
-          if (config_.bars[i].product == binding.product) series.push_back(i);
+      if (binding.role == role) series.push_back(static_cast<std::uint32_t>(engine_.series_of(binding.product)));
   return series;
 }
 

@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <memory>
+#include <set>
 
 #include "actors/host/backtest/engine.hpp"
 #include "actors/host/backtest/fast_path/intent_rows.hpp"
@@ -44,7 +45,7 @@ class Run {
   Engine& engine() { return engine_; }
   const Engine& engine() const { return engine_; }
   std::optional<Time> began() const { return began_; }  // the first bar's opening
-  Price mark(ProductId product) const;
+  Price mark(ProductId product) const;                  // the last close, in today's shares
   const BarObserved* last_bar(ProductId product) const;  // null before the first
   std::vector<Figure> figures(const std::optional<EquityReport>& equity) const;  // which is record().equity_report()
 
@@ -52,6 +53,9 @@ class Run {
   void begin(const MarketChunk& first);
   void set_up_account();
   void submit(Message message, const std::string& what);
+  void submit_or_throw(Message message, Time now, const std::string& denied);
+  void show(const BarObserved& bar);
+  std::optional<ExchangeRate> rate_of(const std::string& currency) const;
   void add_strategy(std::size_t index);
   void halt(Time now);
   void note(const Event& event);
@@ -62,6 +66,13 @@ class Run {
   std::vector<std::uint32_t> series_of_role(std::size_t strategy) const;
   std::vector<ProductId> products() const;
 
+  // run_inputs.cpp
+  std::optional<Time> next_input() const;
+  void take_inputs(Time now);
+  void send(const ScheduledSignal& scheduled, Time now);
+  void book(const ScheduledFact& scheduled, Time now);
+  bool can_be_held(ProductId product) const;
+
   const Config& config_;
   std::vector<strategy::ProgramPtr> programs_;
   std::string run_id_;
@@ -70,9 +81,12 @@ class Run {
   MarketView market_;
   std::vector<std::span<const MarketChunk>> before_;
   std::vector<WarmUpCheck> warm_up_checks_;
-  std::vector<std::string> wick_warnings_;
-  bool setting_up_ = false;
-  std::optional<CommandDenied> setup_denial_;
+  std::vector<std::string> price_warnings_;
+  bool checks_denials_ = false;
+  std::optional<CommandDenied> denial_;
+  std::size_t next_fact_ = 0, next_signal_ = 0;
+  std::map<ProductId, std::pair<Time, Price>> restated_;  // a price that a fact set, until the product's next bar
+  std::set<ProductId> defined_contracts_;
   std::vector<Price> half_spreads_;
   std::optional<Time> began_;
   fast_path::IntentRows speech_;

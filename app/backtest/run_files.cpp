@@ -60,6 +60,7 @@ json::object bars_json(const BarSource& bars, std::uint64_t seed) {
     object["stamp"] = bars.stamped_at_end ? "end" : "open";
     if (bars.side) object["side"] = *bars.side == QuoteSide::bid ? "bid" : *bars.side == QuoteSide::ask ? "ask" : "mid";
   }
+  if (bars.adjusted) object["adjusted"] = boost::describe::enum_to_string(*bars.adjusted, "");
   return object;
 }
 
@@ -153,6 +154,7 @@ json::object stop_breaches_json(const StopBreaches& breaches) {
   json::object object{{"positions", breaches.positions},
                       {"breached", breaches.breached},
                       {"still_open", breaches.still_open},
+                      {"closed_beyond", breaches.closed_beyond},
                       {"mean_excess", breaches.mean_excess()},
                       {"worst", nullptr}};
   if (const auto& worst = breaches.worst)
@@ -182,6 +184,8 @@ json::array open_positions_json(const std::vector<FinalPosition>& positions) {
 }
 
 json::object summary_object(const Summary& summary) {
+  json::object income;
+  for (const IncomeLine& line : summary.income) income[boost::describe::enum_to_string(line.kind, "")] = line.amount.text();
   return {{"backtest", summary.name},
           {"run_id", summary.run_id},
           {"complete", summary.complete},
@@ -205,7 +209,8 @@ json::object summary_object(const Summary& summary) {
           {"drawdowns", falls_json(summary.falls)},
           {"warnings", json::array(summary.warnings.begin(), summary.warnings.end())},
           {"stop_breaches", stop_breaches_json(summary.stop_breaches)},
-          {"open_positions", open_positions_json(summary.open_positions)}};
+          {"open_positions", open_positions_json(summary.open_positions)},
+          {"income", std::move(income)}};
 }
 
 }  // namespace
@@ -219,7 +224,7 @@ RunFiles::RunFiles(const Config& config, std::string run_id, std::vector<Input> 
   trades_.line("ts_utc,trade_id,order,strategy,symbol,side,qty,price,fee,currency,multiplier");
   trips_.line(
       "strategy,symbol,direction,opened_ts_utc,closed_ts_utc,fills,max_qty,realized_pnl_gross,fees,realized_pnl_net,"
-      "best_moment_ts_utc,best_moment_pnl_gross,worst_moment_ts_utc,worst_moment_pnl_gross,currency");
+      "best_moment_ts_utc,best_moment_pnl_gross,worst_moment_ts_utc,worst_moment_pnl_gross,currency,income");
   if (config.mode != Mode::full) return;
   equity_ = std::make_unique<LineFile>(directory.at("equity.csv"));
   equity_->line("ts_utc,equity,cash,trading_day");
@@ -248,7 +253,7 @@ Run::Listeners RunFiles::listeners() {
 void RunFiles::trade(const Trade& it) {
   trades_.line(csv({exact_iso_time(it.at), std::string(it.id.text()), it.order, it.key.strategy, it.key.symbol,
                     it.side == Side::buy ? "buy" : "sell", it.quantity.text(), it.price.text(), it.fee.text(), it.currency,
-                    std::to_string(it.multiplier)}));
+                    it.multiplier.text()}));
 }
 
 void RunFiles::segment(const Trade& it, const Segment& closed) {
@@ -264,7 +269,8 @@ void RunFiles::trip(const RoundTrip& it) {
   trips_.line(csv({it.key.strategy, it.key.symbol, it.bought ? "long" : "short", exact_iso_time(it.opened_at),
                    exact_iso_time(it.closed_at), std::to_string(it.fills), it.quantity.text(), it.gross.text(), it.fees.text(),
                    it.net().text(), exact_iso_time(it.best.at), it.best.result.text(), exact_iso_time(it.worst.at),
-                   it.worst.result.text(), config_.profile.account.currency}));
+                   it.worst.result.text(), it.currency.empty() ? config_.profile.account.currency : it.currency,
+                   it.income.text()}));
 }
 
 void RunFiles::equity(Time at, Money now, Money cash, std::optional<std::int64_t> day) {
@@ -309,6 +315,8 @@ void RunFiles::write_configuration() const {
                                       {"params_hash", choice.program->params_hash.text()},
                                       {"bind", std::move(bind)},
                                       {"definition", state_json(choice.program->definition)}});
+    if (choice.program->extensions != StrategyExtensions{})
+      strategies.back().as_object()["extensions"] = state_json(choice.program->extensions);
   }
   for (const BarSource& source : config_.bars)
     if (source.of == BarsOf::product) bars.push_back(bars_json(source, config_.seed));
@@ -331,6 +339,12 @@ void RunFiles::write_configuration() const {
                          {"products", state_json(profile.products)},
                          {"limits", state_json(profile.limits)}};
   if (config_.liquidation != Ratio{}) all["liquidation"] = config_.liquidation ? config_.liquidation->text() : "none";
+  if (!config_.groups.empty()) all["groups"] = state_json(config_.groups);
+  if (!config_.facts.empty()) {
+    json::array facts;
+    for (const ScheduledFact& scheduled : config_.facts) facts.push_back(state_json(scheduled.fact));
+    all["facts"] = std::move(facts);
+  }
   if (profile.venue_models) all["venue_models"] = state_json(*profile.venue_models);
   if (!config_.books.empty()) {
     json::array books;
@@ -401,6 +415,7 @@ Summary summary_of(const Config& config, const std::string& run_id, const Run& r
   summary.final_equity = record.equity([&](ProductId product) { return run.mark(product); }).text();
   summary.fees = record.fees().text();
   summary.turnover = record.turnover().text();
+  for (const auto& [kind, amount] : record.income()) summary.income.push_back({kind, amount});
   if (record.last_fill()) summary.last_fill = exact_iso_time(*record.last_fill());
   const std::optional<EquityReport> equity = record.equity_report();
   summary.figures = run.figures(equity);
@@ -422,7 +437,7 @@ Summary summary_of(const Config& config, const std::string& run_id, const Run& r
   for (OpenTrip& open : record.open_trips()) {
     const ProductId product(open.trip.key.symbol);
     const Price mark = run.mark(product);
-    const Money pnl = open.flow + notional(mark, open.position, config.product(product)->multiplier);
+    const Money pnl = open.flow + notional(mark, open.position, multiplier_of(*config.product(product)));
     summary.open_positions.push_back({std::move(open), mark, pnl});
   }
   summary.rolls = record.rolls().all();

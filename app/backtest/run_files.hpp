@@ -22,7 +22,13 @@ struct DataGaps {
 struct FinalPosition {
   OpenTrip open;
   Price mark;
-  Money pnl;  // since its entry, before fees
+  Money pnl;  // since its entry, before fees, in the product's currency
+};
+
+// One kind of income or cost other than trading, in the account's currency. A cost is negative.
+struct IncomeLine {
+  FactKind kind = FactKind::dividend;
+  Money amount;
 };
 
 // What a run came to, for whoever asked for it.
@@ -47,6 +53,7 @@ struct Summary {
   std::vector<std::string> warnings;  // about the inputs, as whole sentences
   StopBreaches stop_breaches;
   std::vector<FinalPosition> open_positions;
+  std::vector<IncomeLine> income;
   std::string period = "day";  // between two closes of the equity statistics: day, week or month
 };
 

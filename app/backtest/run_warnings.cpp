@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "app/noun_count.hpp"
 #include "files/time_text.hpp"
 #include "strategy/engine/contract_role.hpp"
 
@@ -33,6 +34,17 @@ std::optional<std::string> wick_warning(const VenueFactReported& liquidation, co
          (was_long ? " Even at leverageMax 1, fees and a gap at the entry can make a long position borrow." : "");
 }
 
+std::optional<std::string> stale_settlement_warning(const PositionsSettled& settled, const BarObserved& bar) {
+  constexpr std::int64_t long_weekend_ns = 4 * ns_per_day;
+  const bool held = std::ranges::any_of(settled.rows, [](const SettledRow& row) { return row.quantity != Quantity{}; });
+  if (!held || settled.kind != FactKind::expiry || settled.price != bar.close ||
+      settled.effective_at - bar.closed_at <= long_weekend_ns)
+    return std::nullopt;
+  return "The position in " + std::string(settled.product.text()) + " could not be closed, because its bars end at " +
+         iso_time(bar.closed_at) + ". It was settled at expiry at that last price of " + bar.close.text() +
+         ". Add the missing bars, or roll earlier.";
+}
+
 std::vector<std::string> stranded_contract_warnings(const Config& config, const Recorder& record, const Recorder::BarOf& last_bar,
                                                     Time end) {
   std::vector<std::string> warnings;
@@ -47,8 +59,19 @@ std::vector<std::string> stranded_contract_warnings(const Config& config, const 
     if (std::ranges::none_of(record.rolls().all(), failed) && !contract_has_ended(config, contract, end)) continue;
     warnings.push_back("The position in " + name + " could not be closed, because its bars end at " + iso_time(bar->closed_at) +
                        ". It stays valued at " + bar->close.text() +
-                       " and is not settled, so the later results are wrong. Add the missing bars, or roll earlier.");
+                       ", so the later results are wrong. Add the missing bars, or roll earlier.");
   }
+  return warnings;
+}
+
+std::vector<std::string> signal_file_warnings(const Config& config, Time began, Time end) {
+  std::vector<std::string> warnings;
+  for (const SignalFileSource& source : config.signal_files)
+    warnings.push_back("The signals in " + std::filesystem::path(source.file).filename().string() +
+                       " were not checked for look-ahead bias. Each must depend only on data from before its time.");
+  const auto is_outside = [&](const ScheduledSignal& signal) { return signal.at <= began || signal.at > end; };
+  if (const auto outside = static_cast<std::uint64_t>(std::ranges::count_if(config.signals, is_outside)); outside > 0)
+    warnings.push_back("Ignored " + noun_count(outside, "signal") + " from before the first bar or after the last.");
   return warnings;
 }
 

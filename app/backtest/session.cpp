@@ -12,6 +12,7 @@
 #include "app/backtest/interrupt.hpp"
 #include "app/backtest/default_config.hpp"
 #include "app/backtest/run_files.hpp"
+#include "app/backtest/scheduled_inputs.hpp"
 #include "app/backtest/summary_text.hpp"
 #include "app/backtest/trial_files.hpp"
 #include "app/job/progress.hpp"
@@ -85,10 +86,12 @@ Config config_of_strategy(const Asked& asked) {
     throw CommandFailed(exit_usage, "--config cannot be combined with --bars or --strategy. Set both in the file.");
   if (asked.bars.empty())
     throw CommandFailed(exit_usage, "--bars is missing. Pass PRODUCT=FILE.csv, or BTC-USD=generate for synthetic bars.");
-  if (asked.strategy.empty())
-    throw CommandFailed(exit_usage, "--strategy is missing. Pass a strategy file, or an example such as crossing.");
+  if (asked.strategy.empty() && asked.settings.signals.empty())
+    throw CommandFailed(exit_usage, "--strategy is missing. Pass a strategy file, an example such as crossing, or --signals FILE.");
+  if (!asked.strategy.empty() && !asked.settings.signals.empty())
+    throw CommandFailed(exit_usage, "--signals cannot be combined with --strategy. To test both, list them in a --config file.");
   const fs::path file = asked.write_config.value_or("made-up.yaml");
-  const std::string text = made_up_config(asked.bars, asked.strategy, asked.words, asked.entry, file.parent_path());
+  const std::string text = made_up_config(asked.bars, asked.strategy, asked.words, asked.entry, file.parent_path(), asked.settings);
   if (asked.write_config) {
     keep(text, file);
     if (!asked.json)
@@ -102,12 +105,23 @@ Config config_of_strategy(const Asked& asked) {
   return config;
 }
 
+// The options that apply to a configuration file, too.
+void amend(Config& config, const DefaultSettings& settings) {
+  if (const char* option = settings.first_option_of_defaults())
+    throw CommandFailed(exit_usage, std::string(option) + " cannot be combined with --config. Set it in the file. See "
+                                                          "docs/reference/backtest-reference.md.");
+  for (const std::string& file : settings.facts) config.fact_files.push_back({file});
+  PriceAdjustment adjusted{};
+  if (!boost::describe::enum_from_string(settings.adjusted.c_str(), adjusted)) return;
+  for (BarSource& bars : config.bars) bars.adjusted = bars.adjusted.value_or(adjusted);
+}
+
 Config config_of(const Asked& asked) {
   if (asked.config && asked.entry)
     throw CommandFailed(exit_usage, "--order-type cannot be combined with --config. Set 'entry' in the file's subscriptions.");
   Config config;
   try {
-    if (!asked.bars.empty() || !asked.strategy.empty()) config = config_of_strategy(asked);
+    if (!asked.bars.empty() || !asked.strategy.empty() || (!asked.config && !asked.settings.signals.empty())) config = config_of_strategy(asked);
     else if (asked.config && asked.write_config)
       throw CommandFailed(exit_usage, "--write-config cannot be combined with --config. Use it with --bars and --strategy.");
     else if (asked.config) config = read_config(*asked.config, asked.files_below);
@@ -117,6 +131,9 @@ Config config_of(const Asked& asked) {
   } catch (const ProfileError& error) {
     throw CommandFailed(exit_usage, error.what());
   }
+  if (asked.config) amend(config, asked.settings);
+  for (FactFileSource& facts : config.fact_files) facts.options.say = asked.words.say;
+  for (SignalFileSource& signals : config.signal_files) signals.options.say = asked.words.say;
   for (BarSource& bars : config.bars) {
     for (const auto word : {&TableOptions::columns, &TableOptions::time, &TableOptions::file_zone, &TableOptions::symbol,
                             &TableOptions::bad_bars})
@@ -190,6 +207,7 @@ std::shared_ptr<std::vector<std::string>> collect_reader_notes(Config& config) {
 
 int run_one(const Asked& asked, Config config) {
   const auto warnings = collect_reader_notes(config);
+  load_scheduled_inputs(config);
   std::vector<StepBack> steps_back;
   if (!asked.models.empty()) steps_back = be_advised(config, asked.models, models_directory);
   const std::vector<Input> inputs = inputs_of(config);
@@ -243,7 +261,8 @@ Crew crew_of(const Asked& asked, job::Progress& progress) {
   return crew;
 }
 
-int run_trials(const Asked& asked, const Config& config) {
+int run_trials(const Asked& asked, Config config) {
+  load_scheduled_inputs(config);
   check_axes(config, config.sweep);
   std::optional<Market> generated;
   const std::vector<Input> inputs = inputs_of(config, asked.chunk, generated);
@@ -276,6 +295,8 @@ int run_backtest(const Asked& asked) {
     const Config config = config_of(asked);
     return config.sweep.empty() && !config.walk_forward ? run_one(asked, config) : run_trials(asked, config);
   } catch (const TextFileError& error) {
+    throw CommandFailed(exit_failed, error.what());
+  } catch (const strategy::ProgramFailed& error) {
     throw CommandFailed(exit_failed, error.what());
   }
 }

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "app/backtest/default_config.hpp"
 #include "files/tables/table_options.hpp"
 #include "messages/order_terms.hpp"
 
@@ -17,6 +18,7 @@ struct Asked {
   std::vector<std::filesystem::path> files_below;  // if not empty, `config` may name only files in these directories
   std::vector<std::string> bars;                   // with `strategy`, replaces `config` by a default one (default_config.hpp)
   std::string strategy;
+  DefaultSettings settings;                        // of the default configuration. `facts` and `adjusted` also amend `config`
   std::optional<EntryTerms> entry;                    // order type of the default configuration's entries; none: market
   std::optional<std::filesystem::path> write_config;  // file that receives the default configuration
   std::optional<std::filesystem::path> out;

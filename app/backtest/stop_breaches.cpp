@@ -19,6 +19,7 @@ void StopBreaches::add(const RoundTrip& trip, bool open) {
   if (!is_beyond_stop(trip)) return;
   ++breached;
   if (open) ++still_open;
+  if (!open && trip.exit_loss > trip.stop_ratio) ++closed_beyond;
   excess_sum += move_beyond_stop(trip);
   if (worst && move_beyond_stop(*worst) >= move_beyond_stop(trip)) return;
   worst = trip;
@@ -29,10 +30,11 @@ std::string text_of(const StopBreaches& breaches) {
   const RoundTrip& worst = breaches.worst.value();
   std::string text = std::to_string(breaches.breached) + " of " + noun_count(breaches.positions, "position") +
                      " went beyond the stop ratio, on average by " + percent(breaches.mean_excess()) + " of the entry price.";
+  if (breaches.closed_beyond > 0) text += " Closed with a larger loss: " + std::to_string(breaches.closed_beyond) + '.';
   if (breaches.still_open > 0) text += " Still open at the end: " + std::to_string(breaches.still_open) + '.';
   return text + " The worst (" + worst.key.symbol + ", entered " + iso_date(worst.opened_at) + ") moved " +
          percent(worst.adverse_move) + " against a stop ratio of " + percent(worst.stop_ratio) +
-         ". stop_loss_ratio only sizes a position. Add an exit rule to close it.";
+         ". stop_loss_ratio only sizes a position. A stop-loss under 'exits' closes it, but only after a bar has closed.";
 }
 
 }  // namespace tally::backtest

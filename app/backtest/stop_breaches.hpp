@@ -12,9 +12,10 @@ namespace tally::backtest {
 struct StopBreaches {
   std::uint64_t positions = 0;  // that had a stop ratio, open ones included
   std::uint64_t breached = 0;
-  std::uint64_t still_open = 0;    // of the breached ones
-  double excess_sum = 0;           // of the adverse moves beyond the stop ratios
-  std::optional<RoundTrip> worst;  // with the largest excess
+  std::uint64_t still_open = 0;     // of the breached ones
+  std::uint64_t closed_beyond = 0;  // were closed with a loss larger than the stop ratio
+  double excess_sum = 0;            // of the adverse moves beyond the stop ratios
+  std::optional<RoundTrip> worst;   // with the largest excess
   bool worst_is_open = false;
 
   void add(const RoundTrip& trip, bool open);

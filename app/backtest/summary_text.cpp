@@ -117,13 +117,20 @@ std::string open_position_text(const FinalPosition& position, const std::string&
   const RoundTrip& trip = position.open.trip;
   return trip.key.strategy + " is " + (trip.bought ? "long " : "short ") + abs(position.open.position).text() + ' ' +
          trip.key.symbol + " since " + iso_date(trip.opened_at) + ", entry " + rounded_price(trip.entry_price) + ", last " +
-         rounded_price(number_of(position.mark)) + ", P&L " + grouped(number_of(position.pnl), 2) + ' ' + currency +
-         (is_beyond_stop(trip) ? ", went beyond its stop ratio" : "");
+         rounded_price(number_of(position.mark)) + ", P&L " + grouped(number_of(position.pnl), 2) + ' ' +
+         (trip.currency.empty() ? currency : trip.currency) + (is_beyond_stop(trip) ? ", went beyond its stop ratio" : "");
 }
 
 }  // namespace
 
 std::string percent(double share) { return std::isnan(share) ? "–" : grouped(share * 100, 2) + " %"; }
+
+std::string income_label(FactKind kind) {
+  if (kind == FactKind::provider_share) return "signal provider's share";
+  std::string label = boost::describe::enum_to_string(kind, "");
+  std::ranges::replace(label, '_', ' ');
+  return kind == FactKind::dividend || kind == FactKind::borrow_fee || kind == FactKind::account_charge ? label + 's' : label;
+}
 
 std::string statistic_label(const std::string& key) {
   if (const StatisticStyle* style = statistic_style(key)) return style->label;
@@ -227,6 +234,7 @@ void print_summary(const Summary& summary, const std::filesystem::path& director
   row("final equity", money(summary.final_equity));
   row("last fill", summary.last_fill.empty() ? "none" : summary.last_fill);
   row("fees", money(summary.fees));
+  for (const IncomeLine& line : summary.income) table.row({income_label(line.kind), money(line.amount.text())});
   add_figure_rows(table, summary);
   table.print(std::cout, isatty(STDOUT_FILENO) != 0);
   for (const FinalPosition& position : summary.open_positions)

@@ -35,4 +35,7 @@ std::vector<RunNotice> notices_of(const Summary& summary);
 
 void print_summary(const Summary& summary, const std::filesystem::path& directory, Money unit, bool as_json);
 
+// The name of a line of income or cost, such as "withholding tax".
+std::string income_label(FactKind kind);
+
 }  // namespace tally::backtest

@@ -5,6 +5,32 @@
 #include "app/commands/table_options.hpp"
 
 namespace tally {
+namespace {
+
+void add_default_settings(Command command, backtest::DefaultSettings& settings) {
+  command.add_option("--signals", settings.signals,
+                     "Test the signals in this file instead of a strategy. Columns: ts_utc, product, direction, stop_loss_ratio.");
+  command.add_option("--facts", settings.facts,
+                     "File of dividends, splits, funding and other facts. See docs/reference/facts-file.md. Repeatable.");
+  command
+      .add_option("--adjusted", settings.adjusted,
+                  "The corporate actions that the prices are already adjusted for. These are not booked again (default: "
+                  "inferred from the prices).")
+      .one_of({"none", "splits", "all"});
+  command.add_option("--slots", settings.slots, "Share one pool of capital among all products, with at most this many positions");
+  command.add_option("--fee-rate", settings.fee_rate,
+                     "Trading fee as a fraction of the notional (default: 0.0004, or 0 with a commission)");
+  command.add_option("--commission", settings.commission, "Commission per share or contract, e.g. 0.005");
+  command.add_option("--commission-min", settings.commission_min, "Minimum commission per order, e.g. 1");
+  command.add_option("--commission-max", settings.commission_max, "Maximum commission as a fraction of an order's value, e.g. 0.01");
+  command.add_option("--management-fee", settings.management_fee, "Show results net of this yearly fraction of equity, e.g. 0.02");
+  command.add_option("--performance-fee", settings.performance_fee,
+                     "Show results net of this fraction of the gain above the high-water mark, e.g. 0.2");
+  command.add_option("--multiplier", settings.multiplier, "Contract multiplier of the products in --bars, e.g. 50 or 0.01");
+  command.add_option("--margin", settings.margin, "Margin of the products in --bars, as a fraction of the notional, e.g. 0.1");
+}
+
+}  // namespace
 
 void add_backtest_command(Command app, CommandLine& line) {
   Command command = app.add_subcommand(
@@ -12,13 +38,15 @@ void add_backtest_command(Command app, CommandLine& line) {
       "Test strategies on historical prices. Pass --bars and --strategy, or --config. See docs/backtesting.md.");
   command.example("tally backtest --bars AAPL=prices.csv --strategy crossing --write-config my.yaml")
       .example("tally backtest --config my.yaml")
+      .example("tally backtest --bars AAPL=prices.csv --signals signals.csv --facts dividends.csv --commission 0.005")
       .example("tally backtest --bars BTC-USD=generate --strategy crossing --sweep fast=10:30:10");
   const auto asked = std::make_shared<backtest::Asked>();
   command.add_option("--bars", asked->bars,
                      "Price data: PRODUCT=FILE.csv, PRODUCT=DIRECTORY for a recorded tape, or BTC-USD=generate for synthetic "
-                     "bars. Repeatable.");
+                     "bars. A directory of CSV files adds one product per file. Repeatable.");
   command.add_option("--strategy", asked->strategy, "Strategy file, or the name of a bundled example (crossing, leader, "
                      "pullback)");
+  add_default_settings(command, asked->settings);
   command.add_option("--write-config", asked->write_config,
                      "Save the configuration built from --bars and --strategy to this file, so that you can edit it");
   command.add_option("--config", asked->config, "Backtest configuration file (YAML). Replaces --bars and --strategy.");

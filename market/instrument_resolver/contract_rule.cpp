@@ -13,6 +13,17 @@ Day ContractRule::expiry_of(std::string_view contract) const {
 
 bool ContractRule::ends(std::string_view contract, Time at) const { return ends_on(expiry_of(contract), today(at)); }
 
+ContractTerms ContractRule::terms_of(std::string_view contract) const {
+  ContractTerms terms;
+  terms.expires_at = {zone_.start_of(last_trading_day(expiry_of(contract), holidays_) + 1)};
+  const std::string_view option = contract.substr(underlying_.size() + std::string_view("-2024-01-19").size());  // "-C-100"
+  if (option.size() <= 3) return terms;
+  terms.kind = option[1] == 'C' ? ContractKind::call : ContractKind::put;
+  terms.underlying = ProductId(underlying_);
+  terms.strike = Price::parse(option.substr(3));
+  return terms;
+}
+
 // ---- futures
 
 FutureContracts::FutureContracts(std::string underlying, std::string text, FutureRule rule, Zone zone, Holidays holidays,

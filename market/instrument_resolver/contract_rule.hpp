@@ -10,6 +10,7 @@
 
 #include "market/calendar/zone.hpp"
 #include "market/instrument_resolver/facts.hpp"
+#include "messages/configuration.hpp"
 
 namespace tally::instruments {
 
@@ -28,6 +29,9 @@ class ContractRule {
   virtual std::optional<std::string> read_at(Time) const { return std::nullopt; }
   // Whether it trades for the last time on that day, or does not trade any more.
   bool ends(std::string_view contract, Time at) const;
+
+  // The contract's kind, strike and expiry, as its name specifies them. It expires at the end of its last trading day.
+  ContractTerms terms_of(std::string_view contract) const;
 
   const std::string& text() const { return text_; }
   const Zone& zone() const { return zone_; }

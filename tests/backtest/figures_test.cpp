@@ -62,11 +62,7 @@ TEST_CASE("Exposure is held by equity, and what never had equity has none") {
   CHECK(meter.largest() == 1.5);
 }
 
-TEST_CASE("Buying and holding splits the money evenly, and its excess is what was earned above that") {
-  const std::vector<FromTo> two{{Price::whole(100), Price::whole(150)}, {Price::whole(10), Price::whole(9)}};
-  CHECK(buy_and_hold(two) == Approx(0.2));  // half grew by 50 %, half fell by 10 %
-  CHECK(std::isnan(buy_and_hold({})));
-  CHECK(std::isnan(buy_and_hold(std::vector<FromTo>{{Price::whole(-1), Price::whole(9)}})));
+TEST_CASE("The excess return is the return less that of the benchmark") {
   Conduct conduct;
   conduct.earned = 0.05;
   conduct.buy_and_hold = 0.2;

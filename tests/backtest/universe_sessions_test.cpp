@@ -50,7 +50,7 @@ TEST_CASE("Option orders that are decided on a Friday's close trade at Monday's 
   CHECK(place.run().trades == Texts{"2024-01-08 buy 12.01", "2024-01-15 sell 2.99"});
 }
 
-TEST_CASE("A run warns if a contract's bars end before its exit can fill") {
+TEST_CASE("A contract whose bars end before its exit can fill is settled at expiry, with a warning") {
   std::string chain = "file_date,expiry,open,high,low,close,volume,open_interest\n";
   for (std::size_t day = 1; day < 20; ++day) {
     if (day < 8) chain += weekday_date(day) + ",2024-01-19,100,100,100,100,900,9\n";
@@ -61,7 +61,7 @@ TEST_CASE("A run warns if a contract's bars end before its exit can fill") {
   place.set("{main: 'X'}",
             "{main: {underlying: X, reads: underlying, roll: 'days:1', chain: chain.csv, tick: 0.25, multiplier: 50}}");
   const DailyResult result = place.run();
-  CHECK(result.trades.size() == 1);
+  CHECK(result.trades == Texts{"2024-01-02 buy 100.25", "2024-01-20 sell 100", "2024-01-22 buy 101.25"});
   REQUIRE(result.warnings.size() == 1);
   CHECK(result.warnings[0].starts_with("The position in X-2024-01-19 could not be closed"));
 }

@@ -22,7 +22,8 @@ AccountPair::AccountPair(Symbol account, Symbol venue, Hooks hooks)
 }
 
 MarkCaptured AccountPair::mark_of(const BarObserved& bar) const {
-  return {bar.product, bar.close, hooks_.price_source, bar.closed_at, {}};
+  return {bar.product, bar.close, hooks_.price_source, bar.closed_at, {},
+          hooks_.rate_of ? hooks_.rate_of(bar.product) : std::nullopt};
 }
 
 void AccountPair::see(std::span<const BarObserved* const> bars, Time now) {

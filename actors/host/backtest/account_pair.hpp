@@ -28,6 +28,8 @@ class AccountPair {
   using Sink = std::function<void(Symbol shard, const Entry& entry)>;
   // The product's newest bar; null before the first.
   using LastBar = std::function<const BarObserved*(ProductId)>;
+  // The newest rate of the product's currency; none if that is the account's, or has no rate yet.
+  using RateOf = std::function<std::optional<ExchangeRate>(ProductId)>;
 
   struct Hooks {
     Capture capture;
@@ -42,6 +44,7 @@ class AccountPair {
     // The same as `capture`, at the prices of these bars.
     std::function<void(std::span<const BarObserved>, const Message& input, std::vector<Message>& captured)> recall{};
     std::vector<ProductId> products{};       // with bars, in the order of their series
+    RateOf rate_of{};                        // may be empty
   };
 
   AccountPair(Symbol account, Symbol venue, Hooks hooks);

@@ -40,7 +40,7 @@ Engine::Engine(Symbol account, Symbol venue, std::vector<ProductId> products, st
              [this](std::span<const BarObserved> bars, const Message& input, std::vector<Message>& captured) {
                recall(bars, input, captured);
              },
-             products_}) {
+             products_, hooks_.rate_of}) {
   for (std::size_t series = 0; series < products_.size(); ++series) series_of_.try_emplace(products_[series], series);
   entry_.producer = "bars";
   entry_.events.emplace_back();
@@ -59,7 +59,14 @@ bool Engine::take(const MarketChunk& chunk) {
   strategies_.begin(chunk);
   for (;;) {
     const std::optional<Time> spoken = strategies_.next();
-    if (!run_to(chunk, spoken.value_or(chunk.bars.back().closed_at))) return false;
+    const Time to = spoken.value_or(chunk.bars.back().closed_at);
+    if (const auto due = hooks_.scheduled.next ? hooks_.scheduled.next() : std::nullopt; due && *due < to) {
+      if (!run_to(chunk, *due)) return false;
+      now_ = std::max(now_, *due);
+      hooks_.scheduled.take(now_);
+      continue;
+    }
+    if (!run_to(chunk, to)) return false;
     if (!spoken) return true;
     bool stopped = false;
     strategies_.speak(*spoken, [&](StrategyIntent& intent) {
@@ -217,9 +224,9 @@ void Engine::act_on(StrategyIntent& intent) {
   if (!of_contract) pair_.hear(word, series_of(word.product));
 }
 
-// A signal needs its own product's price alone; bars in between have shown theirs to nobody.
+// A signal needs only its own product's price, unless there are exchange rates; bars in between have shown theirs to nobody.
 void Engine::capture(const Message& input, std::vector<Message>& captured) {
-  const auto* signal = std::get_if<SendSignal>(&input);
+  const auto* signal = hooks_.rate_of ? nullptr : std::get_if<SendSignal>(&input);
   for (std::size_t series = 0; series < shown_.size(); ++series) {
     if (shown_[series] || (signal && products_[series] != signal->product)) continue;
     shown_[series] = true;

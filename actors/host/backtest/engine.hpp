@@ -8,6 +8,7 @@
 //   4. entities that watch a price are notified of the closes
 //   5. the strategies are evaluated in their order, and each intent becomes a signal that is fully processed
 //   6. roles that trade contracts take their next steps
+//   7. scheduled inputs of this very time are taken, such as dividends, splits and signals from a file
 // Bars that nothing waits for are skipped: the venue sees only bars of products with open orders, and the account only prices
 // that leave its entities' bounds. That changes no event of any entity, only which bars the venue's journal holds.
 //
@@ -40,6 +41,12 @@ struct ContractHooks {
   std::function<void(Time)> look;                   // then
 };
 
+// Inputs that are known before the run, in time order. One is taken only if a later bar follows it.
+struct ScheduledInputs {
+  std::function<std::optional<Time>()> next;  // none after the last
+  std::function<void(Time)> take;             // all that are due by then
+};
+
 struct EngineHooks {
   AccountPair::Capture capture;                  // the prices beside an input, of what was shown last
   std::function<void(const BarObserved&)> show;  // what prices are from here on
@@ -53,6 +60,8 @@ struct EngineHooks {
   ContractHooks contracts{};                     // may be empty
   fast_path::FastPath::OnFill fill{};                  // of what goes the usual way, for which `sink` hears no entry; empty: it hears all
   fast_path::Keeper keeper{};                     // where these entries are kept all the same; may be empty
+  ScheduledInputs scheduled{};    // may be empty
+  AccountPair::RateOf rate_of{};  // empty if all products are in the account's currency
 };
 
 class Engine {
@@ -80,6 +89,7 @@ class Engine {
   Time now() const { return now_; }                       // the last moment that was begun
   std::uint64_t bars() const { return bars_; }            // passed
   const BarObserved* last_bar(std::size_t series) const;  // null before the first
+  std::size_t series_of(ProductId product) const;         // the number of series if it has none
   const BarQuoted* last_quotes(ProductId product) const { return newest_.quotes_of(series_of(product)); }  // of its last bar
 
  private:
@@ -104,7 +114,6 @@ class Engine {
   void recall(std::span<const BarObserved> bars, const Message& input, std::vector<Message>& captured);
   void record(const EntityRef& stream, Message message, Time at);
   void append(const EntityRef& stream, Time at);
-  std::size_t series_of(ProductId product) const;
 
   std::vector<ProductId> products_;
   std::int64_t sample_every_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/capital.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/simulated_exchange/bar_path.hpp"
 
@@ -10,32 +11,88 @@ namespace tally::backtest {
 
 void Solvency::hear(const Event& event) {
   if (const auto* fill = std::get_if<FillSplit>(&event.body)) {
-    trade(fill->batch.product, fill->quantity, fill->price, fill->fee, fill->multiplier);
     Held& held = held_[fill->batch.product];
+    held.multiplier = multiplier_of(*fill);
+    held.currency = fill->currency;
     held.filled_at = fill->at;
     held.fill_price = fill->price;
+    trade(fill->batch.product, fill->quantity, fill->price, fill->fee);
     last_fill_ = std::max(last_fill_, fill->at);
   } else if (const auto* paid = std::get_if<InvestorLedgerUpdated>(&event.body)) {
     cash_ += paid->amount;
     changed_ = true;
   } else if (const auto* fact = std::get_if<VenueFactReported>(&event.body)) {
-    trade(fact->product, fact->quantity, fact->price, -fact->amount, held_[fact->product].multiplier);
+    trade(fact->product, fact->quantity, fact->price, -fact->amount);
+    liquidated_ = true;
+  } else if (const auto* defined = std::get_if<ProductDefined>(&event.body)) {
+    if (!defined->currency.empty()) held_[defined->product].currency = defined->currency;
+  } else if (liquidated_) {
+    return;
+  } else if (const auto* cash = std::get_if<CashAttributed>(&event.body)) {
+    take(*cash);
+  } else if (const auto* converted = std::get_if<PositionsConverted>(&event.body)) {
+    take(*converted);
+  } else if (const auto* settled = std::get_if<PositionsSettled>(&event.body)) {
+    take(*settled);
   }
 }
 
-void Solvency::trade(ProductId product, Quantity quantity, Price price, Money fee, std::int64_t multiplier) {
-  cash_ -= notional(price, quantity, multiplier) + fee;
+void Solvency::trade(ProductId product, Quantity quantity, Price price, Money fee) {
   Held& held = held_[product];
   held.quantity += quantity;
-  held.multiplier = multiplier;
+  pay(held, -notional(price, quantity, held.multiplier) - fee);
+}
+
+void Solvency::pay(Held& held, Money amount) {
+  (held.currency.empty() ? cash_ : held.foreign_cash) += amount;
   changed_ = true;
+}
+
+// A receivable counts as cash, because the price has already dropped by it.
+void Solvency::take(const CashAttributed& fact) {
+  Money amount;
+  for (const CashRow& row : fact.rows) amount += row.amount();
+  if (amount == Money{}) return;
+  changed_ = true;
+  if (fact.currency.empty()) return void(cash_ += amount);
+  const auto same = std::ranges::find_if(held_, [&](const auto& held) { return held.second.currency == fact.currency; });
+  if (same != held_.end()) pay(same->second, amount);
+}
+
+void Solvency::take(const PositionsConverted& fact) {
+  for (const ConvertedRow& row : fact.rows) {
+    held_[fact.product].quantity += row.after - row.before;
+    if (row.delivered == Quantity{}) continue;
+    held_[fact.into].quantity += row.delivered;
+    held_[fact.into].fill_price = fact.price;
+  }
+  Held& held = held_[fact.product];
+  pay(held, fact.broker_cash);
+  if (fact.kind != FactKind::split) return;
+  held.split = RecentSplit{fact.product, fact.effective_at, fact.new_shares, fact.old_shares};
+  held.fill_price = price_after_split(held.fill_price, fact.new_shares, fact.old_shares);
+}
+
+void Solvency::take(const PositionsSettled& fact) {
+  Held& held = held_[fact.product];
+  held.quantity = {};
+  pay(held, fact.broker_cash);
+}
+
+// Zero if the product is in the account's currency, or no rate is known.
+Price Solvency::rate_of(ProductId product, const Held& held) const {
+  const std::optional<MarkCaptured> mark = held.currency.empty() ? std::nullopt : newest_(product);
+  return mark && mark->rate ? mark->rate->price : Price{};
 }
 
 PriceWatches& Solvency::watches() {
   if (!std::exchange(changed_, false)) return watches_;
   PriceWatch watch;
-  for (const auto& [product, held] : held_)
-    if (held.quantity != Quantity{}) watch.held.push_back({product, held.quantity, held.multiplier, {}});
+  for (const auto& [product, held] : held_) {
+    if (held.quantity == Quantity{} && held.foreign_cash == Money{}) continue;
+    watch.held.push_back({product, held.quantity, held.multiplier, {}, rate_of(product, held), held.foreign_cash});
+    if (held.split) watch.splits.push_back(*held.split);
+  }
   watch.worth_least = -cash_;
   watch.cash = cash_;
   const Int128 one = Ratio::whole(1).units();
@@ -50,8 +107,10 @@ bool Solvency::lost() {
 }
 
 Price Solvency::price_at(const BarObserved& bar, Time at) const {
-  if (at >= bar.closed_at) return bar.close;
   const auto held = held_.find(bar.product);
+  if (held != held_.end() && held->second.split && bar.closed_at <= held->second.split->effective_at)
+    return price_after_split(bar.close, held->second.split->new_shares, held->second.split->old_shares);
+  if (at >= bar.closed_at) return bar.close;
   if (held != held_.end() && at < held->second.filled_at) return std::clamp(held->second.fill_price, bar.low, bar.high);
   return matching::price_on(matching::path_of(bar), at);
 }
@@ -59,11 +118,12 @@ Price Solvency::price_at(const BarObserved& bar, Time at) const {
 bool Solvency::covered_at(Time at, const LastBar& last_bar) const {
   Money equity = cash_, gross;
   for (const auto& [product, held] : held_) {
-    if (held.quantity == Quantity{}) continue;
+    if (held.quantity == Quantity{} && held.foreign_cash == Money{}) continue;
     const BarObserved* bar = last_bar(product);
     const Money value = notional(bar ? price_at(*bar, at) : held.fill_price, held.quantity, held.multiplier);
-    equity += value;
-    gross += abs(value);
+    const Price rate = rate_of(product, held);
+    equity += held.currency.empty() ? value : in_account_currency(value + held.foreign_cash, rate);
+    gross += abs(held.currency.empty() ? value : in_account_currency(value, rate));
   }
   return equity >= share_of(gross, share_);
 }

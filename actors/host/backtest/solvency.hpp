@@ -4,7 +4,7 @@
 // Laws
 //  - It is lost at the first prices at which its equity is below zero, or below the share of its positions' worth that is wanted.
 //  - Within a bar, all prices follow the assumed path through their highs and lows (simulated_exchange/bar_path.hpp).
-//  - What was paid in, out and traded is all that counts: it is folded from the account's own entries.
+//  - Deposits, trades and facts such as dividends and splits are folded from the account's own entries.
 #pragma once
 
 #include <boost/container/flat_map.hpp>
@@ -17,7 +17,7 @@ namespace tally::backtest {
 class Solvency {
  public:
   // `share`: of the worth of all positions, long and short added up, that equity must not fall below.
-  Solvency(Ratio share, PriceWatches::Newest newest) : share_(share), watches_(std::move(newest)) {}
+  Solvency(Ratio share, PriceWatches::Newest newest) : share_(share), newest_(newest), watches_(std::move(newest)) {}
 
   // What the account appended.
   void hear(const Event& event);
@@ -38,18 +38,28 @@ class Solvency {
  private:
   struct Held {
     Quantity quantity;
-    std::int64_t multiplier = 1;
+    Multiplier multiplier;
     Time filled_at{INT64_MIN};
     Price fill_price{};
+    std::string currency{};  // empty: the account's
+    Money foreign_cash{};    // of the product's trades and facts
+    std::optional<RecentSplit> split{};
   };
 
   bool covered_at(Time at, const LastBar& last_bar) const;
-  void trade(ProductId product, Quantity quantity, Price price, Money fee, std::int64_t multiplier);
+  void trade(ProductId product, Quantity quantity, Price price, Money fee);
+  void take(const CashAttributed& fact);
+  void take(const PositionsConverted& fact);
+  void take(const PositionsSettled& fact);
+  void pay(Held& held, Money amount);
+  Price rate_of(ProductId product, const Held& held) const;
 
   Ratio share_;
   Money cash_;
   boost::container::flat_map<ProductId, Held> held_;
   bool changed_ = false;
+  bool liquidated_ = false;  // the account's books still have the positions, so its facts no longer apply
+  PriceWatches::Newest newest_;
   PriceWatches watches_;
   Time last_fill_{INT64_MIN};
 };

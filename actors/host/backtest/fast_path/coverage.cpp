@@ -31,6 +31,11 @@ std::span<const std::string_view> covered_rules() {
       "BUDGET_MISSING",
       "BUDGET_EXCEEDED",
       "ENTITY_STOPPED",
+      // Ruled out because read() accepts only products in the account's currency.
+      "RATE_MISSING",
+      "RATE_STALE",
+      // Ruled out because only the entities take facts.
+      "LIMITS_NOT_SPLIT",
       // Ruled out because the entities take over before any denial or rejection.
       "REJECT_RATE",
   });

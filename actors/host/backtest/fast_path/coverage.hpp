@@ -45,6 +45,8 @@ bool has_default_value(const T& value, const T& initial) {
     return value.has_value() == initial.has_value() && (!value || has_default_value(*value, *initial));
   } else if constexpr (requires { value.begin(), value.empty(); } && !std::same_as<T, std::string>) {
     return value.empty() && initial.empty();
+  } else if constexpr (requires { value.size(); } && !std::equality_comparable<T>) {
+    return value.size() == 0 && initial.size() == 0;
   } else if constexpr (boost::describe::has_describe_members<T>::value && std::is_aggregate_v<T>) {
     bool same = true;
     shape::for_each_member<T>(

@@ -13,6 +13,7 @@
 #include "actors/signal/signal.hpp"
 #include "actors/simulated_exchange/simulated_exchange.hpp"
 #include "actors/subscription/subscription.hpp"
+#include "actors/transfers/transfers.hpp"
 #include "actors/treasury/treasury.hpp"
 
 namespace tally::backtest::fast_path {
@@ -71,6 +72,8 @@ class StateReader {
         return take(cell.state_of<SimulatedExchange>());
       case EntityKind::treasury:
         return take(cell.state_of<Treasury>());
+      case EntityKind::transfers:
+        return !cell.state_of<Transfers>().policy.enabled;
       default:
         return false;
     }
@@ -183,8 +186,9 @@ class StateReader {
   // A price jump or a doubt about the books only delays payouts, and the fast path takes none.
   bool take(const TreasuryState& state) {
     return sets_only<
-        "currency minimum_unit guarantor price_jump_factor accounts account_index owners markets replaced jumps unverified "
-        "balance_reported confirmed">(state);
+        "currency minimum_unit guarantor price_jump_factor rate_age_ms_max mark_age_ms_max time_zone awaits_postings "
+        "charges_to accounts account_index subscriptions subscription_index markets replaced jumps unverified balance_reported "
+        "confirmed">(state);
   }
 
   bool take(const SimulatedExchangeState& state) {

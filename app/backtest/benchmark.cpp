@@ -1,0 +1,104 @@
+#include "app/backtest/benchmark.hpp"
+
+#include <algorithm>
+
+#include "app/backtest/figures.hpp"
+
+namespace tally::backtest {
+
+Benchmark::Benchmark(const Config& config) : config_(config) {
+  for (std::size_t series = 0; series < config.bars.size(); ++series) {
+    const BarSource& bars = config.bars[series];
+    const ProductDefined* product = config.product(bars.product);
+    const bool supplies_rate = std::ranges::count(config.rates, series, &RateSeries::series) != 0;
+    if (bars.of != BarsOf::product || !product || !product->base_currency.empty() ||
+        (supplies_rate && !config.is_traded(bars.product)))
+      continue;
+    const auto is_delivery = [&](const ScheduledFact& one) { return one.fact.into == bars.product; };
+    if (!config.is_traded(bars.product) && std::ranges::any_of(config.facts, is_delivery)) continue;
+    Holding& holding = holdings_.emplace_back(Holding{series});
+    const auto rate = std::ranges::find(config.rates, product->currency, &RateSeries::currency);
+    if (rate == config.rates.end()) continue;
+    holding.rate_series = rate->series;
+    holding.rate_is_inverted = rate->inverted;
+  }
+}
+
+void Benchmark::take(const AccountFact& fact, Price close) {
+  const auto holding =
+      std::ranges::find(holdings_, fact.product, [&](const Holding& one) { return config_.bars[one.series].product; });
+  if (holding == holdings_.end()) return;
+  const double ratio = fact.old_shares > 0 ? static_cast<double>(fact.new_shares) / static_cast<double>(fact.old_shares) : 1;
+  double paid = 0, factor = 1;
+  using enum FactKind;
+  if (fact.kind == dividend || fact.kind == return_of_capital) paid = number_of(fact.per_unit.value_or(Money{}));
+  if (fact.kind == spin_off) paid = ratio * number_of(fact.price.value_or(Price{}));
+  if (fact.kind == split) factor = ratio;
+  if (fact.kind == cash_offer || fact.kind == delisting || (fact.kind == expiry && fact.price))
+    holding->settled = {fact.effective_at, number_of(fact.price.value_or(Price{}))};
+  if (paid > 0 && paid < number_of(close)) factor = number_of(close) / (number_of(close) - paid);
+  if (factor != 1)
+    holding->shares.emplace_back(fact.effective_at, factor * (holding->shares.empty() ? 1 : holding->shares.back().second));
+}
+
+// Empty if a first price is not positive.
+std::vector<const Benchmark::Holding*> Benchmark::holdings(FirstPrices first) const {
+  std::vector<const Holding*> bought;
+  for (const Holding& holding : holdings_) {
+    if (!first[holding.series]) continue;
+    if (*first[holding.series] <= Price{}) return {};
+    bought.push_back(&holding);
+  }
+  return bought;
+}
+
+// Until a product's first bar, its part of the money is cash.
+double Benchmark::growth(const Holding& holding, Time at, FirstPrices first, const PriceOf& price_of) {
+  const std::optional<double> price =
+      holding.settled && holding.settled->first < at ? holding.settled->second : price_of(holding.series);
+  if (!price) return 1;
+  const auto later = std::ranges::lower_bound(holding.shares, at, {}, &std::pair<Time, double>::first);
+  const double grown =
+      *price / number_of(*first[holding.series]) * (later == holding.shares.begin() ? 1 : std::prev(later)->second);
+  const std::optional<double> rate = holding.rate_series ? price_of(*holding.rate_series) : std::nullopt;
+  if (!rate || !first[*holding.rate_series]) return grown;
+  const double change = *rate / number_of(*first[*holding.rate_series]);
+  return holding.rate_is_inverted ? grown / change : grown * change;
+}
+
+double Benchmark::total_return(FirstPrices first, const std::function<Price(ProductId)>& mark) const {
+  const auto price_of = [&](std::size_t series) { return std::optional(number_of(mark(config_.bars[series].product))); };
+  const std::vector<const Holding*> bought = holdings(first);
+  statistics::Sum grown;
+  for (const Holding* holding : bought) grown.add(growth(*holding, Time{INT64_MAX}, first, price_of));
+  return bought.empty() ? Conduct::none : grown.value() / static_cast<double>(bought.size()) - 1;
+}
+
+std::vector<ThinPoint> Benchmark::curve(double initial, FirstPrices first, const std::vector<Thinned>& closes,
+                                        const Thinned& samples) const {
+  const std::vector<const Holding*> bought = holdings(first);
+  if (bought.empty()) return {};
+  std::vector<ThinPoint> points = bought.size() == 1 ? closes[bought.front()->series].points() : samples.points();
+  const auto newest = [&](std::size_t series, std::int64_t at) {
+    const std::vector<ThinPoint>& prices = closes[series].points();
+    const auto after = std::ranges::upper_bound(prices, at, {}, &ThinPoint::at);
+    return after == prices.begin() ? nullptr : &*std::prev(after);
+  };
+  for (ThinPoint& point : points) {
+    const auto price_of = [&](std::size_t series) {
+      const ThinPoint* found = newest(series, point.at);
+      return found ? std::optional(found->last) : std::nullopt;
+    };
+    double value = 0;
+    for (const Holding* holding : bought) {
+      const ThinPoint* priced = newest(holding->series, point.at);  // the number of shares must be that of the price's time
+      const bool ended = holding->settled && holding->settled->first.ns < point.at;
+      value += initial / static_cast<double>(bought.size()) *
+               growth(*holding, {priced && !ended ? priced->at : point.at}, first, price_of);
+    }
+    point.low = point.high = point.last = value;
+  }
+  return points;
+}
+
+}  // namespace tally::backtest

@@ -1,0 +1,46 @@
+// The benchmark of a backtest: the total return of an equally weighted portfolio of its products, bought at their first opens.
+//
+// It pays no costs or taxes. Dividends and spin-offs are reinvested at the previous close less their value, as in a vendor's
+// adjusted close. Foreign products are converted to the account's currency. The products that supply rates are not held.
+#pragma once
+
+#include <functional>
+
+#include "app/backtest/config.hpp"
+#include "app/backtest/thinned.hpp"
+
+namespace tally::backtest {
+
+class Benchmark {
+ public:
+  using FirstPrices = std::span<const std::optional<Price>>;  // by series
+
+  explicit Benchmark(const Config& config);
+
+  // Call it in time order. `close` is the product's price just before the fact.
+  void take(const AccountFact& fact, Price close);
+
+  // NaN if there is no product, or a first price is not positive.
+  double total_return(FirstPrices first, const std::function<Price(ProductId)>& mark) const;
+  // The value of `initial` over time, from the closes of each series. With several products it has the times of `samples`.
+  std::vector<ThinPoint> curve(double initial, FirstPrices first, const std::vector<Thinned>& closes,
+                               const Thinned& samples) const;
+
+ private:
+  struct Holding {
+    std::size_t series = 0;
+    std::optional<std::size_t> rate_series{};
+    bool rate_is_inverted = false;
+    std::vector<std::pair<Time, double>> shares{};     // per share bought, after each time
+    std::optional<std::pair<Time, double>> settled{};  // the final price
+  };
+  using PriceOf = std::function<std::optional<double>(std::size_t series)>;
+
+  std::vector<const Holding*> holdings(FirstPrices first) const;
+  static double growth(const Holding& holding, Time at, FirstPrices first, const PriceOf& price_of);
+
+  const Config& config_;
+  std::vector<Holding> holdings_;
+};
+
+}  // namespace tally::backtest

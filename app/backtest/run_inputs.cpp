@@ -1,0 +1,59 @@
+// The scheduled inputs of a Run: facts, and signals from files.
+#include <algorithm>
+
+#include "app/backtest/run.hpp"
+
+namespace tally::backtest {
+
+std::optional<Time> Run::next_input() const {
+  std::optional<Time> next;
+  if (next_fact_ < config_.facts.size()) next = config_.facts[next_fact_].due;
+  if (next_signal_ < config_.signals.size()) next = std::min(next.value_or(Time{INT64_MAX}), config_.signals[next_signal_].at);
+  return next;
+}
+
+// Signals come first, like those of a strategy at a close.
+void Run::take_inputs(Time now) {
+  for (; next_signal_ < config_.signals.size() && config_.signals[next_signal_].at <= now; ++next_signal_)
+    if (config_.signals[next_signal_].at > *began_) send(config_.signals[next_signal_], now);
+  for (; next_fact_ < config_.facts.size() && config_.facts[next_fact_].due <= now; ++next_fact_)
+    if (config_.facts[next_fact_].fact.effective_at > *began_) book(config_.facts[next_fact_], now);
+}
+
+// Between two bars the last close is the current price, however long the market has been closed.
+void Run::send(const ScheduledSignal& scheduled, Time now) {
+  if (const BarObserved* last = last_bar(scheduled.product); last && last->closed_at < now) {
+    BarObserved current = *last;
+    current.close = mark(scheduled.product);
+    current.closed_at = now;
+    show(current);
+  }
+  SendSignal signal{IdempotencyKey("file-" + std::to_string(next_signal_ + 1)), scheduled.source, scheduled.product,
+                    scheduled.direction, scheduled.stop_loss_ratio};
+  record_.expect_signal(signal);
+  engine_.pair().submit(std::move(signal), now, "signal file");
+}
+
+// Nobody can hold a product that has had no price, or a contract that no role has selected.
+bool Run::can_be_held(ProductId product) const {
+  const bool priced = last_bar(product) || restated_.contains(product);
+  return priced && (config_.bars_of(product)->of != BarsOf::contract || defined_contracts_.contains(product));
+}
+
+void Run::book(const ScheduledFact& scheduled, Time now) {
+  AccountFact fact = scheduled.fact;
+  if (!fact.product.empty() && !can_be_held(fact.product)) return;
+  const Price close = mark(fact.product);
+  record_.benchmark().take(fact, close);
+  const bool split = fact.kind == FactKind::split;
+  if (!fact.price && (split || fact.kind == FactKind::share_exchange || (fact.kind == FactKind::funding && fact.rate)))
+    fact.price = close;
+  if (split) restated_[fact.product] = {now, price_after_split(close, fact.new_shares, fact.old_shares)};
+  if (record_.happened().liquidations > 0) return;
+  ++record_.happened().facts;
+  const IdempotencyKey key("fact-" + std::to_string(next_fact_ + 1));
+  submit_or_throw(BookFact{key, OperatorId("backtest"), std::move(fact)}, now,
+                  scheduled.origin + ": the account denied this fact");
+}
+
+}  // namespace tally::backtest

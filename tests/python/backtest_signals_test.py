@@ -1,0 +1,81 @@
+"""Signals from a file, and groups, in backtests."""
+
+from decimal import Decimal
+
+from backtests import FREE, TERMS, BacktestTest, weekdays
+from support import main
+
+DAYS = weekdays(60)
+
+
+class SignalFiles(BacktestTest):
+    def test_a_strategy_and_a_file_of_its_signals_trade_alike(self):
+        closes = [100 + (7 * n * n) % 23 for n in range(60)]
+        self.prices("x.csv", closes)
+        self.strategy("long: close > 110, short: close <= 110, stop_loss_ratio: 0.05")
+        expected = self.backtest("--bars", "X=x.csv", "--strategy", "s.yaml")
+        fills = lambda: [[row[key] for key in ("ts_utc", "side", "qty", "price", "fee")] for row in self.rows("trades.csv")]
+        expected_fills = fills()
+        self.write("signals.csv", "date,direction,stop_loss_ratio\n" +
+                   "".join(f"{day},{1 if close > 110 else -1},0.05\n" for day, close in zip(DAYS, closes)))
+        result = self.backtest("--bars", "X=x.csv", "--signals", "signals.csv")
+        self.assertGreater(len(expected_fills), 10)
+        self.assertEqual((fills(), result["equity"]), (expected_fills, expected["equity"]))
+        self.assertIn("not checked for look-ahead bias", (self.folder / "out/report.html").read_text())
+
+    def test_a_signal_fills_at_the_next_open(self):
+        self.prices("x.csv", range(100, 110))
+        for time, day in [("2024-01-02T00:00:00Z", 1), ("2024-01-02T15:00:00Z", 2), ("2024-01-07T12:00:00Z", 5)]:
+            with self.subTest(time=time):
+                self.write("signals.csv", f"ts_utc,product,direction\n{time},X,long\n")
+                self.backtest("--bars", "X=x.csv", "--signals", "signals.csv")
+                self.assertEqual([row["ts_utc"][:10] for row in self.rows("trades.csv")], [DAYS[day]])
+
+    def test_bad_rows_are_refused_with_their_line(self):
+        self.prices("x.csv", [100] * 5)
+        for rows, text in [("X,0.5,", "2: direction"), ("X,1,5", "2: stop_loss_ratio"), ("Y,1,", "2: there are no bars"),
+                           (f"X,1,\n{DAYS[1]},X,-1,", "3: line 2 has another direction")]:
+            with self.subTest(rows=rows):
+                self.write("signals.csv", f"date,product,direction,stop_loss_ratio\n{DAYS[1]},{rows}\n")
+                self.assertIn("signals.csv:" + text, self.refusal("--bars", "X=x.csv", "--signals", "signals.csv"))
+
+    def test_an_untrusted_configuration_cannot_run_a_program(self):
+        self.prices("x.csv", [100] * 5)
+        self.write("p.py", "open('ran', 'w')\n")
+        self.write("s.yaml", "strategy: s\nuniverse: [main]\ntimeframes: {anchor: 1d}\n"
+                             "program: {run: [python3, p.py], files: [p.py], lookback: 2}\n")
+        self.configure()
+        self.assertIn("runs a program", self.refusal("--config", "run.yaml", "--files-below", "."))
+        self.assertFalse((self.folder / "ran").exists())
+
+
+class Groups(BacktestTest):
+    def test_a_rotation_over_four_products_with_two_slots(self):
+        closes = {"A": [55, 61, 58], "B": [21, 20, 23], "C": [99, 104, 103], "D": [10.2, 10.3, 11.4]}
+        for name, prices in closes.items():
+            self.prices(f"{name}.csv", [price for price in prices for _ in range(5)])
+        steps = ["A,1 B,1", "C,1 B,0", "B,1 D,1 A,0 C,0"]
+        self.write("signals.csv", "date,product,direction\n" +
+                   "".join(f"{DAYS[5 * n]},{row}\n" for n, step in enumerate(steps) for row in step.split()))
+        self.write("run.yaml", "backtest: t\ntimeframe: 1d\nproducts:\n" +
+                   "".join(f"  - {{product: {name}, tick: 0.01, lot: 1}}\n" for name in closes) + "bars:\n" +
+                   "".join(f"  - {{product: {name}, file: {name}.csv}}\n" for name in closes) +
+                   "signals: [{source: mine, file: signals.csv}]\ninvestors: [{investor: ann, deposit: 30000}]\n"
+                   f"groups: [{{group: g, investor: ann, source: mine, capital: 30000, slots: 2, {TERMS}}}]\n" + FREE)
+        result = self.backtest()
+        self.assertEqual((result["held"], result["equity"]), ({"B": 651, "D": 1314}, 29965))
+        self.assertEqual(Decimal(self.rows("equity.csv")[-1]["cash"]), Decimal("12.4"))
+
+    def test_one_rule_ranks_500_products(self):
+        (self.folder / "prices").mkdir()
+        for n in range(500):
+            self.prices(f"prices/P{n}.csv", [100 + n * day / 100 for day in range(8)])
+        self.write("s.yaml", f"strategy: s\nuniverse: [{', '.join(f'p{n}' for n in range(500))}]\ntimeframes: {{anchor: 1d}}\n"
+                             "rules: {'*': {long: 'rank(close / close[2]) <= 3'}}\n")
+        result = self.backtest("--bars", "prices", "--strategy", "s.yaml", "--slots", "3")
+        self.assertEqual(set(result["held"]), {"P497", "P498", "P499"})
+        self.assertGreater(result["statistics"]["largest_exposure"], 0.95)
+
+
+if __name__ == "__main__":
+    main()
