@@ -55,6 +55,7 @@ std::vector<Action> webhook_actions();
 std::vector<Action> stop_actions();
 std::vector<Action> node_actions();
 std::vector<Action> run_actions();
+std::vector<Action> report_actions();
 
 struct Forbidden : Failure {  // authenticated but not authorized (HTTP 403)
   using Failure::Failure;

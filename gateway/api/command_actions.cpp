@@ -2,6 +2,10 @@
 #include <boost/json.hpp>
 
 #include "actors/subscription/subscription.hpp"
+#include "actors/transfers/transfers.hpp"
+#include "actors/treasury/treasury.hpp"
+#include "files/facts/fact_file.hpp"
+#include "files/time_text.hpp"
 #include "gateway/api/command_response.hpp"
 #include "gateway/api/command_text.hpp"
 
@@ -12,8 +16,19 @@ namespace json = boost::json;
 
 struct DepositAnnounced {
   std::string amount;
+  std::optional<std::string> reference;  // identifies the payment on the broker's statement
 };
-BOOST_DESCRIBE_STRUCT(DepositAnnounced, (), (amount))
+BOOST_DESCRIBE_STRUCT(DepositAnnounced, (), (amount, reference))
+
+// Each date may also be a UTC time. A date is the start of that day, or its end for an expiry or an exercise.
+struct FactToBook {
+  json::value fact;  // the fields of AccountFact, without its three times
+  std::string date;
+  std::optional<std::string> pay_date;
+  std::optional<std::string> from_date;
+  std::optional<std::string> zone;  // default: the account's
+};
+BOOST_DESCRIBE_STRUCT(FactToBook, (), (fact, date, pay_date, from_date, zone))
 
 bool is_of(Mirrors& mirrors, Symbol account, SubscriptionId subscription, std::string_view investor) {
   mirrors.require_loaded(account);
@@ -22,7 +37,8 @@ bool is_of(Mirrors& mirrors, Symbol account, SubscriptionId subscription, std::s
   });
 }
 
-// Investors may withdraw and change their own terms. Providers may send signals for their own source. Operators may do anything.
+// Investors may announce, withdraw and convert their own money, and change their own terms. Providers may send signals for their
+// own source. Operators may do anything.
 void refuse_unless_allowed(const RequestContext& context, Symbol account, const Message& command) {
   const Principal& who = context.who;
   if (rights_of(who.role).changes == Reach::all) return;
@@ -34,6 +50,15 @@ void refuse_unless_allowed(const RequestContext& context, Symbol account, const 
   else if (const auto* change = std::get_if<ChangeSubscription>(&command))
     own = may_change(who, {Role::investor, change->investor.text()}) &&
           is_of(context.mirrors, account, change->subscription, who.of);
+  else if (const auto* conversion = std::get_if<ConvertCash>(&command))
+    own = may_change(who, {Role::investor, conversion->investor.text()}) &&
+          is_of(context.mirrors, account, conversion->subscription, who.of);
+  else if (const auto* group = std::get_if<ChangeGroup>(&command))  // as with subscriptions, only operators allot capital
+    own = may_change(who, {Role::investor, group->investor.text()}) && group->capital == Money{} && group->products.empty();
+  else if (const auto* deposit = std::get_if<AnnounceDeposit>(&command))
+    own = may_change(who, {Role::investor, deposit->investor.text()});
+  else if (const auto* transfer = std::get_if<CancelTransfer>(&command))
+    own = may_change(who, {Role::investor, transfer->investor.text()});
   else if (const auto* signal = std::get_if<SendSignal>(&command))
     own = may_change(who, {Role::provider, signal->source.text()});
   if (!own) throw Forbidden("your role does not permit this command. Ask an operator to send the command for you");
@@ -41,9 +66,13 @@ void refuse_unless_allowed(const RequestContext& context, Symbol account, const 
 
 HttpAnswer submit(const RequestContext& context, Symbol account, Message command) {
   refuse_unless_allowed(context, account, command);
+  if (std::holds_alternative<ClosePeriod>(command))
+    throw BadRequest("the server computes this command. Close a period with POST /v1/accounts/{account}/periods");
   // Ceilings bind everyone but operators, whatever the request claims.
-  if (auto* change = std::get_if<ChangeSubscription>(&command); change && rights_of(context.who.role).changes != Reach::all)
-    change->by_investor = true;
+  if (rights_of(context.who.role).changes != Reach::all) {
+    if (auto* change = std::get_if<ChangeSubscription>(&command)) change->by_investor = true;
+    if (auto* change = std::get_if<ChangeGroup>(&command)) change->by_investor = true;
+  }
   return json_response(submit_command(context, account, command));
 }
 
@@ -73,7 +102,38 @@ HttpAnswer signal(RequestContext& context) {
   return submit(context, account, command_in(std::move(body), context.who.name, context.request.idempotency_key));
 }
 
-// Only raises an alert. The funds are credited when an operator records the deposit.
+Time time_of_fact_date(const std::string& text, const char* field, FactKind kind, const std::string& zone) {
+  try {
+    return text.size() == 10 ? fact_time_on(day_of(text), kind, Zone(zone.empty() ? "UTC" : zone)) : time_of_iso(text);
+  } catch (const std::exception& error) {
+    throw BadRequest(std::string("$.") + field + ": " + error.what());
+  }
+}
+
+HttpAnswer book_dated_fact(RequestContext& context) {
+  auto asked = parse_body<FactToBook>(context);
+  if (!asked.fact.is_object()) throw BadRequest("$.fact: expected a JSON object");
+  const Symbol account = account_in(context);
+  context.mirrors.require_loaded(account);
+  const std::string zone = asked.zone.value_or(context.mirrors.with(
+      account, {}, [&](AccountMirror& mirror) { return mirror.states().state<Treasury>(account).time_zone; }));
+  asked.fact.get_object()["effective_at"] = 0;
+  Message booking =
+      command_in(json::object{{"message", "BookFact"}, {"fact", asked.fact}}, context.who.name, context.request.idempotency_key);
+  AccountFact& fact = std::get<BookFact>(booking).fact;
+  fact.effective_at = time_of_fact_date(asked.date, "date", fact.kind, zone);
+  if (asked.pay_date) fact.pay_at = time_of_fact_date(*asked.pay_date, "pay_date", FactKind::dividend, zone);
+  if (asked.from_date) fact.period_from = time_of_fact_date(*asked.from_date, "from_date", FactKind::dividend, zone);
+  return submit(context, account, std::move(booking));
+}
+
+bool tracks_transfers(Mirrors& mirrors, Symbol account) {
+  mirrors.require_loaded(account);
+  return mirrors.with(account, {},
+                      [&](AccountMirror& mirror) { return mirror.states().state<Transfers>(account).policy.enabled; });
+}
+
+// The funds are credited when an operator confirms the deposit. Without transfer workflows, this only raises an alert.
 HttpAnswer announce_deposit(RequestContext& context) {
   if (context.who.role != Role::investor)
     throw Forbidden(
@@ -85,6 +145,13 @@ HttpAnswer announce_deposit(RequestContext& context) {
     if (Money::parse(announced.amount) <= Money{}) throw BadRequest("$.amount: the deposit must be greater than 0");
   } catch (const DecimalError& error) {
     throw BadRequest(std::string("$.amount: ") + error.what());
+  }
+  if (tracks_transfers(context.mirrors, account)) {
+    const json::object body{{"message", "AnnounceDeposit"},
+                            {"investor", context.who.of},
+                            {"amount", announced.amount},
+                            {"reference", announced.reference.value_or("")}};
+    return submit(context, account, command_in(body, context.who.name, context.request.idempotency_key));
   }
   context.mirrors.journal().ask({{"op", "note"},
                                  {"rule", "DEPOSIT_ANNOUNCED"},
@@ -110,6 +177,8 @@ std::vector<Action> command_actions() {
        type_of<CommandTold>(), signal},
       {"POST", "/v1/accounts/{account}/deposits", "Announce a deposit to the operators (investors only)", Access::some,
        type_of<DepositAnnounced>(), nullptr, announce_deposit},
+      {"POST", "/v1/accounts/{account}/facts", "Book a dividend, split, charge or other fact by its dates", Access::operators,
+       type_of<FactToBook>(), type_of<CommandTold>(), book_dated_fact},
   };
 }
 

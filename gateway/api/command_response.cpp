@@ -89,6 +89,7 @@ CommandTold submit_command(const RequestContext& context, Symbol account, const 
     const CommandAnswer own =
         context.mirrors.with(account, {}, [&](AccountMirror& mirror) { return investors_part(who, mirror.states(), answer); });
     response.said = said_by(command, own);
+    std::erase_if(response.said, [](const std::string& line) { return line.starts_with("Next step: "); });  // an operator's
     response.remarks = remarks_on(own);
     if (!waits_in(answer).empty())
       response.remarks.emplace_back("part of the request is queued until an operator resumes a stopped component of the server");

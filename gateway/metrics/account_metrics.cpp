@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "market/boundary/possible.hpp"
+#include "actors/capital.hpp"
 #include "actors/risk_authority/rules.hpp"
 
 namespace tally {
@@ -20,11 +21,14 @@ AccountMetrics::AccountMetrics(std::size_t top_symbols, std::int64_t lateness_ns
 }
 
 void AccountMetrics::fold_account(const Entry& entry) {
+  books_.fold(entry);
   for (const Event& event : entry.events) {
     if (const auto* account = std::get_if<AccountConfigured>(&event.body)) account_ = account->account.text();
-    if (const auto* product = std::get_if<ProductDefined>(&event.body)) multipliers_[product->product] = product->multiplier;
     if (const auto* alert = std::get_if<AlertTriggered>(&event.body)) ++alerts_[std::string(alert->rule.text())];
     fold_solvency(event.body);
+    if (const auto* split = std::get_if<PositionsConverted>(&event.body))
+      if (const auto seen = prices_.find(split->product); seen != prices_.end())
+        seen->second.price = price_after_conversion(*split, seen->second.price, seen->second.at);
     if (const auto* rejected = std::get_if<RiskRejected>(&event.body))
       rejected_[std::string(rejected->rule.text())] += rejected->intents.size();
   }
@@ -49,16 +53,29 @@ void AccountMetrics::fold_venue(const Entry& entry) {
     if (const auto* bar = std::get_if<BarObserved>(&event.body); bar && !boundary::is_future(bar->closed_at, entry.recorded_at)) {
       Time& newest = bars_[bar->product];
       newest = std::max(newest, bar->closed_at);
-      Seen& seen = prices_[bar->product];
-      if (bar->closed_at >= seen.at) seen = {bar->close, bar->closed_at};
+      see(bar->product, bar->close, bar->closed_at);
     }
 }
 
 void AccountMetrics::see(const std::vector<MarkCaptured>& prices) {
-  for (const MarkCaptured& price : prices) {
-    Seen& seen = prices_[price.product];
-    if (price.at >= seen.at) seen = {price.price, price.at};
-  }
+  for (const MarkCaptured& price : prices) see(price.product, price.price, price.at);
+}
+
+void AccountMetrics::see(ProductId product, Price quoted, Time at) {
+  books_.see({product, quoted, {}, at, {}});
+  Seen& seen = prices_[product];
+  if (at >= seen.at) seen = {split_adjusted(books_.splits, product, quoted, at), at};
+}
+
+Money AccountMetrics::value_of(ProductId product, Price price, Quantity quantity) const {
+  const auto defined = books_.products.find(product);
+  return notional(price, quantity, defined == books_.products.end() ? Multiplier() : multiplier_of(defined->second));
+}
+
+Money AccountMetrics::converted(ProductId product, Money amount) const {
+  const auto defined = books_.products.find(product);
+  if (defined == books_.products.end() || defined->second.currency.empty()) return amount;
+  return in_account_currency(amount, books_.rate_of(defined->second.currency));
 }
 
 void AccountMetrics::take(const tables::Change& change) {
@@ -67,7 +84,7 @@ void AccountMetrics::take(const tables::Change& change) {
   if (const auto* open = std::get_if<tables::UnrealizedPnlLatest>(&change.row)) {
     const Key key{open->strategyId, open->symbol};
     if (change.what == tables::Change::What::removed) return void(positions_.erase(key));
-    const Money worth = notional(open->currentPrice, open->netQty, multipliers_[open->symbol]);
+    const Money worth = value_of(open->symbol, open->currentPrice, open->netQty);
     positions_[key] = {open->netQty, worth - open->unrealizedPnl, open->ts};
     Seen& seen = prices_[open->symbol];
     if (open->ts >= seen.at) seen = {open->currentPrice, open->ts};
@@ -83,17 +100,18 @@ std::vector<MetricFamilyOf> AccountMetrics::at(Time now) const {
     std::size_t open = 0;
   };
   std::map<SignalSourceId, OfStrategy> strategies;
-  for (const auto& [key, realized] : realized_) strategies[key.first].realized += realized;
+  for (const auto& [key, realized] : realized_) strategies[key.first].realized += converted(key.second, realized);
   std::vector<std::pair<Money, Key>> largest;
   std::map<ProductId, Time> updated;
   for (const auto& [key, position] : positions_) {
     OfStrategy& strategy = strategies[key.first];
     const Seen& seen = prices_.at(key.second);
-    const Money value = notional(seen.price, position.net, multipliers_.at(key.second));
-    strategy.unrealized += value - position.cost;
-    strategy.exposure += value;
+    const Money value = value_of(key.second, seen.price, position.net);
+    const Money unrealized = converted(key.second, value - position.cost);
+    strategy.unrealized += unrealized;
+    strategy.exposure += converted(key.second, value);
     ++strategy.open;
-    largest.emplace_back(value - position.cost, key);
+    largest.emplace_back(unrealized, key);
     const Time last = std::max(position.updated, seen.at);
     const auto [at, first] = updated.try_emplace(key.second, last);
     if (!first) at->second = std::min(at->second, last);
@@ -106,10 +124,10 @@ std::vector<MetricFamilyOf> AccountMetrics::at(Time now) const {
   const auto family = [&](const char* name, const char* help, Kind kind) -> MetricFamilyOf& {
     return all.emplace_back(MetricFamilyOf{name, help, kind, {}});
   };
-  const auto per_strategy = [&](const char* name, const char* help, auto value_of) {
+  const auto per_strategy = [&](const char* name, const char* help, auto figure_of) {
     MetricFamilyOf& of = family(name, help, Kind::gauge);
     for (const auto& [source, strategy] : strategies)
-      of.samples.push_back({{{"account", account_}, {"strategy", std::string(source.text())}}, value_of(strategy)});
+      of.samples.push_back({{{"account", account_}, {"strategy", std::string(source.text())}}, figure_of(strategy)});
   };
   per_strategy("te_unrealized_pnl_total", "Unrealized P&L of open positions at the last price",
                [](const OfStrategy& of) { return number(of.unrealized); });

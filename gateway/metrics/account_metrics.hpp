@@ -9,6 +9,7 @@
 
 #include "actors/tables/account_tables.hpp"
 #include "node/core/metric_family.hpp"
+#include "node/views/account_books.hpp"
 
 namespace tally {
 
@@ -40,12 +41,15 @@ class AccountMetrics {
   };
 
   void take(const tables::Change& change);
+  void see(ProductId product, Price quoted, Time at);
+  Money value_of(ProductId product, Price price, Quantity quantity) const;
+  Money converted(ProductId product, Money amount) const;  // to the account's currency, at the newest rate
   void fold_solvency(const Message& event);
 
   std::size_t top_symbols_;
   tables::AccountTables tables_;
   std::string account_;
-  std::map<ProductId, std::int64_t> multipliers_;
+  AccountBooks books_;  // for products, splits and exchange rates
   std::map<ProductId, Seen> prices_;
   std::map<ProductId, Time> bars_;                     // the close of the newest
   std::map<Key, Position> positions_;                  // that are open

@@ -1,6 +1,7 @@
 #include "gateway/mirror/recent_activity.hpp"
 
 #include "gateway/mirror/rule_causes.hpp"
+#include "node/account/fact_history.hpp"
 
 namespace tally {
 
@@ -49,10 +50,10 @@ class RecentActivity::Taking {
     settle(*row);
   }
   void operator()(const FillSplit& split) {
-    for (const SplitRow& row : split.rows) take(row, split.batch.product, split.price, FillKind::market);
+    for (const SplitRow& row : split.rows) take(row, split.batch.product, split.price, FillKind::market, split.currency);
   }
   void operator()(const InternalNettingSettled& cross) {
-    for (const SplitRow& row : cross.rows) take(row, cross.batch.product, cross.mid, FillKind::internal);
+    for (const SplitRow& row : cross.rows) take(row, cross.batch.product, cross.mid, FillKind::internal, cross.currency);
   }
   void operator()(const FillCorrected& corrected) {
     for (const CorrectedRow& row : corrected.rows) {
@@ -62,6 +63,7 @@ class RecentActivity::Taking {
       fill.fee = row.fee;
       fill.cash = row.cash;
       fill.intent = row.intent;
+      fill.currency = corrected.currency;
     }
   }
   void operator()(const DriftResolved& drift) {
@@ -69,8 +71,12 @@ class RecentActivity::Taking {
     FillRow& fill = add(*drift.subscription, drift.product, FillKind::drift);
     fill.quantity = drift.quantity;
     fill.price = drift.price;
-    fill.cash = -notional(drift.price, drift.quantity, drift.multiplier);
+    fill.cash = -notional(drift.price, drift.quantity, multiplier_of(drift));
+    fill.currency = drift.cash_currency;
   }
+  void operator()(const CashAttributed& cash) { book(cash); }
+  void operator()(const PositionsConverted& converted) { book(converted); }
+  void operator()(const PositionsSettled& settled) { book(settled); }
   void operator()(const AlertTriggered& alert) {
     all_.alerts_.add({entry_.offset, number_}) = {entry_.offset,  number_,       alert.at,  alert.rule,
                                                   alert.severity, alert.subject, alert.text};
@@ -105,16 +111,45 @@ class RecentActivity::Taking {
       std::tie(fill.investor, fill.source) = owner->second;
     return fill;
   }
-  void take(const SplitRow& row, ProductId product, Price price, FillKind kind) {
+  void take(const SplitRow& row, ProductId product, Price price, FillKind kind, const std::string& currency) {
     FillRow& fill = add(row.intent.subscription, product, kind);
     fill.quantity = row.quantity;
     fill.price = price;
     fill.fee = row.fee;
     fill.cash = row.cash;
     fill.intent = row.intent;
+    fill.currency = currency;
     if (IntentRow* intent = all_.intents_.find(row.intent)) {
       intent->filled += row.quantity;
       settle(*intent);
+    }
+  }
+  // Daily accruals are left out, because they would displace everything else.
+  template <class Ledger>
+  void book(const Ledger& event) {
+    FactShares shares;
+    shares.take(entry_.events[number_].body);
+    for (const FactShare& share : shares.rows()) {
+      const Money cash = share.amount - share.unpaid;
+      const bool is_due = event.fact != 0 && share.unpaid != Money{};
+      if (cash == Money{} && !is_due && share.position_change == Quantity{} && share.delivered == Quantity{}) continue;
+      const std::uint32_t number = number_ * 100'000 + rows_++;
+      all_.bookings_.add({entry_.offset, number}) = {entry_.offset,
+                                                     number,
+                                                     event.at,
+                                                     event.fact,
+                                                     event.kind,
+                                                     event.product,
+                                                     event.currency,
+                                                     share.investor,
+                                                     share.subscription,
+                                                     share.position,
+                                                     share.position_change,
+                                                     share.delivered,
+                                                     share.receiver,
+                                                     cash,
+                                                     share.unpaid,
+                                                     share.tax};
     }
   }
   static void settle(IntentRow& row) {
@@ -141,6 +176,7 @@ void RecentActivity::fold(const Entry& entry) {
       life.version = event.stream_sequence;
       life.last_input = entry.causation;
     }
+    fold_open_alerts(open_alerts_, event.body, entry.offset);
     std::visit(Taking(*this, entry, number), event.body);
   }
 }

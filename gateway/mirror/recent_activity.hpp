@@ -1,5 +1,5 @@
-// Bounded in-memory index of an account's newest fills, intents, signals, alerts and actor restarts, updated entry by entry.
-// Older rows are available only from the journal.
+// Bounded in-memory index of an account's newest fills, bookings, intents, signals, alerts and actor restarts, updated entry by
+// entry. Older rows are available only from the journal.
 #pragma once
 
 #include <map>
@@ -8,12 +8,14 @@
 #include "gateway/mirror/newest.hpp"
 #include "gateway/mirror/rows.hpp"
 #include "messages/entry.hpp"
+#include "node/views/open_alerts.hpp"
 
 namespace tally {
 
 class RecentActivity {
  public:
   static constexpr std::size_t fills_max = 20'000;
+  static constexpr std::size_t bookings_max = 50'000;
   static constexpr std::size_t intents_max = 20'000;
   static constexpr std::size_t signals_max = 5'000;
   static constexpr std::size_t alerts_max = 2'000;
@@ -32,6 +34,8 @@ class RecentActivity {
   void fold(const Entry& entry);
 
   const Newest<Place, FillRow>& fills() const { return fills_; }
+  const Newest<Place, BookingRow>& bookings() const { return bookings_; }
+  const AlertGroups& open_alerts() const { return open_alerts_; }
   const Newest<IntentId, IntentRow>& intents() const { return intents_; }
   const Newest<std::pair<IdempotencyKey, ProductId>, SignalRow>& signals() const { return signals_; }
   const Newest<Place, AlertRow>& alerts() const { return alerts_; }
@@ -44,6 +48,8 @@ class RecentActivity {
   class Taking;
 
   Newest<Place, FillRow> fills_{fills_max};
+  Newest<Place, BookingRow> bookings_{bookings_max};
+  AlertGroups open_alerts_;
   Newest<IntentId, IntentRow> intents_{intents_max};
   Newest<std::pair<IdempotencyKey, ProductId>, SignalRow> signals_{signals_max};
   Newest<Place, AlertRow> alerts_{alerts_max};

@@ -30,9 +30,34 @@ struct FillRow {
   Money fee;
   Money cash;                      // what the subscription's cash changed by, the fee included
   std::optional<IntentId> intent;  // why
+  std::string currency{};          // of the price, the fee and the cash; empty: the account's
 };
 BOOST_DESCRIBE_STRUCT(FillRow, (),
-                      (offset, number, at, subscription, investor, source, product, kind, quantity, price, fee, cash, intent))
+                      (offset, number, at, subscription, investor, source, product, kind, quantity, price, fee, cash, intent,
+                       currency))
+
+// One subscription's or investor's part of a fact, or of a fee payment.
+struct BookingRow {
+  Offset offset = 0;
+  std::uint32_t number = 0;
+  Time at;
+  std::uint64_t fact = 0;  // 0: none, or not shown
+  FactKind kind = FactKind::dividend;
+  ProductId product;
+  std::string currency;  // empty: the account's
+  InvestorId investor;
+  SubscriptionId subscription;
+  Quantity position;  // at the effective time
+  Quantity position_change;
+  Quantity delivered;  // to `receiver`
+  SubscriptionId receiver;
+  Money cash;    // paid (< 0) or received now
+  Money unpaid;  // the change of the receivable less the payable
+  Money tax;     // < 0 was withheld
+};
+BOOST_DESCRIBE_STRUCT(BookingRow, (),
+                      (offset, number, at, fact, kind, product, currency, investor, subscription, position, position_change,
+                       delivered, receiver, cash, unpaid, tax))
 
 enum class IntentState : std::uint8_t { working, done, released };
 BOOST_DESCRIBE_ENUM(IntentState, working, done, released)
@@ -105,7 +130,7 @@ struct DecisionRow {
   std::string role;
   ProductId product;
   Direction direction;
-  std::string rule;                       // long, short, exit or flat
+  std::string rule;                       // as in StrategyIntent
   std::vector<StrategyReading> evidence;  // what the rule read
   Time closed_at;                         // of the bar that decided
 };

@@ -1,6 +1,9 @@
 // The account as a whole: how it stands, what warns, and what risk allows.
+#include "actors/risk_authority/balances.hpp"
+#include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/scopes.hpp"
+#include "actors/transfers/transfers.hpp"
 #include "gateway/reads/read.hpp"
 #include "node/core/risk_text.hpp"
 
@@ -38,11 +41,24 @@ struct Overview {
   Money shortfall;     // owed by investors whose equity is negative
   Money cash_missing;  // at the broker
   std::optional<InvestorId> guarantor;
+  std::uint32_t open_alerts = 0;  // critical ones that nobody has acknowledged
+  std::uint32_t open_transfers = 0;
+  std::vector<CurrencyAmount> foreign_cash;
 };
 BOOST_DESCRIBE_STRUCT(Overview, (),
                       (account, currency, worth, deposits, withdrawals, result, investors, cash, working_orders, open_positions,
                        open_drifts, stopped_entities, armed, halted, halts, conservation_holds, difference, prices_at, last_alert,
-                       shortfall, cash_missing, guarantor))
+                       shortfall, cash_missing, guarantor, open_alerts, open_transfers, foreign_cash))
+
+// The unacknowledged critical alerts of one rule and subject.
+struct OpenAlertRow {
+  RuleId rule;
+  std::string subject;
+  std::string text;  // of the newest
+  Time at;
+  std::uint64_t count = 0;
+};
+BOOST_DESCRIBE_STRUCT(OpenAlertRow, (), (rule, subject, text, at, count))
 
 struct LimitRow {
   std::string name;
@@ -125,6 +141,7 @@ RiskState at_present_prices(QueryContext& query) {
   for (const auto& [product, mark] : query.account.books().marks)
     if (const auto known = state.products.find(product); known != state.products.end() && known->second.mark_at <= mark.at)
       RiskAuthority::evolve(state, mark);
+  for (const auto& [currency, rate] : query.account.books().rates) risk_balances::set_rate(state, currency, rate.price, rate.at);
   return state;
 }
 
@@ -153,6 +170,9 @@ Keyed<Overview> overview(QueryContext& query) {
   row.shortfall = all.shortfall;
   row.cash_missing = all.cash_missing;
   row.guarantor = all.guarantor;
+  row.open_alerts = static_cast<std::uint32_t>(query.account.happenings().open_alerts().groups().size());
+  row.open_transfers = static_cast<std::uint32_t>(query.account.states().state<Transfers>(query.account.account()).open.size());
+  for (const ForeignCashCheck& cash : all.conservation.currencies) row.foreign_cash.push_back({cash.currency, cash.account});
   row.difference = all.conservation.difference;
   for (const auto& [product, mark] : query.account.books().marks)
     if (!row.prices_at || *row.prices_at < mark.at) row.prices_at = mark.at;
@@ -173,14 +193,14 @@ Keyed<RiskRow> risk(QueryContext& query) {
   row.limits_version = state.limits_version;
   for (const auto& [name, value] : limits_as_text(state.limits, state.picker_key)) row.limits.push_back({name, value});
   row.cash = state.cash;
-  row.equity = state.cash + state.totals.marked;
+  row.equity = equity(state);
   row.peak = state.peak;
   row.day_start = state.day_start;
   row.exposed = state.totals.exposed;
   row.open_positions = static_cast<std::uint32_t>(state.totals.open);
   row.pending_positions = static_cast<std::uint32_t>(state.totals.pending);
   for (const auto& [product, one] : state.products)
-    row.products.push_back({product, one.position, one.drift, one.mark, notional(one.mark, one.position, one.multiplier)});
+    row.products.push_back({product, one.position, one.drift, one.mark, market_value(one, one.position)});
   return {{"", std::move(row)}};
 }
 
@@ -191,6 +211,17 @@ Keyed<AlertRow> alerts(QueryContext& query) {
     rows.emplace_back(std::to_string(alert.offset) + '.' + std::to_string(alert.number), alert);
     return rows.size() < limit;
   });
+  return rows;
+}
+
+Keyed<OpenAlertRow> unacknowledged_alerts(QueryContext& query) {
+  Keyed<OpenAlertRow> rows;
+  const std::size_t limit = query.limit();
+  for (const auto& [key, group] : query.account.happenings().open_alerts().groups()) {
+    if (rows.size() >= limit) break;
+    const AlertTriggered& alert = group.newest;
+    rows.push_back({key.first + ' ' + key.second, {alert.rule, alert.subject, alert.text, alert.at, group.count}});
+  }
   return rows;
 }
 
@@ -231,6 +262,8 @@ std::vector<Read> account_reads() {
           .with_prices(),
       read_of<RiskRow>("risk", "Risk limits, current exposure and halts", Visibility::by_nobody_else, false, risk).with_prices(),
       read_of<AlertRow>("alerts", "Alerts, newest first", Visibility::by_nobody_else, true, alerts),
+      read_of<OpenAlertRow>("alerts/open", "Critical alerts that nobody has acknowledged", Visibility::by_nobody_else, true,
+                            unacknowledged_alerts),
       read_of<DriftRow>("drifts", "Reconciliation breaks (drifts) and their resolutions", Visibility::by_nobody_else, true,
                         drifts),
       read_of<SpanRow>("span", "Offset and time of the first and last journal entries", Visibility::by_both, false, span),

@@ -2,6 +2,7 @@
 #include <boost/json.hpp>
 
 #include "gateway/reads/read.hpp"
+#include "gateway/reads/reader_text.hpp"
 #include "messages/catalog.hpp"
 #include "messages/json.hpp"
 #include "messages/topics.hpp"
@@ -36,7 +37,7 @@ constexpr std::size_t events_max = 200, followed_max = 100;
 constexpr Offset looked_through = 20'000;   // a rare topic may have no more in them
 constexpr Offset followed_through = 1'024;  // what an entry causes stands soon after it
 
-EventRow row_of(const Entry& entry, std::uint32_t number) {
+EventRow row_of(const Principal& who, const Entry& entry, std::uint32_t number) {
   const Event& event = entry.events[number];
   EventRow row{entry.offset,
                number,
@@ -47,7 +48,7 @@ EventRow row_of(const Entry& entry, std::uint32_t number) {
                {},
                std::string(tally::row_of(event.body).name),
                std::string(topic_of(event.body)),
-               to_json(event.body)};
+               to_json(for_reader(who, event.body))};
   if (event.stream.kind != EntityKind::none) row.stream = event.stream;
   return row;
 }
@@ -82,7 +83,7 @@ Keyed<EventRow> entries(QueryContext& query) {
     for (auto entry = piece.rbegin(); entry != piece.rend() && rows.size() < limit; ++entry)
       for (std::uint32_t number = 0; number < (*entry)->events.size(); ++number)
         if (!filter || filter->takes((*entry)->events[number].body))
-          rows.emplace_back(std::to_string((*entry)->offset) + '.' + std::to_string(number), row_of(**entry, number));
+          rows.emplace_back(std::to_string((*entry)->offset) + '.' + std::to_string(number), row_of(query.who, **entry, number));
     looked += to - from + 1;
     to = from - 1;
   }
@@ -100,7 +101,7 @@ std::vector<EventRow> causes_of(const QueryContext& query, const Entry& entry) {
   for (Offset offset = entry.causation; offset != 0 && causes.size() < followed_max;) {
     const EntryPtr cause = entry_at(query, offset);
     if (!cause || cause->events.empty()) break;
-    causes.insert(causes.begin(), row_of(*cause, 0));
+    causes.insert(causes.begin(), row_of(query.who, *cause, 0));
     offset = cause->causation;
   }
   return causes;
@@ -116,13 +117,13 @@ Keyed<EntryStory> story(QueryContext& query) {
   EntryStory story;
   story.events_in_all = entry->events.size();
   for (std::uint32_t number = 0; number < std::min(entry->events.size(), events_max); ++number)
-    story.events.push_back(row_of(*entry, number));
+    story.events.push_back(row_of(query.who, *entry, number));
   story.causes = causes_of(query, *entry);
   for (const EntryPtr& later : entries_between(query, offset + 1, std::min(last, offset + followed_through))) {
     if (later->causation != offset || later->events.empty()) continue;
     story.more_followed = story.followed.size() == followed_max;
     if (story.more_followed) break;
-    story.followed.push_back(row_of(*later, 0));
+    story.followed.push_back(row_of(query.who, *later, 0));
   }
   return {{"", std::move(story)}};
 }

@@ -23,10 +23,14 @@ struct InvestorRow {
   Money withdrawable;
   Money result;
   std::uint32_t subscriptions = 0;
+  std::string name{};  // the display name
+  Money income{};      // the sum of all income, other costs and the manager's fees
+  Money receivable{};
+  Money payable{};
 };
 BOOST_DESCRIBE_STRUCT(InvestorRow, (),
                       (investor, deposits, withdrawals, unallotted, buffer, realized, unrealized, fees, virtual_capital,
-                       withdrawable, result, subscriptions))
+                       withdrawable, result, subscriptions, name, income, receivable, payable))
 
 struct StatementRow : InvestorStatement {
   std::string currency;
@@ -47,8 +51,9 @@ struct LotRow {
   Quantity quantity;
   Price price;
   Time opened_at;
+  Money cost;  // the signed cost basis, in the product's currency
 };
-BOOST_DESCRIBE_STRUCT(LotRow, (), (quantity, price, opened_at))
+BOOST_DESCRIBE_STRUCT(LotRow, (), (quantity, price, opened_at, cost))
 
 // A subscription: its terms, what it holds, and the last word and wish that led there.
 struct HoldingRow {
@@ -68,10 +73,13 @@ struct HoldingRow {
   std::vector<LotRow> lots;
   std::string actor_state;          // as in actors
   std::optional<EntryTerms> entry;  // how openings enter; none: at the market
+  Money multiplier;                 // currency units per price point and unit of quantity
+  std::optional<GroupId> group;
+  bool auto_convert = false;
 };
 BOOST_DESCRIBE_STRUCT(HoldingRow, (),
                       (subscription, investor, source, product, position, risk_fraction, leverage_max, loss_max, notional_max,
-                       stop_required, active, heard, intent, lots, actor_state, entry))
+                       stop_required, active, heard, intent, lots, actor_state, entry, multiplier, group, auto_convert))
 
 struct PositionRow {
   ProductId product;
@@ -79,10 +87,13 @@ struct PositionRow {
   Quantity account;        // confirmed by the provider or assigned
   std::optional<Price> mark;
   std::optional<Time> mark_at;
-  std::optional<Money> value;  // of the account's, signed
+  std::optional<Money> value;  // of the account's position, signed, in the account's currency
   std::uint64_t multiplier = 1;
+  Ratio contract_size{};   // replaces `multiplier` if it is not zero
+  std::string currency{};  // of the mark; empty: the account's
 };
-BOOST_DESCRIBE_STRUCT(PositionRow, (), (product, subscriptions, account, mark, mark_at, value, multiplier))
+BOOST_DESCRIBE_STRUCT(PositionRow, (),
+                      (product, subscriptions, account, mark, mark_at, value, multiplier, contract_size, currency))
 
 struct PriceRow {
   ProductId product;
@@ -95,12 +106,15 @@ BOOST_DESCRIBE_STRUCT(PriceRow, (), (product, price, source, at))
 Keyed<InvestorRow> investors(QueryContext& query) {
   Keyed<InvestorRow> rows;
   const auto only = query.investor();
-  for (const InvestorStatement& one : query.account.statement().investors)
-    if (!only || *only == one.investor.text())
-      rows.push_back(
-          {text(one.investor),
-           {one.investor, one.deposits, one.withdrawals, one.unallotted, one.buffer, one.realized, one.unrealized, one.fees,
-            one.virtual_capital, one.withdrawable, one.result, static_cast<std::uint32_t>(one.subscriptions.size())}});
+  for (const InvestorStatement& one : query.account.statement().investors) {
+    if (only && *only != one.investor.text()) continue;
+    Money income;
+    for (const KindAmount& line : one.income) income += line.amount;
+    rows.push_back({text(one.investor),
+                    {one.investor, one.deposits, one.withdrawals, one.unallotted, one.buffer, one.realized, one.unrealized,
+                     one.fees, one.virtual_capital, one.withdrawable, one.result,
+                     static_cast<std::uint32_t>(one.subscriptions.size()), one.name, income, one.receivable, one.payable}});
+  }
   return rows;
 }
 
@@ -139,7 +153,12 @@ HoldingRow holding_of(SubscriptionId id, const Subscription::State& state) {
   if (state.heard)
     row.heard = {state.heard->key,   state.heard->direction, state.heard->stop_loss_ratio,
                  state.heard->price, state.heard->at,        state.heard->by_operator};
-  for (const Lot& lot : state.lots) row.lots.push_back({lot.quantity, lot.price, lot.opened_at});
+  row.multiplier = Money::parse(state.multiplier.text());
+  if (state.slot) row.group = state.slot->group;
+  row.auto_convert = state.auto_convert;
+  for (const Lot& lot : state.lots)
+    row.lots.push_back(
+        {lot.quantity, lot.price, lot.opened_at, notional(lot.price, lot.quantity, state.multiplier) + lot.cost_rest});
   return row;
 }
 
@@ -172,12 +191,17 @@ Keyed<PositionRow> positions(QueryContext& query) {
   const AccountBooks& books = query.account.books();
   for (const PositionCheck& check : query.account.statement().conservation.positions) {
     PositionRow row{check.product, check.subscriptions, check.account, {}, {}, {}, 1};
-    if (const auto product = books.products.find(check.product); product != books.products.end())
+    if (const auto product = books.products.find(check.product); product != books.products.end()) {
       row.multiplier = static_cast<std::uint64_t>(product->second.multiplier);
+      row.contract_size = product->second.contract_size;
+      row.currency = product->second.currency;
+    }
     if (const auto mark = books.marks.find(check.product); mark != books.marks.end()) {
       row.mark = mark->second.price;
       row.mark_at = mark->second.at;
-      row.value = notional(mark->second.price, check.account, static_cast<std::int64_t>(row.multiplier));
+      const Multiplier multiplier(static_cast<std::int64_t>(row.multiplier), row.contract_size);
+      if (const Price rate = books.rate_of(row.currency); rate != Price{})
+        row.value = in_account_currency(notional(mark->second.price, check.account, multiplier), rate);
     }
     rows.emplace_back(text(check.product), row);
   }

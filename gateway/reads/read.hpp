@@ -101,6 +101,7 @@ std::vector<Read> actor_reads();
 std::vector<Read> account_reads();
 std::vector<Read> journal_reads();
 std::vector<Read> strategy_reads();
+std::vector<Read> accounting_reads();
 
 // Builds a Read from a function that returns typed (key, row) pairs.
 template <class Row>

@@ -15,8 +15,12 @@ constexpr auto rules_with_own_data = std::to_array<std::string_view>({"AMOUNT_NO
                                                                       "AMOUNT_NOT_WHOLE_UNITS",
                                                                       "AMOUNT_TOO_LARGE",
                                                                       "CEILING_EXCEEDED",
+                                                                      "CONVERSION_IN_PROGRESS",
+                                                                      "CURRENCY_DIFFERS",
                                                                       "DIRECTION_OUT_OF_RANGE",
                                                                       "ENTRY_OUT_OF_RANGE",
+                                                                      "GROUP_MEMBER",
+                                                                      "GROUP_OUT_OF_RANGE",
                                                                       "INSUFFICIENT_CASH",
                                                                       "INSUFFICIENT_FREE_CASH",
                                                                       "KEY_REUSED",
@@ -32,6 +36,8 @@ constexpr auto rules_with_own_data = std::to_array<std::string_view>({"AMOUNT_NO
                                                                       "STOP_LOSS_RATIO_OUT_OF_RANGE",
                                                                       "SUBSCRIPTION_EXISTS",
                                                                       "TERMS_OUT_OF_RANGE",
+                                                                      "TEXT_INVALID",
+                                                                      "UNKNOWN_GROUP",
                                                                       "UNKNOWN_PRODUCT",
                                                                       "UNKNOWN_SUBSCRIPTION",
                                                                       "WITHDRAWAL_IN_PROGRESS"});
@@ -51,6 +57,11 @@ bool may_see_entity(const Principal& who, ShardReading& states, const EntityRef&
          may_see(who, {Role::investor, states.state<Subscription>(entity.key).investor.text()});
 }
 
+bool may_see_transfer(const Principal& who, const Transfer& transfer) {
+  const bool moves_money = transfer.kind == TransferKind::deposit || transfer.kind == TransferKind::withdrawal;
+  return sees_everything(who) || (moves_money && may_see(who, {Role::investor, transfer.investor.text()}));
+}
+
 bool may_see_event(const Principal& who, ShardReading& states, const Event& event) {
   if (sees_everything(who)) return true;
   // A subscription also denies commands that name it on behalf of another investor. Those belong to the other investor.
@@ -59,6 +70,7 @@ bool may_see_event(const Principal& who, ShardReading& states, const Event& even
   if (const auto* held = std::get_if<PayoutHeld>(&event.body)) return may_see(who, {Role::investor, held->investor.text()});
   if (const auto* cleared = std::get_if<PayoutCleared>(&event.body))
     return may_see(who, {Role::investor, cleared->investor.text()});
+  if (const auto* updated = std::get_if<TransferUpdated>(&event.body)) return may_see_transfer(who, updated->transfer);
   return may_see_entity(who, states, event.stream);
 }
 
@@ -68,7 +80,9 @@ std::string reason_for_reader(const Principal& who, RuleId rule, const std::stri
 }
 
 Message for_reader(const Principal& who, Message message) {
+  if (auto* closing = std::get_if<ClosePeriod>(&message)) closing->secret.clear();
   if (sees_everything(who)) return message;
+  if (auto* updated = std::get_if<TransferUpdated>(&message)) updated->transfer = for_reader(who, std::move(updated->transfer));
   std::visit(
       [&](auto& body) {
         [[maybe_unused]] RuleId rule;
@@ -79,6 +93,13 @@ Message for_reader(const Principal& who, Message message) {
       },
       message);
   return message;
+}
+
+// A note is an operator's, or the recorded reason of a denial.
+Transfer for_reader(const Principal& who, Transfer transfer) {
+  if (!sees_everything(who))
+    transfer.note = transfer.status == TransferStatus::failed ? "it was no longer possible when it was approved" : "";
+  return transfer;
 }
 
 IntentRow for_reader(const Principal& who, IntentRow intent) {

@@ -20,11 +20,15 @@ bool may_see_entity(const Principal& who, ShardReading& states, const EntityRef&
 // The same for an event, which belongs to the entity that emitted it. The verdict on a payout belongs to its investor.
 bool may_see_event(const Principal& who, ShardReading& states, const Event& event);
 
+// An investor sees their own deposits and withdrawals, but no change that waits for approval.
+bool may_see_transfer(const Principal& who, const Transfer& transfer);
+
 // `recorded` is the reason that was recorded under `rule`.
 std::string reason_for_reader(const Principal& who, RuleId rule, const std::string& recorded);
 
-// Copies in which every free text is replaced as above.
+// Copies in which every free text is replaced as above. Nobody receives the secret of a ClosePeriod.
 Message for_reader(const Principal& who, Message message);
+Transfer for_reader(const Principal& who, Transfer transfer);
 IntentRow for_reader(const Principal& who, IntentRow intent);
 RestartRow for_reader(const Principal& who, RestartRow restart);
 
