@@ -200,7 +200,8 @@ class Reader {
       const auto product = bind.value<ProductId>(role);
       if (!has_bars(product)) bind.refuse(role, "the 'bars' section does not list '" + std::string(product.text()) + "'");
       for (const StrategyBinding& other : choice.bind)
-        if (other.product == product) bind.refuse(role, "'" + std::string(product.text()) + "' is already bound to role " + other.role);
+        if (other.product == product)
+          bind.refuse(role, "'" + std::string(product.text()) + "' is already bound to role " + other.role);
       choice.bind.push_back({role, product});
     }
   }

@@ -91,7 +91,8 @@ void link_currencies(YamlSection& top, Profile& profile) {
   CurrencySettings currencies = read_currencies(top);
   for (const ProductDefined& product : profile.products)
     if (!product.rate_product.empty() && product.currency != profile.account.currency)
-      currencies.try_emplace(product.currency, CurrencySetting{product.rate_product, product.rate_inverted, product.minimum_unit});
+      currencies.try_emplace(product.currency,
+                             CurrencySetting{product.rate_product, product.rate_inverted, product.minimum_unit});
   link_products(top, "products", profile.account.currency, currencies, profile.products);
 }
 
@@ -101,7 +102,8 @@ void find_rate_series(const YamlSection& top, Config& config) {
     if (product.currency.empty() || std::ranges::count(config.rates, product.currency, &RateSeries::currency) != 0) continue;
     const BarSource* rate = config.bars_of(product.rate_product);
     if (!rate)
-      top.refuse("bars", "must list '" + std::string(product.rate_product.text()) + "', which gives the rate of " + product.currency);
+      top.refuse("bars",
+                 "must list '" + std::string(product.rate_product.text()) + "', which gives the rate of " + product.currency);
     config.rates.push_back({product.currency, static_cast<std::size_t>(rate - config.bars.data()), product.rate_inverted});
   }
 }

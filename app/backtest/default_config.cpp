@@ -5,16 +5,15 @@
 #include <map>
 #include <set>
 
+#include "app/backtest/bars_argument.hpp"
 #include "app/backtest/config_entry.hpp"
 #include "app/backtest/config_limits.hpp"
 #include "app/exit_code.hpp"
-#include "files/bar_rows.hpp"
 #include "files/signals/signal_file.hpp"
 #include "files/tables/column_names.hpp"
 #include "files/time_text.hpp"
 #include "node/config/data_directory.hpp"
 #include "market/bars/timeframe.hpp"
-#include "node/feeds/tape_bars.hpp"
 #include "node/strategies/strategy_file.hpp"
 #include "strategy/statistics/periods_per_year.hpp"
 
@@ -24,141 +23,8 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::int64_t ns_per_minute = 60 * ns_per_s;
-constexpr std::int64_t deposit = 100'000;
-constexpr int volume_decimals_max = 5;  // volumes with more decimals say nothing about the lot size
-
-struct BarsArgument {
-  std::string product;
-  std::string file;  // empty: generated
-  std::string count = "4800", seed;
-  std::int64_t distance_ns = 0;  // the shortest between two bars
-  int price_decimals = 0, volume_decimals = 0;
-  bool tape = false;
-  std::set<std::int64_t> days;  // UTC days since 1970-01-01 on which a recorded bar begins
-};
 
 [[noreturn]] void refuse(const std::string& why) { throw CommandFailed(exit_usage, why); }
-
-BarsArgument bars_of(const std::string& text) {
-  BarsArgument bars;
-  const std::size_t equals = text.find('=');
-  const std::string from = equals == std::string::npos ? text : text.substr(equals + 1);
-  bars.product = equals == std::string::npos ? fs::path(from).filename().string() : text.substr(0, equals);
-  if (equals == std::string::npos) bars.product = bars.product.substr(0, bars.product.find('.'));
-  if (from.empty() || bars.product.empty())
-    refuse("--bars: '" + text + "' is not in the form PRODUCT=FILE, e.g. AAPL=prices.csv");
-  if (from != "generate" && !from.starts_with("generate:")) {
-    bars.file = from;
-    bars.tape = is_tape_directory(from);
-    return bars;
-  }
-  const std::size_t count = from.find(':'), seed = count == std::string::npos ? count : from.find(':', count + 1);
-  if (count != std::string::npos) bars.count = from.substr(count + 1, seed == std::string::npos ? seed : seed - count - 1);
-  if (seed != std::string::npos) bars.seed = from.substr(seed + 1);
-  bars.distance_ns = ns_per_minute;
-  return bars;
-}
-
-std::vector<std::string> with_directories_listed(const std::vector<std::string>& arguments) {
-  std::vector<std::string> all;
-  for (const std::string& text : arguments) {
-    if (std::error_code unreadable; !fs::is_directory(text, unreadable) || is_tape_directory(text)) {
-      all.push_back(text);
-      continue;
-    }
-    std::set<std::string> files;
-    for (const fs::directory_entry& entry : fs::directory_iterator(text))
-      if (const std::string name = entry.path().filename().string(); name.find(".csv") != std::string::npos)
-        files.insert(name.substr(0, name.find(".csv")) + '=' + entry.path().string());
-    if (files.empty())
-      refuse("--bars: directory " + text + " has no CSV files. Pass a file, a tape or a directory of price files.");
-    all.insert(all.end(), files.begin(), files.end());
-  }
-  return all;
-}
-
-// The decimals that a number needs, whatever zeros it is written with.
-int decimals_of(const std::string& text) {
-  const std::size_t point = text.find('.');
-  return point == std::string::npos ? 0 : static_cast<int>(text.size() - point - 1);
-}
-
-// Finds the tick that fits every price, and a lot that is small enough at the highest price.
-class ProductMeter {
- public:
-  void price(Price price) {
-    for (; price.units() % tick_units_ != 0; tick_units_ /= 10) ++price_decimals_;
-    highest_ = std::max(highest_, abs(price));
-  }
-  void volume(Quantity volume) { volume_decimals_ = std::max(volume_decimals_, decimals_of(volume.text())); }
-
-  void write_to(BarsArgument& bars) const {
-    bars.price_decimals = price_decimals_;
-    bars.volume_decimals = volume_decimals_ > volume_decimals_max ? 0 : volume_decimals_;
-    const double highest = static_cast<double>(highest_.units()) / 1e9, lot_value_max = static_cast<double>(deposit) / 100;
-    while (bars.volume_decimals < 9 && highest > lot_value_max * std::pow(10, bars.volume_decimals)) ++bars.volume_decimals;
-  }
-
- private:
-  int price_decimals_ = 2;  // whole prices are no reason for a spread of two currency units
-  std::int64_t tick_units_ = 10'000'000;
-  int volume_decimals_ = 0;
-  Price highest_;
-};
-
-void note_day(BarsArgument& bars, Time opened_at) {
-  bars.days.insert(bars.days.end(), opened_at.ns / ns_per_day - (opened_at.ns % ns_per_day < 0 ? 1 : 0));
-}
-
-// Reads the whole file once. The tick of quotes follows from the bids and asks, because their mid has one more decimal.
-void measure_file(BarsArgument& bars, TableOptions words) {
-  words.say = {};  // the run prints the notes
-  words.product = bars.product;
-  BarRows rows(bars.file, std::nullopt, words);
-  const std::string calendar(rows.calendar_timeframe());
-  const std::int64_t calendar_ns = calendar.empty() ? 0 : bars::bar_length_of(calendar);
-  ProductMeter meter;
-  std::optional<Time> last;
-  std::int64_t shortest = INT64_MAX;
-  for (BarRow row; rows.next(row);) {
-    if (!row.priced) continue;
-    const std::int64_t distance = last ? std::abs(row.at.ns - last->ns) : 0;
-    if (distance > 0) shortest = std::min(shortest, distance);
-    last = row.at;
-    try {
-      for (std::size_t i = 0; i < row.prices.size(); ++i) {
-        if (!rows.middles()) meter.price(price_of(row.prices[i], true));
-        if (row.quoted) meter.price(price_of(row.bid[i], true));
-        if (row.quoted) meter.price(price_of(row.ask[i], true));
-      }
-    } catch (const DecimalError& error) {
-      throw TextFileError(rows.where() + ": " + error.what());
-    }
-    meter.volume(volume_of(row.volume));
-    note_day(bars, calendar.empty() ? row.at : Time{span_of(row, false, calendar_ns).start});
-  }
-  if (shortest == INT64_MAX) refuse(bars.file + " has fewer than two bars with a price");
-  bars.distance_ns = calendar.empty() ? std::min(shortest, ns_per_day) : calendar_ns;
-  meter.write_to(bars);
-}
-
-// A tape's bars get the strategy's timeframe, unless the tape has only longer ones.
-void measure_tape(BarsArgument& bars, const std::string& symbol, std::int64_t anchor_ns) {
-  bars.distance_ns = std::max(anchor_ns, tape_resolution_ns(bars.file, symbol, bars.product));
-  const TapeBars read = read_tape_bars(bars.file, symbol, bars.product, bars.distance_ns);
-  const bool has_trades = std::ranges::any_of(read.bars, [](const BarObserved& bar) { return bar.volume != Quantity{}; });
-  ProductMeter meter;
-  for (const BarObserved& bar : read.bars) {
-    if (has_trades || read.quotes.empty())
-      for (const Price price : {bar.open, bar.high, bar.low, bar.close}) meter.price(price);
-    meter.volume(bar.volume);
-    note_day(bars, bar.opened_at);
-  }
-  for (const BarQuoted& quotes : read.quotes)
-    for (const QuoteBar& side : {quotes.bid, quotes.ask})
-      for (const Price price : {side.open, side.high, side.low, side.close}) meter.price(price);
-  meter.write_to(bars);
-}
 
 std::string length_text(std::int64_t ns) {
   for (const char* calendar : {"1d", "1w", "1mo"})
@@ -312,10 +178,10 @@ std::string terms_text(bool stops, const std::optional<EntryTerms>& entry) {
 }
 
 std::string subscriptions_text(const std::vector<Assignment>& runs, const std::string& terms, const std::string& slots) {
-  std::string text = "investors:\n  - {investor: me, deposit: " + std::to_string(deposit) + "}\n";
+  std::string text = "investors:\n  - {investor: me, deposit: " + std::to_string(default_deposit) + "}\n";
   if (!slots.empty())
     return text + "groups:                       # all products share one pool of capital\n  - group: me\n    investor: me\n" +
-           "    source: " + quoted(runs.front().name) + "\n    capital: " + std::to_string(deposit) +
+           "    source: " + quoted(runs.front().name) + "\n    capital: " + std::to_string(default_deposit) +
            "\n    slots: " + number_option("--slots", slots) + '\n' + terms;
   std::size_t count = 0, number = 0;
   for (const Assignment& run : runs) count += run.bind.size();
@@ -324,7 +190,7 @@ std::string subscriptions_text(const std::vector<Assignment>& runs, const std::s
     for (const auto& [role, product] : run.bind)
       text += "  - subscription: me-" + std::to_string(++number) + "\n    investor: me\n    source: " + quoted(run.name) +
               "\n    product: " + quoted(product) +
-              "\n    capital: " + std::to_string(deposit / static_cast<std::int64_t>(count)) + '\n' + terms;
+              "\n    capital: " + std::to_string(default_deposit / static_cast<std::int64_t>(count)) + '\n' + terms;
   return text;
 }
 
@@ -448,11 +314,7 @@ std::string made_up_config(const std::vector<std::string>& asked, const std::str
   const strategy::ProgramPtr program = settings.signals.empty() ? program_of(file) : nullptr;
   std::vector<BarsArgument> bars;
   for (const std::string& text : with_directories_listed(asked)) {
-    bars.push_back(bars_of(text));
-    if (bars.back().tape)
-      measure_tape(bars.back(), words.symbol, program ? program->anchor_ns : ns_per_minute);
-    else if (!bars.back().file.empty())
-      measure_file(bars.back(), words);
+    bars.push_back(measured_bars(text, words, program ? program->anchor_ns : ns_per_minute));
     if (bars.back().distance_ns != bars.front().distance_ns)
       refuse("--bars: the timeframes differ. " + bars.front().product + " has " + length_text(bars.front().distance_ns) +
              " bars and " + bars.back().product + " has " + length_text(bars.back().distance_ns) +

@@ -1,11 +1,10 @@
 #include "app/backtest/market_feed.hpp"
 
 #include <algorithm>
-#include <cmath>
 
 #include "market/boundary/possible.hpp"
+#include "app/backtest/split_detector.hpp"
 #include "files/bars/bar_stream.hpp"
-#include "files/time_text.hpp"
 #include "files/wall_time.hpp"
 
 namespace tally::backtest {
@@ -34,48 +33,6 @@ TableOptions table_options_of(const BarSource& source) {
   words.product = source.product.text();
   return words;
 }
-
-// Warns of a price jump between two bars that no fact explains, because it would be traded as a crash or a rally.
-class SplitDetector {
- public:
-  SplitDetector(const Config& config, const BarSource& source) : say_(source.words.say) {
-    constexpr double allowance = 0.97;  // the price also moves on the day of a split
-    factor_ = allowance * static_cast<double>(config.profile.account.price_jump_factor.units()) / 1e9;
-    const ProductDefined& product = *config.product(source.product);
-    if (product.contract || product.negative_prices || source.adjusted.value_or(PriceAdjustment::none) != PriceAdjustment::none)
-      left_ = 0;
-    from_ = config.from.value_or(Time{INT64_MIN});
-    for (const ScheduledFact& scheduled : config.facts)
-      if (scheduled.fact.product == source.product && scheduled.fact.kind != FactKind::dividend && scheduled.fact.kind != FactKind::funding)
-        explained_.push_back(scheduled.fact.effective_at);
-  }
-
-  void see(Price previous_close, Time previous_at, const BarObserved& bar) {
-    const auto before = static_cast<double>(previous_close.units()), after = static_cast<double>(bar.open.units());
-    if (before >= after * factor_ || after >= before * factor_) [[unlikely]]
-      warn(previous_close, previous_at, bar);
-  }
-
- private:
-  void warn(Price previous_close, Time previous_at, const BarObserved& bar) {
-    const auto is_between = [&](Time at) { return previous_at <= at && at < bar.closed_at; };
-    if (!say_ || left_ == 0 || previous_close <= Price{} || bar.open <= Price{} || bar.opened_at <= from_) return;
-    if (std::ranges::any_of(explained_, is_between)) return;
-    const double jump = static_cast<double>(previous_close.units()) / static_cast<double>(bar.open.units());
-    auto ratio = share_ratio_near(jump, 0.07, 1);
-    if (!ratio) ratio = share_ratio_near(jump, 0.07, 2);
-    --left_;
-    say_(std::string(bar.product.text()) + " jumps from " + previous_close.text() + " to " + bar.open.text() + " on " +
-         iso_date(bar.opened_at) + ", which looks like " + (ratio ? "a " + ratio->text() : "a") +
-         " split. If it is one, the results are wrong. List it in a file for --facts, or use adjusted prices");
-  }
-
-  std::function<void(const std::string&)> say_;
-  double factor_ = 0;
-  int left_ = 5;  // warnings
-  Time from_;
-  std::vector<Time> explained_;
-};
 
 // One file's bars.
 class FileBars {
@@ -195,7 +152,8 @@ MarketFeed::Read MarketFeed::reader_of(const Config& config, std::size_t place, 
   const Time until = config.until.value_or(Time{INT64_MAX});
   if (source.made) return BarsInMemory{source.made, source.made_quotes, until};
   if (!source.file.empty())
-    return FileBars(source, *config.product(source.product), config.timeframe_ns, until, left_out_, SplitDetector(config, source));
+    return FileBars(source, *config.product(source.product), config.timeframe_ns, until, left_out_,
+                    SplitDetector(config, source));
   return [next = generated_stream(config, source), generated, place, until](BarObserved& bar, std::optional<BarQuoted>&) {
     if (!next(bar)) return false;
     if (generated) generated(place, bar);

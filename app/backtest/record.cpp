@@ -120,7 +120,8 @@ void Recorder::take_word(const Message& word) {
 void Recorder::expect_signal(const SendSignal& signal) {
   ++happened_.intents;
   if (signal.direction.value != 0)
-    stop_ratios_[pair_of(signal.source, signal.product)] = static_cast<double>(signal.stop_loss_ratio.value_or(Ratio{}).units()) / 1e9;
+    stop_ratios_[pair_of(signal.source, signal.product)] =
+        static_cast<double>(signal.stop_loss_ratio.value_or(Ratio{}).units()) / 1e9;
 }
 
 void Recorder::take(const FillSplit& split) {

@@ -57,7 +57,8 @@ std::vector<std::string> Run::warnings() const {
   std::vector<std::string> all =
       stranded_contract_warnings(config_, record_, [this](ProductId product) { return last_bar(product); }, engine_.now());
   all.insert(all.end(), price_warnings_.begin(), price_warnings_.end());
-  for (std::string& warning : signal_file_warnings(config_, began_.value_or(Time{}), engine_.now())) all.push_back(std::move(warning));
+  for (std::string& warning : signal_file_warnings(config_, began_.value_or(Time{}), engine_.now()))
+    all.push_back(std::move(warning));
   for (const WarmUpCheck& check : warm_up_checks_)
     if (auto warning = check.warning(config_.from.has_value())) all.push_back(std::move(*warning));
   return all;

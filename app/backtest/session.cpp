@@ -87,11 +87,13 @@ Config config_of_strategy(const Asked& asked) {
   if (asked.bars.empty())
     throw CommandFailed(exit_usage, "--bars is missing. Pass PRODUCT=FILE.csv, or BTC-USD=generate for synthetic bars.");
   if (asked.strategy.empty() && asked.settings.signals.empty())
-    throw CommandFailed(exit_usage, "--strategy is missing. Pass a strategy file, an example such as crossing, or --signals FILE.");
+    throw CommandFailed(exit_usage,
+                        "--strategy is missing. Pass a strategy file, an example such as crossing, or --signals FILE.");
   if (!asked.strategy.empty() && !asked.settings.signals.empty())
     throw CommandFailed(exit_usage, "--signals cannot be combined with --strategy. To test both, list them in a --config file.");
   const fs::path file = asked.write_config.value_or("made-up.yaml");
-  const std::string text = made_up_config(asked.bars, asked.strategy, asked.words, asked.entry, file.parent_path(), asked.settings);
+  const std::string text =
+      made_up_config(asked.bars, asked.strategy, asked.words, asked.entry, file.parent_path(), asked.settings);
   if (asked.write_config) {
     keep(text, file);
     if (!asked.json)
@@ -121,7 +123,8 @@ Config config_of(const Asked& asked) {
     throw CommandFailed(exit_usage, "--order-type cannot be combined with --config. Set 'entry' in the file's subscriptions.");
   Config config;
   try {
-    if (!asked.bars.empty() || !asked.strategy.empty() || (!asked.config && !asked.settings.signals.empty())) config = config_of_strategy(asked);
+    if (!asked.bars.empty() || !asked.strategy.empty() || (!asked.config && !asked.settings.signals.empty()))
+      config = config_of_strategy(asked);
     else if (asked.config && asked.write_config)
       throw CommandFailed(exit_usage, "--write-config cannot be combined with --config. Use it with --bars and --strategy.");
     else if (asked.config) config = read_config(*asked.config, asked.files_below);

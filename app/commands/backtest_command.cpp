@@ -8,8 +8,9 @@ namespace tally {
 namespace {
 
 void add_default_settings(Command command, backtest::DefaultSettings& settings) {
-  command.add_option("--signals", settings.signals,
-                     "Test the signals in this file instead of a strategy. Columns: ts_utc, product, direction, stop_loss_ratio.");
+  command.add_option(
+      "--signals", settings.signals,
+      "Test the signals in this file instead of a strategy. Columns: ts_utc, product, direction, stop_loss_ratio.");
   command.add_option("--facts", settings.facts,
                      "File of dividends, splits, funding and other facts. See docs/reference/facts-file.md. Repeatable.");
   command
@@ -22,8 +23,10 @@ void add_default_settings(Command command, backtest::DefaultSettings& settings) 
                      "Trading fee as a fraction of the notional (default: 0.0004, or 0 with a commission)");
   command.add_option("--commission", settings.commission, "Commission per share or contract, e.g. 0.005");
   command.add_option("--commission-min", settings.commission_min, "Minimum commission per order, e.g. 1");
-  command.add_option("--commission-max", settings.commission_max, "Maximum commission as a fraction of an order's value, e.g. 0.01");
-  command.add_option("--management-fee", settings.management_fee, "Show results net of this yearly fraction of equity, e.g. 0.02");
+  command.add_option("--commission-max", settings.commission_max,
+                     "Maximum commission as a fraction of an order's value, e.g. 0.01");
+  command.add_option("--management-fee", settings.management_fee,
+                     "Show results net of this yearly fraction of equity, e.g. 0.02");
   command.add_option("--performance-fee", settings.performance_fee,
                      "Show results net of this fraction of the gain above the high-water mark, e.g. 0.2");
   command.add_option("--multiplier", settings.multiplier, "Contract multiplier of the products in --bars, e.g. 50 or 0.01");

@@ -72,6 +72,23 @@ class Facts(BacktestTest):
         result = self.hold([100, 100, 110, 110, 500, 500], [], product=f", contract: {{kind: future, expires: {DAYS[3]}}}")
         self.assertEqual((result["held"], result["equity"]), ({}, 11000))
 
+    def test_an_option_that_is_held_to_its_expiry_pays_or_delivers(self):
+        """The call with strike 100 costs 2, and expires on Friday, 19 January."""
+        self.write("chain.csv", "file_date,expiry,strike,right,open,high,low,close,volume,open_interest\n" +
+                   "".join(f"{day},2024-01-19,100,C,2,2,2,2,900,900\n" for day in DAYS[1:15]))
+        self.write("under.csv", "file_date,open,high,low,close,volume\n" + "".join(f"{day},100,100,100,100,1\n" for day in DAYS[1:15]))
+        self.strategy()
+        for last, settlement, held, equity in [(90, "cash", {}, 9800), (110, "cash", {}, 10800), (110, "physical", {"X": 100}, 10800)]:
+            with self.subTest(last=last, settlement=settlement):
+                self.prices("x.csv", [100] * 14 + [last] * 5)
+                self.configure()
+                role = ("{underlying: X, right: call, rank: atm, expiry: monthly, chain: chain.csv, underlyingBars: under.csv, "
+                        f"tick: 0.01, multiplier: 100, settlement: {settlement}}}")
+                text = (self.folder / "run.yaml").read_text()
+                self.write("run.yaml", text.replace("main: X", "main: " + role).replace("notionalMax: none", "notionalMax: 200"))
+                result = self.backtest()
+                self.assertEqual((result["held"], result["equity"]), (held, equity))
+
     def test_bad_rows_are_refused_with_their_line(self):
         self.hold([100] * 6, [])
         for row, text in [("X,split,0,1,,,,,", "not a positive integer"), ("X,split,,,,,,,", "ratio is missing"),
@@ -87,6 +104,9 @@ class Facts(BacktestTest):
         self.tally("backtest", "--config", "run.yaml", "--sweep", "least=1:3:1", "--out", "out", "--overwrite")
         self.assertEqual([Decimal(row["final_equity"]) for row in self.rows("sweep.csv")], [single["equity"]] * 3)
         self.assertEqual(single["equity"], 10200)
+        self.tally("backtest", "--config", "run.yaml", "--sweep", "least=1:3:1", "--walk-forward", "3d:8d",
+                   "--statistic", "total_return", "--out", "out", "--overwrite")
+        self.assertAlmostEqual(float(self.rows("walk_forward.csv")[0]["test_total_return"]), 0.02)
 
     def test_a_foreign_product_is_valued_at_the_rate(self):
         """Without conversion only the gain of 1,000 is exposed to the rate. With it, so is the price of 10,000."""

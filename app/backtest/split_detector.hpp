@@ -1,0 +1,30 @@
+// A warning about a price jump between two bars that no fact explains, because it would be traded as a crash or a rally.
+#pragma once
+
+#include "app/backtest/config.hpp"
+
+namespace tally::backtest {
+
+class SplitDetector {
+ public:
+  // Warnings go to the source's TableOptions::say.
+  SplitDetector(const Config& config, const BarSource& source);
+
+  // `previous_at` is when the bar before `bar` closed.
+  void see(Price previous_close, Time previous_at, const BarObserved& bar) {
+    const auto before = static_cast<double>(previous_close.units()), after = static_cast<double>(bar.open.units());
+    if (before >= after * factor_ || after >= before * factor_) [[unlikely]]
+      warn(previous_close, previous_at, bar);
+  }
+
+ private:
+  void warn(Price previous_close, Time previous_at, const BarObserved& bar);
+
+  std::function<void(const std::string&)> say_;
+  double factor_ = 0;
+  int warnings_left_ = 5;
+  Time from_;  // a jump in the warm-up is not traded
+  std::vector<Time> explained_;
+};
+
+}  // namespace tally::backtest
