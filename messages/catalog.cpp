@@ -62,7 +62,10 @@ consteval bool key_names_fields() {
   while (!words.empty()) {
     const std::string_view word = take_word(words);
     bool found = false;
-    for_each_member<M>([&](auto member) { found |= KeyField<member_type<M, decltype(member)>> && word == member.name; });
+    for_each_member<M>([&](auto member) {
+      using Field = member_type<M, decltype(member)>;
+      found |= (KeyField<Field> || std::same_as<Field, bool>) && word == member.name;
+    });
     if (!found) return false;
   }
   return M::about.version >= 1 && !M::about.topic.empty();
@@ -83,6 +86,8 @@ std::string key_of(const M& message) {
     for_each_member<M>([&](auto member) {
       if constexpr (KeyField<member_type<M, decltype(member)>>)
         if (word == member.name) key += '/' + key_part(message.*(member.pointer));
+      if constexpr (std::same_as<member_type<M, decltype(member)>, bool>)
+        if (word == member.name) key += message.*(member.pointer) ? "/true" : "/false";
     });
   }
   return key;
