@@ -6,6 +6,7 @@ namespace tally {
 namespace {
 
 constexpr std::int64_t posting_delay_max_ns = 20 * ns_per_day;  // from the end of a month to the broker's interest posting
+constexpr std::int64_t payment_delay_max_ns = 3 * ns_per_day;   // from a pay date to the broker's payment
 constexpr std::int64_t split_dating_max_ns = 7 * ns_per_day;    // two reports of one split may give different dates
 
 // Several facts of these kinds may share a product and a day, so their amounts identify them too.
@@ -71,6 +72,12 @@ bool terms_differ(const AccountFact& a, const AccountFact& b) {
          (a.kind == FactKind::funding && (differ(&AccountFact::rate) || differ(&AccountFact::broker_amount)));
 }
 
+// A broker may report a dividend only by the day on which it arrived.
+bool is_payment_of(const AccountFact& announced, const AccountFact& paid) {
+  return announced.kind != FactKind::funding && announced.pay_at && paid.broker_amount &&
+         std::abs(*announced.pay_at - paid.pay_at.value_or(paid.effective_at)) <= payment_delay_max_ns;
+}
+
 bool is_same_fact(const FactRecord& record, const AccountFact& report) {
   const AccountFact& known = record.fact;
   if (ends_product(known) && ends_product(report)) return true;
@@ -84,8 +91,7 @@ bool is_same_fact(const FactRecord& record, const AccountFact& report) {
   const bool contradicts = distance == 0 || (report.broker_amount && !known.broker_amount);
   if (terms_differ(known, report) && (!contradicts || references_differ(known, report))) return false;
   if (has_share_ratio(known.kind)) return known.into == report.into && distance <= split_dating_max_ns;
-  const Time paid_at = report.pay_at.value_or(report.effective_at);
-  return distance <= tolerance || (report.broker_amount && known.pay_at && std::abs(*known.pay_at - paid_at) <= tolerance);
+  return distance <= tolerance || is_payment_of(known, report) || is_payment_of(report, known);
 }
 
 std::size_t holder_count_of(const FactRecord& record) { return record.holders ? record.holders->size() : 0; }

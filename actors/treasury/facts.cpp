@@ -1,6 +1,7 @@
 // The treasury's decisions on reported facts: whether a report is new, repeats a known fact, or adds the broker's amounts to it.
 #include <algorithm>
 #include <cstdlib>
+#include <utility>
 
 #include "actors/denial.hpp"
 #include "actors/treasury/fact_booking.hpp"
@@ -147,6 +148,18 @@ void choose_funding_holders(const TreasuryState& state, const BookFact& command,
   }
 }
 
+// A dividend that was known only by its payment went to the holders on the pay date. Its announcement has the right ones.
+std::optional<FactRefusal> take_ex_date(const TreasuryState& state, const BookFact& command, FactRecord& record) {
+  AccountFact& known = record.fact;
+  const AccountFact& report = command.fact;
+  const bool is_announcement =
+      report.kind == known.kind && report.pay_at && report.effective_at + ns_per_day <= known.effective_at;
+  if (!is_announcement || !is_cash_fact(known.kind) || known.pay_at || !record.paid || !command.holders) return std::nullopt;
+  known.pay_at = std::exchange(known.effective_at, report.effective_at);
+  record.holders = command.holders;
+  return validate_holders(state, known, *record.holders);
+}
+
 std::optional<FactRefusal> book_new_fact(const TreasuryState& state, const BookFact& command, FactChange change,
                                          TreasuryDraft& draft) {
   FactRecord& record = change.after;
@@ -190,6 +203,7 @@ std::optional<FactRefusal> book_report(const TreasuryState& state, const BookFac
     add_broker_amounts(change.after.fact, fact);
     choose_funding_holders(state, command, change.after);
   }
+  if (auto refused = take_ex_date(state, command, change.after)) return refused;
   return amend_fact(state, std::move(change), amendment->report, draft);
 }
 

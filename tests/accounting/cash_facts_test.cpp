@@ -87,6 +87,19 @@ TEST_CASE(
   a.check_books();
 }
 
+TEST_CASE("A dividend that the broker reported by its pay date moves to the holders of its ex-date when that becomes known") {
+  FactAccount a;
+  a.hold({{"ann", "100"}});
+  BookFact announced{a.key(), OperatorId("ada"), a.dividend("1"), present_holders(a.treasury(), a.product)};
+  announced.fact.pay_at = a.rig.now + 7 * ns_per_day;
+  a.hold({{"ann", "-100"}, {"dee", "100"}});
+  a.days(8);
+  a.report({.kind = FactKind::dividend, .effective_at = a.rig.now, .product = a.product, .broker_amount = money("100")});
+  REQUIRE(a.submit(announced).empty());
+  CHECK(a.got("ann", FactKind::dividend) == money("100"));
+  CHECK(a.got("dee", FactKind::dividend) == Money{});
+}
+
 TEST_CASE("A tax correction goes to the rows of its dividend, and the statement's line for the same tax is not booked twice") {
   FactAccount a;
   a.hold({{"ann", "300"}, {"bob", "100"}, {"cy", "-200"}});
