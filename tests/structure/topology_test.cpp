@@ -71,11 +71,17 @@ TEST_CASE("A cascade ends: every cycle of deciders is one of those that spend so
   //  - PayoutCleared: answers one PayoutRequested, and leads to a payment or to one of the withdrawal's bounded rounds.
   //  - PayoutHeld: ends the cascade for its withdrawal. It may query the broker, whose response is a new input.
   //  - LossLimitReached, LossLimitClosed: spend the loss limit, which only a command can set again.
+  //  - CashAttributed, PositionsConverted, PositionsSettled, FactMismatched: book a fact once, or correct it once for a late fill.
+  //    Fees are assessed once per flow of capital, and a second assessment at the same prices changes nothing.
+  //  - LotsTransferred: hands over one delivery, which is only folded afterwards.
+  //  - SlotUpdated: leads only to a deadline. Slots are assigned when that arrives.
+  //  - CommandApproved: passes on one request of an operator or an investor, once.
   static const std::set<std::string> spend = {
       "IntentCreated",   "IntentCancelRequested", "IntentsReturned", "RiskRejected",      "NettingBatchFormed",
       "RiskApproved",    "WithdrawalRequested",   "CapitalReleased", "NetOrderRequested", "OrderRejected",
       "CancelRequested", "OrderCanceled",         "OrderFilled",     "PayoutCleared",     "PayoutHeld",
-      "LossLimitReached", "LossLimitClosed"};
+      "LossLimitReached", "LossLimitClosed",      "CashAttributed",  "PositionsConverted", "PositionsSettled",
+      "FactMismatched",  "LotsTransferred",       "SlotUpdated",     "CommandApproved"};
   std::set<Edge> rest;
   for (const Edge& edge : edges<AccountTopology>())
     if (!spend.contains(edge.event)) rest.insert(edge);
