@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Backtests of established programs beside ours, in the same minutes: the same bars, rules and fees, and the same answer.
 
-    bench/peers/compare.py [--programs build/release] [--peers DIRECTORY] [--mix20]
+    bench/peers/compare.py [--programs build/release] [--peers DIRECTORY] [--mix20 | --python]
 
 Times are processor time, without what a program takes to start, to get the bars and to compile, which stands by itself. Peers
 are optional: what is missing is left out, and is said how to get. The exit code is 1 where an answer differs.
@@ -60,14 +60,14 @@ def lines_of(command: List[str], which: Dict[str, str]) -> List[Line]:
     return lines
 
 
-def peer(name: str, place: Path, arguments: List[str]) -> List[Line]:
+def peer(name: str, place: Path, arguments: List[str], script: str = "") -> List[Line]:
     """Nothing where it is not installed."""
     python = place / name / "bin" / "python"
     if not python.exists():
         packages = " ".join(f"'{package}'" for package in PACKAGES[name])
         print(f"{name} is not there: micromamba create -y -p {place / name} -c conda-forge {packages}", file=sys.stderr)
         return []
-    said = subprocess.run([str(python), "-W", "ignore", str(HERE / f"with_{name}.py"), *arguments], check=True,
+    said = subprocess.run([str(python), "-W", "ignore", str(HERE / f"with_{script or name}.py"), *arguments], check=True,
                           stdout=subprocess.PIPE, universal_newlines=True).stdout
     told = json.loads(said.splitlines()[-1])
     return [Line(f"{told['peer']} {told['version']}", told["evaluations"] / told["seconds"], told["before"],
@@ -79,10 +79,14 @@ def main() -> int:
     asked.add_argument("--programs", type=Path, default=HERE.parents[1] / "build" / "release")
     asked.add_argument("--peers", type=Path, default=Path(os.environ.get("TALLY_PEERS", "/tmp/tally-peers")))
     asked.add_argument("--mix20", action="store_true", help="ten products and twenty strategies instead of one")
+    asked.add_argument("--python", action="store_true", help="only a Python strategy in Tallystick, and zipline")
     options = asked.parse_args()
-    lines = ours(options.programs, options.mix20)
-    lines += peer("vectorbt", options.peers, ["mix20" if options.mix20 else "sma"])
-    lines += ours(options.programs, options.mix20)   # again: what the machine did meanwhile
+    if options.python:
+        lines = peer("zipline", options.peers, [str(options.programs / "tally")], "python")
+    else:
+        lines = ours(options.programs, options.mix20)
+        lines += peer("vectorbt", options.peers, ["mix20" if options.mix20 else "sma"])
+        lines += ours(options.programs, options.mix20)   # again: what the machine did meanwhile
     if not options.mix20:
         lines += peer("zipline", options.peers, [])
     print(f"{'':42} {'M a second':>10}  {'before, s':>9}  {'fills, gross, fee':32}  writes")

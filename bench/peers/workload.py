@@ -3,6 +3,7 @@
 Runs on Python 3.6, too: one of the peers needs it.
 """
 import json
+import os
 import statistics
 import time
 from typing import Any, Callable, List, NamedTuple
@@ -58,15 +59,20 @@ def bars(symbol: int, count: int) -> Bars:
                 np.minimum(opened, steps.min(axis=1)), close, 1 + (numbers[:, 4] % np.uint64(1000)).astype(np.int64))
 
 
+def processor_time() -> float:
+    """Seconds used by this process and by its children that have ended."""
+    return time.process_time() + os.times().children_user + os.times().children_system
+
+
 def tell(peer: str, version: str, evaluations: int, work: Callable[[], Answer], rounds: int, keeps: str) -> None:
     """Does the work some times, and prints a line of JSON: the answer, the median processor time, and what went before."""
     took: List[float] = []
     answer = work() if rounds > 1 else Answer(0, 0.0, 0.0)   # compiles what is compiled when it is first used
-    before = time.process_time()
+    before = processor_time()
     for _ in range(rounds):
-        began = time.process_time()
+        began = processor_time()
         answer = work()
-        took.append(time.process_time() - began)
+        took.append(processor_time() - began)
     print(json.dumps({
         "peer": peer, "version": version, "evaluations": evaluations, "seconds": statistics.median(took), "before": before,
         "keeps": keeps, "fills": answer.fills, "gross": round(answer.gross, 4), "fee": round(answer.fee, 8)}))
