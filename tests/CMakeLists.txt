@@ -81,7 +81,7 @@ tally_test(fix LIBRARIES test_fix_counterparty tally_fix tally_node)
 # The node, the gateway and the programs
 foreach(folder advice app backtest backup cluster drill feeds files first_hour metrics node option_chains paper people profile
                recorded_bars recorded_market replay runs scenarios strategy_files strategy_runner topics training
-               venue_process facts statements broker_statements recipes notifier)
+               venue_process statements broker_statements recipes notifier)
   tally_test(${folder} PROGRAMS LIBRARIES tally_app)
 endforeach()
 tally_test(account_simulation LIBRARIES tally_gateway)

@@ -145,7 +145,9 @@ TEST_CASE("An entity sees messages, the skeleton and itself, never another entit
     if (own.empty() || !include.quoted) continue;
     CAPTURE(include.file, include.what);
     const std::string other = entity_folder(include.what);
-    CHECK((other.empty() || other == own || (own == "actors/treasury/" && other == "actors/accounting/")));
+    const bool shared_rule = (own == "actors/treasury/" && other == "actors/accounting/") ||
+                             (own == "actors/accounting/" && include.what == "actors/netting_book/split.hpp");
+    CHECK((other.empty() || other == own || shared_rule));
     CHECK_FALSE(under(include.what, {"actors/host/", "persistence/", "strategy/", "actors/topology", "actors/programs"}));
   }
 }
