@@ -179,7 +179,7 @@ void add_ibkr_transfer(const ExportRow& row, const std::map<std::string, Multipl
   const Written<Quantity> quantity = nearest_written_quantity(row.amount_if("quantity qty").value_or(Written<Money>{}));
   if (quantity.value == Quantity{} || is_ibkr_forex(row) || name_key(row.text("levelofdetail")) == "lot") return;
   const auto known = multipliers.find(ibkr_symbol(row));
-  const Multiplier multiplier = known != multipliers.end() ? known->second : is_ibkr_option(row) ? 100 : 1;
+  const Multiplier multiplier = known != multipliers.end() ? known->second : Multiplier(is_ibkr_option(row) ? 100 : 1);
   const Money value = abs(row.amount_or_zero("marketvalue positionamount"));
   const Price price = price_per_unit(value, abs(underlying_quantity(quantity.value, multiplier)));
   statement.trades.push_back(imported_trade(
