@@ -12,6 +12,8 @@
 #include "app/commands/table_options.hpp"
 #include "files/rows_out.hpp"
 #include "files/time_text.hpp"
+#include "node/programs/child_evaluator.hpp"
+#include "node/programs/determinism.hpp"
 #include "node/strategies/strategy_file.hpp"
 
 namespace tally {
@@ -28,47 +30,6 @@ ParameterChoices choices_of(const std::vector<std::string>& texts) {
       throw CommandFailed(exit_usage, "--param: " + name + " is given twice. Pass it only once.");
   }
   return choices;
-}
-
-// ---- check
-
-void check(CommandLine& line, const std::vector<std::string>& files, const std::vector<std::string>& params) {
-  const ParameterChoices choices = choices_of(params);
-  Table table({{"FILE"}, {"STRATEGY"}, {"ROLES"}, {"ANCHOR"}, {"PARAMETERS"}, {"PARAMS HASH"}});
-  json::array out;
-  bool good = false;
-  for (const std::string& file : files) {
-    try {
-      const ProgramPtr program = load_strategy_file(file, choices);
-      const StrategyDefinition& definition = program->definition;
-      std::string roles, parameters;
-      for (const std::string& role : definition.roles) roles += (roles.empty() ? "" : " ") + role;
-      for (const StrategyParameter& parameter : definition.parameters)
-        parameters += (parameters.empty() ? "" : " ") + parameter.name + '=' + parameter.value.text();
-      const std::string hash(program->params_hash.text());
-      table.row({file, std::string(definition.strategy.text()), roles, definition.anchor, parameters, hash});
-      out.push_back(json::object{{"file", file},
-                                 {"strategy", definition.strategy.text()},
-                                 {"roles", roles},
-                                 {"anchor", definition.anchor},
-                                 {"parameters", parameters},
-                                 {"params_hash", hash},
-                                 {"mistakes", json::array()}});
-      good = true;
-    } catch (const StrategyFileError& error) {
-      json::array mistakes;
-      for (const FileMistake& mistake : error.found) {
-        std::cerr << error.text(mistake) << '\n';
-        mistakes.push_back(json::object{{"line", mistake.line},
-                                        {"column", mistake.column},
-                                        {"problem", mistake.problem},
-                                        {"suggestion", mistake.suggestion}});
-      }
-      out.push_back(json::object{{"file", file}, {"mistakes", std::move(mistakes)}});
-      line.exit_code = exit_usage;
-    }
-  }
-  if (line.json || good) print(line, out, table);
 }
 
 // ---- run
@@ -197,6 +158,7 @@ void run(const CommandLine& line, const RunAsked& asked) {
   const ProgramPtr program = load(asked);
   AnchorFeed feed = feed_of(asked, *program);
   Strategy ran(program->definition.strategy, asked.run_id);
+  ran.evaluate_with(make_child_evaluator, program->directory);
   ran.adopt(ran.adoption_of(*program, bindings_of(asked, *program)));
   const bool csv = !(asked.out.empty() && line.json);
   RowsOut out(asked.out, csv ? RowsOut::Form::csv : RowsOut::Form::json,
@@ -204,6 +166,8 @@ void run(const CommandLine& line, const RunAsked& asked) {
                "signal_key", "evidence"});
   Told told;
   const auto write = [&] {
+    if (const strategy::ProgramRun* running = ran.program_run(); running && running->failure())
+      throw CommandFailed(exit_failed, "the strategy's program failed: " + *running->failure());
     for (const StrategyIntent& intent : ran.intents()) {
       out.row(cells_of(intent, csv));
       ++told.intents;
@@ -224,6 +188,65 @@ void run(const CommandLine& line, const RunAsked& asked) {
   if (!asked.out.empty()) summarize(line, ran, feed, told);
 }
 
+// ---- check
+
+// Prints the result, and returns it as JSON.
+json::object check_program(CommandLine& line, const std::string& file, const strategy::Program& program, RunAsked asked) {
+  if (asked.bars.size() == 1 && asked.bars[0].find('=') == std::string::npos)
+    asked.bars[0] = program.definition.roles.front() + '=' + asked.bars[0];
+  std::vector<AnchorBar> bars;
+  if (!asked.bars.empty())
+    feed_of(asked, program).next(bars, (program.extensions.program->lookback + determinism_steps_max) * asked.bars.size());
+  const DeterminismReport report = check_determinism(program, bars);
+  if (!report.problem.empty() && line.exit_code == exit_done) line.exit_code = exit_differs;
+  std::cerr << file << ": "
+            << (report.problem.empty() ? "the program gave the same " + std::to_string(report.signals) + " signals in every run of " +
+                                             std::to_string(report.steps) + " time steps (" + report.runtime + ")"
+                                       : report.problem)
+            << '\n';
+  return {{"steps", report.steps}, {"signals", report.signals}, {"runtime", report.runtime}, {"problem", report.problem}};
+}
+
+void check(CommandLine& line, const std::vector<std::string>& files, const RunAsked& asked) {
+  const ParameterChoices choices = choices_of(asked.params);
+  Table table({{"FILE"}, {"STRATEGY"}, {"ROLES"}, {"ANCHOR"}, {"PARAMETERS"}, {"PARAMS HASH"}});
+  json::array out;
+  bool good = false;
+  for (const std::string& file : files) {
+    try {
+      const ProgramPtr program = load_strategy_file(file, choices);
+      const StrategyDefinition& definition = program->definition;
+      std::string roles, parameters;
+      for (const std::string& role : definition.roles) roles += (roles.empty() ? "" : " ") + role;
+      for (const StrategyParameter& parameter : definition.parameters)
+        parameters += (parameters.empty() ? "" : " ") + parameter.name + '=' + parameter.value.text();
+      const std::string hash(program->params_hash.text());
+      table.row({file, std::string(definition.strategy.text()), roles, definition.anchor, parameters, hash});
+      out.push_back(json::object{{"file", file},
+                                 {"strategy", definition.strategy.text()},
+                                 {"roles", roles},
+                                 {"anchor", definition.anchor},
+                                 {"parameters", parameters},
+                                 {"params_hash", hash},
+                                 {"mistakes", json::array()}});
+      if (program->extensions.program) out.back().as_object()["program"] = check_program(line, file, *program, asked);
+      good = true;
+    } catch (const StrategyFileError& error) {
+      json::array mistakes;
+      for (const FileMistake& mistake : error.found) {
+        std::cerr << error.text(mistake) << '\n';
+        mistakes.push_back(json::object{{"line", mistake.line},
+                                        {"column", mistake.column},
+                                        {"problem", mistake.problem},
+                                        {"suggestion", mistake.suggestion}});
+      }
+      out.push_back(json::object{{"file", file}, {"mistakes", std::move(mistakes)}});
+      line.exit_code = exit_usage;
+    }
+  }
+  if (line.json || good) print(line, out, table);
+}
+
 }  // namespace
 
 void add_strategy_commands(Command app, CommandLine& line) {
@@ -235,16 +258,21 @@ void add_strategy_commands(Command app, CommandLine& line) {
   Command checked =
       group.add_subcommand("check",
                            "Validate strategy files. Each error is printed with its file, line and column. Exits with code 2 if"
-                           " there are errors.");
+                           " there are errors. A strategy program is also run several times, and exits with code 6 if it fails or is"
+                           " not deterministic.");
   checked.example("tally strategy check my-strategy.yaml --param fast=10");
   struct CheckAsked {
-    std::vector<std::string> files, params;
+    std::vector<std::string> files;
+    RunAsked run;
   };
   const auto to_check = std::make_shared<CheckAsked>();
   checked.add_option("FILE", to_check->files, "Strategy files (YAML or JSON)").required();
-  checked.add_option("--param", to_check->params, "Override a parameter, as NAME=VALUE. May be repeated.");
+  checked.add_option("--param", to_check->run.params, "Override a parameter, as NAME=VALUE. May be repeated.");
+  checked.add_option("--bars", to_check->run.bars,
+                     "Price bars on which a strategy program is checked, as ROLE=FILE (default: synthetic bars)");
+  add_table_options(checked, to_check->run.words);
   checked.add_flag("--json", line.json, "Print JSON instead of text");
-  checked.callback([to_check, &line] { check(line, to_check->files, to_check->params); });
+  checked.callback([to_check, &line] { check(line, to_check->files, to_check->run); });
 
   group.add_subcommand("schema", "Print the JSON Schema for strategy files")
       .example("tally strategy schema > strategy.schema.json")

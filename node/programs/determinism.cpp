@@ -12,13 +12,13 @@ namespace {
 using strategy::ProgramSignal;
 using strategy::TimeStep;
 
-constexpr std::size_t checked_steps_max = 2'000, synthetic_steps = 500;
+constexpr std::size_t synthetic_steps = 500;
 
 std::vector<TimeStep> time_steps_of(const strategy::Program& program, std::span<const AnchorBar> bars) {
   std::vector<TimeStep> steps;
   for (const AnchorBar& bar : bars) {
     if (steps.empty() || steps.back().at < bar.closed_at) {
-      if (steps.size() == program.extensions.program->lookback + checked_steps_max) break;
+      if (steps.size() == program.extensions.program->lookback + determinism_steps_max) break;
       steps.push_back({bar.closed_at, std::vector<std::optional<indicators::Bar>>(program.definition.roles.size()), {}});
     }
     steps.back().bars.at(bar.role) = bar.bar;

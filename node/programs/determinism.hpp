@@ -6,6 +6,8 @@
 
 namespace tally {
 
+inline constexpr std::size_t determinism_steps_max = 2'000;  // after the warm-up
+
 struct DeterminismReport {
   std::size_t steps = 0;
   std::size_t signals = 0;  // of the first run
@@ -13,7 +15,7 @@ struct DeterminismReport {
   std::string problem;  // empty: all runs gave the same signals
 };
 
-// `bars` are in order of time. If there are none, synthetic bars are used. It checks at most 2,000 steps after the warm-up.
+// `bars` are in order of time. If there are none, synthetic bars are used.
 DeterminismReport check_determinism(const strategy::Program& program, std::span<const AnchorBar> bars);
 
 }  // namespace tally
