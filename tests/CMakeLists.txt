@@ -8,7 +8,7 @@ if(NOT CATCH2_INCLUDE_DIR OR NOT RAPIDCHECK_LIBRARY)
 endif()
 include(harness.cmake)
 
-tally_fixture(account_history account/history.cpp LIBRARIES tally_stage)
+tally_fixture(account_history account/history.cpp account/laws.cpp LIBRARIES tally_stage)
 tally_fixture(routes subscription/routes.cpp LIBRARIES tally_actors tally_persistence)
 tally_fixture(certificates venues/certificates.cpp LIBRARIES OpenSSL::SSL)
 tally_fixture(binance_venue binance_spot/server.cpp binance_spot/venue.cpp LIBRARIES tally_venues test_fixture_certificates)
