@@ -108,3 +108,45 @@ test('Two investors see nothing of each other', { timeout: 60_000 }, async () =>
     for (const text of heard) assert.ok(!text.includes(`"${other}`), `${name} was sent something of ${other}: ${text.slice(0, 200)}`);
   }
 });
+
+// Fills a dialog's fields by their labels, and confirms its summary.
+async function confirm(page, fields) {
+  const dialog = page.locator('dialog');
+  for (const [label, text] of Object.entries(fields)) await dialog.getByLabel(label).fill(text);
+  await dialog.getByRole('button', { name: 'Review…' }).click();
+  await dialog.getByRole('button', { name: /^Confirm/ }).click();
+  await dialog.locator('[role=status] > button.main').click();
+}
+
+test('An operator sets a fee in percent, names an investor and confirms a deposit', { timeout: 90_000 }, async () => {
+  const page = await world.page('ada');
+  const open = (screen) => page.goto(`${page.url().split('#')[0]}#/demo/${screen}`);
+  await open('fees');
+  await page.getByRole('button', { name: 'Set a fee…' }).click();
+  await confirm(page, { 'Rate (% of equity a year)': '2', Recipient: 'manager' });
+  await page.getByText('2 % of equity a year, charged monthly for manager').waitFor();
+  assert.match(world.tally('fee', 'list'), /2 % of equity a year/);
+
+  await open('investors/ann');
+  await page.getByRole('button', { name: 'Name…' }).click();
+  await confirm(page, { 'Display name': '<i>安</i>' });
+  await page.getByRole('heading', { name: '<i>安</i>' }).waitFor();
+
+  await open('transfers');
+  await page.getByRole('button', { name: 'Policy…' }).click();
+  await page.getByLabel('Track deposits').check();
+  await confirm(page, {});
+  const investor = await world.page('bob');
+  const deposits = () => Number(world.json('statement', 'bob').investors[0].deposits);
+  const before = deposits();
+  await investor.getByRole('button', { name: 'Deposit…' }).click();
+  await confirm(investor, { Amount: '700', Reference: 'March' });
+  await page.getByRole('button', { name: 'Seen at the broker…' }).click();
+  assert.equal(deposits(), before);
+  await confirm(page, { 'Amount that arrived': '690' });
+  assert.equal((deposits() - before).toFixed(2), '690.00');
+
+  await investor.getByRole('link', { name: 'My statements' }).click();
+  const [statement] = await Promise.all([investor.waitForEvent('popup'), investor.getByRole('link', { name: 'Statement', exact: true }).click()]);
+  await statement.getByText('Closing equity').first().waitFor();
+});

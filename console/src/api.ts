@@ -12,6 +12,31 @@ export interface AccountClock {
   offset_ns: Whole;
 }
 
+export interface AccountFact {
+  kind: FactKind;
+  effective_at: Instant;
+  product: string;
+  currency: string;
+  pay_at?: Instant;
+  period_from?: Instant;
+  per_unit?: Decimal;
+  per_old_share: boolean;
+  rate?: Decimal;
+  price?: Decimal;
+  new_shares: Whole;
+  old_shares: Whole;
+  into: string;
+  symbol: string;
+  quantity?: Decimal;
+  investor?: string;
+  broker_amount?: Decimal;
+  broker_tax?: Decimal;
+  broker_fee?: Decimal;
+  broker_position?: Decimal;
+  trade: string;
+  reference: string;
+}
+
 export interface AccountHere {
   account: string;
   currency: string;
@@ -56,6 +81,25 @@ export interface AlertRow {
   text: string;
 }
 
+export interface BookingRow {
+  offset: Whole;
+  number: number;
+  at: Instant;
+  fact: Whole;
+  kind: FactKind;
+  product: string;
+  currency: string;
+  investor: string;
+  subscription: string;
+  position: Decimal;
+  position_change: Decimal;
+  delivered: Decimal;
+  receiver: string;
+  cash: Decimal;
+  unpaid: Decimal;
+  tax: Decimal;
+}
+
 export interface ChartSignal {
   token: string;
   product: string;
@@ -65,12 +109,26 @@ export interface ChartSignal {
   stop_loss_ratio?: string;
 }
 
+export interface ClosedPeriodRow {
+  period: string;
+  from: Instant;
+  to: Instant;
+  root: string;
+  note: string;
+  closed_at: Instant;
+}
+
 export interface ClosedRow {
   subscription: string;
   product: string;
   held: Decimal;
   left: Decimal;
   closed: boolean;
+}
+
+export interface ClosedSeal {
+  seal: PeriodSeal;
+  repeated: boolean;
 }
 
 export interface CommandTold {
@@ -88,6 +146,11 @@ export interface ConfigOffered {
   text: string;
 }
 
+export interface CurrencyAmount {
+  currency: string;
+  amount: Decimal;
+}
+
 export interface DecisionRow {
   offset: Whole;
   version: Whole;
@@ -101,6 +164,7 @@ export interface DecisionRow {
 
 export interface DepositAnnounced {
   amount: string;
+  reference?: string;
 }
 
 export type DriftKind = "position" | "target_residual" | "cash";
@@ -129,7 +193,7 @@ export interface DrillOffered {
   what: string;
 }
 
-export type EntityKind = "none" | "signal" | "investor" | "subscription" | "netting_book" | "risk_authority" | "broker_session" | "reconciliation" | "simulated_exchange" | "strategy" | "treasury";
+export type EntityKind = "none" | "signal" | "investor" | "subscription" | "netting_book" | "risk_authority" | "broker_session" | "reconciliation" | "simulated_exchange" | "strategy" | "treasury" | "transfers";
 
 export interface EntryStory {
   events: EventRow[];
@@ -161,6 +225,48 @@ export interface EventRow {
   body: unknown;
 }
 
+export type FactKind = "dividend" | "withholding_tax" | "return_of_capital" | "funding" | "borrow_fee" | "interest" | "account_charge" | "broker_fee" | "cash_in_lieu" | "conversion" | "management_fee" | "performance_fee" | "provider_share" | "split" | "ticker_change" | "share_exchange" | "spin_off" | "exercise" | "assignment" | "expiry" | "cash_offer" | "delisting";
+
+export interface FactListRow {
+  number: Whole;
+  status: FactStatus;
+  fact: AccountFact;
+  details: string;
+  by: string;
+  at: Instant;
+}
+
+export type FactStatus = "scheduled" | "booked" | "confirmed" | "reversed";
+
+export interface FactToBook {
+  fact: unknown;
+  date: string;
+  pay_date?: string;
+  from_date?: string;
+  zone?: string;
+}
+
+export interface FeeBalance {
+  investor: string;
+  kind: FactKind;
+  source: string;
+  recipient: string;
+  rate: Decimal;
+  high_water_mark: Decimal;
+  accrued: Decimal;
+  due: Decimal;
+  charged: Decimal;
+}
+
+export interface FeeTerms {
+  kind: FactKind;
+  rate: Decimal;
+  recipient: string;
+  investor: string;
+  source: string;
+  period_months: Whole;
+}
+
 export type FillKind = "market" | "internal" | "drift" | "correction";
 
 export interface FillRow {
@@ -177,6 +283,7 @@ export interface FillRow {
   fee: Decimal;
   cash: Decimal;
   intent?: string;
+  currency: string;
 }
 
 export interface FiredRow {
@@ -201,6 +308,16 @@ export interface FlattenTold {
   scope: string;
   positions: ClosedRow[];
   remarks: string[];
+}
+
+export interface GroupRow {
+  group: string;
+  investor: string;
+  source: string;
+  slots: Whole;
+  pool: Decimal;
+  products: string[];
+  held: string[];
 }
 
 export interface HaltRow {
@@ -251,9 +368,12 @@ export interface HoldingRow {
   lots: LotRow[];
   actor_state: string;
   entry?: EntryTerms;
+  multiplier: Decimal;
+  group?: string;
+  auto_convert: boolean;
 }
 
-export type IntentReason = "signal" | "forced_flat" | "late_fill" | "withdrawal" | "operator_command";
+export type IntentReason = "signal" | "forced_flat" | "late_fill" | "withdrawal" | "operator_command" | "conversion";
 
 export interface IntentRow {
   offset: Whole;
@@ -298,6 +418,12 @@ export interface IntentTrace {
   stages: TraceStage[];
 }
 
+export interface InvestorReturns {
+  investor: string;
+  name: string;
+  returns: PeriodReturns;
+}
+
 export interface InvestorRow {
   investor: string;
   deposits: Decimal;
@@ -311,6 +437,16 @@ export interface InvestorRow {
   withdrawable: Decimal;
   result: Decimal;
   subscriptions: number;
+  name: string;
+  income: Decimal;
+  receivable: Decimal;
+  payable: Decimal;
+}
+
+export interface KindAmount {
+  key: string;
+  label: string;
+  amount: Decimal;
 }
 
 export interface LimitRow {
@@ -327,6 +463,7 @@ export interface LotRow {
   quantity: Decimal;
   price: Decimal;
   opened_at: Instant;
+  cost: Decimal;
 }
 
 export interface Me {
@@ -351,6 +488,14 @@ export interface NewPerson {
   role: string;
   of?: string;
   password?: string;
+}
+
+export interface OpenAlertRow {
+  rule: string;
+  subject: string;
+  text: string;
+  at: Instant;
+  count: Whole;
 }
 
 export interface OrderRow {
@@ -396,10 +541,44 @@ export interface Overview {
   shortfall: Decimal;
   cash_missing: Decimal;
   guarantor?: string;
+  open_alerts: number;
+  open_transfers: number;
+  foreign_cash: CurrencyAmount[];
 }
 
 export interface PeopleRow {
   rows: PersonRow[];
+}
+
+export interface PeriodReturns {
+  from: Instant;
+  to: Instant;
+  opening: Decimal;
+  deposits: Decimal;
+  withdrawals: Decimal;
+  closing: Decimal;
+  profit: Decimal;
+  time_weighted?: Decimal;
+  money_weighted?: Decimal;
+  money_weighted_annualized?: Decimal;
+}
+
+export interface PeriodSeal {
+  period: string;
+  time_zone: string;
+  from: Instant;
+  to: Instant;
+  last_entry: Whole;
+  entry_hash: string;
+  layout: number;
+  note: string;
+  root: string;
+}
+
+export interface PeriodToClose {
+  period: string;
+  note?: string;
+  allow_stale?: boolean;
 }
 
 export interface PersonRow {
@@ -425,6 +604,8 @@ export interface PositionRow {
   mark_at?: Instant;
   value?: Decimal;
   multiplier: Whole;
+  contract_size: Decimal;
+  currency: string;
 }
 
 export interface PriceRow {
@@ -459,6 +640,14 @@ export interface RestartRow {
   attempt: number;
   cause: string;
   stopped: boolean;
+}
+
+export interface ReturnsReport {
+  period: string;
+  currency: string;
+  minimum_unit: Decimal;
+  account?: PeriodReturns;
+  investors: InvestorReturns[];
 }
 
 export interface RiskRow {
@@ -582,6 +771,13 @@ export interface StatementRow {
   withdrawal_hold_reason: string;
   leverage_ceiling?: Decimal;
   risk_ceiling?: Decimal;
+  name: string;
+  income: KindAmount[];
+  fx_effect: Decimal;
+  receivable: Decimal;
+  payable: Decimal;
+  foreign_cash: CurrencyAmount[];
+  high_water_mark?: Decimal;
   currency: string;
 }
 
@@ -638,6 +834,12 @@ export interface SubscriptionStatement {
   virtual_capital: Decimal;
   loss_limit?: Decimal;
   ceiling: SubscriptionTerms;
+  income: KindAmount[];
+  receivable: Decimal;
+  payable: Decimal;
+  foreign_cash: CurrencyAmount[];
+  currency: string;
+  rate?: Decimal;
 }
 
 export interface SubscriptionTerms {
@@ -690,6 +892,35 @@ export interface TraceStage {
   records: TraceRecord[];
 }
 
+export type TransferKind = "deposit" | "withdrawal" | "leverage" | "fee_terms" | "drift_assignment" | "policy";
+
+export interface TransferPolicy {
+  enabled: boolean;
+  approval_above?: Decimal;
+  approval_expiry_ms: Whole;
+}
+
+export interface TransferRow {
+  number: Whole;
+  kind: TransferKind;
+  status: TransferStatus;
+  open: boolean;
+  awaits_approval: boolean;
+  investor: string;
+  amount: Decimal;
+  payee: string;
+  reference: string;
+  description: string;
+  requested_by: string;
+  requested_at: Instant;
+  approval_reason: string;
+  approved_by: string;
+  expires_at?: Instant;
+  note: string;
+}
+
+export type TransferStatus = "announced" | "requested" | "approved" | "collected" | "sent" | "confirmed" | "cancelled" | "expired" | "failed" | "reversed";
+
 export interface WorthRow {
   at: Instant;
   worth: Decimal;
@@ -701,6 +932,7 @@ export interface Reads {
   "": Overview;
   "risk": RiskRow;
   "alerts": AlertRow[];
+  "alerts/open": OpenAlertRow[];
   "drifts": DriftRow[];
   "span": SpanRow;
   "investors": InvestorRow[];
@@ -723,4 +955,12 @@ export interface Reads {
   "strategies": unknown[];
   "models": unknown[];
   "strategies/{strategy}": StrategySource;
+  "facts": FactListRow[];
+  "bookings": BookingRow[];
+  "fees/terms": FeeTerms[];
+  "fees/balances": FeeBalance[];
+  "transfers": TransferRow[];
+  "transfers/policy": TransferPolicy;
+  "periods": ClosedPeriodRow[];
+  "groups": GroupRow[];
 }

@@ -4,6 +4,8 @@ import { Actors } from './screens/actors';
 import { Backtests } from './screens/backtests';
 import { Cluster } from './screens/cluster';
 import { Drills } from './screens/drills';
+import { Facts } from './screens/facts';
+import { Fees } from './screens/fees';
 import { Investors } from './screens/investors';
 import { Journal } from './screens/journal';
 import { Now } from './screens/now';
@@ -12,7 +14,9 @@ import { People } from './screens/people';
 import { Replay } from './screens/replay';
 import { Risk } from './screens/risk';
 import { Signals } from './screens/signals';
+import { Statements } from './screens/statements';
 import { Strategies } from './screens/strategies';
+import { Transfers } from './screens/transfers';
 import { Why } from './screens/why';
 
 export type Screen = {
@@ -29,6 +33,11 @@ export const screens: Screen[] = [
   { name: 'now', title: 'Overview', key: 'n', roles: staff, view: Now },
   { name: 'investors', title: 'Investors', key: 'i', roles: staff, view: Investors },
   { name: 'investors', title: 'My portfolio', key: 'i', roles: ['investor'], view: Investors },
+  { name: 'transfers', title: 'Transfers', key: 't', roles: staff, view: Transfers },
+  { name: 'facts', title: 'Account facts', key: 'e', roles: staff, view: Facts },
+  { name: 'fees', title: 'Fees', key: 'f', roles: staff, view: Fees },
+  { name: 'statements', title: 'Statements', key: 'm', roles: staff, view: Statements },
+  { name: 'statements', title: 'My statements', key: 'm', roles: ['investor'], view: Statements },
   { name: 'signals', title: 'My signals', key: 's', roles: ['provider'], view: Signals },
   { name: 'why', title: 'Trade trace', key: 'w', roles: [...staff, 'investor'], view: Why },
   { name: 'orders', title: 'Orders', key: 'o', roles: staff, view: Orders },

@@ -18,6 +18,8 @@ export function why_held(holding: HoldingRow): Why {
   const working = intent?.state === 'working';
   const refusal = intent?.state === 'released' && intent.cause ? `: ${intent.cause}` : '';
 
+  if (source === 'delivered')
+    return calm(held ? `An exercise or a corporate action delivered it. ${holds}` : 'The delivered position is closed.');
   if (!active && !held) return calm(`Copying the signals of ${source} is disabled, and there is no position.`);
   if (!active) return calm(`Copying the signals of ${source} is disabled, so no new positions are opened. ${holds}`);
   if (!heard && !held) return calm(`There is no position, because ${source} has not sent a signal for ${product} yet.`);

@@ -19,7 +19,8 @@ const duties: Record<string, string> = {
   risk_authority: 'checks each order against the risk limits before it is sent',
   broker_session: 'sends orders to the broker and tracks their status',
   reconciliation: 'compares the account’s positions and cash with the broker’s records',
-  treasury: 'checks that no withdrawal takes another investor’s money',
+  treasury: 'allocates income, costs and fees, and checks that no withdrawal takes another investor’s money',
+  transfers: 'tracks deposits, withdrawals and approvals',
 };
 export const duty_of = (entity: string): string => duties[entity.split('/')[0] ?? ''] ?? 'a component of the trading server';
 

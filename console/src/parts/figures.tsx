@@ -3,19 +3,29 @@ import { createContext, useContext } from 'react';
 import { grouped, money, percent, price, sign, signed } from '../decimal';
 
 type Of = { of: string | undefined };
+type Foreign = { currency?: string };
 const none = <span className="faint">–</span>;
 
 /** The decimal places of the account currency's smallest unit. Money is rounded to them for display. */
 export const MoneyPlaces = createContext(2);
 export const Currency = createContext('');
 
-/** An amount of money. With `way`, it has a sign but no colour, because a cash flow is not a gain. */
-export function Money({ of, way = false }: Of & { way?: boolean }): JSX.Element {
+/** A foreign currency's smallest unit is not known here, so an amount below a cent keeps its digits. */
+function usePlaces(of: string | undefined, currency: string | undefined): number {
   const places = useContext(MoneyPlaces);
+  if (!currency) return places;
+  return of !== undefined && /^-?0\.00/.test(of) ? 8 : 2;
+}
+
+/** An amount of money. With `way`, it has a sign but no colour, because a cash flow is not a gain. `currency` is a
+ *  foreign one. */
+export function Money({ of, way = false, currency }: Of & Foreign & { way?: boolean }): JSX.Element {
+  const places = usePlaces(of, currency);
   if (of === undefined) return none;
   return (
     <data className="figure" value={of} title={of}>
       {way ? signed(of, places) : money(of, places)}
+      {currency && ` ${currency}`}
     </data>
   );
 }
@@ -28,13 +38,14 @@ export const Amount = ({ of }: { of: string }): JSX.Element => (
 );
 
 /** A profit or a loss. */
-export function Gain({ of }: Of): JSX.Element {
-  const places = useContext(MoneyPlaces);
+export function Gain({ of, currency }: Of & Foreign): JSX.Element {
+  const places = usePlaces(of, currency);
   if (of === undefined) return none;
   const way = sign(of) > 0 ? 'gain' : sign(of) < 0 ? 'loss' : 'even';
   return (
     <data className={`figure ${way}`} value={of} title={of}>
       {signed(of, places)}
+      {currency && ` ${currency}`}
     </data>
   );
 }
@@ -61,12 +72,12 @@ export function Quantity({ of, way = false }: Of & { way?: boolean }): JSX.Eleme
 }
 
 /** A part of something won or lost: "-0.0618" as −6.2 %. */
-export const Share = ({ of }: Of): JSX.Element =>
+export const Share = ({ of, places }: Of & { places?: number }): JSX.Element =>
   of === undefined ? (
     none
   ) : (
     <data className="figure muted" value={of}>
       {sign(of) > 0 && '+'}
-      {percent(of)}
+      {percent(of, places)}
     </data>
   );

@@ -15,6 +15,7 @@ const single: Partial<Record<EntityKind, string>> = {
   broker_session: 'Broker session',
   reconciliation: 'Reconciliation',
   treasury: 'Treasury',
+  transfers: 'Transfers',
 };
 const many: Partial<Record<EntityKind, string>> = {
   netting_book: 'Netting books',

@@ -13,6 +13,13 @@ import { TermsOf } from './terms';
 
 type Props = { line: SubscriptionStatement; holding: Holding | undefined; investor: string; open: boolean };
 
+/** In the account's currency. Trading P&L in a foreign one counts at the present rate. */
+function result_of({ realized, unrealized, fees, income, currency, rate }: SubscriptionStatement): string | undefined {
+  const trading = sum(realized, unrealized, negative(fees));
+  const converted = currency ? rate && times(trading, rate) : trading;
+  return converted && sum(converted, ...income.map(({ amount }) => amount));
+}
+
 export function HoldingRow({ line, holding, investor, open }: Props): JSX.Element {
   const why = holding && why_held(holding);
   const held = sign(line.position);
@@ -25,8 +32,9 @@ export function HoldingRow({ line, holding, investor, open }: Props): JSX.Elemen
           </a>
           <span className="muted">
             {' '}
-            follows {line.source}
-            {!line.active && ', disabled'}
+            {line.source === 'delivered' ? 'was delivered' : `follows ${line.source}`}
+            {holding?.group && ` in ${holding.group}`}
+            {!line.active && line.source !== 'delivered' && ', disabled'}
           </span>
         </h3>
         <p className={why?.worry ? 'loss' : ''}>{why?.sentence ?? ' '}</p>
@@ -37,14 +45,14 @@ export function HoldingRow({ line, holding, investor, open }: Props): JSX.Elemen
           <>
             <span>{entered(line.position, line.average_price)}</span>
             <span>
-              last price <Price of={line.mark} />
+              last price <Price of={line.mark} /> {line.currency}
             </span>
           </>
         )}
       </div>
       <div className="right">
         <Money of={line.virtual_capital} />
-        <Gain of={sum(line.realized, line.unrealized, negative(line.fees))} />
+        <Gain of={result_of(line)} />
       </div>
       {open && holding && <Behind line={line} holding={holding} />}
     </article>
@@ -73,21 +81,29 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
             <tr>
               <th scope="row">Realized P&amp;L</th>
               <td className="right">
-                <Gain of={line.realized} />
+                <Gain of={line.realized} currency={line.currency} />
               </td>
             </tr>
             <tr>
               <th scope="row">Unrealized P&amp;L</th>
               <td className="right">
-                <Gain of={line.unrealized} />
+                <Gain of={line.unrealized} currency={line.currency} />
               </td>
             </tr>
             <tr>
-              <th scope="row">Fees</th>
+              <th scope="row">Commissions</th>
               <td className="right">
-                <Gain of={negative(line.fees)} />
+                <Gain of={negative(line.fees)} currency={line.currency} />
               </td>
             </tr>
+            {line.income.map(({ key, label, amount }) => (
+              <tr key={key}>
+                <th scope="row">{label}</th>
+                <td className="right">
+                  <Gain of={amount} />
+                </td>
+              </tr>
+            ))}
           </tbody>
         </table>
       </section>
@@ -116,7 +132,10 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
                     <Price of={lot.price} />
                   </td>
                   <td className="right">
-                    <Gain of={line.mark && times(lot.quantity, minus(line.mark, lot.price))} />
+                    <Gain
+                      of={line.mark && minus(times(times(lot.quantity, holding.multiplier), line.mark), lot.cost)}
+                      currency={line.currency}
+                    />
                   </td>
                 </tr>
               ))}
@@ -129,20 +148,22 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
         <Shown watch={fills} empty="No fills yet.">
           {({ rows }) => (
             <ul className="trades">
-              {rows.map((fill) => (
-                <li key={`${fill.offset}/${fill.number}`}>
-                  <When at={fill.at} date seconds={false} />
-                  <span>
-                    {sign(fill.quantity) < 0 ? 'sold' : 'bought'} <Quantity of={size(fill.quantity)} /> at{' '}
-                    <Price of={fill.price} />
-                  </span>
-                  {fill.intent && (
-                    <a className="link" href={to('why', fill.intent)}>
-                      trace
-                    </a>
-                  )}
-                </li>
-              ))}
+              {rows
+                .filter(({ quantity }) => sign(quantity) !== 0)
+                .map((fill) => (
+                  <li key={`${fill.offset}/${fill.number}`}>
+                    <When at={fill.at} date seconds={false} />
+                    <span>
+                      {sign(fill.quantity) < 0 ? 'sold' : 'bought'} <Quantity of={size(fill.quantity)} />{' '}
+                      {fill.product !== line.product && `${fill.product} `}at <Price of={fill.price} />
+                    </span>
+                    {fill.intent && (
+                      <a className="link" href={to('why', fill.intent)}>
+                        trace
+                      </a>
+                    )}
+                  </li>
+                ))}
             </ul>
           )}
         </Shown>

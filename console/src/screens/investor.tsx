@@ -1,7 +1,7 @@
 // One investor: what I have, how that went, what is held and why. For somebody who knows none of our words.
 import { useState } from 'react';
-import type { StatementRow, WorthRow } from '../api';
-import { minus, negative, ratio, sum } from '../decimal';
+import type { StatementRow, SubscriptionStatement, WorthRow } from '../api';
+import { minus, negative, ratio, sign, sum } from '../decimal';
 import { operates, sees_all, useMe } from '../me';
 import { Gain, Money, Share } from '../parts/figures';
 import { ActorPanel } from '../parts/actor';
@@ -10,11 +10,16 @@ import { WorthLine } from '../parts/worth_line';
 import { to, useRoute } from '../route';
 import { moment } from '../time';
 import { useWatch } from '../watch';
+import { Bookings } from './bookings';
 import { Follow, PutToWork } from './capital';
+import { InvestorFees } from './fees';
+import { AddGroup, Groups } from './groups';
 import { HoldingRow } from './holding';
+import { NameInvestor } from './name_investor';
 import { Payments } from './payments';
 import { PayIn, TakeOut } from './pay';
 import { Ceiling, WithdrawalNotices } from './solvency';
+import { InvestorTransfers } from './transfers';
 
 export function Investor({ name }: { name: string }): JSX.Element {
   const me = useMe();
@@ -22,8 +27,12 @@ export function Investor({ name }: { name: string }): JSX.Element {
   const statement = useWatch('investors/{investor}/statement', { investor: name });
   const worth = useWatch('investors/{investor}/worth', { investor: name }, 'now');
   const holdings = useWatch('subscriptions', { investor: name });
-  const [paying, set_paying] = useState<'in' | 'out' | 'to work' | 'follow'>();
+  const [paying, set_paying] = useState<'in' | 'out' | 'to work' | 'follow' | 'group' | 'name'>();
   const open = rest[1];
+  // A group may have hundreds of members. Those without a signal so far are only counted under the group.
+  const unused = new Set(holdings.rows.filter(({ group, heard }) => group && !heard).map(({ subscription }) => subscription));
+  const listed = ({ subscription, position }: SubscriptionStatement): boolean =>
+    subscription === open || sign(position) !== 0 || !unused.has(subscription);
 
   return (
     <>
@@ -37,8 +46,15 @@ export function Investor({ name }: { name: string }): JSX.Element {
               <span className="faint">/</span>{' '}
             </>
           )}
-          {name}
+          {statement.row?.name ? (
+            <>
+              <bdi>{statement.row.name}</bdi> <span className="faint">{name}</span>
+            </>
+          ) : (
+            name
+          )}
         </h1>
+        {operates(me) && !at && <button onClick={() => set_paying('name')}>Name…</button>}
         {me.role !== 'auditor' && !at && (
           <>
             <button onClick={() => set_paying('in')}>Deposit…</button>
@@ -66,10 +82,15 @@ export function Investor({ name }: { name: string }): JSX.Element {
                       <Line name="Withdrawals" of={<Money of={negative(have.withdrawals)} />} />
                       <Line name="Realized P&L" of={<Gain of={have.realized} />} />
                       <Line name="Unrealized P&L" of={<Gain of={have.unrealized} />} />
-                      <Line name="Fees" of={<Gain of={negative(have.fees)} />} />
+                      <Line name="Commissions" of={<Gain of={negative(have.fees)} />} />
+                      {have.income.map(({ key, label, amount }) => (
+                        <Line key={key} name={label} of={<Gain of={amount} />} />
+                      ))}
+                      {sign(have.fx_effect) !== 0 && <Line name="Currency effect" of={<Gain of={have.fx_effect} />} />}
                       <Line name="Equity" of={<Money of={have.virtual_capital} />} />
                     </tbody>
                   </table>
+                  <Unpaid of={have} />
                 </section>
                 <section aria-label="Equity curve">
                   <WorthLine rows={at ? worth.rows : [...worth.rows, ...newest(statement.at, have)]} at={at && statement.at} />
@@ -86,7 +107,7 @@ export function Investor({ name }: { name: string }): JSX.Element {
                     <span>Price</span>
                     <span className="right">Equity and P&amp;L</span>
                   </div>
-                  {have.subscriptions.map((line) => (
+                  {have.subscriptions.filter(listed).map((line) => (
                     <HoldingRow
                       key={line.subscription}
                       line={line}
@@ -107,6 +128,7 @@ export function Investor({ name }: { name: string }): JSX.Element {
                             <button onClick={() => set_paying('to work')}>Allocate capital…</button>
                           )}
                           <button onClick={() => set_paying('follow')}>Add subscription…</button>
+                          <button onClick={() => set_paying('group')}>Add rotation…</button>
                         </div>
                       )}
                     </div>
@@ -118,7 +140,16 @@ export function Investor({ name }: { name: string }): JSX.Element {
                 </div>
               </section>
               <Ceiling of={have} />
+              <Groups investor={name} />
+              <InvestorTransfers investor={name} />
+              <InvestorFees investor={name} />
+              <section>
+                <h2>Income, costs and corporate actions</h2>
+                <Bookings of={{ investor: name }} empty="No recent dividends, charges or corporate actions." />
+              </section>
               <Payments investor={name} />
+              {paying === 'name' && <NameInvestor of={have} close={() => set_paying(undefined)} />}
+              {paying === 'group' && <AddGroup investor={name} free={have.unallotted} close={() => set_paying(undefined)} />}
               {paying === 'to work' && (
                 <PutToWork
                   investor={name}
@@ -138,6 +169,27 @@ export function Investor({ name }: { name: string }): JSX.Element {
     </>
   );
 }
+
+/** The parts of the equity that are not cash in the account's currency. */
+const Unpaid = ({ of: { receivable, payable, foreign_cash } }: { of: StatementRow }): JSX.Element => (
+  <ul className="muted unpaid">
+    {sign(receivable) !== 0 && (
+      <li>
+        Includes <Money of={receivable} /> that is not paid yet.
+      </li>
+    )}
+    {sign(payable) !== 0 && (
+      <li>
+        After <Money of={payable} /> that is still owed.
+      </li>
+    )}
+    {foreign_cash.map(({ currency, amount }) => (
+      <li key={currency}>
+        Includes <Money of={amount} currency={currency} /> in cash.
+      </li>
+    ))}
+  </ul>
+);
 
 /** The line ends where the large number is. */
 const newest = (at: string | undefined, have: StatementRow): WorthRow[] =>

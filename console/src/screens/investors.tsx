@@ -39,7 +39,7 @@ function Everybody(): JSX.Element {
             id={(row) => row.investor}
             href={(row) => to('investors', row.investor)}
             columns={[
-              { head: 'Investor', cell: (row) => row.investor },
+              { head: 'Investor', cell: (row) => (row.name ? <bdi title={row.investor}>{row.name}</bdi> : row.investor) },
               { head: 'Equity', cell: (row) => <Money of={row.virtual_capital} />, figure: true },
               {
                 head: 'P&L',
@@ -49,14 +49,21 @@ function Everybody(): JSX.Element {
               },
               {
                 head: 'Return',
-                title: 'P&L divided by deposits',
+                title: 'P&L divided by deposits. The Statements screen has time-weighted returns',
                 cell: (row) => <Share of={ratio(row.result, row.deposits, 4)} />,
                 figure: true,
                 wide: true,
               },
               { head: 'Deposits', cell: (row) => <Money of={row.deposits} />, figure: true, wide: true },
               { head: 'Withdrawals', cell: (row) => <Money of={row.withdrawals} />, figure: true, wide: true },
-              { head: 'Fees', cell: (row) => <Money of={row.fees} />, figure: true, wide: true },
+              { head: 'Commissions', cell: (row) => <Money of={row.fees} />, figure: true, wide: true },
+              {
+                head: 'Other',
+                title: 'Dividends, interest and other income, less costs and fees',
+                cell: (row) => <Gain of={row.income} />,
+                figure: true,
+                wide: true,
+              },
               { head: 'Withdrawable', cell: (row) => <Money of={row.withdrawable} />, figure: true, wide: true },
             ]}
           />

@@ -12,6 +12,7 @@ import { clock, moment } from '../time';
 import { useLink, useWatch } from '../watch';
 import { Drifts } from './drifts';
 import { FirstSteps } from './first_steps';
+import { OpenAlerts } from './open_alerts';
 
 export function Now(): JSX.Element {
   const { at } = useRoute();
@@ -41,6 +42,12 @@ export function Now(): JSX.Element {
                 <dt>Cash</dt>
                 <dd>
                   <Money of={row.cash} />
+                  {row.foreign_cash.map(({ currency, amount }) => (
+                    <small key={currency}>
+                      {' '}
+                      <Money of={amount} way currency={currency} />
+                    </small>
+                  ))}
                 </dd>
               </div>
               <div>
@@ -58,6 +65,7 @@ export function Now(): JSX.Element {
             </dl>
             <Health of={row} />
             {!at && <FirstSteps of={row} />}
+            {row.open_alerts > 0 && <OpenAlerts />}
             {row.open_drifts > 0 && <Drifts />}
             <div className="two">
               <div>
@@ -108,6 +116,18 @@ function Health({ of: row }: { of: Overview }): JSX.Element {
     },
     ...(sign(row.cash_missing) > 0 ? [{ good: false, text: <CashMissing of={row} /> }] : []),
     ...(sign(row.shortfall) > 0 ? [{ good: false, text: <Shortfall of={row} /> }] : []),
+    ...(row.open_transfers > 0
+      ? [
+          {
+            good: false,
+            text: (
+              <a className="link" href={to('transfers')}>
+                Open transfers: {row.open_transfers}
+              </a>
+            ),
+          },
+        ]
+      : []),
     {
       good: row.stopped_entities === 0,
       text:
@@ -180,7 +200,16 @@ function Positions(): JSX.Element {
                   </span>
                 ),
               },
-              { head: 'Mark price', cell: (row) => <Price of={row.mark} />, figure: true },
+              {
+                head: 'Mark price',
+                cell: (row) => (
+                  <>
+                    <Price of={row.mark} />
+                    {row.currency && ` ${row.currency}`}
+                  </>
+                ),
+                figure: true,
+              },
               { head: 'Market value', cell: (row) => <Money of={row.value} />, figure: true, wide: true },
             ]}
           />

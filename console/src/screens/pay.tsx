@@ -3,20 +3,19 @@ import { useState, type ReactNode } from 'react';
 import type { StatementRow } from '../api';
 import { below, command, useAsk, type Doing } from '../ask';
 import { operates, useMe } from '../me';
-import { ConfirmedForm } from '../parts/confirmed_form';
-import { Dialog } from '../parts/dialog';
+import { CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
 import { Amount, Money } from '../parts/figures';
 import { NumberField, useAmount } from '../parts/number_field';
-import { capitalized, sentence } from '../rules';
-
-type Outcome = { said: string[]; remarks: string[] };
+import { useWatch } from '../watch';
 
 export function PayIn({ investor, close }: { investor: string; close: () => void }): JSX.Element {
   const me = useMe();
+  const tracked = useWatch('transfers/policy').row?.enabled;
+  const [reference, set_reference] = useState('');
   const pay = useAsk((key, amount: string): Promise<Outcome> =>
     operates(me)
       ? command({ message: 'DepositFunds', investor, amount }, key)
-      : below<object>('/deposits', { amount }, key).then(() => ({ said: [], remarks: [] })),
+      : below<object>('/deposits', { amount, reference }, key).then(() => ({ said: [], remarks: [] })),
   );
   return operates(me) ? (
     <Pay
@@ -48,6 +47,11 @@ export function PayIn({ investor, close }: { investor: string; close: () => void
       <p className="muted">
         Enter the amount that you are sending to the brokerage account. An operator credits your deposit when the money arrives.
       </p>
+      {tracked && (
+        <TextField value={reference} set={set_reference}>
+          Reference of your bank transfer (optional)
+        </TextField>
+      )}
     </Pay>
   );
 }
@@ -83,14 +87,17 @@ export function NewInvestor({ close }: { close: () => void }): JSX.Element {
 export function TakeOut({ of: statement, close }: { of: StatementRow; close: () => void }): JSX.Element {
   const { investor, withdrawable } = statement;
   const [immediate, set_immediate] = useState(false);
-  const pay = useAsk((key, amount: string) => command({ message: 'WithdrawFunds', investor, amount, immediate }, key));
+  const tracked = useWatch('transfers/policy').row?.enabled;
+  const [typed_payee, set_payee] = useState('');
+  const payee = typed_payee.trim();
+  const pay = useAsk((key, amount: string) => command({ message: 'WithdrawFunds', investor, amount, immediate, payee }, key));
   return (
     <Pay
       title="Withdraw funds"
       summary={(amount) => (
         <>
-          Withdraw {amount} from the funds of {investor}?
-          {immediate && ' If the cash is not enough, positions are reduced at the market price.'}
+          Withdraw {amount} from the funds of {investor}
+          {payee && ` to ${payee}`}?{immediate && ' If the cash is not enough, positions are reduced at the market price.'}
         </>
       )}
       confirm="Confirm withdrawal"
@@ -101,6 +108,11 @@ export function TakeOut({ of: statement, close }: { of: StatementRow; close: () 
       <p className="muted">
         <Money of={withdrawable} /> is available to withdraw without closing positions.
       </p>
+      {tracked && (
+        <TextField value={typed_payee} set={set_payee}>
+          Payee (empty: the usual bank account)
+        </TextField>
+      )}
       <label className="check">
         <input type="checkbox" checked={immediate} onChange={(event) => set_immediate(event.target.checked)} />
         If needed, reduce positions at the market price to raise the cash (trading costs apply)
@@ -129,27 +141,17 @@ export function Pay({
   const amount = useAmount();
   const { value } = amount;
   return (
-    <Dialog title={title} close={close}>
-      {pay.answer ? (
-        <div className="fields" role="status">
-          {[done, ...pay.answer.remarks.map(capitalized), ...pay.answer.said].map((line) => (
-            <p key={line}>{sentence(line)}</p>
-          ))}
-          <button className="main" onClick={close}>
-            Close
-          </button>
-        </div>
-      ) : (
-        <ConfirmedForm
-          summary={value && summary(<Amount of={value} />)}
-          confirm={confirm}
-          send={() => value && void pay.run(value)}
-          request={pay}
-        >
-          <NumberField of={amount}>Amount</NumberField>
-          {children}
-        </ConfirmedForm>
-      )}
-    </Dialog>
+    <CommandDialog
+      title={title}
+      summary={value && summary(<Amount of={value} />)}
+      confirm={confirm}
+      done={done}
+      request={pay}
+      send={() => value && void pay.run(value)}
+      close={close}
+    >
+      <NumberField of={amount}>Amount</NumberField>
+      {children}
+    </CommandDialog>
   );
 }

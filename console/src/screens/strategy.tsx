@@ -77,7 +77,7 @@ function Standing({ of: row }: { of: Strategy }): JSX.Element {
   const kept: [number, string][] = [
     [row.withheld_switched_off, 'while disabled'],
     [row.withheld_rate_limit, 'by the limit on new positions per period'],
-    [row.withheld_stop, 'without a stop distance for sizing'],
+    [row.withheld_stop, 'without a valid stop distance or exit level'],
     [row.withheld_by_model, 'by a model'],
     [row.late_openings, 'as too late'],
   ];
@@ -119,11 +119,12 @@ function Standing({ of: row }: { of: Strategy }): JSX.Element {
       </dl>
       {row.mistakes.length > 0 && (
         <div className="refused" role="alert">
-          <strong>The strategy file has errors and was not loaded.</strong> Version {row.version} of the strategy keeps running
-          until you fix the errors in the file.
+          <strong>The strategy needs attention.</strong> Version {row.version} stays in use until a valid file is loaded.
           <ul>
             {row.mistakes.map((mistake) => (
-              <li key={mistake}>{mistake}</li>
+              <li key={mistake} className="traceback">
+                {mistake}
+              </li>
             ))}
           </ul>
         </div>
@@ -168,6 +169,20 @@ function Source({ of: { file, text, version, taken, fired } }: { of: StrategySou
 
 const outcome = (direction: number): string => (direction > 0 ? 'long' : direction < 0 ? 'short' : 'flat');
 
+const causes: Record<string, string> = {
+  stop: 'the stop-loss',
+  take: 'the take-profit',
+  trail: 'the trailing stop',
+  bars: 'the time limit',
+  program: 'the program',
+};
+
+function cause_of(rule: string, line: number | undefined, version: string): string {
+  const cause = causes[rule];
+  if (line) return cause ? `${cause} in line ${line}` : `line ${line}`;
+  return `${cause ?? `“${rule}”`} of version ${version}`;
+}
+
 /** "BTC-USD: short since 2 Jan 06:12, set by line 19. Inputs: fast 101.2, slow 101.4." */
 function Decided({ by: { decision, line } }: { by: FiredRow }): JSX.Element {
   const { product, direction, closed_at, rule, evidence, offset, version } = decision;
@@ -176,7 +191,7 @@ function Decided({ by: { decision, line } }: { by: FiredRow }): JSX.Element {
       <strong>
         {product}: {outcome(direction)}
       </strong>{' '}
-      since <When at={closed_at} date seconds={false} />, set by {line ? `line ${line}` : `“${rule}” of version ${version}`} (
+      since <When at={closed_at} date seconds={false} />, set by {cause_of(rule, line, version)} (
       <EntryLink entry={offset} />
       ).{' '}
       {evidence.length > 0 && (

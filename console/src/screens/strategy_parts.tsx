@@ -11,8 +11,13 @@ export const Switched = ({ of: { running } }: { of: Strategy }): JSX.Element =>
   running ? <span className="working">enabled</span> : <span className="loss">disabled</span>;
 
 const directions = ['short', 'flat', 'long'] as const;
-export const wants = ({ roles }: Strategy): string =>
-  roles.map(({ product, direction }) => `${directions[direction + 1]} ${product}`).join(', ');
+/** Of a large universe, only the first positions are listed. */
+export function wants({ roles }: Strategy): string {
+  const listed = (roles.length > 4 ? roles.filter(({ direction }) => direction !== 0) : roles).slice(0, 8);
+  const others = roles.length - listed.length;
+  const text = listed.map(({ product, direction }) => `${directions[direction + 1]} ${product}`).join(', ');
+  return others === 0 ? text : text ? `${text}, and ${others} more products` : `flat in ${others} products`;
+}
 
 export const held_back = (row: Strategy): number =>
   row.withheld_switched_off + row.withheld_rate_limit + row.withheld_stop + row.withheld_by_model + row.late_openings;

@@ -10,22 +10,30 @@ import { Amount, Money } from '../parts/figures';
 import { NumberField, useAmount, useNumber, usePercentage } from '../parts/number_field';
 import { Refused } from '../parts/shown';
 import { SizingNote, TakeBack } from './capital';
+import { Convert } from './convert';
 
 /** The settings to change. A loss limit of null switches the limit off. */
-type Edits = { risk_fraction?: string; leverage_max?: string; active?: boolean; loss_limit?: string | null };
+type Edits = {
+  risk_fraction?: string;
+  leverage_max?: string;
+  active?: boolean;
+  loss_limit?: string | null;
+  auto_convert?: boolean;
+};
 type Props = { line: SubscriptionStatement; holding: Holding };
 
 /** The server takes only the fields named in `only`, so a page that is out of date cannot undo another change. */
 function useChange({ subscription, investor, risk_fraction, leverage_max }: Holding): Doing<CommandTold, [Edits]> {
   return useAsk((key, edits: Edits) => {
-    const { loss_limit, ...terms } = edits;
+    const { loss_limit, auto_convert, ...terms } = edits;
     return command(
       {
         message: 'ChangeSubscription',
         subscription,
         investor,
         terms: { risk_fraction, leverage_max, ...terms },
-        only: Object.keys(edits),
+        only: Object.keys(edits).filter((name) => name !== 'auto_convert'),
+        auto_convert,
         ...(loss_limit && { loss_limit }),
       },
       key,
@@ -35,7 +43,7 @@ function useChange({ subscription, investor, risk_fraction, leverage_max }: Hold
 
 export function TermsOf({ line, holding }: Props): JSX.Element {
   const me = useMe();
-  const [open, set_open] = useState<'sizing' | 'loss limit' | 'release'>();
+  const [open, set_open] = useState<'sizing' | 'loss limit' | 'release' | 'convert'>();
   const change = useChange(holding);
   const close = (): void => set_open(undefined);
   return (
@@ -75,10 +83,17 @@ export function TermsOf({ line, holding }: Props): JSX.Element {
         <button onClick={() => set_open('sizing')}>Edit sizing…</button>
         <button onClick={() => set_open('loss limit')}>Loss limit…</button>
         {operates(me) && <button onClick={() => set_open('release')}>Release capital…</button>}
+        {line.currency && <button onClick={() => set_open('convert')}>Convert cash…</button>}
+        {line.currency && (
+          <button onClick={() => void change.run({ auto_convert: !holding.auto_convert })} disabled={change.busy}>
+            {holding.auto_convert ? 'Stop converting automatically' : `Buy ${line.currency} before each entry`}
+          </button>
+        )}
       </div>
       {change.problem && <Refused problem={change.problem} />}
       {open === 'sizing' && <Sizing line={line} holding={holding} close={close} />}
       {open === 'loss limit' && <LossLimit line={line} holding={holding} close={close} />}
+      {open === 'convert' && <Convert line={line} holding={holding} close={close} />}
       {open === 'release' && <TakeBack investor={holding.investor} subscription={holding.subscription} close={close} />}
     </section>
   );

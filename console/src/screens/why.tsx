@@ -65,10 +65,10 @@ function Trades(): JSX.Element {
               { head: 'Quantity', cell: (row) => <Quantity of={row.quantity} way />, figure: true },
               { head: 'Product', cell: (row) => row.product, wide: true },
               { head: 'Price', cell: (row) => <Price of={row.price} />, figure: true },
-              { head: 'Fees', cell: (row) => <Money of={row.fee} />, figure: true, wide: true },
+              { head: 'Fees', cell: (row) => <Money of={row.fee} currency={row.currency} />, figure: true, wide: true },
               {
                 head: 'Cash flow',
-                cell: (row) => <Money of={row.cash} way />,
+                cell: (row) => <Money of={row.cash} way currency={row.currency} />,
                 figure: true,
                 wide: true,
                 title: 'Change in the investor’s cash',

@@ -73,6 +73,7 @@ const triggers: Record<IntentRow['reason'], string> = {
   forced_flat: 'A request to close the position',
   late_fill: 'A late fill',
   withdrawal: 'A withdrawal',
+  conversion: 'A currency conversion',
   operator_command: 'An operator command',
 };
 
@@ -176,10 +177,10 @@ function Ledger({ fills }: { fills: FillRow[] }): JSX.Element {
                 <Price of={fill.price} />
               </td>
               <td className="right">
-                <Money of={fill.fee} />
+                <Money of={fill.fee} currency={fill.currency} />
               </td>
               <td className="right">
-                <Money of={fill.cash} way />
+                <Money of={fill.cash} way currency={fill.currency} />
               </td>
               <td className="wide muted">{kinds[fill.kind]}</td>
             </tr>
@@ -196,7 +197,7 @@ function Ledger({ fills }: { fills: FillRow[] }): JSX.Element {
               <Money of={sum(...fills.map(({ fee }) => fee))} />
             </td>
             <td className="right">
-              <Money of={sum(...fills.map(({ cash }) => cash))} way />
+              <Money of={sum(...fills.map(({ cash }) => cash))} way currency={fills[0]?.currency} />
             </td>
             <td className="wide" />
           </tr>

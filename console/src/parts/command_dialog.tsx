@@ -1,0 +1,95 @@
+// A dialog that sends one command: fields, then a summary to confirm, then the server's description of the outcome.
+import { useId, type ReactNode } from 'react';
+import type { Doing } from '../ask';
+import { capitalized, sentence } from '../rules';
+import { ConfirmedForm } from './confirmed_form';
+import { Dialog } from './dialog';
+
+export type Outcome = { said: string[]; remarks: string[] };
+
+export function CommandDialog({
+  title,
+  summary,
+  confirm,
+  done,
+  request,
+  send,
+  close,
+  children,
+}: {
+  title: string;
+  summary: ReactNode; // nothing while the fields are incomplete
+  confirm: string;
+  done?: string; // shown above the server's own description of the outcome
+  request: Pick<Doing<Outcome, []>, 'answer' | 'busy' | 'problem' | 'forget'>;
+  send: () => void;
+  close: () => void;
+  children: ReactNode;
+}): JSX.Element {
+  const { answer } = request;
+  const lines = answer && [...(done ? [done] : []), ...answer.remarks.map(capitalized), ...answer.said];
+  return (
+    <Dialog title={title} close={close}>
+      {lines ? (
+        <div className="fields" role="status">
+          {(lines.length ? lines : ['Done'])
+            .filter((line) => !line.startsWith('Next step: ')) // a command for the command line
+            .map((line) => (
+              <p key={line}>{sentence(line)}</p>
+            ))}
+          <button className="main" onClick={close}>
+            Close
+          </button>
+        </div>
+      ) : (
+        <ConfirmedForm summary={summary} confirm={confirm} send={send} request={request}>
+          {children}
+        </ConfirmedForm>
+      )}
+    </Dialog>
+  );
+}
+
+type FieldProps = { value: string; set: (value: string) => void; children: ReactNode };
+
+export function TextField({
+  value,
+  set,
+  children,
+  known = [],
+  hint,
+}: FieldProps & { known?: string[]; hint?: string }): JSX.Element {
+  const list = useId();
+  return (
+    <label>
+      {children}
+      <input list={list} value={value} placeholder={hint} onChange={(event) => set(event.target.value)} autoComplete="off" />
+      <datalist id={list}>
+        {[...new Set(known)].map((each) => (
+          <option key={each} value={each} />
+        ))}
+      </datalist>
+    </label>
+  );
+}
+
+/** `choices` are pairs of a value and its label. */
+export const ChoiceField = ({ value, set, children, choices }: FieldProps & { choices: [string, string][] }): JSX.Element => (
+  <label>
+    {children}
+    <select value={value} onChange={(event) => set(event.target.value)}>
+      {choices.map(([choice, label]) => (
+        <option key={choice} value={choice}>
+          {label}
+        </option>
+      ))}
+    </select>
+  </label>
+);
+
+export const CheckField = ({ on, set, children }: { on: boolean; set: (on: boolean) => void; children: ReactNode }) => (
+  <label className="check">
+    <input type="checkbox" checked={on} onChange={(event) => set(event.target.checked)} />
+    {children}
+  </label>
+);

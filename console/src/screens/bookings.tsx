@@ -1,0 +1,52 @@
+// The allocations of facts and the payments of fees: of one fact for all investors, or of all facts for one investor.
+import type { BookingRow } from '../api';
+import { sign } from '../decimal';
+import { fee_kinds, kind_title } from '../fact_forms';
+import { Money, Quantity } from '../parts/figures';
+import { Shown } from '../parts/shown';
+import { Table, type Column } from '../parts/table';
+import { day } from '../time';
+import { useWatch } from '../watch';
+
+const amount = (of: string, currency: string): JSX.Element => (
+  <Money of={sign(of) === 0 ? undefined : of} way currency={currency} />
+);
+
+const Change = ({ of: row }: { of: BookingRow }): JSX.Element => (
+  <>
+    {sign(row.position_change) !== 0 && <Quantity of={row.position_change} way />}
+    {sign(row.delivered) !== 0 && ` ${row.delivered} delivered to ${row.receiver}`}
+  </>
+);
+
+export function Bookings({ of, empty }: { of: { fact: string } | { investor: string }; empty: string }): JSX.Element {
+  const bookings = useWatch('bookings', { ...of, limit: 'fact' in of ? '1000' : '100' });
+  const subject: Column<BookingRow> =
+    'fact' in of
+      ? { head: 'Holder', cell: (row) => row.subscription || row.investor, grow: true }
+      : { head: 'Kind', cell: (row) => `${kind_title(row.kind)} ${row.product}`, grow: true };
+  return (
+    <Shown watch={bookings} empty={empty}>
+      {({ rows }) => (
+        <Table
+          label="Bookings"
+          rows={rows.map((row, place) => ({ ...row, number: place }))}
+          id={(row) => String(row.number)}
+          columns={[
+            { head: 'Date', cell: (row) => day(row.at) },
+            subject,
+            { head: 'Position change', cell: (row) => <Change of={row} />, figure: true, wide: true },
+            { head: 'Tax', cell: (row) => amount(row.tax, row.currency), figure: true, wide: true },
+            {
+              head: 'Unpaid',
+              title: 'The change of the amount that is due but not paid yet',
+              cell: (row) => amount(fee_kinds.includes(row.kind) ? '0' : row.unpaid, row.currency), // their accruals are not listed
+              figure: true,
+            },
+            { head: 'Cash', cell: (row) => amount(row.cash, row.currency), figure: true },
+          ]}
+        />
+      )}
+    </Shown>
+  );
+}

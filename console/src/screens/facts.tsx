@@ -1,0 +1,155 @@
+// Dividends, splits, charges and settlements: the register, each one's allocation, and the dialogs that book and reverse them.
+import { useState } from 'react';
+import type { FactKind, FactListRow, FactToBook } from '../api';
+import { below, command, useAsk } from '../ask';
+import { fact_forms, fact_request, kind_title, number_rules, type FactField } from '../fact_forms';
+import { operates, useMe } from '../me';
+import { ChoiceField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
+import { NumberField } from '../parts/number_field';
+import { Shown } from '../parts/shown';
+import { Table } from '../parts/table';
+import { to, useRoute } from '../route';
+import { day, moment } from '../time';
+import { read_number } from '../typed_number';
+import { useWatch } from '../watch';
+import { Bookings } from './bookings';
+
+const title_of = ({ fact }: FactListRow): string => `${kind_title(fact.kind)}${fact.product && ` of ${fact.product}`}`;
+
+export function Facts(): JSX.Element {
+  const me = useMe();
+  const { at, rest } = useRoute();
+  const facts = useWatch('facts', { limit: '1000' });
+  const [booking, set_booking] = useState(false);
+  const chosen = facts.rows.find(({ number }) => number === rest[0]);
+  if (chosen) return <FactPage of={chosen} />;
+  return (
+    <>
+      <header className="head">
+        <h1>Account facts</h1>
+        {operates(me) && !at && <button onClick={() => set_booking(true)}>Book…</button>}
+      </header>
+      <p className="lead muted">
+        Dividends, interest, charges, splits and expiries are allocated to the investors who held the position at their effective
+        time. To book a whole file, use <code>tally fact import</code>.
+      </p>
+      {booking && <BookFact close={() => set_booking(false)} />}
+      <Shown watch={facts} empty="Nothing has been booked yet.">
+        {({ rows }) => (
+          <Table
+            label="Facts"
+            rows={[...rows].sort((a, b) => Number(b.number) - Number(a.number))}
+            id={(row) => row.number}
+            href={(row) => to('facts', row.number)}
+            columns={[
+              { head: 'No.', cell: (row) => row.number, figure: true, wide: true },
+              { head: 'Effective', cell: (row) => <span title={row.fact.effective_at}>{day(row.fact.effective_at)}</span> },
+              { head: 'Kind', cell: (row) => kind_title(row.fact.kind) },
+              { head: 'Product', cell: (row) => row.fact.product },
+              { head: 'Status', cell: (row) => row.status },
+              { head: 'Details', cell: (row) => <span className="muted">{row.details}</span>, grow: true, wide: true },
+            ]}
+          />
+        )}
+      </Shown>
+    </>
+  );
+}
+
+function FactPage({ of: row }: { of: FactListRow }): JSX.Element {
+  const me = useMe();
+  const { at } = useRoute();
+  const [reversing, set_reversing] = useState(false);
+  const [reason, set_reason] = useState('');
+  const reverse = useAsk((key, why: string) => command({ message: 'ReverseFact', fact: Number(row.number), reason: why }, key));
+  const verb = row.status === 'scheduled' ? 'Cancel' : 'Reverse';
+  return (
+    <>
+      <header className="head">
+        <h1>
+          <a className="muted" href={to('facts')}>
+            Account facts
+          </a>{' '}
+          <span className="faint">/</span> {title_of(row)}
+        </h1>
+        {operates(me) && !at && row.status !== 'reversed' && <button onClick={() => set_reversing(true)}>{verb}…</button>}
+      </header>
+      <p className="lead">
+        Fact {row.number} is {row.status}, effective {moment(row.fact.effective_at)} UTC{row.details && `: ${row.details}`}.
+      </p>
+      <Bookings of={{ fact: row.number }} empty="It has no recent allocation. See tally fact show for older ones." />
+      {reversing && (
+        <CommandDialog
+          title={`${verb} fact ${row.number}`}
+          summary={reason.trim() && `${verb} fact ${row.number} (${title_of(row)})?`}
+          confirm="Confirm"
+          request={reverse}
+          send={() => void reverse.run(reason.trim())}
+          close={() => {
+            reverse.forget();
+            set_reversing(false);
+          }}
+        >
+          <TextField value={reason} set={set_reason}>
+            Reason
+          </TextField>
+          <p className="muted">A reversal books the opposite amounts. A booked split or settlement cannot be reversed.</p>
+        </CommandDialog>
+      )}
+    </>
+  );
+}
+
+function BookFact({ close }: { close: () => void }): JSX.Element {
+  const [kind, set_kind] = useState<FactKind>('dividend');
+  const [typed, set_typed] = useState<Record<string, string>>({});
+  const book = useAsk((key, body: FactToBook) => below<Outcome>('/facts', body, key));
+  const known = {
+    product: useWatch('prices').rows.map((row) => row.product),
+    investor: useWatch('investors').rows.map((row) => row.investor),
+  };
+  const { date = '', fields: own = [] } = fact_forms[kind] ?? {};
+  const fields: FactField[] = [{ name: 'date', label: date, type: 'date', required: true }, ...own];
+  const request = fact_request(kind, typed);
+  const given = fields.filter(({ name }) => typed[name]?.trim()).map(({ name, label }) => `${label}: ${typed[name]}`);
+  const choose = (next: string): void => {
+    set_kind(next as FactKind);
+    set_typed({ date: typed['date'] ?? '', product: typed['product'] ?? '' }); // the other fields change their meaning
+  };
+  return (
+    <CommandDialog
+      title="Book income, a charge or a corporate action"
+      summary={request && `Book this ${kind_title(kind).toLowerCase()}? ${given.join('. ')}.`}
+      confirm="Confirm booking"
+      request={book}
+      send={() => request && void book.run(request)}
+      close={close}
+    >
+      <ChoiceField value={kind} set={choose} choices={Object.entries(fact_forms).map(([name, { title }]) => [name, title])}>
+        Kind
+      </ChoiceField>
+      {fields.map(({ name, label, type, required }) => {
+        const text = typed[name] ?? '';
+        const set = (next: string): void => set_typed({ ...typed, [name]: next });
+        const rules = number_rules[type];
+        const caption = required ? label : `${label} (optional)`;
+        return rules ? (
+          <NumberField key={name} of={{ ...read_number(text, rules), text, set }}>
+            {caption}
+          </NumberField>
+        ) : (
+          <TextField
+            key={name}
+            value={text}
+            set={set}
+            known={type === 'product' || type === 'investor' ? known[type] : []}
+            hint={type === 'date' ? '2026-03-20 or 2026-03-20T08:00:00Z' : undefined}
+          >
+            {caption}
+          </TextField>
+        );
+      })}
+      <p className="muted">A date is in the account’s time zone. A fact with a future date is scheduled.</p>
+    </CommandDialog>
+  );
+}

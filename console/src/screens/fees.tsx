@@ -1,0 +1,205 @@
+// Fee terms and each investor's accrued fees and high-water marks.
+import { useState } from 'react';
+import type { FactKind, FeeTerms } from '../api';
+import { command, useAsk } from '../ask';
+import { percent, sign } from '../decimal';
+import { fee_kinds, kind_title } from '../fact_forms';
+import { operates, useMe } from '../me';
+import { ChoiceField, CommandDialog, TextField } from '../parts/command_dialog';
+import { Money } from '../parts/figures';
+import { NumberField, usePercentage } from '../parts/number_field';
+import { Shown } from '../parts/shown';
+import { Table } from '../parts/table';
+import { to, useRoute } from '../route';
+import { useWatch } from '../watch';
+
+const periods: [string, string][] = [
+  ['1', 'monthly'],
+  ['3', 'quarterly'],
+  ['6', 'twice a year'],
+  ['12', 'yearly'],
+  ['0', 'on request'],
+];
+
+const fee_title = ({ kind, source }: { kind: FactKind; source: string }): string =>
+  `${kind_title(kind)}${source && ` on ${source}`}`;
+
+function terms_text({ kind, rate, period_months, recipient }: FeeTerms): string {
+  if (sign(rate) === 0) return 'none';
+  const base = kind === 'management_fee' ? 'of equity a year' : 'of gains above the high-water mark';
+  const period = periods.find(([months]) => months === period_months)?.[1];
+  return `${percent(rate, 7)} ${base}, charged ${period}${recipient && ` for ${recipient}`}`;
+}
+
+export function Fees(): JSX.Element {
+  const me = useMe();
+  const { at } = useRoute();
+  const terms = useWatch('fees/terms');
+  const balances = useWatch('fees/balances');
+  const [open, set_open] = useState<'terms' | 'charge'>();
+  const close = (): void => set_open(undefined);
+  return (
+    <>
+      <header className="head">
+        <h1>Fees</h1>
+        {operates(me) && !at && <button onClick={() => set_open('terms')}>Set a fee…</button>}
+        {operates(me) && !at && terms.rows.length > 0 && <button onClick={() => set_open('charge')}>Charge now…</button>}
+      </header>
+      {open === 'terms' && <SetFee close={close} />}
+      {open === 'charge' && <ChargeFees close={close} />}
+      <section>
+        <h2>Terms</h2>
+        <Shown watch={terms} empty="No fees are set. Investors pay only their share of the broker’s costs.">
+          {({ rows }) => (
+            <ul className="plain terms-list">
+              {rows.map((row) => (
+                <li key={`${row.investor} ${row.kind} ${row.source}`}>
+                  <strong>
+                    {fee_title(row)}, {row.investor || 'all investors'}
+                  </strong>
+                  <span>{terms_text(row)}</span>
+                </li>
+              ))}
+            </ul>
+          )}
+        </Shown>
+      </section>
+      <section>
+        <h2>Balances</h2>
+        <Shown watch={balances} empty="No fee has accrued yet. Fees accrue at the end of each day and before each payout.">
+          {({ rows }) => (
+            <Table
+              label="Fee balances"
+              rows={rows}
+              id={(row) => `${row.investor} ${row.kind} ${row.source}`}
+              href={(row) => to('investors', row.investor)}
+              columns={[
+                { head: 'Investor', cell: (row) => row.investor },
+                { head: 'Fee', cell: fee_title, grow: true },
+                { head: 'Rate', cell: (row) => percent(row.rate, 7), figure: true, wide: true },
+                {
+                  head: 'High-water mark',
+                  cell: (row) => <Money of={row.kind === 'management_fee' ? undefined : row.high_water_mark} />,
+                  figure: true,
+                  wide: true,
+                },
+                { head: 'Accrued', title: 'Not charged yet', cell: (row) => <Money of={row.accrued} />, figure: true },
+                { head: 'Due', title: 'Charged, and waiting for free cash', cell: (row) => <Money of={row.due} />, figure: true },
+              ]}
+            />
+          )}
+        </Shown>
+      </section>
+    </>
+  );
+}
+
+/** The fees that one investor pays. Nothing is shown if there are none. */
+export function InvestorFees({ investor }: { investor: string }): JSX.Element | null {
+  const terms = useWatch('fees/terms', { investor }).rows;
+  const balances = useWatch('fees/balances', { investor }).rows;
+  const followed = useWatch('subscriptions', { investor }).rows.map(({ source }) => source);
+  const paid = terms.filter(({ source }) => !source || followed.includes(source));
+  if (paid.length === 0) return null;
+  return (
+    <section>
+      <h2>Fees</h2>
+      <ul className="plain terms-list">
+        {paid.map((row) => {
+          const balance = balances.find(({ kind, source }) => kind === row.kind && source === row.source);
+          return (
+            <li key={`${row.kind} ${row.source}`}>
+              <span>
+                <strong>{fee_title(row)}:</strong> {terms_text(row)}
+              </span>
+              {balance && (
+                <span className="muted">
+                  {row.kind !== 'management_fee' && (
+                    <>
+                      high-water mark <Money of={balance.high_water_mark} />,{' '}
+                    </>
+                  )}
+                  accrued <Money of={balance.accrued} />
+                </span>
+              )}
+            </li>
+          );
+        })}
+      </ul>
+    </section>
+  );
+}
+
+function useInvestorChoices(none: string): [string, string][] {
+  return [['', none], ...useWatch('investors').rows.map(({ investor }): [string, string] => [investor, investor])];
+}
+
+function SetFee({ close }: { close: () => void }): JSX.Element {
+  const [kind, set_kind] = useState<FactKind>('management_fee');
+  const [recipient, set_recipient] = useState('');
+  const [investor, set_investor] = useState('');
+  const [typed_source, set_source] = useState('');
+  const [period_months, set_period] = useState('1');
+  const rate = usePercentage('', 'not negative');
+  const payers = useInvestorChoices('All investors without their own terms');
+  const sources = useWatch('subscriptions').rows.map((row) => row.source);
+  const set = useAsk((key, one: object) => command({ message: 'SetFeeTerms', terms: [one] }, key));
+  const source = kind === 'provider_share' ? typed_source.trim() : '';
+  const complete = recipient.trim() !== '' && (kind !== 'provider_share' || source !== '');
+  const terms = complete &&
+    rate.value && { kind, rate: rate.value, recipient: recipient.trim(), investor, source, period_months };
+  return (
+    <CommandDialog
+      title="Set a fee"
+      summary={terms && `${fee_title(terms)} for ${investor || 'all investors'}: ${terms_text(terms)}?`}
+      confirm="Confirm fee"
+      request={set}
+      send={() => terms && void set.run({ ...terms, period_months: Number(period_months) })}
+      close={close}
+    >
+      <ChoiceField
+        value={kind}
+        set={(next) => set_kind(next as FactKind)}
+        choices={fee_kinds.map((one) => [one, kind_title(one)])}
+      >
+        Kind
+      </ChoiceField>
+      <NumberField of={rate}>{kind === 'management_fee' ? 'Rate (% of equity a year)' : 'Rate (% of gains)'}</NumberField>
+      {kind === 'provider_share' && (
+        <TextField value={typed_source} set={set_source} known={sources}>
+          Signal source
+        </TextField>
+      )}
+      <TextField value={recipient} set={set_recipient} known={payers.slice(1).map(([name]) => name)}>
+        Recipient (an investor’s name, new or existing)
+      </TextField>
+      <ChoiceField value={investor} set={set_investor} choices={payers}>
+        Paid by
+      </ChoiceField>
+      <ChoiceField value={period_months} set={set_period} choices={periods}>
+        Charged
+      </ChoiceField>
+      <p className="muted">Accrued fees are first charged under the old terms. A rate of 0 ends the fee.</p>
+    </CommandDialog>
+  );
+}
+
+function ChargeFees({ close }: { close: () => void }): JSX.Element {
+  const [investor, set_investor] = useState('');
+  const payers = useInvestorChoices('All investors');
+  const charge = useAsk((key, payer: string) => command({ message: 'ChargeFees', investor: payer }, key));
+  return (
+    <CommandDialog
+      title="Charge accrued fees"
+      summary={`End the fee period now, and charge the accrued fees of ${investor || 'all investors'}? This cannot be undone.`}
+      confirm="Confirm charge"
+      request={charge}
+      send={() => void charge.run(investor)}
+      close={close}
+    >
+      <ChoiceField value={investor} set={set_investor} choices={payers}>
+        Investor
+      </ChoiceField>
+    </CommandDialog>
+  );
+}

@@ -1,0 +1,191 @@
+// Returns, statements and the yearly export for a period, and the closed periods. An investor sees only their own.
+import { useEffect, useState, type FormEvent } from 'react';
+import type { ClosedSeal, InvestorReturns, PeriodToClose, ReturnsReport } from '../api';
+import { ask, below, useAsk } from '../ask';
+import { operates, sees_all, useMe } from '../me';
+import { CheckField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
+import { Gain, Money, Share } from '../parts/figures';
+import { Loading, Refused, Shown } from '../parts/shown';
+import { Table } from '../parts/table';
+import { is_period, recent_periods } from '../periods';
+import { go, to, useRoute } from '../route';
+import { day } from '../time';
+import { useWatch } from '../watch';
+
+export function Statements(): JSX.Element {
+  const me = useMe();
+  const { at, rest } = useRoute();
+  const now = useWatch('span', {}, 'now').row?.last.at;
+  const closed = useWatch('periods', {}, 'now');
+  const [closing, set_closing] = useState(false);
+  const period = rest[0] ?? 'all';
+  const offered = now ? recent_periods(now) : [];
+  return (
+    <>
+      <header className="head">
+        <h1>{sees_all(me) ? 'Statements' : 'My statements'}</h1>
+        {operates(me) && !at && <button onClick={() => set_closing(true)}>Close a period…</button>}
+      </header>
+      {closing && <ClosePeriod offered={offered.slice(1, -1)} close={() => set_closing(false)} />}
+      <ChoosePeriod key={period} period={period} offered={offered} />
+      <Report key={`report ${period}`} period={period} sealed={closed.rows.some((row) => row.period === period)} />
+      <section>
+        <h2>Closed periods</h2>
+        <Shown watch={closed} empty="No period is closed yet. Statements are provisional until an operator closes their period.">
+          {({ rows }) => (
+            <>
+              <ul className="plain terms-list">
+                {[...rows].reverse().map((row) => (
+                  <li key={row.period}>
+                    <span>
+                      <a className="link" href={to('statements', row.period)}>
+                        {row.period}
+                      </a>{' '}
+                      <span className="muted">closed on {day(row.closed_at)}</span>
+                    </span>
+                    <code title="Root hash">{row.root}</code>
+                  </li>
+                ))}
+              </ul>
+              <p className="lead muted">
+                To check that a statement is the one that was sealed, run{' '}
+                <a href="/v1/verify_statement.py">verify_statement.py</a> with the statement, its proof and the root hash. This
+                does not prove that the money is at the broker.
+              </p>
+            </>
+          )}
+        </Shown>
+      </section>
+    </>
+  );
+}
+
+function ChoosePeriod({ period, offered }: { period: string; offered: string[] }): JSX.Element {
+  const [text, set_text] = useState(period);
+  const submit = (event: FormEvent): void => {
+    event.preventDefault();
+    if (is_period(text.trim())) go({ rest: [text.trim()] });
+  };
+  return (
+    <form className="fields period" onSubmit={submit}>
+      <TextField value={text} set={set_text} known={offered}>
+        Period: 2026-03, 2026-Q1, 2026, 2026-03-05..2026-04-20 or all
+      </TextField>
+      <button disabled={!is_period(text.trim())}>Show</button>
+    </form>
+  );
+}
+
+/** A report reads the whole journal, so it is requested once and not watched. */
+function Report({ period, sealed }: { period: string; sealed: boolean }): JSX.Element {
+  const me = useMe();
+  const { account } = useRoute();
+  const path = (investor: string | undefined, report: string): string =>
+    `/accounts/${encodeURIComponent(account)}${investor ? `/investors/${encodeURIComponent(investor)}` : ''}` +
+    `/${report}/${encodeURIComponent(period)}`;
+  const own = sees_all(me) ? undefined : me.of;
+  const { run, answer, problem } = useAsk(() => ask<ReturnsReport>('GET', path(own, 'returns')));
+  useEffect(() => void run(), [run, account]);
+  if (problem) return <Refused problem={problem} />;
+  if (!answer) return <Loading />;
+  const total = answer.account ?? answer.investors[0]?.returns;
+  const link = (investor: string | undefined, report: string, file: string, label: string): JSX.Element => (
+    <a key={file} className="link" href={`/v1${path(investor, report)}/${file}`} target="_blank" rel="noreferrer">
+      {label}
+    </a>
+  );
+  const files = ({ investor }: InvestorReturns): JSX.Element => (
+    <span className="links">
+      {link(investor, 'statements', 'statement.html', 'Statement')}
+      {link(investor, 'statements', 'statement.csv', 'CSV')}
+      {sealed && link(investor, 'statements', 'proof.json', 'Proof')}
+    </span>
+  );
+  return (
+    <section>
+      {total && (
+        <dl className="figures">
+          {Object.entries({
+            'Opening equity': <Money of={total.opening} />,
+            Deposits: <Money of={total.deposits} />,
+            Withdrawals: <Money of={total.withdrawals} />,
+            [own ? 'P&L after fees' : 'P&L']: <Gain of={total.profit} />,
+            'Closing equity': <Money of={total.closing} />,
+            'Time-weighted return': <Share of={total.time_weighted} places={2} />,
+            'Money-weighted return': <Share of={total.money_weighted} places={2} />,
+          }).map(([name, figure]) => (
+            <div key={name}>
+              <dt>{name}</dt>
+              <dd>{figure}</dd>
+            </div>
+          ))}
+        </dl>
+      )}
+      <p className="lead links">
+        <span className="muted">{sealed ? 'This period is closed.' : 'These figures are provisional.'}</span>
+        {own && answer.investors[0] && files(answer.investors[0])}
+        {link(own, 'gains', 'gains.csv', 'Realized gains (CSV)')}
+        {link(own, 'gains', 'income.csv', 'Income (CSV)')}
+      </p>
+      {!own && answer.investors.length > 0 && (
+        <Table
+          label="Returns"
+          rows={answer.investors}
+          id={(row) => row.investor}
+          columns={[
+            { head: 'Investor', cell: (row) => <bdi title={row.investor}>{row.name || row.investor}</bdi>, grow: true },
+            { head: 'Opening', cell: (row) => <Money of={row.returns.opening} />, figure: true, wide: true },
+            { head: 'P&L', cell: (row) => <Gain of={row.returns.profit} />, figure: true, wide: true },
+            { head: 'Closing', cell: (row) => <Money of={row.returns.closing} />, figure: true, wide: true },
+            {
+              head: 'TWR',
+              title: 'Time-weighted return, which deposits and withdrawals do not change',
+              cell: (row) => <Share of={row.returns.time_weighted} places={2} />,
+              figure: true,
+            },
+            {
+              head: 'MWR',
+              title: 'Money-weighted return for the period',
+              cell: (row) => <Share of={row.returns.money_weighted} places={2} />,
+              figure: true,
+              wide: true,
+            },
+            { head: 'Files', cell: files },
+          ]}
+        />
+      )}
+    </section>
+  );
+}
+
+function ClosePeriod({ offered, close }: { offered: string[]; close: () => void }): JSX.Element {
+  const [period, set_period] = useState(offered[0] ?? '');
+  const [note, set_note] = useState('');
+  const [allow_stale, set_allow_stale] = useState(false);
+  const request = useAsk(async (key, body: PeriodToClose): Promise<Outcome> => {
+    const { seal, repeated } = await below<ClosedSeal>('/periods', body, key);
+    const closed = repeated ? `${seal.period} was already closed` : `${seal.period} is closed`;
+    return { said: [closed, `Send this root hash to all investors in one message: ${seal.root}`], remarks: [] };
+  });
+  return (
+    <CommandDialog
+      title="Close a period"
+      summary={is_period(period) && `Close ${period}? This cannot be undone, and its statements will never change.`}
+      confirm="Confirm closing"
+      request={request}
+      send={() => void request.run({ period, note, allow_stale })}
+      close={close}
+    >
+      <TextField value={period} set={(text) => set_period(text.trim())} known={offered}>
+        Month, quarter or year
+      </TextField>
+      <TextField value={note} set={set_note}>
+        Note on every statement (optional)
+      </TextField>
+      <CheckField on={allow_stale} set={set_allow_stale}>
+        Close even if the last price of a held product is old
+      </CheckField>
+      <p className="muted">Anything that is booked later appears in a later statement.</p>
+    </CommandDialog>
+  );
+}

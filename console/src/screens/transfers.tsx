@@ -1,0 +1,187 @@
+// Deposits, withdrawals and changes that wait for an operator, and the policy that decides which need a second one.
+import { useState } from 'react';
+import type { TransferPolicy, TransferRow } from '../api';
+import { command, useAsk } from '../ask';
+import { operates, useMe } from '../me';
+import { CheckField, CommandDialog, TextField } from '../parts/command_dialog';
+import { Amount, Money } from '../parts/figures';
+import { NumberField, useAmount } from '../parts/number_field';
+import { Shown } from '../parts/shown';
+import { useRoute } from '../route';
+import { capitalized, sentence } from '../rules';
+import { moment } from '../time';
+import { status_text, steps_of, type Step } from '../transfer_steps';
+import { useWatch } from '../watch';
+
+export function Transfers(): JSX.Element {
+  const me = useMe();
+  const { at } = useRoute();
+  const transfers = useWatch('transfers', { limit: '500' });
+  const policy = useWatch('transfers/policy').row;
+  const [editing, set_editing] = useState(false);
+  return (
+    <>
+      <header className="head">
+        <h1>Transfers</h1>
+        {operates(me) && !at && policy && <button onClick={() => set_editing(true)}>Policy…</button>}
+      </header>
+      {policy && (
+        <p className="lead muted">
+          <PolicyText of={policy} />
+        </p>
+      )}
+      {editing && policy && <EditPolicy of={policy} close={() => set_editing(false)} />}
+      <Shown watch={transfers} empty="No transfers yet.">
+        {({ rows }) => <TransferList rows={rows} />}
+      </Shown>
+    </>
+  );
+}
+
+/** One investor's deposits and withdrawals. Nothing is shown if there are none. */
+export function InvestorTransfers({ investor }: { investor: string }): JSX.Element | null {
+  const { rows } = useWatch('transfers', { investor, limit: '10' });
+  return rows.length === 0 ? null : (
+    <section>
+      <h2>Deposits and withdrawals</h2>
+      <TransferList rows={rows} />
+    </section>
+  );
+}
+
+function PolicyText({ of: { enabled, approval_above } }: { of: Omit<TransferPolicy, 'approval_expiry_ms'> }): JSX.Element {
+  if (!enabled) return <>Deposits and withdrawals are booked at once, and are not tracked here.</>;
+  return (
+    <>
+      Deposits and withdrawals are tracked until an operator has seen them at the broker.{' '}
+      {approval_above === undefined ? (
+        'No second approval is needed.'
+      ) : (
+        <>
+          A second operator must approve withdrawals above <Money of={approval_above} /> in 24 hours, new payees, and changes to
+          fees, leverage and this policy.
+        </>
+      )}
+    </>
+  );
+}
+
+const labels: Record<Step, string> = {
+  approve: 'Approve',
+  send: 'Mark as sent',
+  confirm: 'Seen at the broker',
+  reverse: 'Reverse',
+  cancel: 'Cancel',
+};
+
+function TransferList({ rows }: { rows: TransferRow[] }): JSX.Element {
+  const me = useMe();
+  const { at } = useRoute();
+  const [taking, take] = useState<{ transfer: TransferRow; step: Step }>();
+  const ordered = [...rows].sort((a, b) => Number(b.open) - Number(a.open) || Number(b.number) - Number(a.number));
+  return (
+    <>
+      <ul className="plain transfers">
+        {ordered.map((transfer) => (
+          <li key={transfer.number} className={transfer.open ? '' : 'muted'}>
+            <div>
+              <strong>{capitalized(transfer.description)}</strong>
+              <p className="muted">
+                {status_text(transfer)}
+                {transfer.awaits_approval && `, because ${transfer.approval_reason}`}. No. {transfer.number}, requested by{' '}
+                {transfer.requested_by} on {moment(transfer.requested_at)}
+                {transfer.approved_by && `, approved by ${transfer.approved_by}`}.
+                {transfer.reference && ` Reference: ${transfer.reference}.`}
+                {transfer.awaits_approval && transfer.expires_at && ` Expires on ${moment(transfer.expires_at)}.`}
+                {transfer.note && ` Note: ${sentence(transfer.note)}`}
+              </p>
+            </div>
+            <div className="row">
+              {!at &&
+                steps_of(transfer, me).map((step) => (
+                  <button key={step} onClick={() => take({ transfer, step })}>
+                    {labels[step]}…
+                  </button>
+                ))}
+            </div>
+          </li>
+        ))}
+      </ul>
+      {taking && <TakeStep {...taking} close={() => take(undefined)} />}
+    </>
+  );
+}
+
+const explanations: Record<Step, string> = {
+  approve: 'Check the request through a channel other than this console. It is validated again and then executed.',
+  send: 'This only records that you ordered the payment at the broker. Tallystick sends no money.',
+  confirm: 'Confirm a transfer only when the broker’s statement shows it.',
+  reverse: 'Reverse a deposit if the bank took it back. The investor’s equity can become negative.',
+  cancel: 'Nothing has been booked for this transfer, so no money moves.',
+};
+
+function TakeStep({ transfer, step, close }: { transfer: TransferRow; step: Step; close: () => void }): JSX.Element {
+  const me = useMe();
+  const [note, set_note] = useState('');
+  const arrived = useAmount(transfer.amount);
+  const request = useAsk((key, fields: object) =>
+    command(
+      { message: step === 'cancel' ? 'CancelTransfer' : 'AdvanceTransfer', transfer: Number(transfer.number), ...fields },
+      key,
+    ),
+  );
+  const credits = step === 'confirm' && transfer.kind === 'deposit';
+  // An approval repeats what the operator saw, so that it cannot apply to anything else.
+  const approved = step === 'approve' && transfer.kind === 'withdrawal' && { amount: transfer.amount, payee: transfer.payee };
+  const fields =
+    step === 'cancel'
+      ? { note, ...(!operates(me) && { investor: transfer.investor }) }
+      : { note, action: step, ...approved, ...(credits && { amount: arrived.value }) };
+  const summary = credits
+    ? arrived.value && (
+        <>
+          Credit <Amount of={arrived.value} /> to {transfer.investor}?
+        </>
+      )
+    : `${labels[step]}: ${transfer.description}?`;
+  return (
+    <CommandDialog
+      title={`Transfer ${transfer.number}`}
+      summary={summary}
+      confirm="Confirm"
+      request={request}
+      send={() => void request.run(fields)}
+      close={close}
+    >
+      <p>{sentence(capitalized(transfer.description))}</p>
+      {credits && <NumberField of={arrived}>Amount that arrived</NumberField>}
+      <TextField value={note} set={set_note}>
+        Note (optional)
+      </TextField>
+      <p className="muted">{explanations[step]}</p>
+    </CommandDialog>
+  );
+}
+
+function EditPolicy({ of: before, close }: { of: TransferPolicy; close: () => void }): JSX.Element {
+  const [enabled, set_enabled] = useState(before.enabled);
+  const above = useAmount(before.approval_above, 'not negative');
+  const set = useAsk((key, policy: object) => command({ message: 'SetTransferPolicy', policy }, key));
+  const policy = { enabled, ...(enabled && above.value !== undefined && { approval_above: above.value }) };
+  return (
+    <CommandDialog
+      title="Transfer policy"
+      summary={!(enabled && above.problem) && <PolicyText of={policy} />}
+      confirm="Confirm policy"
+      request={set}
+      send={() => void set.run({ ...policy, approval_expiry_ms: Number(before.approval_expiry_ms) })}
+      close={close}
+    >
+      <CheckField on={enabled} set={set_enabled}>
+        Track deposits and withdrawals until they are seen at the broker
+      </CheckField>
+      {enabled && <NumberField of={above}>A second operator approves withdrawals above (empty: never)</NumberField>}
+      <p className="muted">Add a second operator first. With second approval on, you cannot switch it off alone.</p>
+    </CommandDialog>
+  );
+}

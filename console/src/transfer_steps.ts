@@ -1,0 +1,23 @@
+// The steps that a user may take on a transfer, and its status in words. Pure. The server decides all the same.
+import type { Me, TransferRow } from './api';
+
+export type Step = 'approve' | 'send' | 'confirm' | 'reverse' | 'cancel';
+
+export function steps_of(transfer: TransferRow, me: Pick<Me, 'name' | 'role'>): Step[] {
+  const { kind, status, awaits_approval, requested_by } = transfer;
+  const cancel: Step[] = status === 'announced' || status === 'requested' ? ['cancel'] : [];
+  if (me.role !== 'operator') return me.role === 'investor' ? cancel : [];
+  if (awaits_approval) return requested_by === me.name ? cancel : ['approve', ...cancel];
+  if (status === 'collected') return ['send'];
+  if (status === 'announced' || status === 'sent') return ['confirm', ...cancel];
+  return status === 'confirmed' && kind === 'deposit' ? ['reverse'] : [];
+}
+
+export function status_text({ kind, status, awaits_approval }: TransferRow): string {
+  if (awaits_approval) return 'Waiting for approval';
+  if (status === 'announced') return 'Announced, not credited yet';
+  if (status === 'approved') return kind === 'withdrawal' ? 'Raising the cash' : 'Approved';
+  if (status === 'collected') return 'Ready to be sent';
+  if (status === 'sent') return 'Sent, not yet seen at the broker';
+  return status.charAt(0).toUpperCase() + status.slice(1);
+}

@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { TransferRow } from '../src/api';
+import { fact_request } from '../src/fact_forms';
+import { is_period, recent_periods } from '../src/periods';
+import { steps_of } from '../src/transfer_steps';
+
+test('A fact form sends percentages as fractions and costs as negative amounts', () => {
+  const dividend = { date: '2026-03-20', product: 'SPY', per_unit: '0.50', rate: '15', pay_date: '2026-04-30' };
+  assert.deepEqual(fact_request('dividend', dividend), {
+    fact: { kind: 'dividend', product: 'SPY', per_unit: '0.5', rate: '0.15' },
+    date: '2026-03-20',
+    pay_date: '2026-04-30',
+  });
+  assert.deepEqual(fact_request('account_charge', { date: '2026-05-01', broker_amount: '14.50', product: 'SPY' })?.fact, {
+    kind: 'account_charge',
+    broker_amount: '-14.5',
+  });
+  for (const wrong of [{ per_unit: '' }, { per_unit: '0,50' }, { rate: 'x' }, { date: '20.03.2026' }, { pay_date: 'soon' }])
+    assert.equal(fact_request('dividend', { ...dividend, ...wrong }), undefined);
+  assert.equal(fact_request('split', { date: '2026-06-09', product: 'SPY', new_shares: '7', old_shares: '0' }), undefined);
+});
+
+test('Nobody is offered the approval of their own request', () => {
+  const request = { kind: 'withdrawal', status: 'requested', awaits_approval: true, requested_by: 'ada' } as TransferRow;
+  assert.deepEqual(steps_of(request, { name: 'ada', role: 'operator' }), ['cancel']);
+  assert.deepEqual(steps_of(request, { name: 'ben', role: 'operator' }), ['approve', 'cancel']);
+  assert.deepEqual(steps_of(request, { name: 'ann', role: 'investor' }), ['cancel']);
+  assert.deepEqual(steps_of(request, { name: 'aud', role: 'auditor' }), []);
+  assert.deepEqual(steps_of({ ...request, status: 'collected', awaits_approval: false }, { name: 'ada', role: 'operator' }), [
+    'send',
+  ]);
+});
+
+test('The offered periods count back across the new year, and all are valid', () => {
+  const periods = recent_periods('2026-02-03T00:00:00Z');
+  assert.deepEqual(periods.slice(0, 3), ['2026-02', '2026-01', '2025-12']);
+  assert.ok(periods.every(is_period));
+  assert.ok(!is_period('2026-13'));
+});
