@@ -118,7 +118,8 @@ std::string products_text(const std::vector<BarsArgument>& bars, const DefaultSe
   std::string text;
   for (const BarsArgument& one : bars) {
     if (one.file.empty()) continue;  // the profile knows it
-    text += "  - {product: " + quoted(one.product) + ", tick: " + step(one.price_decimals) +
+    text += "  - {product: " + quoted(one.product) +
+            ", tick: " + (settings.tick.empty() ? step(one.price_decimals) : number_option("--tick", settings.tick)) +
             ", lot: " + step(one.volume_decimals) +
             ", multiplier: " + (settings.multiplier.empty() ? "1" : number_option("--multiplier", settings.multiplier)) +
             (settings.margin.empty() ? "" : ", margin: {fraction: " + number_option("--margin", settings.margin) + '}') + "}\n";
@@ -262,7 +263,8 @@ DefaultSource file_source(const std::string& argument, const std::vector<BarsArg
   DefaultSource source{name, "signals:\n  - {source: " + quoted(name) + ", " + file_entry_text(folder, file, words), {}, true};
   source.runs.push_back({name, false, {}});
   const TableOptions options{"", words.time, words.file_zone, "", {}};
-  for (const SignalRow& row : read_signal_file(file, options, bars.size() == 1 ? ProductId(bars.front().product) : ProductId())) {
+  for (const SignalFileRow& row :
+       read_signal_file(file, options, bars.size() == 1 ? ProductId(bars.front().product) : ProductId())) {
     const std::string product(row.product.text());
     if (source.runs.front().bind.emplace(product, product).second &&
         std::ranges::count(bars, product, &BarsArgument::product) == 0)
@@ -302,6 +304,7 @@ const char* DefaultSettings::first_option_of_defaults() const {
                                       {"--commission-max", &commission_max},
                                       {"--management-fee", &management_fee},
                                       {"--performance-fee", &performance_fee},
+                                      {"--tick", &tick},
                                       {"--multiplier", &multiplier},
                                       {"--margin", &margin}})
     if (!value->empty()) return option;

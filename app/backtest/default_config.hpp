@@ -23,7 +23,7 @@ struct DefaultSettings {
   std::string slots;    // one group over all products, instead of a subscription for each
   std::string fee_rate, commission, commission_min, commission_max;
   std::string management_fee, performance_fee;
-  std::string multiplier, margin;
+  std::string tick, multiplier, margin;
 
   // The name of an option that is set and cannot amend a configuration file; null if there is none.
   const char* first_option_of_defaults() const;

@@ -33,6 +33,7 @@ bool Run::take(const MarketChunk& chunk) {
   if (chunk.bars.empty()) return true;
   if (!began_) begin(chunk);
   for (WarmUpCheck& check : warm_up_checks_) check.take(chunk, true);
+  bars_ = chunk.bars;
   const bool went = engine_.take(chunk);
   const fast_path::SkippedCounts untold = engine_.pair().untold();
   record_.happened().events += untold.events;

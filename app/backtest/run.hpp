@@ -69,6 +69,7 @@ class Run {
   // run_inputs.cpp
   std::optional<Time> next_input() const;
   void take_inputs(Time now);
+  void take_signals(Time now);
   void send(const ScheduledSignal& scheduled, Time now);
   void book(const ScheduledFact& scheduled, Time now);
   bool can_be_held(ProductId product) const;
@@ -85,6 +86,8 @@ class Run {
   bool checks_denials_ = false;
   std::optional<CommandDenied> denial_;
   std::size_t next_fact_ = 0, next_signal_ = 0;
+  std::span<const BarObserved> bars_;  // of the chunk that is being taken
+  Time signals_wait_until_{INT64_MIN};
   std::map<ProductId, std::pair<Time, Price>> restated_;  // a price that a fact set, until the product's next bar
   std::set<ProductId> defined_contracts_;
   std::vector<Price> half_spreads_;

@@ -8,16 +8,32 @@ namespace tally::backtest {
 std::optional<Time> Run::next_input() const {
   std::optional<Time> next;
   if (next_fact_ < config_.facts.size()) next = config_.facts[next_fact_].due;
-  if (next_signal_ < config_.signals.size()) next = std::min(next.value_or(Time{INT64_MAX}), config_.signals[next_signal_].at);
+  if (next_signal_ == config_.signals.size()) return next;
+  const Time signal = std::max(config_.signals[next_signal_].at, signals_wait_until_);
+  next = std::min(next.value_or(signal), signal);
   return next;
 }
 
 // Signals come first, like those of a strategy at a close.
 void Run::take_inputs(Time now) {
-  for (; next_signal_ < config_.signals.size() && config_.signals[next_signal_].at <= now; ++next_signal_)
-    if (config_.signals[next_signal_].at > *began_) send(config_.signals[next_signal_], now);
+  take_signals(now);
   for (; next_fact_ < config_.facts.size() && config_.facts[next_fact_].due <= now; ++next_fact_)
     if (config_.facts[next_fact_].fact.effective_at > *began_) book(config_.facts[next_fact_], now);
+}
+
+// A signal within a bar waits for its close, because the prices of that moment are not known.
+void Run::take_signals(Time now) {
+  const auto is_due_by = [&](Time time) {
+    return next_signal_ < config_.signals.size() && config_.signals[next_signal_].at <= time;
+  };
+  while (is_due_by(*began_)) ++next_signal_;
+  if (!is_due_by(now) || now < signals_wait_until_) return;
+  const auto bar = std::ranges::upper_bound(bars_, now, {}, &BarObserved::closed_at);
+  if (now != signals_wait_until_ && bar != bars_.end() && bar->opened_at < now) {
+    signals_wait_until_ = bar->closed_at;
+    return;
+  }
+  for (; is_due_by(now); ++next_signal_) send(config_.signals[next_signal_], now);
 }
 
 // Between two bars the last close is the current price, however long the market has been closed.

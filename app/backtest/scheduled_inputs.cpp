@@ -184,7 +184,7 @@ void load_signals(Config& config) {
   for (const SignalFileSource& source : config.signal_files) {
     const ProductId only_product =
         !source.product.empty() || config.bars.size() > 1 ? source.product : config.bars.front().product;
-    for (const SignalRow& row : read_signal_file(source.file, source.options, only_product)) {
+    for (const SignalFileRow& row : read_signal_file(source.file, source.options, only_product)) {
       if (!source.product.empty() && row.product != source.product) continue;
       if (const BarSource* bars = config.bars_of(row.product); !bars || bars->of != BarsOf::product)
         throw InputError(

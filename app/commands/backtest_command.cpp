@@ -29,6 +29,7 @@ void add_default_settings(Command command, backtest::DefaultSettings& settings) 
                      "Show results net of this yearly fraction of equity, e.g. 0.02");
   command.add_option("--performance-fee", settings.performance_fee,
                      "Show results net of this fraction of the gain above the high-water mark, e.g. 0.2");
+  command.add_option("--tick", settings.tick, "Tick size of the products in --bars (default: the largest that fits every price)");
   command.add_option("--multiplier", settings.multiplier, "Contract multiplier of the products in --bars, e.g. 50 or 0.01");
   command.add_option("--margin", settings.margin, "Margin of the products in --bars, as a fraction of the notional, e.g. 0.1");
 }

@@ -31,9 +31,9 @@ Money shortest_amount(double value, double tolerance) {
   return Money::from_units(static_cast<Int128>(rounded()) * (Money::whole(1).units() / scale));
 }
 
-std::optional<ShareRatio> split_in(const TableFile& table, std::size_t column) {
+std::optional<SplitRatio> split_in(const TableFile& table, std::size_t column) {
   if (table.blank(column)) return std::nullopt;
-  std::optional<ShareRatio> ratio = parse_share_ratio(table.cell(column));
+  std::optional<SplitRatio> ratio = parse_share_ratio(table.cell(column));
   if (ratio) return ratio->new_shares == ratio->old_shares ? std::nullopt : ratio;
   const Written<Money> factor = table.measurement(column);
   if (factor.value == Money{} || factor.value == Money::whole(1)) return std::nullopt;
@@ -106,7 +106,7 @@ void PriceHistory::infer_from_adjusted_close(const Row& before, Row& row) const 
   const double growth = row.factor / before.factor, error = before.error + row.error + vendor_noise;
   double split = 1;
   if (growth >= evident_split || growth <= 1 / evident_split) {
-    std::optional<ShareRatio> ratio = row.split;
+    std::optional<SplitRatio> ratio = row.split;
     if (!has_splits_) ratio = share_ratio_near(growth, std::min(2 * error, 0.01), 20);
     if (!has_splits_ && !ratio) ratio = share_ratio_near(growth / (1 + same_day_yield / 2), same_day_yield / 2, 2);
     if (ratio) split = ratio->factor();
@@ -147,7 +147,7 @@ PriceAdjustment PriceHistory::adjustment(std::span<const AccountFact> facts) con
     if (fact.kind != FactKind::split || fact.new_shares <= 0 || fact.old_shares <= 0) continue;
     const auto after = std::ranges::lower_bound(rows_, fact.effective_at, {}, &Row::opened_at);
     if (after == rows_.begin() || after == rows_.end() || after->open <= 0 || std::prev(after)->close <= 0) continue;
-    const double expected = std::log(ShareRatio{fact.new_shares, fact.old_shares}.factor());
+    const double expected = std::log(SplitRatio{fact.new_shares, fact.old_shares}.factor());
     if (std::abs(expected) <= largest) continue;
     largest = std::abs(expected);
     const double observed = std::log(std::prev(after)->close / after->open);

@@ -46,7 +46,7 @@ class PriceHistory {
     double factor = 0;  // adjusted close / close; 0 if unknown
     double error = 0;   // of `factor`, relative, from the rounding of the adjusted close
     Money dividend{};
-    std::optional<ShareRatio> split{};
+    std::optional<SplitRatio> split{};
   };
 
   void infer_from_adjusted_close(const Row& before, Row& row) const;

@@ -5,8 +5,8 @@
 
 namespace tally {
 
-std::optional<ShareRatio> parse_share_ratio(std::string_view text) {
-  ShareRatio ratio;
+std::optional<SplitRatio> parse_share_ratio(std::string_view text) {
+  SplitRatio ratio;
   const char* const end = text.data() + text.size();
   const auto first = std::from_chars(text.data(), end, ratio.new_shares);
   if (first.ec != std::errc() || ratio.new_shares <= 0) return std::nullopt;
@@ -20,14 +20,14 @@ std::optional<ShareRatio> parse_share_ratio(std::string_view text) {
   return std::nullopt;
 }
 
-std::optional<ShareRatio> share_ratio_near(double factor, double tolerance, std::int64_t smaller_max) {
+std::optional<SplitRatio> share_ratio_near(double factor, double tolerance, std::int64_t smaller_max) {
   if (!(factor > 1e-6 && factor < 1e6)) return std::nullopt;
   const double above_one = factor < 1 ? 1 / factor : factor;
   for (std::int64_t smaller = 1; smaller <= smaller_max; ++smaller) {
     const double exact = above_one * static_cast<double>(smaller);
     const std::int64_t larger = std::llround(exact);
     if (larger != smaller && std::abs(static_cast<double>(larger) / exact - 1) <= tolerance)
-      return factor < 1 ? ShareRatio{smaller, larger} : ShareRatio{larger, smaller};
+      return factor < 1 ? SplitRatio{smaller, larger} : SplitRatio{larger, smaller};
   }
   return std::nullopt;
 }

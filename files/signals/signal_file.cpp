@@ -45,8 +45,8 @@ ProductId signal_product_in(const TableFile& rows, std::size_t column) try {
   rows.fail(InputProblem::no_value, std::string("product: ") + error.what());
 }
 
-void refuse_contradictions(std::vector<SignalRow>& signals, const std::filesystem::path& file) {
-  const auto key = [](const SignalRow& row) { return std::tuple(row.at.ns, row.product.text()); };
+void refuse_contradictions(std::vector<SignalFileRow>& signals, const std::filesystem::path& file) {
+  const auto key = [](const SignalFileRow& row) { return std::tuple(row.at.ns, row.product.text()); };
   std::ranges::stable_sort(signals, {}, key);
   for (std::size_t i = 1; i < signals.size(); ++i)
     if (key(signals[i]) == key(signals[i - 1]) && signals[i].direction != signals[i - 1].direction)
@@ -57,14 +57,15 @@ void refuse_contradictions(std::vector<SignalRow>& signals, const std::filesyste
 
 }  // namespace
 
-std::vector<SignalRow> read_signal_file(const std::filesystem::path& file, const TableOptions& options, ProductId only_product) {
+std::vector<SignalFileRow> read_signal_file(const std::filesystem::path& file, const TableOptions& options,
+                                            ProductId only_product) {
   TableFile rows(file, signal_table, options);
   rows.require_time("ts_utc");
   const std::size_t direction = rows.required_column("direction");
   const auto product = only_product.empty() ? std::optional(rows.required_column("product")) : rows.column("product");
   const auto stop = rows.column("stop_loss_ratio");
   const Zone zone(options.file_zone.empty() ? "UTC" : options.file_zone);
-  std::vector<SignalRow> signals;
+  std::vector<SignalFileRow> signals;
   while (rows.next()) {
     if (signals.size() == signal_rows_max)
       rows.fail(InputProblem::out_of_range, "the file has too many rows. Keep only those in which a direction changes");
@@ -73,17 +74,17 @@ std::vector<SignalRow> read_signal_file(const std::filesystem::path& file, const
       continue;
     }
     const auto day = rows.dated() ? std::optional(rows.time().ns / ns_per_day) : std::nullopt;
-    SignalRow row{day ? Time{zone.start_of(*day + 1)} : rows.time(),
-                  product ? signal_product_in(rows, *product) : only_product,
-                  direction_in(rows, direction),
-                  std::nullopt,
-                  rows.line(),
-                  day};
+    SignalFileRow row{day ? Time{zone.start_of(*day + 1)} : rows.time(),
+                      product ? signal_product_in(rows, *product) : only_product,
+                      direction_in(rows, direction),
+                      std::nullopt,
+                      rows.line(),
+                      day};
     if (stop && row.direction.value != 0) row.stop_loss_ratio = stop_ratio_in(rows, *stop);
     signals.push_back(row);
   }
   refuse_contradictions(signals, file);
-  std::ranges::stable_sort(signals, {}, [](const SignalRow& row) { return std::pair(row.at.ns, row.direction.value != 0); });
+  std::ranges::stable_sort(signals, {}, [](const SignalFileRow& row) { return std::pair(row.at.ns, row.direction.value != 0); });
   return signals;
 }
 

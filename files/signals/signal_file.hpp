@@ -16,7 +16,7 @@ namespace tally {
 
 inline constexpr std::size_t signal_rows_max = 10'000'000;
 
-struct SignalRow {
+struct SignalFileRow {
   Time at;  // a date without a time of day means the end of that day, because a signal may depend on the day's close
   ProductId product;
   Direction direction;
@@ -27,7 +27,7 @@ struct SignalRow {
 
 // Returns the rows in time order, exits first within one time. Rows have the product `only_product` if the file has no product
 // column. Throws InputError with file and line.
-std::vector<SignalRow> read_signal_file(const std::filesystem::path& file, const TableOptions& options = {},
-                                        ProductId only_product = {});
+std::vector<SignalFileRow> read_signal_file(const std::filesystem::path& file, const TableOptions& options = {},
+                                            ProductId only_product = {});
 
 }  // namespace tally

@@ -74,8 +74,9 @@ class Facts(BacktestTest):
 
     def test_an_option_that_is_held_to_its_expiry_pays_or_delivers(self):
         """The call with strike 100 costs 2, and expires on Friday, 19 January."""
-        self.write("chain.csv", "file_date,expiry,strike,right,open,high,low,close,volume,open_interest\n" +
-                   "".join(f"{day},2024-01-19,100,C,2,2,2,2,900,900\n" for day in DAYS[1:15]))
+        self.write("chain.csv", "file_date,expiry,strike,right,open,high,low,close,volume,open_interest,"
+                   "implied_volatility,delta,gamma,vega,theta,rho\n" +
+                   "".join(f"{day},2024-01-19,100,C,2,2,2,2,900,900,0.2,0.5,0,0,0,0\n" for day in DAYS[1:15]))
         self.write("under.csv", "file_date,open,high,low,close,volume\n" + "".join(f"{day},100,100,100,100,1\n" for day in DAYS[1:15]))
         self.strategy()
         for last, settlement, held, equity in [(90, "cash", {}, 9800), (110, "cash", {}, 10800), (110, "physical", {"X": 100}, 10800)]:
@@ -198,7 +199,7 @@ class RealData(BacktestTest):
         self.list_facts("AAPL")
         self.strategy("long: close > 0, stop_loss_ratio: 0.02")
         result = self.backtest("--bars", f"AAPL={SHARED}/data/bars_daily/equity/AAPL.csv.gz", "--strategy", "s.yaml",
-                               "--facts", "facts.csv", "--from", "2014-01-01", "--until", "2015-01-01")
+                               "--tick", "0.01", "--facts", "facts.csv", "--from", "2014-01-01", "--until", "2015-01-01")
         self.assertEqual((result["equity"], result["held"]), (Decimal("120911.39164"), {"AAPL": 630}))
         self.assertEqual(result["income"], {"dividend": Decimal("1162.80")})
 

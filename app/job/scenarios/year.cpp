@@ -116,7 +116,7 @@ class Year {
 
   void holding_costs() {
     account_.define(product_named("DOOM"), "10");
-    account_.open("DOOM", {2'000, 1'000, 8'000, 2'000});
+    account_.open("DOOM", {2'010, 1'010, 8'000, 2'000});
     on("03-28", "the broker charges 12.50 to borrow DOOM and 14.40 for market data, and pays 900.00 of interest");
     book_total(FactKind::borrow_fee, "DOOM", "-12.5");
     expect_shared("the shorts share the borrow fee", FactKind::borrow_fee, Money::parse("-12.5"), {"ann", "bob"});
@@ -219,7 +219,7 @@ class Year {
     call.multiplier = 100;
     call.contract = ContractTerms{ContractKind::call, account_.time_on("09-20"), ProductId("ACME"), Price::whole(70)};
     account_.define(call, "5");
-    account_.open("CALL", {2'000, 1'000, 80'000, 40'000});
+    account_.open("CALL", {2'200, 1'200, 80'000, 40'000});
 
     on("08-15", "one CALL on ACME with strike 70 is assigned early");
     AccountFact assignment = fact_of(FactKind::assignment, "CALL");

@@ -153,7 +153,9 @@ YearAccount::Amounts YearAccount::per_position(const char* product, const char* 
 YearAccount::Amounts YearAccount::booked(FactKind kind, bool whole_year) const {
   Amounts amounts;
   for (const char* investor : investors) amounts[investor] = {};
-  const auto add = [&](InvestorId investor, Money amount) { amounts[std::string(investor.text())] += amount; };
+  const auto add = [&](InvestorId investor, Money amount) {
+    if (amount != Money{}) amounts[std::string(investor.text())] += amount;
+  };
   for_each_event(whole_year ? 1 : step_, [&](const Message& event) {
     if (const auto* cash = std::get_if<CashAttributed>(&event))
       for (const CashRow& row : cash->rows) {
