@@ -103,9 +103,14 @@ void add_investor_name_command(Command group, CommandLine& line) {
   command.callback([options, &line] {
     if (options->name.empty() != options->clear) throw CommandFailed(exit_usage, "pass either a NAME or --clear.");
     if (as_utf8(options->name) != options->name) throw CommandFailed(exit_usage, "NAME: the text is not valid UTF-8.");
-    submit_and_print(line, NameInvestor{key_or_fresh(options->key), parsed<OperatorId>(line.by, "--by"),
-                                        parsed<InvestorId>(options->investor, "INVESTOR"), options->name});
-    if (!line.json)
+    const NameInvestor named{key_or_fresh(options->key), parsed<OperatorId>(line.by, "--by"),
+                             parsed<InvestorId>(options->investor, "INVESTOR"), options->name};
+    if (line.json) return submit_and_print(line, named);
+    const CommandResult result = submit_once(*open_account(line.where), named, line.producer());
+    require_booked(result.answer, named);
+    if (result.repeated)
+      std::cout << "key " << named.key.text() << " was already processed. Nothing was changed.\n";
+    else
       std::cout << options->investor << (options->clear ? " has no display name" : " is shown as " + options->name) << '\n';
   });
 }

@@ -8,6 +8,7 @@
 #include "market/boundary/possible.hpp"
 #include "messages/hex.hpp"
 #include "messages/json.hpp"
+#include "messages/money_text.hpp"
 #include "node/core/failure.hpp"
 #include "persistence/sha256.hpp"
 
@@ -75,6 +76,14 @@ Money net_of_performance_fee(Money equity, const FeeBalance& fee) {
   if (fee.rate == Ratio{}) return equity;
   const Money gross = equity + fee.accrued;
   return gross - scaled(std::max(gross - fee.high_water_mark, Money{}), fee.rate, Ratio::whole(1), Rounding::down);
+}
+
+// Tax authorities may treat the part of a dividend that came from other investors' short positions differently.
+std::optional<std::string> dividend_source(const LedgerChange& change, Money unit) {
+  const Money from_others = change.cash - change.row->tax - change.row->from_issuer;
+  if (change.kind != FactKind::dividend || change.row->position <= Quantity{} || from_others < unit) return std::nullopt;
+  return "Dividend paid: " + money_text(change.row->from_issuer, unit) + " from the issuer, " + money_text(from_others, unit) +
+         " from other investors";
 }
 
 StatementPosting posting_of(Time at, LineKind line, ProductId product, std::string currency, Money amount) {
@@ -314,19 +323,26 @@ void PeriodLedger::add_details(PeriodBook& book, const LedgerChange& change) {
     if (amount == Money{}) return;
     book.lines[line] += change.currency.empty() ? amount : in_account_currency(amount, books_.rate_of(currency));
   };
-  const Time at = change.at == Time{} ? now_ : change.at;
+  // The payment of an accrued fact has the fact's effective time, but its tax and rounding belong to the pay date.
+  const bool payment =
+      change.row && change.fact != 0 && change.cash != Money{} && change.row->receivable + change.row->payable < Money{};
+  const Time at = change.at == Time{} || payment ? now_ : change.at;
   add(LineKind::realized_pnl, change.realized);
   add(LineKind::commissions, -change.fee);
   if (change.cause == ChangeCause::cash_drift) {
     add(LineKind::adjustments, change.cash);
     book.transfers.push_back(posting_of(at, LineKind::adjustments, change.product, currency, change.cash));
   } else if (change.row) {
+    if (const auto source = dividend_source(change, std::min(books_.account.minimum_unit, one_cent)))
+      book.transfers.push_back({at, "dividend_source", *source, change.product, currency, {}});
     for_each_line(change.kind, *change.row, [&](LineKind line, Money amount) {
       if (!changes_trading_pnl(line)) add(line, amount);
       // A daily accrual is dated on the day that it covers, not at the following midnight.
       const bool covers_day = change.fact == 0 && at > seal_.from && at.ns == zone_.day_start(at.ns);
       StatementPosting& posting = book.postings[{change.fact, line, change.product, currency}];
-      posting = posting_of(covers_day ? at + -1 : at, line, change.product, currency, posting.amount + amount);
+      const bool keeps_date = payment && posting.at != Time{};
+      posting = posting_of(keeps_date ? posting.at : at + (covers_day ? -1 : 0), line, change.product, currency,
+                           posting.amount + amount);
     });
   } else if (change.quantity != Quantity{} || change.cash != Money{}) {
     book.trades.push_back({at, change.subscription, change.product, change_type(change), change.quantity, change.price, currency,

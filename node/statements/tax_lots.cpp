@@ -66,6 +66,7 @@ class TaxYear {
     }
     if (unmatched != Money{}) add_gain(change, {{}, {}, {}, {}, {}, at, at, unmatched, {}}, at);
     if (change.cause == ChangeCause::cash_drift) add_income(change, LineKind::adjustments, change.cash);
+    if (change.row && change.kind == FactKind::dividend) add_income(change, LineKind::dividends, {}, change.row->from_issuer);
     if (!change.base_currency.empty()) add_income(change, LineKind::commissions, -change.fee);
     if (change.row)
       for_each_line(change.kind, *change.row, [&](LineKind line, Money amount) { add_income(change, line, amount); });
@@ -102,7 +103,7 @@ class TaxYear {
   }
 
   // A settlement adjustment is already among the gains.
-  void add_income(const LedgerChange& change, LineKind line, Money amount) {
+  void add_income(const LedgerChange& change, LineKind line, Money amount, Money from_issuer = {}) {
     if (line == LineKind::settlement_adjustment) return;
     const std::string currency(change.currency);
     IncomeTotal& total = income_[{change.investor, line, change.product, currency}];
@@ -111,7 +112,7 @@ class TaxYear {
     total.product = change.product;
     total.currency = currency.empty() ? index_.account.currency : currency;
     total.amount += amount;
-    if (line == LineKind::dividends) total.from_issuer += change.row->from_issuer;
+    total.from_issuer += from_issuer;
     total.account_amount += in_account_currency(amount, books_.rate_of(currency));
   }
 

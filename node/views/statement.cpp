@@ -134,6 +134,7 @@ std::map<InvestorId, InvestorStatement> investors_of(ShardReading& reading, cons
     investor.investor = InvestorId(key);
     investor.unallotted = state.unallotted;
     investor.buffer = state.buffer;
+    investor.pooled = pooled_cash(state);
     investor.receivable = state.receivable;
     investor.payable = state.payable;
     investor.virtual_capital = state.unallotted + state.buffer + state.receivable - state.payable;

@@ -84,12 +84,13 @@ struct InvestorStatement {
   Money payable{};
   std::vector<CurrencyAmount> foreign_cash{};
   std::optional<Money> high_water_mark{};
+  Money pooled{};                             // the part of `unallotted` that is reserved for groups
 };
 BOOST_DESCRIBE_STRUCT(InvestorStatement, (),
                       (investor, deposits, withdrawals, unallotted, buffer, realized, unrealized, fees, virtual_capital,
                        withdrawable, result, subscriptions, shortfall, held_back, shortfall_share, pending_withdrawal,
                        withdrawal_hold, withdrawal_hold_reason, leverage_ceiling, risk_ceiling, name, income, fx_effect,
-                       receivable, payable, foreign_cash, high_water_mark))
+                       receivable, payable, foreign_cash, high_water_mark, pooled))
 
 // The sum over the investors' places against the account's own track.
 struct PositionCheck {
