@@ -178,6 +178,7 @@ TEST_CASE("A mistake in exits or a program is reported with its place") {
         "s:4:47: trail must be a fraction above 0 and at most 1, such as 0.03 for 3 %");
   CHECK(told(head + rules + "exits: {stpo: 0.1}\n") == "s:5:9: 'stpo' is not a known key. Did you mean 'stop'?");
   CHECK(told(head + rules + "program: {run: [x], files: [], lookback: 1}\n") ==
+        "s:3:35: a program receives only anchor bars. Resample them in it\n"
         "s:4:1: a strategy has either rules or a program. Remove one of them");
   CHECK(told(head + "program: {run: [x], files: [none.py], lookback: 1}\n").starts_with("s:4:28: cannot read the program's"));
 }

@@ -114,7 +114,7 @@ function BookFact({ close }: { close: () => void }): JSX.Element {
   const given = fields.filter(({ name }) => typed[name]?.trim()).map(({ name, label }) => `${label}: ${typed[name]}`);
   const choose = (next: string): void => {
     set_kind(next as FactKind);
-    set_typed({ date: typed['date'] ?? '', product: typed['product'] ?? '' }); // the other fields change their meaning
+    set_typed({ date: typed.date ?? '', product: typed.product ?? '' }); // the other fields change their meaning
   };
   return (
     <CommandDialog
