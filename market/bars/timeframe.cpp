@@ -2,7 +2,7 @@
 
 #include <charconv>
 
-#include "market/calendar/trading_calendar.hpp"
+#include "market/calendar/first_days.hpp"
 
 namespace tally::bars {
 namespace {

@@ -4,7 +4,7 @@
 #include <functional>
 
 #include "files/tables/table_file.hpp"
-#include "market/calendar/trading_calendar.hpp"
+#include "strategy/engine/trading_calendar.hpp"
 
 namespace tally {
 namespace {

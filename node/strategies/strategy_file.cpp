@@ -7,7 +7,7 @@
 #include <set>
 
 #include "market/bars/timeframe.hpp"
-#include "market/calendar/trading_calendar.hpp"
+#include "strategy/engine/trading_calendar.hpp"
 #include "files/yaml_load.hpp"
 #include "messages/nearest_name.hpp"
 #include "node/config/scalar_place.hpp"

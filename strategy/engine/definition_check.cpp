@@ -4,7 +4,7 @@
 #include <set>
 
 #include "market/bars/timeframe.hpp"
-#include "market/calendar/trading_calendar.hpp"
+#include "strategy/engine/trading_calendar.hpp"
 #include "strategy/engine/program.hpp"
 #include "messages/nearest_name.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <charconv>
 
-#include "market/calendar/trading_calendar.hpp"
+#include "strategy/engine/trading_calendar.hpp"
 
 namespace tally::strategy {
 namespace {

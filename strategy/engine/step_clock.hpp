@@ -4,7 +4,7 @@
 // their close, so it does not matter whether they are stamped with the end of the session or with midnight UTC.
 #pragma once
 
-#include "market/calendar/trading_calendar.hpp"
+#include "strategy/engine/trading_calendar.hpp"
 #include "strategy/engine/program.hpp"
 
 namespace tally::strategy {

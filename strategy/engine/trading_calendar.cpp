@@ -1,13 +1,9 @@
-#include "market/calendar/trading_calendar.hpp"
+#include "strategy/engine/trading_calendar.hpp"
 
 #include <algorithm>
 #include <charconv>
 
-#include "market/calendar/civil_day.hpp"
-
 namespace tally {
-
-std::int64_t first_day_of_month(std::int64_t day) { return day - civil_day(day).day + 1; }
 
 std::optional<std::uint32_t> minutes_of_day(std::string_view text) {
   if (text.size() < 4 || text.size() > 5 || text[text.size() - 3] != ':') return std::nullopt;

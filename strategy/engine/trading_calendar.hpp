@@ -6,6 +6,7 @@
 #include <span>
 #include <string_view>
 
+#include "market/calendar/first_days.hpp"
 #include "market/calendar/zone.hpp"
 #include "messages/strategies.hpp"
 
@@ -13,11 +14,6 @@ namespace tally {
 
 inline constexpr std::array<std::string_view, 7> weekday_names = {"monday", "tuesday",  "wednesday", "thursday",
                                                                   "friday", "saturday", "sunday"};
-
-// Days are counted from 1970-01-01. Monday is 0, and the week of a day starts on its Monday.
-constexpr int weekday_index(std::int64_t day) { return static_cast<int>(((day + 3) % 7 + 7) % 7); }
-constexpr std::int64_t first_day_of_week(std::int64_t day) { return day - weekday_index(day); }
-std::int64_t first_day_of_month(std::int64_t day);
 
 // "9:30" or "09:30" in minutes after midnight, up to "24:00". Nothing for any other text.
 std::optional<std::uint32_t> minutes_of_day(std::string_view text);
