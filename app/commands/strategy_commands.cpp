@@ -10,6 +10,7 @@
 #include "app/commands/parsed.hpp"
 #include "app/commands/running_strategy_commands.hpp"
 #include "app/commands/table_options.hpp"
+#include "files/facts/price_history.hpp"
 #include "files/rows_out.hpp"
 #include "files/time_text.hpp"
 #include "node/programs/child_evaluator.hpp"
@@ -59,10 +60,15 @@ std::uint32_t role_named(const strategy::Program& program, const std::string& na
   return static_cast<std::uint32_t>(found - roles.begin());
 }
 
-AnchorFeed feed_of(const RunAsked& asked, const strategy::Program& program) {
+BarStamp stamp_of(const RunAsked& asked) {
   BarStamp stamp{asked.stamp == "end", std::nullopt, asked.words};
   if (!asked.side.empty())
     stamp.side = asked.side == "bid" ? QuoteSide::bid : asked.side == "ask" ? QuoteSide::ask : QuoteSide::middle;
+  return stamp;
+}
+
+AnchorFeed feed_of(const RunAsked& asked, const strategy::Program& program) {
+  const BarStamp stamp = stamp_of(asked);
   AnchorFeed feed(program.anchor_ns);
   std::vector<bool> fed(program.definition.roles.size());
   for (const std::string& text : asked.bars) {
@@ -90,6 +96,27 @@ std::vector<StrategyBinding> bindings_of(const RunAsked& asked, const strategy::
     bindings[role_named(program, name, "--product")].product = parsed<ProductId>(product, "--product");
   }
   return bindings;
+}
+
+// The splits and dividends in the columns of the price files, unless the prices are already adjusted for them.
+void schedule_file_actions(const RunAsked& asked, const strategy::Program& program, Strategy& ran) {
+  const std::vector<StrategyBinding> bindings = bindings_of(asked, program);
+  BarStamp stamp = stamp_of(asked);
+  stamp.words.say = {};
+  for (const std::string& text : asked.bars) {
+    const auto [name, file] = pair_of(text, "--bars");
+    if (std::error_code ignored; !std::filesystem::is_regular_file(file, ignored)) continue;
+    BarRows rows(file, stamp.side, stamp.words);
+    if (!PriceHistory::has_action_columns(rows)) continue;
+    const PriceHistory history(rows, stamp.at_end, program.anchor_ns);
+    std::vector<AccountFact> facts = history.actions();
+    const PriceAdjustment adjusted = history.adjustment(facts);
+    for (AccountFact& fact : facts) {
+      fact.product = bindings[role_named(program, name, "--bars")].product;
+      const auto action = strategy::corporate_action_of(fact);
+      if (action && adjusted < (action->is_split() ? PriceAdjustment::splits : PriceAdjustment::all)) ran.schedule(*action);
+    }
+  }
 }
 
 std::string evidence_of(const StrategyIntent& intent) {
@@ -159,6 +186,7 @@ void run(const CommandLine& line, const RunAsked& asked) {
   AnchorFeed feed = feed_of(asked, *program);
   Strategy ran(program->definition.strategy, asked.run_id);
   ran.evaluate_with(make_child_evaluator, program->directory);
+  schedule_file_actions(asked, *program, ran);
   ran.adopt(ran.adoption_of(*program, bindings_of(asked, *program)));
   const bool csv = !(asked.out.empty() && line.json);
   RowsOut out(asked.out, csv ? RowsOut::Form::csv : RowsOut::Form::json,

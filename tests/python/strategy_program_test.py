@@ -115,6 +115,14 @@ class StrategyProgramTest(ProgramTest):
         self.tally("strategy", "check", self.strategy(
             "state['n'] = state.get('n', 0) + random.Random(bars.seed).random(); return flat(n=state['n'])"))
 
+    def test_a_split_in_the_price_file_is_no_crash_to_a_program(self):
+        strategy = self.strategy("return short(stop=0.1) if bars['main'].close[-1] < 0.9 * bars['main'].close[0] else None")
+        for ratio, intents in ((2, 0), (0, 1)):
+            rows = [f"2024-01-02T00:0{minute}:00Z,{price},{price},{price},{price},100,{ratio if minute == 4 else 0}"
+                    for minute, price in enumerate((100, 100, 100, 100, 50, 50))]
+            bars = self.write("split.csv", "\n".join(["time,open,high,low,close,volume,Stock Splits", *rows]) + "\n")
+            self.assertEqual(len(self.intents(strategy, bars)), intents)
+
     def test_a_program_gets_no_secrets_and_an_untrusted_configuration_runs_none(self):
         os.environ["TALLY_TOKEN"] = "secret"
         self.addCleanup(os.environ.pop, "TALLY_TOKEN")
