@@ -111,13 +111,15 @@ TEST_CASE("Some folders see less than their layer allows") {
     sees_only("strategy/indicators/", {"messages/nearest_name.hpp"});
     sees_only("persistence/", {"messages/"});
     sees_only("actors/tables/", {"messages/", "market/"});
-    sees_only("actors/host/shard/", {"messages/", "persistence/", "actors/entity.hpp", "actors/price_watch.hpp"});
+    sees_only("actors/host/shard/", {"messages/", "persistence/", "actors/entity.hpp", "actors/price_watch.hpp",
+                                     "actors/capital.hpp"});
     sees_only("actors/host/deterministic/", {"messages/", "persistence/", "actors/entity.hpp", "actors/host/shard/"});
     sees_only("actors/host/live/", {"messages/", "persistence/", "market/boundary/", "actors/entity.hpp", "actors/host/shard/"});
     sees_only("actors/host/cluster/", {"persistence/"});
     if (!under(include.file, {"actors/host/backtest/fast_path/"}))  // the fast path reads the state of every entity
       sees_only("actors/host/backtest/", {"messages/", "strategy/engine/", "actors/host/shard/", "actors/host/deterministic/",
-                                          "actors/programs.hpp", "actors/simulated_exchange/", "actors/risk_authority/exposure.hpp"});
+                                          "actors/programs.hpp", "actors/simulated_exchange/", "actors/risk_authority/exposure.hpp",
+                                          "actors/capital.hpp"});
     sees_only("venues/", {"messages/", "market/market_data/"});
     sees_only("files/", {"messages/", "market/", "strategy/"});
     sees_only("training/", {"messages/", "market/", "strategy/", "files/", "persistence/sha256.hpp"});
@@ -146,7 +148,8 @@ TEST_CASE("An entity sees messages, the skeleton and itself, never another entit
     CAPTURE(include.file, include.what);
     const std::string other = entity_folder(include.what);
     const bool shared_rule = (own == "actors/treasury/" && other == "actors/accounting/") ||
-                             (own == "actors/accounting/" && include.what == "actors/netting_book/split.hpp");
+                             (own == "actors/accounting/" && include.what == "actors/netting_book/split.hpp") ||
+                             (own == "actors/reconciliation/" && include.what == "actors/transfers/in_transit.hpp");
     CHECK((other.empty() || other == own || shared_rule));
     CHECK_FALSE(under(include.what, {"actors/host/", "persistence/", "strategy/", "actors/topology", "actors/programs"}));
   }
