@@ -119,7 +119,7 @@ function Standing({ of: row }: { of: Strategy }): JSX.Element {
       </dl>
       {row.mistakes.length > 0 && (
         <div className="refused" role="alert">
-          <strong>The strategy needs attention.</strong> Version {row.version} stays in use until a valid file is loaded.
+          <strong>The strategy needs attention.</strong> Version {row.version} stays in use.
           <ul>
             {row.mistakes.map((mistake) => (
               <li key={mistake} className="traceback">
@@ -147,7 +147,7 @@ function Source({ of: { file, text, version, taken, fired } }: { of: StrategySou
         ))}
       </ul>
       <p className="muted">
-        {file} ({taken ? `version ${version}` : `not loaded, version ${version} is running`})
+        {file} ({taken ? `version ${version}` : `may differ from version ${version}, which is in use`})
       </p>
       <ol className="source" aria-label={file}>
         {text
