@@ -1,5 +1,7 @@
 #include <sstream>
 
+#include "messages/earlier_versions.hpp"
+#include "messages/stored_codec.hpp"
 #include "tests/catch.hpp"
 #include "tests/messages/file.hpp"
 #include "tests/messages/random_message.hpp"
@@ -72,5 +74,10 @@ FillSplit split_of_the_page() {
 TEST_CASE("The worked examples of docs/internals/formats/stored-bytes.md are what the code writes") {
   CHECK(test::hex(test::stored(input_of_the_page())) == bytes_on_page("input"));
   CHECK(test::hex(test::stored(step_of_the_page())) == bytes_on_page("step"));
-  CHECK(test::hex(test::stored(split_of_the_page())) == bytes_on_page("split"));
+  const FillSplit split = split_of_the_page();
+  StoreWriter writer;
+  StoredForm<FillSplit>::store(split, writer, oldest_version(split).fields);  // as in a journal entry
+  std::vector<std::byte> payload;
+  writer.append_to(payload);
+  CHECK(test::hex(payload) == bytes_on_page("split"));
 }
