@@ -123,6 +123,17 @@ class AccountsReader {
   std::map<InvestorId, Money> free_cash_;
 };
 
+// Each investor allots slots in a step of their own. Without a window, only the first one's entry would make the next open.
+void open_windows_for_groups(Config& config) {
+  for (ProductDefined& product : config.profile.products) {
+    const auto groups = std::ranges::count_if(
+        config.groups, [&](const AddGroup& group) { return std::ranges::count(group.products, product.product) != 0; });
+    const auto subscriptions = std::ranges::count(config.subscriptions, product.product, &AddSubscription::product);
+    if (groups > 0 && groups + subscriptions > 1)
+      product.netting_window_ms = std::max<std::int64_t>(product.netting_window_ms, 1);
+  }
+}
+
 }  // namespace
 
 void read_accounts(YamlSection& top, Config& config) {
@@ -134,6 +145,7 @@ void read_accounts(YamlSection& top, Config& config) {
   if (top.has("groups"))
     for (YamlSection& section : top.list("groups")) reader.read_group(section);
   if (config.subscriptions.empty() && config.groups.empty()) top.refuse("subscriptions", "must have at least one entry");
+  open_windows_for_groups(config);
 }
 
 }  // namespace tally::backtest

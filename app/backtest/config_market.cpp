@@ -86,6 +86,13 @@ void read_account_keys(YamlSection section, AccountConfigured& account) {
   section.finish();
 }
 
+void read_netting_window(YamlSection section, Profile& profile) {
+  const auto window_ms = section.value<std::int64_t>("windowMs");
+  if (window_ms < 0 || window_ms > ns_per_day / ns_per_ms) section.refuse("windowMs", "must be from 0 to 86400000");
+  section.finish();
+  for (ProductDefined& product : profile.products) product.netting_window_ms = window_ms;
+}
+
 // The profile's own currencies stay, unless the configuration lists them again.
 void link_currencies(YamlSection& top, Profile& profile) {
   CurrencySettings currencies = read_currencies(top);
@@ -117,6 +124,7 @@ void read_products_and_costs(YamlSection& top, Config& config) {
   if (top.has("products"))
     for (YamlSection& section : top.list("products")) read_product(section, profile);
   link_currencies(top, profile);
+  if (top.has("netting")) read_netting_window(top.section("netting"), profile);
   if (top.has("interest")) profile.account.interest.clear();
   read_interest(top, profile.account);
   if (top.has("fees")) profile.fees = read_fees(top);

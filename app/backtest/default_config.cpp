@@ -169,11 +169,11 @@ std::string strategies_text(const std::vector<Assignment>& runs, const std::stri
   return text;
 }
 
-// A stop ratio sizes the position. Without one, a position uses all of the capital.
+// A stop ratio sizes the position only if every entry is known to have one. A group's slot is used in full.
 std::string terms_text(bool stops, const std::optional<EntryTerms>& entry) {
   return std::string("    riskFraction: ") +
          (stops ? "0.01          # notional = capital x riskFraction / stop ratio; no stop order is placed\n"
-                : "1             # the strategy has no stop ratio, so each position uses all of the capital\n") +
+                : "1             # each position uses all of its capital; 0.01 would size it by the signal's stop ratio\n") +
          "    leverageMax: 1\n    lossMax: none\n    notionalMax: none\n    stopRequired: " + (stops ? "true" : "false") +
          "\n    active: true\n" + (entry ? "    entry: " + entry_terms_text(*entry) + '\n' : "");
 }
@@ -331,8 +331,8 @@ std::string made_up_config(const std::vector<std::string>& asked, const std::str
          quoted(source.name) + "\ntimeframe: " + timeframe +
          "                 # the shortest interval between two bars in the data\n" + products_text(bars, settings) +
          bars_text(bars, folder, words, settings.adjusted) + facts_text(settings.facts, folder, words) + source.text +
-         subscriptions_text(source.runs, terms_text(source.stops, entry), settings.slots) + costs_text(settings) +
-         fees_text(settings) + "statistics: {zone: UTC, " + periods_text(bars) + ", riskFree: 0}\n" +
+         subscriptions_text(source.runs, terms_text(source.stops && settings.slots.empty(), entry), settings.slots) +
+         costs_text(settings) + fees_text(settings) + "statistics: {zone: UTC, " + periods_text(bars) + ", riskFree: 0}\n" +
          "liquidation: 0                # positions are closed if equity falls below this fraction of their value\n" +
          default_limits_text();
 }

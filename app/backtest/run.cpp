@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "app/backtest/run_warnings.hpp"
+#include "app/noun_count.hpp"
 #include "messages/formats.hpp"
 #include "node/account/account_node.hpp"
 #include "node/core/command_intake.hpp"
@@ -60,6 +61,12 @@ std::vector<std::string> Run::warnings() const {
   all.insert(all.end(), price_warnings_.begin(), price_warnings_.end());
   for (std::string& warning : signal_file_warnings(config_, began_.value_or(Time{}), engine_.now()))
     all.push_back(std::move(warning));
+  if (auto warning = netting_window_warning(config_)) all.push_back(std::move(*warning));
+  for (std::size_t i = 0; i < engine_.strategies().size(); ++i)
+    if (const std::uint64_t withheld = engine_.strategies().at(i).counts().withheld_stop; withheld > 0)
+      all.push_back("Strategy '" + std::string(config_.strategies[i].source().text()) + "' withheld an entry at " +
+                    noun_count(withheld, "bar") + ", because a stop or exit ratio was unknown or out of range. Write it as a " +
+                    "fraction of the price, such as 3 * atr(14) / close.");
   for (const WarmUpCheck& check : warm_up_checks_)
     if (auto warning = check.warning(config_.from.has_value())) all.push_back(std::move(*warning));
   return all;

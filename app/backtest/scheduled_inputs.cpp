@@ -190,8 +190,10 @@ void load_signals(Config& config) {
         throw InputError(
             InputProblem::no_value, source.file, row.line,
             "the backtest has no bars of product '" + std::string(row.product.text()) + "'. Add them, or remove the row");
-      const bool local_date = row.day && (source.options.file_zone.empty() || config.timeframe_ns >= ns_per_day);
-      const Time at = local_date ? Time{exchange_zone_of(config, row.product).start_of(*row.day + 1)} : row.at;
+      const bool daily = config.timeframe_ns >= ns_per_day;
+      const auto day = daily && row.midnight_of ? row.midnight_of : row.day;  // daily bars read such a stamp as a date, too
+      const bool local_date = day && (source.options.file_zone.empty() || daily);
+      const Time at = local_date ? Time{exchange_zone_of(config, row.product).start_of(*day + 1)} : row.at;
       config.signals.push_back({at, source.source, row.product, row.direction, row.stop_loss_ratio});
     }
   }

@@ -71,7 +71,6 @@ PriceHistory::PriceHistory(BarRows& rows, bool at_end, std::int64_t length_ns, b
   const TableFile& table = rows.table();
   const auto find = [&](std::string_view names) { return with_columns ? action_column(table, names) : std::nullopt; };
   const auto adjusted = find(adjusted_close_names), dividends = find(dividend_names), splits = find(split_names);
-  has_adjusted_close_ = adjusted.has_value();
   has_dividends_ = dividends.has_value();
   has_splits_ = splits.has_value();
   from_yfinance_ = dividends && name_key(table.written()[*dividends]) == "dividends";
@@ -158,9 +157,10 @@ PriceAdjustment PriceHistory::adjustment(std::span<const AccountFact> facts) con
   return jumps ? PriceAdjustment::none : PriceAdjustment::splits;
 }
 
-// yfinance omits Adj Close if it has adjusted all prices. Closes before a dividend are then no longer whole cents.
+// If yfinance has adjusted all prices, Adj Close is missing or repeats Close, and closes before a dividend are not whole cents.
 bool PriceHistory::looks_adjusted_for_dividends() const {
-  if (!from_yfinance_ || has_adjusted_close_) return false;
+  const auto differs = [](const Row& row) { return row.factor != 0 && std::abs(row.factor - 1) > row.error + vendor_noise; };
+  if (!from_yfinance_ || std::ranges::any_of(rows_, differs)) return false;
   std::size_t seen = 0, whole_cents = 0;
   double later_splits = 1;
   bool before_dividend = false;

@@ -54,7 +54,7 @@ class PriceHistory {
 
   std::vector<Row> rows_;
   std::string columns_;
-  bool has_adjusted_close_ = false, has_dividends_ = false, has_splits_ = false;
+  bool has_dividends_ = false, has_splits_ = false;
   bool from_yfinance_ = false;
 };
 

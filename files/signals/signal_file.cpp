@@ -65,6 +65,7 @@ std::vector<SignalFileRow> read_signal_file(const std::filesystem::path& file, c
   const auto product = only_product.empty() ? std::optional(rows.required_column("product")) : rows.column("product");
   const auto stop = rows.column("stop_loss_ratio");
   const Zone zone(options.file_zone.empty() ? "UTC" : options.file_zone);
+  const bool instants = rows.written()[*rows.time_column()] == "ts_utc";
   std::vector<SignalFileRow> signals;
   while (rows.next()) {
     if (signals.size() == signal_rows_max)
@@ -81,6 +82,7 @@ std::vector<SignalFileRow> read_signal_file(const std::filesystem::path& file, c
                       rows.line(),
                       day};
     if (stop && row.direction.value != 0) row.stop_loss_ratio = stop_ratio_in(rows, *stop);
+    if (!day && !instants && rows.local_time_ns() % ns_per_day == 0) row.midnight_of = rows.local_time_ns() / ns_per_day;
     signals.push_back(row);
   }
   refuse_contradictions(signals, file);

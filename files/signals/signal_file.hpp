@@ -23,6 +23,8 @@ struct SignalFileRow {
   std::optional<Ratio> stop_loss_ratio;
   std::size_t line = 0;
   std::optional<std::int64_t> day{};  // since 1970, if the row has only a date
+  // The local date of a timestamp at midnight, as in a daily index of pandas. A column named ts_utc holds instants, never dates.
+  std::optional<std::int64_t> midnight_of{};
 };
 
 // Returns the rows in time order, exits first within one time. Rows have the product `only_product` if the file has no product

@@ -145,7 +145,9 @@ class PriceColumns(BacktestTest):
                  ("raw, both columns", raw, "divCash,splitFactor", actions(2, 1), 200, 200),
                  ("Yahoo's download", halved, "Adj Close", ["49.000000"] * 7, 200, 200),
                  ("yfinance, unadjusted", halved, "Adj Close,Dividends,Stock Splits", [f"49,{a}" for a in actions(1)], 200, 200),
-                 ("yfinance, adjusted", adjusted, "Dividends,Stock Splits", actions(1), 204, 0)]
+                 ("yfinance, adjusted", adjusted, "Dividends,Stock Splits", actions(1), 204, 0),
+                 ("Adj Close repeats Close", adjusted, "Adj Close,Dividends,Stock Splits",
+                  [f"{adjusted[0]},{a}" for a in actions(1)], 204, 0)]
         self.strategy()
         for name, closes, columns, cells, position, dividends in forms:
             with self.subTest(name):

@@ -31,6 +31,19 @@ class SignalFiles(BacktestTest):
                 self.backtest("--bars", "X=x.csv", "--signals", "signals.csv")
                 self.assertEqual([row["ts_utc"][:10] for row in self.rows("trades.csv")], [DAYS[day]])
 
+    def test_a_midnight_stamp_on_daily_bars_is_a_date(self):
+        self.prices("x.csv", range(100, 110))
+        for zone in ("", "+00:00", "-05:00", "+09:00"):
+            with self.subTest(zone=zone):
+                self.write("signals.csv", f"Date,direction\n2024-01-03 00:00:00{zone},1\n")
+                self.backtest("--bars", "X=x.csv", "--signals", "signals.csv")
+                self.assertEqual([row["ts_utc"] for row in self.rows("trades.csv")], ["2024-01-04T00:00:00Z"])
+
+    def test_entries_with_an_invalid_stop_cause_a_warning(self):
+        self.prices("x.csv", [100] * 5)
+        self.strategy("long: close > 0, stop_loss_ratio: close")
+        self.assertIn("withheld an entry at 5 bars", self.backtest("--bars", "X=x.csv", "--strategy", "s.yaml")["warnings"][0])
+
     def test_bad_rows_are_refused_with_their_line(self):
         self.prices("x.csv", [100] * 5)
         for rows, text in [("X,0.5,", "2: direction"), ("X,1,5", "2: stop_loss_ratio"), ("Y,1,", "2: there are no bars"),
@@ -50,6 +63,24 @@ class SignalFiles(BacktestTest):
 
 
 class Groups(BacktestTest):
+    def test_two_investors_enter_at_the_same_open(self):
+        """Groups get a netting window by themselves. Subscriptions to two sources need the key, and get a warning without it."""
+        self.prices("x.csv", [100] * 6)
+        self.write("signals.csv", f"date,direction\n{DAYS[1]},1\n")
+        base = ("backtest: t\ntimeframe: 1d\nproducts: [{product: X, tick: 0.01, lot: 1}]\nbars: [{product: X, file: x.csv}]\n"
+                "signals: [{source: a, file: signals.csv}, {source: b, file: signals.csv}]\n"
+                "investors: [{investor: a, deposit: 1000}, {investor: b, deposit: 1000}]\n" + FREE)
+        groups = "groups:\n" + "".join(f"  - {{group: {n}, investor: {n}, source: a, capital: 1000, slots: 1, {TERMS}}}\n" for n in "ab")
+        subscriptions = "subscriptions:\n" + "".join(
+            f"  - {{subscription: {n}, investor: {n}, source: {n}, product: X, capital: 1000, {TERMS}}}\n" for n in "ab")
+        for more, together in [(groups, True), (subscriptions + "netting: {windowMs: 1}\n", True), (subscriptions, False)]:
+            with self.subTest(more=more):
+                self.write("run.yaml", base + more)
+                result = self.backtest()
+                bought = sum(Decimal(row["qty"]) for row in self.rows("trades.csv") if row["ts_utc"][:10] == DAYS[2])
+                self.assertEqual(bought, 20 if together else 10)
+                self.assertEqual(any("windowMs" in warning for warning in result["warnings"]), not together)
+
     def test_a_rotation_over_four_products_with_two_slots(self):
         closes = {"A": [55, 61, 58], "B": [21, 20, 23], "C": [99, 104, 103], "D": [10.2, 10.3, 11.4]}
         for name, prices in closes.items():
@@ -71,7 +102,7 @@ class Groups(BacktestTest):
         for n in range(500):
             self.prices(f"prices/P{n}.csv", [100 + n * day / 100 for day in range(8)])
         self.write("s.yaml", f"strategy: s\nuniverse: [{', '.join(f'p{n}' for n in range(500))}]\ntimeframes: {{anchor: 1d}}\n"
-                             "rules: {'*': {long: 'rank(close / close[2]) <= 3'}}\n")
+                             "rules: {'*': {long: 'rank(close / close[2]) <= 3', stop_loss_ratio: 0.1}}\n")
         result = self.backtest("--bars", "prices", "--strategy", "s.yaml", "--slots", "3")
         self.assertEqual(set(result["held"]), {"P497", "P498", "P499"})
         self.assertGreater(result["statistics"]["largest_exposure"], 0.95)
