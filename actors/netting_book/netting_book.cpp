@@ -155,6 +155,14 @@ void form_shared(const State& state, const Moment& moment, Returns& back, Output
   if (!members.empty()) form(state, id, std::move(members), moment, out);
 }
 
+// Each investor's group enters at a deadline of its own. A window of zero ends after all of those, so they share one batch.
+bool forms_at_once(const State& state) {
+  const auto is_staged = [&](const Member& member) {
+    return member.report_end && (member.wish.open != Quantity{} || !state.base_currency.empty());
+  };
+  return state.netting_window_ms == 0 && std::ranges::none_of(state.shared.waiting, is_staged);
+}
+
 void open_window(const State& state, const Moment& moment, Output& out) {
   const Time end = moment.now + state.netting_window_ms * ns_per_ms;
   out(DeadlineSet{{NettingBook::kind, moment.self}, window_deadline(state.windows + 1), end});
@@ -427,7 +435,7 @@ void NettingBook::conclude(const State& state, const Moment& moment, Out<Events>
   form_withdrawals(state, moment, back, out);
   if (state.shared.waiting.empty()) return;
   if (waited(moment) || (batch && unjudged(*batch, moment))) give_back_stale(state, moment, back);
-  const bool gathered = waited(moment) || state.netting_window_ms == 0 || (state.window && state.window->over);
+  const bool gathered = waited(moment) || forms_at_once(state) || (state.window && state.window->over);
   if (gathered && free) return form_shared(state, moment, back, out);
   if (!gathered && !state.window) open_window(state, moment, out);
 }
