@@ -121,9 +121,27 @@ TEST_CASE(
   check_reached(produced_by(accounting_generators()), 3);
   check_reached({"dividend", "funding", "split", "InternalNettingSettled", "partial fill", "FeesAssessed", "SlotAssigned"},
                 range.count / 2);
-  check_reached({"return_of_capital", "borrow_fee", "interest", "account_charge", "spin_off", "share_exchange", "cash_offer",
-                 "delisting", "expiry", "exercise", "assignment", "fees checked", "withdrawal approved by a second operator",
-                 "NO_FREE_SLOT", "fee in a third asset", "commission reallocated"},
+  check_reached({"return_of_capital",
+                 "borrow_fee",
+                 "interest",
+                 "account_charge",
+                 "spin_off",
+                 "share_exchange",
+                 "cash_offer",
+                 "delisting",
+                 "expiry",
+                 "exercise",
+                 "assignment",
+                 "fees checked",
+                 "withdrawal approved by a second operator",
+                 "NO_FREE_SLOT",
+                 "fee in a third asset",
+                 "commission reallocated",
+                 "daily accrual",
+                 "price corrected",
+                 "PeriodClosed",
+                 "LossLimitClosed",
+                 "trade before a late split"},
                 3);
 }
 

@@ -148,6 +148,17 @@ const ExecutionReported* AccountingBroker::trade(const ExecutionId& execution) c
   return found == trades_.end() ? nullptr : &*found;
 }
 
+std::optional<TradeRevisionReported> AccountingBroker::correct_some_trade(Random& random) {
+  if (trades_.empty()) return std::nullopt;
+  const ExecutionReported& trade = random.one_of(trades_);
+  if (!corrected_.insert(trade.execution).second) return std::nullopt;
+  const Price change = fraction_of(accounting_universe().definition(trade.product).tick, random.chance(50) ? 3 : -3, 1);
+  book(trade.product, {},
+       traded_value(trade.product, change, trade.side == Side::buy ? -trade.last_quantity : trade.last_quantity));
+  const ExecutionId revision("revision-" + word(trade.execution));
+  return TradeRevisionReported{trade.order, trade.execution, revision, trade.last_price + change, "", clock_, trade.account};
+}
+
 // ---- reports
 
 std::optional<Message> AccountingBroker::next_report() {
@@ -155,7 +166,7 @@ std::optional<Message> AccountingBroker::next_report() {
   if (!reports_.empty()) {
     report = std::move(reports_.front());
     reports_.pop_front();
-  } else if (!queries_.empty()) {
+  } else if (is_queried()) {
     report = state_for(queries_.front());
     queries_.pop_front();
   }

@@ -4,6 +4,7 @@
 
 #include <deque>
 #include <map>
+#include <set>
 
 #include "tests/account_simulation/scenario.hpp"
 
@@ -46,11 +47,14 @@ class AccountingBroker {
   void fill(const ClientOrderId& id, Quantity quantity, Random& random);
   void cancel_orders(ProductId product);
   const ExecutionReported* trade(const ExecutionId& execution) const;
+  // Nothing if the trade that it draws was corrected before.
+  std::optional<TradeRevisionReported> correct_some_trade(Random& random);
 
   // Books a change in the product's currency, or in the account's if `product` is empty.
   void book(ProductId product, Quantity quantity, Money cash);
 
-  bool is_queried() const { return !queries_.empty(); }
+  bool is_queried() const { return !queries_.empty() && !holds_queries_; }
+  void hold_queries(bool holds) { holds_queries_ = holds; }
   // The oldest report that was not delivered. A response to a query comes after all others, so it is always current.
   std::optional<Message> next_report();
 
@@ -67,6 +71,8 @@ class AccountingBroker {
   std::vector<ExecutionReported> trades_;
   std::deque<Message> reports_;
   std::deque<VenueStateRequested> queries_;
+  std::set<ExecutionId> corrected_;
+  bool holds_queries_ = false;
 };
 
 }  // namespace tally::account_simulation

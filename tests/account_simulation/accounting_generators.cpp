@@ -1,4 +1,5 @@
 // The steps of an accounting history other than facts: trading, capital, fees, transfers and groups.
+#include "node/statements/closing.hpp"
 #include "tests/account_simulation/accounting_world.hpp"
 #include "tests/account_simulation/generators.hpp"
 
@@ -58,6 +59,7 @@ void add_subscription(AccountingWorld& world, Random& random) {
   add.capital = part_of(free_cash_of(world, add.investor), random);
   add.terms = some_terms(random);
   add.auto_convert = add.product == euro_share && random.chance(50);
+  if (random.chance(15)) add.loss_limit = multiple_of(fraction_of(add.capital, 93, 100), one_cent);
   world.command(add);
 }
 
@@ -95,6 +97,8 @@ void send_signals(AccountingWorld& world, Random& random) {
 }
 
 void fill_in_part(AccountingWorld& world, Random& random) {
+  if (world.broker().open_orders().empty()) send_signals(world, random);
+  world.advance(101 * ns_per_ms);
   for (const ClientOrderId& id : world.broker().open_orders()) {
     const AccountingBroker::Order& order = world.broker().order(id);
     const Quantity lot = accounting_universe().definition(order.command.batch.product).lot;
@@ -230,6 +234,16 @@ void keep_records(AccountingWorld& world, Random& random) {
     violate("records move no money, and an empty period is not closed", "the equity was", before);
 }
 
+void close_january(AccountingWorld& world, Random& random) {
+  const Symbol account = universe().account.symbol();
+  if (world.now() - accounting_start < 17 * ns_per_day || !closed_periods(world.journal(), account).empty()) return;
+  world.reconcile();
+  ClosePeriod close = prepare_close({&world.journal(), account}, "2024-01", {"", true});
+  close.key = world.next_key();
+  close.by = some_operator(random);
+  world.command(close);
+}
+
 // The broker does not act again, so a command that did would cause a drift.
 void repeat_command(AccountingWorld& world, Random& random) {
   const Message command = random.one_of(world.commands());
@@ -262,6 +276,7 @@ std::vector<AccountingGenerator> all() {
       {"change a group", 2, {"ChangeGroup"}, change_group},
       {"rotate", 5, {}, rotate},
       {"keep records", 1, {"NameInvestor", "AlertAcknowledged", "ClosePeriod"}, keep_records},
+      {"close a period", 2, {"ClosePeriod"}, close_january},
       {"repeat a command", 3, {}, repeat_command},
       {"reconcile", 4, {}, [](AccountingWorld& world, Random&) { world.reconcile(); }},
       {"restart", 1, {}, [](AccountingWorld& world, Random& random) { world.restart(random.chance(70)); }},
@@ -285,6 +300,7 @@ Scenario accounting_scenario_of(std::uint64_t seed) {
   Scenario scenario;
   scenario.seed = seed;
   scenario.accounting = true;
+  scenario.has_guarantor = random.chance(40);
   scenario.promptness = random.chance(50) ? 40 : 80;
   const std::vector<AccountingGenerator>& all = accounting_generators();
   for (const auto& [name, count] : {std::pair{"deposit", 4}, {"add a subscription", 10}, {"signal", 6}}) {

@@ -66,6 +66,12 @@ void AccountingOracle::take(const Message& event, Time at) {
   if (const auto* split = std::get_if<FillSplit>(&event)) take_fill(*split);
   if (const auto* cross = std::get_if<InternalNettingSettled>(&event))
     for (const SplitRow& row : cross->rows) take_trade(row, cross->batch.product, cross->mid, at);
+  if (const auto* command = std::get_if<CorrectFill>(&event)) corrected_price_ = command->price.value_or(Price{});
+  if (const auto* corrected = std::get_if<FillCorrected>(&event))
+    for (const CorrectedRow& row : corrected->rows) {
+      const Price change = corrected_price_ - broker_.trade(corrected->execution)->last_price;
+      move(row.intent.subscription, corrected->product, {}, -traded_value(corrected->product, change, row.quantity), at);
+    }
   if (const auto* recorded = std::get_if<FactRecorded>(&event))
     numbers_.try_emplace(recorded->number, recorded->fact.product, recorded->fact.effective_at);
   if (const auto* attributed = std::get_if<CashAttributed>(&event)) take_cash(*attributed);
@@ -161,10 +167,18 @@ const AccountFact& AccountingOracle::fact_of(ProductId product, Time effective_a
   return known->second.fact;
 }
 
+Quantity AccountingOracle::position_before(SubscriptionId subscription, Time at) const {
+  Quantity position;
+  for (const PositionChange& change : history_)
+    if (change.subscription == subscription && change.at < at) position += change.quantity;
+  return position;
+}
+
 // A fraction of a share is paid at the converted price, and an exercise at the strike.
 void AccountingOracle::check_conversion(const AccountFact& fact, const ConvertedRow& row) const {
-  const long double before = approximately(row.before), after = approximately(row.after),
-                    delivered = approximately(row.delivered);
+  const Quantity held = position_before(row.subscription, fact.effective_at);  // trades since then are in new shares
+  const long double before = approximately(held), after = approximately(held + row.after - row.before);
+  const long double delivered = approximately(row.delivered);
   long double cash = 0;
   bool fits = true;
   if (fact.new_shares > 0) {
@@ -194,7 +208,8 @@ void AccountingOracle::take_conversion(const PositionsConverted& converted, Time
   const AccountFact fact = is_fee ? AccountFact{converted.kind, at} : fact_of(converted.product, converted.effective_at);
   auto& [mark, marked_at] = marks_.at(converted.product);
   for (const auto& [id, holding] : subscriptions_)
-    if (holding.product == converted.product && holding.position != Quantity{} && !is_fee && !fact.quantity &&
+    if (holding.product == converted.product && !is_fee && !fact.quantity &&
+        position_before(id, fact.effective_at) != Quantity{} &&
         std::ranges::count(converted.rows, id, &ConvertedRow::subscription) != 1)
       violate(invariant, id, "has no row");
   for (const ConvertedRow& row : converted.rows) {

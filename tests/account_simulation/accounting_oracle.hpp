@@ -76,6 +76,7 @@ class AccountingOracle {
   void take_conversion(const PositionsConverted& converted, Time at);
   void take_settlement(const PositionsSettled& settled);
   void check_conversion(const AccountFact& fact, const ConvertedRow& row) const;
+  Quantity position_before(SubscriptionId subscription, Time at) const;
   void move(SubscriptionId subscription, ProductId product, Quantity quantity, Money cash, Time at);
   void move_capital(InvestorId investor, SubscriptionId subscription, Money amount);
   const AccountFact& fact_of(ProductId product, Time effective_at) const;
@@ -91,6 +92,7 @@ class AccountingOracle {
   std::map<ClientOrderId, std::map<SubscriptionId, OrderShare>> orders_;
   std::map<InvestorId, long double> coin_fees_;  // owed for fees in the coin, less those that were charged
   std::set<ProductId> ended_;
+  Price corrected_price_;  // of the newest CorrectFill
 };
 
 }  // namespace tally::account_simulation

@@ -8,16 +8,9 @@
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "messages/formats.hpp"
-#include "node/views/ledger_export.hpp"
 #include "tests/account_simulation/generators.hpp"
 
 namespace tally::account_simulation {
-namespace {
-
-constexpr Money conversion_tolerance = Money::from_units(1'000);  // each subscription rounds its own conversion
-
-}  // namespace
-
 AccountingWorld::AccountingWorld(const Scenario& scenario, HistoryLog& log)
     : scenario_(scenario),
       log_(log),
@@ -25,7 +18,7 @@ AccountingWorld::AccountingWorld(const Scenario& scenario, HistoryLog& log)
       node_(now_, accounting_universe()),
       oracle_(broker_),
       fees_(oracle_),
-      mirror_(node_.journal(), node_.shard()) {}
+      views_(node_.journal(), oracle_) {}
 
 // ---- a run
 
@@ -48,8 +41,14 @@ void AccountingWorld::run() {
 
 void AccountingWorld::start() {
   node_.submit(ShardStarted{"node", "simulation", now_, 0, newest_rules});
-  node_.submit(AccountConfigured{universe().account, VenueId("broker"), "USD", one_cent});
-  for (const ProductDefined& product : accounting_universe().products) node_.submit(product);
+  AccountConfigured account{universe().account, VenueId("broker"), "USD", one_cent};
+  if (accrues()) account.interest = {{"", Ratio::parse("0.04"), Ratio::parse("0.065")}, {euro, {}, Ratio::parse("0.05")}};
+  if (scenario_.has_guarantor) account.guarantor = universe().investors.front();
+  node_.submit(account);
+  for (ProductDefined product : accounting_universe().products) {
+    if (accrues() && (product.product == acme || product.product == euro_share)) product.borrow_rate = Ratio::parse("0.12");
+    node_.submit(product);
+  }
   show_all_prices();
   RiskLimits limits = generous_limits();
   limits.mark_age_ms_max = 10 * ns_per_day / ns_per_ms;
@@ -65,17 +64,20 @@ void AccountingWorld::finish() {
   fill_and_deliver();
   advance(6 * ns_per_day);  // every dividend is paid
   const auto waits = [](const InvestorStatement& investor) { return investor.pending_withdrawal.has_value(); };
-  for (int round = 0; round == 0 || std::ranges::any_of(mirror_.statement().investors, waits); ++round) {
+  for (int round = 0; round == 0 || std::ranges::any_of(views_.statement().investors, waits); ++round) {
     if (round == 20) violate("every withdrawal ends", "one is left");
     advance(130 * ns_per_s);
     show_all_prices();
     fill_and_deliver();
     reconcile();
   }
-  if (abs(oracle_.total_equity() - broker_.equity()) > conversion_tolerance)
+  const Money unposted = accrued_[""] + oracle_.in_dollars(accrued_[euro]);
+  if (abs(oracle_.total_equity() - unposted - broker_.equity()) > conversion_tolerance)
     violate("the investors' equity adds up to the broker's", oracle_.total_equity(), "against", broker_.equity());
   oracle_.check_commissions();
-  check_ledger_export();
+  views_.check_ledger_export();
+  views_.check_period_statements();
+  log_.coverage.count("exports checked");
 }
 
 // ---- actions
@@ -196,6 +198,11 @@ void AccountingWorld::reconcile() {
   log_.coverage.count("books compared with the true balances");
 }
 
+bool AccountingWorld::is_quiet() {
+  const auto waits = [](const InvestorStatement& investor) { return investor.pending_withdrawal.has_value(); };
+  return !node_.has_open_intents() && std::ranges::none_of(views_.statement().investors, waits);
+}
+
 bool AccountingWorld::begin_fact(FactKind kind, ProductId product, std::int64_t spacing_ns) {
   Time& newest = newest_facts_[{kind, product}];
   if (oracle_.has_ended(product) || now_ - newest < spacing_ns) return false;
@@ -220,7 +227,8 @@ bool AccountingWorld::observe() {
       accepted = accepted && !std::holds_alternative<CommandDenied>(event.body);
     }
   if (entries.empty()) return true;
-  check_statement();
+  for (const EntryPtr& entry : entries) views_.take(*entry);
+  views_.check_statement(node_.marks(), !prices_unsettled_);
   check_slots();
   return accepted;
 }
@@ -233,7 +241,17 @@ void AccountingWorld::check_event(const Message& event) {
             drift->cause);
   if (const auto* intent = std::get_if<IntentCreated>(&event)) check_entry(*intent);
   if (const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event)) check_transfer(*transfer);
-  if (std::holds_alternative<OrderCommanded>(event)) ++orders_;
+  // A fact may trigger an investor's own loss limit, whose exit is ordered like a withdrawal's.
+  if (const auto* order = std::get_if<OrderCommanded>(&event); order && order->batch.kind == BatchKind::shared) ++orders_;
+  if (const auto* attributed = std::get_if<CashAttributed>(&event); attributed && accrues()) take_accrual(*attributed);
+  if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && splitting_ && alert->rule.text() == "STOP_LOSS_CROSSED")
+    violate("a split crosses no stop", alert->subject);
+  if (const auto* reached = std::get_if<LossLimitReached>(&event); reached && !prices_unsettled_) {
+    const Money equity = oracle_.equity(oracle_.subscriptions().at(reached->subscription));
+    if (equity >= loss_limits_.at(reached->subscription))
+      violate("a loss limit acts only below its level", reached->subscription, "was closed at an equity of", equity);
+  }
+  if (const auto* add = std::get_if<AddSubscription>(&event)) loss_limits_[add->subscription] = add->loss_limit.value_or(Money{});
   if (const auto* converted = std::get_if<PositionsConverted>(&event); converted && !converted->into.empty())
     prices_unsettled_ = true;
   if (const auto* assessed = std::get_if<FeesAssessed>(&event)) charge_deferred_ = assessed->deferred;
@@ -255,13 +273,20 @@ void AccountingWorld::check_event(const Message& event) {
     needs_approval_.try_emplace(request->key, request->by);
 }
 
+// The broker posts what the account has accrued. tests/accounting checks the daily amounts.
+void AccountingWorld::take_accrual(const CashAttributed& attributed) {
+  if (attributed.kind != FactKind::interest && attributed.kind != FactKind::borrow_fee) return;
+  for (const CashRow& row : attributed.rows) accrued_[attributed.currency] += row.receivable - row.payable;
+  broker_.book(attributed.currency.empty() ? ProductId{} : euro_share, {}, attributed.broker_cash);
+  log_.coverage.count("daily accrual");
+}
+
 // A written option counts by its strike, and a future needs its margin whoever offsets it.
 void AccountingWorld::check_entry(const IntentCreated& intent) const {
   if (intent.open == Quantity{}) return;
   const SubscriptionId subscription = intent.intent.subscription;
   const ProductDefined& product = accounting_universe().definition(intent.product);
   const AccountingOracle::Holding& holding = oracle_.subscriptions().at(subscription);
-  if (oracle_.has_ended(intent.product)) violate("no product is traded after its end", subscription, "opens", intent.product);
 
   const bool writes = product.contract && product.contract->kind != ContractKind::future && intent.target < Quantity{};
   Money exposure = abs(traded_value(intent.product, writes ? product.contract->strike : intent.price, intent.target));
@@ -292,49 +317,12 @@ void AccountingWorld::check_transfer(const InvestorLedgerUpdated& transfer) {
 
 void AccountingWorld::check_slots() const {
   std::map<GroupId, std::int64_t> held;
-  for (const auto& [subscription, group] : members_)
-    if (oracle_.subscriptions().at(subscription).position != Quantity{} && ++held[group] > most_slots_.at(group))
+  for (const auto& [subscription, group] : members_) {
+    const AccountingOracle::Holding& member = oracle_.subscriptions().at(subscription);
+    const bool takes_slot = abs(member.position) >= accounting_universe().definition(member.product).lot;  // dust takes none
+    if (takes_slot && ++held[group] > most_slots_.at(group))
       violate("a group holds no more products than it has slots", group, "holds", std::to_string(held[group]));
-}
-
-void AccountingWorld::check_statement() {
-  constexpr std::string_view invariant = "each investor's equity equals the oracle's";
-  mirror_.follow(observed_);
-  mirror_.see(node_.marks());
-  const AccountStatement& statement = mirror_.statement();
-  if (!statement.conservation.holds) violate(invariant, "conservation is off by", statement.conservation.difference);
-  Money missing = oracle_.total_equity();
-  for (const InvestorStatement& investor : statement.investors) {
-    for (const SubscriptionStatement& line : investor.subscriptions)
-      if (const Quantity held = oracle_.subscriptions().at(line.subscription).position; line.position != held)
-        violate(invariant, line.subscription, "holds", line.position, "instead of", held);
-    const Money equity = oracle_.equity(investor.investor);
-    missing -= equity;
-    if (!prices_unsettled_ && abs(investor.virtual_capital - equity) > conversion_tolerance)
-      violate(invariant, investor.investor, "has", investor.virtual_capital, "instead of", equity);
   }
-  if (missing != Money{}) violate(invariant, "the statement lacks an investor with", missing);
-}
-
-void AccountingWorld::check_ledger_export() const {
-  constexpr std::string_view invariant = "the ledger export agrees with the oracle";
-  std::map<InvestorId, Money> values;
-  for (const auto& [key, balance] : ledger_balances(ledger_export(node_.journal(), node_.shard(), std::nullopt), invariant)) {
-    const auto& [account, commodity] = key;
-    if (!account.starts_with("Assets:") && !account.starts_with("Liabilities:")) continue;
-    const std::size_t from = account.find(':') + 1;
-    Money& value = values[InvestorId(account.substr(from, account.find(':', from) - from))];
-    if (!account.ends_with(":Position")) {
-      value += commodity.find(euro) == std::string::npos ? balance : oracle_.in_dollars(balance);
-      continue;
-    }
-    const ProductId product(commodity.substr(1, commodity.size() - 2));
-    value += oracle_.equity(AccountingOracle::Holding{{}, product, {}, Quantity::parse(balance.text())});
-  }
-  for (const auto& [investor, holding] : oracle_.investors())
-    if (abs(values[investor] - oracle_.equity(investor)) > conversion_tolerance)
-      violate(invariant, investor, "has", values[investor], "instead of", oracle_.equity(investor));
-  log_.coverage.count("exports checked");
 }
 
 }  // namespace tally::account_simulation

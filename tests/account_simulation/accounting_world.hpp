@@ -4,7 +4,7 @@
 
 #include <functional>
 
-#include "gateway/mirror/account_mirror.hpp"
+#include "tests/account_simulation/accounting_views.hpp"
 #include "tests/account_simulation/fee_checks.hpp"
 #include "tests/account_simulation/history_log.hpp"
 #include "tests/account_simulation/simulated_node.hpp"
@@ -38,6 +38,7 @@ class AccountingWorld {
   }
   void restart(bool from_new_snapshot);
   void reconcile();
+  void set_splitting(bool splitting) { splitting_ = splitting; }  // no price moves meanwhile
   // False if a fact of this kind took effect in the product so recently that the next would be taken for its repetition.
   bool begin_fact(FactKind kind, ProductId product, std::int64_t spacing_ns);
 
@@ -50,7 +51,9 @@ class AccountingWorld {
   const std::map<std::uint64_t, Transfer>& transfers() const { return transfers_; }
   const std::map<GroupId, GroupUpdated>& groups() const { return groups_; }
   const std::vector<Message>& commands() const { return commands_; }
-  bool has_open_intents() { return node_.has_open_intents(); }
+  const Journal& journal() const { return node_.journal(); }
+  bool accrues() const { return scenario_.seed % 3 == 0; }  // interest and borrow fees, daily
+  bool is_quiet();                                          // no intent and no withdrawal is open
   bool charge_was_deferred() const { return charge_deferred_; }
 
  private:
@@ -63,8 +66,7 @@ class AccountingWorld {
   void check_event(const Message& event);
   void check_entry(const IntentCreated& intent) const;
   void check_transfer(const InvestorLedgerUpdated& transfer);
-  void check_statement();
-  void check_ledger_export() const;
+  void take_accrual(const CashAttributed& attributed);
   void check_slots() const;
 
   const Scenario& scenario_;
@@ -75,7 +77,7 @@ class AccountingWorld {
   SimulatedNode node_;
   AccountingOracle oracle_;
   FeeChecks fees_;
-  AccountMirror mirror_;
+  AccountingViews views_;
 
   Offset observed_ = 0;
   std::uint64_t keys_ = 0;
@@ -84,6 +86,8 @@ class AccountingWorld {
   std::map<std::pair<FactKind, ProductId>, Time> newest_facts_;
   std::vector<Message> commands_;
   std::map<SubscriptionId, Ratio> leverage_;
+  std::map<SubscriptionId, Money> loss_limits_;
+  std::map<std::string, Money> accrued_;  // by currency; not posted yet
   std::map<std::uint64_t, Transfer> transfers_;
   TransferPolicy policy_;
   std::map<IdempotencyKey, OperatorId> needs_approval_;  // large withdrawals, with their requesters
@@ -92,6 +96,7 @@ class AccountingWorld {
   std::map<GroupId, std::int64_t> most_slots_;
   std::map<SubscriptionId, GroupId> members_;
   bool charge_deferred_ = false;
+  bool splitting_ = false;
   bool prices_unsettled_ = false;  // shares were delivered, and no price has been shown since
 };
 

@@ -69,6 +69,7 @@ void post_amount(AccountingWorld& world, Random& random) {
   world.advance(ns_per_ms);
   const bool applies = fact.product.empty() ? world.oracle().total_equity() > Money::whole(100)
                                             : world.broker().position(fact.product) < Quantity{};
+  if (world.accrues() && fact.kind != FactKind::account_charge) return;
   if (!applies || !world.begin_fact(fact.kind, fact.product, ns_per_day)) return;
   fact.effective_at = world.now();
   fact.broker_amount = fraction_of(some_amount(random, 30), fact.kind == FactKind::interest ? 1 : -1, 1);
@@ -100,6 +101,19 @@ Money convert_at_broker(AccountingBroker& broker, const AccountFact& fact) {
   return in_lieu;
 }
 
+// The broker's reports are delivered, but it does not respond to a query, which would show the split as a drift.
+void trade_unaware(AccountingWorld& world, ProductId product, Random& random) {
+  world.broker().hold_queries(true);
+  world.show_price(product, world.broker().price(product));
+  if (random.chance(60)) {
+    const Direction direction{static_cast<std::int8_t>(random.below(3) - 1)};
+    world.command(SendSignal{world.next_key(), random.one_of(universe().sources), product, direction, Ratio::parse("0.1")});
+    world.fill_and_deliver();
+    world.log().coverage.count("trade before a late split");
+  }
+  world.broker().hold_queries(false);
+}
+
 // Orders may be open. The account knows the split in advance, is told at the time, or sees the new price first.
 void split_shares(AccountingWorld& world, Random& random) {
   const ProductId product = random.chance(70) ? acme : euro_share;
@@ -116,11 +130,14 @@ void split_shares(AccountingWorld& world, Random& random) {
   if (way == 0) world.book(fact, false);
   world.advance(fact.effective_at - world.now() - 1);
   fact.broker_amount = convert_at_broker(world.broker(), fact);
+  const bool is_late = way == 2 && world.is_quiet();
+  world.set_splitting(!is_late);
   world.skip_to(fact.effective_at);
-  if (way == 2 && !world.has_open_intents()) world.show_price(product, world.broker().price(product));
+  if (is_late) trade_unaware(world, product, random);
   world.book(fact, true);
   world.oracle().check_shares(fact);
   if (random.chance(50)) world.reconcile();  // at the old price, which the host must convert
+  world.set_splitting(false);
   world.show_all_prices();
 }
 
@@ -200,6 +217,15 @@ void expire(AccountingWorld& world, const ProductDefined& contract) {
 
 // ---- others
 
+// The broker corrects the price of any earlier trade, even of one before a split or an expiry.
+void correct_price(AccountingWorld& world, Random& random) {
+  world.deliver_reports();
+  if (const auto revision = world.broker().correct_some_trade(random)) {
+    world.command(*revision);
+    world.deliver_reports();
+  }
+}
+
 void change_ticker(AccountingWorld& world, Random&) {
   if (!world.begin_fact(FactKind::ticker_change, acme, 2 * ns_per_day)) return;
   AccountFact fact{FactKind::ticker_change, world.now(), acme};
@@ -231,6 +257,7 @@ std::vector<AccountingGenerator> fact_generators() {
       {"spin-off or exchange", 2, {"BookFact"}, deliver_shares},
       {"cash offer or delisting", 1, {"BookFact"}, end_listing},
       {"early assignment", 3, {"FactReported"}, assign_early},
+      {"price correction", 3, {}, correct_price},
       {"ticker change", 1, {"BookFact"}, change_ticker},
       {"invalid fact", 1, {"BookFact"}, enter_invalid_fact},
   };

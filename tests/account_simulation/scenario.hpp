@@ -21,7 +21,7 @@ struct Step {
 
 struct Scenario {
   std::uint64_t seed = 0;
-  bool accounting = false;      // weeks of facts and fees at a reliable broker; of the other settings only `promptness` applies
+  bool accounting = false;      // weeks of facts and fees at a reliable broker; it ignores the venue's settings
   bool spot = false;            // a cash venue, which allows neither shorts nor credit; otherwise a margin venue
   bool reports_cash = true;     // the broker's account state includes its balance
   bool slow_transfers = false;  // deposits and withdrawals may reach the broker late

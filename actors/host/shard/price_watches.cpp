@@ -199,7 +199,10 @@ void PriceWatches::renew(ProductId product) {
 void PriceWatches::note_splits(const std::vector<RecentSplit>& splits) {
   for (const RecentSplit& split : splits) {
     if (std::exchange(splits_[split.product], split) == split) continue;
-    if (std::optional<MarkCaptured>& known = products_[split.product].mark) convert(*known);
+    Product& product = products_[split.product];
+    if (product.mark) convert(*product.mark);
+    // A holder may have been set just before this, and valued at the old price.
+    for (const Holding& holding : product.holdings) ask_with_next(watchers_[holding.watcher]);
   }
 }
 
