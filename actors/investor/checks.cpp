@@ -81,7 +81,23 @@ Money debt_of(const State& state, const Investor::Holding& holding) {
   return valued ? std::max(-equity(holding.stake, mark_of(state, holding.product)) - holding.buffer, Money{}) : Money{};
 }
 
-Money allottable(const State& state) { return state.unallotted - pooled_cash(state) - state.payable; }
+Money unfunded_delivery(const State& state, const Investor::Holding& holding) {
+  const Stake& stake = holding.stake;
+  if (stake.position == Quantity{} || holding.source != delivery_source()) return {};
+  const Price mark = mark_of(state, holding.product);
+  const Money required = required_equity(stake, stake.position, mark, holding.terms.leverage_max);
+  return std::max(required - equity(stake, mark) - holding.buffer, Money{});
+}
+
+Money unfunded_deliveries(const State& state) {
+  Money sum;
+  for (const auto& [subscription, holding] : state.holdings) sum += unfunded_delivery(state, holding);
+  return sum;
+}
+
+Money allottable(const State& state) {
+  return state.unallotted - pooled_cash(state) - state.payable - unfunded_deliveries(state);
+}
 
 // Free cash that covers a debt is not the investor's to trade with. It may go into the subscription that has the debt.
 Denial judge_debts(const State& state, SubscriptionId target, Money amount) {
@@ -105,6 +121,14 @@ Denial judge_allotment(const State& state, SubscriptionId target, Money amount, 
   if (amount > Money{} && state.withdrawal)
     return {"WITHDRAWAL_IN_PROGRESS",
             worded(moment.rules, legacy::cash_reserved, "the free cash is reserved for a withdrawal. Retry after it is paid")};
+  const Money unfunded = amount > Money{} ? unfunded_deliveries(state) : Money{};
+  if (unfunded > Money{} && amount <= allottable(state) + unfunded) {
+    const auto holding = state.holdings.find(target);
+    if (holding != state.holdings.end() && amount <= unfunded_delivery(state, holding->second)) return {};
+    if (amount > allottable(state))
+      return {"INSUFFICIENT_CASH", "delivered shares still need " + recorded_money_text(unfunded) +
+                                       " of the free cash. Allot it to their subscription, or close them with `tally flatten`"};
+  }
   if (amount > (amount > Money{} ? allottable(state) : state.unallotted))
     return investor_cash_short(state, moment, legacy::unallotted_cash_short,
                                "{1} was requested, but {0} has only {2} in free cash. Deposit more, or move cash out of a "

@@ -24,7 +24,12 @@ bool repeats(const State& state, const IdempotencyKey& key, const Content& conte
 // A holding's negative equity, as a positive amount. The investor's free cash must cover it.
 Money debt_of(const State& state, const Investor::Holding& holding);
 
-// Unallotted cash that is in no pool and is not owed.
+// A delivery is not sized, so its position may need more equity than its subscription has. This is the difference, which the
+// investor's free cash must cover. For exercised calls it is the unpaid strike.
+Money unfunded_delivery(const State& state, const Investor::Holding& holding);
+Money unfunded_deliveries(const State& state);
+
+// Unallotted cash that is in no pool, is not owed and funds no delivery.
 Money allottable(const State& state);
 
 Denial judge_amount(Money amount, Money unit, const Moment& moment);

@@ -102,6 +102,12 @@ void Investor::decide(const State& state, const WithdrawFunds& ask, const Moment
   if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit, moment)) return deny(ask.key, denial, out);
   if (state.withdrawal) return deny(ask.key, {"WITHDRAWAL_IN_PROGRESS", "another withdrawal is under way"}, out);
   const Money payable = withdrawable(state, ask.minimum_unit, virtual_capital(state), ask.immediate);
+  if (const Money unfunded = unfunded_deliveries(state); ask.amount > payable && !ask.immediate && unfunded > Money{})
+    return deny(ask.key,
+                {"INSUFFICIENT_CASH", "delivered shares still need " + recorded_money_text(unfunded) + " of the free cash, so only " +
+                                          recorded_money_text(std::max(payable, Money{})) +
+                                          " can be withdrawn. Close them with `tally flatten`, or pass --immediate"},
+                out);
   if (ask.amount > payable && !ask.immediate)
     return deny(ask.key,
                 investor_cash_short(state, moment, legacy::withdrawable_cash_short,

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/investor/checks.hpp"
+
 namespace tally {
 namespace {
 
@@ -59,9 +61,21 @@ void take_tied(std::vector<Source>& sources, Int128 left, Int128 total) {
   }
 }
 
+// To release even one unit, a subscription must first reduce its position to what its own equity carries.
+std::vector<WithdrawalRow> rows_to_fund_deliveries(const Investor::State& state, Money unit) {
+  std::vector<WithdrawalRow> rows;
+  for (const auto& [subscription, holding] : state.holdings) {
+    const bool exhausted = state.withdrawal && state.withdrawal->exhausted.contains(subscription);
+    if (!exhausted && investor_checks::unfunded_delivery(state, holding) > Money{})
+      rows.push_back({subscription, unit, mark_of(state, holding.product)});
+  }
+  return rows;
+}
+
 }  // namespace
 
 std::vector<WithdrawalRow> plan_withdrawal(const Investor::State& state, Money short_by, Money unit) {
+  if (investor_checks::unfunded_deliveries(state) > Money{}) return rows_to_fund_deliveries(state, unit);
   std::vector<Source> sources = sources_of(state, unit);
   const Int128 left = take_free(sources, whole_count(short_by, unit));
   Int128 tied = 0;

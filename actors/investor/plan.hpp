@@ -4,7 +4,8 @@
 // is closed where all can be reduced alike; and where even that is short, everything of each. Laws: every ask is whole
 // minimum units and above zero; together they are exactly what is short, unless everything is asked for; rows ascend by
 // subscription. It is a plan on what the investor has seen: each subscription answers from what it really has. Whoever could not free
-// all that this withdrawal asked of it before is not asked again.
+// all that this withdrawal asked of it before is not asked again. While a delivery is unfunded (checks.hpp), only its
+// subscription is asked.
 #pragma once
 
 #include <vector>

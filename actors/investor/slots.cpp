@@ -35,7 +35,7 @@ GroupSurvey survey_group(const Investor::State& state, GroupId name) {
   Money pool = state.groups.at(name).pool;
   Money unclaimed = state.unallotted - state.payable - (state.withdrawal ? state.withdrawal->asked : Money{});
   for (const auto& [subscription, holding] : state.holdings) {
-    unclaimed -= investor_checks::debt_of(state, holding);
+    unclaimed -= investor_checks::debt_of(state, holding) + investor_checks::unfunded_delivery(state, holding);
     if (holding.group != name) continue;
     survey.slots_in_use += holding.slot == SlotStatus::held || holding.slot == SlotStatus::exiting ? 1 : 0;
     survey.exiting = survey.exiting || holding.slot == SlotStatus::exiting;

@@ -1,7 +1,7 @@
 // An investor's equity, the part of it that can be withdrawn, and the prices at which it crosses zero.
 #include <algorithm>
 
-#include "actors/investor/investor.hpp"
+#include "actors/investor/checks.hpp"
 
 namespace tally {
 namespace {
@@ -42,8 +42,9 @@ Money receivables(const Investor::State& state) {
 
 Money withdrawable(const Investor::State& state, Money minimum_unit, Money virtual_capital, bool immediate) {
   Money cash = state.unallotted - state.payable - (immediate ? Money{} : pooled_cash(state));
-  cash += whole_units(state.buffer, minimum_unit).whole;
-  if (state.payable > Money{}) cash = whole_units(cash, minimum_unit).whole;
+  const Money unfunded = investor_checks::unfunded_deliveries(state);
+  cash += whole_units(state.buffer, minimum_unit).whole - unfunded;
+  if (state.payable > Money{} || unfunded > Money{}) cash = whole_units(cash, minimum_unit).whole;
   return std::min(cash, whole_units(std::max(virtual_capital - receivables(state), Money{}), minimum_unit).whole);
 }
 

@@ -81,7 +81,8 @@ WithdrawalStep continue_withdrawal(const State& state, const Moment& moment, Out
   if (held(state) == Quantity{}) return finish_withdrawal(state, moment, out);
   if (ask.rounds >= Subscription::withdrawal_rounds_max) return finish_withdrawal(state, moment, out);
   const Money liquid = equity(state, state.price) - receivables(state);
-  if (liquid <= Money{}) return finish_withdrawal(state, moment, out);  // closing would free nothing
+  // Closing would free nothing, unless the position is a delivery, which ties up the investor's free cash.
+  if (liquid <= Money{} && state.source != delivery_source()) return finish_withdrawal(state, moment, out);
 
   const WithdrawalStep step = free > Money{} ? release(state, free, false, moment, out) : WithdrawalStep{};
   const Money required = required_equity(state, exposure_to_keep(state, moment), state.price, leverage_allowed(state));

@@ -131,10 +131,13 @@ TEST_CASE("A missing or stale rate denies entries and withdrawals, but no exit")
 
   DollarAccount account(false);
   account.signal("US", 1);
+  account.prices("151", "0.92");
+  account.rig.market.erase(ProductId("USDEUR"));  // its feed stops
   account.wait_seconds(5 * 86'400);
-  CHECK(account.withdraw("100", true) != "");
+  CHECK(account.withdraw("100", true) == "RATE_STALE");
   account.signal("US", -1);
   CHECK(account.position("US") == "0");
+  CHECK(account.released_for() == "RATE_STALE");
 }
 
 TEST_CASE("A move of the exchange rate alone reaches a loss limit") {

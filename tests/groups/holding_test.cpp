@@ -212,3 +212,25 @@ TEST_CASE("Delivered shares keep their cost basis in an inactive subscription, w
   CHECK(account.paid() == "10000");
   account.check_books();
 }
+
+TEST_CASE("Free cash covers the strike of delivered shares, until an immediate withdrawal has sold enough of them") {
+  const bool under_water = GENERATE(false, true);
+  MultiProductAccount account(20'000);
+  account.submit(MultiProductAccount::share("X"));
+  account.submit(contract(ContractKind::call, 100, account.rig.now + 50 * ns_per_s));
+  account.price("X", "71");
+  account.price("F", "2");
+  account.submit(account.subscription("F", 2'000));
+  account.signal("F", 1);
+  account.wait_seconds(3'600 * 30);
+  REQUIRE(account.of("F.X").cash == Money::whole(-70'000));
+
+  CHECK(account.withdraw("1", false) == "INSUFFICIENT_CASH");
+  CHECK(account.submit(account.subscription("X", 1)) == "INSUFFICIENT_CASH");
+  CHECK(account.submit(AllotCapital{account.key(), account.ann, SubscriptionId("F.X"), Money::whole(420)}) == "");
+  account.price("X", under_water ? "69" : "71");
+  CHECK(account.withdraw("5000", true) == "");
+  CHECK(account.paid() == "5000");
+  CHECK(account.position("F.X") == (under_water ? "0" : "19"));
+  account.check_books();
+}

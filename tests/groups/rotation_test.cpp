@@ -96,6 +96,7 @@ TEST_CASE("Entries wait for a partly filled exit, also across a restart") {
   account.step("B0 C1");
   account.fill(account.rig.venue.open_orders().at(0), Quantity::whole(700));
   account.rig.restart();
+  account.rig.host().watch_prices();
   account.wait_seconds(5);
   CHECK(account.positions() == "A 272, B 14");
 
@@ -223,4 +224,16 @@ TEST_CASE("One pool serves 500 products, and no more") {
   for (int i = 0; i < 500; i += 40) account.signal("P" + std::to_string(i), 1);
   account.wait_seconds(1);
   for (int i = 0; i < 500; i += 40) CHECK(account.position("g.P" + std::to_string(i)) == (i < 400 ? "100" : "0"));
+}
+
+TEST_CASE("The groups of several investors enter in one order") {
+  Rotation account;
+  AddGroup second = account.command("h");
+  second.investor = InvestorId("bob");
+  account.submit(DepositFunds{account.key(), second.investor, second.capital});
+  REQUIRE(account.submit(second) == "");
+  account.unfilled = {"A"};
+  account.step("A1");
+  REQUIRE(account.rig.venue.open_orders().size() == 1);
+  CHECK(account.rig.venue.orders().begin()->second.leaves() == Quantity::whole(2 * 272));
 }
