@@ -44,12 +44,25 @@ void request_withdrawal(const TransfersState& state, const ApprovalRequested& re
   steps.submit(std::move(transfer));
 }
 
+// Tells a retry from another command under the same key. The shares of a drift are left out, because the queue computes them
+// again.
+std::string guarded_change_content(const GuardedCommand& command) {
+  if (command.fees) {
+    std::string text = "fees";
+    for (const FeeTerms& terms : command.fees->terms)
+      text += fill_placeholders(" {} {} {} {} {} {}", {std::to_string(static_cast<int>(terms.kind)), terms.rate.text(),
+                                                       std::string(terms.recipient.text()), std::string(terms.investor.text()),
+                                                       std::string(terms.source.text()), std::to_string(terms.period_months)});
+    return text;
+  }
+  if (command.ceiling) return "leverage " + command.ceiling->leverage_max.value_or(Ratio{}).text();
+  return "drift " + std::to_string(command.drift->drift);
+}
+
 void request_change(const ApprovalRequested& request, TransferSteps& steps) {
   const GuardedCommand& command = request.command;
   const InvestorId investor = command.ceiling ? command.ceiling->investor : InvestorId{};
-  Transfer described;
-  described.command = command;
-  if (!steps.begin(investor, request.key, request.by, transfer_text(described)) || !steps.has_room(investor)) return;
+  if (!steps.begin(investor, request.key, request.by, guarded_change_content(command)) || !steps.has_room(investor)) return;
   const TransferKind kind = command.ceiling ? TransferKind::leverage
                             : command.fees  ? TransferKind::fee_terms
                                             : TransferKind::drift_assignment;

@@ -3,9 +3,9 @@
 
 #include <algorithm>
 
-#include "actors/investor/investor.hpp"
 #include "actors/transfers/transfer_steps.hpp"
 #include "actors/wording.hpp"
+#include "market/boundary/possible.hpp"
 #include "messages/shape.hpp"
 
 namespace tally {
@@ -19,7 +19,7 @@ std::string transfer_state_text(const Transfer& transfer) {
 bool accepts_amount(Money amount, Money unit, TransferSteps& steps) {
   if (amount <= Money{})
     steps.deny("AMOUNT_NOT_POSITIVE", "the amount must be above zero");
-  else if (amount > Investor::amount_max)
+  else if (amount > boundary::amount_max)
     steps.deny("AMOUNT_TOO_LARGE", "the amount must not exceed 1,000,000,000,000,000");
   else if (unit <= Money{} || whole_units(amount, unit).residual != Money{})
     steps.deny("AMOUNT_NOT_WHOLE_UNITS", "the amount is not a whole number of the currency's minimum units");

@@ -1,6 +1,7 @@
 #include <boost/json.hpp>
 #include <iostream>
 
+#include "app/commands/current_reads.hpp"
 #include "app/commands/fact_import.hpp"
 #include "app/commands/fact_kinds.hpp"
 #include "app/commands/listing.hpp"
@@ -21,7 +22,7 @@ boost::json::object fact_history_json(const FactHistory& history) {
 }
 
 std::vector<Column> fact_columns() {
-  return {{"FACT", true}, {"EFFECTIVE"}, {"KIND"}, {"PRODUCT"}, {"STATUS"}, {"BROKER CASH", true}, {"DETAILS"}};
+  return {{"FACT", true}, {"EFFECTIVE"}, {"KIND"}, {"PRODUCT"}, {"STATUS"}, {"ACCOUNT CASH", true}, {"DETAILS"}};
 }
 
 std::vector<std::string> fact_cells(const FactHistory& history) {
@@ -31,7 +32,7 @@ std::vector<std::string> fact_cells(const FactHistory& history) {
           fact_kind_text(fact.kind),
           std::string(fact.product.text()),
           std::string(shape::enumerator_name(history.newest.status)),
-          money_for_people(history.broker_cash),
+          money_for_people(history.broker_cash) + (fact.currency.empty() ? "" : ' ' + fact.currency),
           fact_details_text(fact)};
 }
 
@@ -154,14 +155,20 @@ void add_fact_commands(Command app, CommandLine& line) {
   list.add_option("--product", filter->product, "Show only this product");
   list.add_option("--kind", filter->kind, "Show only this kind, e.g. dividend");
   list.add_flag("--scheduled", filter->scheduled, "Show only facts whose time has not come");
-  list.callback([filter, &line] { list_facts(line, *filter); });
+  list.callback([filter, current = add_current(list), &line] {
+    await_current(*current, line.where);
+    list_facts(line, *filter);
+  });
 
   Command show =
       add_account_command(group, "show", "Show one fact with each holder's part of it, including later corrections", line);
   show.example("tally fact show 3");
   const auto number = std::make_shared<std::uint64_t>();
   show.add_option("FACT", *number, "Number of the fact, as shown by `tally fact list`").required();
-  show.callback([number, &line] { show_fact(line, *number); });
+  show.callback([number, current = add_current(show), &line] {
+    await_current(*current, line.where);
+    show_fact(line, *number);
+  });
 
   add_fact_import(group, line);
   add_fact_reverse(group, line);

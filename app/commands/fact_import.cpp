@@ -56,7 +56,7 @@ void refuse_denied_facts(std::span<const PreviewedFact> facts) {
 
 void print_fact_preview(std::span<const PreviewedFact> facts) {
   constexpr const char* outcomes[] = {"new", "scheduled", "confirms a known fact", "already recorded", "DENIED "};
-  Table table({{"LINE", true}, {"EFFECTIVE"}, {"KIND"}, {"PRODUCT"}, {"DETAILS"}, {"BROKER CASH", true}, {"RESULT"}});
+  Table table({{"LINE", true}, {"EFFECTIVE"}, {"KIND"}, {"PRODUCT"}, {"DETAILS"}, {"ACCOUNT CASH", true}, {"RESULT"}});
   for (const PreviewedFact& row : facts)
     table.row({std::to_string(row.line), fact_time_text(row.fact.effective_at), fact_kind_text(row.fact.kind),
                std::string(row.fact.product.text()), fact_details_text(row.fact),

@@ -220,7 +220,7 @@ struct FactOptions {
 // A date is the start of that day, unless the kind of fact takes effect at the end.
 Time fact_time_of(const std::string& text, const char* option, const Zone& zone, FactKind kind = FactKind::dividend) {
   try {
-    return text.size() == 10 ? fact_time_on(day_of(text), kind, zone) : time_of_iso(text);
+    return text.size() == 10 ? fact_time_on(tally::day_of(text), kind, zone) : time_of_iso(text);
   } catch (const std::exception&) {
     throw CommandFailed(exit_usage, std::string(option) + ": '" + text +
                                         "' is not a date such as 2026-03-20 or a UTC time such as 2026-03-20T08:00:00Z.");

@@ -2,6 +2,7 @@
 #include <iostream>
 
 #include "actors/treasury/treasury.hpp"
+#include "app/commands/current_reads.hpp"
 #include "app/commands/submit.hpp"
 #include "messages/money_text.hpp"
 #include "node/answers/accounting_answers.hpp"
@@ -102,7 +103,10 @@ void add_fee_commands(Command app, CommandLine& line) {
       add_account_command(group, "list", "List the fee terms, and each investor's high-water marks and accrued fees", line);
   list.example("tally fee list").example("tally fee list ann --json");
   list.add_option("INVESTOR", options->investor, "Show only this investor (default: all)");
-  list.callback([options, &line] { list_fees(line, options->investor); });
+  list.callback([options, current = add_current(list), &line] {
+    await_current(*current, line.where);
+    list_fees(line, options->investor);
+  });
 
   Command charge = add_account_command(group, "charge",
                                        "End the fee period now, and charge all accrued fees at the current prices. A fee is paid "

@@ -157,9 +157,14 @@ void list_subscriptions(const CommandLine& line) {
                                 {"terms", state_json(state.terms)},
                                 {"entry", state_json(state.entry)},
                                 {"loss_limit", state.loss_limit ? json::value(state.loss_limit->level.text()) : json::value()}});
+    std::string cash = money_text(state.cash, unit);
+    if (state.foreign) {
+      rows.back().as_object()["foreign_cash"] = json::object{{"currency", state.currency}, {"cash", state.foreign->cash.text()}};
+      cash += " and " + money_text(state.foreign->cash) + ' ' + state.currency;
+    }
     table.row({std::string(key.text()), std::string(state.investor.text()), std::string(state.source.text()),
                std::string(state.product.text()), state.terms.active ? "yes" : "no", state.position.text(),
-               money_text(state.cash, unit), state.terms.risk_fraction.text(), state.terms.leverage_max.text(),
+               cash, state.terms.risk_fraction.text(), state.terms.leverage_max.text(),
                state.terms.stop_required ? "required" : "optional", text_of(state.entry), std::to_string(state.version),
                state.loss_limit ? money_text(state.loss_limit->level, unit) : "none"});
   });

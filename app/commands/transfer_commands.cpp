@@ -2,6 +2,7 @@
 #include <iostream>
 
 #include "actors/transfers/transfer_steps.hpp"
+#include "app/commands/current_reads.hpp"
 #include "app/commands/listing.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
@@ -209,7 +210,10 @@ void add_transfer_commands(Command app, CommandLine& line) {
   list.example("tally transfer list").example("tally transfer list ann --all");
   list.add_option("INVESTOR", options->investor, "Show only this investor (default: all)");
   list.add_flag("--all", options->all, "Include the newest " + std::to_string(Transfers::closed_max) + " closed ones");
-  list.callback([options, &line] { list_transfers(line, *options); });
+  list.callback([options, current = add_current(list), &line] {
+    await_current(*current, line.where);
+    list_transfers(line, *options);
+  });
 
   Command announce = add_account_command(
       group, "announce", "Announce a deposit. It is not booked, and causes no drift, until an operator confirms it.", line);

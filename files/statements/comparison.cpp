@@ -162,6 +162,8 @@ class StatementComparer {
         std::min(std::abs(theirs.effective_at.ns - ours.effective_at.ns),
                  std::abs(theirs.pay_at.value_or(theirs.effective_at).ns - ours.pay_at.value_or(ours.effective_at).ns));
     if (ours.kind == FactKind::funding) return apart <= funding_times_apart_max ? std::optional(apart) : std::nullopt;
+    // The broker's posting confirms a month's accruals, which have a period but no amount.
+    if (is_posting(ours.kind) && ours.period_from && !ours.broker_amount && apart < fact_dates_apart_max) return apart;
     const bool recurs = is_posting(ours.kind) && ours.broker_amount != theirs.broker_amount;
     if (apart < (recurs ? ns_per_day : fact_dates_apart_max)) return apart;
     const bool paid_later = ex_date_unknown && !ours.pay_at && !ours.broker_amount && ours.effective_at < theirs.effective_at &&

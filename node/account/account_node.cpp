@@ -29,6 +29,7 @@
 #include "node/storage/shard_reading.hpp"
 #include "node/account/venue_guard.hpp"
 #include "node/account/withdrawal_guard.hpp"
+#include "strategy/engine/contract_role.hpp"
 
 namespace tally {
 namespace {
@@ -75,6 +76,15 @@ std::vector<ProductId> products_named_in(const Message& command) {
   return {};
 }
 
+// A strategy that selects a contract records its terms. A profile that also lists the contract need not repeat them.
+void keep_rolled_terms(ProductDefined& product, const Profile& profile, const StartingPoint& point) {
+  const auto recorded = point.products.find(product.product);
+  if (product.contract || recorded == point.products.end()) return;
+  for (const StrategySetting& setting : profile.strategies)
+    for (const ContractBinding& binding : setting.contracts)
+      if (strategy::is_contract_of(binding.underlying, product.product)) product.contract = recorded->second.contract;
+}
+
 Node::Done with_note(Node::Done done, std::string note) {
   if (note.empty()) return done;
   return [done = std::move(done), note = std::move(note)](Outcome outcome) {
@@ -107,6 +117,8 @@ AccountNode::~AccountNode() {
 
 void AccountNode::start_shards(const ActingRight& right, const StartingPoint& account_point) {
   std::vector<Message> wanted = account_configuration(profile_);
+  for (Message& message : wanted)
+    if (auto* product = std::get_if<ProductDefined>(&message)) keep_rolled_terms(*product, profile_, account_point);
   for (Message& message : wanted)   // until all nodes know better it asks the venue for more than it needs
     if (auto* configured = std::get_if<AccountConfigured>(&message); configured && !can_say(message))
       configured->reconcile_overlap_ms = 0;
@@ -457,18 +469,21 @@ void AccountNode::show(std::span<const BarObserved> bars, const std::string& sou
   // A split before the bars must cancel open orders before they trade, and a later one must wait for the bars' fills.
   while (const auto due = possible.empty() ? std::nullopt : deadline_by(EntityKind::treasury, possible.front().opened_at))
     advance_to(*due);
-  const auto waiting = possible.empty() ? std::nullopt : deadline_by(EntityKind::treasury, possible.front().closed_at);
-  if (waiting) advance_to(*waiting + -1);
-  else see(possible, source);
+  if (const auto due = possible.empty() ? std::nullopt : deadline_by(EntityKind::treasury, possible.front().closed_at)) {
+    advance_to(*due + -1);
+    for (const BarObserved& bar : possible) market_.show(bar, half_spread_of(bar.product), source);
+    for (const BarObserved& bar : possible) node_->submit(venue(), {bar}, source, done);
+    node_->settle();
+    see(possible, source);
+    node_->clock_moved();
+    return tape_->more();  // only now, so that strategies send their signals at the bars' close
+  }
+  see(possible, source);
   const auto taped = [tape = tape_, done = std::move(done)](const Outcome& outcome) {
     tape->more();
     if (done) done(outcome);
   };
   for (const BarObserved& bar : possible) node_->submit(venue(), {bar}, source, taped);
-  if (waiting) {
-    node_->settle();
-    see(possible, source);
-  }
   node_->clock_moved();
 }
 
@@ -481,6 +496,7 @@ void AccountNode::advance_to(Time time) {
 
 std::optional<Time> AccountNode::deadline_by(EntityKind kind, Time time) {
   if (time_->mode() == TimeAuthority::Mode::live) return std::nullopt;
+  if (time_->now().ns < ns_per_day) return std::nullopt;  // no bar so far: the clock jumps to the first one
   std::lock_guard lock(outlook_mutex_);
   const std::set<Time>* deadlines = outlook_.deadlines_of(kind);
   if (!deadlines || deadlines->empty()) return std::nullopt;

@@ -1,5 +1,7 @@
 #include "node/account/fact_history.hpp"
 
+#include <utility>
+
 namespace tally {
 
 FactShare& FactShares::row(InvestorId investor, SubscriptionId subscription, Quantity position) {
@@ -18,6 +20,9 @@ void FactShares::take(const Message& event) {
       share.amount += change.amount();
       share.unpaid += change.receivable - change.payable;
       share.tax += change.tax;
+      // Daily accruals belong to no fact, so their payment is the first that is seen of them.
+      const bool accrues_daily = cash->kind == FactKind::interest || cash->kind == FactKind::borrow_fee;
+      if (accrues_daily && change.cash + change.residual != Money{}) share.amount -= std::exchange(share.unpaid, {});
     }
   } else if (const auto* converted = std::get_if<PositionsConverted>(&event)) {
     take_totals(*converted);

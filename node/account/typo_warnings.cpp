@@ -13,6 +13,10 @@ std::vector<std::string> doubts_about(const Message& command, const HeardSources
     doubts.push_back(investors.doubt(group->investor));
   }
   if (const auto* deposit = std::get_if<AnnounceDeposit>(&command)) doubts.push_back(investors.doubt(deposit->investor));
+  if (const auto* fees = std::get_if<SetFeeTerms>(&command); fees && !fees->terms.empty()) {
+    doubts.push_back(investors.doubt(fees->terms.front().recipient));
+    if (const InvestorId payer = fees->terms.front().investor; !payer.empty()) doubts.push_back(investors.doubt(payer));
+  }
   if (const auto* budgets = std::get_if<ChangeBudgets>(&command))
     for (const BudgetChange& budget : budgets->budgets)
       if (budget.weight) doubts.push_back(sources.doubt(budget.source));

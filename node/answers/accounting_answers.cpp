@@ -52,7 +52,9 @@ void add_fact_lines(const FactRecorded& recorded, const CommandAnswer& answer, A
     lines.push_back(fact_share_line(rows[i], shares.currency()));
   if (rows.size() > answer_rows_max)
     lines.push_back("  and " + std::to_string(rows.size() - answer_rows_max) + " more (see tally fact show " + number + ')');
-  if (shares.broker_cash() != Money{}) lines.push_back("The broker's cash changes by " + money_for_people(shares.broker_cash()));
+  if (shares.broker_cash() != Money{})
+    lines.push_back("The account's cash changes by " + money_for_people(shares.broker_cash()) +
+                    (shares.currency().empty() ? "" : ' ' + shares.currency()));
 }
 
 void add_charged_fees(const FeesAssessed& assessed, AnswerLines& lines) {
@@ -119,7 +121,10 @@ std::string fact_details_text(const AccountFact& fact) {
          : fact.kind == FactKind::spin_off ? "cost share "
                                            : "rate ") +
         fact.rate->text());
-  if (fact.price) add("price " + fact.price->text());
+  if (fact.price) {
+    const bool of_underlying = fact.kind == FactKind::exercise || fact.kind == FactKind::assignment;
+    add((of_underlying ? "underlying at " : "price ") + fact.price->text());
+  }
   if (fact.period_from) add((fact.kind == FactKind::withholding_tax ? "ex-date " : "from ") + fact_time_text(*fact.period_from));
   if (fact.pay_at) add("pay date " + fact_time_text(*fact.pay_at));
   if (fact.investor) add("investor " + id_text(*fact.investor));

@@ -1,6 +1,7 @@
 #include "node/storage/known_investors.hpp"
 
 #include "messages/nearest_name.hpp"
+#include "node/storage/named_investors.hpp"
 
 namespace tally {
 
@@ -15,9 +16,9 @@ void KnownInvestors::know(const std::set<InvestorId>& investors) {
 
 void KnownInvestors::take(const Entry& committed) {
   for (const Event& event : committed.events)
-    if (const auto* paid = std::get_if<InvestorLedgerUpdated>(&event.body)) {
+    if (std::holds_alternative<InvestorLedgerUpdated>(event.body) || std::holds_alternative<FeeTermsSet>(event.body)) {
       std::lock_guard lock(mutex_);
-      note_investor(investors_, *paid);
+      note_investors(investors_, event.body);
     }
 }
 

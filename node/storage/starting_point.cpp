@@ -8,7 +8,7 @@
 #include "messages/json_codec.hpp"
 #include "messages/stored.hpp"
 #include "node/storage/heard_sources.hpp"
-#include "node/storage/known_investors.hpp"
+#include "node/storage/named_investors.hpp"
 #include "persistence/checked_row.hpp"
 #include "persistence/entry_mark.hpp"
 
@@ -99,7 +99,7 @@ void StartingPoint::fold(const Entry& entry, Time machine) {
   for (const Event& event : entry.events) {
     trades.fold(event.body);
     outlook.take(event.body);
-    if (const auto* paid = std::get_if<InvestorLedgerUpdated>(&event.body)) note_investor(investors, *paid);
+    note_investors(investors, event.body);
     if (event.stream.kind != EntityKind::none) continue;
     if (const auto source = source_in(event.body)) sources.insert(*source);
     std::visit(

@@ -1,4 +1,4 @@
-"""An account on a clock of daily bars, without trading costs, for tests of the accounting commands. Day 1 is 2026-03-01."""
+"""An account on a clock of bars, without trading costs, for tests of the accounting commands. Day 1 is 2026-03-01."""
 
 import datetime
 import json
@@ -16,7 +16,7 @@ class AccountTest(ProgramTest):
     def profile(self, products="", more="", fills="same_close", venue=""):
         text = (ROOT / "cfg/default.yaml").read_text()
         for key, value in {"fills": fills, "halfSpreadTicks": 0, "takerFee": 0, "makerFee": 0, "reconcileEveryMs": 0,
-                           "maxOpenPositions": 9, "diskReserveMb": 1}.items():
+                           "maxOpenPositions": 9, "markAgeMsMax": 864000000, "diskReserveMb": 1}.items():
             text = re.sub(rf"(?m)^(  {key}:) \S+", rf"\1 {value}", text)
         text = text.replace("\nproducts:\n", "\nproducts:\n" + products).replace("  seed: 1\n", "  seed: 1\n" + venue)
         return self.write("profile.yaml", text + more)
@@ -40,11 +40,11 @@ class AccountTest(ProgramTest):
         self.assertIn(text, finished.stderr)
 
     def bars(self, day, prices):
-        """Arguments for the bars of `day` and the day before. The older one is needed to tell the length of a bar."""
+        """Arguments for the bars of the last minute of `day`."""
         arguments = []
         for product, price in prices.items():
-            rows = "".join(f"{date(d)},{price},{price},{price},{price},1000000\n" for d in (day - 1, day))
-            file = self.write(f"{product}.csv", "time,open,high,low,close,volume\n" + rows)
+            row = f"{date(day)}T23:59:00Z,{price},{price},{price},{price},1000000\n"
+            file = self.write(f"{product}.csv", "time,open,high,low,close,volume\n" + row)
             arguments += ["--bars", f"{product}={file}"]
         return arguments
 
@@ -59,7 +59,7 @@ class AccountTest(ProgramTest):
         """The investor, the subscription and its signal source share one name."""
         self.do(f"investor deposit {name} {capital}")
         self.do(f"subscription add {name} --investor {name} --source {name} --product {product} --capital {capital} "
-                f"--risk 1 --leverage 5 --notional-max {abs(notional)}")
+                f"--risk 1 --leverage 1 --notional-max {abs(notional)}")
         self.signal(name, product, "long" if notional > 0 else "short")
 
     def equity(self):

@@ -1,5 +1,9 @@
 """Facts, fees, currencies and groups through the command line, on a running and a stopped node."""
 
+import contextlib
+import json
+import socketserver
+import threading
 from decimal import Decimal
 
 from accounts import AccountTest, date
@@ -14,6 +18,33 @@ OPTION = """  - product: CALL
 FOREIGN = """  - {product: SAP, lot: 1, tick: 0.01, multiplier: 1, currency: EUR}
   - {product: EURUSD, lot: 1, tick: 0.0001, multiplier: 1, baseCurrency: EUR}
 """
+
+
+class ChargingBroker(socketserver.StreamRequestHandler):
+    """Speaks the venue protocol, holds nothing, and reports one account charge with each reconciliation of an operator."""
+
+    def send(self, **line):
+        self.wfile.write(json.dumps(line).encode() + b"\n")
+
+    def handle(self):
+        with contextlib.suppress(ConnectionError):  # the node is killed at the end
+            self.converse()
+
+    def converse(self):
+        for request in map(json.loads, self.rfile):
+            if request["op"] == "login":
+                self.send(op="welcome", session=1, venue="venue/paper", end=0, simulated=True)
+            elif request["op"] == "ping":
+                self.send(op="pong", number=0)
+            elif request["op"] == "send":
+                if request["message"]["cause"] == "operator":
+                    fact = {"kind": "account_charge", "effective_at": 1772323200 * 10**9, "broker_amount": "-30"}
+                    report = {"message": "FactReported", "id": "c1", "account": "demo", "fact": fact}
+                    self.send(op="report", number=0, message=report)
+                state = {"message": "VenueStateReported", "request": request["message"]["request"], "complete": True, "at": 0,
+                         "executions": [], "open_orders": [], "positions": [], "account": "demo", "since": 0}
+                self.send(op="report", number=0, message=state)
+                self.send(op="taken", number=request["number"], accepted=True, refusal="")
 
 
 class FactsTest(AccountTest):
@@ -90,6 +121,22 @@ class FactsTest(AccountTest):
         self.do("fact split SPY 7:1")
         self.assertEqual((self.positions(), self.equity()), ({"ann": 700}, {"ann": 100000}))
         self.check_books()
+
+    def test_a_brokers_report_is_booked_once(self):
+        broker = socketserver.ThreadingTCPServer(("127.0.0.1", 0), ChargingBroker)
+        broker.daemon_threads = True
+        self.addCleanup(broker.server_close)
+        self.addCleanup(broker.shutdown)
+        threading.Thread(target=broker.serve_forever, daemon=True).start()
+        profile = self.profile(venue=f"  address: 127.0.0.1:{broker.server_address[1]}\n")
+        profile.write_text(profile.read_text().replace("clock: bars", "clock: live"))
+        self.start_node("data", "--profile", profile)
+        self.do("investor deposit ann 2000")
+        self.do("investor deposit bob 1000")
+        for _ in range(2):
+            self.do("reconcile")
+        self.assertEqual(self.equity(), {"ann": 1980, "bob": 990})
+        self.assertEqual([row["by"] for row in self.read("fact list")], ["venue"])
 
     def test_a_charge_is_shared_by_equity_times_days(self):
         self.open_account()
@@ -176,6 +223,27 @@ class FactsTest(AccountTest):
         self.play(3, SPY=140)
         self.do("fee charge")
         self.assertEqual(self.equity(), {"ann": 118000, "boss": 2000})
+
+    def test_nothing_accrues_before_the_first_bar(self):
+        self.open_account(more="interest: [{creditRate: 0.036}]\n")
+        self.do("investor deposit ann 100000")
+        self.play(1, SPY=100)
+        self.assertEqual(self.equity(), {"ann": 100000})
+        self.play(3, SPY=100)
+        self.assertEqual(self.equity(), {"ann": 100020})
+        self.play(31, SPY=100)
+        self.assertEqual(self.shares(1), {"ann": 300})
+
+    def test_a_paper_account_follows_a_split_and_a_dividend(self):
+        self.open_account()
+        self.play(1, SPY=100)
+        self.signal("trend", "SPY", "long")
+        self.play(2, SPY=100)
+        self.do("fact split SPY 2:1")
+        self.play(3, SPY=50)
+        self.do("fact dividend SPY 0.5")
+        self.play(5, SPY=50)
+        self.assertEqual(self.read("scoreboard")[0]["equity"], "101000")
 
     def test_one_command_sets_up_a_rotation(self):
         self.open_account(products="".join(f"  - {{product: {name}, lot: 1, tick: 0.01, multiplier: 1}}\n" for name in "ABC"))
