@@ -85,6 +85,9 @@ void post_accruals(const TreasuryState& state, Time month_end, TreasuryDraft& dr
 }
 
 void end_day(const TreasuryState& state, Time at, TreasuryDraft& draft) {
+  // A clock of bars is at zero until the first bar. The days before that bar do not count.
+  if (at.ns <= 2 * ns_per_day && draft.now().ns > 365 * ns_per_day)
+    return draft.set_deadline(std::string(treasury_deadline::day_end), end_of_day(state, draft.now()));
   const Time next = end_of_day(state, at);
   if (end_of_day(state, at + -1) == at) {  // otherwise the clock was reset, or the time zone has changed
     const bool ends_month = month_number(state, at) != month_number(state, at + -1);

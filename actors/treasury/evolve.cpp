@@ -16,7 +16,8 @@ constexpr std::int64_t cross_delay_ns = 5 * ns_per_s;
 
 void take_price(TreasuryState& state, ProductId product, HeldMarket& market, Price price, Time at) {
   if (at < market.marked_at && market.marked_at != Time{}) return;  // a backtest may begin before 1970
-  if (market.open > 0 && market.price && is_price_jump(*market.price, price, state.price_jump_factor)) {
+  const bool can_split = market.open > 0 && !market.terms.contract;
+  if (can_split && market.price && is_price_jump(*market.price, price, state.price_jump_factor)) {
     BrokerDoubt& jump = state.jumps.try_emplace(product, BrokerDoubt{at, 0}).first->second;
     jump.request = 0;
     market.last_jump = PriceJump{*market.price, price, at};
@@ -223,7 +224,10 @@ void Treasury::evolve(State& state, const DriftResolved& resolved) {
   if (resolved.kind == DriftKind::cash) return book_subscription_cash(state, book, resolved.cash_currency, resolved.amount, {});
   HeldMarket& market = state.markets[resolved.product];
   market.multiplier = multiplier_of(resolved);
-  if (!market.price) market.price = resolved.price;
+  if (!market.price) {
+    market.price = resolved.price;
+    market.priced_at = resolved.at;
+  }
   HolderLedger(state, resolved.product, resolved.at, resolved.cash_currency)
       .book(*resolved.subscription, taker, resolved.quantity, -notional(resolved.price, resolved.quantity, market.multiplier));
 }

@@ -179,6 +179,10 @@ std::optional<FactRefusal> validate_fact(const TreasuryState& state, AccountFact
   if (auto refused = check_products(state, fact)) return refused;
   if (fact.investor && !state.account_index.contains(*fact.investor))
     return FactRefusal{RuleId("UNKNOWN_INVESTOR"), "the account has no investor '" + std::string(fact.investor->text()) + "'"};
+  if (state.second_approval && fact.investor && fact.broker_amount > Money{})
+    return FactRefusal{RuleId("APPROVAL_REQUIRED"),
+                       "a credit to one investor needs a second operator. Reverse the charge with `tally fact "
+                       "reverse`, or assign the broker's refund with `tally drift resolve`"};
   if (fact.kind == FactKind::exercise || fact.kind == FactKind::assignment || fact.kind == FactKind::expiry)
     return check_contract_fact(state.markets.at(fact.product), fact);
   if (fact.kind != FactKind::broker_fee || fact.into.empty()) fact.quantity.reset();

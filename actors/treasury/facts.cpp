@@ -239,6 +239,11 @@ std::optional<FactRefusal> check_reversal(const TreasuryState& state, const Reve
   if (record == state.facts.records.end())
     return FactRefusal{RuleId("FACT_TOO_OLD"), name + " is too old to be reversed. Assign any difference as a drift"};
   const AccountFact& fact = record->second.fact;
+  const std::uint64_t tax = find_fact(state.facts, fact.product, [&](const FactRecord& other) {
+    return other.fact.kind == FactKind::withholding_tax && taxed_dividend(state, other.fact) == command.fact;
+  });
+  if (tax != 0)
+    return FactRefusal{RuleId("FACT_CONFLICT"), name + " has a tax correction. Reverse fact " + std::to_string(tax) + " first"};
   const bool moved_positions = (!is_cash_fact(fact.kind) && fact.kind != FactKind::ticker_change) || fact.quantity;
   if (record->second.status != FactStatus::scheduled && moved_positions)
     return FactRefusal{RuleId("FACT_IRREVERSIBLE"),

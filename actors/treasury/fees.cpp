@@ -142,7 +142,9 @@ void assess_capital_move(const TreasuryState& state, InvestorId investor, Subscr
 
 void assess_fees_at_day_end(Time day_end, TreasuryDraft& draft) {
   const TreasuryState& state = draft.state();
-  const std::int64_t month = month_number(state, day_end), charged_month = month_number(state, state.fees.charged_until);
+  const bool is_first_day = state.fees.charged_until.ns < ns_per_day;  // the terms were set before a clock of bars began
+  const std::int64_t month = month_number(state, day_end);
+  const std::int64_t charged_month = month_number(state, is_first_day ? day_end + -1 : state.fees.charged_until);
   const std::optional<FactRefusal> doubt = month > charged_month ? valuation_doubt(state, day_end) : std::nullopt;
   const auto period_ends = [&](const FeeBalance& balance) {
     const std::int64_t months = fee_terms_of(state.fees, {balance.investor, balance.kind, balance.source})->period_months;
@@ -152,7 +154,7 @@ void assess_fees_at_day_end(Time day_end, TreasuryDraft& draft) {
   for (const auto& [investor, index] : state.account_index) assessment.add(investor);
   FeesAssessed assessed;
   assessed.deferred = doubt.has_value();
-  assessment.emit(draft, assessed, month > charged_month);
+  assessment.emit(draft, assessed, month > charged_month || is_first_day);
   if (doubt) draft.alert("FEES_DEFERRED", Severity::warning, "fees", "Fees are not charged yet, because " + doubt->reason + ".");
 }
 

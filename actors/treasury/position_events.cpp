@@ -135,10 +135,6 @@ void emit_positions(const TreasuryState& state, std::uint64_t number, const Acco
   const bool converts_flat = fact.kind == FactKind::split && market.priced_at <= fact.effective_at;
   event.rows = present_rows(state, fact, allocation.rows, event.ended || converts_flat);
   draft(std::move(event));
-  if (fact.kind == FactKind::split && !allocation.rows.empty())
-    draft.alert("SPLIT_BOOKED", Severity::info, fact.product.text(),
-                std::string(fact.product.text()) + " was split " + std::to_string(fact.new_shares) + " for " +
-                    std::to_string(fact.old_shares) + ". Limits that are given in shares are unchanged, so review them.");
 }
 
 void emit_position_correction(const TreasuryState& state, std::uint64_t number, const AccountFact& fact,

@@ -5,6 +5,7 @@
 
 #include "actors/capital.hpp"
 #include "actors/proportion.hpp"
+#include "actors/treasury/price_doubt.hpp"
 
 namespace tally {
 namespace {
@@ -144,6 +145,22 @@ std::optional<PayoutHold> hold_by_drift(const TreasuryState& state, InvestorInde
   return std::nullopt;
 }
 
+// A withdrawal changes a high-water mark for good, so it needs the right equity.
+std::optional<PayoutHold> hold_by_fees(const TreasuryState& state, InvestorIndex investor, Time now) {
+  const auto fees = state.fees.balances.find(state.accounts[investor].investor);
+  const auto has_mark = [](const FeeLine& line) {
+    return line.balance.kind != FactKind::management_fee && line.balance.rate > Ratio{};
+  };
+  if (fees == state.fees.balances.end() || std::ranges::none_of(fees->second.lines, has_mark)) return std::nullopt;
+  for (const auto& [product, market] : state.markets)
+    if (may_have_split(state, product, now) && has_held_since(state, investor, product, market.last_jump->at))
+      return PayoutHold{payout_rule::price_jump,
+                        "the price of " + std::string(product.text()) +
+                            " jumped as it would in a stock split, and fees depend on it. An operator must "
+                            "book the split or confirm the price first (see `tally price confirm`)"};
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::optional<PayoutHold> payout_hold(const TreasuryState& state, InvestorIndex investor, Time now) {
@@ -157,6 +174,7 @@ std::optional<PayoutHold> payout_hold(const TreasuryState& state, InvestorIndex 
                       "`tally drift list`)",
                       state.unverified};
   if (auto hold = hold_by_drift(state, investor)) return hold;
+  if (auto hold = hold_by_fees(state, investor, now)) return hold;
   for (const auto& [product, jump] : state.jumps)
     if (has_held_since(state, investor, product, jump.at))
       return PayoutHold{payout_rule::price_jump,

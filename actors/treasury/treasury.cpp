@@ -6,11 +6,14 @@
 #include "actors/denial.hpp"
 #include "actors/treasury/fact_booking.hpp"
 #include "actors/treasury/fee_assessment.hpp"
+#include "actors/treasury/price_doubt.hpp"
 #include "actors/treasury/solvency.hpp"
 #include "actors/wording.hpp"
 
 namespace tally {
 namespace {
+
+constexpr std::int64_t rate_retry_ns = 300 * ns_per_s;
 
 // Records a change between negative and non-negative equity.
 void review_equity(const TreasuryState& state, InvestorIndex investor, const Moment& moment, TreasuryDraft& out) {
@@ -34,6 +37,8 @@ void hold_payout(const OpenPayout& payout, const PayoutHold& hold, bool may_quer
   const PayoutRequested& request = payout.request;
   if (request.deniable && !hold.doubt)
     return out(PayoutHeld{request.key, request.investor, hold.rule, hold.reason, PayoutHoldAction::deny});
+  // A fresh rate causes no entry of its own, so a deadline fetches it. Deadlines of the same time are one.
+  if (hold.rule == payout_rule::rate_stale) out.set_deadline("rates", Time{(moment.now.ns / rate_retry_ns + 1) * rate_retry_ns});
   const bool is_new = hold.rule != payout.hold;
   const bool queries = hold.doubt && hold.doubt->request == 0;
   if (!is_new && !(queries && may_query)) return;
@@ -230,7 +235,8 @@ void Treasury::decide(const State& state, const ConfirmPrice& command, const Mom
     return deny(command.key, "KEY_REUSED", "this idempotency key was already used to confirm another product's price", out);
   }
   if (command.by.empty()) return deny(command.key, "OPERATOR_MISSING", "the command names no operator", out);
-  const bool delays_fees = !state.fees.terms.empty() && is_mark_stale(state, command.product, moment.now);
+  const bool delays_fees = !state.fees.terms.empty() && (is_mark_stale(state, command.product, moment.now) ||
+                                                         may_have_split(state, command.product, moment.now));
   if (!state.jumps.contains(command.product) && !delays_fees)
     return deny(command.key, "NO_PRICE_JUMP",
                 "there is no unconfirmed jump in the price of '" + std::string(command.product.text()) + "'", out);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <tuple>
 
+#include "actors/treasury/price_doubt.hpp"
+
 namespace tally {
 namespace {
 
@@ -118,8 +120,10 @@ std::vector<FactHolder> interest_balances(const TreasuryState& state, const std:
 
 std::optional<std::string> stale_currency(const TreasuryState& state, InvestorIndex investor, Time now) {
   const CurrencyValues values = values_by_currency(state, state.accounts[investor]);
-  for (const auto& [currency, value] : values.foreign)
-    if (value != Money{} && is_rate_stale(state, currency, now)) return currency;
+  for (const auto& [currency, value] : values.foreign) {
+    const bool has_balance = value != Money{} || state.accounts[investor].foreign.contains(currency);
+    if (has_balance && is_rate_stale(state, currency, now)) return currency;
+  }
   return std::nullopt;
 }
 
@@ -127,6 +131,12 @@ bool is_mark_stale(const TreasuryState& state, ProductId product, Time now) {
   const auto market = state.markets.find(product);
   return market != state.markets.end() && market->second.open > 0 &&
          is_older_than(std::max(market->second.priced_at, market->second.confirmed_at), state.mark_age_ms_max, now);
+}
+
+bool may_have_split(const TreasuryState& state, ProductId product, Time now) {
+  const auto market = state.markets.find(product);
+  return market != state.markets.end() && market->second.last_jump && !market->second.ended &&
+         !is_older_than(market->second.last_jump->at, state.mark_age_ms_max, now);
 }
 
 std::optional<FactRefusal> valuation_doubt(const TreasuryState& state, Time now) {
@@ -141,7 +151,7 @@ std::optional<FactRefusal> valuation_doubt(const TreasuryState& state, Time now)
       return FactRefusal{
           RuleId("MARK_STALE"),
           "the price of " + name + " is stale. Check its market data, or confirm the price with `tally price confirm`"};
-    if (state.jumps.contains(product) && market.last_jump && !is_older_than(market.last_jump->at, state.mark_age_ms_max, now))
+    if (may_have_split(state, product, now))
       return FactRefusal{RuleId("PRICE_JUMP"),
                          "the price of " + name +
                              " jumped as it would in a stock split. Book the split, or confirm the price with "

@@ -117,6 +117,8 @@ TEST_CASE("A tax correction goes to the rows of its dividend, and the statement'
   CHECK(a.got("ann", FactKind::withholding_tax) == money("22.5"));
   CHECK(a.got("bob", FactKind::withholding_tax) == money("7.5"));
   CHECK(a.alerts("FORMER_INVESTOR") == 1);
+  CHECK(a.reverse(1) == "FACT_CONFLICT");
+  CHECK((a.reverse(2).empty() && a.reverse(1).empty()));
   a.check_books();
 }
 
@@ -224,9 +226,7 @@ TEST_CASE("I1: everybody has one interest rate a day, and the net side shares th
   a.configure();
   a.days(20);
   a.trade("cy", "600");
-  a.rig.now = a.rig.now + 10 * ns_per_day;  // the node was down
-  a.rig.restart();
-  a.settle();
+  a.down_for_days(10);
   const auto is_about = [&](const char* name, const char* amount) {
     return abs(a.got(name, FactKind::interest) - money(amount)) < money("0.000001");
   };
@@ -256,6 +256,12 @@ TEST_CASE("A1: an account charge is shared by equity x days, unless one investor
   charge.broker_amount = money("-10");
   REQUIRE(a.book(charge).empty());
   CHECK(is_fraction(a.got("bob", FactKind::account_charge), -139, 11));
+  SetTransferPolicy policy{a.key(), OperatorId("ada"), {}};
+  policy.policy = {true, Money::whole(100)};
+  REQUIRE(a.submit(policy).empty());
+  charge.investor = InvestorId("cy");
+  charge.broker_amount = money("10");
+  CHECK(a.book(charge) == "APPROVAL_REQUIRED");
   a.check_books();
 }
 
@@ -281,6 +287,31 @@ TEST_CASE("N1: a fee in a third asset is bought from its owner at the mark") {
   CHECK(a.equity("manager") == money("1000"));
   fee.broker_amount = money("-2");
   CHECK(a.book(fee) == "FACT_MISMATCH");
+  a.check_books();
+}
+
+TEST_CASE("A foreign dividend goes to the subscriptions' foreign cash, and a stale rate denies withdrawals") {
+  FactAccount a;
+  a.terms.currency = "EUR";
+  a.configure();
+  a.rig.market[a.product].rate = ExchangeRate{Price::parse("1.1"), "test", a.rig.now};
+  a.hold({{"ann", "137"}, {"cy", "-55"}});
+  REQUIRE(a.book(a.dividend("0.5")).empty());
+  CHECK(a.of("ann").foreign->cash == money("-13631.5"));
+  CHECK(a.equity("ann") == Money::whole(FactAccount::capital) + money("75.35"));
+  a.deposit("ann", 10);
+  a.days(5);
+  CHECK(a.withdraw("ann", "10") == "RATE_STALE");
+  a.rig.market[a.product].rate->at = a.rig.now;
+  a.broker_responds = false;
+  a.rig.market[a.product].mark = Price::whole(50);
+  REQUIRE(a.withdraw("ann", "10").empty());  // waits for the broker, and meanwhile the rate becomes stale
+  a.days(5);
+  a.submit(ConfirmPrice{a.key(), OperatorId("ada"), a.product});
+  CHECK(a.paid("ann") == Money{});
+  a.rig.market[a.product].rate->at = a.rig.now;
+  a.rig.advance(300 * ns_per_s);
+  CHECK(a.paid("ann") == money("10"));
   a.check_books();
 }
 

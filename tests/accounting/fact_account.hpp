@@ -81,6 +81,12 @@ class FactAccount : public PooledAccount {
     rig.advance(count * ns_per_day);
     settle();
   }
+  void down_for_days(std::int64_t count) {
+    rig.now = rig.now + count * ns_per_day;
+    rig.restart();
+    rig.host().watch_prices();
+    settle();
+  }
 
   // The sum of an investor's rows of one kind.
   CashRow total(const char* name, FactKind kind) const {

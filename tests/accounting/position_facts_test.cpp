@@ -153,6 +153,8 @@ TEST_CASE("An early assignment is allotted to the writers in whole contracts") {
   make_contract(a, {ContractKind::put, {}, a.define("U", "60"), Price::whole(70)}, 100);
   a.price("10");
   a.hold({{"ann", "1", "10"}, {"cy", "-4", "10"}, {"dee", "-2", "10"}});
+  a.submit(MarkCaptured{a.product, Price::whole(20), "test", a.rig.now, {}});
+  CHECK(a.treasury().jumps.empty());  // a contract does not split
   AccountFact assignment = a.fact(FactKind::assignment);
   assignment.quantity = Quantity::whole(6);
   CHECK(a.book(assignment) == "FACT_MISMATCH");

@@ -53,9 +53,7 @@ TEST_CASE("G1: the management fee accrues daily, is paid monthly, and carries it
   a.gain("4000");
   a.days(11);
   a.deposit("ann", 26'000);
-  a.rig.now = a.rig.now + 10 * ns_per_day;  // the node was down
-  a.rig.restart();
-  a.settle();
+  a.down_for_days(10);
   CHECK(a.earned() == money("141.53"));
   CHECK(abs(a.balance(management).accrued - money("0.004246575")) < money("0.000000001"));
   a.check_books();
@@ -156,12 +154,12 @@ TEST_CASE("A fee stays payable while no cash is free, sells nothing, and waits f
   a.trade("ann", "100");
   REQUIRE(a.set(a.terms_of(performance, "0.2", 1)).empty());
   a.price("110");
-  a.rig.market[a.product].age_ms = 40 * (ns_per_day / ns_per_ms);
+  a.rig.market.clear();
   a.submit(MarkCaptured{a.product, Price::whole(110), "test", a.rig.now, {}});
   a.days(30);
   CHECK(a.alerts("FEES_DEFERRED") == 1);
   CHECK(a.charge() == "MARK_STALE");
-  a.rig.market[a.product].age_ms = 0;
+  a.price("110");
   a.days(1);
   CHECK(a.balance(performance).due == money("200"));
   CHECK(a.earned() == Money{});
@@ -175,6 +173,35 @@ TEST_CASE("A fee stays payable while no cash is free, sells nothing, and waits f
   a.broker_trades(1, 110);
   CHECK(a.charge() == "DRIFT_OPEN");
   a.check_books();
+}
+
+TEST_CASE("A split that is not booked yet changes no high-water mark, even if the broker agrees with the position") {
+  FeeAccount a;
+  a.join("ann", 10'000);
+  a.deposit("ann", 10'000);
+  a.trade("ann", "100");
+  REQUIRE(a.set(a.terms_of(performance, "0.2")).empty());
+  a.price("50");
+  CHECK(a.charge() == "PRICE_JUMP");
+  REQUIRE(a.reconcile());
+  CHECK(a.withdraw("ann", "5000") == "PRICE_JUMP");
+  const bool was_split = GENERATE(true, false);
+  REQUIRE((was_split ? a.book(a.split(2, 1)) : a.submit(ConfirmPrice{a.key(), OperatorId("ada"), a.product})).empty());
+  REQUIRE(a.withdraw("ann", "3000").empty());
+  CHECK(a.balance(performance).high_water_mark == money(was_split ? "17000" : "16000"));
+}
+
+TEST_CASE("The days before the first bar accrue nothing") {
+  FeeAccount a;
+  Stage bars;
+  bars.now = {};
+  bars.submit(a.account);
+  bars.submit(DepositFunds{a.key(), InvestorId("ann"), Money::whole(36'500)});
+  bars.submit(SetFeeTerms{a.key(), OperatorId("ada"), {a.terms_of(management, "0.01", 3)}});
+  bars.now = a.rig.now;
+  bars.submit(DeadlineReached{{EntityKind::treasury, bars.shard()}, "day", Time{ns_per_day}});
+  bars.advance(2 * ns_per_day);
+  CHECK(bars.state<Investor>("ann").payable == money("2"));
 }
 
 TEST_CASE("A withdrawal cannot take the fee on a gain that came after the last accrual") {
