@@ -25,12 +25,20 @@ struct PeriodOptions {
   bool income = false;
 };
 
+std::optional<PeriodSeal> closed_seal(const OpenedJournal& opened, const std::string& period) {
+  for (const PeriodClosed& closed : closed_periods(*opened.journal, opened.account))
+    if (closed.seal.period == period) return closed.seal;
+  return std::nullopt;
+}
+
 std::size_t export_period(const CommandLine& line, const PeriodOptions& options) {
   const OpenedJournal opened = open_journal(line.where);
   const std::size_t count = write_statements(report_source(opened, line.where), options.period, options.out);
-  if (!line.json)
-    std::cout << "Wrote the statements of " << count << (count == 1 ? " investor to " : " investors to ") << options.out.string()
-              << '\n';
+  if (line.json) return count;
+  std::cout << "Wrote the statements of " << count << (count == 1 ? " investor to " : " investors to ") << options.out.string()
+            << '\n';
+  if (!closed_seal(opened, options.period))
+    std::cout << options.period << " is not closed, so they are provisional and have no proofs.\n";
   return count;
 }
 
@@ -41,8 +49,7 @@ std::pair<PeriodSeal, bool> seal_period(const CommandLine& line, const PeriodOpt
   if (as_utf8(options.close.note) != options.close.note) throw CommandFailed(exit_usage, "--note: the text is not valid UTF-8.");
   const auto node = open_account(line.where);
   const OpenedJournal opened{node->journal(), node->account(), node->venue()};
-  for (const PeriodClosed& closed : closed_periods(*opened.journal, opened.account))
-    if (closed.seal.period == options.period) return {closed.seal, true};
+  if (const auto seal = closed_seal(opened, options.period)) return {*seal, true};
   ClosePeriod command = prepare_close(report_source(opened, line.where), options.period, options.close);
   command.key = key;
   command.by = by;

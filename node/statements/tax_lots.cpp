@@ -59,8 +59,10 @@ class TaxYear {
     const Time at = change.at == Time{} ? now_ : change.at + (change.row && change.fact == 0 ? -1 : 0);
     if (!currency.empty() && change.quantity != Quantity{}) rates_[currency][at] = books_.rate_of(currency);
     if (at < period_.from || at >= period_.to) return;
+    if (change.row && amend_gains(change)) return;
     Money unmatched = change.realized;
     for (const TradeMatch& match : change.matches) {
+      if (change.fact != 0) settled_[{change.investor, change.fact}].push_back(gains_.size());
       add_gain(change, match, at);
       unmatched -= match.realized;
     }
@@ -70,6 +72,28 @@ class TaxYear {
     if (!change.base_currency.empty()) add_income(change, LineKind::commissions, -change.fee);
     if (change.row)
       for_each_line(change.kind, *change.row, [&](LineKind line, Money amount) { add_income(change, line, amount); });
+  }
+
+  // A corrected settlement price, or a fee that is reported later, belongs to the lots that its fact closed.
+  bool amend_gains(const LedgerChange& change) {
+    const auto rows = settled_.find({change.investor, change.fact});
+    if (rows == settled_.end() || change.basis != Money{}) return false;
+    Money left = change.row->amount();
+    Quantity quantity;
+    for (const std::size_t row : rows->second) quantity += abs(gains_[row].quantity);
+    for (const std::size_t row : rows->second) {
+      RealizedGain& gain = gains_[row];
+      const Money part = prorated(left, abs(gain.quantity), quantity);
+      left -= part;
+      quantity -= abs(gain.quantity);
+      if (gain.quantity < Quantity{})
+        gain.cost -= part;
+      else
+        gain.proceeds += part;
+      gain.gain += part;
+      gain.account_gain += in_account_currency(part, gain.close_rate);
+    }
+    return true;
   }
 
   Price rate_when_opened(const std::string& currency, Time at) const {
@@ -126,6 +150,7 @@ class TaxYear {
   LotLedger lots_;
   std::map<std::string, std::map<Time, Price>> rates_;  // at each trade in a foreign currency
   std::vector<RealizedGain> gains_;
+  std::map<std::pair<InvestorId, std::uint64_t>, std::vector<std::size_t>> settled_;  // indices of gains, by fact
   std::map<std::tuple<InvestorId, LineKind, ProductId, std::string>, IncomeTotal> income_;
 };
 

@@ -66,6 +66,8 @@ void print_investor(std::ostream& out, const InvestorStatement& investor, const 
   if (investor.pending_withdrawal) sums.row({"pending withdrawal", shown(*investor.pending_withdrawal)});
   sums.row({"available to withdraw", shown(investor.withdrawable)});
   sums.print(out, false);
+  if (!investor.foreign_cash.empty())
+    out << "Foreign P&L and income are converted at the present rate. A period statement uses the rate of each day.\n";
   for (const SubscriptionStatement& line : investor.subscriptions)
     if (line.loss_limit)
       out << "Loss limit: " << line.subscription.text() << " is closed and withdrawn if its equity falls below "

@@ -255,6 +255,15 @@ class Statements(Account):
         self.do("order", "correct", first["orderId"], first["fillId"], "--price", 41, "--reason", "notice")
         self.assertEqual([row["gain"] for row in self.rows("gains", "--year", 2025)], ["948.5"])
 
+    def test_a_corrected_settlement_changes_the_gain_of_its_lots(self):
+        self.open(PRODUCTS.replace("multiplier: 1", "multiplier: 1, contract: {kind: future, expires: 2026-03-04}"))
+        self.bar("2026-03-02", SPY=100)
+        self.invest("ann", 1000)
+        self.bar("2026-03-06")
+        self.do("fact", "expiry", "SPY", "--price", 103, "--broker-fee", 2)
+        self.assertEqual([(row["quantity"], row["proceeds"], row["gain"]) for row in self.rows("gains", "--year", 2026)],
+                         [("10", "1028", "28")])
+
 
 class ClosedPeriods(Account):
     def verifies(self, statement, proof, root):
