@@ -85,7 +85,9 @@ void YearAccount::submit(Message command) {
   step_ = stage_.journal().end(stage_.shard()) + 1;
   const bool is_fact = std::holds_alternative<BookFact>(command);
   const std::size_t orders = stage_.venue.orders().size();
+  const bool converts = std::holds_alternative<ConvertCash>(command);
   stage_.submit(std::move(command));
+  if (converts) stage_.advance(0);  // a conversion's batch forms at a deadline of the same instant
   work_venue();
   if (is_fact) orders_after_facts += stage_.venue.orders().size() - orders;
   for_each_event(step_, [&](const Message& event) {
