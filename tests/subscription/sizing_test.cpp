@@ -34,7 +34,7 @@ Reference reference(const Opening& opening, const SubscriptionTerms& terms) {
   std::vector<Rational> budgets{capital * value_of(terms.risk_fraction) / stop, capital * value_of(terms.leverage_max)};
   if (terms.loss_max) budgets.push_back(value_of(*terms.loss_max) / stop);
   if (terms.notional_max) budgets.push_back(value_of(*terms.notional_max));
-  const Rational lot_notional = value_of(abs(opening.price)) * value_of(opening.lot) * opening.multiplier;
+  const Rational lot_notional = value_of(abs(opening.price)) * value_of(opening.lot) * opening.multiplier.whole;
   bool representable = floor_of(lot_notional * one_18) <= money_max;
   for (const Rational& budget : budgets) representable = representable && floor_of(budget * one_18) <= money_max;
   const Integer lots = floor_of(*std::min_element(budgets.begin(), budgets.end()) / lot_notional);
