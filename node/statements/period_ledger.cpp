@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <boost/json/serialize.hpp>
+#include <utility>
 
 #include "actors/capital.hpp"
 #include "market/boundary/possible.hpp"
@@ -70,14 +71,6 @@ std::string change_type(const LedgerChange& change) {
   return type;
 }
 
-// The treasury accrues the performance fee on the day's gain only after a deposit. That fee belongs to the time before the
-// deposit, or else a large deposit would dilute it and raise the return.
-Money net_of_performance_fee(Money equity, const FeeBalance& fee) {
-  if (fee.rate == Ratio{}) return equity;
-  const Money gross = equity + fee.accrued;
-  return gross - scaled(std::max(gross - fee.high_water_mark, Money{}), fee.rate, Ratio::whole(1), Rounding::down);
-}
-
 // Tax authorities may treat the part of a dividend that came from other investors' short positions differently.
 std::optional<std::string> dividend_source(const LedgerChange& change, Money unit) {
   const Money from_others = change.cash - change.row->tax - change.row->from_issuer;
@@ -91,6 +84,13 @@ StatementPosting posting_of(Time at, LineKind line, ProductId product, std::stri
 }
 
 }  // namespace
+
+Money PeriodBook::net_equity(const ValuationPrices& prices) const {
+  const Money equity = portfolio.value(prices).equity();
+  if (performance_fee.rate == Ratio{}) return equity;
+  const Money gain = std::max(equity + performance_fee.accrued - performance_fee.high_water_mark, Money{});
+  return equity + performance_fee.accrued - scaled(gain, performance_fee.rate, Ratio::whole(1), Rounding::down);
+}
 
 Zone account_zone(const AccountBooks& index) { return Zone(index.account.time_zone.empty() ? "UTC" : index.account.time_zone); }
 
@@ -164,6 +164,7 @@ void PeriodLedger::read_journal() {
     books_.offset = entry.offset;
     for (std::size_t i = 0; i < entry.events.size(); ++i)
       if (pulled_.empty() || pulled_.erase({entry.offset, i}) == 0) fold(entry.events[i].body);
+    revalue_deposits();
     next_entry_ = entry.offset + 1;
     return true;
   });
@@ -279,21 +280,34 @@ void PeriodLedger::fold(const Message& event) {
   if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event)) return fold_flow(*flow);
   if (const auto* reached = std::get_if<PriceReached>(&event))
     return books_.record({reached->product, reached->price, reached->source, reached->at, {}});
-  if (const auto* assessed = std::get_if<FeesAssessed>(&event))
-    for (const FeeBalance& row : assessed->rows)
-      if (row.kind == FactKind::performance_fee) investors_[row.investor].performance_fee = row;
+  if (const auto* assessed = std::get_if<FeesAssessed>(&event)) return fold_assessment(*assessed);
   // Equity below zero makes the time-weighted return undefined, even between two cash flows.
   if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount > Money{})
     investors_[shortfall->investor].flows.push_back({now_, -shortfall->amount, {}});
+}
+
+void PeriodLedger::fold_assessment(const FeesAssessed& assessed) {
+  for (const FeeBalance& row : assessed.rows) {
+    PeriodBook& book = investors_[row.investor];
+    if (row.kind == FactKind::performance_fee) book.performance_fee = row;
+    if (std::exchange(book.awaits_assessment, false) && assessed.occasion == FeeOccasion::flow && book.flows.back().at == now_)
+      assessed_deposits_.push_back(&book);
+  }
+}
+
+// The treasury accrues fees just after a deposit. They belong to the time before it, or else a large deposit would dilute them.
+void PeriodLedger::revalue_deposits() {
+  for (PeriodBook* book : assessed_deposits_) book->flows.back().equity = book->net_equity(prices_) - book->flows.back().amount;
+  assessed_deposits_.clear();
 }
 
 void PeriodLedger::fold_flow(const InvestorLedgerUpdated& flow) {
   update_prices(now_, false);
   PeriodBook& book = investors_[flow.investor];
   for (PeriodBook* one : {&book, &account_}) {
-    const Money equity = one->portfolio.value(prices_).equity();
-    one->flows.push_back(
-        {now_, flow.amount > Money{} ? net_of_performance_fee(equity, one->performance_fee) : equity, flow.amount});
+    one->awaits_assessment = flow.amount > Money{};
+    const Money equity = one->awaits_assessment ? one->net_equity(prices_) : one->portfolio.value(prices_).equity();
+    one->flows.push_back({now_, equity, flow.amount});
     one->performance_fee.high_water_mark += flow.amount;  // until the treasury's assessment follows
     one->portfolio.balances[""].cash += flow.amount;
   }

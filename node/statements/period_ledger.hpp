@@ -31,6 +31,10 @@ struct PeriodBook {
   std::vector<StatementPosting> transfers;  // deposits, withdrawals and assigned drift
   std::vector<DayEquity> curve;
   FeeBalance performance_fee{};
+  bool awaits_assessment = false;  // of its last deposit
+
+  // Equity less the performance fee on the gain since the last assessment.
+  Money net_equity(const ValuationPrices& prices) const;
 };
 
 enum class LedgerPurpose : std::uint8_t { returns, statements, closing };
@@ -91,6 +95,8 @@ class PeriodLedger {
   void update_prices(Time at, bool essential);
   void add_curve_points(Time at);
   void fold(const Message& event);
+  void fold_assessment(const FeesAssessed& assessed);
+  void revalue_deposits();
   void fold_flow(const InvestorLedgerUpdated& flow);
   void fold_change(const LedgerChange& change);
   void add_details(PeriodBook& book, const LedgerChange& change);
@@ -125,6 +131,7 @@ class PeriodLedger {
   Offset next_entry_ = 1;
   bool opened_ = false;
   std::set<std::pair<Offset, std::size_t>> pulled_;  // events that were folded ahead of their entry
+  std::vector<PeriodBook*> assessed_deposits_;       // in the present entry
   std::vector<ValuationPrice> used_bars_;
 };
 

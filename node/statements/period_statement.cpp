@@ -93,8 +93,15 @@ const PeriodBook& PeriodLedger::book_of(InvestorId investor) const {
 }
 
 PeriodReturns PeriodLedger::returns_since(const PeriodBook& book, const PeriodBook::Start& start, Time from) const {
-  return period_returns({std::max(from, start_), start.value.equity(), {}}, std::span(book.flows).subspan(start.flows),
-                        {seal_.to, book.portfolio.value(prices_).equity(), {}}, books_.account.minimum_unit, zone_);
+  const auto ending_with = [&](Money equity) {
+    return period_returns({std::max(from, start_), start.value.equity(), {}}, std::span(book.flows).subspan(start.flows),
+                          {seal_.to, equity, {}}, books_.account.minimum_unit, zone_);
+  };
+  PeriodReturns returns = ending_with(book.portfolio.value(prices_).equity());
+  // Within a day the fee is not accrued yet, unless a deposit has caused an assessment.
+  if (book.performance_fee.rate != Ratio{} && seal_.to.ns != zone_.day_start(seal_.to.ns))
+    returns.time_weighted = ending_with(book.net_equity(prices_)).time_weighted;
+  return returns;
 }
 
 PeriodReturns PeriodLedger::returns(InvestorId investor) const {

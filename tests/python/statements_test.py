@@ -135,9 +135,22 @@ class Returns(Account):
         self.invest("ann", 10000)
         self.do("fee", "set", "--performance", "0.2", "--to", "manager")
         self.bar(SPY=110)
+        self.assertEqual(self.returns("all")["ann"]["time_weighted"], "0.08")
         self.do("investor", "deposit", "ann", 1000000)
+        self.assertEqual(self.returns("all")["ann"]["time_weighted"], "0.08")
         self.bar("2026-03-04")
         self.assertEqual(self.returns("all")["ann"]["time_weighted"], "0.08")
+
+    def test_fees_that_a_deposit_accrues_count_before_it(self):
+        self.open()
+        self.bar("2026-03-02", SPY=100)
+        self.invest("ann", 10000)
+        self.do("fee", "set", "--provider-share", "0.1", "--source", "ann-1", "--to", "pat")
+        self.bar(SPY=110)
+        self.do("reconcile")  # records the price
+        self.do("investor", "deposit", "ann", 1000000)
+        self.bar("2026-03-04")
+        self.assertEqual(self.returns("all")["ann"]["time_weighted"], "0.09")
 
 
 class Statements(Account):
