@@ -141,7 +141,13 @@ std::string money_sentence(const InvestorStatement& investor, const std::string&
   }
   if (investor.subscriptions.size() > lines_max)
     text += " and the rest in " + std::to_string(investor.subscriptions.size() - lines_max) + " more";
-  return text + ", " + money_text(investor.unallotted, unit) + " in free cash";
+  text += ", " + money_text(investor.unallotted, unit) + " in free cash";
+  if (investor.receivable == Money{} && investor.payable == Money{}) return text;
+  Money unpaid = investor.virtual_capital - investor.unallotted - investor.buffer;  // less what the subscriptions carry
+  for (const SubscriptionStatement& one : investor.subscriptions) unpaid -= one.virtual_capital - one.buffer;
+  if (unpaid == Money{}) return text;
+  return text + (unpaid > Money{} ? ", plus " : ", less ") + money_text(abs(unpaid), unit) +
+         (unpaid > Money{} ? " receivable" : " payable");
 }
 
 std::optional<InvestorId> whose_money(const Message& message) {
