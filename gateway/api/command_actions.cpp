@@ -65,7 +65,14 @@ void refuse_unless_allowed(const RequestContext& context, Symbol account, const 
 }
 
 HttpAnswer submit(const RequestContext& context, Symbol account, Message command) {
+  if (auto* cancel = std::get_if<CancelTransfer>(&command);
+      cancel && cancel->investor.empty() && context.who.role == Role::investor)
+    cancel->investor = InvestorId(context.who.of);
   refuse_unless_allowed(context, account, command);
+  // Another operator may have created the token, and may still have it.
+  if (const auto* step = std::get_if<AdvanceTransfer>(&command);
+      step && step->action == TransferAction::approve && context.who.by_token)
+    throw Forbidden("an API token cannot approve a request. Log in with your password, in the console or with POST /v1/login");
   if (std::holds_alternative<ClosePeriod>(command))
     throw BadRequest("the server computes this command. Close a period with POST /v1/accounts/{account}/periods");
   // Ceilings bind everyone but operators, whatever the request claims.

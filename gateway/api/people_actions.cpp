@@ -1,4 +1,5 @@
 // Endpoints for logging in and for managing users, passwords and API tokens.
+#include "actors/transfers/transfers.hpp"
 #include "gateway/api/action.hpp"
 #include "gateway/api/session_cookie.hpp"
 
@@ -148,8 +149,24 @@ HttpAnswer list(RequestContext& context) {
   return json_response(people);
 }
 
+// An operator who holds the login of another operator or of an investor could request a withdrawal and also approve it.
+void refuse_second_identity(const RequestContext& context, Role role, const char* command) {
+  if (role != Role::operator_ && role != Role::investor) return;
+  for (const Symbol account : context.mirrors.accounts()) {
+    context.mirrors.require_loaded(account);
+    const TransferControl control = context.mirrors.with(
+        account, {}, [&](AccountMirror& mirror) { return mirror.states().state<Transfers>(account).policy.control(); });
+    if (control == TransferControl::second_approval)
+      throw Forbidden(
+          "the account " + std::string(account.text()) +
+          " requires a second approval, so you cannot create a login for another operator or an investor here. Run `" + command +
+          "` on the node's machine");
+  }
+}
+
 HttpAnswer add(RequestContext& context) {
   const auto person = parse_body<NewPerson>(context);
+  refuse_second_identity(context, role_named(person.role), "tally user add");
   context.people.add(person.name, role_named(person.role), person.of.value_or(""),
                      person.password ? std::optional<std::string_view>(*person.password) : std::nullopt, context.who.name);
   return json_answer(boost::json::object{}, 201);
@@ -172,6 +189,9 @@ HttpAnswer make_token(RequestContext& context) {
   const auto asked = parse_body<TokenAsked>(context);
   People::TokenWish wish{asked.what, asked.days.value_or(90), {}, asked.of.value_or("")};
   if (asked.role) wish.role = role_named(*asked.role);
+  for (const People::Person& owner : context.people.list())
+    if (owner.name == context.named.text("name") && owner.name != context.who.name)
+      refuse_second_identity(context, wish.role.value_or(owner.role), "tally user token");
   if (context.who.by_token) wish.expires_by = context.who.expires;  // a token cannot extend its own lifetime
   const People::MadeToken made = context.people.make_token(context.named.text("name"), wish, context.who.name);
   return json_response(TokenMade{made.secret, row_of(made.token)}, 201);

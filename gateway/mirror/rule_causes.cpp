@@ -82,6 +82,10 @@ std::string cause_of_rule(RuleId rule) {
       {"TOO_MANY_TRANSFERS", "too many deposits and withdrawals are open. Cancel some, or wait for an operator"},
       {"APPROVAL_REQUIRED", "an operator must approve this first"},
       {"APPROVAL_EXPIRED", "the request was not approved in time"},
+      {"APPROVAL_NEEDED", "your request is waiting for an operator's approval"},
+      {"DEPOSIT_ANNOUNCED", "your deposit is announced, and will be credited when an operator confirms its arrival"},
+      {"DEPOSIT_REVERSED", "a deposit was taken back, and is no longer part of your equity"},
+      {"WITHDRAWAL_COLLECTED", "your withdrawal was taken from your equity, and is waiting to be sent to you"},
       // Alerts
       {"NEGATIVE_EQUITY", "your equity is below zero"},
       {"SHORTFALL_COVERED", "the negative equity is covered"},

@@ -9,27 +9,34 @@ import urllib.request
 from statements_test import FOREIGN_PRODUCTS, Account
 from support import free_port, main
 
+OPENER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 USERS = {"ada": ["operator"], "ben": ["operator"], "aud": ["auditor"], "anna": ["investor", "--of", "ann"],
          "robert": ["investor", "--of", "bob"]}
 
 
 class Api(Account):
     def serve(self, *users):
-        self.tokens = {}
+        self.headers = {}
         self.write("password", "correct horse battery staple")
         for name in users:
             self.do("user", "add", name, "--role", *USERS[name], "--password-file", "password")
-            self.tokens[name] = self.do("user", "token", name, "--description", "test").strip()
+            self.headers[name] = {"Authorization": "Bearer " + self.do("user", "token", name, "--description", "test").strip()}
         self.base = f"http://127.0.0.1:{free_port()}/v1"
         self.start("tally", "console", "--listen", self.base.split("/")[2], "--data", "data")
         self.eventually(lambda: self.request(users[0], "span")[0] == 200)
 
+    def log_in(self, user):
+        login = json.dumps({"name": user, "password": "correct horse battery staple"}).encode()
+        origin = {"Origin": self.base.removesuffix("/v1")}
+        with OPENER.open(urllib.request.Request(self.base + "/login", login, origin)) as response:
+            self.headers[user] = {"Cookie": response.headers["Set-Cookie"].split(";")[0], **origin}
+
     def request(self, user, path, body=None):
         request = urllib.request.Request(self.base + (path if path.startswith("/") else "/accounts/demo/" + path),
                                          None if body is None else json.dumps(body).encode(),
-                                         {"Authorization": "Bearer " + self.tokens[user]})
+                                         self.headers[user])
         try:
-            with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request) as response:
+            with OPENER.open(request) as response:
                 return response.status, response.read().decode()
         except urllib.error.HTTPError as error:
             return error.code, error.read().decode()
@@ -104,8 +111,8 @@ class Api(Account):
         self.ok("anna", "deposits", {"amount": "5000", "reference": "<b>March</b>"})
         deposit = int(self.read("anna", "transfers")[0]["number"])
         self.assertNotIn(deposit, [int(row["number"]) for row in self.read("robert", "transfers")])
-        self.assertEqual(self.send("robert", "CancelTransfer", transfer=deposit), 403)
-        self.assertEqual(self.send("robert", "CancelTransfer", transfer=deposit, investor="bob"), 422)
+        self.assertEqual(self.send("robert", "CancelTransfer", transfer=deposit), 422)
+        self.assertEqual(self.send("robert", "CancelTransfer", transfer=deposit, investor="ann"), 403)
         self.assertEqual([self.send(user, "AdvanceTransfer", transfer=deposit, action="confirm") for user in ("anna", "ada")],
                          [403, 200])
 
@@ -113,6 +120,13 @@ class Api(Account):
         request = self.read("ben", "transfers?open=true")[0]
         self.assertEqual((request["requested_by"], request["awaits_approval"]), ("ada", True))
         approval = {"transfer": int(request["number"]), "action": "approve", "amount": "2000"}
+        self.assertEqual(self.send("ben", "AdvanceTransfer", **approval), 403)  # by token
+        self.log_in("ada")
+        self.log_in("ben")
+        self.assertEqual([self.request("ada", f"/people/{name}/tokens", {"what": "test"})[0] for name in ("ben", "anna", "ada")],
+                         [403, 403, 201])
+        self.assertEqual([self.request("ada", "/people", {"name": "new", "role": role, "password": "long enough"})[0]
+                          for role in ("operator", "auditor")], [403, 201])
         self.assertEqual(self.send("ada", "AdvanceTransfer", **approval, by="ben"), 422)
         self.assertEqual(self.read("anna", "investors")[0]["virtual_capital"], "5000")
         self.assertEqual(self.send("ben", "AdvanceTransfer", **approval), 200)
