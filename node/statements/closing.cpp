@@ -27,16 +27,19 @@ import sys
 
 if len(sys.argv) != 4:
     sys.exit(__doc__)
-with open(sys.argv[1], "rb") as statement, open(sys.argv[2], "rb") as proof_file:
-    body, proof = statement.read(), json.load(proof_file)
-for file in proof["files"]:
-    node = hashlib.sha256(b"\x00" + bytes.fromhex(file["salt"]) + body).digest()
-    for step in file["path"]:
-        other = bytes.fromhex(step["hash"])
-        node = hashlib.sha256(b"\x01" + (other + node if step["side"] == "left" else node + other)).digest()
-    if node.hex() == sys.argv[3].lower():
-        print("OK: this file was sealed under that root and has not changed.")
-        sys.exit(0)
+try:
+    with open(sys.argv[1], "rb") as statement, open(sys.argv[2], "rb") as proof_file:
+        body, proof = statement.read(), json.load(proof_file)
+    for file in proof["files"]:
+        node = hashlib.sha256(b"\x00" + bytes.fromhex(file["salt"]) + body).digest()
+        for step in file["path"]:
+            other = bytes.fromhex(step["hash"])
+            node = hashlib.sha256(b"\x01" + (other + node if step["side"] == "left" else node + other)).digest()
+        if node.hex() == sys.argv[3].lower():
+            print("OK: this file was sealed under that root and has not changed.")
+            sys.exit(0)
+except (OSError, ValueError, KeyError, TypeError) as error:
+    sys.exit(f"FAILED: cannot read the files ({error}). Give the statement first, and then its .proof.json.")
 sys.exit("FAILED: this file was not sealed under that root.")
 )";
 

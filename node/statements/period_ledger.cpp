@@ -56,6 +56,27 @@ std::vector<ValuationPrice> recorded_prices(const ReportSource& source, const st
   return prices;
 }
 
+// An entry matters only if it follows a close, so earlier splits get entry 0.
+SplitBookings split_bookings(const ReportSource& source, const AccountBooks& index, Offset first_close) {
+  std::map<ProductId, SplitHistory> later;
+  std::map<ProductId, std::vector<Offset>> entries;
+  read_entries_while(source, first_close + 1, index.splits.empty() ? 0 : index.offset, [&](const Entry& entry) {
+    for (const Event& event : entry.events)
+      if (const auto* converted = std::get_if<PositionsConverted>(&event.body)) {
+        note_split(later, *converted);
+        entries[converted->product].resize(later[converted->product].size(), entry.offset);
+      }
+    return true;
+  });
+  SplitBookings bookings;
+  for (const auto& [product, history] : index.splits) {
+    std::vector<Offset>& booked = entries[product];
+    booked.insert(booked.begin(), history.size() - booked.size(), 0);
+    for (std::size_t i = 0; i < history.size(); ++i) bookings[product].emplace_back(history[i], booked[i]);
+  }
+  return bookings;
+}
+
 PeriodSeal open_seal(const AccountBooks& index, const PeriodRequest& request) {
   const ReportPeriod period = resolve_period(index, request.period);
   return {period.label, account_zone(index).name(), period.from, period.to, 0, {}, statement_layout, request.note, {}};
@@ -149,6 +170,7 @@ PeriodLedger::PeriodLedger(const ReportSource& source, const AccountBooks& index
   now_ = year_from_ = data_end_ = start_;
   opened_ = seal_.from <= start_;
   next_boundary_ = boundary_after(start_);
+  prices_.expect_splits(split_bookings(source, index, read_through_.empty() ? through_ : read_through_.begin()->second));
   read_journal();
   finish();
 }
@@ -232,23 +254,27 @@ void PeriodLedger::cross(Time at) {
   add_curve_points(at);
 }
 
-void PeriodLedger::pull_accruals(Time at) {
+// The last entry that a valuation at this time may know of.
+Offset PeriodLedger::horizon_at(Time at) const {
   const auto closed_end = read_through_.lower_bound(at);
+  return closed_end == read_through_.end() ? through_ : closed_end->second;
+}
+
+void PeriodLedger::pull_accruals(Time at) {
   std::optional<Time> first;
-  read_entries_while(source_, next_entry_, closed_end == read_through_.end() ? through_ : closed_end->second,
-                     [&](const Entry& entry) {
-                       if (!first) first = std::max(entry.at, at);
-                       if (entry.at > *first + accrual_delay_max_ns) return false;
-                       for (std::size_t i = 0; i < entry.events.size(); ++i)
-                         if (is_accrual_until(entry.events[i].body, at) && pulled_.emplace(entry.offset, i).second)
-                           fold(entry.events[i].body);
-                       return true;
-                     });
+  read_entries_while(source_, next_entry_, horizon_at(at), [&](const Entry& entry) {
+    if (!first) first = std::max(entry.at, at);
+    if (entry.at > *first + accrual_delay_max_ns) return false;
+    for (std::size_t i = 0; i < entry.events.size(); ++i)
+      if (is_accrual_until(entry.events[i].body, at) && pulled_.emplace(entry.offset, i).second) fold(entry.events[i].body);
+    return true;
+  });
 }
 
 // Bars are taken once for each moment, so that a replay of the recorded ones gives the same prices to every valuation.
 void PeriodLedger::update_prices(Time at, bool essential) {
   prices_.replay(at);
+  prices_.set_horizon(horizon_at(at));
   if (closed_ || at == priced_at_ || is_closed_end(at)) return;
   const bool closing = request_.purpose == LedgerPurpose::closing;
   if (closing && !read_through_.empty() && at < read_through_.rbegin()->first) return;
@@ -328,6 +354,7 @@ void PeriodLedger::fold_change(const LedgerChange& change) {
     if (!books_.marks.contains(change.product)) books_.record({change.product, change.price, "trade", change.at, {}});
   }
   account_.portfolio.apply(change, {}, multiplier);
+  if (change.row && change.row->earned) book.performance_fee.high_water_mark += change.row->amount();
   if (has_details(change.investor)) add_details(book, change);
 }
 

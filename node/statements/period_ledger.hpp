@@ -91,6 +91,7 @@ class PeriodLedger {
   Time boundary_after(Time at) const;
   bool is_closed_end(Time at) const;
   void cross(Time at);
+  Offset horizon_at(Time at) const;
   void pull_accruals(Time at);
   void update_prices(Time at, bool essential);
   void add_curve_points(Time at);

@@ -55,6 +55,17 @@ std::vector<ValuationPrice> ValuationPrices::newer_bars(Time now, const std::vec
 }
 
 DatedPrice ValuationPrices::price(ProductId product) const {
+  DatedPrice newest = newest_price(product);
+  const auto all = splits_.find(product);
+  if (all == splits_.end()) return newest;
+  const auto booked = books_.splits.find(product);
+  for (std::size_t i = booked == books_.splits.end() ? 0 : booked->second.size(); i < all->second.size(); ++i)
+    if (const auto& [split, entry] = all->second[i]; entry <= horizon_ && newest.at > split.effective_at)
+      newest.price = price_after_split(newest.price, split.old_shares, split.new_shares);
+  return newest;
+}
+
+DatedPrice ValuationPrices::newest_price(ProductId product) const {
   const auto mark = books_.marks.find(product);
   const DatedPrice own = mark == books_.marks.end() ? DatedPrice{} : DatedPrice{mark->second.price, mark->second.at};
   const auto bar = applied_.find(product);

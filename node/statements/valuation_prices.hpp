@@ -15,6 +15,9 @@ struct DatedPrice {
   Time at;
 };
 
+// The entry that booked each split of a product, in the order of AccountBooks::splits.
+using SplitBookings = std::map<ProductId, std::vector<std::pair<BookedSplit, Offset>>>;
+
 class ValuationPrices {
  public:
   // `books` follows the journal. `recorded` ascends by used_at. `tape` may be null. Both references outlive this object.
@@ -28,17 +31,26 @@ class ValuationPrices {
   // The time of the last bar up to `limit`; `limit` itself if there are later bars.
   Time bars_end(Time limit);
 
+  // Until a late split is booked, positions are in old shares, so later prices are converted back. Only the splits that are
+  // booked up to the horizon count, because a closed period cannot know the others.
+  void expect_splits(SplitBookings splits) { splits_ = std::move(splits); }
+  void set_horizon(Offset horizon) { horizon_ = horizon; }
+
   DatedPrice price(ProductId product) const;
   DatedPrice dated_rate(const std::string& currency) const;  // zero if none is known
   Price rate(const std::string& currency) const { return currency.empty() ? Price::whole(1) : dated_rate(currency).price; }
 
  private:
   void read_bars(Time until);
+  DatedPrice newest_price(ProductId product) const;
 
   const AccountBooks& books_;
   std::vector<ValuationPrice> recorded_;
   std::size_t replayed_ = 0;
   std::map<ProductId, DatedPrice> applied_;  // not adjusted for splits
+
+  SplitBookings splits_;
+  Offset horizon_ = 0;
 
   BarTape* tape_;
   Offset tape_end_ = 0;

@@ -104,6 +104,9 @@ void fold(AccountBooks& books, const ProductDefined& product) {
 
 void fold(AccountBooks& books, const CashAttributed& event) {
   broker_cash(books, event.currency) += event.broker_cash;
+  // Earned fees are not the recipient's performance, so they raise their own mark.
+  for (const CashRow& row : event.rows)
+    if (row.earned && books.high_water_marks.contains(row.investor)) books.high_water_marks[row.investor] += row.amount();
   for (const CashRow& row : event.rows)
     for_each_line(event.kind, row, [&](LineKind line, Money amount) {
       if (!changes_trading_pnl(line)) books.income[{row.investor, row.subscription}][{line, event.currency}] += amount;
@@ -200,7 +203,7 @@ std::string AccountBooks::name_of(InvestorId investor, Offset as_of) const {
 
 AccountBooks account_books(const Journal& journal, Symbol account, Symbol venue) {
   auto books =
-      folded<AccountBooks>(journal, account, "books/2", [](AccountBooks& known, const Entry& entry) { known.fold(entry); });
+      folded<AccountBooks>(journal, account, "books/3", [](AccountBooks& known, const Entry& entry) { known.fold(entry); });
   if (venue.empty()) return books;
   using Marks = std::map<ProductId, MarkCaptured>;
   const auto marks = folded<Marks>(journal, venue, "marks/1", [](Marks& known, const Entry& entry) {

@@ -145,12 +145,15 @@ class Returns(Account):
         self.open()
         self.bar("2026-03-02", SPY=100)
         self.invest("ann", 10000)
+        self.do("investor", "deposit", "pat", 1)
         self.do("fee", "set", "--provider-share", "0.1", "--source", "ann-1", "--to", "pat")
+        self.do("fee", "set", "--performance", "0.2", "--investor", "pat", "--to", "manager")
         self.bar(SPY=110)
         self.do("reconcile")  # records the price
         self.do("investor", "deposit", "ann", 1000000)
         self.bar("2026-03-04")
         self.assertEqual(self.returns("all")["ann"]["time_weighted"], "0.09")
+        self.assertEqual(json.loads(self.do("statement", "pat", "--json"))["investors"][0]["high_water_mark"], "101")
 
 
 class Statements(Account):
@@ -281,7 +284,9 @@ class Statements(Account):
 class ClosedPeriods(Account):
     def verifies(self, statement, proof, root):
         command = [sys.executable, "march/verify_statement.py", statement, proof, root]
-        return subprocess.run(command, cwd=self.folder, capture_output=True).returncode == 0
+        finished = subprocess.run(command, cwd=self.folder, capture_output=True, text=True)
+        self.assertNotIn("Traceback", finished.stderr)
+        return finished.returncode == 0
 
     def test_a_closed_statement_never_changes_and_can_be_verified(self):
         self.open()
@@ -323,9 +328,26 @@ class ClosedPeriods(Account):
             self.assertTrue(self.verifies("march/ann/2026-03." + extension, proof, root))
         forged = self.write("forged.csv", (self.folder / "march/ann/2026-03.csv").read_text().replace("11000.00", "11001.00"))
         self.assertFalse(self.verifies(forged, proof, root))
+        self.assertFalse(self.verifies(forged, self.write("other.json", "{}"), root))
         self.assertFalse(self.verifies("march/bob/2026-03.csv", proof, root))
         self.assertFalse(self.verifies("march/ann/2026-03.csv", proof, "0" * 64))
         self.assertFalse([name for name, body in self.files("march").items() if name.startswith("ann") and b"bob" in body])
+
+    def test_a_split_that_is_booked_after_the_period_is_no_loss_in_it(self):
+        self.open()
+        self.bar("2026-03-02", SPY=100)
+        self.invest("ann", 10000)
+        self.bar("2026-03-31", SPY=84)
+        self.bar("2026-04-02")
+        self.do("fact", "split", "SPY", "5:4", "--date", "2026-03-20", "--price", 100)
+        self.do("period", "close", "2026-03", "--out", "march")
+        self.assertEqual(self.summary("ann", "2026-03")["closing_equity"], 10500)
+        self.assertEqual(self.summary("ann", "2026-04"), {"opening_equity": 10500, "closing_equity": 10500})
+
+        self.do("fact", "split", "SPY", "2:1", "--date", "2026-03-25", "--price", 84)  # too late for March
+        self.assertEqual(self.summary("ann", "2026-04")["opening_equity"], 10500)
+        self.do("period", "export", "2026-03", "--out", "again")
+        self.assertEqual(self.files("again"), self.files("march"))
 
     def test_bad_input_is_refused_with_its_remedy(self):
         self.open()
