@@ -27,7 +27,7 @@ const char* worth_too_much(const ReconciliationState& state) {
 // A drift in a currency that the account holds stays in that currency, which only a subscription can hold.
 std::string misfit_of_foreign_cash(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
   if (command.price) return "This drift is in " + drift.currency + ", which the account holds. Omit the price.";
-  const std::string remedy = "Assign a drift in " + drift.currency + " to a subscription that trades in " + drift.currency + ".";
+  std::string remedy = "Assign a drift in " + drift.currency + " to a subscription that trades in " + drift.currency + ".";
   if (!command.subscription) return remedy;
   const auto taker = state.subscriptions.find(*command.subscription);
   if (taker == state.subscriptions.end()) return "There is no subscription of that name.";

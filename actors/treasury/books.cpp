@@ -41,7 +41,8 @@ void book_subscription_cash(TreasuryState& state, SubscriptionIndex subscription
     return book_cash(state, book.investor, cash + residual);
   }
   book.foreign.cash += cash + residual;
-  if ((account.foreign[currency] += cash + residual) == Money{}) account.foreign.erase(currency);
+  account.foreign[currency] += cash + residual;
+  if (account.foreign[currency] == Money{}) account.foreign.erase(currency);
   book_cash(state, book.investor, {});
 }
 

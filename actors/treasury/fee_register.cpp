@@ -68,7 +68,8 @@ void record_fee_rows(FeeRegister& fees, const CashAttributed& cash) {
     if (row.payable == Money{}) continue;
     auto& payables = fees.balances[row.investor].payables;
     const FeePlace place{cash.kind, row.subscription};
-    if ((payables[place] += row.payable) == Money{}) payables.erase(place);
+    payables[place] += row.payable;
+    if (payables[place] == Money{}) payables.erase(place);
   }
 }
 
