@@ -778,6 +778,7 @@ export interface StatementRow {
   payable: Decimal;
   foreign_cash: CurrencyAmount[];
   high_water_mark?: Decimal;
+  pooled: Decimal;
   currency: string;
 }
 
