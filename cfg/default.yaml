@@ -33,7 +33,6 @@ products:
     tick: 0.01
     multiplier: 1              # currency units per price point and unit of quantity
     # negativePrices: true     # optional: allow zero and negative prices, as in oil and power
-    # optional: currency, baseCurrency, margin, contract, borrowRate, isin (see docs/configuration.md#accounting)
   - product: EUR-USD
     lot: 1000
     tick: 0.00001
@@ -42,11 +41,6 @@ products:
     lot: 1
     tick: 0.01
     multiplier: 1
-
-# Optional sections, which are off unless you add them (see docs/configuration.md#accounting):
-# interest: [{creditRate: 0.04, debitRate: 0.065}]
-# fees: [{to: manager, management: 0.02, performance: 0.2, period: quarter}]
-# transfers: {approvalAbove: 10000}
 
 netting:
   windowMs: 0                  # intents within this window are netted; 0: only those from the same input
@@ -105,3 +99,9 @@ console:                       # the web console; tallyd starts it if listen is 
   listen: ""                   # HOST:PORT, e.g. 127.0.0.1:9480
   names: []                    # additional host names that browsers use for this machine
   # publicOrigin: https://trade.example.com   # the address that users type, if a reverse proxy serves the console
+
+# Optional sections, which are off unless you add them (see docs/configuration.md#accounting):
+# interest: [{creditRate: 0.04, debitRate: 0.065}]
+# fees: [{to: manager, management: 0.02, performance: 0.2, period: quarter}]
+# transfers: {approvalAbove: 10000}
+# A product may also have currency, baseCurrency, margin, contract, borrowRate and isin.
