@@ -33,7 +33,7 @@ class AccountsReader {
     if (add.auto_convert) check_conversion(section, add.product);
     allot(section, add.investor, add.capital);
     add.key = IdempotencyKey("sub-" + std::to_string(config_.subscriptions.size() + 1));
-    config_.subscriptions.push_back(std::move(add));
+    config_.subscriptions.push_back(add);
   }
 
   void read_group(YamlSection& section) {

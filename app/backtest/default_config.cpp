@@ -253,6 +253,10 @@ DefaultSource strategy_source(const fs::path& file, const strategy::Program& pro
           !definition.rules.empty() && std::ranges::none_of(definition.rules, lacks_stop)};
 }
 
+std::string missing_bars_text(const std::string& file, std::size_t line, const std::string& product) {
+  return file + ':' + std::to_string(line) + ": there are no bars of product '" + product + "'. Pass --bars " + product + "=FILE.";
+}
+
 // `argument` is FILE or SOURCE=FILE.
 DefaultSource file_source(const std::string& argument, const std::vector<BarsArgument>& bars, const fs::path& folder,
                           const TableOptions& words) {
@@ -268,8 +272,7 @@ DefaultSource file_source(const std::string& argument, const std::vector<BarsArg
     const std::string product(row.product.text());
     if (source.runs.front().bind.emplace(product, product).second &&
         std::ranges::count(bars, product, &BarsArgument::product) == 0)
-      refuse(file + ':' + std::to_string(row.line) + ": there are no bars of product '" + product + "'. Pass --bars " + product +
-             "=FILE.");
+      refuse(missing_bars_text(file, row.line, product));
     source.stops = source.stops && (row.direction.value == 0 || row.stop_loss_ratio);
   }
   if (source.runs.front().bind.empty()) refuse(file + " has no signals. Add rows with ts_utc, product and direction.");

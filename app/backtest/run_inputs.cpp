@@ -47,7 +47,7 @@ void Run::send(const ScheduledSignal& scheduled, Time now) {
   SendSignal signal{IdempotencyKey("file-" + std::to_string(next_signal_ + 1)), scheduled.source, scheduled.product,
                     scheduled.direction, scheduled.stop_loss_ratio};
   record_.expect_signal(signal);
-  engine_.pair().submit(std::move(signal), now, "signal file");
+  engine_.pair().submit(signal, now, "signal file");
 }
 
 // Nobody can hold a product that has had no price, or a contract that no role has selected.

@@ -91,7 +91,7 @@ TEST_CASE("A bad fill is refused by kind and line, and leaves the files of befor
       {with("2,2024-01-02T09:00:00Z,SPY,buy,0,100.00,1.00,USD,1"), InputProblem::out_of_range, 3},
       {with("2,2024-01-02T09:00:00Z,SPY,buy,-5,100.00,1.00,USD,1"), InputProblem::out_of_range, 3},
       {with("2,2024-01-02T09:00:00Z,SPY,buy,5,100.00,1.00,USD,0"), InputProblem::out_of_range, 3},
-      {with("2,2024-01-02T09:00:00Z,SPY,buy,5,100.00,1.00,USD,1.5"), InputProblem::out_of_range, 3},
+      {with("2,2024-01-02T09:00:00Z,SPY,buy,5,100.00,1.00,USD,1.5"), InputProblem::contradiction, 3},
       {with("2,2024-01-02T09:00:00Z,SPY,hold,5,100.00,1.00,USD,1"), InputProblem::no_value, 3},
       {with("2,2024-01-02T09:00:00Z,,buy,5,100.00,1.00,USD,1"), InputProblem::no_value, 3},
       {with(",2024-01-02T09:00:00Z,SPY,buy,5,100.00,1.00,USD,1"), InputProblem::no_value, 3},

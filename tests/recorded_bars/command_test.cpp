@@ -220,7 +220,7 @@ TEST_CASE("A mistake is one line on standard error, and leaves no file behind") 
 TEST_CASE("The indicators are listed with parameters, versions and columns") {
   Workplace here;
   const auto list = boost::json::parse(here.tally("indicators --list --json").out).as_array();
-  CHECK(list.size() == 21);
+  CHECK(list.size() == 24);
   for (const auto& kind : list)
     if (kind.at("standard") == "macd(12,26,9)")
       CHECK(boost::json::serialize(kind.at("columns")) == R"(["macd_12_26_9","macd_signal","macd_hist"])");
