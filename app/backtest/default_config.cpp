@@ -254,7 +254,8 @@ DefaultSource strategy_source(const fs::path& file, const strategy::Program& pro
 }
 
 std::string missing_bars_text(const std::string& file, std::size_t line, const std::string& product) {
-  return file + ':' + std::to_string(line) + ": there are no bars of product '" + product + "'. Pass --bars " + product + "=FILE.";
+  return file + ':' + std::to_string(line) + ": there are no bars of product '" + product + "'. Pass --bars " + product +
+         "=FILE.";
 }
 
 // `argument` is FILE or SOURCE=FILE.

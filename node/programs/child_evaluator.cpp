@@ -133,8 +133,9 @@ std::string hash_of_program_files(const std::filesystem::path& directory, const 
     if (!in || !std::filesystem::is_regular_file(directory / name))
       throw std::runtime_error("cannot read the program's file " + (directory / name).string());
     const std::string content(std::istreambuf_iterator<char>(in), {});
-    const std::string framed = name + '\0' + std::to_string(content.size()) + '\0' + content;
-    hash.update(std::as_bytes(std::span(framed)));
+    const std::string header = std::string(name).append(1, '\0').append(std::to_string(content.size())).append(1, '\0');
+    hash.update(std::as_bytes(std::span(header)));
+    hash.update(std::as_bytes(std::span(content)));
   }
   return to_hex(hash.finish());
 }

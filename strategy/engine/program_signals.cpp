@@ -64,7 +64,7 @@ void Strategy::take_signals(const strategy::EvaluatedStep& step) {
 void Strategy::compare_with_record(std::uint32_t role, std::int64_t at, const strategy::ProgramSignal* signal) {
   strategy::Position& position = positions_[role];
   while (const auto earlier = position.take_recorded(at - 1)) position.change(*earlier);
-  const int before = position.direction;
+  const auto before = position.direction;
   const auto recorded = position.take_recorded(at);
   if (recorded) position.change(*recorded);
   if (!run_->is_running() || diverged_at() || (!recorded && at == recorded_until_)) return;
