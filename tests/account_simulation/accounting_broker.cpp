@@ -138,7 +138,7 @@ void AccountingBroker::fill(const ClientOrderId& id, Quantity quantity, Random& 
   const bool buys = order.command.side == Side::buy;
   book(product, buys ? quantity : -quantity, (buys ? -value : value) - trade.fee);
   trades_.push_back(trade);
-  if (!in_coin) return reports_.push_back(trade);
+  if (!in_coin) return void(reports_.emplace_back(trade));
   book(fee_coin, -coins, {});
   reports_.emplace_back(TradeReported{trade.execution, trade, {}, "BNB", Money::parse(coins.text()), fee_coin});
 }

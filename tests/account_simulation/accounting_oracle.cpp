@@ -148,7 +148,8 @@ void AccountingOracle::take_cash(const CashAttributed& attributed) {
     const Money amount = row.cash + row.residual + row.receivable - row.payable;
     (in_euros ? holding.euros : holding.cash) += amount;
     Money& receivable = in_euros ? holding.receivable_euros : holding.receivable;
-    if ((receivable += row.receivable) < Money{}) violate("a receivable is never negative", row.investor, "has", receivable);
+    receivable += row.receivable;
+    if (receivable < Money{}) violate("a receivable is never negative", row.investor, "has", receivable);
     paid += row.cash + row.residual;
     earned += amount;
     if (attributed.kind == FactKind::broker_fee) coin_fees_[row.investor] += approximately(amount);
