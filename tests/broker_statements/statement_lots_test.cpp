@@ -78,10 +78,9 @@ TEST_CASE("A Flex statement has the same books as XML and in each layout of CSV"
   const std::string head = "CurrencyPrimary,Symbol,Multiplier,DateTime,Quantity,TradePrice,Taxes,IBCommission\n";
   const std::string row = "GBP,A,100,20230117;103000,2,1.5,-2,-1\n";
   const std::string cash = "CurrencyPrimary,Type,Date/Time,Amount\nGBP,Other Fees,20230118,-4\n";
-  for (const std::string& text :
-       std::vector<std::string>{xml, head + row + cash, "HEADER,TRNT," + head + "DATA,TRNT," + row,
-                                "BOF,U1,query,1,20230101,20231231\nBOS,TRNT\n" + head + row + "EOF,U1\n"})
-    CHECK(books_of_statement(text) == "A 2 0 3 GBP; ");
+  const std::vector<std::string> texts{xml, head + row + cash, "HEADER,TRNT," + head + "DATA,TRNT," + row,
+                                       "BOF,U1,query,1,20230101,20231231\nBOS,TRNT\n" + head + row + "EOF,U1\n"};
+  for (const std::string& text : texts) CHECK(books_of_statement(text) == "A 2 0 3 GBP; ");
   CHECK_THROWS_WITH(books_of_statement(xml.substr(0, 120)), ContainsSubstring("statement:2: the XML is not valid"));
   CHECK_THROWS_WITH(books_of_statement(head + "GBP,A,100,2023"), ContainsSubstring("statement:2: the row has fewer cells"));
   CHECK_THROWS_WITH(books_of_statement(head + "GBP,A,100,20230117,two,1.5,0,0"), ContainsSubstring("'two' is not a number"));
