@@ -125,7 +125,7 @@ TEST_CASE("After a split, every series continues as if the earlier bars had been
   for (const indicators::Kind& kind : indicators::kinds()) {
     const auto outputs = strategy::outputs_of(kind.name);
     const std::string call = indicators::Spec::parse(kind.name).text();
-    if (outputs.empty()) expressions.push_back(call + " + " + call + "[2]");
+    if (outputs.empty()) expressions.push_back(std::string(call).append(" + ").append(call).append("[2]"));
     for (const auto output : outputs) expressions.push_back(call + '.' + std::string(output) + "[1]");
   }
   for (const std::string& expression : expressions) {
