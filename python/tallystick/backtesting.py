@@ -85,7 +85,7 @@ def _pandas() -> Any:
 
 def _find_tally(given: Optional[PathLike]) -> str:
     checkout = Path(__file__).resolve().parents[2] / "build" / "release" / "tally"
-    named = os.fspath(given or os.environ.get("TALLY", ""))
+    named = os.environ.get("TALLY", "") if given is None else os.fspath(given)
     found = shutil.which(named) if named else shutil.which("tally") or shutil.which(str(checkout))
     if not found:
         raise BacktestError(f"cannot find the program {named or 'tally'}. Run ./run, and set TALLY to build/release/tally")

@@ -77,9 +77,11 @@ class Facts(BacktestTest):
         self.write("chain.csv", "file_date,expiry,strike,right,open,high,low,close,volume,open_interest,"
                    "implied_volatility,delta,gamma,vega,theta,rho\n" +
                    "".join(f"{day},2024-01-19,100,C,2,2,2,2,900,900,0.2,0.5,0,0,0,0\n" for day in DAYS[1:15]))
-        self.write("under.csv", "file_date,open,high,low,close,volume\n" + "".join(f"{day},100,100,100,100,1\n" for day in DAYS[1:15]))
+        self.write("under.csv", "file_date,open,high,low,close,volume\n" +
+                   "".join(f"{day},100,100,100,100,1\n" for day in DAYS[1:15]))
         self.strategy()
-        for last, settlement, held, equity in [(90, "cash", {}, 9800), (110, "cash", {}, 10800), (110, "physical", {"X": 100}, 10800)]:
+        for last, settlement, held, equity in [(90, "cash", {}, 9800), (110, "cash", {}, 10800),
+                                               (110, "physical", {"X": 100}, 10800)]:
             with self.subTest(last=last, settlement=settlement):
                 self.prices("x.csv", [100] * 14 + [last] * 5)
                 self.configure()
@@ -139,7 +141,9 @@ class PriceColumns(BacktestTest):
     def test_each_action_is_booked_once(self):
         """A dividend of 2 per old share on day 3, and a 2-for-1 split on day 5."""
         raw, halved = [100] * 3 + [98] * 2 + [49] * 2, [50] * 3 + [49] * 4
-        actions = lambda dividend, none=0: [f"{dividend if i == 3 else 0},{2.0 if i == 5 else none}" for i in range(7)]
+
+        def actions(dividend, none=0):
+            return [f"{dividend if i == 3 else 0},{2.0 if i == 5 else none}" for i in range(7)]
         adjusted = [48.9951171875] * 7
         forms = [("raw, adjusted close", raw, "Adj Close", ["49.000000"] * 7, 200, 200),
                  ("raw, both columns", raw, "divCash,splitFactor", actions(2, 1), 200, 200),

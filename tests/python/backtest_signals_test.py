@@ -14,7 +14,9 @@ class SignalFiles(BacktestTest):
         self.prices("x.csv", closes)
         self.strategy("long: close > 110, short: close <= 110, stop_loss_ratio: 0.05")
         expected = self.backtest("--bars", "X=x.csv", "--strategy", "s.yaml")
-        fills = lambda: [[row[key] for key in ("ts_utc", "side", "qty", "price", "fee")] for row in self.rows("trades.csv")]
+
+        def fills():
+            return [[row[key] for key in ("ts_utc", "side", "qty", "price", "fee")] for row in self.rows("trades.csv")]
         expected_fills = fills()
         self.write("signals.csv", "date,direction,stop_loss_ratio\n" +
                    "".join(f"{day},{1 if close > 110 else -1},0.05\n" for day, close in zip(DAYS, closes)))
@@ -70,7 +72,8 @@ class Groups(BacktestTest):
         base = ("backtest: t\ntimeframe: 1d\nproducts: [{product: X, tick: 0.01, lot: 1}]\nbars: [{product: X, file: x.csv}]\n"
                 "signals: [{source: a, file: signals.csv}, {source: b, file: signals.csv}]\n"
                 "investors: [{investor: a, deposit: 1000}, {investor: b, deposit: 1000}]\n" + FREE)
-        groups = "groups:\n" + "".join(f"  - {{group: {n}, investor: {n}, source: a, capital: 1000, slots: 1, {TERMS}}}\n" for n in "ab")
+        groups = "groups:\n" + "".join(
+            f"  - {{group: {n}, investor: {n}, source: a, capital: 1000, slots: 1, {TERMS}}}\n" for n in "ab")
         subscriptions = "subscriptions:\n" + "".join(
             f"  - {{subscription: {n}, investor: {n}, source: {n}, product: X, capital: 1000, {TERMS}}}\n" for n in "ab")
         for more, together in [(groups, True), (subscriptions + "netting: {windowMs: 1}\n", True), (subscriptions, False)]:
