@@ -30,8 +30,8 @@ class Year(ProgramTest):
     def test_hledger_balances_the_export_and_finds_the_cash_of_the_broker(self):
         self.hledger("check")
         [balance] = [found[1] for line in self.lines if (found := re.search(r"broker's balance of (\S+) USD", line["text"]))]
-        balance = self.hledger("balance", "^Assets", "^Liabilities", "not:Position", "cur:USD", "-O", "csv")
-        total = list(csv.reader(balance.splitlines()))[-1]
+        report = self.hledger("balance", "^Assets", "^Liabilities", "not:Position", "cur:USD", "-O", "csv")
+        total = list(csv.reader(report.splitlines()))[-1]
         self.assertEqual(Decimal(total[1].replace("USD", "").strip()), Decimal(balance))
 
 
