@@ -11,7 +11,7 @@ namespace {
 constexpr std::int64_t broker_days_per_year = 360;
 constexpr Ratio collateral_factor = Ratio::from_units(1'020'000'000);
 
-// What each holder would get alone, and who shares the difference to the broker's amount.
+// Each holder's standalone amount, and the weights by which the difference to the broker's amount is shared.
 struct Entitlements {
   std::vector<Money> own;
   Weights bearers;

@@ -12,7 +12,7 @@ namespace tally {
 namespace reconciling {
 namespace {
 
-// What the taker of a cash drift gets, in the account's currency; the price is that of one unit of another one.
+// The amount of an assigned cash drift, in the account's currency. For another currency, the price is its exchange rate.
 Money value_of(const OpenDrift& drift, const std::optional<Price>& price) {
   if (!price) return drift.amount;
   const Money value = scaled(abs(drift.amount), Ratio::from_units(price->units()), Ratio::whole(1), Rounding::down);

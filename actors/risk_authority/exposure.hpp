@@ -23,7 +23,7 @@ bool is_pending(const ProductRisk& product);
 
 // position x mark x multiplier in the account's currency, signed.
 Money market_value(const ProductRisk& product, Quantity position);
-// What a position counts towards the limits, in the account's currency. A written option counts by what it can cost.
+// A position's exposure, in the account's currency. A written option counts by its potential cost, not its premium.
 Money counted_value(const ProductRisk& product, Quantity position);
 
 // The largest notional that the product can come to when pending orders and one more net order (signed) are carried out
