@@ -88,8 +88,8 @@ void compare_foreign_balances(const ReconciliationState& state, std::uint64_t& n
   }
 }
 
-// What is in the venue's balance and in no ledger here: paid in without a word, charged, or earned. A trade that came since the
-// venue was asked leaves it for the next comparison.
+// Compares the broker's balance with the books, to find unreported deposits, charges and income. If a trade arrived after the
+// request, the comparison waits for the next reconciliation.
 std::optional<CashCheck> compare_balance(const ReconciliationState& state, std::uint64_t& numbered_up, Time now, Output& out) {
   if (has_moved(state)) return std::nullopt;
   compare_foreign_balances(state, numbered_up, now, out);
@@ -113,9 +113,9 @@ std::optional<CashCheck> compare_balance(const ReconciliationState& state, std::
   return check;
 }
 
-// What a trade fetched that nobody owns is in the balance, too, and goes to its owner with the position, by the price at which
-// that is given. Until then nobody can say what else the balance has. The part that the broker has reported is certain, and
-// stays.
+// The cash of an unassigned trade is in the balance too, and goes to its owner with the position, at the assignment price. Until
+// then, the rest of the balance cannot be explained. The part that the broker has reported is certain, so its drift remains
+// open.
 void set_balance_aside(const ReconciliationState& state, std::uint64_t& numbered_up, Time now, Output& out) {
   const NumberedDrift* drift = cash_drift_of(state, {}, {});
   if (!state.balance || !drift) return;
