@@ -29,7 +29,7 @@ class AccountTest(ProgramTest):
         self.node = self.start_node("data")
 
     def do(self, command):
-        return self.tally(*command.split(), "--data", "data")
+        return self.settled(*command.split())
 
     def read(self, command):
         return json.loads(self.do(command + " --json"))

@@ -41,7 +41,7 @@ class Account(ProgramTest):
         self.do("play", *arguments)
 
     def do(self, *arguments):
-        return self.tally(*arguments, "--data", "data")
+        return self.settled(*arguments)
 
     def refused(self, *arguments):
         finished = self.run_tally(*arguments, "--data", "data")

@@ -41,6 +41,16 @@ class ProgramTest(unittest.TestCase):
         self.assertEqual(finished.returncode, 0, f"{arguments}: {finished.stdout}{finished.stderr}")
         return finished.stdout
 
+    def settled(self, *arguments):
+        """Runs a command on the directory `data`, then waits for the embedded venue's fills, which no command waits for."""
+        output = self.tally(*arguments, "--data", "data")
+        with socket.socket(socket.AF_UNIX) as control:
+            if control.connect_ex(str(self.folder / "data/node.sock")) == 0:
+                control.sendall(b'{"op": "show", "source": "test", "bars": []}\n')  # playing no bars has no other effect
+                with control.makefile() as responses:
+                    responses.readline()
+        return output
+
     def start(self, program, *arguments):
         with open(self.folder / "background.log", "a") as log:
             process = subprocess.Popen([TALLY.with_name(program), *map(str, arguments)], cwd=self.folder, stdout=log, stderr=log)
