@@ -149,12 +149,15 @@ Treasury::State Treasury::shown(State state) {
 void Treasury::watches(const State& state, PriceWatch& out) {
   if (state.payouts.empty()) return;
   Money sum;
-  for (const auto& [product, market] : state.markets) {
-    if (market.open == 0 || !market.price) continue;
-    // The quantities only make the sum change with each price. They differ so that opposite moves do not cancel out.
+  for (const ProductId product : products_to_mark(state)) {
+    const auto market = state.markets.find(product);
+    if (market == state.markets.end() || !market->second.price) continue;
+    // The quantities only make the sum change with each price and rate. They differ so that opposite moves do not cancel out.
     const Quantity weight = Quantity::from_units(1'000'003 + 7'919 * static_cast<Int128>(out.held.size()));
-    out.held.push_back({product, weight, 1, *market.price});
-    sum += notional(*market.price, weight);
+    const Price rate = rate_of(state, market->second.terms.currency);
+    out.held.push_back({product, weight, 1, *market->second.price, rate});
+    const Money value = notional(*market->second.price, weight);
+    sum += rate == Price{} ? value : in_account_currency(value, rate);
   }
   if (!out.held.empty()) out.worth_least = out.worth_most = sum;
 }

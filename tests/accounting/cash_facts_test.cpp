@@ -315,6 +315,25 @@ TEST_CASE("A foreign dividend goes to the subscriptions' foreign cash, and a sta
   a.check_books();
 }
 
+TEST_CASE("A waiting withdrawal follows the exchange rate, even if no price moves") {
+  FactAccount a;
+  a.terms.currency = "EUR";
+  a.configure();
+  a.rig.market[a.product].rate = ExchangeRate{Price::parse("1.1"), "test", a.rig.now};
+  a.hold({{"ann", "137"}});
+  a.deposit("ann", 10);
+  a.broker_responds = false;
+  a.rig.market[a.product].mark = Price::whole(50);
+  REQUIRE(a.withdraw("ann", "10").empty());
+  REQUIRE(a.paid("ann") == Money{});
+  a.rig.advance(ns_per_s);
+  const MarkCaptured mark{
+      a.product, Price::whole(50), "test", a.rig.now, {}, ExchangeRate{Price::parse("1.2"), "test", a.rig.now}};
+  a.rig.host().watches().see({&mark, 1});
+  a.settle();
+  CHECK(a.treasury().rates.at("EUR").price == Price::parse("1.2"));
+}
+
 TEST_CASE("Bad input is denied and books nothing") {
   FactAccount a;
   a.hold({{"ann", "100"}});
