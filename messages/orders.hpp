@@ -328,8 +328,10 @@ struct VenueStateRequested {
   // All changes of the account's positions by splits, deliveries and settlements so far. A venue whose positions are only the sums
   // of its trades adds them. A venue that reports the broker's own positions ignores them.
   std::vector<VenuePosition> adjustments{};
+  // The positions in the books, including open drifts. Sent only to a venue whose reports are `unverified`, which repeats them.
+  std::optional<std::vector<VenuePosition>> booked{};
 };
-BOOST_DESCRIBE_STRUCT(VenueStateRequested, (), (request, cause, account, executions_from, adjustments))
+BOOST_DESCRIBE_STRUCT(VenueStateRequested, (), (request, cause, account, executions_from, adjustments, booked))
 
 struct VenueBalance {
   std::string currency;
@@ -361,10 +363,11 @@ struct VenueStateReported {
   std::optional<Money> cash{};  // the account's balance in its own currency, where the venue keeps balances
   std::vector<VenueBalance> foreign_cash{};        // a currency that is not listed is not compared
   std::vector<ReferencePrice> reference_prices{};  // without one for each margined position, its currency is not compared
+  bool unverified = false;                         // the broker did not report positions, so `positions` proves nothing
 };
 BOOST_DESCRIBE_STRUCT(VenueStateReported, (),
                       (request, complete, executions, open_orders, positions, at, account, since, cash, foreign_cash,
-                       reference_prices))
+                       reference_prices, unverified))
 
 // The session has folded every execution of that report, so positions may now be compared.
 struct VenueStateFolded {
@@ -376,8 +379,9 @@ struct VenueStateFolded {
   std::optional<Money> cash{};
   std::vector<VenueBalance> foreign_cash{};
   std::vector<ReferencePrice> reference_prices{};
+  bool unverified = false;
 };
-BOOST_DESCRIBE_STRUCT(VenueStateFolded, (), (request, complete, positions, cash, foreign_cash, reference_prices))
+BOOST_DESCRIBE_STRUCT(VenueStateFolded, (), (request, complete, positions, cash, foreign_cash, reference_prices, unverified))
 
 // The part of a broker's report that the treasury cannot book. It becomes a drift.
 struct FactMismatched {
@@ -514,7 +518,8 @@ struct ReconciliationCompleted {
   bool clean = false;
   std::uint64_t differences = 0;
   std::optional<CashCheck> cash{};  // none: the balance was not compared, and the last result stands
+  bool unverified = false;          // the broker did not report positions, so `clean` only means that no break is known
 };
-BOOST_DESCRIBE_STRUCT(ReconciliationCompleted, (), (request, clean, differences, cash))
+BOOST_DESCRIBE_STRUCT(ReconciliationCompleted, (), (request, clean, differences, cash, unverified))
 
 }  // namespace tally

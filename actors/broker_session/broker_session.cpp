@@ -192,7 +192,8 @@ void BrokerSession::decide(const State& state, const VenueStateReported& report,
     if (order.lacks_fills() && !before.lacks_fills() && state.rules >= 5) continue;  // in doubt since this answer
     judge_absence(id, order, report, draft);
   }
-  out(VenueStateFolded{report.request, true, report.positions, report.cash, report.foreign_cash, report.reference_prices});
+  out(VenueStateFolded{report.request, true, report.positions, report.cash, report.foreign_cash, report.reference_prices,
+                       report.unverified});
 }
 
 void BrokerSession::decide(const State& state, const ShardStarted&, const Moment&, Out<Events>& out) {

@@ -129,7 +129,7 @@ void set_balance_aside(const ReconciliationState& state, std::uint64_t& numbered
 }
 
 // Whether the positions agree.
-bool compare(const ReconciliationState& state, const Moment& moment, Output& out) {
+bool compare(const ReconciliationState& state, bool unverified, const Moment& moment, Output& out) {
   std::uint64_t differences = 0;
   std::uint64_t numbered_up = 0;
   for (const auto& [product, position] : state.positions) {
@@ -153,7 +153,7 @@ bool compare(const ReconciliationState& state, const Moment& moment, Output& out
   else
     set_balance_aside(state, numbered_up, moment.now, out);
   if ((cash ? cash->missing : state.transit.missing) > Money{}) ++differences;
-  out(ReconciliationCompleted{state.request->number, differences == 0, differences, std::move(cash)});
+  out(ReconciliationCompleted{state.request->number, differences == 0, differences, std::move(cash), unverified});
   return positions_agree;
 }
 
@@ -164,8 +164,9 @@ void Reconciliation::decide(const State& state, const VenueStateFolded& report, 
   using namespace reconciling;
   if (!state.request || !state.request->asked || report.request != state.request->number) return;  // late: another is asked
   if (!report.complete) return ask_later(state, moment, out);
+  if (report.unverified && !state.sends_booked && state.rules >= 6) return ask_with_booked(state, moment, out);
   if (disturbed(state) && state.request->attempt < attempts_max) return ask_later(state, moment, out);
-  const bool clean = compare(state, moment, out);
+  const bool clean = compare(state, report.unverified, moment, out);
   if (may_lack_a_part(state) || (clean && owes_balance(state))) ask(state, once_more(state), moment, out);
 }
 

@@ -136,6 +136,7 @@ void Reconciliation::evolve(State& state, const VenueStateFolded& report) {
   if (!awaits(state, report)) return;
   state.folded_to = state.asked_at;
   state.balance = report.cash;
+  if (!report.unverified) state.sends_booked = false;
   for (auto& [product, position] : state.positions) position.reported = {};
   for (const VenuePosition& position : report.positions) state.positions[position.product].reported += position.quantity;
   note_balances(state, report);
@@ -251,6 +252,7 @@ void Reconciliation::evolve(State& state, const VenueStateRequested& requested) 
   const std::uint32_t attempt = state.request && !state.request->asked ? state.request->attempt + 1 : 1;
   state.request = VenueRequest{requested.request, requested.cause, attempt, true};
   state.request_count = requested.request;
+  state.sends_booked = requested.booked.has_value();
   for (auto& [product, position] : state.positions) position.moved = false;
 }
 

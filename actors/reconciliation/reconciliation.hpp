@@ -126,15 +126,17 @@ struct ReconciliationState {
   boost::container::flat_map<std::string, ComparedBalance> foreign;  // by the currencies of the products
   TransfersInTransit open_transfers;
   bool second_approval = false;                                      // a second person must approve the assignment of a drift
+  bool sends_booked = false;                                         // the broker reports no positions, so requests list ours
 };
 BOOST_DESCRIBE_STRUCT(ReconciliationState, (),
                       (every_ms, overlap_ms, schedule_at, request_count, request, clean, asked_at, folded_to, drift_count,
                        positions, drifts, orders, subscriptions, investors, currency, minimum_unit, facts, rules,
-                       answered, cash, balance, transit, transit_ms, foreign, open_transfers, second_approval))
+                       answered, cash, balance, transit, transit_ms, foreign, open_transfers, second_approval,
+                       sends_booked))
 
 struct Reconciliation {
   static constexpr EntityKind kind = EntityKind::reconciliation;
-  static constexpr int reducer_version = 7;
+  static constexpr int reducer_version = 8;
 
   static constexpr std::uint32_t attempts_max = 6;
   static constexpr std::int64_t answer_wait_ms = 30'000;

@@ -13,6 +13,26 @@ Time executions_from(const ReconciliationState& state) {
   return known ? state.folded_to + -state.overlap_ms * ns_per_ms : Time{};
 }
 
+std::vector<VenuePosition> booked_positions(const ReconciliationState& state) {
+  std::vector<VenuePosition> booked;
+  for (const auto& [product, position] : state.positions) {
+    const NumberedDrift* drift = drift_of(state, DriftKind::position, product);
+    const Quantity quantity = position.ours + (drift ? drift->second.difference : Quantity{});
+    if (quantity != Quantity{}) booked.push_back({product, quantity});
+  }
+  return booked;
+}
+
+void send_request(const ReconciliationState& state, std::string cause, bool with_booked, const Moment& moment, Output& out) {
+  const std::uint64_t number = state.request_count + 1;
+  VenueStateRequested request{number, std::move(cause), AccountId(moment.self), executions_from(state)};
+  for (const auto& [product, position] : state.positions)
+    if (position.adjusted) request.adjustments.push_back({product, *position.adjusted});
+  if (with_booked && state.rules >= 6) request.booked = booked_positions(state);
+  out(std::move(request));
+  set_deadline(numbered("answer", number), Reconciliation::answer_wait_ms, moment, out);
+}
+
 }  // namespace
 
 std::string numbered(const char* what, std::uint64_t number) { return std::string(what) + ":" + std::to_string(number); }
@@ -22,12 +42,11 @@ void set_deadline(std::string name, std::int64_t in_ms, const Moment& moment, Ou
 }
 
 void ask(const ReconciliationState& state, std::string cause, const Moment& moment, Output& out) {
-  const std::uint64_t number = state.request_count + 1;
-  VenueStateRequested request{number, std::move(cause), AccountId(moment.self), executions_from(state)};
-  for (const auto& [product, position] : state.positions)
-    if (position.adjusted) request.adjustments.push_back({product, *position.adjusted});
-  out(std::move(request));
-  set_deadline(numbered("answer", number), Reconciliation::answer_wait_ms, moment, out);
+  send_request(state, std::move(cause), state.sends_booked, moment, out);
+}
+
+void ask_with_booked(const ReconciliationState& state, const Moment& moment, Output& out) {
+  send_request(state, state.request->cause, true, moment, out);
 }
 
 void ask_at_once(const ReconciliationState& state, std::string cause, const Moment& moment, Output& out) {

@@ -11,6 +11,10 @@ void set_deadline(std::string name, std::int64_t in_ms, const Moment& moment, Ou
 
 void ask(const ReconciliationState& state, std::string cause, const Moment& moment, Output& out);
 
+// Repeats the outstanding request with the booked positions, for a broker that reports none. Its adapter's own sum of trades is
+// no substitute: it starts from zero when the adapter's directory is lost.
+void ask_with_booked(const ReconciliationState& state, const Moment& moment, Output& out);
+
 // Joins a request that awaits its response. A request that waits for its next attempt is sent now.
 void ask_at_once(const ReconciliationState& state, std::string cause, const Moment& moment, Output& out);
 

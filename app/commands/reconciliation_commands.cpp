@@ -91,12 +91,16 @@ void reconcile(const CommandLine& line, const std::string& key) {
     for (const DriftView& drift : drifts.rows) rows.push_back(state_json(drift));
     print_json(json::object{{"request", completed->request},
                             {"clean", completed->clean},
+                            {"verified", !completed->unverified},
                             {"differences", completed->differences},
                             {"drifts", rows},
                             {"cash", state_json(completed->cash)}});
   } else {
-    std::cout << (completed->clean ? "Reconciliation is clean: the broker's positions match the books.\n"
-                                   : "Reconciliation breaks found: " + std::to_string(completed->differences) + "\n");
+    if (completed->unverified)
+      std::cout << "Nothing was verified: the broker did not report its positions. Compare the books with a broker statement: "
+                   "`tally reconcile --statement FILE`.\n";
+    if (!completed->clean) std::cout << "Reconciliation breaks found: " << completed->differences << '\n';
+    else if (!completed->unverified) std::cout << "Reconciliation is clean: the broker's positions match the books.\n";
     if (completed->cash) print_cash_check(*completed->cash, drifts.currency);
     if (!drifts.rows.empty()) print_drifts(line, drifts);
   }

@@ -401,6 +401,7 @@ bool AccountNode::admit(Message& said) {
     said = std::move(command);
     return can_say(said);  // otherwise the next reconciliation finds the difference
   }
+  if (std::holds_alternative<VenueStateReported>(said)) fit_to_format(said);
   const auto* revision = judged.goes_on ? std::get_if<TradeRevisionReported>(&said) : nullptr;
   if (!revision) return judged.goes_on;
   auto correction = correction_of(*revision, *journal_, account());

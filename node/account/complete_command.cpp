@@ -55,6 +55,7 @@ void express_for_older_nodes(Message& command, const Journal& journal, Symbol ac
   if (auto* add = std::get_if<AddSubscription>(&command)) add->name_taken = false;  // the subscription entity denies it instead
   if (auto* correction = std::get_if<CorrectFill>(&command)) correction->kept = {};
   if (auto* signal = std::get_if<SendSignal>(&command)) signal->roll = false;
+  if (auto* state = std::get_if<VenueStateReported>(&command)) state->unverified = false;
   if (auto* limits = std::get_if<ChangeLimits>(&command); limits && !unknown_limit_field(*limits)) {
     limits->limits = merged_limits(ShardReading(journal, account).state<RiskAuthority>(account).limits, *limits);
     limits->only.clear();

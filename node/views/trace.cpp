@@ -315,9 +315,11 @@ class TraceFold {
   }
 
   void take(const ReconciliationCompleted& completed) {
+    const char* const clean =
+        completed.unverified ? "not verified: the broker reports no positions" : "positions match the broker's";
     for (std::size_t i = compared_; i < traces_.size(); ++i)
       record(traces_[i], reconciliation, "ReconciliationCompleted",
-             completed.clean ? "positions match the broker's"
+             completed.clean ? clean
                              : said(words(completed.differences), completed.differences == 1 ? " difference" : " differences"));
     compared_ = traces_.size();
   }
