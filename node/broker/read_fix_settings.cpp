@@ -61,7 +61,9 @@ FixLineSettings read_fix_line(YamlSection section, const std::filesystem::path& 
 
 FixSettings read_fix_settings(YamlSection section, const std::filesystem::path& folder) {
   FixSettings settings;
-  section.fill(settings, {"orders", "drop_copy", "market_data"});
+  section.fill(settings, {"orders", "drop_copy", "market_data", "position_reports", "mark_short_sales"});
+  if (section.has("positionReports")) settings.position_reports = section.value<bool>("positionReports");
+  if (section.has("markShortSales")) settings.mark_short_sales = section.value<bool>("markShortSales");
   settings.orders = read_fix_line(section.section("orders"), folder);
   if (section.has("dropCopy")) settings.drop_copy = read_fix_line(section.section("dropCopy"), folder);
   if (section.has("marketData")) settings.market_data = read_fix_line(section.section("marketData"), folder);

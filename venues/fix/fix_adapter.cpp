@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdlib>
 
 namespace tally {
 namespace {
@@ -70,7 +71,16 @@ void FixAdapter::stop() {
 }
 
 // ---- what is sent ----
-std::string FixAdapter::preview(const OrderCommanded& order) const { return readable(words_.place(order, order.commanded_at)); }
+bool FixAdapter::is_short_sale(const OrderCommanded& order) const {
+  const ProductId product = order.batch.product;
+  if (!desk_ || order.side != Side::sell || !words_.marks_short_sales(product)) return false;
+  const auto is_contract = [&](const ProductDefined& one) { return one.product == product && multiplier_of(one) != 1; };
+  return std::ranges::none_of(desk_->products(), is_contract) && desk_->flags(order).short_sale;
+}
+
+std::string FixAdapter::preview(const OrderCommanded& order) const {
+  return readable(is_short_sale(order) ? words_.sell_short(order, order.commanded_at) : words_.place(order, order.commanded_at));
+}
 
 std::optional<std::string> FixAdapter::place(const OrderCommanded& order) {
   if (!words_.trades(order.batch.product)) return "this product is not in the broker settings";
@@ -78,7 +88,11 @@ std::optional<std::string> FixAdapter::place(const OrderCommanded& order) {
   if (known && (!known->venue_order.empty() || known->filled > Quantity{})) return std::nullopt;  // it has it
   const bool sends = ready();
   if (const std::optional<bool> before = remember(order.order, sends)) return refusal_unless(*before);
-  if (!sends || orders_->session().send(words_.place(order, desk_->now()))) return refusal_unless(sends);
+  if (!sends) return not_connected;
+  const bool short_sale = is_short_sale(order);
+  if (short_sale) desk_->name(order.order, short_sale_name(order.order));
+  if (orders_->session().send(short_sale ? words_.sell_short(order, desk_->now()) : words_.place(order, desk_->now())))
+    return std::nullopt;
   const std::lock_guard lock(mutex_);
   placed_[order.order] = false;
   return not_connected;
@@ -134,6 +148,12 @@ void FixAdapter::hear(const FixMessage& message, bool copied) {
     if (!copied && !fence_.empty() && message.text(112) == fence_) fence_passed_ = true;
     return wake_.notify_all();
   }
+  if ((message.type == "AO" || message.type == "AP") && !copied) {
+    const std::lock_guard lock(mutex_);
+    if (message.find(710)) position_support_ = PositionSupport::responds;
+    if (position_request_) position_request_->take(message, words_, desk_->now());
+    return wake_.notify_all();
+  }
   std::vector<FixReport> reports;
   try {
     if (message.type == "8") reports.push_back(read_fix_report(message, settings_));
@@ -158,17 +178,24 @@ void FixAdapter::hear_report(const FixReport& report, bool copied) {
   wake_.notify_all();
 }
 
-// No message that the broker takes: of a question, or of an order, which it then does not have.
+// A Reject or BusinessMessageReject: the broker did not process one of our messages. A Reject may name it by its number alone.
 void FixAdapter::hear_refusal(const FixMessage& message) {
   const std::string type = message.text(372);
-  if (type == "H" || type == "AF" || type == "AD") {
+  FixMessage request = orders_->session().sent(std::atoi(message.text(45).c_str()));
+  if (request.type.empty() || (!type.empty() && type != request.type)) request = {type, {{11, message.text(379)}}};
+  std::string reason = "the broker rejected a message (35=" + request.type + ")";
+  if (message.find(371)) reason += " because of tag " + message.text(371);
+  if (message.find(58)) reason += ": " + message.text(58);
+  if (request.type == "H" || request.type == "AF" || request.type == "AD" || request.type == "AN") {
     const std::lock_guard lock(mutex_);
-    if (inquiry_) inquiry_->refused(type, message.text(379));
+    const bool unsupported = message.text(380) == "3" || message.text(373) == "11";  // then every such request is
+    if (inquiry_) inquiry_->refused(request.type, unsupported ? std::string() : request.text(11));
+    if (position_request_ && request.type == "AN") position_request_->refuse(reason);
     return wake_.notify_all();
   }
-  desk_->note("MESSAGE_REFUSED", Severity::critical, message.text(379),
-              "the broker rejected a message (35=" + type + "): " + message.text(58));
-  hearing_->doubt();
+  desk_->note("MESSAGE_REFUSED", Severity::critical, request.text(11), reason);
+  const bool about_order = request.type == "D" || request.type == "F" || request.type == "G";
+  if (!about_order || !hearing_->request_refused(request, reason)) hearing_->doubt();
 }
 
 // ---- the worker ----
@@ -222,6 +249,7 @@ void FixAdapter::go_down(const std::string& why) {
   {
     const std::lock_guard lock(mutex_);
     inquiry_.reset();
+    position_request_.reset();
     fence_.clear();
     questions_.insert(questions_.end(), asked_.begin(), asked_.end());
   }
@@ -248,14 +276,20 @@ void FixAdapter::begin_inquiry() {
   FixInquiry inquiry(request, desk_->open_orders(), settings_.answer_ms * ns_per_ms, desk_->now());
   heal_until_ = {};
   traded_asked_ = false;
-  const std::lock_guard lock(mutex_);
-  asked_.swap(questions_);
-  inquiry_ = std::move(inquiry);
+  {
+    const std::lock_guard lock(mutex_);
+    asked_.swap(questions_);
+    inquiry_ = std::move(inquiry);
+    if (asked_.empty() || !settings_.position_reports) return;
+    position_request_.emplace("P" + request, settings_.answer_ms * ns_per_ms, desk_->now());
+  }
+  orders_->session().send(words_.positions("P" + request, desk_->now()));
 }
 
 void FixAdapter::drive_inquiry() {
   std::vector<FixMessage> questions;
   std::optional<FixInquiry> over;
+  const Time now = desk_->now();
   {
     std::unique_lock lock(mutex_);
     if (!inquiry_) {
@@ -264,8 +298,8 @@ void FixAdapter::drive_inquiry() {
       if (wanted || hearing_->take_doubt()) begin_inquiry();
       return;
     }
-    questions = inquiry_->next(words_, desk_->now());
-    if (inquiry_->over()) over = inquiry_;
+    questions = inquiry_->next(words_, now);
+    if (inquiry_->over() && !awaits_positions(now)) over = inquiry_;
   }
   for (const FixMessage& question : questions) orders_->session().send(question);
   if (!over) return;
@@ -331,6 +365,8 @@ void FixAdapter::conclude(const Found& found) {
   tell(found.doubtful, "ORDER_FORGOTTEN",
        "the broker accepted this order but no longer has a record of it. Ask the broker for its final status and any fills");
   if (found.missing.empty() && found.doubtful.empty()) told_missing_.clear();
+  std::optional<std::vector<VenuePosition>> positions;
+  const bool settled = asked_.empty() || settle_positions(positions);
   {
     const std::lock_guard lock(mutex_);
     inquiry_.reset();
@@ -339,11 +375,42 @@ void FixAdapter::conclude(const Found& found) {
     phase_ = Phase::ready;
     desk_->connected(true, "");
   }
-  const bool complete = found.missing.empty() && found.doubtful.empty() && !found.silent;
-  for (const VenueStateRequested& question : std::exchange(asked_, {})) answer(question, complete);
+  const bool complete = found.missing.empty() && found.doubtful.empty() && !found.silent && settled;
+  for (const VenueStateRequested& question : std::exchange(asked_, {})) answer(question, complete, positions);
 }
 
-void FixAdapter::answer(const VenueStateRequested& question, bool complete) {
+// A broker that has only ever ignored the request still gets it, but does not delay every reconciliation.
+bool FixAdapter::awaits_positions(Time now) const {
+  return position_request_ && position_support_ != PositionSupport::ignores &&
+         position_request_->state(now) == FixPositionRequest::State::waiting;
+}
+
+bool FixAdapter::settle_positions(std::optional<std::vector<VenuePosition>>& positions) {
+  using State = FixPositionRequest::State;
+  const Time now = desk_->now();
+  std::string reason = "positionReports is false";
+  {
+    const std::lock_guard lock(mutex_);
+    if (const std::optional<FixPositionRequest> request = std::exchange(position_request_, std::nullopt)) {
+      const State state = request->state(now);
+      if (state == State::reported) {
+        positions = request->positions();
+        unverified_reason_.clear();
+        return true;
+      }
+      if (state != State::refused && position_support_ == PositionSupport::responds) return false;
+      if (state != State::refused) position_support_ = PositionSupport::ignores;
+      reason = state == State::refused ? request->refusal() : "no response to RequestForPositions (AN)";
+    }
+  }
+  if (std::exchange(unverified_reason_, reason) != reason)
+    desk_->note("POSITIONS_UNVERIFIED", Severity::warning, "orders",
+                "reconciliation cannot verify positions: " + reason + ". Use `tally reconcile --statement FILE`");
+  return true;
+}
+
+void FixAdapter::answer(const VenueStateRequested& question, bool complete,
+                        const std::optional<std::vector<VenuePosition>>& positions) {
   VenueStateReported state;
   state.request = question.request;
   state.complete = complete;
@@ -351,7 +418,8 @@ void FixAdapter::answer(const VenueStateRequested& question, bool complete) {
   state.account = desk_->account();
   if (complete) {
     state.executions = desk_->executions(question.executions_from);
-    state.positions = adjusted_positions(desk_->positions(), question);
+    state.unverified = !positions;
+    state.positions = positions ? *positions : question.booked.value_or(adjusted_positions(desk_->positions(), question));
     FixReport open;
     open.at = state.at;
     for (const DeskOrder& order : desk_->open_orders()) {

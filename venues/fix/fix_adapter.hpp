@@ -5,6 +5,8 @@
 // never got is rejected, one that ended meanwhile ends, and executions that are missing are waited for where a drop copy or a
 // trade capture can bring them. What is missing then is for a person: the venue's state is not complete, and the operator is told
 // which order.
+//
+// Positions come from the broker (AN, AP). If it reports none, the state is marked as unverified.
 #pragma once
 
 #include <deque>
@@ -15,6 +17,7 @@
 #include "venues/fix/fix_inquiry.hpp"
 #include "venues/fix/fix_line.hpp"
 #include "venues/fix/fix_market.hpp"
+#include "venues/fix/fix_positions.hpp"
 
 namespace tally {
 
@@ -55,6 +58,7 @@ class FixAdapter final : public BrokerAdapter {
   std::filesystem::path directory_of(bool drop_copy) const;
   const FixLineSettings& line_settings(bool drop_copy) const;
   std::optional<bool> remember(const ClientOrderId& order, bool left);
+  bool is_short_sale(const OrderCommanded& order) const;
   void hear(const FixMessage& message, bool copied);
   void hear_report(const FixReport& report, bool copied);
   void hear_refusal(const FixMessage& message);
@@ -69,7 +73,11 @@ class FixAdapter final : public BrokerAdapter {
   Found look_through(const FixInquiry& inquiry);
   void judge(const FixInquiry::Asked& asked, Found& found);
   void conclude(const Found& found);
-  void answer(const VenueStateRequested& question, bool complete);
+  bool awaits_positions(Time now) const;  // under mutex_
+  // Returns false if the request must be repeated. `positions` stays empty if the broker cannot report them.
+  bool settle_positions(std::optional<std::vector<VenuePosition>>& positions);
+  void answer(const VenueStateRequested& question, bool complete,
+              const std::optional<std::vector<VenuePosition>>& positions = {});
   void tell_complaints(FixLine& line, const std::string& session);
   void hear_prices(const FixMessage& message);
   void follow_prices();
@@ -95,6 +103,9 @@ class FixAdapter final : public BrokerAdapter {
   std::string fence_;  // of the test request that stands behind all that was missed
   bool fence_passed_ = false;
   std::optional<FixInquiry> inquiry_;
+  std::optional<FixPositionRequest> position_request_;
+  enum class PositionSupport : std::uint8_t { unknown, responds, ignores };
+  PositionSupport position_support_ = PositionSupport::unknown;
   std::optional<FixMarket> market_;
   std::vector<VenueStateRequested> questions_;
   std::map<ClientOrderId, bool> placed_;  // whether it may have left
@@ -107,6 +118,7 @@ class FixAdapter final : public BrokerAdapter {
   bool traded_asked_ = false;               // AD was sent for what is missing
   Time heal_until_;
   std::set<ClientOrderId> told_missing_;
+  std::string unverified_reason_;  // the last one that was noted
 };
 
 }  // namespace tally

@@ -28,6 +28,8 @@ struct Look {
   bool all = false;                 // AF was
   std::string refused;              // types
   bool waiting = false;             // trades are
+  const FixOrders* orders = nullptr;
+  std::optional<FixPositionRequest> positions;
 
   void take(const FixMessage& message) {
     const std::lock_guard lock(mutex);
@@ -35,7 +37,12 @@ struct Look {
       answered = Clock::now();
       clock_ahead_ns = wall_clock() - read_fix_time(message.text(52));
     } else if (message.type == "3" || message.type == "j") {
-      refused += " " + message.text(372);
+      if (positions && (message.text(372) == "AN" || message.text(372).empty()))
+        positions->refuse("the broker rejected the request: " + message.text(58));
+      else
+        refused += " " + message.text(372);
+    } else if (message.type == "AO" || message.type == "AP") {
+      if (positions) positions->take(message, *orders, wall_clock());
     } else if (message.type == "8" && (message.text(150) == "I" || message.find(584))) {
       (message.text(11) == probe ? one : all) = true;
     } else if (message.type == "8" && message.text(11) == probe) {
@@ -66,6 +73,24 @@ BrokerCheck clock_check(std::int64_t ahead_ns) {
       "this machine's clock is " + std::to_string(std::llabs(ms)) + " ms " + (ms >= 0 ? "ahead of" : "behind") + " the broker's";
   if (std::llabs(ms) < 2'000) return {"clock", Verdict::good, text};
   return {"clock", std::llabs(ms) < 60'000 ? Verdict::warning : Verdict::missing, text + ". Synchronize both clocks with NTP"};
+}
+
+BrokerCheck positions_check(FixLine& line, Look& look, const FixOrders& orders, const FixSettings& settings) {
+  using State = FixPositionRequest::State;
+  std::string reason = "positionReports is false";
+  if (settings.position_reports) {
+    std::unique_lock lock(look.mutex);
+    look.orders = &orders;
+    look.positions.emplace(probe, settings.answer_ms * ns_per_ms, wall_clock());
+    lock.unlock();
+    line.session().send(orders.positions(probe, wall_clock()));
+    lock.lock();
+    while (look.positions->state(wall_clock()) == State::waiting) look.heard.wait_for(lock, std::chrono::milliseconds(20));
+    const State state = look.positions->state(wall_clock());
+    if (state == State::reported) return {"positions", Verdict::good, "the broker reports its positions"};
+    reason = state == State::refused ? look.positions->refusal() : "no response to RequestForPositions (AN)";
+  }
+  return {"positions", Verdict::warning, reason + ". Positions can only be verified with `tally reconcile --statement FILE`"};
 }
 
 }  // namespace
@@ -111,6 +136,7 @@ std::vector<BrokerCheck> FixAdapter::check() {
         if (!look.refused.empty())
           checks.push_back({"refused", Verdict::warning, "the broker rejected these message types:" + look.refused});
       }
+      if (!drop_copy && !look.waiting) checks.push_back(positions_check(line, look, words_, settings_));
       if (look.waiting)
         checks.push_back({name, Verdict::good, "the broker has pending reports, which are processed when the node starts"});
     } catch (const std::exception& error) {

@@ -1,7 +1,9 @@
 #include "venues/fix/fix_orders.hpp"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
+#include <cstdlib>
 
 #include "venues/fix/fix_values.hpp"
 
@@ -19,6 +21,11 @@ void add_all(const std::vector<FixField>& more, FixMessage& message) {
 }
 
 const char* side_of(Side side) { return side == Side::buy ? "1" : "2"; }
+
+const char* side_of(const DeskOrder& order) {
+  const bool sold_short = std::ranges::find(order.names, short_sale_name(order.command.order)) != order.names.end();
+  return sold_short ? "5" : side_of(order.command.side);
+}
 
 const char* type_of(OrderType type) {
   switch (type) {
@@ -79,6 +86,8 @@ std::optional<std::uint32_t> change_number(const ClientOrderId& order, std::stri
   return number_after(order, 'R', name);
 }
 
+std::string short_sale_name(const ClientOrderId& order) { return std::string(order.text()) + ":short"; }
+
 std::vector<std::string> order_names(const DeskOrder& order) {
   std::vector<std::string> names{std::string(order.command.order.text())};
   for (const std::string& name : order.names)
@@ -87,7 +96,10 @@ std::vector<std::string> order_names(const DeskOrder& order) {
 }
 
 FixOrders::FixOrders(const FixSettings& settings, const std::vector<FixSymbol>& symbols)
-    : account_(settings.account), order_fields_(read_fields(settings.order_fields)) {
+    : account_(settings.account),
+      sender_(settings.orders.sender),
+      mark_short_sales_(settings.mark_short_sales),
+      order_fields_(read_fields(settings.order_fields)) {
   for (const FixSymbol& symbol : symbols) {
     instruments_.push_back({symbol, {}});
     for (const FixProductFields& more : settings.products)
@@ -105,6 +117,34 @@ ProductId FixOrders::product_of(const std::string& symbol) const {
   for (const Instrument& one : instruments_)
     if (one.name.symbol == symbol) return one.name.product;
   return {};
+}
+
+ProductId FixOrders::product_in(const FixMessage& report) const {
+  if (!account_.empty() && report.find(1) && report.text(1) != account_) return {};
+  const auto has_same_id = [&](const FixField& field) { return field.tag == 48 && field.value == report.text(48); };
+  const auto is_other_contract = [&](const FixField& field) {  // by type, maturity, put or call, or strike
+    const std::string* reported = report.find(field.tag);
+    if (!reported) return false;
+    if (field.tag == 202) return std::strtod(reported->c_str(), nullptr) != std::strtod(field.value.c_str(), nullptr);
+    if (field.tag == 200) return reported->substr(0, 6) != field.value.substr(0, 6);
+    return (field.tag == 167 || field.tag == 541 || field.tag == 201) && *reported != field.value;
+  };
+  for (const Instrument& one : instruments_)
+    if (std::ranges::any_of(one.fields, has_same_id)) return one.name.product;
+  for (const Instrument& one : instruments_)
+    if (one.name.symbol == report.text(55) && std::ranges::none_of(one.fields, is_other_contract)) return one.name.product;
+  return {};
+}
+
+bool FixOrders::marks_short_sales(const ProductId& product) const {
+  static constexpr std::array<std::string_view, 7> no_stocks{"FUT", "OPT", "OOF", "FOR", "FXSPOT", "CASH", "CFD"};
+  const auto is_no_stock = [](const FixField& field) {
+    return (field.tag == 167 && std::ranges::find(no_stocks, field.value) != no_stocks.end()) ||
+           (field.tag == 460 && field.value == "4");
+  };
+  return mark_short_sales_ && std::ranges::none_of(instruments_, [&](const Instrument& one) {
+           return one.name.product == product && std::ranges::any_of(one.fields, is_no_stock);
+         });
 }
 
 void FixOrders::name_instrument(const ProductId& product, FixMessage& message) const {
@@ -138,12 +178,26 @@ FixMessage FixOrders::place(const OrderCommanded& order, Time now) const {
   return message;
 }
 
+FixMessage FixOrders::sell_short(const OrderCommanded& order, Time now) const {
+  FixMessage message = place(order, now);
+  std::ranges::find(message.fields, 54, &FixField::tag)->value = "5";
+  return message;
+}
+
+FixMessage FixOrders::positions(const std::string& request, Time now) const {
+  const std::string time = fix_time(now);
+  const std::string& account = account_.empty() ? sender_ : account_;  // this message requires one
+  FixMessage message{"AN", {{710, request}, {724, "0"}, {1, account}, {581, "1"}, {715, time.substr(0, 8)}, {60, time}}};
+  message.groups.push_back({453, {{{448, account}, {447, "D"}, {452, "24"}}}});  // a customer account, by its own id
+  return message;
+}
+
 FixMessage FixOrders::cancel(const DeskOrder& order, const std::string& name, const std::string& current, Time now) const {
   FixMessage message{"F", {{41, current}, {11, name}}};
   name_venue_order(order, message);
   name_account(message);
   name_instrument(order.command.batch.product, message);
-  message.fields.push_back({54, side_of(order.command.side)});
+  message.fields.push_back({54, side_of(order)});
   message.fields.push_back({60, fix_time(now)});
   message.fields.push_back({38, order.command.quantity.text()});
   return message;
@@ -155,7 +209,7 @@ FixMessage FixOrders::change(const DeskOrder& order, const OrderChangeCommanded&
   name_venue_order(order, message);
   name_account(message);
   name_instrument(change.product, message);
-  message.fields.push_back({54, side_of(change.side)});
+  message.fields.push_back({54, side_of(order)});
   message.fields.push_back({60, fix_time(now)});
   message.fields.push_back({38, change.quantity.text()});
   say_terms(change.type, change.limit, order.command.stop, order.command.time_in_force, message);
@@ -167,7 +221,7 @@ FixMessage FixOrders::status(const DeskOrder& order, const std::string& name) co
   name_venue_order(order, message);
   name_account(message);
   name_instrument(order.command.batch.product, message);
-  message.fields.push_back({54, side_of(order.command.side)});
+  message.fields.push_back({54, side_of(order)});
   return message;
 }
 

@@ -31,52 +31,70 @@ std::string execution_of(const std::string& id, Time at, const FixSettings& sett
   return fix_time(at).substr(0, 8) + ":" + id;
 }
 
-void add_fee(const std::string& currency, Money amount, const FixSettings& settings, std::vector<FixFee>& fees) {
-  if (amount == Money{}) return;
-  const std::string known = currency == settings.currency ? "" : currency;
-  const auto same = std::ranges::find(fees, known, &FixFee::currency);
-  if (same == fees.end())
-    fees.push_back({known, amount});
-  else
-    same->amount += amount;
+Money fraction_of(Money amount, Price fraction) {  // towards zero, at 1e-18
+  const Int128 one = Price::whole(1).units();
+  return Money::from_units(amount.units() / one * fraction.units() + amount.units() % one * fraction.units() / one);
 }
 
-Money percent_of(Money amount, Price percent) {  // towards zero, at 1e-18
-  const Int128 whole = Price::whole(100).units();
-  return Money::from_units(amount.units() / whole * percent.units() + amount.units() % whole * percent.units() / whole);
+Money amount_of(const FixFeeTerm& term, const FixReport& fill, Multiplier multiplier) {
+  if (term.basis == FixFeeTerm::Basis::absolute) return term.value;
+  const Price rate = Price::from_units(term.value.units() / Quantity::whole(1).units());
+  if (term.basis == FixFeeTerm::Basis::per_unit) return notional(rate, fill.last_quantity);
+  return fraction_of(abs(notional(fill.last_price, fill.last_quantity, multiplier)), rate);
 }
 
-// 12 with 13: by unit, of a hundred, or absolute. 136 to 139: other fees.
-std::vector<FixFee> fees_of(const FixMessage& message, Quantity quantity, Price price, const FixSettings& settings) {
-  std::vector<FixFee> fees;
-  if (const auto commission = read_if<Price>(message, 12)) {
-    Money amount = notional(*commission, Quantity::whole(1));
-    if (message.text(13) == "1") amount = notional(*commission, quantity);
-    if (message.text(13) == "2") amount = percent_of(notional(price, quantity), *commission);
-    add_fee(message.text(479), amount, settings, fees);
-  }
-  std::optional<Money> other;
-  std::string currency;
-  const auto finish = [&] {
-    if (other) add_fee(currency, *other, settings, fees);
-    other.reset();
-    currency.clear();
-  };
+// CommType and MiscFeeBasis use the same codes for these two.
+FixFeeTerm::Basis fee_basis_of(const std::string& code) {
+  if (code == "1") return FixFeeTerm::Basis::per_unit;
+  return code == "2" ? FixFeeTerm::Basis::fraction : FixFeeTerm::Basis::absolute;
+}
+
+std::vector<FixFeeTerm> fee_terms_of(const FixMessage& message, const FixSettings& settings) {
+  std::vector<FixFeeTerm> terms;
   for (const FixField& field : message.fields) {
-    if (field.tag == 137) {
-      finish();
-      other = read_fix_decimal<Money>(field.value);
-    }
-    if (field.tag == 138) currency = field.value;
+    if (field.tag == 137) terms.push_back({{}, field.value.empty() ? Money{} : read_fix_decimal<Money>(field.value), {}});
+    if (field.tag == 138 && !terms.empty()) terms.back().currency = field.value;
+    if (field.tag == 891 && !terms.empty()) terms.back().basis = fee_basis_of(field.value);
   }
-  finish();
-  return fees;
+  const std::string type = message.text(13);
+  const bool waived = type == "4" || type == "5";
+  if (const auto commission = read_if<Money>(message, 12); commission && !waived)
+    terms.insert(terms.begin(), {fee_basis_of(type), *commission, message.text(479)});
+  for (FixFeeTerm& term : terms)
+    if (term.currency == settings.currency) term.currency.clear();
+  return terms;
+}
+
+// Brokers send averages with all the digits of a double.
+std::optional<Price> average_price_of(const FixMessage& message) {
+  constexpr std::size_t decimals = 9;
+  const std::string text = message.text(6);
+  if (text.empty()) return std::nullopt;
+  const std::size_t point = text.find('.');
+  return read_fix_decimal<Price>(point == std::string::npos ? text : text.substr(0, point + 1 + decimals));
 }
 
 void read_trade(const FixMessage& message, const FixSettings& settings, FixReport& report) {
   report.last_quantity = read_if<Quantity>(message, 32).value_or(Quantity{});
   report.last_price = read_if<Price>(message, 31).value_or(Price{});
-  report.fees = fees_of(message, report.last_quantity, report.last_price, settings);
+  report.fee_terms = fee_terms_of(message, settings);
+  compute_fees(report, 1);
+}
+
+// Some brokers report a fill only by the order's totals, and some give it no ExecID.
+void read_fill_totals(const FixMessage& message, FixReport& report) {
+  if (report.execution.empty()) {
+    const std::string& order = report.venue_order.empty() ? report.id : report.venue_order;
+    if (!report.cumulative || order.empty()) throw NameError("the fill has neither ExecID (17) nor CumQty (14)");
+    report.execution = order + ":" + report.cumulative->text();
+  }
+  const bool has_quantity = report.last_quantity != Quantity{};
+  if (has_quantity && report.last_price != Price{}) return;
+  report.average_price = average_price_of(message);
+  if (has_quantity && !message.text(31).empty() && report.average_price.value_or(Price{}) == Price{}) return;  // a price of zero
+  if (!report.cumulative || !report.average_price)
+    throw NameError("the fill has neither LastQty (32) with LastPx (31), nor CumQty (14) with AvgPx (6)");
+  report.needs_totals = true;
 }
 
 }  // namespace
@@ -102,6 +120,7 @@ FixReport read_fix_report(const FixMessage& message, const FixSettings& settings
   if (const std::string* total = message.find(911)) report.total = std::atoi(total->c_str());
   report.last = message.text(912) == "Y";
   if (report.trade() || report.type == 'G' || report.type == 'H') read_trade(message, settings, report);
+  if (report.trade() && message.type == "8") read_fill_totals(message, report);
   return report;
 }
 
@@ -121,6 +140,34 @@ std::vector<FixReport> read_captured_trade(const FixMessage& message, const FixS
     read_trade(side, settings, report);
   }
   return reports;
+}
+
+void compute_fees(FixReport& report, Multiplier multiplier) {
+  report.fees.clear();
+  for (const FixFeeTerm& term : report.fee_terms) {
+    const Money amount = amount_of(term, report, multiplier);
+    if (amount == Money{}) continue;
+    const auto same = std::ranges::find(report.fees, term.currency, &FixFee::currency);
+    if (same == report.fees.end())
+      report.fees.push_back({term.currency, amount});
+    else
+      same->amount += amount;
+  }
+}
+
+bool derive_fill(FixReport& report, const std::vector<ExecutionReported>& earlier) {
+  Quantity quantity = *report.cumulative;
+  Money cost = notional(*report.average_price, quantity);
+  for (const ExecutionReported& fill : earlier) {
+    quantity -= fill.last_quantity;
+    cost -= notional(fill.last_price, fill.last_quantity);
+  }
+  if (quantity <= Quantity{}) return false;
+  report.last_quantity = quantity;
+  report.last_price = Price::from_units(cost.units() / quantity.units());
+  // The rounding of a large order's average can outweigh a tiny last fill.
+  if (report.last_price <= Price{} && *report.average_price > Price{}) report.last_price = *report.average_price;
+  return true;
 }
 
 ExecutionReported say_report(const FixReport& report, ExecutionType type, const DeskOrder& order) {

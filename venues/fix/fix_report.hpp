@@ -16,6 +16,14 @@ struct FixFee {
   Money amount;
 };
 
+// A commission (12, 13, 479) or another fee (137, 138, 891), as the broker states it.
+struct FixFeeTerm {
+  enum class Basis : std::uint8_t { absolute, per_unit, fraction };  // FIX writes 5 % as 0.05
+  Basis basis = Basis::absolute;
+  Money value;
+  std::string currency;  // empty: the account's
+};
+
 struct FixReport {
   char type = '?';                     // 150
   char status = '?';                   // 39
@@ -33,10 +41,13 @@ struct FixReport {
   std::optional<Quantity> cumulative;  // 14
   std::optional<Quantity> leaves;      // 151
   std::vector<FixFee> fees;
-  Time at;              // 60, else when it was sent
-  std::string request;  // 584: of the mass status request that it answers
-  int total = -1;       // 911: how many answer it
-  bool last = false;    // 912
+  Time at;                             // 60, else when it was sent
+  std::string request;                 // 584: of the mass status request that it answers
+  int total = -1;                      // 911: how many answer it
+  bool last = false;                   // 912
+  std::optional<Price> average_price;  // 6
+  bool needs_totals = false;           // a fill without LastQty or LastPx: see derive_fill
+  std::vector<FixFeeTerm> fee_terms;
 
   bool trade() const { return type == 'F' || type == '1' || type == '2'; }
   bool ended() const { return status == '2' || status == '4' || status == '8' || status == 'C' || status == '3'; }
@@ -46,6 +57,12 @@ struct FixReport {
 FixReport read_fix_report(const FixMessage& message, const FixSettings& settings);
 // One for each side that a captured trade has.
 std::vector<FixReport> read_captured_trade(const FixMessage& message, const FixSettings& settings);
+
+// Computes `fees` for the fill's quantity and price. read_fix_report does so for a multiplier of 1.
+void compute_fees(FixReport& report, Multiplier multiplier);
+// Sets the fill's quantity and price to the difference between CumQty at AvgPx and the order's `earlier` fills. Returns false if
+// those already cover it.
+bool derive_fill(FixReport& report, const std::vector<ExecutionReported>& earlier);
 
 ExecutionReported say_report(const FixReport& report, ExecutionType type, const DeskOrder& order);
 // A trade, with the fee where it belongs.

@@ -22,7 +22,7 @@ void FixReportHandler::report(const FixReport& report, bool copied) {
   if (!order) return stranger(report);
   const ClientOrderId& id = order->command.order;
   if (report.trade()) return traded(report, *order);
-  if (report.type == 'G' || report.type == 'H') return revised(report, *order);
+  if (report.type == 'G' || report.type == 'H') return revised(with_fees(report, order->command.batch.product), *order);
   if (copied && (order->closed || !report.ended())) return;
   switch (report.type) {
     case '0':
@@ -48,8 +48,25 @@ void FixReportHandler::report(const FixReport& report, bool copied) {
   }
 }
 
+FixReport FixReportHandler::with_fees(FixReport report, const ProductId& product) const {
+  const std::vector<ProductDefined>& products = desk_.products();
+  const auto defined = std::ranges::find(products, product, &ProductDefined::product);
+  compute_fees(report, defined == products.end() ? Multiplier{} : multiplier_of(*defined));
+  return report;
+}
+
+void FixReportHandler::book_fill(FixReport report, const DeskOrder& order) {
+  const std::lock_guard lock(booking_);
+  if (report.needs_totals) {
+    std::vector<ExecutionReported> earlier = desk_.executions({});
+    std::erase_if(earlier, [&](const ExecutionReported& fill) { return fill.order != order.command.order; });
+    if (*report.cumulative <= order.filled || !derive_fill(report, earlier)) return;
+  }
+  desk_.say(say_trade(with_fees(std::move(report), order.command.batch.product), order));
+}
+
 void FixReportHandler::traded(const FixReport& report, const DeskOrder& order) {
-  desk_.say(say_trade(report, order));
+  book_fill(report, order);
   if (report.status != '2') return;
   // Whole at the broker, which has made the order smaller than it was: nothing more will come.
   const std::optional<DeskOrder> now = desk_.find(std::string(order.command.order.text()));
@@ -96,6 +113,19 @@ void FixReportHandler::cancel_refused(const FixMessage& message) {
   else if (reason != "3")
     say(say_report(refusal, ExecutionType::cancel_rejected, *order));  // 3: another cancel is under way
   if (reason == "0" || reason == "1") doubt();                         // too late, or unknown
+}
+
+bool FixReportHandler::request_refused(const FixMessage& request, const std::string& reason) {
+  FixReport refusal;
+  refusal.id = request.text(11);
+  refusal.text = reason;
+  refusal.at = desk_.now();
+  const std::optional<DeskOrder> order = find(refusal);
+  if (!order || order->closed) return false;
+  const bool acknowledged = !order->venue_order.empty() || order->filled > Quantity{};
+  if (request.type == "D" && acknowledged) return false;
+  rejected(refusal, *order);
+  return true;
 }
 
 // ---- trades that were corrected or never were ----
@@ -195,9 +225,12 @@ void FixReportHandler::forget(const ClientOrderId& order) {
 void FixReportHandler::stranger(const FixReport& report) {
   const ProductId product = words_.product_of(report.symbol);
   const bool taken_back = report.type == 'H';
-  if ((report.trade() || taken_back) && !product.empty())
-    desk_.say({Message(say_stranger(report, product, desk_.account(), taken_back))});
-  const bool unclear = report.type == 'G' || ((report.trade() || taken_back) && product.empty());
+  FixReport fill = report;  // the earlier fills of an external order are not known, so only its first can be derived
+  const bool priced = !fill.needs_totals || (fill.last_quantity == fill.cumulative && derive_fill(fill, {}));
+  const bool bookable = priced && !product.empty();
+  if ((report.trade() || taken_back) && bookable)
+    desk_.say({Message(say_stranger(with_fees(std::move(fill), product), product, desk_.account(), taken_back))});
+  const bool unclear = report.type == 'G' || ((report.trade() || taken_back) && !bookable);
   {
     const std::lock_guard lock(mutex_);
     if (strangers_.size() >= remembered_max) strangers_.clear();

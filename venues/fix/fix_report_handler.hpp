@@ -24,6 +24,8 @@ class FixReportHandler {
   // `copied` marks a report from the drop copy. Its order status is used only if the order session did not report one.
   void report(const FixReport& report, bool copied);
   void cancel_refused(const FixMessage& message);  // OrderCancelReject (35=9)
+  // The broker did not process `request`, an order, a cancel or an amendment (35=3 or j). Returns false if that ends nothing.
+  bool request_refused(const FixMessage& request, const std::string& reason);
   std::optional<DeskOrder> find(const FixReport& report) const;
 
   // Set when a report leaves an ambiguity that only a status request can resolve.
@@ -50,6 +52,8 @@ class FixReportHandler {
     std::optional<OrderChangeReported> answer;
   };
   void say(ExecutionReported report) { desk_.say({Message(std::move(report))}); }
+  FixReport with_fees(FixReport report, const ProductId& product) const;
+  void book_fill(FixReport report, const DeskOrder& order);
   void traded(const FixReport& report, const DeskOrder& order);
   void revised(const FixReport& report, const DeskOrder& order);
   void rejected(const FixReport& report, const DeskOrder& order);
@@ -61,6 +65,7 @@ class FixReportHandler {
   const FixOrders& words_;
   BrokerDesk& desk_;
   std::atomic<bool> doubt_{false};
+  std::mutex booking_;        // the order session and the drop copy must not derive a fill from the same earlier ones
   mutable std::mutex mutex_;  // guards the members below; never held during outgoing calls
   std::map<ClientOrderId, std::string> current_;
   std::map<ClientOrderId, Change> changes_;

@@ -53,10 +53,12 @@ struct FixSettings {
   bool daily_execution_ids = false;        // the broker's ExecIDs begin anew each day
   bool trade_capture = false;              // it tells missed trades on request (AD)
   std::int64_t answer_ms = 5'000;          // how long an answer to a question may take
+  bool position_reports = true;            // request the broker's positions (AN) for each reconciliation
+  bool mark_short_sales = true;            // send a short sale of a stock with side 5
 };
 BOOST_DESCRIBE_STRUCT(FixSettings, (),
                       (orders, drop_copy, market_data, bar_s, bars_from, account, currency, order_fields, products,
-                       daily_execution_ids, trade_capture, answer_ms))
+                       daily_execution_ids, trade_capture, answer_ms, position_reports, mark_short_sales))
 
 // What an order's messages name a product by.
 struct FixSymbol {

@@ -253,6 +253,12 @@ std::vector<FixMessage> FixSession::take_refused() {
   return taken;
 }
 
+FixMessage FixSession::sent(int number) const {
+  std::vector<std::string> texts;
+  if (number > 0 && number < engine_->session->getExpectedSenderNum()) engine_->session->getStore()->get(number, number, texts);
+  return texts.empty() ? FixMessage() : read_fix_text(texts.front());
+}
+
 FixNumbers FixSession::numbers() const {
   return {engine_->session->getExpectedTargetNum(), engine_->session->getExpectedSenderNum()};
 }

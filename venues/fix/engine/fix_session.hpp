@@ -94,6 +94,8 @@ class FixSession {
   // False: it did not leave, and never will. True: it left, or may have.
   bool send(const FixMessage& message);
   std::vector<FixMessage> take_refused();
+  // The message that was sent under this sequence number, also before a restart. Its type is empty if there is none.
+  FixMessage sent(int number) const;
 
   FixNumbers numbers() const;
   void set_numbers(FixNumbers numbers);  // while it is not logged on

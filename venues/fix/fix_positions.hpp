@@ -1,0 +1,44 @@
+// One request for the broker's positions (AN), with its acknowledgement (AO) and reports (AP). Pure: time comes with each call.
+//
+// The positions count only when the broker has marked the list as whole, by a total (727), a last report (912) or the result "no
+// positions" (728). A list without such a mark is whole when the broker has been quiet for a second.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "venues/fix/fix_orders.hpp"
+
+namespace tally {
+
+class FixPositionRequest {
+ public:
+  enum class State : std::uint8_t { waiting, reported, refused, timed_out };
+
+  FixPositionRequest(std::string id, std::int64_t timeout_ns, Time now)
+      : id_(std::move(id)), timeout_ns_(timeout_ns), last_(now) {}
+
+  // Takes an AO or AP. A response to another request is ignored.
+  void take(const FixMessage& message, const FixOrders& orders, Time now);
+  void refuse(std::string reason) { refusal_ = std::move(reason); }
+
+  const std::string& id() const { return id_; }
+  State state(Time now) const;
+  const std::string& refusal() const { return refusal_; }
+  std::vector<VenuePosition> positions() const;
+
+ private:
+  void add(const FixMessage& report, const FixOrders& orders);
+
+  std::string id_;
+  std::int64_t timeout_ns_;
+  Time last_;  // of the request or the newest response
+  std::string refusal_;
+  int total_ = -1;  // -1: not announced
+  int received_ = 0;
+  bool whole_ = false;
+  std::map<ProductId, Quantity> positions_;
+};
+
+}  // namespace tally
