@@ -1,58 +1,24 @@
 #include "node/broker/read_binance_key.hpp"
 
-#include <fcntl.h>
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <openssl/pem.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
-#include <cstring>
 #include <memory>
 #include <stdexcept>
+
+#include "node/broker/key_file.hpp"
 
 namespace tally {
 namespace {
 
-constexpr std::size_t file_bytes_max = 16'384;
-
-// Forgotten when it goes.
+// Erased from memory when it is destroyed.
 struct Secret {
   ~Secret() { OPENSSL_cleanse(text.data(), text.size()); }
-  std::array<char, file_bytes_max> text{};
-  std::size_t size = 0;
+  std::string text;
 };
-
-struct Descriptor {
-  ~Descriptor() {
-    if (number >= 0) ::close(number);
-  }
-  int number;
-};
-
-void read_secret(const std::string& file, Secret& secret) {
-  const Descriptor opened{::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)};
-  struct stat about {};
-  if (opened.number < 0 || ::fstat(opened.number, &about) != 0)
-    throw std::runtime_error("key file " + file + ": " + std::strerror(errno));
-  if (!S_ISREG(about.st_mode)) throw std::runtime_error("key file " + file + " is not a regular file. Check the path");
-  if (about.st_uid != ::geteuid())
-    throw std::runtime_error("key file " + file +
-                             " is owned by another user. Use chown to give it to the user who runs the broker");
-  if ((about.st_mode & (S_IRWXG | S_IRWXO)) != 0)
-    throw std::runtime_error("key file " + file + " is accessible to other users. Run chmod 600 " + file +
-                             " and consider replacing the key");
-  while (secret.size < secret.text.size()) {
-    const ssize_t got = ::read(opened.number, secret.text.data() + secret.size, secret.text.size() - secret.size);
-    if (got < 0) throw std::runtime_error("key file " + file + ": " + std::strerror(errno));
-    if (got == 0) return;
-    secret.size += static_cast<std::size_t>(got);
-  }
-  throw std::runtime_error("key file " + file + " is too large to be a key file. Check the path");
-}
 
 std::string first_line(std::string_view text) {
   const auto begin = text.find_first_not_of(" \t\r\n");
@@ -82,9 +48,8 @@ std::string signature(EVP_PKEY* key, std::string_view text) {
 }  // namespace
 
 binance_spot::ApiKey read_binance_key(const std::filesystem::path& file) {
-  Secret secret;
-  read_secret(file.string(), secret);
-  const std::string_view text(secret.text.data(), secret.size);
+  const Secret secret{read_key_file(file)};
+  const std::string_view text = secret.text;
   binance_spot::ApiKey key;
   key.name = first_line(text);
   const bool named = key.name.size() >= 8 && std::ranges::all_of(key.name, [](unsigned char c) { return std::isalnum(c); });

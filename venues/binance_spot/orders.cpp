@@ -1,6 +1,7 @@
 #include "venues/binance_spot/orders.hpp"
 
 #include <algorithm>
+#include <charconv>
 
 namespace tally::binance_spot {
 namespace {
@@ -9,6 +10,21 @@ constexpr std::int64_t events_come_within_ns = 500 * ns_per_ms;  // of what an a
 constexpr std::int64_t first_look_ns = 250 * ns_per_ms, seldom_look_ns = 30 * ns_per_s;
 constexpr std::int64_t alarm_after_ns = 30 * ns_per_s;
 constexpr std::int64_t remember_ns = ns_per_day;
+constexpr char number_mark = '#';  // in a recorded name: the part's name, this mark, and the venue's number
+
+std::int64_t order_number_in(std::string_view text) {
+  std::int64_t number = 0;
+  std::from_chars(text.data(), text.data() + text.size(), number);
+  return number;
+}
+
+// The desk's `venue_order` is that of any part, so it identifies a part only if there is no other.
+std::int64_t recorded_number(const DeskOrder& order, const std::string& part, bool only_part) {
+  const std::string prefix = part + number_mark;
+  for (const std::string& name : order.names)
+    if (name.starts_with(prefix)) return order_number_in(std::string_view(name).substr(prefix.size()));
+  return only_part ? order_number_in(order.venue_order.text()) : 0;
+}
 
 }  // namespace
 
@@ -26,6 +42,15 @@ std::optional<ClientOrderId> Orders::owner(const std::string& name) const {
 std::optional<ClientOrderId> Orders::owner(const std::string& symbol, std::int64_t number) const {
   const auto found = numbers_.find({symbol, number});
   return found == numbers_.end() ? std::nullopt : std::optional(found->second);
+}
+
+std::string Orders::placed_as(const OrderSeen& order) const {
+  const auto id = owner(order.symbol, order.number);
+  return id ? std::ranges::find(orders_.at(*id).parts, order.number, &Part::number)->name : order.name;
+}
+
+void Orders::record_number(const Order& order, const Part& part, Told& out) {
+  if (part.number != 0) out.names.emplace_back(order.command.order, part.name + number_mark + std::to_string(part.number));
 }
 
 Orders::Order* Orders::order_of(const std::string& name) {
@@ -61,6 +86,7 @@ void Orders::place(const OrderCommanded& command, const std::string& symbol, Tim
 }
 
 void Orders::add_part(Order& order, std::string name, Quantity quantity, Time now, Told& out) {
+  if (order.parts.size() == 1) record_number(order, order.parts.front(), out);
   Part part;
   part.name = std::move(name);
   part.quantity = quantity;
@@ -84,13 +110,15 @@ void Orders::restore(const DeskOrder& from, const std::string& symbol, Time now)
   order.look_at = now;
   std::vector<std::string> names{std::string(from.command.order.text())};
   for (const std::string& name : from.names)
-    if (std::ranges::find(names, name) == names.end()) names.push_back(name);
+    if (name.find(number_mark) == std::string::npos && std::ranges::find(names, name) == names.end()) names.push_back(name);
   for (const std::string& name : names) {
     Part part;
     part.name = name;
     part.state = Part::State::sent;
     part.sent_at = now;
     part.doubted = true;
+    part.number = recorded_number(from, name, names.size() == 1);
+    if (part.number != 0) numbers_[{symbol, part.number}] = from.command.order;
     names_[name] = from.command.order;
     order.parts.push_back(std::move(part));
   }
@@ -121,7 +149,7 @@ void Orders::end_cancel(Order& order, Time now, Told& out) {
   }
   order.canceled_at = now;
   sooner(order, now + rules_.answer_within_ms * ns_per_ms);
-  out.steps.push_back({Step::Kind::cancel, order.command.order, order.symbol, part.name});
+  out.steps.push_back({Step::Kind::cancel, order.command.order, order.symbol, part.name, part.number});
 }
 
 void Orders::change(const OrderChangeCommanded& change, Time now, Told& out) {
@@ -226,9 +254,10 @@ void Orders::not_found(const std::string& name, Time now, Told& out) {
 
 // ---- what the venue says ----
 void Orders::seen(const OrderSeen& found, const std::string& reason, Time now, Told& out) {
-  Order* const order = order_of(found.name);
+  const std::string name = placed_as(found);
+  Order* const order = order_of(name);
   if (!order) return;
-  take(*order, part_of(*order, found.name), found, reason, now, out);
+  take(*order, part_of(*order, name), found, reason, now, out);
 }
 
 void Orders::take(Order& order, Part& part, const OrderSeen& found, const std::string& reason, Time now, Told& out) {
@@ -236,13 +265,14 @@ void Orders::take(Order& order, Part& part, const OrderSeen& found, const std::s
   if (part.number == 0) {
     part.number = found.number;
     numbers_[{order.symbol, found.number}] = order.command.order;
+    if (order.parts.size() > 1) record_number(order, part, out);
   }
   const bool given_up =
       part.state == Part::State::ended && part.end == Standing::rejected && found.standing != Standing::rejected;
   if (given_up && found.standing == Standing::works) {
     out.troubles.push_back(
         {order.command.order, "the venue accepted an order that was already treated as rejected. The order is being cancelled"});
-    out.steps.push_back({Step::Kind::cancel, order.command.order, order.symbol, part.name});
+    out.steps.push_back({Step::Kind::cancel, order.command.order, order.symbol, part.name, part.number});
   }
   if (part.state != Part::State::ended) {
     part.state = found.standing == Standing::works ? Part::State::works : Part::State::ended;
@@ -344,7 +374,7 @@ void Orders::due(Time now, Told& out) {
       if (part.state == Part::State::unsent)
         out.steps.push_back({Step::Kind::place, id, order.symbol, part.name, 0, true, order.command, part.quantity});
       else if (part.state != Part::State::ended)
-        out.steps.push_back({Step::Kind::look, id, order.symbol, part.name});
+        out.steps.push_back({Step::Kind::look, id, order.symbol, part.name, part.number});
       if (part.traded < part.told) out.steps.push_back({Step::Kind::trades, id, order.symbol, part.name, part.number});
       in_doubt |= part.state == Part::State::sent || part.traded < part.told;
       if (part.state == Part::State::sent && !order.alarmed && now - part.sent_at > alarm_after_ns) {

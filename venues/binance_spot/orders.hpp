@@ -7,6 +7,8 @@
 // Laws: nothing is placed twice under one name. An end is said when all trades that the venue adds up were said. That the venue
 // does not know an order counts only when the order cannot arrive any more. A change cancels, waits for the end, and places what
 // that left as another part under another name; all parts are one order.
+//
+// A cancel can replace an order's client id, so a part is identified by the venue's number as soon as that is known.
 #pragma once
 
 #include <map>
@@ -14,6 +16,7 @@
 
 #include "venues/binance_spot/placement_result.hpp"
 #include "venues/binance_spot/reports.hpp"
+#include "venues/binance_spot/settings.hpp"
 #include "venues/broker.hpp"
 
 namespace tally::binance_spot {
@@ -23,7 +26,7 @@ struct Step {
   Kind kind = Kind::look;
   ClientOrderId order{};
   std::string symbol{}, name{};
-  std::int64_t number = 0;  // trades: of the venue's order
+  std::int64_t number = 0;  // of the venue's order; 0: not known yet
   bool renamed = false;     // place: the desk has to know the name first
   OrderCommanded terms{};   // place
   Quantity quantity{};
@@ -37,6 +40,7 @@ struct Told {
   std::vector<Message> say;
   std::vector<Step> steps;
   std::vector<Trouble> troubles;
+  std::vector<std::pair<ClientOrderId, std::string>> names;  // for the desk to record, before the steps
 };
 
 class Orders {
@@ -47,6 +51,8 @@ class Orders {
   // Of the order that the venue knows by this name or number; nothing: it is none of these.
   std::optional<ClientOrderId> owner(const std::string& name) const;
   std::optional<ClientOrderId> owner(const std::string& symbol, std::int64_t number) const;
+  // The name under which the order was placed if it is one of these, and else its present one.
+  std::string placed_as(const OrderSeen& order) const;
 
   void place(const OrderCommanded& command, const std::string& symbol, Time now, Told& out);
   void restore(const DeskOrder& order, const std::string& symbol, Time now);
@@ -109,6 +115,7 @@ class Orders {
   void forget(const ClientOrderId& order);
   Order* order_of(const std::string& name);
   static Part& part_of(Order& order, const std::string& name);
+  static void record_number(const Order& order, const Part& part, Told& out);
   void add_part(Order& order, std::string name, Quantity quantity, Time now, Told& out);
   void take(Order& order, Part& part, const OrderSeen& seen, const std::string& reason, Time now, Told& out);
   void end_cancel(Order& order, Time now, Told& out);

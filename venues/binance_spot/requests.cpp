@@ -122,6 +122,9 @@ Request place(const OrderCommanded& order, const std::string& name, Quantity qua
 Request cancel(const std::string& symbol, const std::string& name) {
   return {Call::cancel, {{"symbol", symbol}, {"origClientOrderId", name}}};
 }
+Request cancel_numbered(const std::string& symbol, std::int64_t order) {
+  return {Call::cancel, {{"symbol", symbol}, number("orderId", order)}};
+}
 Request order_named(const std::string& symbol, const std::string& name) {
   return {Call::order, {{"symbol", symbol}, {"origClientOrderId", name}}};
 }

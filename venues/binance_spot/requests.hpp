@@ -60,6 +60,7 @@ Request place(const OrderCommanded& order, const std::string& name, Quantity qua
 // Why the venue has no such order at all; empty: it has.
 std::string cannot_place(const OrderCommanded& order);
 Request cancel(const std::string& symbol, const std::string& name);
+Request cancel_numbered(const std::string& symbol, std::int64_t number);
 Request order_named(const std::string& symbol, const std::string& name);
 Request order_numbered(const std::string& symbol, std::int64_t number);
 Request open_orders(const std::string& symbol);

@@ -55,6 +55,8 @@ void Session::place(const OrderCommanded& order, Time now) {
     why = "the broker settings have no symbol for " + std::string(order.batch.product.text());
   else if (pace_.paused(now))
     why = "requests are paused by the venue's rate limit";
+  else if (pace_.orders_paused(now))
+    why = "new orders are paused by the venue's order rate limit";
   else if (links_.serving() == 0 || !connected_)
     why = "NOT_CONNECTED";
   if (!why.empty()) {  // it has not left, and never will
@@ -97,6 +99,7 @@ void Session::say(std::vector<Message> reports) {
 }
 
 void Session::carry_out(Told told, Time now) {
+  for (const auto& [order, name] : told.names) desk_.name(order, name);
   say(std::move(told.say));
   for (const Trouble& trouble : told.troubles)
     desk_.note("ORDER_UNANSWERED", Severity::critical, std::string(trouble.order.text()), trouble.text);
@@ -108,23 +111,23 @@ void Session::carry_out(const Step& step, Time now) {
   question.name = step.name;
   question.market = *market_of(step.symbol);
   const unsigned link = links_.serving();
-  const bool silent = pace_.paused(now);
   switch (step.kind) {
     case Step::Kind::place:
-      if (link == 0 || silent) return;  // it comes again
+      if (link == 0 || pace_.orders_paused(now)) return;  // it comes again
       if (step.renamed) desk_.name(step.order, step.name);
       question.about = About::place;
       question.request = binance_spot::place(step.terms, step.name, step.quantity, step.symbol, settings_.self_trade);
       put(std::move(question), link, now);
       return orders_.written(step.name, now);
     case Step::Kind::cancel:
-      if (silent) return;
+      if (pace_.paused(now)) return;
       question.about = About::cancel;
-      question.request = binance_spot::cancel(step.symbol, step.name);
+      question.request =
+          step.number != 0 ? cancel_numbered(step.symbol, step.number) : binance_spot::cancel(step.symbol, step.name);
       return put(std::move(question), link, now);
     case Step::Kind::look:
       question.about = About::look;
-      question.request = order_named(step.symbol, step.name);
+      question.request = step.number != 0 ? order_numbered(step.symbol, step.number) : order_named(step.symbol, step.name);
       return want(std::move(question));
     case Step::Kind::trades:
       question.about = About::trades_of_order;
@@ -315,7 +318,7 @@ void Session::take_good(const Question& question, const Reply& reply, Time now) 
       return take_owner(question, read_order(reply.result), now);
     case About::open_orders:
       for (const OrderSeen& order : read_orders(reply.result))
-        if (survey_ && !orders_.owner(order.name)) survey_->strangers.push_back(order);
+        if (survey_ && !orders_.owner(orders_.placed_as(order))) survey_->strangers.push_back(order);
       return;
     case About::trades_of_order:
     case About::trades:
@@ -441,10 +444,11 @@ void Session::event(const OrderEvent& event, Time now) {
     if (auto fact = stranger_trade(*event.trade, settings_.currency, account_)) say({*std::move(fact)});
     return;
   }
-  if (!orders_.owner(event.order.name)) return stranger(event, *market, now);
+  const std::string name = orders_.placed_as(event.order);
+  if (!orders_.owner(name)) return stranger(event, *market, now);
   Told told;
   orders_.seen(event.order, event.reason, now, told);
-  if (event.trade) trade(*event.trade, event.order.name, now, told);
+  if (event.trade) trade(*event.trade, name, now, told);
   carry_out(std::move(told), now);
 }
 

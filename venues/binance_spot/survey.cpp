@@ -120,7 +120,7 @@ void Session::take_owner(const Question& question, const OrderSeen& order, Time 
   auto waiting = trades_[question.market].ownerless.extract(question.number);
   if (!waiting) return;
   Told told;
-  for (const TradeSeen& one : waiting.mapped()) trade(one, order.name, now, told);
+  for (const TradeSeen& one : waiting.mapped()) trade(one, orders_.placed_as(order), now, told);
   carry_out(std::move(told), now);
 }
 

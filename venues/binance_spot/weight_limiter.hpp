@@ -1,5 +1,5 @@
 // Rate limiter for Binance request weight. It keeps requests within our share of the IP address's weight per minute and blocks
-// them while the venue has imposed a pause. Time is an input.
+// them while the venue has imposed a pause. The limit on new orders pauses only new orders. Time is an input.
 #pragma once
 
 #include <algorithm>
@@ -14,6 +14,7 @@ class WeightLimiter {
 
   bool paused(Time now) const { return now < paused_until_; }
   Time paused_until() const { return paused_until_; }
+  bool orders_paused(Time now) const { return paused(now) || now < orders_paused_until_; }
 
   // Returns true and counts the weight if the request may be sent now.
   bool take(std::int64_t weight, Time now) {
@@ -23,7 +24,7 @@ class WeightLimiter {
     return true;
   }
 
-  // Updates the limiter from a response. Returns true if the response imposes a pause (HTTP 429 or 418).
+  // Updates the limiter from a response. Returns true if the response pauses all requests (HTTP 429 or 418).
   bool heard(const Reply& reply, Time now) {
     turn(now);
     if (reply.weight) {
@@ -31,11 +32,14 @@ class WeightLimiter {
       if (reply.weight->limit > 0) share_ = std::min(share_, reply.weight->limit);
     }
     if (reply.status != 429 && reply.status != 418) return false;
-    constexpr std::int64_t without_a_word_ns = 60 * ns_per_s, longest_ns = 4 * ns_per_day;  // the longest ban is three days
+    constexpr std::int64_t too_many_orders = -1015, longest_ns = 4 * ns_per_day;  // the longest ban is three days
+    const bool orders_only = reply.status == 429 && reply.code == too_many_orders;
+    const std::int64_t without_a_word_ns = (orders_only ? 10 : 60) * ns_per_s;  // the limit's shortest interval
     const Time said = reply.retry_at_ms > 0 && reply.retry_at_ms < INT64_MAX / ns_per_ms ? Time{reply.retry_at_ms * ns_per_ms}
                                                                                          : now + without_a_word_ns;
-    paused_until_ = std::max(paused_until_, std::clamp(said, now + ns_per_s, now + longest_ns));
-    return true;
+    Time& until = orders_only ? orders_paused_until_ : paused_until_;
+    until = std::max(until, std::clamp(said, now + ns_per_s, now + longest_ns));
+    return !orders_only;
   }
 
  private:
@@ -48,6 +52,7 @@ class WeightLimiter {
   std::int64_t share_;
   std::int64_t used_ = 0, minute_ = 0;
   Time paused_until_{INT64_MIN};
+  Time orders_paused_until_{INT64_MIN};
 };
 using Pace = WeightLimiter;  // released name
 
