@@ -14,6 +14,7 @@
 #include "node/control/control_client.hpp"
 #include "node/config/feed_config.hpp"
 #include "node/access/node_access.hpp"
+#include "node/feeds/tape_end.hpp"
 
 namespace tally {
 namespace {
@@ -110,9 +111,16 @@ void run(const CommandLine& line, const FeedAsked& asked) {
   std::signal(SIGPIPE, SIG_IGN);   // whoever reads what it prints may end: it records on
   const StopSignal stop;
   TimeAuthority clock(TimeAuthority::Mode::live);
-  TapeWriter tape(asked.tape.empty() ? config.tape.directory : asked.tape, config.tape_options());
+  const std::filesystem::path directory = asked.tape.empty() ? config.tape.directory : asked.tape;
+  TapeWriter tape(directory, config.tape_options());
   print_opening(tape.opening());
   Feed feed(config.venue, config.products, config.rules, std::random_device{}());
+  std::set<ProductId> with_bars;
+  for (const binance::ProductStreams& product : config.products)
+    if (!product.bars.empty()) with_bars.insert(product.product);
+  const std::map<ProductId, Time> recorded = bars_recorded_until(directory, tape.end(), with_bars);
+  for (std::size_t i = 0; i < config.products.size(); ++i)
+    if (const auto until = recorded.find(config.products[i].product); until != recorded.end()) feed.resume(i, until->second);
   const Time began = clock.now();
   Time next_line = began + every;
 

@@ -11,6 +11,7 @@ using market::FeedState;
 namespace {
 
 constexpr std::size_t held_max = 10'000;                          // of a stream behind a gap
+constexpr std::int64_t backfill_bars_max = 100'000;               // of one gap; older ones stay missing
 constexpr std::int64_t first_update_within_ns = 3 * ns_per_s;
 
 market::DepthLimits depth_limits(const FeedRules& rules) {
@@ -218,10 +219,8 @@ void Feed::take(std::size_t product, DepthUpdate& update, Time now, Output& out)
 // Each interval has a bar, whether anything traded or not.
 void Feed::take(std::size_t product, MarketBar& taken, Time now, Output& out) {
   ProductState& state = states_[product];
-  const bool gap = state.bars_until != Time{} && taken.opened_at > state.bars_until;
-  const auto target = [&] { return bars_target(products_[product], state.bars_until, taken.opened_at); };
-  if (state.bars.request == 0 && !(gap && ask_missing(product, state.bars, target(), now, out)))
-    return publish(product, taken, now, out);
+  if (state.bars_until == Time{}) state.bars_until = taken.opened_at;
+  if (state.bars.request == 0 && !ask_bars(product, taken, now, out)) return publish(product, taken, now, out);
   state.bars.held.emplace_back(std::move(taken));
   if (state.bars.held.size() >= held_max) go_on(product, state.bars, now, out);
 }
@@ -230,6 +229,11 @@ void Feed::publish(std::size_t product, MarketBar& taken, Time now, Output& out)
   ++counters_.bars;
   seen(product, bar, now, out);
   if (taken.final) {
+    const std::int64_t length_ns = std::max<std::int64_t>(taken.closed_at - taken.opened_at, 1);
+    if (const std::int64_t missed = (taken.opened_at - states_[product].bars_until) / length_ns; missed > 0) {
+      ++counters_.gaps;
+      report(FeedEvent::gap, product, "bar", static_cast<std::uint64_t>(missed), {}, now, out);
+    }
     states_[product].bars_until = std::max(states_[product].bars_until, taken.closed_at);
     ++counters_.final_bars;
     counters_.final_bar_late_ns_max = std::max(counters_.final_bar_late_ns_max, now - taken.closed_at);
@@ -247,6 +251,16 @@ bool Feed::ask_missing(std::size_t product, Waiting& stream, std::string target,
   return true;
 }
 
+// Requests the first page of the bars that are missing before `next`. Returns false if there are none, or they cannot be fetched.
+bool Feed::ask_bars(std::size_t product, const MarketBar& next, Time now, Output& out) {
+  ProductState& state = states_[product];
+  if (next.opened_at <= state.bars_until) return false;
+  const std::int64_t length_ns = std::max<std::int64_t>(next.closed_at - next.opened_at, 1);
+  const bool too_many = (next.opened_at - state.bars_until) / length_ns > backfill_bars_max;
+  const Time from = too_many ? next.opened_at + -backfill_bars_max * length_ns : state.bars_until;
+  return ask_missing(product, state.bars, bars_target(products_[product], from, next.opened_at), now, out);
+}
+
 void Feed::missing(std::uint64_t request, std::string_view body, Time now, Output& out) {
   for (std::size_t product = 0; product < states_.size(); ++product) {
     ProductState& state = states_[product];
@@ -262,14 +276,16 @@ void Feed::missing(std::uint64_t request, std::string_view body, Time now, Outpu
       return go_on(product, state.trades, now, out);
     }
     if (state.bars.request == request) {
-      const Time before = std::get<MarketBar>(state.bars.held.front()).opened_at;
+      const MarketBar& next = std::get<MarketBar>(state.bars.held.front());
+      const Time had = state.bars_until;
       auto bars = parse_bars(body, products_[product], venue_, now);
       if (!bars) return missing_failed(request, 200, 0, now, out);
       for (MarketBar& one : *bars) {
-        if (one.opened_at < state.bars_until || one.closed_at > before) continue;
+        if (one.opened_at < state.bars_until || one.closed_at > next.opened_at) continue;
         ++counters_.fetched_bars;
         publish(product, one, now, out);
       }
+      if (state.bars_until > had && ask_bars(product, next, now, out)) return;
       return go_on(product, state.bars, now, out);
     }
   }

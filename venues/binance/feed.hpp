@@ -55,7 +55,7 @@ struct FeedCounters {
   std::uint64_t unknown = 0;              // products or streams that were not asked for: ignored
   std::uint64_t malformed = 0;            // ignored
   std::uint64_t unreadable = 0;           // messages of a product that was asked for, and no such message: ignored
-  std::uint64_t gaps = 0;                 // of books and of trades
+  std::uint64_t gaps = 0;                 // of books, trades and bars
   std::uint64_t synchronized = 0;         // times that a book became whole
   std::uint64_t snapshots = 0;            // that came
   std::uint64_t snapshot_requests = 0;
@@ -109,6 +109,9 @@ class Feed {
  public:
   // Throws std::invalid_argument where the products or rules make no feed; `seed`: of the jitter.
   Feed(VenueId venue, std::vector<ProductStreams> products, const FeedRules& rules, std::uint64_t seed);
+
+  // Before start(): an earlier run published this product's bars up to `until`. The feed fetches those that closed since.
+  void resume(std::size_t product, Time until) { states_.at(product).bars_until = until; }
 
   // Each call appends to `out`.
   void start(Time now, Output& out);
@@ -171,6 +174,7 @@ class Feed {
   void publish(std::size_t product, TradeTick& tick, Time now, Output& out);
   void publish(std::size_t product, MarketBar& bar, Time now, Output& out);
   bool ask_missing(std::size_t product, Waiting& stream, std::string target, Time now, Output& out);
+  bool ask_bars(std::size_t product, const MarketBar& next, Time now, Output& out);
   void go_on(std::size_t product, Waiting& stream, Time now, Output& out);
   bool is_quiet(ProductState& state, Time now);
   void keep_alive(Time now, Output& out);
