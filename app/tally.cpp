@@ -13,6 +13,7 @@
 #include "app/commands/cluster_commands.hpp"
 #include "app/commands/console_command.hpp"
 #include "app/commands/command_line.hpp"
+#include "app/commands/data_command.hpp"
 #include "app/commands/drill_commands.hpp"
 #include "app/commands/feed_commands.hpp"
 #include "app/commands/model_commands.hpp"
@@ -120,6 +121,7 @@ int main(int argc, char** argv) {
   add_resolve_command(app, line);
   add_book_command(app, line);
   add_tick_command(app, line);
+  add_data_commands(app, line);
   add_tape_commands(app, line);
   add_feed_commands(app, line);
   add_strategy_commands(app, line);
@@ -140,7 +142,8 @@ int main(int argc, char** argv) {
   app.list_under("Risk and operations", {"halt", "flatten", "risk", "reconcile", "drift", "price", "order", "trace", "tree",
                                          "entity", "alert", "notify", "time", "broker", "backup", "restore"});
   app.list_under("Strategies and market data",
-                 {"strategy", "features", "model", "play", "feed", "tape", "bars", "book", "resample", "indicators", "resolve"});
+                 {"data", "strategy", "features", "model", "play", "feed", "tape", "bars", "book", "resample", "indicators",
+                  "resolve"});
   app.list_under("Journal and reporting", {"table", "topic", "journal", "replay", "schema"});
   app.list_under("File tools (no account needed)", {"split", "lots", "stats"});
   app.list_under("High availability", {"cluster", "certs", "venue", "drill"});

@@ -7,6 +7,10 @@ install(DIRECTORY cfg DESTINATION ${shared} COMPONENT programs PATTERN tallyd.se
 install(DIRECTORY python/tallystick DESTINATION ${shared}/python COMPONENT programs PATTERN __pycache__ EXCLUDE)
 # Strategy programs find the Python package beside the programs, also in the build folder.
 file(CREATE_LINK ${PROJECT_SOURCE_DIR}/python ${CMAKE_BINARY_DIR}/python SYMBOLIC)
+# `tally broker install` builds the adapters from these sources.
+install(DIRECTORY adapters DESTINATION ${shared} USE_SOURCE_PERMISSIONS COMPONENT programs PATTERN node_modules EXCLUDE
+        PATTERN dist EXCLUDE PATTERN test EXCLUDE PATTERN build.sh EXCLUDE PATTERN lint.sh EXCLUDE)
+file(CREATE_LINK ${PROJECT_SOURCE_DIR}/adapters ${CMAKE_BINARY_DIR}/adapter-sources SYMBOLIC)
 install(FILES README.md DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT programs)
 install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT programs)
 
@@ -38,7 +42,8 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION misc)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "adduser, tzdata, ca-certificates")
-set(CPACK_DEBIAN_PACKAGE_SUGGESTS "libxgboost0, python3, curl, apprise")  # models, strategies, webhooks, notifications
+# For models, strategies, webhooks, notifications, and the ccxt and Alpaca adapters.
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS "libxgboost0, python3, curl, apprise, nodejs, npm")
 set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${PROJECT_SOURCE_DIR}/cmake/service/postinst ${PROJECT_SOURCE_DIR}/cmake/service/prerm
                                        ${PROJECT_SOURCE_DIR}/cmake/service/postrm)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)

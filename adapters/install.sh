@@ -1,0 +1,42 @@
+#!/bin/sh
+# Installs a bundled adapter: install.sh NAME DIRECTORY. `tally broker install` runs this.
+# The result is DIRECTORY/NAME/run. An earlier installation is replaced only after the new one has been built.
+set -eu
+here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
+[ $# -eq 2 ] || { echo "usage: $0 NAME DIRECTORY" >&2; exit 2; }
+name=$1
+fail() { echo "cannot install the $name adapter: $1" >&2; exit 1; }
+
+required=$(sed -n 's/.*"node": *">=\([0-9.]*\)".*/\1/p' "$here/$name/package.json")
+remedy="Debian 13 has it (packages nodejs and npm). On older systems, get it from nodejs.org."
+node=$(command -v node) || fail "Node.js is not installed. Version $required or newer is required. $remedy"
+found=$("$node" --version | tr -d v)
+[ "$(printf '%s\n' "$required" "$found" | sort -V | head -n 1)" = "$required" ] ||
+  fail "Node.js $found is too old. Version $required or newer is required. $remedy"
+command -v npm > /dev/null || fail "npm is not installed. $remedy"
+
+mkdir -p "$2"
+staging=$(mktemp -d "$2/.$name.XXXXXX")
+trap 'rm -rf "$staging"' EXIT
+trap 'exit 1' INT TERM
+mkdir "$staging/new"
+tar -C "$here" --exclude=node_modules --exclude=dist -cf - kit "$name" | tar -C "$staging/new" --no-same-owner -xf -
+(
+  cd "$staging/new/$name"
+  # The lock file fixes the version and the hash of every package, and no package may run code during the installation.
+  npm ci --include=dev --ignore-scripts --no-audit --no-fund --no-update-notifier --loglevel=error >&2 ||
+    fail "npm could not download its packages. Check the network connection and npm's configuration, then try again."
+  npm run --silent --no-update-notifier build >&2 || fail "it does not compile. Report this with the messages above."
+  rm -rf node_modules/typescript
+)
+# A service may have another PATH, so the Node.js that was checked here comes first.
+quoted_node=$(printf '%s' "$node" | sed "s/'/'\\\\''/g")
+cat > "$staging/new/run" <<END
+#!/bin/sh
+node='$quoted_node'
+[ -x "\$node" ] || node=node
+exec "\$node" "\$(dirname -- "\$0")/$name"
+END
+chmod 755 "$staging/new/run"
+[ ! -e "$2/$name" ] || mv "$2/$name" "$staging/old"
+mv "$staging/new" "$2/$name"

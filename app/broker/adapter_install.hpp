@@ -1,0 +1,18 @@
+// Installation of the adapters that come with Tallystick as TypeScript sources.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+namespace tally {
+
+inline const std::vector<std::string> bundled_adapters{"ccxt", "alpaca"};
+
+// Downloads the adapter's packages with npm, builds it, and returns its directory. Progress goes to standard error. Throws
+// Failure, and then leaves an earlier installation as it was.
+std::filesystem::path install_adapter(const std::string& name);
+
+bool is_adapter_installed(const std::string& name);
+
+}  // namespace tally
