@@ -5,6 +5,8 @@ if(BUILDS_node)
     "strategies/*.cpp paper/*.cpp indicator_tables/*.cpp"
     "account/*.cpp access/*.cpp views/*.cpp"
     "cluster/*.cpp certificates/*.cpp"
+    "history/*.cpp"
+    "-O1 external/*.cpp users/*.cpp"
     "*/*.cpp")
-  target_link_libraries(tally_node PUBLIC tally_files tally_live tally_venues tally_cluster ${SYSTEMD_LIBRARY})
+  target_link_libraries(tally_node PUBLIC tally_files tally_live tally_venues tally_cluster ${SYSTEMD_LIBRARY} SQLite::SQLite3)
 endif()

@@ -10,6 +10,7 @@ packages_to_build=(
   "libboost1.81-dev/libboost1.83-dev/libboost-dev|Describe, Container, wide integers"
   "libboost-json1.81-dev/libboost-json1.83-dev/libboost-json-dev|JSON"
   "librocksdb-dev|the journal on disk"
+  "libsqlite3-dev|indexes of the account's history"
   "libjemalloc-dev|the memory allocator"
   "libzstd-dev|compressed exports"
   "zlib1g-dev|compressed CSV files"
