@@ -17,6 +17,7 @@
 #include "node/storage/own_journal.hpp"
 #include "node/config/profile.hpp"
 #include "node/topics/topic_files.hpp"
+#include "node/users/user_log.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/disk_space.hpp"
 #include "persistence/open_file.hpp"
@@ -190,6 +191,8 @@ BackupReport make_backup(const DataDirectory& data, const fs::path& to) {
     const Committed committed = has_room_to_flush(data.journal()) ? copy_checkpoint(data, staged.path(), files)
                                                                   : copy_in_place(data, staged.path(), files);
     take(data.profile());
+    // In this order, a migration or an archiving that runs meanwhile loses nothing.
+    for (const fs::path& file : {legacy_people_file(data), user_log_file(data), login_archive_file(data)}) take(file);
     for (const Symbol account : accounts_kept(data)) take(data.account_profile(account));
     BackupReport report = verified(staged.path() / log_name, committed);
     files.write(staged.path(), note_name, note_of(committed));

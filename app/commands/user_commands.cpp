@@ -5,8 +5,11 @@
 
 #include "app/commands/asked_password.hpp"
 #include "files/time_text.hpp"
+#include "gateway/people/audit_log.hpp"
 #include "gateway/people/people.hpp"
+#include "gateway/wire/api_json.hpp"
 #include "node/access/node_access.hpp"
+#include "node/users/user_sync.hpp"
 
 namespace tally {
 namespace {
@@ -18,6 +21,7 @@ struct UserOptions {
   std::optional<std::filesystem::path> password_file;
   bool no_password = false;
   int days = 90;
+  AuditQuery audit;
 };
 
 json::object token_json(const People::Token& token) {
@@ -25,6 +29,7 @@ json::object token_json(const People::Token& token) {
   if (!token.of.empty()) row["of"] = token.of;
   row["made"] = exact_iso_time(token.made);
   row["expires"] = exact_iso_time(token.expires);
+  if (!token.parent.empty()) row["parent"] = token.parent;
   return row;
 }
 
@@ -59,8 +64,28 @@ People::Person person_called(People& people, const std::string& name) {
   throw CommandFailed(exit_not_found, "there is no user '" + name + "'. `tally user list` lists all users.");
 }
 
-// What is so now, after a change.
+// Replicates a change before the command ends.
+void replicate_user_change(const CommandLine& line) {
+  std::string nodes;
+  for (const std::string& node : sync_user_log(data_directory(line.where))) nodes.append(nodes.empty() ? "" : ", ").append(node);
+  if (!nodes.empty())
+    std::cerr << "tally: the change is saved on this node, but has not reached these nodes yet: " << nodes
+              << ". They get it when they are connected to a node that has it (see `tally cluster status`).\n";
+}
+
+void print_audit_log(const CommandLine& line, People& people, const UserOptions& asked) {
+  const AuditPage page = audit_page(*people.directory(), asked.audit);
+  Table table({{"TIME"}, {"NODE"}, {"EVENT"}, {"DETAILS"}});
+  for (const AuditRow& row : page.rows)
+    table.row({iso_time(row.at), row.node.empty() ? "-" : row.node, std::string(shape::enumerator_name(row.event)),
+               row.applied ? row.text : row.text + " Not applied: it conflicts with a change on another node."});
+  print(line, api::json_of(page), table);
+  if (page.next && !line.json) std::cerr << "tally: to see older events, add --cursor " << *page.next << '\n';
+}
+
+// Prints the user after a change.
 void say(const CommandLine& line, People& people, const std::string& name) {
+  replicate_user_change(line);
   const People::Person person = person_called(people, name);
   if (line.json)
     print_json(person_json(person));
@@ -82,6 +107,7 @@ void make_token(const CommandLine& line, People& people, const UserOptions& aske
   People::TokenWish wish{asked.what, asked.days, {}, asked.of};
   if (!asked.role.empty()) wish.role = role_of(asked.role);
   const People::MadeToken made = people.make_token(asked.name, wish, line.by);
+  replicate_user_change(line);
   if (line.json) {
     json::object row = token_json(made.token);
     row["token"] = made.secret;
@@ -95,7 +121,10 @@ void make_token(const CommandLine& line, People& people, const UserOptions& aske
 
 void user_token(const CommandLine& line, People& people, const UserOptions& asked) {
   if (!asked.what.empty()) return make_token(line, people, asked);
-  if (!asked.revoke.empty()) people.revoke_token(asked.name, asked.revoke, line.by);
+  if (!asked.revoke.empty()) {
+    people.revoke_token(asked.name, asked.revoke, line.by);
+    replicate_user_change(line);
+  }
   list_tokens(line, person_called(people, asked.name));
 }
 
@@ -154,6 +183,7 @@ void add_user_commands(Command app, CommandLine& line) {
       people_command(group, "remove", "Remove a user. The user is logged out everywhere, and the user's API tokens are revoked.",
                      line, asked, [](const auto& cli, People& people, const auto& who) {
                        people.remove(who.name, cli.by);
+                       replicate_user_change(cli);
                        list_people(cli, people);
                      });
   remove.example("tally user remove bob");
@@ -190,7 +220,17 @@ void add_user_commands(Command app, CommandLine& line) {
   token.add_option("--expires", asked->days, "Lifetime of the new token in days").within(1, People::days_max).shows_default();
   scope_options(token, *asked, "Restrict an operator's token to this role",
                 "With --role, the investor or signal source whose data the token may access");
-  token.add_option("--revoke", asked->revoke, "Revoke the token with this id");
+  token.add_option("--revoke", asked->revoke, "Revoke the token with this id, and all tokens that were created with it");
+
+  Command audit =
+      people_command(group, "audit", "Show logins and changes to users on all nodes, newest first", line, asked, print_audit_log);
+  audit.example("tally user audit").example("tally user audit --user bob --event login --from 2026-03-01T00:00:00Z");
+  audit.add_option("--user", asked->audit.user, "Show only events that concern this user, or that this user caused");
+  audit.add_option("--event", asked->audit.event, "Show only this kind of event, such as login or token_revoked");
+  audit.add_option("--from", asked->audit.from, "Show only events at or after this time (ISO 8601)");
+  audit.add_option("--to", asked->audit.to, "Show only events before this time (ISO 8601)");
+  audit.add_option("--limit", asked->audit.limit, "Maximum number of events").within(1, 100'000).shows_default();
+  audit.add_option("--cursor", asked->audit.cursor, "Continue after the previous page, which prints this value");
 }
 
 }  // namespace tally

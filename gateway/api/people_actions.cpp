@@ -2,6 +2,7 @@
 #include "actors/transfers/transfers.hpp"
 #include "gateway/api/action.hpp"
 #include "gateway/api/session_cookie.hpp"
+#include "node/users/user_sync.hpp"
 
 namespace tally {
 namespace {
@@ -40,8 +41,9 @@ struct TokenRow {
   std::string of;
   Time made;
   Time expires;
+  std::string parent;  // the id of the token that created this one, or empty
 };
-BOOST_DESCRIBE_STRUCT(TokenRow, (), (id, what, role, of, made, expires))
+BOOST_DESCRIBE_STRUCT(TokenRow, (), (id, what, role, of, made, expires, parent))
 
 struct PersonRow {
   std::string name;
@@ -58,6 +60,11 @@ struct PeopleRow {
   std::vector<PersonRow> rows;
 };
 BOOST_DESCRIBE_STRUCT(PeopleRow, (), (rows))
+
+struct UserChange {
+  std::vector<std::string> pending_nodes;  // cluster nodes that do not have the change yet; they get it when they reconnect
+};
+BOOST_DESCRIBE_STRUCT(UserChange, (), (pending_nodes))
 
 struct NewPerson {
   std::string name;
@@ -78,8 +85,15 @@ BOOST_DESCRIBE_STRUCT(TokenAsked, (), (what, days, role, of))
 struct TokenMade {
   std::string secret;  // returned only once
   TokenRow token;
+  std::vector<std::string> pending_nodes;
 };
-BOOST_DESCRIBE_STRUCT(TokenMade, (), (secret, token))
+BOOST_DESCRIBE_STRUCT(TokenMade, (), (secret, token, pending_nodes))
+
+Requester requester_of(const RequestContext& context) { return {context.who, context.request.peer}; }
+
+HttpAnswer replicated_change(const RequestContext& context, int status = 200) {
+  return json_response(UserChange{sync_user_log(context.data)}, status);
+}
 
 Role role_named(const std::string& text) {
   if (const auto role = role_of(text)) return *role;
@@ -89,7 +103,7 @@ Role role_named(const std::string& text) {
 Me me_of(const Principal& who) { return {who.name, std::string(text_of(who.role)), who.of, who.expires}; }
 
 TokenRow row_of(const People::Token& token) {
-  return {token.id, token.what, std::string(text_of(token.role)), token.of, token.made, token.expires};
+  return {token.id, token.what, std::string(text_of(token.role)), token.of, token.made, token.expires, token.parent};
 }
 
 // Behind a TLS proxy the request itself is unencrypted. The router has checked its Origin header.
@@ -119,7 +133,7 @@ HttpAnswer first(RequestContext& context) {
 }
 
 HttpAnswer log_out(RequestContext& context) {
-  context.people.log_out(context.who);
+  context.people.log_out(context.who, context.request.peer);
   HttpAnswer answer = json_answer(boost::json::object{});
   answer.headers.emplace_back("Set-Cookie", session_cookie("", browser_uses_tls(context.request)));
   return answer;
@@ -129,7 +143,7 @@ HttpAnswer change_password(RequestContext& context) {
   refuse_restricted_token(context.who, "change a password");
   const auto change = parse_body<NewPassword>(context);
   context.people.change_password(context.who, change.old, change.fresh, context.request.peer);
-  return json_answer(boost::json::object{});
+  return replicated_change(context);
 }
 
 // Investors and providers see only their own user and tokens. A token that is restricted to such a role sees only itself.
@@ -168,13 +182,13 @@ HttpAnswer add(RequestContext& context) {
   const auto person = parse_body<NewPerson>(context);
   refuse_second_identity(context, role_named(person.role), "tally user add");
   context.people.add(person.name, role_named(person.role), person.of.value_or(""),
-                     person.password ? std::optional<std::string_view>(*person.password) : std::nullopt, context.who.name);
-  return json_answer(boost::json::object{}, 201);
+                     person.password ? std::optional<std::string_view>(*person.password) : std::nullopt, requester_of(context));
+  return replicated_change(context, 201);
 }
 
 HttpAnswer remove(RequestContext& context) {
-  context.people.remove(context.named.text("name"), context.who.name);
-  return json_answer(boost::json::object{});
+  context.people.remove(context.named.text("name"), requester_of(context));
+  return replicated_change(context);
 }
 
 // Operators manage any user's tokens. Other users manage only their own.
@@ -192,38 +206,47 @@ HttpAnswer make_token(RequestContext& context) {
   for (const People::Person& owner : context.people.list())
     if (owner.name == context.named.text("name") && owner.name != context.who.name)
       refuse_second_identity(context, wish.role.value_or(owner.role), "tally user token");
-  if (context.who.by_token) wish.expires_by = context.who.expires;  // a token cannot extend its own lifetime
-  const People::MadeToken made = context.people.make_token(context.named.text("name"), wish, context.who.name);
-  return json_response(TokenMade{made.secret, row_of(made.token)}, 201);
+  const People::MadeToken made = context.people.make_token(context.named.text("name"), wish, requester_of(context));
+  return json_response(TokenMade{made.secret, row_of(made.token), sync_user_log(context.data)}, 201);
 }
 
 HttpAnswer revoke_token(RequestContext& context) {
   refuse_others(context);
   if (context.named.text("id") != context.who.session) refuse_restricted_token(context.who, "revoke other tokens");
-  context.people.revoke_token(context.named.text("name"), context.named.text("id"), context.who.name);
-  return json_answer(boost::json::object{});
+  context.people.revoke_token(context.named.text("name"), context.named.text("id"), requester_of(context));
+  return replicated_change(context);
 }
 
 }  // namespace
 
 std::vector<Action> people_actions() {
   using api::type_of;
+  const api::TypePtr change = type_of<UserChange>();
   return {
       {"POST", "/v1/login", "Log in with a username and password", Access::anybody, type_of<Login>(), type_of<Me>(), log_in},
       {"POST", "/v1/first", "Create the first operator, using the setup token printed at startup", Access::anybody,
        type_of<FirstLogin>(), type_of<Me>(), first},
       {"POST", "/v1/logout", "Log out of the current session", Access::everybody, nullptr, nullptr, log_out},
-      {"POST", "/v1/password", "Change your password", Access::everybody, type_of<NewPassword>(), nullptr, change_password},
+      {"POST", "/v1/password", "Change your password", Access::everybody, type_of<NewPassword>(), change, change_password},
       {"GET", "/v1/me", "Get the current user", Access::everybody, nullptr, type_of<Me>(),
        [](RequestContext& context) { return json_response(me_of(context.who)); }},
       {"GET", "/v1/people", "List users (investors and providers see only themselves)", Access::everybody, nullptr,
        type_of<PeopleRow>(), list},
-      {"POST", "/v1/people", "Add a user", Access::operators, type_of<NewPerson>(), nullptr, add},
-      {"DELETE", "/v1/people/{name}", "Remove a user and revoke their sessions and tokens", Access::operators, nullptr, nullptr,
+      {"POST", "/v1/people", "Add a user", Access::operators, type_of<NewPerson>(), change, add, {}, false, 201},
+      {"DELETE", "/v1/people/{name}", "Remove a user and revoke their sessions and tokens", Access::operators, nullptr, change,
        remove},
-      {"POST", "/v1/people/{name}/tokens", "Create an API token (the secret is returned only once)", Access::some,
-       type_of<TokenAsked>(), type_of<TokenMade>(), make_token},
-      {"DELETE", "/v1/people/{name}/tokens/{id}", "Revoke an API token", Access::some, nullptr, nullptr, revoke_token},
+      {"POST",
+       "/v1/people/{name}/tokens",
+       "Create an API token (the secret is returned only once)",
+       Access::some,
+       type_of<TokenAsked>(),
+       type_of<TokenMade>(),
+       make_token,
+       {},
+       false,
+       201},
+      {"DELETE", "/v1/people/{name}/tokens/{id}", "Revoke an API token and the tokens that were created with it", Access::some,
+       nullptr, change, revoke_token},
   };
 }
 

@@ -3,36 +3,21 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <cctype>
+#include <condition_variable>
 
-#include "files/time_text.hpp"
 #include "files/wall_time.hpp"
 #include "gateway/people/peer_address.hpp"
 #include "gateway/people/secret.hpp"
-#include "messages/utf8.hpp"
 
 namespace tally {
 namespace {
 
-constexpr std::string_view token_prefix = "tally_";
-constexpr std::size_t untold_max = 200;
+constexpr auto people_maintenance_interval = std::chrono::seconds(1);
 
 PeopleSettings with_clock(PeopleSettings settings) {
   if (!settings.now) settings.now = wall_time;
   return settings;
-}
-
-Role role_in(const std::string& text) {
-  if (const auto role = role_of(text)) return *role;
-  throw Damaged("the user file contains the unknown role '" + text + "'. Restore console/people.json from a copy");
-}
-
-void refuse_unless_name(std::string_view name, const std::string& what) {
-  if (name.empty()) throw BadRequest(what + " must not be empty");
-  try {
-    const Symbol judged(name);
-  } catch (const NameError& error) {
-    throw BadRequest(what + ": " + error.what());
-  }
 }
 
 void refuse_unless_password(std::string_view password) {
@@ -40,64 +25,23 @@ void refuse_unless_password(std::string_view password) {
   if (password.size() > People::password_max) throw BadRequest("the password must not exceed 1,024 bytes");
 }
 
-// Investors and providers stand for somebody, the others for nobody.
-void refuse_unless_scope(Role role, const std::string& of) {
-  const std::string text(text_of(role));
-  const bool own = rights_of(role).sees == Reach::own;
-  if (own && of.empty())
-    throw BadRequest("role " + text + " requires the name of the " + (role == Role::investor ? "investor" : "signal source") +
-                     " that the user represents. Give the name with --of, or in the API field 'of'");
-  if (own) return refuse_unless_name(of, role == Role::investor ? "the investor's name" : "the signal source's name");
-  if (!of.empty())
-    throw BadRequest("role " + text + " cannot be limited to one investor or signal source. Omit --of, or the API field 'of'");
+Principal principal_of(const StoredUser& user, const StoredToken& token) {
+  const Role role = stored_role(token.role);
+  return {user.name, role, token.of, token.expires, id_of_secret(token.hash), true, role != user.role || token.of != user.of};
 }
 
-void refuse_unless_what(std::string_view what) {
-  const bool printable = std::none_of(what.begin(), what.end(), [](char c) { return static_cast<unsigned char>(c) < ' '; });
-  if (what.empty() || what.size() > People::what_max || !printable || as_utf8(what) != what)
-    throw BadRequest("the token description must be a single line of 1 to 100 bytes");
-}
-
-StoredUser& known(PeopleBook& book, std::string_view name) {
-  if (StoredUser* person = person_in(book, name)) return *person;
-  throw NotFound("user '" + std::string(name) + "' not found. Run `tally user list` to see all users");
-}
-
-std::ptrdiff_t operators_in(const PeopleBook& book) {
-  return std::count_if(book.people.begin(), book.people.end(),
-                       [](const StoredUser& person) { return person.role == text_of(Role::operator_); });
-}
-
-void refuse_last_operator(const PeopleBook& book, const StoredUser& person) {
-  if (person.role == text_of(Role::operator_) && operators_in(book) == 1)
-    throw Denied("'" + person.name + "' is the last operator, and someone must keep full access. Add another operator first");
-}
-
-void insert_person(PeopleBook& book, StoredUser person) {
-  if (person_in(book, person.name)) throw Denied("user '" + person.name + "' already exists. Choose another username");
-  if (book.people.size() >= People::people_max) throw Denied("the limit of 1,000 users is reached. Remove a user first");
-  const auto at =
-      std::find_if(book.people.begin(), book.people.end(), [&](const StoredUser& other) { return other.name > person.name; });
-  book.people.insert(at, std::move(person));
-}
-
-Principal principal_of(const StoredUser& person, const StoredToken& token) {
-  return {person.name,
-          role_in(token.role),
-          token.of,
-          token.expires,
-          id_of_secret(token.hash),
-          true,
-          token.role != person.role || token.of != person.of};
-}
-
-People::Token shown(const StoredToken& token) {
-  return {id_of_secret(token.hash), token.what, role_in(token.role), token.of, token.made, token.expires};
+// For work that is repeated later, so that a failure loses nothing of importance.
+void log_people_failure(const char* what, const std::function<void()>& work) {
+  try {
+    work();
+  } catch (const std::exception& error) {
+    spdlog::warn("console: cannot {}: {}", what, error.what());
+  }
 }
 
 }  // namespace
 
-// One password is looked at at a time, and few wait: more would only wear the machine down.
+// The turn to hash a password. The number of callers that wait for it is bounded.
 class People::Turn {
  public:
   explicit Turn(People& people) : waiting_(people.waiting_) {
@@ -119,73 +63,90 @@ class People::Turn {
 People::People(const DataDirectory& data, PeopleSettings settings)
     : settings_(with_clock(std::move(settings))),
       nobody_(unknown_password(settings_.cost)),
-      file_(data),
-      recorder_(settings_.record) {}
+      node_(cluster_node_name(data)),
+      log_(data) {
+  if (settings_.record) maintenance_ = std::jthread([this](const std::stop_token& stopping) { maintain(stopping); });
+}
 
 People::~People() {
-  const std::deque<AlertTriggered> untold = recorder_.stop();
-  try {
-    const PeopleFile::Book now = file_.now();
-    const bool told = !now->untold.empty() && now->untold_first < delivered_;
-    if (now->people.empty() || (used_.empty() && untold.empty() && !told)) return;
-    file_.change([&](PeopleBook& book) {
-      keep_use(book);
-      book.untold.insert(book.untold.end(), untold.begin(), untold.end());
-      drop_told(book);
+  maintenance_ = {};
+  log_people_failure("record the use of sessions", [this] { record_session_use(1); });
+  log_people_failure("raise the alert about failed logins", [this] { raise_alert(); });
+}
+
+People::Directory People::directory() { return directory_of(log_.read()); }
+
+People::Directory People::directory_of(const UserLog::Contents& log) {
+  const std::scoped_lock lock(folding_);
+  if (!directory_ || directory_->log() != log) directory_ = std::make_shared<const UserDirectory>(log);
+  return directory_;
+}
+
+// ---- Maintenance
+
+void People::maintain(const std::stop_token& stopping) {
+  std::mutex mutex;
+  std::condition_variable_any never_notified;
+  std::unique_lock lock(mutex);
+  while (!never_notified.wait_for(lock, stopping, people_maintenance_interval, [&] { return stopping.stop_requested(); })) {
+    try {
+      record_failed_logins();
+      record_session_use(settings_.idle_ns / 4);
+      raise_alert();
+    } catch (const std::exception& error) {
+      spdlog::debug("console: user maintenance will be retried: {}", error.what());
+    }
+  }
+}
+
+void People::record_failed_logins() {
+  std::unique_lock lock(mutex_);
+  const std::optional<AlertTriggered> due = failures_.due(now());
+  if (!due) return;
+  if (due->severity != Severity::info) alert_ = due;
+  lock.unlock();
+  log_people_failure("record failed logins", [&] {
+    log_.append(settings_.now(), [&](const UserLog::Contents&) {
+      std::string sentence = due->text + '.';
+      sentence.front() = static_cast<char>(std::toupper(sentence.front()));
+      return std::vector{new_record(AuditEvent::login_failed, "", std::move(sentence))};
     });
-  } catch (const std::exception& error) {
-    // Sessions count as used when they were last written: some end earlier.
-    spdlog::warn("console: cannot save user sessions at shutdown: {}", error.what());
-  }
-}
-
-// ---- What is told
-
-AlertTriggered People::told(const char* rule, std::string_view subject, std::string text) const {
-  return {RuleId(rule), Severity::info, std::string(subject), std::move(text), now()};
-}
-
-void People::tell_failures() {
-  std::optional<AlertTriggered> due;
-  {
-    const std::scoped_lock lock(mutex_);
-    due = failures_.due(now());
-  }
-  if (due && settings_.record) recorder_.tell(std::move(*due));
-}
-
-// What is there now; what others did while nobody could record it is told on the way.
-PeopleFile::Book People::read() {
-  tell_failures();
-  PeopleFile::Book book = file_.now();
-  if (!settings_.record || book->untold.empty()) return book;
-  const std::scoped_lock lock(mutex_);
-  for (std::size_t i = 0; i < book->untold.size(); ++i)
-    if (book->untold_first + i >= delivered_) recorder_.tell(book->untold[i]);
-  delivered_ = std::max(delivered_, book->untold_first + book->untold.size());
-  return book;
-}
-
-void People::change(const Edit& edit, const std::optional<AlertTriggered>& what) {
-  read();
-  file_.change([&](PeopleBook& book) {
-    edit(book);
-    keep_use(book);
-    if (what && !settings_.record) book.untold.push_back(*what);
-    drop_told(book);
   });
-  if (what && settings_.record) recorder_.tell(*what);
 }
 
-void People::drop_told(PeopleBook& book) {
-  const std::scoped_lock lock(mutex_);
-  while (!book.untold.empty() && (book.untold_first < delivered_ || book.untold.size() > untold_max)) {
-    book.untold.erase(book.untold.begin());
-    ++book.untold_first;
-  }
+void People::raise_alert() {
+  std::unique_lock lock(mutex_);
+  const std::optional<AlertTriggered> alert = alert_;
+  lock.unlock();
+  if (!alert || !settings_.record) return;
+  settings_.record(*alert);
+  lock.lock();
+  if (alert_->at == alert->at) alert_.reset();
 }
 
-// ---- Sessions
+// Records each use that is at least `unrecorded_ns` later than the one in the log, so that the session survives a restart or a
+// failover. Forgets the sessions that have ended.
+void People::record_session_use(std::int64_t unrecorded_ns) {
+  std::unique_lock lock(mutex_);
+  std::map<std::string, Time, std::less<>> ended = used_;
+  lock.unlock();
+  if (ended.empty()) return;
+  const Directory users = directory();
+  std::vector<UserRecord> records;
+  for (const auto& [name, user] : users->users())
+    for (const StoredSession& session : user.sessions) {
+      const auto use = ended.extract(session.hash);
+      if (!use || use.mapped() < session.used + unrecorded_ns) continue;
+      UserRecord& record = records.emplace_back(new_record(AuditEvent::session_used, name, ""));
+      record.at = use.mapped();
+      record.target = id_of_secret(session.hash);
+    }
+  if (!records.empty()) log_.append(settings_.now(), [&](const UserLog::Contents&) { return records; });
+  lock.lock();
+  for (const auto& entry : ended) used_.erase(entry.first);
+}
+
+// ---- Sessions and tokens
 
 Time People::end_of(const StoredSession& session) {
   const std::scoped_lock lock(mutex_);
@@ -194,81 +155,61 @@ Time People::end_of(const StoredSession& session) {
   return std::min(session.made + settings_.session_ns, last + settings_.idle_ns);
 }
 
-// Writes down when each was last used, and leaves out those that are over.
-void People::keep_use(PeopleBook& book) {
-  std::map<std::string, Time, std::less<>> there;
-  for (StoredUser& person : book.people) {
-    std::erase_if(person.sessions, [&](const StoredSession& session) { return end_of(session) <= now(); });
-    const std::scoped_lock lock(mutex_);
-    for (StoredSession& session : person.sessions)
-      if (const auto used = used_.find(session.hash); used != used_.end()) {
-        session.used = std::max(session.used, used->second);
-        there.insert(*used);
-      }
-  }
-  const std::scoped_lock lock(mutex_);
-  used_ = std::move(there);
-}
-
 People::LetIn People::begin_session(const std::string& name, const PasswordHash& proven, const std::string& address) {
   const std::string cookie = fresh_secret(), hash = hash_of_secret(cookie);
-  const Time began = now();
-  LetIn in{{name, {}, {}, began + settings_.session_ns, id_of_secret(hash)}, cookie};
-  change(
-      [&](PeopleBook& book) {
-        StoredUser* person = person_in(book, name);
-        if (!person || person->password != proven) throw NotLetIn("the password was changed during login. Log in again");
-        if (person->sessions.size() >= sessions_max) person->sessions.erase(person->sessions.begin());
-        person->sessions.push_back({hash, began, began});
-        person->last_login = began;
-        in.who.role = role_in(person->role);
-        in.who.of = person->of;
-      },
-      told("LOGIN", name, "User " + name + " logged in from " + address + "."));
+  UserRecord login = new_record(AuditEvent::login, name, "User " + name + " logged in from " + address + ".");
+  login.address = address;
+  login.target = hash;
+  LetIn in{{name, {}, {}, login.at + settings_.session_ns, id_of_secret(hash)}, cookie};
+  commit(std::move(login), name, [&](const UserDirectory& users, UserRecord& record) {
+    const StoredUser* user = users.find(name);
+    if (!user || user->password != proven) throw NotLetIn("the password was changed during login. Log in again");
+    record.version = user->version();
+    in.who.role = user->role;
+    in.who.of = user->of;
+  });
   return in;
 }
 
 std::optional<Principal> People::by_session(std::string_view cookie) {
-  const PeopleFile::Book book = read();
+  const Directory users = directory();
   const std::string hash = hash_of_secret(cookie);
-  for (const StoredUser& person : book->people)
-    for (const StoredSession& session : person.sessions) {
+  for (const auto& [name, user] : users->users())
+    for (const StoredSession& session : user.sessions) {
       if (session.hash != hash) continue;
       if (end_of(session) <= now()) return std::nullopt;
       const std::scoped_lock lock(mutex_);
       used_[hash] = now();
-      return Principal{person.name, role_in(person.role), person.of, session.made + settings_.session_ns, id_of_secret(hash)};
+      return Principal{name, user.role, user.of, session.made + settings_.session_ns, id_of_secret(hash)};
     }
   return std::nullopt;
 }
 
 std::optional<Principal> People::by_token(std::string_view token) {
-  const PeopleFile::Book book = read();
-  if (!token.starts_with(token_prefix)) return std::nullopt;
+  const Directory users = directory();
   const std::string hash = hash_of_secret(token);
-  for (const StoredUser& person : book->people)
-    for (const StoredToken& kept : person.tokens)
-      if (kept.hash == hash) return kept.expires > now() ? std::optional(principal_of(person, kept)) : std::nullopt;
+  for (const auto& [name, user] : users->users())
+    for (const StoredToken& stored : user.tokens)
+      if (stored.hash == hash) return stored.expires > now() ? std::optional(principal_of(user, stored)) : std::nullopt;
   return std::nullopt;
 }
 
-bool People::still_in(const Principal& who) {
-  const PeopleFile::Book book = read();
-  const StoredUser* person = person_in(*book, who.name);
-  if (!person) return false;
-  for (const StoredSession& session : person->sessions)
-    if (id_of_secret(session.hash) == who.session) return end_of(session) > now();  // another role would have ended it
-  return std::any_of(person->tokens.begin(), person->tokens.end(),
-                     [&](const StoredToken& token) { return id_of_secret(token.hash) == who.session && token.expires > now(); });
+bool People::still_in(const Principal& who) { return is_valid(*directory(), who); }
+
+bool People::is_valid(const UserDirectory& users, const Principal& who) {
+  const StoredUser* user = users.find(who.name);
+  if (!user) return false;
+  if (const StoredSession* session = user->session(who.session)) return end_of(*session) > now();  // a role change ends it
+  const StoredToken* token = user->token(who.session);
+  return token && token->expires > now();
 }
 
-void People::log_out(const Principal& who) {
-  change(
-      [&](PeopleBook& book) {
-        if (StoredUser* person = person_in(book, who.name))
-          std::erase_if(person->sessions, [&](const StoredSession& one) { return id_of_secret(one.hash) == who.session; });
-      },
-      std::nullopt);
+void People::log_out(const Principal& who, const std::string& address) {
+  if (who.by_token || !still_in(who)) return;
+  UserRecord logout = new_record(AuditEvent::logout, who.name, "User " + who.name + " logged out.");
+  logout.address = address;
+  logout.target = who.session;
+  commit(std::move(logout), who.name, [](const UserDirectory&, UserRecord&) {});
 }
 
 // ---- Passwords
@@ -287,15 +228,15 @@ PasswordHash People::hashed(std::string_view password) {
   return hash_password(password, settings_.cost);
 }
 
-// What the password was compared with. An unknown name is looked at as long as a known one.
+// Returns the hash that the password matched. An unknown name takes as long as a known one.
 PasswordHash People::prove(const std::string& name, std::string_view password, const std::string& address) {
-  refuse_in_pause(name, address);  // before it takes a place among those who wait
-  const PeopleFile::Book book = read();
-  const StoredUser* person = person_in(*book, name);
+  refuse_in_pause(name, address);  // before it takes a place in the queue
+  const Directory users = directory();
+  const StoredUser* person = users->find(name);
   const PasswordHash& kept = person && person->password ? *person->password : nobody_;
   {
     const Turn turn(*this);
-    refuse_in_pause(name, address);  // those who came together do not share one try
+    refuse_in_pause(name, address);  // the logins that were ahead in the queue may have failed
     const bool right = is_password(password, kept);
     const std::scoped_lock lock(mutex_);
     if (right) {
@@ -305,32 +246,30 @@ PasswordHash People::prove(const std::string& name, std::string_view password, c
     pauses_.failed(name, address, now());
     failures_.add(person ? std::optional(name) : std::nullopt, address, now());
   }
-  tell_failures();
+  record_failed_logins();
   throw NotLetIn("incorrect username or password. If you forgot the password, ask an operator to reset it");
 }
 
 People::LetIn People::log_in(const std::string& name, std::string_view password, const std::string& address) {
-  const std::string bounded = name.substr(0, Symbol::length_max + 1);  // nobody's, where it was longer
+  const std::string bounded = name.substr(0, Symbol::length_max + 1);  // a name that was longer is still unknown
   return begin_session(bounded, prove(bounded, password, address), address);
 }
 
 void People::change_password(const Principal& who, std::string_view old, std::string_view fresh, const std::string& address) {
   refuse_unless_password(fresh);
   const PasswordHash proven = prove(who.name, old, address), next = hashed(fresh);
-  change(
-      [&](PeopleBook& book) {
-        StoredUser& person = known(book, who.name);
-        if (person.password != proven) throw NotLetIn("the password was changed by another request. Log in again");
-        person.password = next;
-        std::erase_if(person.sessions, [&](const StoredSession& one) { return id_of_secret(one.hash) != who.session; });
-      },
-      told("PASSWORD_CHANGED", who.name, "User " + who.name + " changed their password."));
+  UserRecord change = new_record(AuditEvent::password_changed, who.name, "User " + who.name + " changed their password.");
+  change.password = next;
+  change.target = who.session;
+  commit(std::move(change), {who, address}, [&](const UserDirectory& users, UserRecord&) {
+    if (users.find(who.name)->password != proven) throw NotLetIn("the password was changed by another request. Log in again");
+  });
 }
 
 // ---- The first start
 
 std::string People::first_token() {
-  if (operators_in(*read()) > 0) return {};
+  if (directory()->operators() > 0) return {};
   std::string secret = fresh_secret();
   const std::scoped_lock lock(mutex_);
   first_ = hash_of_secret(secret);
@@ -346,124 +285,17 @@ People::LetIn People::first(std::string_view token, const std::string& name, std
     if (first_.empty() || first_ != hash_of_secret(token))
       throw NotLetIn("this setup link was already used or is out of date. Restart the console to get a new link");
   }
-  refuse_unless_name(name, "the username");
   const PasswordHash kept = hashed(password);
-  change(
-      [&](PeopleBook& book) {
-        if (operators_in(book) > 0) throw Denied("an operator already exists. Ask them to add you as a user");
-        insert_person(book, {name, std::string(text_of(Role::operator_)), {}, now(), {}, kept, {}, {}});
-      },
-      told("PERSON_ADDED", name, "User " + name + " was added as the first operator."));
+  UserRecord added = new_record(AuditEvent::user_added, name, "User " + name + " was added as the first operator.");
+  added.address = address;
+  added.role = text_of(Role::operator_);
+  added.password = kept;
+  add_user(std::move(added), name, true);
   {
     const std::scoped_lock lock(mutex_);
     first_.clear();
   }
   return begin_session(name, kept, address);
-}
-
-// ---- Who gets in
-
-std::vector<People::Person> People::list() {
-  const PeopleFile::Book book = read();
-  std::vector<Person> people;
-  for (const StoredUser& kept : book->people) {
-    Person person{kept.name, role_in(kept.role), kept.of, kept.password.has_value(), kept.since, kept.last_login, {}};
-    std::transform(kept.tokens.begin(), kept.tokens.end(), std::back_inserter(person.tokens), shown);
-    people.push_back(std::move(person));
-  }
-  return people;
-}
-
-void People::add(const std::string& name, Role role, const std::string& of, std::optional<std::string_view> password,
-                 std::string_view by) {
-  refuse_unless_name(name, "the username");
-  refuse_unless_scope(role, of);
-  if (!password && role == Role::operator_)
-    throw BadRequest("an operator must have a password. Enter a password of at least 8 characters, and omit --no-password");
-  StoredUser person{name, std::string(text_of(role)), of, now(), {}, {}, {}, {}};
-  if (password) person.password = hashed(*password);
-  change([&](PeopleBook& book) { insert_person(book, person); },
-         told("PERSON_ADDED", name,
-              "User " + name + " was added by " + std::string(by) + " with the role " + role_in_words(role, of) + "."));
-}
-
-void People::remove(const std::string& name, std::string_view by) {
-  change(
-      [&](PeopleBook& book) {
-        const StoredUser& person = known(book, name);
-        refuse_last_operator(book, person);
-        book.people.erase(book.people.begin() + (&person - book.people.data()));
-      },
-      told("PERSON_REMOVED", name, "User " + name + " was removed by " + std::string(by) + "."));
-}
-
-void People::change_role(const std::string& name, Role role, const std::string& of, std::string_view by) {
-  refuse_unless_scope(role, of);
-  const std::string text(text_of(role));
-  change(
-      [&](PeopleBook& book) {
-        StoredUser& person = known(book, name);
-        if (role == Role::operator_ && !person.password)
-          throw Denied("an operator must have a password. First run `tally user password " + name + "`");
-        if (role != Role::operator_) refuse_last_operator(book, person);
-        person.role = text;
-        person.of = of;
-        person.sessions.clear();
-        person.tokens.clear();
-      },
-      told("ROLE_CHANGED", name,
-           "The role of user " + name + " was changed by " + std::string(by) + " to " + role_in_words(role, of) + "."));
-}
-
-void People::set_password(const std::string& name, std::string_view password, std::string_view by) {
-  const PasswordHash kept = hashed(password);
-  change(
-      [&](PeopleBook& book) {
-        StoredUser& person = known(book, name);
-        person.password = kept;
-        person.sessions.clear();
-      },
-      told("PASSWORD_CHANGED", name, "The password of user " + name + " was changed by " + std::string(by) + "."));
-}
-
-People::MadeToken People::make_token(const std::string& name, const TokenWish& wish, std::string_view by) {
-  refuse_unless_what(wish.what);
-  if (wish.days < 1 || wish.days > days_max) throw BadRequest("the token lifetime must be 1 to 3,650 days");
-  if (wish.role) refuse_unless_scope(*wish.role, wish.of);
-  if (!wish.role && !wish.of.empty())
-    throw BadRequest(
-        "a token that is limited to one investor or signal source also needs a role. Specify the role investor or provider");
-  std::string secret = std::string(token_prefix) + fresh_secret();
-  const Time made = now(), requested = made + wish.days * ns_per_day;
-  const Time expires = std::min(requested, wish.expires_by.value_or(requested));
-  StoredToken token{hash_of_secret(secret), wish.what, {}, {}, made, expires};
-  change(
-      [&](PeopleBook& book) {
-        StoredUser& person = known(book, name);
-        token.role = wish.role ? std::string(text_of(*wish.role)) : person.role;
-        token.of = wish.role ? wish.of : person.of;
-        if (person.role != text_of(Role::operator_) && (token.role != person.role || token.of != person.of))
-          throw Denied("a token cannot have a different role than user '" + name + "', who has the role " +
-                       role_in_words(role_in(person.role), person.of) + ". Omit the role");
-        std::erase_if(person.tokens, [&](const StoredToken& one) { return one.expires <= made; });
-        if (person.tokens.size() >= tokens_max)
-          throw Denied("user '" + name + "' has reached the limit of 32 tokens. Revoke an unused token first");
-        person.tokens.push_back(token);
-      },
-      told("TOKEN_MADE", name,
-           "API token " + id_of_secret(token.hash) + " (" + wish.what + ") was created by " + std::string(by) + " for user " +
-               name + ", and expires on " + iso_date(expires) + "."));
-  return {secret, shown(token)};
-}
-
-void People::revoke_token(const std::string& name, const std::string& id, std::string_view by) {
-  change(
-      [&](PeopleBook& book) {
-        const auto is_it = [&](const StoredToken& token) { return id_of_secret(token.hash) == id; };
-        if (std::erase_if(known(book, name).tokens, is_it) == 0)
-          throw NotFound("user '" + name + "' has no token '" + id + "'. Run `tally user token " + name + "` to list the tokens");
-      },
-      told("TOKEN_REVOKED", name, "API token " + id + " of user " + name + " was revoked by " + std::string(by) + "."));
 }
 
 }  // namespace tally

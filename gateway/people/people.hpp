@@ -1,11 +1,11 @@
-// Who gets into the console of a node, and as what. People, their tokens and their sessions are kept in DATA/console/people.json
-// (docs/console-and-api.md), which `tally user` changes, too: what it did counts from the next call on.
+// Authentication and management of the console's users (docs/reference/users.md). All state is in the user log, which other
+// processes and nodes also change. Their changes count from the next call on.
 //
-// Every call may come from any thread. Those that take a password cost a tenth of a second, and those that change something a
-// write that is synced: both belong on a worker. The others are quick.
+// Thread-safe. Calls that take a password cost a tenth of a second, and calls that change something cost a synced write, so both
+// belong on a worker. The others never wait for a password, the node or a quorum.
 //
-// All throw Failure: BadRequest (malformed), Denied (against a rule), NotFound, TryAgain (busy), Damaged (the file cannot be
-// believed: nobody gets in, and nothing is written); and std::system_error where the disk does not do its part.
+// All calls throw Failure: BadRequest (malformed), Denied (against a rule), NotFound, TryAgain (busy), or Damaged (the log is
+// corrupt, so nobody can log in and nothing is written). They throw std::system_error if the disk fails.
 #pragma once
 
 #include <atomic>
@@ -15,49 +15,64 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <vector>
 
 #include "gateway/people/failed_logins.hpp"
 #include "gateway/people/login_pauses.hpp"
 #include "gateway/people/password.hpp"
-#include "gateway/people/people_file.hpp"
-#include "gateway/people/principal.hpp"
-#include "gateway/people/recorder.hpp"
+#include "gateway/people/user_directory.hpp"
 #include "node/core/failure.hpp"
 
 namespace tally {
 
-struct NotLetIn : Denied {  // a wrong name, password or first token
+struct NotLetIn : Denied {  // a wrong name, password or setup token
   using Denied::Denied;
 };
 struct TooManyLogins : TryAgain {
   TooManyLogins(const std::string& why, std::int64_t pause) : TryAgain(why), pause_s(pause) {}
-  std::int64_t pause_s;  // until it is worth asking again
+  std::int64_t pause_s;  // until the next attempt is accepted
 };
 
 struct PeopleSettings {
   PasswordCost cost = {};
-  std::int64_t idle_ns = ns_per_day / 2;  // a session that asked for nothing for so long is over
+  std::int64_t idle_ns = ns_per_day / 2;  // a session ends after this long without a request
   std::int64_t session_ns = 7 * ns_per_day;
-  std::function<Time()> now = {};  // the machine's clock where it is left out
-  // Told of each login and change, never of a secret, on a thread of its own. Where it throws it is told again later; where there
-  // is none, events are kept in the file for the next who has one.
+  std::function<Time()> now = {};  // default: the wall clock
+  // Raises the alert about many failed logins. It is called on a background thread, and again later if it throws.
   std::function<void(const AlertTriggered&)> record = {};
+};
+
+// The origin of a change: a name on the command line, or an authenticated user of the API.
+struct Requester {
+  Requester(const char* by) : name(by) {}
+  Requester(std::string by) : name(std::move(by)) {}
+  Requester(const Principal& who, std::string from) : name(who.name), address(std::move(from)), principal(who) {}
+
+  std::string name;
+  std::string address;
+  std::optional<Principal> principal;
 };
 
 class People {
  public:
-  static constexpr std::size_t people_max = 1'000, tokens_max = 32, sessions_max = 16;  // the last two: of one person
-  static constexpr std::size_t password_min = 8, password_max = 1'024, what_max = 100;  // bytes
-  static constexpr int waiting_max = 8;                                                 // logins; one is looked at at a time
+  static constexpr std::size_t people_max = 1'000;
+  static constexpr std::size_t tokens_max = 32, sessions_max = UserDirectory::sessions_max;  // of one user
+  static constexpr std::size_t password_min = 8, password_max = 1'024, what_max = 100;       // bytes
+  static constexpr std::size_t daily_changes_max = 200;                                      // by one user who is no operator
+  static constexpr std::size_t changes_max = 200'000;  // in the log; beyond it, only changes that take access away are accepted
+  static constexpr int waiting_max = 8;                // logins; passwords are hashed one at a time
   static constexpr int days_max = 3'650;
 
   explicit People(const DataDirectory& data, PeopleSettings settings = {});
-  ~People();  // keeps when sessions were last used, and what is not on record yet
+  ~People();  // records when sessions were last used
   People(const People&) = delete;
   People& operator=(const People&) = delete;
 
-  // ---- Getting in. `address`: the other side's, as text, without its port.
+  using Directory = std::shared_ptr<const UserDirectory>;
+  Directory directory();
+
+  // ---- Authentication (people.cpp). `address` is the client's, without its port.
 
   struct LetIn {
     Principal who;
@@ -65,21 +80,20 @@ class People {
   };
   LetIn log_in(const std::string& name, std::string_view password, const std::string& address);
 
-  // Lets the first operator in from this machine, once; empty where there is an operator already. Each call makes another one.
+  // A single-use token that creates the first operator from this machine. Empty if there is an operator. Replaces the last one.
   std::string first_token();
   LetIn first(std::string_view token, const std::string& name, std::string_view password, const std::string& address);
 
   std::optional<Principal> by_session(std::string_view cookie);
   std::optional<Principal> by_token(std::string_view token);
-  // Whether that session or token still counts, as the same role: for streams, which ask once and go on. It is no use of the
-  // session.
+  // Whether the session or token is still valid. Streams call this, and it does not count as a use of the session.
   bool still_in(const Principal& who);
 
-  void log_out(const Principal& who);
-  // Ends their other sessions. Tokens stay.
+  void log_out(const Principal& who, const std::string& address = {});
+  // Ends the user's other sessions. Tokens stay valid.
   void change_password(const Principal& who, std::string_view old, std::string_view fresh, const std::string& address);
 
-  // ---- Who gets in. `by`: who says so, for the record.
+  // ---- Management (user_management.cpp)
 
   struct Token {
     std::string id;
@@ -87,12 +101,13 @@ class People {
     Role role = Role::investor;
     std::string of;
     Time made, expires;
+    std::string parent;  // the id of the token that created it, if one did
   };
   struct Person {
     std::string name;
     Role role = Role::investor;
     std::string of;
-    bool password = false;  // without one, tokens alone let them in
+    bool password = false;  // without one, the user can only use tokens
     Time since;
     std::optional<Time> last_login;
     std::vector<Token> tokens;
@@ -100,63 +115,70 @@ class People {
   std::vector<Person> list();  // by name
 
   void add(const std::string& name, Role role, const std::string& of, std::optional<std::string_view> password,
-           std::string_view by);
-  void remove(const std::string& name, std::string_view by);
-  // Ends their sessions, and tokens: they were made for the other role.
-  void change_role(const std::string& name, Role role, const std::string& of, std::string_view by);
-  // Ends their sessions.
-  void set_password(const std::string& name, std::string_view password, std::string_view by);
+           const Requester& by);
+  void remove(const std::string& name, const Requester& by);
+  // Ends the user's sessions and revokes their tokens.
+  void change_role(const std::string& name, Role role, const std::string& of, const Requester& by);
+  // Ends the user's sessions.
+  void set_password(const std::string& name, std::string_view password, const Requester& by);
 
   struct TokenWish {
-    std::string what;  // what it is for
-    int days = 90;
-    // An operator's token may reach less than they do; anybody else's is as its owner.
+    std::string what;  // the description
+    int days = 90;     // a token that is created with a token expires no later than that one
+    // An operator's token may be restricted to another role. Any other token has the role of its user.
     std::optional<Role> role = {};
     std::string of = {};
-    std::optional<Time> expires_by = {};  // shortens the lifetime, if needed
   };
   struct MadeToken {
-    std::string secret;  // shown once: only its hash is kept
+    std::string secret;  // shown once, because only its hash is stored
     Token token;
   };
-  MadeToken make_token(const std::string& name, const TokenWish& wish, std::string_view by);
-  void revoke_token(const std::string& name, const std::string& id, std::string_view by);
+  MadeToken make_token(const std::string& name, const TokenWish& wish, const Requester& by);
+  // Also revokes the tokens that were created with it, and theirs.
+  void revoke_token(const std::string& name, const std::string& id, const Requester& by);
 
  private:
   class Turn;
-  using Edit = std::function<void(PeopleBook&)>;
+  // Validates a change against the current users and completes its record. If it throws, nothing is recorded.
+  using Decide = std::function<void(const UserDirectory&, UserRecord&)>;
 
-  Time now() const {  // in whole seconds: people read them
+  Time now() const {  // in whole seconds, for display
     const Time now = settings_.now();
     return {now.ns - now.ns % ns_per_s};
   }
 
-  AlertTriggered told(const char* rule, std::string_view subject, std::string text) const;
-  void tell_failures();
-  PeopleFile::Book read();
-  void change(const Edit& edit, const std::optional<AlertTriggered>& what);
-  void drop_told(PeopleBook& book);
+  Directory directory_of(const UserLog::Contents& log);
+  UserRecord new_record(AuditEvent event, const std::string& user, std::string text) const;
+  void commit(UserRecord record, const Requester& by, const Decide& decide);
+  bool is_valid(const UserDirectory& users, const Principal& who);
+  void add_user(UserRecord record, const Requester& by, bool first_operator);
 
   Time end_of(const StoredSession& session);
-  void keep_use(PeopleBook& book);
   LetIn begin_session(const std::string& name, const PasswordHash& proven, const std::string& address);
+  void record_session_use(std::int64_t unrecorded_ns);
+  void record_failed_logins();
+  void raise_alert();
+  void maintain(const std::stop_token& stopping);
 
   void refuse_in_pause(const std::string& name, const std::string& address);
   PasswordHash hashed(std::string_view password);
   PasswordHash prove(const std::string& name, std::string_view password, const std::string& address);
 
   const PeopleSettings settings_;
-  const PasswordHash nobody_;  // what the password of an unknown name is compared with
-  PeopleFile file_;
-  Recorder recorder_;
-  std::mutex turn_;  // held while a password is hashed: it takes 32 MB
+  const PasswordHash nobody_;  // the password of an unknown name is compared with this
+  const std::string node_;
+  UserLog log_;
+  std::mutex folding_;  // guards directory_
+  Directory directory_;
+  std::mutex turn_;  // held while a password is hashed, which takes 32 MB
   std::atomic<int> waiting_ = 0;
-  std::mutex mutex_;  // over what follows
+  std::mutex mutex_;  // guards what follows
   LoginPauses pauses_;
   FailedLogins failures_;
-  std::map<std::string, Time, std::less<>> used_;  // sessions since they were last written, by hash
-  std::string first_;                              // the first token's hash
-  std::uint64_t delivered_ = 0;                    // what others did: the number of the first that was not told yet
+  std::optional<AlertTriggered> alert_;            // the newest one that has not been raised yet
+  std::map<std::string, Time, std::less<>> used_;  // the last use of sessions, by hash
+  std::string first_;                              // the hash of the setup token
+  std::jthread maintenance_;
 };
 
 }  // namespace tally

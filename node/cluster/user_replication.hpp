@@ -1,0 +1,59 @@
+// Replication of the user log. Each node sends the records of its file to every other node, including those that it received, so
+// a record reaches all nodes that any path connects. It needs no leader and no quorum.
+//
+// The position up to which a peer has confirmed the file is kept in memory. It is valid for one epoch of each of the two logs.
+#pragma once
+
+#include <boost/json/object.hpp>
+#include <chrono>
+#include <condition_variable>
+#include <map>
+#include <mutex>
+#include <thread>
+
+#include "node/users/user_log.hpp"
+#include "persistence/consensus/types.hpp"
+
+namespace tally {
+
+class AddressBook;
+class NodeCalls;
+
+class UserReplication {
+ public:
+  // `book` and `calls` outlive it.
+  UserReplication(const DataDirectory& data, const AddressBook& book, NodeCalls& calls)
+      : log_(data), book_(book), calls_(calls) {}
+
+  void start();
+  void stop();
+  void peer_connected();  // does not block
+
+  // Sends what is new. Returns {"pending": [names of the nodes that lack a record]}. Throws as UserLog does.
+  boost::json::object sync();
+
+  // Stores the records that a peer sent. Throws Failure.
+  boost::json::object receive(consensus::NodeId from, const boost::json::object& request);
+
+ private:
+  struct Progress {
+    std::string own_epoch, peer_epoch;
+    std::size_t confirmed = 0;  // records
+  };
+
+  std::vector<std::string> send_to_all(bool probe);
+  void send_to(consensus::NodeId peer, const UserLogContents& log, bool probe);
+  void run(const std::stop_token& stopping);
+
+  UserLog log_;
+  const AddressBook& book_;
+  NodeCalls& calls_;
+  std::mutex sending_;  // guards progress_
+  std::map<consensus::NodeId, Progress> progress_;
+  std::mutex wake_mutex_;
+  std::condition_variable_any wake_;
+  bool connected_ = false;  // a peer has, since the last round
+  std::jthread thread_;
+};
+
+}  // namespace tally
