@@ -44,18 +44,29 @@ struct Action {
   api::TypePtr takes;  // type of the request body; null if there is none
   api::TypePtr gives;  // type of the response body; null for {}
   std::function<HttpAnswer(RequestContext&)> handler;
+  std::vector<Parameter> parameters{};  // query parameters, which the handler finds in RequestContext::named
+  bool pages_itself = false;            // as in Read
+  int status = 200;                     // of a successful response, for OpenAPI
+
+  // A GET whose response has the array `rows`. It accepts `limit` and `cursor`. A row's first member is its key.
+  bool is_list() const;
 };
+
+// Calls the handler, and selects the requested page of a list.
+HttpAnswer run_action(const Action& action, const RequestContext& context);
 
 const std::vector<Action>& actions();
 
 // The sections of the table.
 std::vector<Action> people_actions();
+std::vector<Action> audit_actions();
 std::vector<Action> command_actions();
 std::vector<Action> webhook_actions();
 std::vector<Action> stop_actions();
 std::vector<Action> node_actions();
 std::vector<Action> run_actions();
 std::vector<Action> report_actions();
+std::vector<Action> chart_actions();
 
 struct Forbidden : Failure {  // authenticated but not authorized (HTTP 403)
   using Failure::Failure;

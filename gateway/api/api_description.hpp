@@ -3,9 +3,15 @@
 #pragma once
 
 #include <boost/json/object.hpp>
+#include <map>
 #include <string>
 
+#include "gateway/wire/api_type.hpp"
+
 namespace tally {
+
+// Every struct and enumeration that a request or response contains, by name.
+std::map<std::string, api::TypePtr> named_api_types();
 
 boost::json::object openapi();
 std::string typescript_of_api();

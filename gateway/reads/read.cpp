@@ -58,7 +58,8 @@ bool may_read(const Read& read, Role role) {
 const std::vector<Read>& reads() {
   static const std::vector<Read> all = [] {
     std::vector<Read> rows;
-    for (auto part : {account_reads, money_reads, trade_reads, actor_reads, journal_reads, strategy_reads, accounting_reads})
+    for (auto part : {account_reads, money_reads, trade_reads, actor_reads, journal_reads, strategy_reads, accounting_reads,
+                      history_reads, actor_history_reads, chart_reads, tree_reads})
       for (Read& read : part()) rows.push_back(std::move(read));
     return rows;
   }();

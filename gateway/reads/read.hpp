@@ -17,6 +17,11 @@
 
 namespace tally {
 
+class Charts;
+struct NodeHealth;
+
+constexpr std::size_t page_rows_default = 200, page_rows_max = 1'000;
+
 // The path and query parameters of a request, by name.
 class Named {
  public:
@@ -38,14 +43,19 @@ struct QueryContext {
   const RemoteJournal& node;  // for data that the mirror does not hold
   const Principal& who;
   const Named& named;
-  bool now = true;  // false for a historical query
+  bool now = true;     // false for a historical query
+  std::string next{};  // set by a read that pages itself: the cursor of the next page, if there is one
+  Charts* charts = nullptr;
+  const NodeHealth* health = nullptr;  // null while the node is unreachable
+  std::function<void()> release{};     // if set, unlocks the mirror; afterwards the read must not use its state
+  bool may_wait = true;                // false on the thread that serves all streams
 
   // The investor to filter by: the caller if they are an investor, otherwise the `investor` parameter. Throws NotFound if an
   // investor names another investor, so that the response does not reveal who exists.
   std::optional<std::string> investor() const;
   std::optional<std::string> source() const;  // the same rule for signal providers
   bool sees_all() const { return rights_of(who.role).sees == Reach::all; }
-  std::size_t limit() const { return named.number("limit", 200, 1'000); }
+  std::size_t limit() const { return named.number("limit", page_rows_default, page_rows_max); }  // for Read::paged only
 };
 
 struct KeyedRow {
@@ -72,10 +82,20 @@ struct Read {
   api::TypePtr row;
   std::vector<Parameter> parameters{};
   std::function<Rows(QueryContext&)> rows;
-  bool by_prices = false;  // also changes with prices, not only with journal entries
-  bool now_only = false;   // comes from the running node and has no history
-  int pause_ms = 60;       // minimum interval between refreshes of a watch
+  bool by_prices = false;         // also changes with prices, not only with journal entries
+  bool now_only = false;          // comes from the running node and has no history
+  int pause_ms = 60;              // minimum interval between refreshes of a watch
+  bool pages_itself = false;      // applies `limit` and `cursor`; other lists return all rows, and paging.hpp selects the page
+  std::size_t default_limit = 0;  // of a list that does not page itself; 0: all rows
 
+  Read paged() && {
+    pages_itself = true;
+    return std::move(*this);
+  }
+  Read limited() && {
+    default_limit = page_rows_default;
+    return std::move(*this);
+  }
   Read each(int milliseconds) && {
     pause_ms = milliseconds;
     return std::move(*this);
@@ -102,6 +122,10 @@ std::vector<Read> account_reads();
 std::vector<Read> journal_reads();
 std::vector<Read> strategy_reads();
 std::vector<Read> accounting_reads();
+std::vector<Read> chart_reads();
+std::vector<Read> tree_reads();
+std::vector<Read> history_reads();
+std::vector<Read> actor_history_reads();
 
 // Builds a Read from a function that returns typed (key, row) pairs.
 template <class Row>
