@@ -327,7 +327,7 @@ void RiskAuthority::decide(const State& state, const ChangeBudgets& change, cons
   change_limits(state, std::move(changed), out);
 }
 
-void RiskAuthority::decide(const State& state, const HaltTrading& halt, const Moment&, Out<Events>& out) {
+void RiskAuthority::decide(const State& state, const HaltTrading& halt, const Moment& moment, Out<Events>& out) {
   const Halt* standing = halt_of(state, halt.scope);
   if (standing && standing->key == halt.key) return;
   if (halt.by.empty()) return refuse_anonymous(halt.key, out);
@@ -341,6 +341,11 @@ void RiskAuthority::decide(const State& state, const HaltTrading& halt, const Mo
          out);
   else
     out(TradingHalted{halt.key, halt.by, RuleId("TRADING_HALTED"), halt.reason, halt.scope});
+  if (!standing && state.rules >= 6)
+    out(AlertTriggered{RuleId("TRADING_HALTED"), Severity::warning,
+                       std::string((halt.scope.kind == ScopeKind::account ? moment.self : halt.scope.name).text()),
+                       std::string(halt.by.text()) + " halted new entries for " + text_of(halt.scope) + ": " + halt.reason,
+                       moment.now});
   cancel_openings(state, halt.key, halt.scope, out);
 }
 
