@@ -5,6 +5,7 @@
 #include <spdlog/spdlog.h>
 #include <unistd.h>
 
+#include <boost/json.hpp>
 #include <csignal>
 #include <exception>
 #include <iostream>
@@ -64,7 +65,12 @@ sigset_t block_signals() {
   return signals;
 }
 
-std::unique_ptr<RetryingMetricsServer> serve_metrics(AccountNode& node, const FeedFollowers& feeds, const JournalScrubber& check) {
+MetricsEndpoint::Health health_of(const ControlServer::Operations& operations) {
+  return [operation = operations.at("health")] { return health_in(operation({})); };
+}
+
+std::unique_ptr<RetryingMetricsServer> serve_metrics(AccountNode& node, const FeedFollowers& feeds, const JournalScrubber& check,
+                                                     MetricsEndpoint::Health health) {
   const MonitoringSettings& settings = node.profile().monitoring;
   if (!settings.serves_metrics()) return nullptr;
   auto sources = MetricsEndpoint::of_account(node.shared_journal(), {node.account(), node.venue()}, settings.top_symbols,
@@ -74,7 +80,7 @@ std::unique_ptr<RetryingMetricsServer> serve_metrics(AccountNode& node, const Fe
   sources.push_back([&check] { return check.metrics(); });
   return std::make_unique<RetryingMetricsServer>(settings.listen, std::move(sources), [&](const std::string& why) {
     node.record("METRICS_MISSING", Severity::warning, settings.listen, why);
-  });
+  }, std::move(health));
 }
 
 std::unique_ptr<ConsoleProcess> serve_console(const DataDirectory& data, const ConsoleHabits& console) {
@@ -88,14 +94,15 @@ std::unique_ptr<ConsoleProcess> serve_console(const DataDirectory& data, const C
 constexpr std::size_t top_symbols = 10;   // of each account, in a cluster
 
 std::unique_ptr<RetryingMetricsServer> serve_metrics(const std::optional<std::string>& address, const ClusterNode& node,
-                                              const JournalScrubber& check) {
+                                                     const JournalScrubber& check, MetricsEndpoint::Health health) {
   if (!address) return nullptr;
   const auto accounts = std::make_shared<LedAccounts>(node.shared_journal(), top_symbols,
                                                       [&node](Symbol account) { return node.prices(account); });
   return std::make_unique<RetryingMetricsServer>(
       *address,
       std::vector<MetricsEndpoint::Source>{[&node] { return node.metrics(); }, [&check] { return check.metrics(); },
-                                           [&node, accounts] { return accounts->at(node.hosted_accounts(), wall_clock()); }});
+                                           [&node, accounts] { return accounts->at(node.hosted_accounts(), wall_clock()); }},
+      nullptr, std::move(health));
 }
 
 // A node of a cluster: it hosts its account only while it leads.
@@ -108,8 +115,9 @@ int run_in_cluster(ClusterSettings settings, const DataDirectory& data, const st
   const auto stop = [self] { pthread_kill(self, SIGTERM); };
   ClusterNode node(std::move(settings), data, stop);
   const JournalScrubber check(node.shared_journal(), nullptr);   // other nodes have what is damaged here
-  const auto metrics = serve_metrics(metrics_address, node, check);
-  ControlServer control(data.socket(), node.operations());
+  const ControlServer::Operations operations = node.operations();
+  const auto metrics = serve_metrics(metrics_address, node, check, health_of(operations));
+  ControlServer control(data.socket(), operations);
   const auto console = serve_console(data, console_settings);
   turn.reset();
   std::optional<SleepNotice> sleep;
@@ -163,12 +171,13 @@ int run(const Where& where, const std::optional<std::string>& metrics_address, c
   CursorKeeper cursors(cursors_file(data));
   add_topic_operations(operations, node->journal(), cursors);
   const TopicServer topics(topics_socket(data), node->journal(), cursors, topic_settings(node->profile()));
+  const MetricsEndpoint::Health health = health_of(operations);
   ControlServer control(data.socket(), std::move(operations));
   turn.reset();
   const JournalScrubber check(node->shared_journal(), [&node](const JournalDamaged& damage) {
     node->record("LOG_DAMAGED", Severity::critical, std::string(damage.shard.text()), damage.what());
   });
-  const auto metrics = serve_metrics(*node, feeds, check);
+  const auto metrics = serve_metrics(*node, feeds, check, health);
   const auto console = serve_console(data, node->profile().console);
   spdlog::info("account {} runs in {} (venue shard {}, socket {})", node->account().text(), data.path.string(),
                node->venue().text(), data.socket().string());

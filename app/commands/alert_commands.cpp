@@ -8,8 +8,11 @@
 #include "app/notify/notifier.hpp"
 #include "app/stop_signal.hpp"
 #include "files/time_text.hpp"
+#include "files/wall_time.hpp"
 #include "messages/shape.hpp"
 #include "messages/utf8.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/health.hpp"
 
 namespace tally {
 namespace {
@@ -32,9 +35,24 @@ AlertGroups recorded_alerts(const Journal& journal, Symbol account, bool all) {
   return alerts;
 }
 
+// The journal cannot record this alert while it lasts, so it comes from the running node.
+void add_no_leader_alert(AlertGroups& alerts, const Where& where, Symbol account) {
+  auto node = ControlClient::connect(data_directory(where).socket());
+  if (!node) return;
+  try {
+    const NodeHealth health = health_in(node->ask({{"op", "health"}}));
+    const AccountHealth* status = health.find(account.text());
+    if (!status || !status->leader.empty()) return;
+    const Time since = status->leader_lost_at != 0 ? Time{status->leader_lost_at} : wall_time();
+    alerts.add({RuleId("NO_LEADER"), Severity::critical, status->account, no_leader_text(*status), since}, 0);
+  } catch (const BadRequest&) {  // an older tallyd
+  }
+}
+
 void list_alerts(const CommandLine& line, const AlertArguments& arguments) {
   const OpenedJournal opened = open_journal(line.where);
-  const AlertGroups alerts = recorded_alerts(*opened.journal, opened.account, arguments.all);
+  AlertGroups alerts = recorded_alerts(*opened.journal, opened.account, arguments.all);
+  add_no_leader_alert(alerts, line.where, opened.account);
   std::vector<AlertGroup> groups;
   for (const auto& [key, group] : alerts.groups()) groups.push_back(group);
   std::ranges::stable_sort(groups, {}, [](const AlertGroup& group) { return group.newest.at; });

@@ -4,6 +4,7 @@
 
 #include "app/commands/entry_out.hpp"
 #include "app/commands/submit.hpp"
+#include "app/commands/tree_command.hpp"
 #include "node/operations/entity_history.hpp"
 #include "node/views/resting_tree.hpp"
 #include "node/storage/shard_reading.hpp"
@@ -12,39 +13,6 @@ namespace tally {
 namespace {
 
 namespace json = boost::json;
-
-// A venue that is a process of its own is no shard of the node.
-std::vector<Symbol> shards_of(Symbol account, Symbol venue) {
-  return venue.empty() ? std::vector{account} : std::vector{account, venue};
-}
-
-void tree(const CommandLine& line) {
-  std::vector<TreeRow> rows;
-  const OpenedJournal opened = open_journal(line.where);
-  if (opened.running) {
-    const auto node = open_account(line.where);
-    for (const Symbol shard : shards_of(node->account(), node->venue()))
-      for (TreeRow& row : node->tree(shard)) rows.push_back(std::move(row));
-  } else {
-    for (const Symbol shard : shards_of(opened.account, opened.venue))
-      for (TreeRow& row : resting_tree(*opened.journal, shard)) rows.push_back(std::move(row));
-  }
-  Table table({{"ENTITY"}, {"STATE"}, {"RESTARTS", true}, {"VERSION", true}, {"QUEUED", true}, {"LAST INPUT", true}});
-  json::array out;
-  for (const TreeRow& row : rows) {
-    table.row({row.path, row.state, std::to_string(row.restarts), std::to_string(row.stream_version), std::to_string(row.mailbox),
-               std::to_string(row.last_input)});
-    out.push_back(json::object{{"path", row.path},
-                               {"state", row.state},
-                               {"restarts", row.restarts},
-                               {"stream_version", row.stream_version},
-                               {"mailbox", row.mailbox},
-                               {"last_input", row.last_input}});
-  }
-  print(line, json::object{{"running", opened.running}, {"rows", std::move(out)}}, table);
-  if (!line.json && !opened.running)
-    std::cout << "No node is running on this data directory. The state shown was read from the journal.\n";
-}
 
 void print_state(std::ostream& out, const json::value& value, const std::string& indent) {
   if (value.is_object()) {
@@ -147,11 +115,7 @@ void fail(const CommandLine& line, const EntityAsked& asked) {
 }  // namespace
 
 void add_supervision_commands(Command app, CommandLine& line) {
-  add_account_command(app, "tree",
-                      "Show the supervision tree. The tree lists each running component of the account with its state, its "
-                          "restarts and its queued messages.", line)
-      .example("tally tree")
-      .callback([&line] { tree(line); });
+  add_tree_command(app, line);
 
   Command group = add_group(app, "entity", "Inspect, resume or test one entity (a running component of the account, such as its "
       "risk checks)");

@@ -11,6 +11,7 @@
 
 #include "gateway/http/http_server.hpp"
 #include "gateway/metrics/account_metrics.hpp"
+#include "gateway/status/readiness.hpp"
 
 namespace tally {
 namespace {
@@ -114,8 +115,9 @@ class Collector {
 
 class MetricsEndpoint::Listener {
  public:
-  Listener(const std::string& address, std::vector<Source> sources)
+  Listener(const std::string& address, std::vector<Source> sources, Health health)
       : collector_(std::move(sources)),
+        health_(std::move(health)),
         bytes_(prometheus::BuildCounter().Name("exposer_transferred_bytes_total").Help("Bytes served").Register(own_).Add({})),
         scrapes_(
             prometheus::BuildCounter().Name("exposer_scrapes_total").Help("Number of scrapes served").Register(own_).Add({})),
@@ -133,6 +135,8 @@ class MetricsEndpoint::Listener {
 
  private:
   HttpAnswer answer(const HttpRequest& request) {
+    if (request.path == "/healthz") return {200, "text/plain", "ok\n"};
+    if (request.path == "/readyz" && health_) return readiness_response(why_not_ready(health_(), probed_account(request)));
     if (request.path != "/metrics") return {404, "text/plain; charset=utf-8", "metrics are at /metrics\n"};
     const auto began = std::chrono::steady_clock::now();
     std::vector<prometheus::MetricFamily> all = collector_.collect();
@@ -145,6 +149,7 @@ class MetricsEndpoint::Listener {
   }
 
   const Collector collector_;
+  const Health health_;
   prometheus::Registry own_;
   prometheus::Counter& bytes_;
   prometheus::Counter& scrapes_;
@@ -152,9 +157,9 @@ class MetricsEndpoint::Listener {
   std::unique_ptr<HttpServer> server_;  // last: it asks the others
 };
 
-MetricsEndpoint::MetricsEndpoint(const std::string& address, std::vector<Source> sources) {
+MetricsEndpoint::MetricsEndpoint(const std::string& address, std::vector<Source> sources, Health health) {
   try {
-    listener_ = std::make_unique<Listener>(address, std::move(sources));
+    listener_ = std::make_unique<Listener>(address, std::move(sources), std::move(health));
   } catch (const std::exception& error) {
     throw std::runtime_error(std::string("metrics: ") + error.what());
   }

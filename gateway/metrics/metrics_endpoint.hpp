@@ -1,4 +1,5 @@
-// An HTTP endpoint, /metrics, for Prometheus. It follows the journal when it is asked and owns no thread that works between.
+// An HTTP endpoint, /metrics, for Prometheus, with /healthz and /readyz.
+// It follows the journal when it is asked and owns no thread that works between.
 #pragma once
 
 #include <functional>
@@ -6,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "node/core/health.hpp"
 #include "node/core/metric_family.hpp"
 #include "persistence/journal.hpp"
 
@@ -16,6 +18,7 @@ class MetricsEndpoint {
   // Tells what there is at the time of a scrape, on a thread of the endpoint; one call at a time. What it throws is logged and
   // counted, and the other sources are told.
   using Source = std::function<std::vector<MetricFamilyOf>()>;
+  using Health = std::function<NodeHealth()>;  // without it, there is no /readyz
   struct Shards {
     Symbol account;
     Symbol venue;
@@ -27,7 +30,7 @@ class MetricsEndpoint {
                                         std::function<Time()> now, Prices prices = nullptr, std::int64_t lateness_ns = 0);
 
   // Listens on `address`, e.g. "127.0.0.1:9464". Throws std::runtime_error where the address cannot be had.
-  MetricsEndpoint(const std::string& address, std::vector<Source> sources);
+  MetricsEndpoint(const std::string& address, std::vector<Source> sources, Health health = nullptr);
   ~MetricsEndpoint();
 
   int port() const;

@@ -14,8 +14,8 @@ constexpr std::chrono::seconds look_again{2};
 }  // namespace
 
 RetryingMetricsServer::RetryingMetricsServer(std::string address, std::vector<MetricsEndpoint::Source> sources,
-                                             const Missing& missing)
-    : address_(std::move(address)), sources_(std::move(sources)) {
+                                             const Missing& missing, MetricsEndpoint::Health health)
+    : address_(std::move(address)), sources_(std::move(sources)), health_(std::move(health)) {
   is_name(address_);
   const std::string why = listen();
   if (why.empty()) return;
@@ -31,7 +31,7 @@ int RetryingMetricsServer::port() const {
 
 std::string RetryingMetricsServer::listen() {
   try {
-    auto endpoint = std::make_unique<MetricsEndpoint>(address_, sources_);
+    auto endpoint = std::make_unique<MetricsEndpoint>(address_, sources_, health_);
     std::lock_guard lock(mutex_);
     endpoint_ = std::move(endpoint);
   } catch (const std::runtime_error& error) {

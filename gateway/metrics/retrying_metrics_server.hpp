@@ -15,7 +15,8 @@ class RetryingMetricsServer {
   using Missing = std::function<void(const std::string& why)>;  // called by the constructor if the first attempt fails
 
   // Throws SocketError if `address` is not HOST:PORT.
-  RetryingMetricsServer(std::string address, std::vector<MetricsEndpoint::Source> sources, const Missing& missing = nullptr);
+  RetryingMetricsServer(std::string address, std::vector<MetricsEndpoint::Source> sources, const Missing& missing = nullptr,
+                        MetricsEndpoint::Health health = nullptr);
 
   int port() const;  // 0 until it is listening
 
@@ -25,6 +26,7 @@ class RetryingMetricsServer {
 
   const std::string address_;
   const std::vector<MetricsEndpoint::Source> sources_;
+  const MetricsEndpoint::Health health_;
   mutable std::mutex mutex_;
   std::condition_variable_any stopped_;
   std::unique_ptr<MetricsEndpoint> endpoint_;

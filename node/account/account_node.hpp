@@ -95,6 +95,7 @@ class AccountNode {
   Symbol venue() const { return venue_shard_of(profile_.venue.venue); }
   // Asked before anything is broken on purpose: false unless it is certain.
   bool venue_is_simulated() const { return link_->simulated(); }
+  bool venue_connected() const { return link_->tells_prices(); }  // an embedded venue always is
   // On record, by no entity: what a node or a drill has to say about the account. Answered when it is durable.
   Outcome record(std::string_view rule, Severity severity, std::string subject, std::string text);
   const std::string& name() const { return name_; }

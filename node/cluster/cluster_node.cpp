@@ -99,6 +99,7 @@ ClusterNode::ClusterNode(ClusterSettings settings, DataDirectory data, std::func
                return answer->second(from, request);
              }),
       cursors_(cursors_file(data_), [this](const std::string& rows) { calls_.tell_all({{"op", "cursors"}, {"rows", rows}}); }),
+      users_(data_, book_, calls_),
       journal_(std::make_shared<RocksDbJournal>(data_.journal(), journal_options())),
       directory_(*journal_),
       system_log_(*journal_),
@@ -110,6 +111,7 @@ ClusterNode::ClusterNode(ClusterSettings settings, DataDirectory data, std::func
                [this](Symbol shard, const std::string& name, const json::object& request) {
                  return lead(shard, name, request, false);
                }),
+      health_(book_, *journal_, accounts_, calls_, leaders_),
       hand_overs_(habits.spread, *journal_, book_, accounts_, fitness_, calls_),
       reports_(system_log_, leaders_, calls_),
       founding_(data_, *journal_, directory_, leaderships_, accounts_, [this](Symbol account) { return host(account); }),
@@ -126,6 +128,7 @@ ClusterNode::ClusterNode(ClusterSettings settings, DataDirectory data, std::func
                    "certify");
     topics_ = std::make_unique<TopicServer>(topics_socket(data_), *journal_, cursors_);
     connect();
+    users_.start();
     thread_ = std::thread([this] { keep(); });
   } catch (...) {
     end();
@@ -174,6 +177,7 @@ void ClusterNode::connect() {
     if (!reachable) return calls_.went_away(peer);
     calls_.came(peer);
     cursors_.pass_all_on();
+    users_.peer_connected();
     book_.somebody_came();
   });
   transport_.start();
@@ -192,6 +196,7 @@ void ClusterNode::end() {
   if (thread_.joinable()) thread_.join();
   topics_.reset();
   calls_.stop();
+  users_.stop();
   accounts_.end();
 }
 
@@ -216,6 +221,7 @@ void ClusterNode::keep() {
     attempt([this] { keep_members(*journal_, book_, calls_); });
     attempt([this] { watch(); });
     attempt([this] { watch_certificates(); });
+    attempt_quietly([this] { health_.watch(); });
     attempt_quietly([this] { reports_.tell(directory_.format()); });
     attempt([this] { hand_overs_.spread(); });
   }
@@ -261,6 +267,7 @@ ClusterNode::Answers ClusterNode::answers() {
   return {
       {"book", nothing([this](NodeId, const json::object& request) { book_.take(text_at(request, "text")); })},
       {"cursors", nothing([this](NodeId, const json::object& request) { cursors_.take(text_at(request, "rows")); })},
+      {"users", [this](NodeId from, const json::object& request) { return users_.receive(from, request); }},
       {"reports", nothing([this](NodeId from, const json::object& request) {
          std::vector<Message> reports;
          for (const json::value& row : request.at("rows").as_array()) reports.push_back(message_from_json(row));
@@ -272,6 +279,7 @@ ClusterNode::Answers ClusterNode::answers() {
          if (const auto account = accounts_.find(Symbol(text_at(request, "account"))))
            account->take_failure(from, text_at(request, "signature"));
        })},
+      {"health", [this](NodeId, const json::object&) { return health_json(health_.own_report()); }},
       {"format", [this](NodeId, const json::object&) { return json::object{{"knows", format_.knows()}}; }},
       {"declines", [this](NodeId, const json::object&) { return json::object{{"why", fitness_.declines()}}; }},
       {"clock", [this](NodeId, const json::object&) { return json::object{{"at", clocks_.now().ns}}; }},
@@ -312,11 +320,14 @@ json::object ClusterNode::lead(Symbol shard, const std::string& name, const json
 }
 
 // Returns when this node has all that was committed anywhere when it was asked: of one account, or of all.
+// A client that does not wait for a leader also waits for the entries by itself.
 json::object ClusterNode::current(const json::object& request) {
   json::object reached;
   for (const Symbol account : all_meant(request) ? accounts_.names() : std::vector{accounts_.chosen(request)}) {
-    const Offset wanted = number_at(leaders_.run(account, "read_index", {{"op", "read_index"}}), "offset");
-    await_committed_here(*journal_, account, wanted);
+    const bool waits = waits_for_leader(request);
+    const Offset wanted =
+        number_at(leaders_.read(account, "read_index", {{"op", "read_index"}, {"wait_for_leader", waits}}), "offset");
+    if (waits) await_committed_here(*journal_, account, wanted);
     reached[account.text()] = wanted;
   }
   return {{"reached", std::move(reached)}};
@@ -356,12 +367,21 @@ ControlServer::Operations ClusterNode::operations() {
     };
   };
   ControlServer::Operations operations;
-  for (const char* name : {"submit", "tree", "state", "show", "time", "prices", "strategies", "strategy_source", "strategy_switch",
-                           "strategy_reload", "models", "model_adopt", "model_switch", "model_rollback", "feeds", "fail", "drill", "note"})
+  for (const char* name : {"submit", "show", "strategy_switch", "strategy_reload", "model_adopt", "model_switch",
+                           "model_rollback", "fail", "drill", "note"})
     operations[name] = [this, name = std::string(name)](const json::object& request) {
       return leaders_.run(accounts_.chosen(request), name, request);
     };
+  for (const char* name : {"tree", "state", "time", "prices", "strategies", "strategy_source", "models", "feeds"})
+    operations[name] = [this, name = std::string(name)](const json::object& request) {
+      return leaders_.read(accounts_.chosen(request), name, request);
+    };
+  operations["health"] = [this](const json::object& request) {
+    if (request.contains("console")) health_.announce_console(text_at(request, "console"));
+    return health_json(health_.report());
+  };
   operations["current"] = [this](const json::object& request) { return current(request); };
+  operations["users_sync"] = [this](const json::object&) { return users_.sync(); };
   operations["cluster_transfer"] = [this](const json::object& request) { return transfer(request); };
   operations["cluster_status"] = [this](const json::object&) { return view_.status(); };
   operations["cluster_accounts"] = [this](const json::object&) { return view_.leaders(); };

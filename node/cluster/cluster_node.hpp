@@ -23,6 +23,7 @@
 #include "node/cluster/address_book.hpp"
 #include "node/cluster/certificate_watch.hpp"
 #include "node/cluster/cluster_accounts.hpp"
+#include "node/cluster/cluster_health.hpp"
 #include "node/config/cluster_settings.hpp"
 #include "node/cluster/cluster_view.hpp"
 #include "node/cluster/common_format.hpp"
@@ -35,6 +36,7 @@
 #include "node/cluster/peer_links.hpp"
 #include "node/cluster/system_log.hpp"
 #include "node/cluster/pending_reports.hpp"
+#include "node/cluster/user_replication.hpp"
 #include "node/control/control_server.hpp"
 #include "node/core/metric_family.hpp"
 #include "node/topics/cursor_keeper.hpp"
@@ -96,6 +98,7 @@ class ClusterNode {
   const Answers answers_;
   NodeCalls calls_;
   CursorKeeper cursors_;
+  UserReplication users_;
   ClusterAccounts accounts_;
   const std::shared_ptr<RocksDbJournal> journal_;
 
@@ -106,6 +109,7 @@ class ClusterNode {
   PeerLinks links_;
   Fitness fitness_;
   LeaderCalls leaders_;
+  ClusterHealth health_;
   HandOvers hand_overs_;
   PendingReports reports_;
   AccountFounding founding_;

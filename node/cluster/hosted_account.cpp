@@ -145,6 +145,10 @@ void HostedAccount::start_hosting(std::uint64_t term) {
     throw_if_not_recorded(node.record("CERTIFICATE_EXPIRING", severity, text_at(request, "node"), text_at(request, "text")));
     return json::object{};
   };
+  hosting->operations["outage_alert"] = [&node = *hosting->node](const json::object& request) {
+    throw_if_not_recorded(node.record("NO_LEADER", Severity::warning, text_at(request, "node"), text_at(request, "text")));
+    return json::object{};
+  };
   const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(steady_clock::now() - began);
   spdlog::info("{}: hosted in term {} after {} ms", account_.text(), term, took.count());
   record_failures(*hosting);

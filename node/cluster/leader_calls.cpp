@@ -23,6 +23,7 @@ using replication::NodeId;
 
 constexpr auto patience_of_calls = 10s;
 constexpr auto patience_for_a_leader = 10s;
+constexpr auto read_timeout = 3s;
 
 bool has_key(const json::object& request) {
   const json::value* message = request.if_contains("message");
@@ -58,6 +59,17 @@ json::object LeaderCalls::run(Symbol shard, const std::string& name, const json:
 
 json::object LeaderCalls::run_once(Symbol shard, const std::string& name, const json::object& request) const {
   return run_at(leader_of(shard), shard, name, request, NodeCalls::patience_among_nodes);
+}
+
+bool waits_for_leader(const json::object& request) {
+  const json::value* waits = request.if_contains("wait_for_leader");
+  return !waits || waits->as_bool();
+}
+
+json::object LeaderCalls::read(Symbol shard, const std::string& name, const json::object& request) const {
+  if (waits_for_leader(request)) return run(shard, name, request);
+  const NodeId leader = journal_.replica(shard) ? leader_of(shard) : leader_by_others(shard);
+  return run_at(leader, shard, name, request, read_timeout);
 }
 
 json::object LeaderCalls::run_at(NodeId leader, Symbol shard, const std::string& name, const json::object& request,

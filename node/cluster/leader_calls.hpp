@@ -15,6 +15,9 @@ namespace tally {
 class NodeCalls;
 class RocksDbJournal;
 
+// False if the request has "wait_for_leader": false.
+bool waits_for_leader(const boost::json::object& request);
+
 class LeaderCalls {
  public:
   // What this node does as a leader. Throws Failure: no_leader where it does not lead the log.
@@ -29,6 +32,9 @@ class LeaderCalls {
 
   // One attempt with a short timeout, for callers that must not wait for an election.
   boost::json::object run_once(Symbol shard, const std::string& name, const boost::json::object& request) const;
+
+  // A read for a client. If the request has "wait_for_leader": false, it fails at once without a leader.
+  boost::json::object read(Symbol shard, const std::string& name, const boost::json::object& request) const;
 
   consensus::NodeId self() const;
   consensus::NodeId leader_of(Symbol shard) const;  // as this node knows; nobody where it is no member

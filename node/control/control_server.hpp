@@ -2,7 +2,7 @@
 //
 //   {"op": "ping"}  ->  {"ok": true, ...}      {"op": "nonsense"}  ->  {"ok": false, "code": 2, "error": "..."}
 //
-// Bounds: a request of at most 1 MiB, 16 connections at once (one more is told so and closed), a minute of silence.
+// Bounds: a request of at most 1 MiB, 64 connections at once (one more is told so and closed), a minute of silence.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -17,7 +17,7 @@ namespace tally {
 class ControlServer {
  public:
   static constexpr std::size_t request_max = std::size_t{1} << 20;
-  static constexpr std::size_t connections_max = 16;
+  static constexpr std::size_t connections_max = 64;
   static constexpr int idle_seconds = 60;
 
   // Answers one request; what it throws becomes the error (Failure with its code).

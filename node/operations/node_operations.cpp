@@ -11,6 +11,7 @@
 #include "node/account/netting_clock.hpp"
 #include "node/core/account_choice.hpp"
 #include "node/core/failure.hpp"
+#include "node/operations/health_monitor.hpp"
 #include "node/operations/journal_operations.hpp"
 #include "node/core/request_fields.hpp"
 #include "node/operations/model_operations.hpp"
@@ -218,6 +219,9 @@ ControlServer::Operations node_operations(AccountNode& node, std::function<void(
                         {"now", node.time().now().ns}};
   };
   operations["current"] = [](const json::object&) { return json::object{{"reached", json::object{}}}; };   // nobody else has more
+  operations["health"] = [monitor = std::make_shared<HealthMonitor>(node)](const json::object&) {
+    return health_json(monitor->report());
+  };
   operations["time"] = [&node](const json::object&) { return time(node); };
   operations["prices"] = [&node](const json::object&) { return prices_json(node.market().marks()); };
   operations["submit"] = [&node](const json::object& request) { return submit(node, request); };

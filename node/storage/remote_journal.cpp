@@ -14,22 +14,53 @@ namespace {
 
 constexpr std::size_t shared_bytes_max = 400'000;   // as text it fits into a question
 
+constexpr std::size_t idle_clients_max = 4;
+constexpr std::chrono::seconds idle_client_lifetime{30};  // the node closes a silent connection after a minute
+
 }  // namespace
 
-RemoteJournal::RemoteJournal(std::filesystem::path socket, ControlClient client)
-    : socket_(std::move(socket)), client_(std::move(client)) {
+RemoteJournal::RemoteJournal(std::filesystem::path socket, ControlClient client) : socket_(std::move(socket)) {
+  return_client(std::move(client));
   look();
 }
 
-json::object RemoteJournal::ask(const json::object& request, std::optional<std::string> account) const {
+ControlClient RemoteJournal::take_client() const {
+  std::unique_lock lock(mutex_);
+  const auto oldest = std::chrono::steady_clock::now() - idle_client_lifetime;
+  std::erase_if(idle_, [&](const IdleClient& idle) { return idle.since < oldest; });
+  if (!idle_.empty()) {
+    ControlClient client = std::move(idle_.back().client);
+    idle_.pop_back();
+    return client;
+  }
+  lock.unlock();
+  auto client = ControlClient::connect(socket_, patience_seconds_);
+  if (!client) throw Unreachable("no node is running on " + socket_.parent_path().string());
+  return *std::move(client);
+}
+
+void RemoteJournal::return_client(ControlClient client) const {
   std::lock_guard lock(mutex_);
-  if (!client_) client_ = ControlClient::connect(socket_, patience_seconds_);
-  if (!client_) throw Unreachable("no node is running on " + socket_.parent_path().string());
-  client_->about(std::move(account));
+  if (idle_.size() < idle_clients_max) idle_.push_back({std::move(client), std::chrono::steady_clock::now()});
+}
+
+json::object RemoteJournal::ask(const json::object& request, std::optional<std::string> account) const {
+  json::object sent = request;
+  if (!waits_for_leader_) sent["wait_for_leader"] = false;
+  ControlClient client = take_client();
+  client.about(std::move(account));
   try {
-    return client_->ask(request);
+    json::object response = client.ask(sent);
+    return_client(std::move(client));
+    return response;
   } catch (const Unreachable&) {
-    client_.reset();
+    std::lock_guard lock(mutex_);
+    idle_.clear();  // they lead to the same process
+    throw;
+  } catch (const OutcomeUnknown&) {
+    throw;  // the connection may be closed
+  } catch (const Failure&) {
+    return_client(std::move(client));
     throw;
   }
 }

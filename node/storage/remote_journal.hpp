@@ -1,9 +1,10 @@
 // The journal of a running node, read over its control socket: as of the last look(), so that several passes over it see the same
-// entries. Nothing can be written through it. Any thread; one question at a time.
+// entries. Nothing can be written through it. Thread-safe. Concurrent requests use separate connections.
 //
 // Where the node goes away, reading throws Failure until it is back: what was read stays true, since a journal only grows.
 #pragma once
 
+#include <chrono>
 #include <filesystem>
 #include <map>
 #include <mutex>
@@ -20,6 +21,9 @@ class RemoteJournal final : public Journal {
   // Knows of nothing before it looks. `patience_seconds`: of every answer.
   RemoteJournal(std::filesystem::path socket, int patience_seconds)
       : socket_(std::move(socket)), patience_seconds_(patience_seconds) {}
+
+  // From now on, a read that needs the account's leader fails at once if there is none. Call it before the first request.
+  void never_wait_for_leader() { waits_for_leader_ = false; }
 
   // Asks how far the shards are committed by now. Throws Failure where no node answers.
   void look();
@@ -56,10 +60,19 @@ class RemoteJournal final : public Journal {
     MemoryCache own_;
   };
 
+  struct IdleClient {
+    ControlClient client;
+    std::chrono::steady_clock::time_point since;
+  };
+
+  ControlClient take_client() const;
+  void return_client(ControlClient client) const;
+
   const std::filesystem::path socket_;
+  bool waits_for_leader_ = true;
   const int patience_seconds_ = 0;  // 0: for ever
   mutable std::mutex mutex_;
-  mutable std::optional<ControlClient> client_;
+  mutable std::vector<IdleClient> idle_;  // most recently used last
   std::map<Symbol, Offset> ends_;
   mutable SharedFolds cache_{*this};
 };

@@ -1,0 +1,156 @@
+#include "node/cluster/cluster_health.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <boost/json.hpp>
+
+#include "actors/host/live/time_authority.hpp"
+#include "files/time_text.hpp"
+#include "node/cluster/address_book.hpp"
+#include "node/cluster/cluster_accounts.hpp"
+#include "node/cluster/hosted_account.hpp"
+#include "node/cluster/leader_calls.hpp"
+#include "node/cluster/node_calls.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::chrono::milliseconds peer_query_interval{100};
+constexpr std::chrono::seconds peer_report_lifetime{3};  // one slow response does not change the status
+
+// As AccountHealth::age_ms.
+std::int64_t replica_age_ms(const std::optional<replication::ReplicaStatus>& replica) {
+  if (replica && replica->lease) return 0;
+  return replica && replica->current_ago ? *replica->current_ago / ns_per_ms : -1;
+}
+
+bool is_current_replica(const std::optional<replication::ReplicaStatus>& replica) {
+  const std::int64_t age_ms = replica_age_ms(replica);
+  return age_ms >= 0 && age_ms <= current_age_ms_max;
+}
+
+std::string missing_nodes_text(const NodeHealth& cluster) {
+  std::string names;
+  for (const ClusterNodeRow& node : cluster.nodes)
+    if (!node.reachable) names.append(names.empty() ? "" : ", ").append(node.name);
+  if (names.empty()) return "The nodes are electing a leader.";
+  return "Node " + cluster.node + " cannot reach " + names + ". A majority of the nodes must be running and connected.";
+}
+
+}  // namespace
+
+void ClusterHealth::announce_console(std::string url) {
+  const std::lock_guard lock(mutex_);
+  console_ = std::move(url);
+}
+
+NodeHealth ClusterHealth::own_report() const {
+  NodeHealth health{book_.name(), book_.cluster()};
+  const bool witness = book_.own().duty == consensus::Duty::witness;
+  for (const Symbol name : accounts_.names()) {
+    AccountHealth& account = health.accounts.emplace_back();
+    account.account = name.text();
+    const auto replica = journal_.replica(name);
+    account.age_ms = replica_age_ms(replica);
+    if (const auto hosted = accounts_.find(name); hosted && account.current() && replica->leader == book_.self()) {
+      try {
+        account.hosted = health_in(hosted->run("health", {})).accounts.at(0).hosted;
+        account.leader = health.node;
+      } catch (const TryAgain&) {
+        account.leader_detail = "Node " + health.node + " is starting or stopping the account.";
+      } catch (const Failure& failure) {
+        account.leader_detail = failure.what();
+      }
+    }
+    const char* role = !account.leader.empty() ? "leader" : witness ? "witness" : "standby";
+    account.replicas.push_back({health.node, role, replica ? static_cast<std::int64_t>(replica->committed) : 0});
+  }
+  const std::lock_guard lock(mutex_);
+  health.nodes.push_back({health.node, true, true, console_});
+  return health;
+}
+
+std::map<std::string, ClusterHealth::PeerReport> ClusterHealth::peer_reports() {
+  const std::lock_guard lock(peers_mutex_);
+  if (Clock::now() - queried_ < peer_query_interval) return peers_;
+  for (const consensus::NodeId peer : calls_.reachable()) {
+    try {
+      NodeHealth health = health_in(calls_.ask(peer, {{"op", "health"}}));
+      peers_[book_.name_of(peer)] = {std::move(health), Clock::now()};
+    } catch (const Failure& failure) {  // it is slow, or runs an older version
+      spdlog::debug("no health report from node {}: {}", book_.name_of(peer), failure.what());
+    }
+  }
+  queried_ = Clock::now();
+  return peers_;
+}
+
+NodeHealth ClusterHealth::report() {
+  std::map<std::string, PeerReport> peers = peer_reports();
+  NodeHealth health = own_report();
+  for (const ClusterMember& member : book_.members()) {
+    if (member.id == book_.self()) continue;
+    const auto peer = peers.find(member.name);
+    const bool known = peer != peers.end(), reachable = !member.gone && calls_.reaches(member.id);
+    if (!member.gone)
+      health.nodes.push_back({member.name, false, reachable, known ? peer->second.health.nodes.at(0).console : ""});
+    if (known && (!reachable || Clock::now() - peer->second.received > peer_report_lifetime)) peers.erase(peer);
+  }
+  std::ranges::sort(health.nodes, {}, &ClusterNodeRow::name);
+  for (AccountHealth& account : health.accounts) find_leader(account, health, peers);
+  return health;
+}
+
+void ClusterHealth::find_leader(AccountHealth& account, const NodeHealth& cluster,
+                                const std::map<std::string, PeerReport>& peers) const {
+  const Symbol name(account.account);
+  const auto replica = journal_.replica(name);
+  const std::string elected =
+      is_current_replica(replica) && calls_.reaches(replica->leader) ? book_.name_of(replica->leader) : "";
+  for (const ClusterNodeRow& node : cluster.nodes) {
+    if (node.self) continue;
+    const auto peer = peers.find(node.name);
+    const AccountHealth* theirs = peer == peers.end() ? nullptr : peer->second.health.find(account.account);
+    ReplicaHealth row = theirs ? theirs->replicas.at(0) : ReplicaHealth{node.name, node.name == elected ? "leader" : "unknown"};
+    if (theirs && account.leader_detail.empty()) account.leader_detail = theirs->leader_detail;
+    // Two reports of different ages can both claim the leadership during a transfer.
+    if (row.role == "leader" && (!account.leader.empty() || (!elected.empty() && elected != node.name))) row.role = "standby";
+    if (row.role == "leader") account.leader = node.name;
+    if (row.role == "leader" && theirs) account.hosted = theirs->hosted;
+    account.replicas.push_back(std::move(row));
+  }
+  if (!account.leader.empty()) return account.leader_detail.clear();
+  if (account.leader_detail.empty()) account.leader_detail = missing_nodes_text(cluster);
+  const std::lock_guard lock(mutex_);
+  if (const auto outage = outages_.find(name); outage != outages_.end()) account.leader_lost_at = outage->second.began_at;
+}
+
+void ClusterHealth::watch() {
+  for (const Symbol account : accounts_.names()) {
+    const auto replica = journal_.replica(account);
+    const bool has_leader = is_current_replica(replica) && replica->leader != consensus::nobody;
+    const std::int64_t now = wall_clock().ns;
+    std::unique_lock lock(mutex_);
+    LeaderOutage& outage = outages_[account];
+    if (!has_leader) {
+      if (outage.began_at == 0) outage.began_at = now;
+      continue;
+    }
+    const std::int64_t began_at = std::exchange(outage.began_at, 0);
+    if (std::exchange(outage.had_leader, true) && began_at != 0 && (now - began_at) / ns_per_ms >= outage_alert_after_ms)
+      outage.unrecorded = fmt::format("Node {} had no leader for {} s, from {}. The account has a leader again.", book_.name(),
+                                      (now - began_at) / ns_per_s, iso_time(Time{began_at}));
+    const std::string text = std::exchange(outage.unrecorded, "");
+    lock.unlock();
+    if (text.empty()) continue;
+    try {
+      leaders_.run_once(account, "outage_alert", {{"op", "outage_alert"}, {"node", book_.name()}, {"text", text}});
+    } catch (const TryAgain&) {  // the new leader is still starting the account
+      lock.lock();
+      outage.unrecorded = text;
+    }
+  }
+}
+
+}  // namespace tally
