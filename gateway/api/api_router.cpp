@@ -9,6 +9,8 @@
 #include "gateway/api/api_description.hpp"
 #include "gateway/api/session_cookie.hpp"
 #include "gateway/people/peer_address.hpp"
+#include "gateway/status/console_status.hpp"
+#include "gateway/status/readiness.hpp"
 #include "gateway/wire/problem.hpp"
 #include "messages/json_text.hpp"
 #include "messages/utf8.hpp"
@@ -17,6 +19,7 @@ namespace tally {
 namespace {
 
 constexpr std::string_view bearer = "Bearer ";
+constexpr std::string_view accounts_prefix = "/v1/accounts/";
 constexpr std::string_view webhook_prefix = "/v1/hooks/";
 
 // "console.lan:8443" becomes "console.lan", and "[::1]:8443" becomes "[::1]".
@@ -57,33 +60,57 @@ ApiRouter::ApiRouter(const DataDirectory& data, Mirrors& mirrors, People& people
 ApiRouter::~ApiRouter() { stop(); }
 
 void ApiRouter::stop() {
-  pool_.stop();
-  pool_.join();
+  for (Lane* lane : {&urgent_, &past_, &general_}) lane->pool.stop();
+  for (Lane* lane : {&urgent_, &past_, &general_}) lane->pool.join();
+}
+
+ApiRouter::Lane& ApiRouter::lane_of(const HttpRequest& request) {
+  const std::string& path = request.path;
+  if (path == "/healthz" || path == "/readyz" || path == "/v1/status") return urgent_;
+  if (request.method != "POST")
+    return request.query.starts_with("at=") || request.query.find("&at=") != std::string::npos ? past_ : general_;
+  const bool of_account = path.starts_with(accounts_prefix) && std::ranges::count(path, '/') == 4;
+  return of_account && (path.ends_with("/stop") || path.ends_with("/flatten")) ? urgent_ : general_;
+}
+
+// The leader and the age are those of the account in the path, or of the node's only account.
+void ApiRouter::add_status_headers(const HttpRequest& request, HttpAnswer& answer) const {
+  if (!request.path.starts_with("/v1/") || answer.status == 401) return;
+  const ConsoleStatus status = console_status(mirrors_, Principal{});
+  answer.headers.emplace_back("Tally-Node", status.node);
+  for (const AccountStatus& account : status.accounts) {
+    const std::string prefix = std::string(accounts_prefix).append(account.account.text()).append("/");
+    if (status.accounts.size() > 1 && !(request.path + '/').starts_with(prefix)) continue;
+    answer.headers.emplace_back("Tally-Leader", account.leader);
+    if (account.age_ms) answer.headers.emplace_back("Tally-Data-Age-Ms", std::to_string(*account.age_ms));
+  }
 }
 
 void ApiRouter::answer(HttpRequest request, HttpServer::Respond respond) {
-  if (waiting_ >= waiting_max)
+  Lane& lane = lane_of(request);
+  if (lane.waiting >= waiting_max)
     return respond(Problem{503, "Server is busy", "too many requests are queued. Retry in a second", {}, "again", 1}.answer());
-  ++waiting_;
+  ++lane.waiting;
   // Failed logins are throttled by address, so a reverse proxy on this machine must not make all users look alike.
   if (!settings_.public_origin.empty() && request.from_loopback && is_ip_address(request.forwarded_for))
     request.peer = request.forwarded_for;
   const bool webhook = request.path.starts_with(webhook_prefix);
-  auto handle = [this, request = std::move(request), respond = std::move(respond)] {
+  auto handle = [this, &lane, request = std::move(request), respond = std::move(respond)] {
     HttpAnswer answer;
     try {
       answer = answer_now(request);
     } catch (const std::exception& error) {
       answer = problem_here(error).answer();
     }
-    --waiting_;
+    --lane.waiting;
+    add_status_headers(request, answer);
     answer.headers.emplace_back("X-Content-Type-Options", "nosniff");
     respond(std::move(answer));
   };
   if (webhook)
     boost::asio::post(webhooks_, std::move(handle));
   else
-    boost::asio::post(pool_, std::move(handle));
+    boost::asio::post(lane.pool, std::move(handle));
 }
 
 // DNS rebinding protection: only the configured host names are served.
@@ -117,6 +144,8 @@ std::optional<Principal> ApiRouter::who(const HttpRequest& request) const {
 }
 
 HttpAnswer ApiRouter::answer_now(const HttpRequest& request) {
+  // A load balancer's probe often names no host.
+  if (request.path == "/readyz") return readiness_response(console_not_ready(mirrors_, probed_account(request)));
   refuse_strange_host(request);
   if (request.path == "/healthz")
     return mirrors_.connected() ? HttpAnswer{200, "text/plain", "ok\n"}
@@ -167,7 +196,7 @@ HttpAnswer ApiRouter::act(const Action& action, const HttpRequest& request, cons
   if (!request.body.empty()) body = parse_json_text(request.body);
   static const Principal nobody;
   RequestContext context{request, body, named, who ? *who : nobody, mirrors_, people_, data_, runs_};
-  return action.handler(context);
+  return run_action(action, context);
 }
 
 HttpAnswer ApiRouter::read(const HttpRequest& request, const Principal& who) {
@@ -180,6 +209,7 @@ HttpAnswer ApiRouter::read(const HttpRequest& request, const Principal& who) {
     boost::json::array rows;
     for (const KeyedRow& row : result.rows) rows.push_back(row.row);
     out["rows"] = std::move(rows);
+    if (!result.next.empty()) out["next"] = result.next;
   } else {
     out["row"] = result.rows.at(0).row;
   }

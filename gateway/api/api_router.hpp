@@ -1,5 +1,5 @@
 // Request router of the HTTP API. It validates the Host and Origin headers, authenticates the caller, and dispatches to the
-// tables of actions and reads on a bounded worker pool. It does no socket I/O.
+// tables of actions and reads on bounded worker pools. It does no socket I/O.
 #pragma once
 
 #include <boost/asio/strand.hpp>
@@ -12,8 +12,7 @@ namespace tally {
 
 class ApiRouter {
  public:
-  static constexpr std::size_t waiting_max = 64;  // queued requests; further ones get HTTP 503
-  static constexpr std::size_t workers = 4;
+  static constexpr std::size_t waiting_max = 64;  // queued requests in one lane; further ones get HTTP 503
 
   struct Settings {
     std::vector<std::string> hosts;  // accepted Host names, in lower case and without a port
@@ -29,6 +28,14 @@ class ApiRouter {
   void stop();  // drops queued requests and waits for running ones
 
  private:
+  struct Lane {
+    explicit Lane(std::size_t workers) : pool(workers) {}
+    boost::asio::thread_pool pool;
+    std::atomic<std::size_t> waiting{0};
+  };
+
+  Lane& lane_of(const HttpRequest& request);
+  void add_status_headers(const HttpRequest& request, HttpAnswer& answer) const;
   HttpAnswer answer_now(const HttpRequest& request);
   HttpAnswer act(const Action& action, const HttpRequest& request, const Named& named, const std::optional<Principal>& who);
   HttpAnswer read(const HttpRequest& request, const Principal& who);
@@ -42,10 +49,11 @@ class ApiRouter {
   Watches& watches_;
   Runs& runs_;
   const Settings settings_;
-  std::atomic<std::size_t> waiting_{0};
-  boost::asio::thread_pool pool_{workers};
+  Lane urgent_{4};  // stop, flatten, the status and the probes, which must not queue behind anything else
+  Lane past_{2};    // reads of past moments
+  Lane general_{4};
   // Webhook alerts run one at a time, so that an exit and the entry that follows it keep their order.
-  boost::asio::strand<boost::asio::thread_pool::executor_type> webhooks_{pool_.get_executor()};
+  boost::asio::strand<boost::asio::thread_pool::executor_type> webhooks_{general_.pool.get_executor()};
 };
 
 }  // namespace tally

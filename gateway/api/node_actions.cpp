@@ -2,6 +2,7 @@
 #include <boost/json.hpp>
 
 #include "gateway/api/action.hpp"
+#include "gateway/status/console_status.hpp"
 #include "node/core/fresh_key.hpp"
 
 namespace tally {
@@ -79,6 +80,8 @@ HttpAnswer accounts(RequestContext& context) {
   return json_response(here);
 }
 
+HttpAnswer status_response(RequestContext& context) { return json_response(console_status(context.mirrors, context.who)); }
+
 HttpAnswer cluster(RequestContext& context) {
   try {
     return json_answer(context.mirrors.journal().ask({{"op", "cluster_status"}}));
@@ -128,6 +131,8 @@ std::vector<Action> node_actions() {
   const api::TypePtr any = type_of<json::value>();
   return {
       {"GET", "/v1/accounts", "List the accounts on this node", Access::everybody, nullptr, type_of<AccountsHere>(), accounts},
+      {"GET", "/v1/status", "Get the serving node, and each account's leader, data age and problems", Access::everybody, nullptr,
+       type_of<ConsoleStatus>(), status_response},
       {"GET", "/v1/time", "Get the account's clock. On a node with several accounts, this is the first account's",
        Access::everybody, nullptr, type_of<AccountClock>(), clock_of_first_account},
       {"GET", "/v1/accounts/{account}/time", "Get one account's clock", Access::everybody, nullptr, type_of<AccountClock>(),

@@ -1,4 +1,4 @@
-// Endpoints that halt trading, close all positions and resume trading.
+// Endpoints that halt trading, close positions and resume trading.
 #include <boost/json.hpp>
 #include <thread>
 
@@ -14,6 +14,8 @@ namespace {
 
 constexpr std::chrono::milliseconds outcome_timeout{2'500};  // then the response lists what is still open
 constexpr std::chrono::milliseconds outcome_poll_interval{15};
+constexpr std::chrono::milliseconds reader_timeout{100};  // the longest that a stop waits for another user's read
+constexpr std::chrono::milliseconds mirror_poll_interval{2};
 
 struct ScopeAsked {
   std::string kind;  // account, source, investor, subscription
@@ -33,6 +35,12 @@ struct FlattenAsked {
   std::optional<std::string> reason;
 };
 BOOST_DESCRIBE_STRUCT(FlattenAsked, (), (confirm, scope, reason))
+
+struct ClosePositionRequest {
+  bool confirm = false;  // must be true
+  std::optional<std::string> reason;
+};
+BOOST_DESCRIBE_STRUCT(ClosePositionRequest, (), (confirm, reason))
 
 struct RearmAsked {
   std::string reason;
@@ -107,13 +115,32 @@ void watch(Mirrors& mirrors, Symbol account, Offset from, Look look) {
   }
 }
 
-void follow(StoppedOrders& orders, const AccountMirror& mirror) {
-  mirror.orders().for_each([&](const OrderView& view) {
-    const auto order = orders.find(view.order);
-    if (order == orders.end()) return;
-    order->second.filled = view.cumulative;
-    if (!is_open(view)) order->second.outcome = view.status == "canceled" ? "cancelled" : view.status;
-  });
+// Finds the orders that a halt cancels. Returns false if the mirror is loading, or a slow read keeps it from catching up.
+bool find_cancelled_orders(Stopped& stopped, Mirrors& mirrors, Symbol account, const CommandAnswer& answer) {
+  const auto began = std::chrono::steady_clock::now();
+  for (bool found = false;; std::this_thread::sleep_for(mirror_poll_interval)) {
+    const auto waited = std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - began);
+    const bool loading = !mirrors.caught_up(account);
+    if (waited >= (loading ? reader_timeout : outcome_timeout)) return false;
+    if (loading) continue;
+    const bool available = mirrors.try_with(account, reader_timeout - waited, [&](AccountMirror& mirror) {
+      found = mirror.offset() >= answer.cascade.back()->offset;
+      if (found) find_orders(stopped, mirror.states(), account, answer);
+    });
+    if (found || !available) return found;
+  }
+}
+
+std::uint32_t cancels_in(const CommandAnswer& answer) {
+  std::uint32_t count = 0;
+  for (const EntryPtr& entry : answer.cascade)
+    for (const Event& event : entry->events) count += std::holds_alternative<OrderCancelCommanded>(event.body) ? 1 : 0;
+  return count;
+}
+
+std::string status_text(const StoppedOrder& order) {
+  if (order.outcome.empty()) return "still works";
+  return order.outcome == "never worked" ? "rejected" : order.outcome;
 }
 
 OperatorId operator_in(const RequestContext& context) { return OperatorId(context.who.name); }
@@ -129,27 +156,27 @@ HttpAnswer stop(RequestContext& context) {
   const auto node = access_running_node(context.data, std::string(account.text()));
   const CommandAnswer answer = node->submit(halt, "console:" + context.who.name);
   Stopped stopped = told_of(halt, answer);
-  bool found = false;
-  watch(context.mirrors, account, answer.cascade.back()->offset, [&](AccountMirror& mirror) {
-    if (!std::exchange(found, true)) find_orders(stopped, mirror.states(), account, answer);
-    follow(stopped.orders, mirror);
-    return std::ranges::none_of(stopped.orders, [](const auto& order) { return order.second.outcome.empty(); });
-  });
-  if (!found) throw OutcomeUnknown("trading is halted, but the status of its orders is not known yet. Check the open orders");
-  StopTold response{std::string(halt.key.text()), text_of(halt.scope), stopped.note, 0, {}, stopped.remarks};
+  const bool found = find_cancelled_orders(stopped, context.mirrors, account, answer);
+  // The outcome is read from the node's journal, which no reader of the console can delay.
+  try {
+    if (!stopped.orders.empty())
+      StopWatch([&node] { return node->journal(); }, account, answer.cascade.back()->offset)
+          .wait(stopped.orders, outcome_timeout);
+  } catch (const Unreachable&) {
+    throw OutcomeUnknown("trading is halted, but the status of its orders is not known yet. Check the open orders");
+  }
+  if (!found) stopped.note += stopped.note.empty() ? "" : " ";
+  if (!found) stopped.note += "The console is busy, so it has not listed the orders being cancelled. Check the open orders.";
+  StopTold response{
+      std::string(halt.key.text()), text_of(halt.scope), stopped.note, found ? 0 : cancels_in(answer), {}, stopped.remarks};
   for (const auto& [id, order] : stopped.orders) {
     response.working += order.outcome.empty() ? 1 : 0;
-    response.orders.push_back(
-        {id, order.product, order.side, order.quantity, order.filled, order.outcome.empty() ? "still works" : order.outcome});
+    response.orders.push_back({id, order.product, order.side, order.quantity, order.filled, status_text(order)});
   }
   return tally::json_response(response);
 }
 
-HttpAnswer flatten(RequestContext& context) {
-  const Symbol account = account_in(context);
-  const auto asked = parse_body<FlattenAsked>(context);
-  if (!asked.confirm) throw BadRequest("$.confirm: must be true to close positions at market");
-  const FlattenPositions command{key_in(context), operator_in(context), asked.reason.value_or("flatten"), scope_in(asked.scope)};
+FlattenTold close_positions(RequestContext& context, Symbol account, const FlattenPositions& command) {
   const bool positions_known = context.mirrors.synchronize(account) != Freshness::behind;  // the command is sent either way
   ClosedPositions held = context.mirrors.with(
       account, {}, [&](AccountMirror& mirror) { return positions_held(mirror.states(), account, command.scope); });
@@ -172,6 +199,39 @@ HttpAnswer flatten(RequestContext& context) {
   FlattenTold response{std::string(command.key.text()), text_of(command.scope), {}, flattened.remarks};
   for (const auto& [id, position] : flattened.positions)
     response.positions.push_back({id, position.product, position.held, position.left, is_closed(position)});
+  return response;
+}
+
+HttpAnswer flatten(RequestContext& context) {
+  const Symbol account = account_in(context);
+  const auto asked = parse_body<FlattenAsked>(context);
+  if (!asked.confirm) throw BadRequest("$.confirm: must be true to close positions at market");
+  const FlattenPositions command{key_in(context), operator_in(context), asked.reason.value_or("flatten"), scope_in(asked.scope)};
+  return tally::json_response(close_positions(context, account, command));
+}
+
+// Another investor's subscription gets the same error as an unknown one.
+SubscriptionId own_subscription_in(RequestContext& context, Symbol account) {
+  const std::string& name = context.named.text("subscription");
+  context.mirrors.require_loaded(account);
+  return context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
+    for (const auto& [id, subscriber] : mirror.states().state<RiskAuthority>(account).subscribers)
+      if (id.text() == name && may_change(context.who, {Role::investor, subscriber.investor.text()})) return id;
+    throw NotFound("subscription '" + name.substr(0, 64) + "' not found. GET /v1/accounts/{account}/subscriptions lists them");
+  });
+}
+
+HttpAnswer close_one_position(RequestContext& context) {
+  const Symbol account = account_in(context);
+  const SubscriptionId subscription = own_subscription_in(context, account);
+  const auto asked = parse_body<ClosePositionRequest>(context);
+  if (!asked.confirm) throw BadRequest("$.confirm: must be true to close the position at market");
+  const FlattenPositions command{key_in(context),
+                                 operator_in(context),
+                                 asked.reason.value_or("close position"),
+                                 {ScopeKind::subscription, subscription.symbol()}};
+  FlattenTold response = close_positions(context, account, command);
+  if (!sees_everything(context.who)) response.remarks.clear();  // they can describe other investors' orders
   return tally::json_response(response);
 }
 
@@ -206,6 +266,8 @@ std::vector<Action> stop_actions() {
        Access::operators, type_of<StopAsked>(), type_of<StopTold>(), stop},
       {"POST", "/v1/accounts/{account}/flatten", "Close positions at market", Access::operators, type_of<FlattenAsked>(),
        type_of<FlattenTold>(), flatten},
+      {"POST", "/v1/accounts/{account}/subscriptions/{subscription}/close", "Close one subscription's position at market",
+       Access::some, type_of<ClosePositionRequest>(), type_of<FlattenTold>(), close_one_position},
       {"POST", "/v1/accounts/{account}/rearm", "Resume trading after a halt", Access::operators, type_of<RearmAsked>(),
        type_of<RearmTold>(), rearm},
   };

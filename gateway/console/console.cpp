@@ -45,7 +45,9 @@ class Console::Components {
         server_(std::make_unique<HttpServer>(
             settings.listen, tls_, HttpServer::Bounds{},
             [this](HttpRequest request, HttpServer::Respond respond) { router_.answer(std::move(request), std::move(respond)); },
-            [this](const HttpRequest& request, HttpServer::Wake wake) { return router_.upgrade(request, std::move(wake)); })) {}
+            [this](const HttpRequest& request, HttpServer::Wake wake) { return router_.upgrade(request, std::move(wake)); })) {
+    mirrors_.node().announce_console(url_for_other_nodes(settings));
+  }
 
   // Components that can still write to a socket stop before the server does.
   ~Components() {
@@ -61,6 +63,15 @@ class Console::Components {
   }
 
  private:
+  // The address that the consoles of other nodes offer to their users.
+  std::string url_for_other_nodes(const ConsoleSettings& settings) const {
+    if (!settings.public_origin.empty()) return settings.public_origin + '/';
+    std::string host = settings.listen.substr(0, settings.listen.rfind(':'));
+    if (!settings.names.empty()) host = settings.names.front();
+    if (const auto own = machine_names(); (host == "0.0.0.0" || host == "[::]") && own.size() > 1) host = own[1];  // host name
+    return (tls_ ? "https://" : "http://") + host + ':' + std::to_string(server_->port()) + '/';
+  }
+
   // On record in every account of the node: whoever is let in may act on each of them. Where none takes it, it is said again
   // later.
   void record(const AlertTriggered& alert) {

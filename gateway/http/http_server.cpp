@@ -279,8 +279,10 @@ class HttpSession : public std::enable_shared_from_this<HttpSession<Stream>> {
     const bool takes_gzip = request.takes_gzip;
     beast::get_lowest_layer(stream_).expires_never();  // whoever answers has bounds of his own
     auto respond = [self = this->shared_from_this(), version, keep_alive, head, takes_gzip](HttpAnswer answer) {
-      asio::post(self->stream_.get_executor(), [=, answer = std::move(answer)]() mutable {
-        if (!std::exchange(self->answered_, true)) self->write(std::move(answer), version, keep_alive, head, takes_gzip);
+      // The caller's thread compresses the body, so that a large response does not delay other connections.
+      auto response = response_of(std::move(answer), version, keep_alive, head, takes_gzip);
+      asio::post(self->stream_.get_executor(), [self, response = std::move(response)]() mutable {
+        if (!std::exchange(self->answered_, true)) self->send(std::move(response));
       });
     };
     answered_ = false;
@@ -303,7 +305,11 @@ class HttpSession : public std::enable_shared_from_this<HttpSession<Stream>> {
   }
 
   void write(HttpAnswer answer, unsigned version, bool keep_alive, bool head, bool takes_gzip) {
-    response_ = response_of(std::move(answer), version, keep_alive, head, takes_gzip);
+    send(response_of(std::move(answer), version, keep_alive, head, takes_gzip));
+  }
+
+  void send(http::response<http::string_body> response) {
+    response_ = std::move(response);
     beast::get_lowest_layer(stream_).expires_after(std::chrono::seconds(serving_.bounds.idle_seconds));
     http::async_write(stream_, response_, [self = this->shared_from_this()](error_code error, std::size_t) {
       if (error) return;

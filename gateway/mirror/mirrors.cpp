@@ -1,8 +1,11 @@
 #include "gateway/mirror/mirrors.hpp"
 
+#include <spdlog/spdlog.h>
+
 #include <algorithm>
 #include <boost/json.hpp>
 #include <charconv>
+#include <thread>
 #include <utility>
 
 #include "files/time_text.hpp"
@@ -14,6 +17,7 @@ namespace tally {
 namespace {
 
 constexpr std::chrono::milliseconds between_prices{200};
+constexpr std::chrono::milliseconds lock_poll_interval{1};
 constexpr std::chrono::seconds synchronize_timeout{10};
 constexpr std::chrono::seconds loading_timeout{1};  // a long journal takes minutes, and each wait occupies a worker
 
@@ -31,91 +35,170 @@ AsOf as_of(std::string_view text) {
   }
 }
 
+Mirrors::Mirrors(const std::filesystem::path& control_socket)
+    : journal_(control_socket, answer_seconds),
+      past_(journal_, DataDirectory{control_socket.parent_path()}),
+      node_(control_socket),
+      charts_(control_socket.parent_path()) {
+  journal_.never_wait_for_leader();
+}
+
+Mirrors::ReaderLock::ReaderLock(Held& held) : held_(held), turn_(held.readers) {
+  while (held_.urgent > 0) std::this_thread::sleep_for(lock_poll_interval);
+  held_.mutex.lock();
+  held_.being_read = true;
+}
+
+void Mirrors::ReaderLock::release() {
+  if (!turn_) return;
+  held_.being_read = false;
+  held_.mutex.unlock();
+  turn_.unlock();
+}
+
+// It gives up only while a reader holds the mirror, because everybody else holds it briefly.
+std::unique_lock<std::timed_mutex> Mirrors::lock_before_readers(Held& held, Clock::time_point give_up_at) {
+  std::unique_lock lock(held.mutex, std::defer_lock);
+  ++held.urgent;
+  while (!lock.try_lock_for(lock_poll_interval))
+    if (held.being_read && Clock::now() >= give_up_at) break;
+  --held.urgent;
+  return lock;
+}
+
+bool Mirrors::try_with(Symbol account, std::chrono::milliseconds timeout, const std::function<void(AccountMirror&)>& use) {
+  Held& held = held_of(account);
+  const auto lock = lock_before_readers(held, Clock::now() + timeout);
+  if (lock) use(held.mirror);
+  return lock.owns_lock();
+}
+
 std::vector<Symbol> Mirrors::follow() {
-  std::uint64_t round = 0;
-  bool requested = false;
   {
-    std::lock_guard lock(rounds_mutex_);
-    round = ++rounds_started_;
-    requested = std::exchange(round_requested_, false);
+    std::lock_guard lock(status_mutex_);
+    follow_requested_ = false;
   }
+  for (const Symbol account : accounts()) set_barrier(account);
+  const auto now = Clock::now();
   try {
     journal_.look();
   } catch (...) {
-    std::lock_guard lock(rounds_mutex_);
+    for (const Symbol account : accounts()) held_of(account).barrier.reset();
+    std::lock_guard lock(status_mutex_);
     connected_ = false;
-    rounds_changed_.notify_all();
+    status_changed_.notify_all();
     throw;
   }
   const std::vector<Symbol> listed = accounts_in(journal_);
   {
     std::lock_guard lock(accounts_mutex_);
     for (const Symbol account : listed)
-      if (auto& held = accounts_[account]; !held) held = std::make_unique<Held>(journal_, account);
+      if (!accounts_.contains(account))
+        accounts_.emplace(account, std::make_unique<Held>(journal_, account, past_.history_of(account)));
   }
   accounts_known_ = true;
   connected_ = true;
 
-  const auto now = std::chrono::steady_clock::now();
-  const bool with_prices = requested || now - prices_heard_ >= between_prices;
-  if (with_prices) prices_heard_ = now;
+  const bool with_prices = now - prices_received_ >= between_prices;
+  if (with_prices) prices_received_ = now;
   std::vector<Symbol> moved;
   for (const Symbol account : listed)
-    if (follow_account(account, round, with_prices)) moved.push_back(account);
+    if (follow_account(account, now, with_prices)) moved.push_back(account);
   return moved;
 }
 
-// Returns whether the mirror changed. A mirror that was behind counts as caught up only once it has the present prices too.
-bool Mirrors::follow_account(Symbol account, std::uint64_t round, bool with_prices) {
+// A standby node may lack entries that the leader has acknowledged, so only the leader can say how far the journal goes.
+void Mirrors::set_barrier(Symbol account) {
   Held& held = held_of(account);
-  std::lock_guard lock(held.mutex);
-  const Offset before = held.mirror.offset();
-  const bool complete = held.mirror.follow(journal_.committed(account), entries_at_once);
-  const bool moved = held.mirror.offset() != before;
-  if (moved) held.prices.clear();  // a mirror that had to start over has lost them
-  if (!complete) held.behind = true;
-  if (!complete || (!with_prices && !held.behind)) return moved;
-
-  const std::optional<bool> new_prices = hear_prices(account, held);
-  std::lock_guard rounds(rounds_mutex_);
-  held.behind = false;
-  held.caught_up_in = round;
-  held.has_leader = new_prices.has_value();
-  rounds_changed_.notify_all();
-  return moved || new_prices.value_or(false);
+  std::unique_lock lock(status_mutex_);
+  if (held.barrier || held.requested == held.served) return;
+  held.barrier = Barrier{held.requested};
+  lock.unlock();
+  try {
+    const boost::json::object response = journal_.ask({{"op", "current"}}, std::string(account.text()));
+    if (const auto* offset = response.at("reached").as_object().if_contains(account.text()))
+      held.barrier->offset = offset->to_number<Offset>();
+    held.barrier->confirmed = true;
+  } catch (const Failure& failure) {
+    spdlog::debug("console: {}", failure.what());  // the reads are marked as stale
+  }
 }
 
-// Returns whether the prices changed, or nothing if the account has no leader to ask.
-std::optional<bool> Mirrors::hear_prices(Symbol account, Held& held) {
+// Returns whether the mirror changed. A mirror that was behind counts as caught up only once it has the present prices too.
+bool Mirrors::follow_account(Symbol account, Clock::time_point looked_at, bool with_prices) {
+  Held& held = held_of(account);
+  const Offset before = held.mirror.offset(), committed = journal_.committed(account);
+  auto lock = lock_before_readers(held, Clock::time_point::max());
+  const bool complete = held.mirror.follow(committed, entries_at_once);
+  lock.unlock();
+
+  const NodeStatus node = node_.latest();
+  const AccountHealth* health = node.reachable ? node.health->find(account.text()) : nullptr;
+  const bool has_leader = !health || !health->leader.empty();
+  bool moved = held.mirror.offset() != before;
+  if (moved) held.prices.clear();  // a mirror that had to start over has lost them
+  if (!complete || (health && has_leader && !health->current())) {
+    std::lock_guard status_lock(status_mutex_);
+    held.status.behind = true;
+    return moved;
+  }
+
+  const bool was_behind = !caught_up(account), serves = held.barrier && held.mirror.offset() >= held.barrier->offset;
+  const bool needs_prices = was_behind || (serves ? held.barrier->confirmed : with_prices && has_leader);
+  const auto prices = needs_prices ? new_prices(account, held) : std::nullopt;
+  const bool leader_changed = std::exchange(held.had_leader, has_leader) != has_leader;
+  moved = moved || was_behind || leader_changed || (prices && !prices->empty());
+  std::shared_ptr<const TradingState> trading;
+  if (moved) {
+    lock = lock_before_readers(held, Clock::time_point::max());
+    if (prices && !prices->empty()) held.mirror.see(*prices);
+    trading = std::make_shared<const TradingState>(trading_state_of(held.mirror));
+    lock.unlock();
+  }
+
+  std::lock_guard status_lock(status_mutex_);
+  held.status = {false, looked_at, trading ? trading : held.status.trading};
+  if (serves) {
+    held.served = held.barrier->ticket;
+    held.confirmed = held.barrier->confirmed && prices.has_value();
+    held.barrier.reset();
+    follow_requested_ = follow_requested_ || held.requested > held.served;
+    status_changed_.notify_all();
+  }
+  return moved;
+}
+
+// Returns an empty list if the prices have not changed, and nothing if the account has no leader to ask.
+std::optional<std::vector<MarkCaptured>> Mirrors::new_prices(Symbol account, Held& held) {
   try {
     const boost::json::object answer = journal_.ask({{"op", "prices"}}, std::string(account.text()));
     std::string text = boost::json::serialize(answer);
-    if (text == held.prices) return false;
+    if (text == held.prices) return std::vector<MarkCaptured>();
     held.prices = std::move(text);
-    held.mirror.see(prices_in(answer));
-    return true;
+    return prices_in(answer);
   } catch (const Failure&) {
     return std::nullopt;
   }
 }
 
 void Mirrors::pause(std::chrono::milliseconds duration) {
-  std::unique_lock lock(rounds_mutex_);
-  rounds_changed_.wait_for(lock, duration, [this] { return round_requested_; });
+  std::unique_lock lock(status_mutex_);
+  status_changed_.wait_for(lock, duration, [this] { return follow_requested_; });
 }
 
 Freshness Mirrors::synchronize(Symbol account) {
-  const Held& held = held_of(account);
-  std::unique_lock lock(rounds_mutex_);
-  const std::uint64_t next_round = rounds_started_ + 1;
-  round_requested_ = true;
-  rounds_changed_.notify_all();
-  // Without a leader, a round can take as long as the node's timeout, so there is little point in waiting.
-  const bool slow = held.behind || !held.has_leader;
-  const bool synchronized = rounds_changed_.wait_for(lock, slow ? loading_timeout : synchronize_timeout,
-                                                     [&] { return held.caught_up_in >= next_round || !connected_; });
-  if (held.caught_up_in >= next_round) return held.has_leader ? Freshness::current : Freshness::last_known;
-  return !held.behind && (synchronized || !held.has_leader) ? Freshness::last_known : Freshness::behind;
+  Held& held = held_of(account);
+  const NodeStatus node = node_.latest();
+  const AccountHealth* health = node.health->find(account.text());
+  const bool cut_off = health && (!node.reachable || health->leader.empty());
+  std::unique_lock lock(status_mutex_);
+  const std::uint64_t ticket = ++held.requested;
+  follow_requested_ = true;
+  status_changed_.notify_all();
+  status_changed_.wait_for(lock, held.status.behind || cut_off ? loading_timeout : synchronize_timeout,
+                           [&] { return held.served >= ticket || !connected_; });
+  if (held.served >= ticket) return held.confirmed ? Freshness::current : Freshness::last_known;
+  return !held.status.behind && (cut_off || !connected_) ? Freshness::last_known : Freshness::behind;
 }
 
 Freshness Mirrors::require_loaded(Symbol account) {
@@ -134,7 +217,13 @@ Symbol Mirrors::account_named(std::string_view name) const {
   throw NotFound("account '" + std::string(name.substr(0, 64)) + "' not found. GET /v1/accounts lists the accounts");
 }
 
-bool Mirrors::caught_up(Symbol account) const { return !held_of(account).behind; }
+bool Mirrors::caught_up(Symbol account) const { return !status(account).behind; }
+
+MirrorStatus Mirrors::status(Symbol account) const {
+  const Held& held = held_of(account);
+  std::lock_guard lock(status_mutex_);
+  return held.status;
+}
 
 std::vector<Symbol> Mirrors::accounts() const {
   std::lock_guard lock(accounts_mutex_);
@@ -149,42 +238,6 @@ Mirrors::Held& Mirrors::held_of(Symbol account) const {
   if (held == accounts_.end())
     throw NotFound("account '" + std::string(account.text()) + "' not found. GET /v1/accounts lists the accounts");
   return *held->second;
-}
-
-AccountMirror& Mirrors::past_of(Symbol account, const AsOf& moment) {
-  held_of(account);
-  const Offset last = journal_.committed(account);
-  Offset upto = moment.offset.value_or(last);
-  if (moment.time) {  // the last entry of that moment, by the account's clock
-    Offset from = 1;
-    while (from <= upto) {
-      const Offset middle = from + (upto - from) / 2;
-      const auto entries = journal_.read(account, middle, 1);
-      if (!entries.empty() && entries.front()->at <= *moment.time)
-        from = middle + 1;
-      else
-        upto = middle - 1;
-    }
-  }
-  if (upto == 0 || upto > last)
-    throw NotFound("the parameter 'at' is outside the recorded history. Account " + std::string(account.text()) +
-                   " has journal entries 1 to " + std::to_string(last));
-  auto best = past_.end();
-  for (auto one = past_.begin(); one != past_.end(); ++one)
-    if ((*one)->account() == account && (*one)->offset() <= upto && (best == past_.end() || (*one)->offset() > (*best)->offset()))
-      best = one;
-  // One that stands far behind is left to whoever looks there: going on from it would cost as much as beginning anew.
-  if (best == past_.end() || ((*best)->offset() < upto / 2 && past_.size() < past_max)) {
-    if (past_.size() >= past_max) past_.pop_back();
-    past_.push_front(std::make_unique<AccountMirror>(journal_, account));
-  } else {
-    past_.splice(past_.begin(), past_, best);
-  }
-  AccountMirror& mirror = *past_.front();
-  if (!mirror.follow(upto))
-    throw Failure("cannot read the journal up to entry " + std::to_string(upto) +
-                  ". Run tally journal verify to check the journal");
-  return mirror;
 }
 
 }  // namespace tally

@@ -1,14 +1,18 @@
-// The accounts of a running node as this process sees them: one mirror of each as of now, kept up by whoever calls follow(), and
-// a few of past moments, which go on from where they are where somebody steps through time.
+// The accounts of a running node as this process sees them: one current mirror of each, which one thread keeps up by calling
+// follow(), and a few mirrors of past moments.
 #pragma once
 
 #include <atomic>
 #include <chrono>
 #include <condition_variable>
-#include <list>
+#include <functional>
 #include <mutex>
 
+#include "gateway/charts/charts.hpp"
 #include "gateway/mirror/account_mirror.hpp"
+#include "gateway/mirror/past_mirrors.hpp"
+#include "gateway/status/node_monitor.hpp"
+#include "gateway/status/trading_state.hpp"
 #include "node/storage/remote_journal.hpp"
 
 namespace tally {
@@ -24,18 +28,23 @@ AsOf as_of(std::string_view text);
 
 // How recent a mirror is.
 enum class Freshness : std::uint8_t {
-  current,     // it has every entry and price that the node had when the caller asked
+  current,     // it has every entry and price that the leader had when the caller asked
   last_known,  // it was current until the node, or the account's leader, became unreachable
   behind,      // it is still reading the journal
 };
 
+struct MirrorStatus {
+  bool behind = true;
+  std::optional<std::chrono::steady_clock::time_point> complete_at{};  // when it last had every entry of the node
+  std::shared_ptr<const TradingState> trading{};                       // as of then
+};
+
 class Mirrors {
  public:
-  static constexpr std::size_t past_max = 6;  // mirrors of past moments, of all accounts
-  static constexpr int answer_seconds = 20;   // of the node
+  static constexpr int answer_seconds = 20;  // of the node
   static constexpr std::size_t entries_at_once = 4'096;
 
-  explicit Mirrors(std::filesystem::path control_socket) : journal_(std::move(control_socket), answer_seconds) {}
+  explicit Mirrors(const std::filesystem::path& control_socket);
 
   // Takes what was committed since, a piece of it at most. Returns the accounts that moved, or whose prices did. Throws Failure
   // where no node answers.
@@ -44,10 +53,13 @@ class Mirrors {
   // Whether it has all that was committed when it looked last.
   bool caught_up(Symbol account) const;
 
+  MirrorStatus status(Symbol account) const;  // never waits for the mirror
+
   // The follower's sleep between two calls of follow(). It ends early if a thread waits in synchronize().
   void pause(std::chrono::milliseconds duration);
 
-  // Waits, for a few seconds at most, for a call of follow() that starts after this call. Not for the follower's thread.
+  // Waits, for a few seconds at most, until the mirror has everything that the leader has committed by now. Not for the
+  // follower's thread.
   Freshness synchronize(Symbol account);
   // The same, but throws TryAgain instead of returning `behind`.
   Freshness require_loaded(Symbol account);
@@ -55,47 +67,91 @@ class Mirrors {
   std::vector<Symbol> accounts() const;
   // Throws NotFound, or TryAgain if the node has not yet listed its accounts.
   Symbol account_named(std::string_view name) const;
-  // Calls `use(mirror)` while nothing else does. Throws NotFound where there is no such account.
+  // Calls `use(mirror)` while nothing else does. Throws NotFound if there is no such account.
   template <class Use>
   auto with(Symbol account, const AsOf& moment, Use use) {
-    if (moment.now()) {
-      Held& held = held_of(account);
-      std::lock_guard lock(held.mutex);
-      return use(held.mirror);
-    }
-    std::lock_guard lock(past_mutex_);
-    return use(past_of(account, moment));
+    return with_release(account, moment, [&](AccountMirror& mirror, const std::function<void()>&) { return use(mirror); });
   }
+  // The same with `use(mirror, release)`. After calling `release`, it must not touch the mirror, and others may have it.
+  template <class Use>
+  auto with_release(Symbol account, const AsOf& moment, Use use) {
+    Held& held = held_of(account);
+    if (!moment.now())
+      return past_.with(account, moment.offset, moment.time, [&](AccountMirror& mirror) { return use(mirror, [] {}); });
+    ReaderLock lock(held);
+    return use(held.mirror, [&lock] { lock.release(); });
+  }
+  // The same for the current mirror, ahead of all waiting readers. Returns false if a reader still uses it after `timeout`.
+  bool try_with(Symbol account, std::chrono::milliseconds timeout, const std::function<void(AccountMirror&)>& use);
+
   const RemoteJournal& journal() const { return journal_; }
+  NodeMonitor& node() { return node_; }
+  const NodeMonitor& node() const { return node_; }
+  Charts& charts() { return charts_; }
 
  private:
-  struct Held {
-    Held(const Journal& journal, Symbol account) : mirror(journal, account) {}
-    mutable std::mutex mutex;
-    AccountMirror mirror;
-    std::string prices{};  // as they were heard last
-    std::atomic<bool> behind{true};
-    std::uint64_t caught_up_in = 0;  // the last round that left it with all entries and prices; guarded by rounds_mutex_
-    bool has_leader = true;          // in that round
+  using Clock = std::chrono::steady_clock;
+
+  // Calls of synchronize() up to `ticket` are served once the mirror has `offset`.
+  struct Barrier {
+    std::uint64_t ticket = 0;
+    Offset offset = 0;
+    bool confirmed = false;  // by the leader
   };
 
+  struct Held {
+    Held(const Journal& journal, Symbol account, std::shared_ptr<HistoryIndex> history)
+        : mirror(journal, account, std::move(history)) {}
+
+    std::mutex readers;          // held by the one reader that may have `mutex`
+    std::atomic<int> urgent{0};  // threads that go before that reader
+    std::atomic<bool> being_read{false};
+    std::timed_mutex mutex;
+    AccountMirror mirror;
+
+    // Guarded by status_mutex_.
+    MirrorStatus status{};
+    std::uint64_t requested = 0, served = 0;
+    bool confirmed = true;  // the leader confirmed the barrier that was served last
+
+    // These belong to the follower.
+    std::optional<Barrier> barrier{};
+    std::string prices{};  // as last received
+    bool had_leader = true;
+  };
+
+  class ReaderLock {
+   public:
+    explicit ReaderLock(Held& held);
+    ~ReaderLock() { release(); }
+    ReaderLock(const ReaderLock&) = delete;
+    ReaderLock& operator=(const ReaderLock&) = delete;
+
+    void release();
+
+   private:
+    Held& held_;
+    std::unique_lock<std::mutex> turn_;
+  };
+
+  static std::unique_lock<std::timed_mutex> lock_before_readers(Held& held, Clock::time_point give_up_at);
   Held& held_of(Symbol account) const;
-  AccountMirror& past_of(Symbol account, const AsOf& moment);
-  bool follow_account(Symbol account, std::uint64_t round, bool with_prices);
-  std::optional<bool> hear_prices(Symbol account, Held& held);
+  void set_barrier(Symbol account);
+  bool follow_account(Symbol account, Clock::time_point looked_at, bool with_prices);
+  std::optional<std::vector<MarkCaptured>> new_prices(Symbol account, Held& held);
 
   RemoteJournal journal_;
+  PastMirrors past_;
+  NodeMonitor node_;
+  Charts charts_;
   std::atomic<bool> connected_{false};
   mutable std::mutex accounts_mutex_;
   std::map<Symbol, std::unique_ptr<Held>> accounts_;
-  std::chrono::steady_clock::time_point prices_heard_{};
+  Clock::time_point prices_received_{};
   std::atomic<bool> accounts_known_{false};
-  std::mutex rounds_mutex_;  // a round is one call of follow()
-  std::condition_variable rounds_changed_;
-  std::uint64_t rounds_started_ = 0;
-  bool round_requested_ = false;
-  std::mutex past_mutex_;
-  std::list<std::unique_ptr<AccountMirror>> past_;  // used last first
+  mutable std::mutex status_mutex_;
+  std::condition_variable status_changed_;
+  bool follow_requested_ = false;
 };
 
 }  // namespace tally

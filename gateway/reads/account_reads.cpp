@@ -5,6 +5,7 @@
 #include "actors/risk_authority/scopes.hpp"
 #include "actors/transfers/transfers.hpp"
 #include "gateway/reads/read.hpp"
+#include "node/core/health.hpp"
 #include "node/core/risk_text.hpp"
 
 namespace tally {
@@ -176,10 +177,7 @@ Keyed<Overview> overview(QueryContext& query) {
   row.difference = all.conservation.difference;
   for (const auto& [product, mark] : query.account.books().marks)
     if (!row.prices_at || *row.prices_at < mark.at) row.prices_at = mark.at;
-  query.account.happenings().alerts().for_each([&](const AlertRow& alert) {
-    row.last_alert = alert;
-    return false;
-  });
+  row.last_alert = query.account.happenings().last_alert();
   return {{"", std::move(row)}};
 }
 
@@ -204,21 +202,15 @@ Keyed<RiskRow> risk(QueryContext& query) {
   return {{"", std::move(row)}};
 }
 
-Keyed<AlertRow> alerts(QueryContext& query) {
-  Keyed<AlertRow> rows;
-  const std::size_t limit = query.limit();
-  query.account.happenings().alerts().for_each([&](const AlertRow& alert) {
-    rows.emplace_back(std::to_string(alert.offset) + '.' + std::to_string(alert.number), alert);
-    return rows.size() < limit;
-  });
-  return rows;
-}
-
 Keyed<OpenAlertRow> unacknowledged_alerts(QueryContext& query) {
   Keyed<OpenAlertRow> rows;
-  const std::size_t limit = query.limit();
+  // The journal cannot record this alert while it lasts.
+  const AccountHealth* health = query.now && query.health ? query.health->find(query.account.account().text()) : nullptr;
+  if (health && health->leader.empty())
+    rows.push_back({"NO_LEADER",
+                    {RuleId("NO_LEADER"), health->account, no_leader_text(*health),
+                     health->leader_lost_at != 0 ? Time{health->leader_lost_at} : query.account.at(), 1}});
   for (const auto& [key, group] : query.account.happenings().open_alerts().groups()) {
-    if (rows.size() >= limit) break;
     const AlertTriggered& alert = group.newest;
     rows.push_back({key.first + ' ' + key.second, {alert.rule, alert.subject, alert.text, alert.at, group.count}});
   }
@@ -261,9 +253,9 @@ std::vector<Read> account_reads() {
                         overview)
           .with_prices(),
       read_of<RiskRow>("risk", "Risk limits, current exposure and halts", Visibility::by_nobody_else, false, risk).with_prices(),
-      read_of<AlertRow>("alerts", "Alerts, newest first", Visibility::by_nobody_else, true, alerts),
       read_of<OpenAlertRow>("alerts/open", "Critical alerts that nobody has acknowledged", Visibility::by_nobody_else, true,
-                            unacknowledged_alerts),
+                            unacknowledged_alerts)
+          .limited(),
       read_of<DriftRow>("drifts", "Reconciliation breaks (drifts) and their resolutions", Visibility::by_nobody_else, true,
                         drifts),
       read_of<SpanRow>("span", "Offset and time of the first and last journal entries", Visibility::by_both, false, span),

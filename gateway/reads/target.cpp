@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "gateway/reads/paging.hpp"
 #include "messages/utf8.hpp"
 
 namespace tally {
@@ -39,23 +40,17 @@ bool matches(const Read& read, const std::vector<std::string_view>& given, Named
 }
 
 void take_query(std::string_view query, Target& target) {
-  std::size_t count = 0;
-  while (!query.empty()) {
-    if (++count > parameters_max)
-      throw BadRequest("too many query parameters (the maximum is " + std::to_string(parameters_max) + ")");
-    const std::string_view one = query.substr(0, query.find('&'));
-    query.remove_prefix(std::min(one.size() + 1, query.size()));
-    const std::size_t equals = std::min(one.find('='), one.size());
-    const std::string name = unescaped(one.substr(0, equals));
-    std::string value = unescaped(one.substr(std::min(equals + 1, one.size())));
+  const Named given = query_parameters(query);
+  for (const auto& entry : given.all()) {
+    const std::string& name = entry.first;
     const bool known =
-        name == "at" || (target.read->list && name == "limit") ||
+        name == "at" || (target.read->list && (name == "limit" || name == "cursor")) ||
         std::ranges::any_of(target.read->parameters, [&](const Parameter& parameter) { return parameter.name == name; });
     if (!known) throw BadRequest("unknown query parameter '" + name.substr(0, 48) + "'. See /v1/openapi.json for the parameters");
     if (name == "at")
-      target.moment = as_of(value);
+      target.moment = as_of(entry.second);
     else
-      target.named.set(name, std::move(value));
+      target.named.set(name, entry.second);
   }
   if (target.read->now_only && !target.moment.now())
     throw BadRequest("this endpoint has no historical data. Remove the parameter 'at'");
@@ -81,6 +76,19 @@ std::string unescaped(std::string_view text) {
   if (as_utf8(out) != out || out.find('\0') != std::string::npos)
     throw BadRequest("the URL is not valid UTF-8 text. Encode names as UTF-8 before you percent-escape them");
   return out;
+}
+
+Named query_parameters(std::string_view query) {
+  Named parameters;
+  for (std::size_t count = 1; !query.empty(); ++count) {
+    if (count > parameters_max)
+      throw BadRequest("too many query parameters (the maximum is " + std::to_string(parameters_max) + ")");
+    const std::string_view one = query.substr(0, query.find('&'));
+    query.remove_prefix(std::min(one.size() + 1, query.size()));
+    const std::size_t equals = std::min(one.find('='), one.size());
+    parameters.set(unescaped(one.substr(0, equals)), unescaped(one.substr(std::min(equals + 1, one.size()))));
+  }
+  return parameters;
 }
 
 std::string Target::text() const {
@@ -114,10 +122,21 @@ Target target_of(std::string_view path, std::string_view query, const Principal&
   throw missing();
 }
 
-QueryResult read_now(const Target& target, Mirrors& mirrors) {
-  return mirrors.with(target.account, target.moment, [&](AccountMirror& account) {
+QueryResult read_now(const Target& target, Mirrors& mirrors, bool may_wait) {
+  const NodeStatus node = mirrors.node().latest();
+  return mirrors.with_release(target.account, target.moment, [&](AccountMirror& account, const std::function<void()>& release) {
     QueryContext context{account, mirrors.journal(), target.who, target.named, target.moment.now()};
-    return QueryResult{target.read->rows(context), account.offset(), account.at()};
+    context.charts = &mirrors.charts();
+    context.health = node.reachable ? node.health.get() : nullptr;
+    context.release = release;
+    context.may_wait = may_wait;
+    const Offset offset = account.offset();
+    const Time at = account.at();
+    const Read& read = *target.read;
+    Rows rows = read.rows(context);
+    release();
+    if (read.list && !read.pages_itself) context.next = keep_page(rows, target.named, read.default_limit);
+    return QueryResult{std::move(rows), offset, at, context.next};
   });
 }
 

@@ -28,9 +28,13 @@ struct QueryResult {
   Rows rows;
   Offset offset = 0;
   Time at;
+  std::string next{};  // the cursor of the next page; empty after the last
 };
-// Executes the read. Throws Failure.
-QueryResult read_now(const Target& target, Mirrors& mirrors);
+// Executes the read. Throws Failure. Without `may_wait`, it throws TryAgain instead of waiting for a history index.
+QueryResult read_now(const Target& target, Mirrors& mirrors, bool may_wait = true);
+
+// Decodes a query string such as "open=true&limit=5". Throws BadRequest.
+Named query_parameters(std::string_view query);
 
 // Decodes percent-encoding: "a%20b" becomes "a b". Throws BadRequest on an invalid escape or invalid UTF-8.
 std::string unescaped(std::string_view text);

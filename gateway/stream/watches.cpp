@@ -7,6 +7,7 @@
 #include <charconv>
 #include <condition_variable>
 
+#include "gateway/status/status_frames.hpp"
 #include "gateway/wire/problem.hpp"
 #include "messages/json_text.hpp"
 
@@ -17,6 +18,7 @@ namespace json = boost::json;
 
 constexpr std::chrono::milliseconds between_looks{10};
 constexpr std::chrono::milliseconds between_tries{500};  // while no node answers
+constexpr std::chrono::milliseconds between_statuses{100};
 constexpr std::chrono::seconds between_pings{5};
 constexpr std::chrono::seconds kept{60};  // a read that nobody watches: who was cut off comes back
 
@@ -56,6 +58,7 @@ class Watches::Viewer final : public WebSocketHandler {
     std::lock_guard lock(all_.mutex_);
     all_.viewers_.insert(this);
     if (!all_.connected_) others_.push_back(all_.node_text());
+    status_.offer(status_frame(all_.mirrors_, who_));
   }
   ~Viewer() override {
     std::lock_guard lock(all_.mutex_);
@@ -85,6 +88,7 @@ class Watches::Viewer final : public WebSocketHandler {
       return text;
     }
     if (over_) return std::nullopt;
+    if (auto status = status_.take()) return status;
     // One after the other, so that a large one keeps no other back.
     for (std::size_t i = 0; i < seen_.size(); ++i) {
       auto one = seen_.upper_bound(served_);
@@ -107,6 +111,9 @@ class Watches::Viewer final : public WebSocketHandler {
     others_.push_back(json::serialize(json::object{{"bye", why}}));
     over_ = true;
     wake_();
+  }
+  void offer_status(const StatusFrame& frame) {
+    if (status_.offer(frame)) wake_();
   }
   void look(const Watch& watch) {
     if (std::ranges::any_of(seen_, [&](const auto& one) { return one.second.watch.get() == &watch; })) wake_();
@@ -202,6 +209,7 @@ class Watches::Viewer final : public WebSocketHandler {
   std::map<std::int64_t, Seen> seen_;
   std::int64_t served_ = INT64_MIN;
   std::deque<std::string> others_;
+  StatusOutbox status_;
   bool over_ = false;
 };
 
@@ -210,15 +218,17 @@ Watches::Watches(Mirrors& mirrors, std::function<bool(const Principal&)> still_i
       still_in_(std::move(still_in)),
       epochs_(static_cast<std::uint64_t>(std::chrono::system_clock::now().time_since_epoch().count()) >> 10),
       past_reader_([this](const std::stop_token& stop) { read_past(stop); }),
+      present_reader_([this](const std::stop_token& stop) { read_present(stop); }),
+      status_reporter_([this](const std::stop_token& stop) { report_status(stop); }),
       follower_([this](const std::stop_token& stop) { follow(stop); }) {}
 
 Watches::~Watches() { stop(); }
 
 void Watches::stop() {
-  follower_.request_stop();
-  past_reader_.request_stop();
-  if (follower_.joinable()) follower_.join();
-  if (past_reader_.joinable()) past_reader_.join();
+  const auto threads = {&follower_, &status_reporter_, &present_reader_, &past_reader_};
+  for (std::jthread* thread : threads) thread->request_stop();
+  for (std::jthread* thread : threads)
+    if (thread->joinable()) thread->join();
 }
 
 std::shared_ptr<WebSocketHandler> Watches::begin(const Principal& who, HttpServer::Wake wake) {
@@ -243,18 +253,43 @@ void Watches::follow(const std::stop_token& stop) {
     try {
       const std::vector<Symbol> moved = mirrors_.follow();
       say_connected(true, "");
-      look(moved);
+      std::lock_guard lock(mutex_);
+      moved_.insert(moved.begin(), moved.end());
+      if (!moved.empty()) moved_changed_.notify_one();
     } catch (const std::exception& error) {
       say_connected(false, error.what());
-      look({});  // who comes meanwhile is told what is known
       pause = between_tries;
     }
-    tick();
     mirrors_.pause(pause);
   }
 }
 
-void Watches::look(const std::vector<Symbol>& moved) {
+void Watches::read_present(const std::stop_token& stop) {
+  while (!stop.stop_requested()) {
+    std::unique_lock lock(mutex_);
+    moved_changed_.wait_for(lock, stop, between_looks, [this] { return !moved_.empty(); });
+    const std::set<Symbol> moved = std::exchange(moved_, {});
+    lock.unlock();
+    look(moved);
+  }
+}
+
+void Watches::report_status(const std::stop_token& stop) {
+  std::condition_variable_any stopped;
+  while (!stop.stop_requested()) {
+    tick();
+    std::unique_lock lock(mutex_);
+    std::map<std::string, StatusFrame> frames;  // by role and owner
+    for (Viewer* viewer : viewers_) {
+      const auto [frame, added] = frames.try_emplace(text_of(viewer->who().role, viewer->who().of));
+      if (added) frame->second = status_frame(mirrors_, viewer->who());
+      viewer->offer_status(frame->second);
+    }
+    stopped.wait_for(lock, stop, between_statuses, [] { return false; });
+  }
+}
+
+void Watches::look(const std::set<Symbol>& moved) {
   const auto now = Clock::now();
   std::vector<std::shared_ptr<Watch>> due;
   {
@@ -266,7 +301,7 @@ void Watches::look(const std::vector<Symbol>& moved) {
         continue;
       }
       if (one.target.moment.now()) {
-        one.moved = one.moved || one.target.read->now_only || std::ranges::find(moved, one.target.account) != moved.end();
+        one.moved = one.moved || one.target.read->now_only || moved.contains(one.target.account);
         // A mirror that is behind would present old figures as live.
         if (one.viewers > 0 && one.moved && mirrors_.caught_up(one.target.account) &&
             now - one.looked >= std::chrono::milliseconds(one.target.read->pause_ms)) {
@@ -283,7 +318,7 @@ void Watches::look(const std::vector<Symbol>& moved) {
 
 void Watches::read(Watch& watch) {
   try {
-    const QueryResult told = read_now(watch.target, mirrors_);
+    const QueryResult told = read_now(watch.target, mirrors_, !watch.target.moment.now());
     std::lock_guard lock(mutex_);
     const bool changed = watch.rows.take(told.rows) || !watch.read;
     watch.offset = told.offset;
@@ -296,6 +331,11 @@ void Watches::read(Watch& watch) {
     watch.moved = true;
   } catch (const std::exception& error) {
     std::lock_guard lock(mutex_);
+    if (watch.target.moment.now() && (dynamic_cast<const TryAgain*>(&error) || dynamic_cast<const OutcomeUnknown*>(&error))) {
+      watch.moved = true;
+      watch.looked = Clock::now() + between_tries;
+      return;
+    }
     watch.problem = json::serialize(problem_of(error).json());
     watches_.erase(watch.target.text());  // whoever asks again may be luckier
     for (Viewer* viewer : viewers_) viewer->look(watch);

@@ -6,6 +6,7 @@
 //   "reached": true}
 //   <- {"id": 7, "problem": {...}}                                    and 7 is over
 //   <- {"node": {"connected": false, "why": "..."}}                   what was told is the last that is known
+//   <- {"status": {...}}                                              a ConsoleStatus: at first, on a change and every 2 s
 //   <- {"ping": 5}                                                    every few seconds: this side is there
 //   <- {"bye": "..."}                                                 and the connection ends
 //
@@ -30,7 +31,7 @@ class Watches {
   static constexpr std::size_t watches_max = 64;
   static constexpr std::size_t frame_bytes = std::size_t{128} << 10;
 
-  // `still_in`: whether someone may go on. Follows the node on a thread of its own.
+  // `still_in`: whether someone may go on. Follows the node on a thread that no read delays.
   Watches(Mirrors& mirrors, std::function<bool(const Principal&)> still_in);
   ~Watches();
   Watches(const Watches&) = delete;
@@ -46,7 +47,9 @@ class Watches {
   using Clock = std::chrono::steady_clock;
 
   void follow(const std::stop_token& stop);
-  void look(const std::vector<Symbol>& moved);
+  void read_present(const std::stop_token& stop);
+  void look(const std::set<Symbol>& moved);
+  void report_status(const std::stop_token& stop);
   void read(Watch& watch);
   void say_connected(bool connected, const std::string& why);
   void read_past(const std::stop_token& stop);
@@ -61,11 +64,15 @@ class Watches {
   std::set<Viewer*> viewers_;
   std::deque<std::shared_ptr<Watch>> past_;  // to be read once
   std::condition_variable_any past_there_;
+  std::set<Symbol> moved_;  // accounts that changed since their watches were last read
+  std::condition_variable_any moved_changed_;
   std::uint64_t epochs_;
   bool connected_ = false;
   std::string why_not_;
   Clock::time_point ticked_{};
   std::jthread past_reader_;
+  std::jthread present_reader_;
+  std::jthread status_reporter_;
   std::jthread follower_;  // last: everything else is there when it starts
 };
 

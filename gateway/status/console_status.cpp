@@ -1,0 +1,127 @@
+#include "gateway/status/console_status.hpp"
+
+#include <algorithm>
+
+#include "actors/risk_authority/scopes.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::int64_t mirror_lag_ms_max = 5'000;  // beyond this, the console reports that it is catching up
+
+std::optional<Time> time_if_known(std::int64_t ns) { return ns == 0 ? std::nullopt : std::optional(Time{ns}); }
+
+std::int64_t milliseconds_since(std::chrono::steady_clock::time_point then) {
+  return std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - then).count();
+}
+
+// The older of the mirror's and the node's own copy.
+std::optional<std::uint32_t> data_age_ms(const NodeStatus& node, const AccountHealth* health, const MirrorStatus& mirror) {
+  if (!mirror.complete_at || !health || health->age_ms < 0) return std::nullopt;
+  std::int64_t age = milliseconds_since(*mirror.complete_at);
+  if (!node.health->cluster.empty()) age = std::max(age, health->age_ms + milliseconds_since(node.received));
+  return static_cast<std::uint32_t>(std::min<std::int64_t>(age, UINT32_MAX));
+}
+
+void add_hosted_problems(AccountStatus& status, const HostedHealth& hosted, bool detailed) {
+  status.broker = hosted.broker;
+  status.clock = hosted.clock;
+  if (hosted.broker == "disconnected")
+    status.problems.push_back(
+        {"BROKER_DISCONNECTED", Severity::critical,
+         detailed ? broker_lost_text(hosted) : "The broker is disconnected, so no order is sent and recent fills may be missing.",
+         time_if_known(hosted.broker_lost_at)});
+  if (!hosted.stale_products.empty())
+    status.problems.push_back(
+        {"PRICES_STALE", Severity::warning,
+         detailed ? stale_prices_text(hosted) : "Some prices are not current, so equity may be out of date.",
+         time_if_known(hosted.stale_since)});
+}
+
+std::string halt_text(const ActiveHalt& halt, const Principal& who) {
+  const bool whole = halt.scope.kind == ScopeKind::account;
+  if (!sees_everything(who))
+    return std::string(whole || who.role == Role::provider ? "New entries are halted."
+                                                           : "New entries are halted for some or all "
+                                                             "of your subscriptions.") +
+           " Positions are kept, and exits are still allowed.";
+  return "New entries for " + text_of(halt.scope) + " are halted by " + (halt.by.empty() ? "a risk check" : halt.by) + ": " +
+         halt.reason;
+}
+
+void add_trading_problems(AccountStatus& status, const TradingState& trading, const Principal& who) {
+  const auto concerns = [&](const ActiveHalt& halt) { return halt.concerns(who); };
+  if (const auto halt = std::ranges::find_if(trading.halts, concerns); halt != trading.halts.end()) {
+    status.halted = true;
+    std::string text = halt_text(*halt, who);
+    if (sees_everything(who) && trading.halts.size() > 1) text += " (and " + std::to_string(trading.halts.size() - 1) + " more)";
+    status.problems.push_back({"TRADING_HALTED", Severity::critical, std::move(text)});
+  }
+  if (trading.stopped_actors > 0 && sees_everything(who))
+    status.problems.push_back({"ACTOR_STOPPED", Severity::critical,
+                               "Actors that stopped after repeated failures: " + std::to_string(trading.stopped_actors) +
+                                   ". Their messages are queued until you resume them."});
+  else if (trading.shared_actor_stopped || (who.role == Role::investor && trading.stopped_investors.contains(who.of)))
+    status.problems.push_back({"ACTOR_STOPPED", Severity::critical,
+                               "A component of the server has stopped. Requests may be queued until an operator resumes it."});
+  if (!trading.reconciled)
+    status.problems.push_back(
+        {"NOT_RECONCILED", Severity::warning, "New entries are denied until the account has been reconciled with the broker."});
+}
+
+AccountStatus account_status(const Mirrors& mirrors, const NodeStatus& node, Symbol account, const Principal& who) {
+  const MirrorStatus mirror = mirrors.status(account);
+  const AccountHealth* health = node.health->find(account.text());
+  AccountStatus status{AccountId(account)};
+  status.age_ms = data_age_ms(node, health, mirror);
+  if (!node.reachable || !mirrors.connected()) {
+    status.problems.push_back({"NODE_UNREACHABLE", Severity::critical,
+                               "The console cannot reach its node. The figures are the last known ones, and commands fail."});
+  } else if (health && health->leader.empty()) {
+    status.problems.push_back({"NO_LEADER", Severity::critical,
+                               sees_everything(who) ? no_leader_text(*health)
+                                                    : "The account has no leader, so nothing is traded and no request is "
+                                                      "accepted. The figures are the last known ones.",
+                               time_if_known(health->leader_lost_at)});
+  } else {
+    status.current = health && health->current() && !mirror.behind && status.age_ms && *status.age_ms <= mirror_lag_ms_max;
+    if (!status.current)
+      status.problems.push_back(
+          {"CATCHING_UP", Severity::critical, "This console is catching up with the journal. Its figures are not current yet."});
+    if (health) status.leader = health->leader;
+    if (health) add_hosted_problems(status, health->hosted, sees_everything(who));
+  }
+  if (mirror.trading) status.prices_at = mirror.trading->prices_at;
+  if (mirror.trading) add_trading_problems(status, *mirror.trading, who);
+  std::ranges::stable_sort(status.problems, std::greater(), &StatusProblem::severity);
+  return status;
+}
+
+}  // namespace
+
+ConsoleStatus console_status(const Mirrors& mirrors, const Principal& who) {
+  const NodeStatus node = mirrors.node().latest();
+  ConsoleStatus status{node.health->node, !node.health->cluster.empty(), node.health->nodes};
+  for (ClusterNodeRow& row : status.nodes) {
+    if (!row.self) continue;
+    row.reachable = node.reachable;
+    row.console = mirrors.node().console();
+  }
+  for (const Symbol account : mirrors.accounts()) status.accounts.push_back(account_status(mirrors, node, account, who));
+  return status;
+}
+
+std::string console_not_ready(const Mirrors& mirrors, std::string_view account) {
+  const NodeStatus node = mirrors.node().latest();
+  if (!node.reachable) return "NODE_UNREACHABLE";
+  if (std::string why = why_not_ready(*node.health, account); !why.empty()) return why;
+  const std::vector<Symbol> mirrored = mirrors.accounts();
+  for (const AccountHealth& one : node.health->accounts) {
+    if (!account.empty() && one.account != account) continue;
+    const auto name = std::ranges::find(mirrored, one.account, &Symbol::text);
+    if (name == mirrored.end() || !account_status(mirrors, node, *name, Principal{}).current) return "CATCHING_UP";
+  }
+  return "";
+}
+
+}  // namespace tally

@@ -1,0 +1,46 @@
+// The status that every screen shows: the serving node, each account's leader, the age of the data, and whatever prevents
+// trading. Building it never waits for the node or for a mirror.
+//
+// Operators and auditors get the details. Other users get fixed texts, and only the halts and stopped actors that concern them.
+#pragma once
+
+#include "gateway/mirror/mirrors.hpp"
+#include "gateway/people/principal.hpp"
+
+namespace tally {
+
+struct StatusProblem {
+  std::string code;
+  Severity severity = Severity::critical;
+  std::string text;
+  std::optional<Time> since{};
+};
+BOOST_DESCRIBE_STRUCT(StatusProblem, (), (code, severity, text, since))
+
+struct AccountStatus {
+  AccountId account;
+  std::string leader{};  // empty: there is none, or it is unknown
+  bool current = false;
+  std::optional<std::uint32_t> age_ms{};  // since the console last knew that it had every committed entry
+  std::string broker = "unknown";         // connected, disconnected or unknown
+  std::string clock{};                    // live or backtest
+  std::optional<Time> prices_at{};
+  bool halted = false;
+  std::vector<StatusProblem> problems{};  // worst first
+};
+BOOST_DESCRIBE_STRUCT(AccountStatus, (), (account, leader, current, age_ms, broker, clock, prices_at, halted, problems))
+
+struct ConsoleStatus {
+  std::string node;
+  bool clustered = false;
+  std::vector<ClusterNodeRow> nodes{};
+  std::vector<AccountStatus> accounts{};
+};
+BOOST_DESCRIBE_STRUCT(ConsoleStatus, (), (node, clustered, nodes, accounts))
+
+ConsoleStatus console_status(const Mirrors& mirrors, const Principal& who);
+
+// As why_not_ready, but the console's own data must be current too.
+std::string console_not_ready(const Mirrors& mirrors, std::string_view account);
+
+}  // namespace tally
