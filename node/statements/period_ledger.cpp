@@ -113,6 +113,27 @@ Money PeriodBook::net_equity(const ValuationPrices& prices) const {
   return equity + performance_fee.accrued - scaled(gain, performance_fee.rate, Ratio::whole(1), Rounding::down);
 }
 
+void PeriodBook::add_flow(Time at, Money amount, const ValuationPrices& prices) {
+  awaits_assessment = amount > Money{};
+  flows.push_back({at, awaits_assessment ? net_equity(prices) : portfolio.value(prices).equity(), amount});
+  performance_fee.high_water_mark += amount;  // until the treasury's assessment follows
+  portfolio.balances[""].cash += amount;
+}
+
+bool PeriodBook::add_assessment(const FeeBalance& row, FeeOccasion occasion, Time at) {
+  if (row.kind == FactKind::performance_fee) performance_fee = row;
+  return std::exchange(awaits_assessment, false) && occasion == FeeOccasion::flow && flows.back().at == at;
+}
+
+void PeriodBook::revalue_deposit(const ValuationPrices& prices) {
+  flows.back().equity = net_equity(prices) - flows.back().amount;
+}
+
+int PeriodBook::add_change(const LedgerChange& change, Multiplier multiplier) {
+  if (change.row && change.row->earned) performance_fee.high_water_mark += change.row->amount();
+  return portfolio.apply(change, change.subscription, multiplier);
+}
+
 Zone account_zone(const AccountBooks& index) { return Zone(index.account.time_zone.empty() ? "UTC" : index.account.time_zone); }
 
 const ClosedPeriod* find_closed(const AccountBooks& index, std::string_view label) {
@@ -315,28 +336,19 @@ void PeriodLedger::fold(const Message& event) {
 void PeriodLedger::fold_assessment(const FeesAssessed& assessed) {
   for (const FeeBalance& row : assessed.rows) {
     PeriodBook& book = investors_[row.investor];
-    if (row.kind == FactKind::performance_fee) book.performance_fee = row;
-    if (std::exchange(book.awaits_assessment, false) && assessed.occasion == FeeOccasion::flow && book.flows.back().at == now_)
-      assessed_deposits_.push_back(&book);
+    if (book.add_assessment(row, assessed.occasion, now_)) assessed_deposits_.push_back(&book);
   }
 }
 
-// The treasury accrues fees just after a deposit. They belong to the time before it, or else a large deposit would dilute them.
 void PeriodLedger::revalue_deposits() {
-  for (PeriodBook* book : assessed_deposits_) book->flows.back().equity = book->net_equity(prices_) - book->flows.back().amount;
+  for (PeriodBook* book : assessed_deposits_) book->revalue_deposit(prices_);
   assessed_deposits_.clear();
 }
 
 void PeriodLedger::fold_flow(const InvestorLedgerUpdated& flow) {
   update_prices(now_, false);
   PeriodBook& book = investors_[flow.investor];
-  for (PeriodBook* one : {&book, &account_}) {
-    one->awaits_assessment = flow.amount > Money{};
-    const Money equity = one->awaits_assessment ? one->net_equity(prices_) : one->portfolio.value(prices_).equity();
-    one->flows.push_back({now_, equity, flow.amount});
-    one->performance_fee.high_water_mark += flow.amount;  // until the treasury's assessment follows
-    one->portfolio.balances[""].cash += flow.amount;
-  }
+  for (PeriodBook* one : {&book, &account_}) one->add_flow(now_, flow.amount, prices_);
   if (!has_details(flow.investor)) return;
   const bool withdrawal = flow.reason != LedgerReason::deposit && flow.amount < Money{};
   const LineKind line = withdrawal ? LineKind::withdrawals : LineKind::deposits;
@@ -348,13 +360,12 @@ void PeriodLedger::fold_flow(const InvestorLedgerUpdated& flow) {
 void PeriodLedger::fold_change(const LedgerChange& change) {
   PeriodBook& book = investors_[change.investor];
   const Multiplier multiplier = lots_.multiplier(change.product);
-  if (const int opened = book.portfolio.apply(change, change.subscription, multiplier); opened != 0) {
+  if (const int opened = book.add_change(change, multiplier); opened != 0) {
     held_[change.product] += opened;
     // A trade's price values the position only until the first mark.
     if (!books_.marks.contains(change.product)) books_.record({change.product, change.price, "trade", change.at, {}});
   }
   account_.portfolio.apply(change, {}, multiplier);
-  if (change.row && change.row->earned) book.performance_fee.high_water_mark += change.row->amount();
   if (has_details(change.investor)) add_details(book, change);
 }
 

@@ -35,6 +35,14 @@ struct PeriodBook {
 
   // Equity less the performance fee on the gain since the last assessment.
   Money net_equity(const ValuationPrices& prices) const;
+  // Books a deposit (> 0) or a withdrawal.
+  void add_flow(Time at, Money amount, const ValuationPrices& prices);
+  // Returns true if it assesses the deposit that was just booked. Call revalue_deposit() at the end of that entry.
+  bool add_assessment(const FeeBalance& row, FeeOccasion occasion, Time at);
+  // The treasury accrues fees just after a deposit. They belong to the time before it, or else a large deposit would dilute them.
+  void revalue_deposit(const ValuationPrices& prices);
+  // Returns what Portfolio::apply returns.
+  int add_change(const LedgerChange& change, Multiplier multiplier);
 };
 
 enum class LedgerPurpose : std::uint8_t { returns, statements, closing };

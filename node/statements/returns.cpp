@@ -17,21 +17,10 @@ std::optional<Ratio> rate_as_ratio(double rate) {
 }
 
 std::optional<Ratio> time_weighted_return(Money opening, std::span<const CashFlow> flows, Money closing, Money unit) {
-  double growth = 1;
-  bool invested = false, negative = false;
-  const auto chain = [&](Money start, Money end) {
-    negative = negative || start <= -unit || end <= -unit;
-    if (start < unit) return;
-    growth *= money_as_double(end) / money_as_double(start);
-    invested = true;
-  };
-  Money start = opening;
-  for (const CashFlow& flow : flows) {
-    chain(start, flow.equity);
-    start = flow.equity + flow.amount;
-  }
-  chain(start, closing);
-  return invested && !negative ? rate_as_ratio(growth - 1) : std::nullopt;
+  GrowthChain chain(opening);
+  for (const CashFlow& flow : flows) chain.add(flow, unit);
+  const auto growth = chain.growth(closing, unit);
+  return growth ? return_of_growth(*growth) : std::nullopt;
 }
 
 struct InvestedAmount {
@@ -81,6 +70,23 @@ void add_money_weighted(PeriodReturns& returns, std::span<const CashFlow> flows,
 }
 
 }  // namespace
+
+void GrowthChain::add(const CashFlow& flow, Money minimum_unit) {
+  negative_ = negative_ || start_ <= -minimum_unit || flow.equity <= -minimum_unit;
+  if (start_ >= minimum_unit) {
+    growth_ *= money_as_double(flow.equity) / money_as_double(start_);
+    invested_ = true;
+  }
+  start_ = flow.equity + flow.amount;
+}
+
+std::optional<double> GrowthChain::growth(Money closing, Money minimum_unit) const {
+  GrowthChain closed = *this;
+  closed.add({{}, closing, {}}, minimum_unit);
+  return closed.invested_ && !closed.negative_ ? std::optional(closed.growth_) : std::nullopt;
+}
+
+std::optional<Ratio> return_of_growth(double growth) { return rate_as_ratio(growth - 1); }
 
 PeriodReturns period_returns(const CashFlow& opening, std::span<const CashFlow> flows, const CashFlow& closing,
                              Money minimum_unit, const Zone& zone) {

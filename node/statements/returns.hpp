@@ -17,6 +17,26 @@ struct CashFlow {
   Money amount;
 };
 
+// The growth of one unit of money, chained over the spans between cash flows. Equity within `minimum_unit` of zero counts as
+// zero.
+class GrowthChain {
+ public:
+  explicit GrowthChain(Money opening = {}) : start_(opening) {}
+
+  void add(const CashFlow& flow, Money minimum_unit);
+  // The factor up to a closing equity. None if equity was negative, or nothing was invested.
+  std::optional<double> growth(Money closing, Money minimum_unit) const;
+
+ private:
+  Money start_;  // equity just after the last flow
+  double growth_ = 1;
+  bool invested_ = false;
+  bool negative_ = false;
+};
+
+// 0.05 for the factor 1.05. None if a Ratio cannot hold it.
+std::optional<Ratio> return_of_growth(double growth);
+
 struct PeriodReturns {
   Time from;  // the start of the period, or the first deposit if the period opens without equity
   Time to;

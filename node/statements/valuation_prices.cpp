@@ -6,7 +6,14 @@
 namespace tally {
 
 ValuationPrices::ValuationPrices(const AccountBooks& books, std::vector<ValuationPrice> recorded, BarTape* tape)
-    : books_(books), recorded_(std::move(recorded)), tape_(tape), tape_end_(tape ? tape->end().value_or(0) : 0) {}
+    : books_(books), recorded_(std::move(recorded)) {
+  read_from(tape);
+}
+
+void ValuationPrices::read_from(BarTape* tape) {
+  tape_ = tape;
+  tape_end_ = tape ? tape->end().value_or(0) : 0;
+}
 
 void ValuationPrices::replay(Time now) {
   for (; replayed_ < recorded_.size() && recorded_[replayed_].used_at <= now; ++replayed_) apply(recorded_[replayed_]);

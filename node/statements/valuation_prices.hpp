@@ -23,6 +23,9 @@ class ValuationPrices {
   // `books` follows the journal. `recorded` ascends by used_at. `tape` may be null. Both references outlive this object.
   ValuationPrices(const AccountBooks& books, std::vector<ValuationPrice> recorded, BarTape* tape);
 
+  // Continues on another connection to the same tape, up to its present end. `tape` may be null.
+  void read_from(BarTape* tape);
+
   // Applies the recorded prices up to `now`. Times never decrease.
   void replay(Time now);
   // Returns the last bars up to `now` that are newer than the known prices of `products` and of the exchange rates.
@@ -52,7 +55,7 @@ class ValuationPrices {
   SplitBookings splits_;
   Offset horizon_ = 0;
 
-  BarTape* tape_;
+  BarTape* tape_ = nullptr;
   Offset tape_end_ = 0;
   Offset tape_next_ = 1;
   std::deque<std::pair<ProductId, DatedPrice>> ahead_;  // the rest of one piece of the tape

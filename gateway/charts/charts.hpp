@@ -1,0 +1,32 @@
+// The data behind the console's charts. It is computed on first use, on connections and threads of its own, and then updated
+// incrementally. Any thread.
+#pragma once
+
+#include <filesystem>
+#include <memory>
+
+#include "messages/ids.hpp"
+
+namespace tally {
+
+struct CandleChart;
+struct CandleQuery;
+struct EquityChart;
+struct EquityQuery;
+
+class Charts {
+ public:
+  explicit Charts(std::filesystem::path data_directory);
+  ~Charts();
+
+  // Both throw TryAgain while they are loading, and Unreachable if they have never reached the node.
+  EquityChart equity(Symbol account, const EquityQuery& query);
+  // Also throws BadRequest for an invalid timeframe, and NotFound for an unknown strategy.
+  CandleChart candles(Symbol account, const CandleQuery& query);
+
+ private:
+  class State;
+  std::unique_ptr<State> state_;
+};
+
+}  // namespace tally

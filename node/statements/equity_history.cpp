@@ -1,0 +1,216 @@
+#include "node/statements/equity_history.hpp"
+
+#include <algorithm>
+
+#include "market/boundary/possible.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::size_t equity_read_count = 512;
+constexpr Offset last_bar_search_entries = 64;
+constexpr std::size_t first_prices_max = 64;
+
+Time last_bar_time(BarTape* tape) {
+  const Offset end = tape ? tape->end().value_or(0) : 0;
+  Time last;
+  if (end > 0)
+    read_tape(*tape, end - std::min(end - 1, last_bar_search_entries), [&](const Entry& entry) {
+      for (const Event& event : entry.events)
+        if (const auto* bar = std::get_if<BarObserved>(&event.body)) last = std::max(last, bar->closed_at);
+    });
+  return last;
+}
+
+double sampled_units(Money amount) { return static_cast<double>(amount.units()); }
+
+Money sampled_money(double units, Money minimum_unit) {
+  return Money::from_units(static_cast<Int128>(std::round(units / sampled_units(minimum_unit))) * minimum_unit.units());
+}
+
+}  // namespace
+
+EquityHistory::EquityHistory()
+    : prices_(books_, {}, nullptr),
+      lots_(LotMatching::subscription, [this](const LedgerChange& change) { fold_change(change); }),
+      all_(1) {}
+
+void EquityHistory::follow(const ReportSource& source, const std::atomic<bool>& cancelled) {
+  const Offset end = source.journal->committed(source.account);
+  prices_.read_from(source.bars.get());
+  newest_ = std::max(newest_, last_bar_time(source.bars.get()));
+  if (books_.offset < end)
+    for (const EntryPtr& last : source.journal->read(source.account, end, 1))
+      if (!boundary::is_future(last->at, last->recorded_at)) newest_ = std::max(newest_, last->at);
+  while (books_.offset < end) {
+    const auto entries =
+        source.journal->read(source.account, books_.offset + 1, std::min<Offset>(equity_read_count, end - books_.offset));
+    if (entries.empty() || cancelled) return;
+    for (const EntryPtr& entry : entries) fold(*entry);
+  }
+  if (now_ != Time{}) follow_bars(source.bars.get());
+}
+
+// Everything that reads the tape, and so may throw, comes before the first event is folded.
+void EquityHistory::fold(const Entry& entry) {
+  if (later_prices_) {
+    later_prices_.reset();
+    samples_.erase_after(now_);
+    sampled_through_ = now_;
+  }
+  const Time at = clock_.advance(entry);
+  newest_ = std::max(newest_, at);
+  if (started_at_ == Time{}) started_at_ = sampled_through_ = at;
+  for (Time next = EquitySamples::next_after(sampled_through_, newest_); next <= at;
+       next = EquitySamples::next_after(next, newest_)) {
+    samples_.add(sample(prices_, next), newest_);
+    sampled_through_ = next;
+  }
+  const auto is_flow = [](const Event& event) { return std::holds_alternative<InvestorLedgerUpdated>(event.body); };
+  if (std::ranges::any_of(entry.events, is_flow)) update_prices(prices_, at);
+  now_ = at;
+  books_.offset = entry.offset;
+  for (const Event& event : entry.events) fold(event.body);
+  for (Book* book : assessed_deposits_) book->period.revalue_deposit(prices_);
+  assessed_deposits_.clear();
+}
+
+void EquityHistory::fold(const Message& event) {
+  if (const auto* product = std::get_if<ProductDefined>(&event); product && !books_.products.contains(product->product))
+    products_.push_back(product->product);
+  books_.fold(event);
+  lots_.fold(event);
+  if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event)) {
+    add_flow(book_of(flow->investor), flow->amount);
+    add_flow(all_.front(), flow->amount);
+  } else if (const auto* reached = std::get_if<PriceReached>(&event)) {
+    books_.record({reached->product, reached->price, reached->source, reached->at, {}});
+  } else if (const auto* assessed = std::get_if<FeesAssessed>(&event)) {
+    for (const FeeBalance& row : assessed->rows)
+      if (Book& book = book_of(row.investor); book.period.add_assessment(row, assessed->occasion, now_))
+        assessed_deposits_.push_back(&book);
+  } else if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount > Money{}) {
+    Book& book = book_of(shortfall->investor);
+    close_flows(book);
+    book.period.flows.push_back({now_, -shortfall->amount, {}});
+  } else if (const auto* version = std::get_if<StrategyVersionAdopted>(&event)) {
+    strategies_[version->strategy] = *version;
+  }
+}
+
+void EquityHistory::fold_change(const LedgerChange& change) {
+  const Multiplier multiplier = lots_.multiplier(change.product);
+  if (book_of(change.investor).period.add_change(change, multiplier) != 0 && !books_.marks.contains(change.product))
+    books_.record({change.product, change.price, "trade", change.at, {}});
+  all_.front().period.portfolio.apply(change, {}, multiplier);
+}
+
+void EquityHistory::add_flow(Book& book, Money amount) {
+  close_flows(book);
+  book.period.add_flow(now_, amount, prices_);
+  book.net_deposits += amount;
+  if (book.first_flow.amount != Money{}) return;
+  book.first_flow = book.period.flows.back();
+  book.first_prices = product_prices(prices_, first_prices_max);
+}
+
+void EquityHistory::close_flows(Book& book) const {
+  for (const CashFlow& flow : book.period.flows) book.chain.add(flow, books_.account.minimum_unit);
+  book.period.flows.clear();
+}
+
+EquityHistory::Book& EquityHistory::book_of(InvestorId investor) {
+  const auto [index, added] = book_index_.try_emplace(investor, all_.size());
+  if (added) all_.emplace_back();
+  return all_[index->second];
+}
+
+void EquityHistory::follow_bars(BarTape* tape) {
+  if (!later_prices_) later_prices_.emplace(prices_);
+  later_prices_->read_from(tape);
+  while (true) {
+    const Time next = EquitySamples::next_after(std::max(sampled_through_, now_), newest_);
+    const Time reached = later_prices_->bars_end(next);
+    if (reached < next) {
+      latest_ = sample(*later_prices_, std::max(now_, reached));
+      return;
+    }
+    newest_ = std::max(newest_, next);
+    samples_.add(sample(*later_prices_, next), newest_);
+    sampled_through_ = next;
+  }
+}
+
+void EquityHistory::update_prices(ValuationPrices& prices, Time at) const {
+  for (const ValuationPrice& bar : prices.newer_bars(at, products_)) prices.apply(bar);
+}
+
+// Per original share, so that a split does not look like a loss.
+std::vector<double> EquityHistory::product_prices(const ValuationPrices& prices, std::size_t count_max) const {
+  std::vector<double> all(std::min(products_.size(), count_max));
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    all[i] = static_cast<double>(prices.price(products_[i]).price.units());
+    if (const auto splits = books_.splits.find(products_[i]); splits != books_.splits.end())
+      for (const BookedSplit& split : splits->second)
+        all[i] *= static_cast<double>(split.new_shares) / static_cast<double>(split.old_shares);
+  }
+  return all;
+}
+
+EquitySample EquityHistory::sample(ValuationPrices& prices, Time at) const {
+  update_prices(prices, at);
+  EquitySample sample{at, {}, product_prices(prices, products_.size())};
+  sample.books.reserve(all_.size());
+  const Money unit = books_.account.minimum_unit;
+  for (const Book& book : all_) {
+    GrowthChain chain = book.chain;
+    for (const CashFlow& flow : book.period.flows) chain.add(flow, unit);
+    const Money equity = book.period.portfolio.value(prices).equity();
+    const Money net = book.period.performance_fee.rate == Ratio{} ? equity : book.period.net_equity(prices);
+    sample.books.push_back({sampled_units(equity), sampled_units(book.net_deposits), chain.growth(net, unit).value_or(NAN)});
+  }
+  return sample;
+}
+
+std::vector<EquityChartPoint> EquityHistory::points(const EquityQuery& query) const {
+  if (!latest_ || (query.investor && !book_index_.contains(*query.investor))) return {};
+  const std::size_t index = query.investor ? book_index_.at(*query.investor) : 0;
+  const Book& book = all_[index];
+  const auto product =
+      static_cast<std::size_t>(std::ranges::find(products_, query.benchmark.value_or(ProductId())) - products_.begin());
+  const auto price_in = [&](const std::vector<double>& prices) { return product < prices.size() ? prices[product] : 0; };
+
+  struct Valuation {
+    Time at;
+    SampledEquity book;
+    double price = 0;
+  };
+  std::vector<Valuation> chosen;
+  const auto take = [&](const Valuation& one) {
+    if (query.to && one.at > *query.to) return;
+    if (query.from && one.at <= *query.from) chosen.clear();
+    chosen.push_back(one);
+  };
+  const Time opened_at = std::max(book.first_flow.at, started_at_);
+  const double deposit = sampled_units(book.first_flow.amount);
+  if (deposit > 0) take({opened_at, {sampled_units(book.first_flow.equity) + deposit, deposit, 1}, price_in(book.first_prices)});
+  for (const EquitySample& one : samples_.all())
+    if (index < one.books.size() && one.at > opened_at && one.at < latest_->at)
+      take({one.at, one.books[index], price_in(one.prices)});
+  if (!chosen.empty() && chosen.back().at == latest_->at) chosen.pop_back();
+  if (index < latest_->books.size()) take({latest_->at, latest_->books[index], price_in(latest_->prices)});
+
+  std::vector<EquityChartPoint> points;
+  double first_growth = NAN, first_price = 0;
+  const Money unit = books_.account.minimum_unit;
+  for (const Valuation& one : chosen) {
+    if (std::isnan(first_growth)) first_growth = one.book.growth;
+    if (first_price <= 0) first_price = one.price;
+    points.push_back({one.at, sampled_money(one.book.equity, unit), sampled_money(one.book.net_deposits, unit),
+                      first_growth > 0 ? return_of_growth(one.book.growth / first_growth) : std::nullopt,
+                      first_price > 0 ? return_of_growth(one.price / first_price) : std::nullopt});
+  }
+  return points;
+}
+
+}  // namespace tally

@@ -1,0 +1,41 @@
+// Valuations of all investors at past times, on a grid that gets coarser with age: one a minute for three hours, and one a day
+// after a month. A year takes about 930 samples, and each doubling of the age 90 more.
+//
+// The numbers are for display. No ledger reads them.
+#pragma once
+
+#include <cmath>
+#include <vector>
+
+#include "messages/ids.hpp"
+
+namespace tally {
+
+struct SampledEquity {
+  double equity = 0;  // this and the next are in units of Money
+  double net_deposits = 0;
+  double growth = NAN;  // time-weighted, since the first deposit; NaN: undefined
+};
+
+struct EquitySample {
+  Time at;
+  std::vector<SampledEquity> books;  // in the order in which they were opened
+  std::vector<double> prices;        // in the order in which the products were defined; 0: unknown
+};
+
+class EquitySamples {
+ public:
+  // The first time on the grid after `time`, if `newest` is the present.
+  static Time next_after(Time time, Time newest);
+
+  // Times ascend. Drops the samples that have become too old for their place on the grid.
+  void add(EquitySample sample, Time newest);
+  void erase_after(Time time);
+  const std::vector<EquitySample>& all() const { return samples_; }
+
+ private:
+  std::vector<EquitySample> samples_;
+  std::size_t added_ = 0;
+};
+
+}  // namespace tally
