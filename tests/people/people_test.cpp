@@ -6,6 +6,7 @@
 #include <atomic>
 #include <thread>
 
+#include "gateway/people/audit_log.hpp"
 #include "persistence/atomic_file.hpp"
 #include "tests/catch.hpp"
 #include "tests/temporary_directory.hpp"
@@ -26,22 +27,19 @@ class House {
     people->add("bea", Role::investor, "bea", good, "test");
   }
 
-  std::unique_ptr<People> open(bool records = true) {
+  std::unique_ptr<People> open() {
     PeopleSettings settings;
     settings.cost = {4, 1, 1};
     settings.now = [this] { return now; };
-    if (records) settings.record = [this](const AlertTriggered& what) { told.push_back(what); };
     return std::make_unique<People>(data(), settings);
   }
   DataDirectory data() const { return {directory_.path() / "data"}; }
-  std::filesystem::path file() const { return data().path / "console" / "people.json"; }
+  std::filesystem::path file() const { return user_log_file(data()); }
 
-  // Once all is told: a console that ends waits for it.
-  int told_of(const char* rule) {
-    people.reset();
-    const auto count = std::count_if(told.begin(), told.end(), [&](const auto& one) { return one.rule == RuleId(rule); });
-    people = open();
-    return static_cast<int>(count);
+  std::vector<AuditRow> audited(const char* event) {
+    AuditQuery query;
+    query.event = event;
+    return audit_page(*people->directory(), query).rows;
   }
 
  private:
@@ -49,7 +47,6 @@ class House {
 
  public:
   Time now{1'704'153'600 * ns_per_s};
-  std::vector<AlertTriggered> told;
   std::unique_ptr<People> people;
 };
 
@@ -117,13 +114,9 @@ TEST_CASE("No secret stands in the file or on record, and the file is its owner'
   const std::string token = house.people->make_token("ada", {"backups", 30}, "ada").secret;
   CHECK_THROWS_AS(house.people->log_in("hunter2hunter2", "x", away), NotLetIn);  // a password where the name belongs
   const std::string text = read_file(house.file());
-  REQUIRE(house.told_of("LOGIN_FAILED") == 1);
-  std::string record;
-  for (const AlertTriggered& one : house.told) record += one.subject + ' ' + one.text + '\n';
-  for (const std::string& secret : {std::string(good), cookie, token, token.substr(6), std::string("hunter2hunter2")}) {
+  REQUIRE(house.audited("login_failed").size() == 1);
+  for (const std::string& secret : {std::string(good), cookie, token, token.substr(6), std::string("hunter2hunter2")})
     CHECK(text.find(secret) == std::string::npos);
-    CHECK(record.find(secret) == std::string::npos);
-  }
   CHECK(token.size() == 6 + 64);
   CHECK(mode_of(house.file()) == 0600);
   CHECK(mode_of(house.file().parent_path()) == 0700);
@@ -176,7 +169,7 @@ TEST_CASE("Who has many sessions loses the oldest") {
 
 TEST_CASE("What another process changes counts at once") {
   House house;
-  const auto other = house.open(false);  // `tally user`
+  const auto other = house.open();  // `tally user`
   const auto bea = house.people->log_in("bea", good, away);
   const std::string token = house.people->make_token("bea", {"export", 30}, "ada").secret;
   REQUIRE(house.people->by_token(token));
@@ -201,23 +194,19 @@ TEST_CASE("What another process changes counts at once") {
     CHECK_THROWS_AS(house.people->log_in("bea", good, away), NotLetIn);
     CHECK_NOTHROW(house.people->log_in("bea", "battery staple", away));
   }
-  SECTION("and is put on record by who can, once") {
+  SECTION("and is in the audit log") {
     other->remove("bea", "root");
-    CHECK(house.told_of("PERSON_REMOVED") == 0);
-    house.people->list();
-    house.people->list();
-    CHECK(house.told_of("PERSON_REMOVED") == 1);
-    house.people->add("cyd", Role::auditor, "", good, "ada");
-    house.people->list();
-    CHECK(house.told_of("PERSON_REMOVED") == 1);
-    CHECK(house.told_of("PERSON_ADDED") == 3);
+    const std::vector<AuditRow> removals = house.audited("user_removed");
+    REQUIRE(removals.size() == 1);
+    CHECK(removals[0].user == "bea");
+    CHECK(removals[0].by == "root");
   }
 }
 
 TEST_CASE("Two who change people at once lose nobody") {
   House house;
   const auto add = [&](const std::string& letter) {
-    const auto people = house.open(false);
+    const auto people = house.open();
     for (int i = 0; i < 20; ++i) people->add(letter + std::to_string(i), Role::auditor, "", std::nullopt, "test");
   };
   std::thread one(add, "x"), two(add, "y");
@@ -257,8 +246,8 @@ TEST_CASE("A token reaches no further than who has it, until it is over or revok
   CHECK_THROWS_AS(people.revoke_token("ada", own.token.id, "ada"), NotFound);  // it is bea's
   people.revoke_token("bea", own.token.id, "ada");
   CHECK_FALSE(people.by_token(own.secret));
-  CHECK(house.told_of("TOKEN_MADE") == 2);
-  CHECK(house.told_of("TOKEN_REVOKED") == 1);
+  CHECK(house.audited("token_created").size() == 2);
+  CHECK(house.audited("token_revoked").size() == 1);
 }
 
 TEST_CASE("The first operator comes by a link that works once, on this machine, until there is one") {
@@ -336,20 +325,67 @@ TEST_CASE("There is an end to people and tokens") {
   CHECK_NOTHROW(house.people->make_token("bea", {"export", 30}, "ada"));
 }
 
+TEST_CASE("Revoking a token revokes the tokens that were created with it, for any user") {
+  House house;
+  People& people = *house.people;
+  const auto with = [&](const People::MadeToken& token) { return Requester(*people.by_token(token.secret), away); };
+  const auto root = people.make_token("ada", {"root", 30}, "test"), other = people.make_token("ada", {"other", 30}, "test");
+  const auto child = people.make_token("bea", {"child", 90}, with(root));
+  const auto grandchild = people.make_token("bea", {"grandchild", 90}, with(child));
+  CHECK(grandchild.token.parent == child.token.id);
+  const Requester authenticated_earlier = with(child);
+  people.revoke_token("ada", root.token.id, "test");
+  CHECK_FALSE(people.by_token(child.secret));
+  CHECK_FALSE(people.by_token(grandchild.secret));
+  CHECK(people.by_token(other.secret));
+  CHECK_THROWS_AS(people.make_token("bea", {"late", 1}, authenticated_earlier), NotLetIn);
+}
+
+TEST_CASE("An investor cannot fill the user log, and can always revoke") {
+  House house;
+  const Requester bea(house.people->log_in("bea", good, away).who, away);
+  for (std::size_t i = 0; i < People::daily_changes_max / 2 - 1; ++i)
+    house.people->revoke_token("bea", house.people->make_token("bea", {"loop", 1}, bea).token.id, bea);
+  house.people->make_token("bea", {"kept", 1}, bea);
+  const auto last = house.people->make_token("bea", {"last", 1}, bea);
+  CHECK_THROWS_WITH(house.people->make_token("bea", {"more", 1}, bea), ContainsSubstring("200 changes"));
+  CHECK_NOTHROW(house.people->revoke_token("bea", last.token.id, bea));
+}
+
+TEST_CASE("Only many failed logins raise an alert") {
+  TemporaryDirectory directory;
+  std::atomic<std::int64_t> seconds = 1'704'153'600;
+  std::vector<AlertTriggered> alerts;
+  {
+    PeopleSettings settings{{4, 1, 1}};
+    settings.now = [&] { return Time{seconds * ns_per_s}; };
+    settings.record = [&](const AlertTriggered& alert) { alerts.push_back(alert); };
+    People people({directory.path()}, settings);
+    people.add("ada", Role::operator_, "", good, "test");
+    people.log_in("ada", good, here);
+    for (int i = 0; i < 12; ++i) {
+      if (i == 11) seconds += 600;
+      CHECK_THROWS_AS(people.log_in("user" + std::to_string(i), good, "10.0.0." + std::to_string(i)), NotLetIn);
+    }
+  }
+  REQUIRE(alerts.size() == 1);
+  CHECK(alerts[0].severity == Severity::warning);
+}
+
 TEST_CASE("A damaged file lets nobody in, says what to do, and is left as it is") {
   House house;
   const std::string cookie = house.people->log_in("ada", good, here).cookie;
   const std::string sound = read_file(house.file());
   std::string flipped = sound;
   flipped[sound.find("investor")] ^= 1;
-  const std::string newer = R"({"format":2,"people":[]})";
-  for (const std::string& damaged : {flipped, sound.substr(0, sound.size() / 2), std::string(), newer, std::string("[]")}) {
+  const std::string newer = "tallystick-users 2 0\n";
+  for (const std::string& damaged : {flipped, std::string(), newer, std::string("[]")}) {
     CAPTURE(damaged.substr(0, 60));
     write_private_file_atomically(house.file(), damaged);
     CHECK_THROWS_AS(house.people->by_session(cookie), Damaged);
     CHECK_THROWS_AS(house.people->log_in("ada", good, here), Damaged);
     CHECK_THROWS_AS(house.people->add("eve", Role::auditor, "", good, "ada"), Damaged);
-    CHECK_THROWS_WITH(house.people->first_token(), ContainsSubstring("people.json") && ContainsSubstring("from a backup"));
+    CHECK_THROWS_WITH(house.people->first_token(), ContainsSubstring("users.log") && ContainsSubstring("from a backup"));
     CHECK(read_file(house.file()) == damaged);
   }
   write_private_file_atomically(house.file(), sound);
@@ -358,7 +394,7 @@ TEST_CASE("A damaged file lets nobody in, says what to do, and is left as it is"
 
 TEST_CASE("Many who come, go, ask and change at once see each what they did") {
   House house;
-  const auto busy = house.open(false);
+  const auto busy = house.open();
   std::atomic<int> wrong = 0;
   std::vector<std::thread> threads;
   for (int i = 0; i < 6; ++i)
