@@ -9,6 +9,9 @@
 namespace tally {
 namespace {
 
+constexpr std::size_t earlier_signals_max = 5'000;
+constexpr std::chrono::seconds earlier_signals_timeout{2};
+
 // The body, for the API description. parse_alert accepts more than this.
 struct ChartSignal {
   std::string token;
@@ -30,21 +33,33 @@ ProductId product_of_alert(const AccountBooks& books, const std::string& name) {
   return matches.size() == 1 ? matches.front() : ProductId(name);
 }
 
-// A charting site does not reliably resend a refused alert. If the earlier signals are not known, because the mirror is behind
-// or they are queued for a stopped entity, the alert is therefore sent as a new signal, even though it may be a duplicate.
+// Newest first. Nothing if the index cannot provide them in time.
+std::optional<std::vector<SignalRow>> earlier_signals(HistoryIndex& index, Offset upto, SignalSourceId source,
+                                                      ProductId product) {
+  try {
+    const HistoryQuery query{.upto = upto,
+                             .limit = earlier_signals_max,
+                             .source = std::string(source.text()),
+                             .product = std::string(product.text()),
+                             .timeout = earlier_signals_timeout};
+    return index.page<SignalRow>(query).rows;
+  } catch (const Failure&) {
+    return std::nullopt;
+  }
+}
+
+// A charting site does not reliably resend a refused alert. If the earlier signals are not known, because the mirror or the index
+// is behind or they are queued for a stopped entity, the alert is therefore sent as a new signal, even if it may be a duplicate.
 SendSignal signal_of_alert(Mirrors& mirrors, Symbol account, SignalSourceId source, const WebhookAlert& alert) {
   const bool current = mirrors.synchronize(account) == Freshness::current;
-  return mirrors.with(account, {}, [&](AccountMirror& mirror) {
-    const ProductId product = product_of_alert(mirror.books(), alert.product);
-    std::vector<SignalRow> history;
-    mirror.happenings().signals().for_each([&](const SignalRow& signal) {
-      if (signal.source == source && signal.product == product) history.push_back(signal);
-      return true;
-    });
-    const bool known = current && !mirror.states().core().stopped.contains({EntityKind::signal, product.symbol()});
-    const IdempotencyKey key = known ? key_for_alert(alert, history, wall_time()) : unique_key_for_alert(alert, wall_time());
-    return SendSignal{key, source, product, alert.direction, alert.stop_loss_ratio};
+  const auto [product, stopped, index, upto] = mirrors.with(account, {}, [&](AccountMirror& mirror) {
+    const ProductId named = product_of_alert(mirror.books(), alert.product);
+    return std::tuple(named, mirror.states().core().stopped.contains({EntityKind::signal, named.symbol()}), mirror.history(),
+                      mirror.offset());
   });
+  const auto history = current && !stopped ? earlier_signals(*index, upto, source, product) : std::nullopt;
+  const IdempotencyKey key = history ? key_for_alert(alert, *history, wall_time()) : unique_key_for_alert(alert, wall_time());
+  return SendSignal{key, source, product, alert.direction, alert.stop_loss_ratio};
 }
 
 HttpAnswer receive_alert(RequestContext& context) {

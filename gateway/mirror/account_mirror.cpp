@@ -2,72 +2,115 @@
 
 #include <algorithm>
 
+#include "messages/stored.hpp"
+
 namespace tally {
 namespace {
 
-constexpr std::size_t piece = 256;  // entries read at once
+constexpr std::size_t entries_per_read = 1'024;
+constexpr std::size_t snapshot_bytes_per_event = 256;  // the most disk space that snapshots take, before compression
+constexpr std::chrono::seconds indexing_timeout{2};
+
+// The number of entries before the last input, which are whole cascades.
+std::size_t in_whole_cascades(std::span<const EntryPtr> entries) {
+  std::size_t count = entries.size() - 1;
+  while (count > 0 && !entries[count]->is_input()) --count;
+  return count;
+}
 
 }  // namespace
 
-AccountMirror::AccountMirror(const Journal& journal, Symbol account)
+AccountMirror::AccountMirror(const Journal& journal, Symbol account, std::shared_ptr<HistoryIndex> history, Purpose purpose)
     : journal_(journal),
       account_(account),
-      states_(std::make_unique<ShardReading>(journal, account, ShardReading::FromNothing{})) {}
+      history_(history ? std::move(history) : std::make_shared<HistoryIndex>(journal, account, std::nullopt)),
+      purpose_(purpose),
+      state_(std::make_unique<MirrorState>(journal, account)) {}
 
+// A cascade is not cut before `upto`: if its next entry says that an entity stopped, the mirror has to restart.
 bool AccountMirror::follow(Offset upto, std::size_t entries_max) {
+  if (purpose_ == Purpose::past && upto < offset())
+    restart(upto);
+  else if (upto > offset() && (purpose_ == Purpose::past || offset() == 0))
+    skip_to_snapshot(upto);
+  std::vector<EntryPtr> ahead;
   while (offset() < upto && entries_max > 0) {
-    const auto entries = journal_.read(account_, offset() + 1, std::min({piece, entries_max, upto - offset()}));
-    if (entries.empty()) return false;
-    entries_max -= std::min(entries_max, entries.size());
-    if (!take(entries)) begin_anew();
+    const Offset from = offset() + ahead.size() + 1;
+    const auto read = journal_.read(account_, from, std::min({entries_per_read, entries_max, upto - from + 1}));
+    if (read.empty()) return false;
+    ahead.insert(ahead.end(), read.begin(), read.end());
+    const std::size_t count = ahead.back()->offset == upto ? ahead.size() : in_whole_cascades(ahead);
+    entries_max -= std::min(entries_max, count);
+    if (take(std::span(ahead).first(count))) {
+      ahead.erase(ahead.begin(), ahead.begin() + static_cast<std::ptrdiff_t>(count));
+    } else {
+      ahead.clear();
+      restart(upto);
+    }
   }
   return offset() >= upto;
 }
 
-// What somebody was worth is looked at between two inputs, so that it does not depend on how many entries were read at once.
+void AccountMirror::restart(Offset upto) {
+  statement_.reset();
+  state_ = std::make_unique<MirrorState>(journal_, account_);
+  events_since_snapshot_ = 0;
+  skip_to_snapshot(upto);
+}
+
+void AccountMirror::skip_to_snapshot(Offset upto) {
+  const auto snapshot = history_->snapshot(offset(), upto);
+  if (!snapshot) return;
+  auto restored = std::make_unique<MirrorState>(journal_, account_);
+  try {
+    MirrorSnapshot::restore(snapshot->bytes, *restored);
+  } catch (const StoredError& error) {
+    return history_->discard(error.what());
+  }
+  statement_.reset();
+  state_ = std::move(restored);
+  snapshot_bytes_ = snapshot->bytes.size();
+  events_since_snapshot_ = 0;
+}
+
 bool AccountMirror::take(std::span<const EntryPtr> entries) {
   statement_.reset();
+  if (purpose_ == Purpose::indexing) history_->add(entries, indexing_timeout);
   while (!entries.empty()) {
-    if (entries.front()->is_input() && offset() > 0 && worth_.wants(at())) note_worth();
-    const auto next = std::find_if(entries.begin() + 1, entries.end(),
-                                   [&](const EntryPtr& entry) { return entry->is_input() && worth_.wants((*(&entry - 1))->at); });
-    const auto part = entries.first(static_cast<std::size_t>(next - entries.begin()));
-    if (!states_->follow(part)) return false;
-    for (const EntryPtr& entry : part) {
-      if (first_at_.ns == 0) first_at_ = entry->at;  // the first ones may be older than the account's clock
-      recorded_.fold(*entry);
-      books_.fold(*entry);
-      orders_.fold(*entry);
-      happenings_.fold(*entry);
+    if (purpose_ == Purpose::indexing && entries.front()->is_input() &&
+        events_since_snapshot_ >= std::max(events_per_snapshot, snapshot_bytes_ / snapshot_bytes_per_event))
+      save_snapshot();
+    const auto next_input =
+        std::find_if(entries.begin() + 1, entries.end(), [](const EntryPtr& entry) { return entry->is_input(); });
+    const auto cascade = entries.first(static_cast<std::size_t>(next_input - entries.begin()));
+    if (!state_->entities.follow(cascade)) return false;
+    for (const EntryPtr& entry : cascade) {
+      if (state_->first_at.ns == 0) state_->first_at = entry->at;  // the first entries may precede the account's clock
+      state_->books.fold(*entry);
+      state_->orders.fold(*entry);
+      state_->activity.fold(*entry);
+      events_since_snapshot_ += entry->events.size();
     }
-    entries = entries.subspan(part.size());
+    entries = entries.subspan(cascade.size());
   }
   return true;
 }
 
-void AccountMirror::note_worth() {
-  worth_.begin(at());
-  for (const InvestorStatement& one : statement_of(*states_, recorded_).investors)
-    worth_.add(one.investor, one.virtual_capital, one.deposits - one.withdrawals);
+void AccountMirror::save_snapshot() {
+  const HistoryIndex::Snapshot snapshot{offset(), MirrorSnapshot::store(*state_)};
+  history_->put_snapshot(snapshot);
+  snapshot_bytes_ = snapshot.bytes.size();
+  events_since_snapshot_ = 0;
 }
 
 void AccountMirror::see(const std::vector<MarkCaptured>& prices) {
-  for (const MarkCaptured& price : prices) books_.see(price);
+  for (const MarkCaptured& price : prices) state_->books.see(price);
   statement_.reset();
 }
 
 const AccountStatement& AccountMirror::statement() {
-  if (!statement_) statement_ = statement_of(*states_, books_);
+  if (!statement_) statement_ = statement_of(state_->entities, state_->books);
   return *statement_;
-}
-
-void AccountMirror::begin_anew() {
-  states_ = std::make_unique<ShardReading>(journal_, account_, ShardReading::FromNothing{});
-  books_ = recorded_ = {};
-  orders_ = OrderFold(orders_max);
-  happenings_ = {};
-  worth_ = {};
-  statement_.reset();
 }
 
 }  // namespace tally

@@ -1,5 +1,5 @@
-// An account as it was after one entry of its journal: the states of its entities, its books, and what happened. It follows the
-// journal, and is never ahead of what is committed.
+// An account as it was after one entry of its journal: the states of its entities, its books and its latest activity. It is never
+// ahead of what is committed, and its size does not depend on the length of the journal.
 //
 // One thread at a time.
 #pragma once
@@ -7,53 +7,57 @@
 #include <memory>
 #include <span>
 
-#include "gateway/mirror/recent_activity.hpp"
-#include "gateway/mirror/equity_curve.hpp"
-#include "node/views/account_books.hpp"
-#include "node/views/orders.hpp"
-#include "node/storage/shard_reading.hpp"
+#include "gateway/mirror/mirror_snapshot.hpp"
+#include "node/history/history_index.hpp"
 #include "node/views/statement.hpp"
 
 namespace tally {
 
 class AccountMirror {
  public:
-  static constexpr std::size_t orders_max = 10'000;
+  enum class Purpose : std::uint8_t {
+    present,   // starts from the newest snapshot, and then folds every entry
+    past,      // skips to a snapshot whenever there is a nearer one
+    indexing,  // like `present`, and adds its entries and snapshots to the history index
+  };
+  // The most that a jump in time replays, unless snapshots are so large that loading one costs more.
+  static constexpr std::size_t events_per_snapshot = 12'000;
 
-  // Before the first entry. `journal` outlives it.
-  AccountMirror(const Journal& journal, Symbol account);
+  // Before the first entry. `journal` outlives it. Without `history`, it has a temporary index of its own.
+  AccountMirror(const Journal& journal, Symbol account, std::shared_ptr<HistoryIndex> history = nullptr,
+                Purpose purpose = Purpose::present);
 
-  // Folds entries up to `upto`, at most `entries_max` of them; true where it has got there. What the journal throws leaves it
-  // where it was before that piece.
+  // Moves to `upto`, folding about `entries_max` entries at most. Returns whether it got there. Only a mirror of the past moves
+  // backward. If the journal or the index throws, the mirror stays valid.
   bool follow(Offset upto, std::size_t entries_max = SIZE_MAX);
-  // Newer prices than the journal's.
+  // Prices that are newer than the journal's.
   void see(const std::vector<MarkCaptured>& prices);
 
   Symbol account() const { return account_; }
-  Offset offset() const { return books_.offset; }
-  Time at() const { return books_.at; }
-  Time first_at() const { return first_at_; }
-  ShardReading& states() { return *states_; }
-  const AccountBooks& books() const { return books_; }
-  const OrderFold& orders() const { return orders_; }
-  const RecentActivity& happenings() const { return happenings_; }
-  const EquityCurve& worth() const { return worth_; }
-  const AccountStatement& statement();  // as of now; valid until it is asked of next, or the mirror moves on
+  Offset offset() const { return state_->books.offset; }
+  Time at() const { return state_->books.at; }
+  Time first_at() const { return state_->first_at; }
+  ShardReading& states() { return state_->entities; }
+  const AccountBooks& books() const { return state_->books; }
+  const OrderFold& orders() const { return state_->orders; }
+  const RecentActivity& happenings() const { return state_->activity; }
+  const AccountStatement& statement();  // valid until the mirror changes
+  // Thread-safe, so it may be used without the mirror's lock.
+  const std::shared_ptr<HistoryIndex>& history() const { return history_; }
 
  private:
+  void restart(Offset upto);
+  void skip_to_snapshot(Offset upto);
   bool take(std::span<const EntryPtr> entries);
-  void note_worth();
-  void begin_anew();
+  void save_snapshot();
 
   const Journal& journal_;
   const Symbol account_;
-  std::unique_ptr<ShardReading> states_;
-  AccountBooks recorded_;  // at the prices that the journal has
-  AccountBooks books_;     // at newer ones, too
-  OrderFold orders_{orders_max};
-  RecentActivity happenings_;
-  EquityCurve worth_;
-  Time first_at_;
+  const std::shared_ptr<HistoryIndex> history_;
+  const Purpose purpose_;
+  std::unique_ptr<MirrorState> state_;
+  std::size_t snapshot_bytes_ = 0;  // of the last one
+  std::size_t events_since_snapshot_ = 0;
   std::optional<AccountStatement> statement_;
 };
 

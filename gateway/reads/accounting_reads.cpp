@@ -1,4 +1,4 @@
-// Reads for facts and their bookings, fees, transfers, closed periods and groups.
+// Reads for facts, fees, transfers, closed periods and groups.
 //
 // An investor gets only their own rows, without the names of other investors.
 #include <algorithm>
@@ -76,29 +76,12 @@ std::string joined_key(std::string_view first, std::string_view second, std::str
 Keyed<FactListRow> listed_facts(QueryContext& query) {
   Keyed<FactListRow> rows;
   const auto product = query.named.given("product"), status = query.named.given("status");
-  const std::size_t limit = query.limit();
   for (const auto& [number, recorded] : std::views::reverse(query.account.books().facts)) {
-    if (rows.size() >= limit) break;
     if ((product && *product != recorded.fact.product.text()) || (status && *status != shape::enumerator_name(recorded.status)))
       continue;
     rows.push_back({std::to_string(number),
                     {number, recorded.status, recorded.fact, fact_details_text(recorded.fact), recorded.by, recorded.at}});
   }
-  return rows;
-}
-
-// The numbers of facts would reveal how many concerned others.
-Keyed<BookingRow> listed_bookings(QueryContext& query) {
-  Keyed<BookingRow> rows;
-  const auto investor = query.investor();
-  const std::uint64_t fact = query.sees_all() ? query.named.number("fact", 0, UINT64_MAX) : 0;
-  const std::size_t limit = query.limit();
-  query.account.happenings().bookings().for_each([&](const BookingRow& booking) {
-    if (!passes(investor, booking.investor) || (fact != 0 && fact != booking.fact)) return true;
-    rows.emplace_back(std::to_string(booking.offset) + '.' + std::to_string(booking.number), booking);
-    if (!query.sees_all()) rows.back().second.fact = 0, rows.back().second.number = 0;
-    return rows.size() < limit;
-  });
   return rows;
 }
 
@@ -170,11 +153,10 @@ TransferRow transfer_row_of(const Transfer& transfer) {
 Keyed<TransferRow> listed_transfers(QueryContext& query) {
   Keyed<TransferRow> rows;
   const auto investor = query.investor();
-  const std::size_t limit = query.limit();
   const TransfersState& state = query.account.states().state<Transfers>(query.account.account());
   const auto add = [&](const std::map<std::uint64_t, Transfer>& transfers) {
     for (const auto& [number, transfer] : std::views::reverse(transfers))
-      if (rows.size() < limit && passes(investor, transfer.investor) && may_see_transfer(query.who, transfer))
+      if (passes(investor, transfer.investor) && may_see_transfer(query.who, transfer))
         rows.emplace_back(std::to_string(number), transfer_row_of(for_reader(query.who, transfer)));
   };
   add(state.open);
@@ -227,14 +209,14 @@ std::vector<Read> accounting_reads() {
   return {
       read_of<FactListRow>("facts", "Dividends, splits, charges and other facts, newest first", Visibility::by_nobody_else, true,
                            listed_facts,
-                           {{"product", "Filter by product"}, {"status", "scheduled, booked, confirmed or reversed"}}),
-      read_of<BookingRow>("bookings", "Recent allocations of facts and payments of fees, newest first", own, true,
-                          listed_bookings, {investor, {"fact", "Filter by the number of a fact"}}),
+                           {{"product", "Filter by product"}, {"status", "scheduled, booked, confirmed or reversed"}})
+          .limited(),
       read_of<FeeTerms>("fees/terms", "Fee terms; for one investor, those that apply", own, true, listed_fee_terms, {investor}),
       read_of<FeeBalance>("fees/balances", "Accrued and unpaid fees, and high-water marks", own, true, listed_fee_balances,
                           {investor}),
       read_of<TransferRow>("transfers", "Deposits, withdrawals and changes that need approval, open ones first", own, true,
-                           listed_transfers, {investor, {"open", "If true, return only open transfers"}}),
+                           listed_transfers, {investor, {"open", "If true, return only open transfers"}})
+          .limited(),
       read_of<TransferPolicy>("transfers/policy", "Whether transfers are workflows, and when a second operator must approve", own,
                               false, shown_policy),
       read_of<ClosedPeriodRow>("periods", "Closed statement periods and their root hashes", own, true, listed_periods),

@@ -77,16 +77,8 @@ Keyed<ActorRow> actors(QueryContext& query) {
   return rows;
 }
 
-// As it was named, where there is such an entity and the one who asks may know of it. What nobody has is not made.
-EntityRef named_entity(QueryContext& query) {
-  const std::string name = query.named.text("kind") + '/' + query.named.text("key");
-  for (const auto& [entity, life] : query.account.happenings().lives())
-    if (text_of(entity) == name && may_see_entity(query.who, query.account.states(), entity)) return entity;
-  throw NotFound("no actor (server component) is named '" + name + "'. Choose a name from the list of actors");
-}
-
 Keyed<ActorState> state(QueryContext& query) {
-  const EntityRef entity = named_entity(query);
+  const EntityRef entity = visible_actor(query.who, query.account, query.named.text("kind") + '/' + query.named.text("key"));
   const std::vector<Offset>* waiting = waiting_for(query, entity);
   std::vector<RestartRow> restarts;
   for (const RestartRow& restart : query.account.happenings().lives().at(entity).last)

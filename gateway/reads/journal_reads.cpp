@@ -1,7 +1,8 @@
 // The journal itself: what happened, newest first, and of one entry what caused it and what followed.
 #include <boost/json.hpp>
+#include <ranges>
 
-#include "gateway/reads/read.hpp"
+#include "gateway/reads/history_query.hpp"
 #include "gateway/reads/reader_text.hpp"
 #include "messages/catalog.hpp"
 #include "messages/json.hpp"
@@ -21,8 +22,9 @@ struct EventRow {
   std::string message;
   std::string topic;
   boost::json::value body;
+  std::string cursor;
 };
-BOOST_DESCRIBE_STRUCT(EventRow, (), (offset, number, at, producer, causation, correlation, stream, message, topic, body))
+BOOST_DESCRIBE_STRUCT(EventRow, (), (offset, number, at, producer, causation, correlation, stream, message, topic, body, cursor))
 
 struct EntryStory {
   std::vector<EventRow> events;    // of the entry, at most events_max
@@ -34,8 +36,8 @@ struct EntryStory {
 BOOST_DESCRIBE_STRUCT(EntryStory, (), (events, causes, followed, events_in_all, more_followed))
 
 constexpr std::size_t events_max = 200, followed_max = 100;
-constexpr Offset looked_through = 20'000;   // a rare topic may have no more in them
-constexpr Offset followed_through = 1'024;  // what an entry causes stands soon after it
+constexpr std::size_t scanned_events_max = 50'000;  // for one page, which is then short and has a next one
+constexpr Offset followed_through = 1'024;          // what an entry causes stands soon after it
 
 EventRow row_of(const Principal& who, const Entry& entry, std::uint32_t number) {
   const Event& event = entry.events[number];
@@ -48,16 +50,17 @@ EventRow row_of(const Principal& who, const Entry& entry, std::uint32_t number) 
                {},
                std::string(tally::row_of(event.body).name),
                std::string(topic_of(event.body)),
-               to_json(for_reader(who, event.body))};
+               to_json(for_reader(who, event.body)),
+               RowPosition{entry.offset, number}.cursor()};
   if (event.stream.kind != EntityKind::none) row.stream = event.stream;
   return row;
 }
 
 // All of them: the node answers as much as is good for it at a time.
-std::vector<EntryPtr> entries_between(const QueryContext& query, Offset from, Offset to) {
+std::vector<EntryPtr> read_entries(const HistoryRequest& request, Offset from, Offset to) {
   std::vector<EntryPtr> all;
   while (from <= to) {
-    const auto piece = query.node.read(query.account.account(), from, to - from + 1);
+    const auto piece = request.context.node.read(request.account, from, to - from + 1);
     if (piece.empty()) break;
     all.insert(all.end(), piece.begin(), piece.end());
     from = all.back()->offset + 1;
@@ -65,52 +68,72 @@ std::vector<EntryPtr> entries_between(const QueryContext& query, Offset from, Of
   return all;
 }
 
-Keyed<EventRow> entries(QueryContext& query) {
-  Keyed<EventRow> rows;
-  const Offset last = query.account.offset();
-  const std::size_t limit = query.limit();
-  const auto topic = query.named.given("topic");
-  std::optional<TopicFilter> filter;
+std::optional<TopicFilter> requested_topics(const Named& parameters) {
+  const auto topic = parameters.given("topic");
   try {
-    if (topic) filter = topic_filter_of(*topic);
+    return topic ? std::optional(topic_filter_of(*topic)) : std::nullopt;
   } catch (const std::invalid_argument& error) {
     throw BadRequest(std::string("topic: ") + error.what());
   }
-  const Offset before = query.named.number("before", last + 1, UINT64_MAX);
-  for (Offset to = std::min(last, before - 1), looked = 0; to > 0 && rows.size() < limit && looked < looked_through;) {
-    const Offset from = to > 256 ? to - 255 : 1;
-    const std::vector<EntryPtr> piece = entries_between(query, from, to);
-    for (auto entry = piece.rbegin(); entry != piece.rend() && rows.size() < limit; ++entry)
-      for (std::uint32_t number = 0; number < (*entry)->events.size(); ++number)
-        if (!filter || filter->takes((*entry)->events[number].body))
-          rows.emplace_back(std::to_string((*entry)->offset) + '.' + std::to_string(number), row_of(query.who, **entry, number));
-    looked += to - from + 1;
+}
+
+// A page ends between two entries, so that `before` can continue it. Only an entry that exceeds the limit on its own is split.
+Keyed<EventRow> entries(QueryContext& query) {
+  const HistoryRequest request(query);
+  const std::optional<TopicFilter> topics = requested_topics(query.named);
+  const std::size_t limit = request.filter.limit;
+  const EventRange range(request);
+  Offset to = std::min(range.entries.last, query.named.number("before", 0, UINT64_MAX) - 1);
+  Keyed<EventRow> rows;
+  // Entries can be large, so few are read at first.
+  for (std::size_t scanned = 0, count = 8; to >= range.entries.first && limit > 0;
+       count = std::min<std::size_t>(count * 2, 512)) {
+    const Offset from = to - std::min<Offset>(count - 1, to - range.entries.first);
+    const std::vector<EntryPtr> piece = read_entries(request, from, to);
+    for (const EntryPtr& entry : std::views::reverse(piece)) {
+      const std::size_t rows_before = rows.size();
+      for (std::uint32_t number = range.first_event(*entry); number < entry->events.size(); ++number) {
+        if (topics && !topics->takes(entry->events[number].body)) continue;
+        if (rows.size() == limit) {
+          if (rows_before > 0) rows.resize(rows_before);
+          query.next = rows.back().second.cursor;
+          return rows;
+        }
+        rows.emplace_back(event_key(entry->offset, number), row_of(query.who, *entry, number));
+      }
+      scanned += entry->events.size();
+    }
     to = from - 1;
+    if (scanned >= scanned_events_max && to >= range.entries.first) {
+      query.next = EventRange::cursor_before(from);
+      break;
+    }
   }
   return rows;
 }
 
-EntryPtr entry_at(const QueryContext& query, Offset offset) {
-  const auto found = query.node.read(query.account.account(), offset, 1);
+EntryPtr entry_at(const HistoryRequest& request, Offset offset) {
+  const auto found = request.context.node.read(request.account, offset, 1);
   return found.empty() ? nullptr : found.front();
 }
 
 // An actor's step may have decided much: what began a chain is its first event.
-std::vector<EventRow> causes_of(const QueryContext& query, const Entry& entry) {
+std::vector<EventRow> causes_of(const HistoryRequest& request, const Entry& entry) {
   std::vector<EventRow> causes;
   for (Offset offset = entry.causation; offset != 0 && causes.size() < followed_max;) {
-    const EntryPtr cause = entry_at(query, offset);
+    const EntryPtr cause = entry_at(request, offset);
     if (!cause || cause->events.empty()) break;
-    causes.insert(causes.begin(), row_of(query.who, *cause, 0));
+    causes.insert(causes.begin(), row_of(request.context.who, *cause, 0));
     offset = cause->causation;
   }
   return causes;
 }
 
 Keyed<EntryStory> story(QueryContext& query) {
-  const Offset last = query.account.offset();
+  const HistoryRequest request(query);
+  const Offset last = request.filter.upto;
   const Offset offset = query.named.number("entry", 0, UINT64_MAX);
-  const EntryPtr entry = offset == 0 || offset > last ? nullptr : entry_at(query, offset);
+  const EntryPtr entry = offset == 0 || offset > last ? nullptr : entry_at(request, offset);
   if (!entry)
     throw NotFound("journal entry " + std::to_string(offset) + " not found. The last journal entry is number " +
                    std::to_string(last));
@@ -118,8 +141,8 @@ Keyed<EntryStory> story(QueryContext& query) {
   story.events_in_all = entry->events.size();
   for (std::uint32_t number = 0; number < std::min(entry->events.size(), events_max); ++number)
     story.events.push_back(row_of(query.who, *entry, number));
-  story.causes = causes_of(query, *entry);
-  for (const EntryPtr& later : entries_between(query, offset + 1, std::min(last, offset + followed_through))) {
+  story.causes = causes_of(request, *entry);
+  for (const EntryPtr& later : read_entries(request, offset + 1, std::min(last, offset + followed_through))) {
     if (later->causation != offset || later->events.empty()) continue;
     story.more_followed = story.followed.size() == followed_max;
     if (story.more_followed) break;
@@ -132,9 +155,10 @@ Keyed<EntryStory> story(QueryContext& query) {
 
 std::vector<Read> journal_reads() {
   return {
-      read_of<EventRow>(
-          "entries", "Journal entries, newest first", Visibility::by_nobody_else, true, entries,
-          {{"topic", "Filter by topic pattern, such as order.*"}, {"before", "Return only entries before this offset"}}),
+      read_of<EventRow>("entries", "Journal entries, newest first", Visibility::by_nobody_else, true, entries,
+                        history_parameters({{"topic", "Filter by topic pattern, such as order.*"},
+                                            {"before", "Return only entries before this offset"}}))
+          .paged(),
       read_of<EntryStory>("entries/{entry}", "A journal entry with its causes and effects", Visibility::by_nobody_else, false,
                           story)
           .each(1'000),

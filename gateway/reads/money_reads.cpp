@@ -130,12 +130,6 @@ Keyed<StatementRow> statement(QueryContext& query) {
   return {{"", std::move(row)}};
 }
 
-Keyed<WorthRow> worth(QueryContext& query) {
-  Keyed<WorthRow> rows;
-  for (const WorthRow& point : query.account.worth().points(query.investor())) rows.emplace_back(exact_iso_time(point.at), point);
-  return rows;
-}
-
 HoldingRow holding_of(SubscriptionId id, const Subscription::State& state) {
   HoldingRow row;
   row.subscription = id;
@@ -170,16 +164,9 @@ Keyed<HoldingRow> subscriptions(QueryContext& query) {
     if (state.investor.empty() || (only && *only != state.investor.text()) || (source && *source != state.source.text())) return;
     rows.emplace_back(text(key), holding_of(SubscriptionId(key), state));
   });
-  std::map<SubscriptionId, HoldingRow*> wanted;
-  for (auto& [key, row] : rows) wanted[row.subscription] = &row;
-  query.account.happenings().intents().for_each([&](const IntentRow& intent) {
-    const auto row = wanted.find(intent.subscription);
-    if (row != wanted.end()) {
-      row->second->intent = for_reader(query.who, intent);
-      wanted.erase(row);
-    }
-    return !wanted.empty();
-  });
+  const auto& intents = query.account.happenings().last_intents();
+  for (auto& [key, row] : rows)
+    if (const auto last = intents.find(row.subscription); last != intents.end()) row.intent = for_reader(query.who, last->second);
   const auto& stopped = query.account.states().core().stopped;
   for (auto& [key, row] : rows)
     row.actor_state = stopped.contains({EntityKind::subscription, row.subscription.symbol()}) ? "stopped" : "running";
@@ -236,9 +223,6 @@ std::vector<Read> money_reads() {
                             "An investor's statement: equity, P&L and positions by subscription", Visibility::by_investors, false,
                             statement)
           .with_prices(),
-      read_of<WorthRow>("investors/{investor}/worth", "An investor's equity curve, oldest first", Visibility::by_investors, true,
-                        worth),
-      read_of<WorthRow>("worth", "Total equity curve of all investors, oldest first", Visibility::by_nobody_else, true, worth),
       read_of<HoldingRow>("subscriptions", "Subscriptions with their terms, position, last signal and last intent",
                           Visibility::by_investors, true, subscriptions, {investor, source}),
       read_of<PositionRow>("positions", "Positions by product: the subscriptions' total and the broker-confirmed quantity",

@@ -6,6 +6,8 @@
 #include "actors/subscription/rules.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "gateway/mirror/rule_causes.hpp"
+#include "messages/event_line.hpp"
+#include "node/core/failure.hpp"
 
 namespace tally {
 namespace {
@@ -62,7 +64,10 @@ bool may_see_transfer(const Principal& who, const Transfer& transfer) {
   return sees_everything(who) || (moves_money && may_see(who, {Role::investor, transfer.investor.text()}));
 }
 
-bool may_see_event(const Principal& who, ShardReading& states, const Event& event) {
+namespace {
+
+// The verdict on events that do not simply belong to the entity that emitted them.
+std::optional<bool> may_see_message(const Principal& who, const Event& event) {
   if (sees_everything(who)) return true;
   // A subscription also denies commands that name it on behalf of another investor. Those belong to the other investor.
   if (const auto* denied = std::get_if<CommandDenied>(&event.body))
@@ -71,7 +76,23 @@ bool may_see_event(const Principal& who, ShardReading& states, const Event& even
   if (const auto* cleared = std::get_if<PayoutCleared>(&event.body))
     return may_see(who, {Role::investor, cleared->investor.text()});
   if (const auto* updated = std::get_if<TransferUpdated>(&event.body)) return may_see_transfer(who, updated->transfer);
-  return may_see_entity(who, states, event.stream);
+  return std::nullopt;
+}
+
+}  // namespace
+
+bool may_see_event(const Principal& who, ShardReading& states, const Event& event) {
+  const std::optional<bool> verdict = may_see_message(who, event);
+  return verdict ? *verdict : may_see_entity(who, states, event.stream);
+}
+
+bool may_see_own_event(const Principal& who, const Event& event) { return may_see_message(who, event).value_or(true); }
+
+EntityRef visible_actor(const Principal& who, AccountMirror& account, const std::string& name) {
+  for (const auto& [entity, life] : account.happenings().lives())
+    if (name.ends_with(entity.key.text()) && text_of(entity) == name && may_see_entity(who, account.states(), entity))
+      return entity;
+  throw NotFound("no actor (server component) is named '" + name + "'. Choose a name from the list of actors");
 }
 
 std::string reason_for_reader(const Principal& who, RuleId rule, const std::string& recorded) {
@@ -104,6 +125,7 @@ Transfer for_reader(const Principal& who, Transfer transfer) {
 
 IntentRow for_reader(const Principal& who, IntentRow intent) {
   replace_free_text(who, intent.rule, intent.why);
+  intent.cause = cause_of_rule(intent.rule);
   return intent;
 }
 

@@ -7,7 +7,7 @@
 
 #include <string>
 
-#include "gateway/mirror/rows.hpp"
+#include "gateway/mirror/account_mirror.hpp"
 #include "gateway/people/principal.hpp"
 #include "messages/entry.hpp"
 #include "node/storage/shard_reading.hpp"
@@ -19,6 +19,11 @@ bool may_see_entity(const Principal& who, ShardReading& states, const EntityRef&
 
 // The same for an event, which belongs to the entity that emitted it. The verdict on a payout belongs to its investor.
 bool may_see_event(const Principal& who, ShardReading& states, const Event& event);
+// The same for an event of an entity that `who` may see.
+bool may_see_own_event(const Principal& who, const Event& event);
+
+// The actor with a name such as "subscription/ann-btc". Throws NotFound if it does not exist or `who` may not see it.
+EntityRef visible_actor(const Principal& who, AccountMirror& account, const std::string& name);
 
 // An investor sees their own deposits and withdrawals, but no change that waits for approval.
 bool may_see_transfer(const Principal& who, const Transfer& transfer);

@@ -1,5 +1,8 @@
-// What was signalled, wished, ordered and filled.
-#include "gateway/reads/read.hpp"
+// The histories of signals, intents, orders and fills.
+#include <algorithm>
+#include <ranges>
+
+#include "gateway/reads/history_query.hpp"
 #include "gateway/reads/reader_text.hpp"
 #include "messages/money_text.hpp"
 #include "node/views/trace.hpp"
@@ -7,7 +10,7 @@
 namespace tally {
 namespace {
 
-constexpr Offset traced_max = 100'000;  // entries after the wish
+constexpr Offset traced_max = 100'000;  // entries after the intent
 
 struct OrderRow {
   ClientOrderId order;
@@ -25,86 +28,70 @@ struct OrderRow {
   VenueOrderId venue_order;
   Time commanded_at;
   Offset offset = 0;
+  std::string cursor;
 };
 BOOST_DESCRIBE_STRUCT(OrderRow, (),
                       (order, batch, product, side, type, quantity, cumulative, leaves, average_price, fees, status, reason,
-                       venue_order, commanded_at, offset))
+                       venue_order, commanded_at, offset, cursor))
+
+std::pair<std::string, OrderRow> keyed_order(const OrderView& one, std::string cursor) {
+  return {
+      std::string(one.order.text()),
+      {one.order, one.batch, one.batch.product, one.side, one.type, one.quantity, one.cumulative, one.leaves, one.average_price,
+       one.fees, one.status, one.reason, one.venue_order, one.commanded_at, one.offset, std::move(cursor)}};
+}
+
+// The mirror has every open order, so they never wait for the index.
+Keyed<OrderRow> open_venue_orders(QueryContext& query) {
+  const std::vector<OrderFold::Known> known = query.account.orders().known();
+  const HistoryQuery filter = HistoryRequest(query).filter;
+  const RowPosition end = filter.cursor.empty() ? RowPosition{filter.upto + 1, 0} : RowPosition::of_cursor(filter.cursor);
+  Keyed<OrderRow> rows;
+  for (const OrderFold::Known& one : std::views::reverse(known)) {
+    const OrderView& order = one.view;
+    const RowPosition position{order.offset, static_cast<std::uint32_t>(one.number % RowPosition::rows_max)};
+    if (!is_open(order) || position >= end || (filter.product && *filter.product != order.batch.product.text()) ||
+        (filter.from && order.commanded_at < *filter.from) || (filter.to && order.commanded_at >= *filter.to))
+      continue;
+    if (rows.size() == filter.limit) {
+      if (!rows.empty()) query.next = rows.back().second.cursor;
+      break;
+    }
+    rows.push_back(keyed_order(order, position.cursor()));
+  }
+  return rows;
+}
 
 Keyed<OrderRow> venue_orders(QueryContext& query) {
+  if (query.named.flag("open")) return open_venue_orders(query);
   Keyed<OrderRow> rows;
-  const bool open_only = query.named.flag("open");
-  const auto product = query.named.given("product");
-  const std::size_t limit = query.limit();
-  std::vector<const OrderView*> newest;
-  query.account.orders().for_each([&](const OrderView& order) {
-    if ((!open_only || is_open(order)) && (!product || *product == order.batch.product.text())) newest.push_back(&order);
-  });
-  for (auto order = newest.rbegin(); order != newest.rend() && rows.size() < limit; ++order) {
-    const OrderView& one = **order;
-    rows.push_back({std::string(one.order.text()),
-                    {one.order, one.batch, one.batch.product, one.side, one.type, one.quantity, one.cumulative, one.leaves,
-                     one.average_price, one.fees, one.status, one.reason, one.venue_order, one.commanded_at, one.offset}});
-  }
+  for (const IndexedOrder& order : HistoryRequest(query).rows<IndexedOrder>())
+    rows.push_back(keyed_order(order.view, order.cursor));
   return rows;
 }
 
 Keyed<FillRow> fills(QueryContext& query) {
   Keyed<FillRow> rows;
-  const auto investor = query.investor();
-  const auto source = query.source();
-  const auto subscription = query.named.given("subscription"), product = query.named.given("product");
-  const std::size_t limit = query.limit();
-  query.account.happenings().fills().for_each([&](const FillRow& fill) {
-    const bool wanted = (!investor || *investor == fill.investor.text()) && (!source || *source == fill.source.text()) &&
-                        (!subscription || *subscription == fill.subscription.text()) &&
-                        (!product || *product == fill.product.text());
-    if (wanted) rows.emplace_back(std::to_string(fill.offset) + '.' + std::to_string(fill.number), fill);
-    return rows.size() < limit;
-  });
+  for (const FillRow& fill : HistoryRequest(query).rows<FillRow>()) rows.emplace_back(event_key(fill.offset, fill.number), fill);
   return rows;
 }
 
 Keyed<IntentRow> intents(QueryContext& query) {
   Keyed<IntentRow> rows;
-  const auto investor = query.investor();
-  const auto source = query.source();
-  const auto subscription = query.named.given("subscription");
-  const std::size_t limit = query.limit();
-  query.account.happenings().intents().for_each([&](const IntentRow& intent) {
-    const bool wanted = (!investor || *investor == intent.investor.text()) && (!source || *source == intent.source.text()) &&
-                        (!subscription || *subscription == intent.subscription.text());
-    if (wanted) rows.emplace_back(text_of(intent.intent), for_reader(query.who, intent));
-    return rows.size() < limit;
-  });
+  for (const IntentRow& intent : HistoryRequest(query).rows<IntentRow>())
+    rows.emplace_back(text_of(intent.intent), for_reader(query.who, intent));
   return rows;
 }
 
 Keyed<SignalRow> signals(QueryContext& query) {
   Keyed<SignalRow> rows;
-  const auto source = query.source();
-  const auto product = query.named.given("product");
-  const std::size_t limit = query.limit();
-  query.account.happenings().signals().for_each([&](const SignalRow& signal) {
-    if ((!source || *source == signal.source.text()) && (!product || *product == signal.product.text()))
-      rows.emplace_back(std::to_string(signal.offset) + '.' + std::string(signal.product.text()), signal);
-    return rows.size() < limit;
-  });
+  for (const SignalRow& signal : HistoryRequest(query).rows<SignalRow>())
+    rows.emplace_back(std::to_string(signal.offset) + '.' + std::string(signal.product.text()), signal);
   return rows;
 }
 
-// One of the wishes that are known by heart; else it is looked for in the journal.
-const IntentRow* known(const QueryContext& query, const std::string& name) {
-  const IntentRow* found = nullptr;
-  query.account.happenings().intents().for_each([&](const IntentRow& intent) {
-    if (text_of(intent.intent) == name) found = &intent;
-    return !found;
-  });
-  return found;
-}
-
-// What an investor is told of a wish: what it wanted and what it got, without the batch, the order and the fill, which are
-// others', too.
-IntentTrace own_trace(const QueryContext& query, const IntentRow& intent) {
+// An investor's trace has the intent and its own fills. The batch and the order concern other investors too.
+IntentTrace own_trace(const IntentRow& intent, const std::vector<FillRow>& newest_fills, Money unit) {
   IntentTrace trace;
   trace.intent = intent.intent;
   trace.investor = intent.investor;
@@ -122,18 +109,15 @@ IntentTrace own_trace(const QueryContext& query, const IntentRow& intent) {
                           "execution intent",
                           {{intent.offset, intent.at, "IntentCreated", wanted + ", sized at " + intent.price.text(), "", {}}}});
   TraceStage got{"S05", "provider event", {}};
-  query.account.happenings().fills().for_each([&](const FillRow& fill) {
-    if (fill.intent == intent.intent)
-      got.records.insert(got.records.begin(),
-                         {fill.offset,
-                          fill.at,
-                          "FillSplit",
-                          (fill.quantity < Quantity{} ? "sold " : "bought ") + abs(fill.quantity).text() + " at " +
-                              fill.price.text() + ", fee " + money_text(fill.fee, query.account.books().account.minimum_unit),
-                          "",
-                          {}});
-    return fill.offset > intent.offset;
-  });
+  for (const FillRow& fill : std::views::reverse(newest_fills)) {
+    std::string text = fill.quantity < Quantity{} ? "sold " : "bought ";
+    text.append(abs(fill.quantity).text())
+        .append(" at ")
+        .append(fill.price.text())
+        .append(", fee ")
+        .append(money_text(fill.fee, unit));
+    got.records.push_back({fill.offset, fill.at, "FillSplit", std::move(text), "", {}});
+  }
   trace.stages.push_back(std::move(got));
   if (!intent.rule.empty())
     trace.stages.push_back({"S06",
@@ -148,25 +132,27 @@ IntentTrace own_trace(const QueryContext& query, const IntentRow& intent) {
 }
 
 Keyed<IntentTrace> trace(QueryContext& query) {
-  const std::string name = query.named.text("subscription") + '#' + query.named.text("number");
-  const IntentRow* intent = known(query, name);
+  const AccountConfigured account = query.account.books().account;
+  HistoryRequest request(query);
+  HistoryQuery& filter = request.filter;
+  filter.subscription = query.named.text("subscription");
+  filter.name = query.named.text("number");
+  filter.limit = 1;
   const auto missing = [&] {
-    return NotFound("intent (requested position change) '" + name + "' not found. Choose one from the list of intents");
+    return NotFound("intent (requested position change) '" + *filter.subscription + '#' + *filter.name +
+                    "' not found. Choose one from the list of intents");
   };
+  const std::vector<IntentRow> intents = request.index->page<IntentRow>(filter).rows;
+  if (intents.empty()) throw missing();
+  const IntentRow intent = for_reader(query.who, intents.front());
   if (!query.sees_all()) {
-    if (!intent || !may_see(query.who, {Role::investor, intent->investor.text()})) throw missing();
-    return {{"", own_trace(query, *intent)}};
+    filter.limit = traced_max;
+    return {{"", own_trace(intent, request.index->page<FillRow>(filter).rows, account.minimum_unit)}};
   }
-  IntentId id;
-  try {
-    id = intent ? intent->intent : intent_of(name);
-  } catch (const NameError&) {
-    throw missing();
-  }
-  const Offset from = intent ? intent->offset : 1;
-  auto found = traces(query.node, query.account.account(), id, from, std::min(query.account.offset(), from + traced_max));
+  auto found =
+      traces(query.node, request.account, intent.intent, intent.offset, std::min(filter.upto, intent.offset + traced_max));
   if (found.empty()) throw missing();
-  found.front().venue = query.account.books().account.venue;
+  found.front().venue = account.venue;
   return {{"", std::move(found.front())}};
 }
 
@@ -176,15 +162,20 @@ std::vector<Read> trade_reads() {
   const Parameter investor{"investor", "Filter by investor"}, source{"source", "Filter by signal source"};
   const Parameter subscription{"subscription", "Filter by subscription"}, product{"product", "Filter by product"};
   return {
-      read_of<SignalRow>("signals", "Signals, newest first", Visibility::by_providers, true, signals, {source, product}),
+      read_of<SignalRow>("signals", "Signals, newest first", Visibility::by_providers, true, signals,
+                         history_parameters({source, product}))
+          .paged(),
       read_of<IntentRow>("intents", "Intents and their outcomes, newest first", Visibility::by_investors, true, intents,
-                         {investor, source, subscription}),
+                         history_parameters({investor, source, subscription, product}))
+          .paged(),
       read_of<IntentTrace>("intents/{subscription}/{number}", "Trace of an intent from its signal to its last fill",
                            Visibility::by_investors, false, trace),
       read_of<OrderRow>("orders", "Orders sent to the broker, newest first", Visibility::by_nobody_else, true, venue_orders,
-                        {{"open", "If true, return only open orders"}, product}),
+                        history_parameters({{"open", "If true, return only open orders"}, product}))
+          .paged(),
       read_of<FillRow>("fills", "Fill allocations by subscription, newest first", Visibility::by_investors, true, fills,
-                       {investor, source, subscription, product}),
+                       history_parameters({investor, source, subscription, product}))
+          .paged(),
   };
 }
 

@@ -42,12 +42,16 @@ StreamIndex& EntityHistory::index_of(Symbol shard) {
   return *index;
 }
 
-// Backwards, a segment at a time.
 std::vector<Offset> EntityHistory::newest(Symbol shard, const EntityRef& entity, std::size_t count) {
+  return newest(shard, entity, count, journal_.committed(shard));
+}
+
+// Backwards, a segment at a time.
+std::vector<Offset> EntityHistory::newest(Symbol shard, const EntityRef& entity, std::size_t count, Offset upto) {
   std::lock_guard lock(mutex_);
   StreamIndex& index = index_of(shard);
   std::vector<Offset> found;
-  for (Offset to = journal_.committed(shard); to > 0 && found.size() < count;) {
+  for (Offset to = std::min(upto, journal_.committed(shard)); to > 0 && found.size() < count;) {
     const Offset before = (to - 1) / StreamIndex::default_segment_size * StreamIndex::default_segment_size;
     const std::vector<Offset> older = index.offsets_of(shard, entity, before + 1, to);
     found.insert(found.begin(), older.end() - static_cast<std::ptrdiff_t>(std::min(older.size(), count - found.size())),

@@ -19,6 +19,8 @@ class EntityHistory {
 
   // The newest `count` committed entries of `shard` that concern `entity`, ascending. Any thread.
   std::vector<Offset> newest(Symbol shard, const EntityRef& entity, std::size_t count);
+  // The same among the entries up to `upto`.
+  std::vector<Offset> newest(Symbol shard, const EntityRef& entity, std::size_t count, Offset upto);
 
   // Indexes what has become whole segments since: for a background thread, so that nobody waits for it when he asks.
   void keep_up();

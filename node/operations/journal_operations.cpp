@@ -99,7 +99,8 @@ class KeptHistory {
   json::object newest(const json::object& request) {
     json::array out;
     const EntityRef entity = entity_of(text_at(request, "entity"));
-    for (const Offset offset : history_.newest(Symbol(text_at(request, "shard")), entity, number_at(request, "count")))
+    const Offset upto = request.contains("upto") ? number_at(request, "upto") : UINT64_MAX;
+    for (const Offset offset : history_.newest(Symbol(text_at(request, "shard")), entity, number_at(request, "count"), upto))
       out.push_back(offset);
     return {{"offsets", std::move(out)}};
   }

@@ -45,6 +45,10 @@ class ShardReading {
   boost::json::value state_json_of(const EntityRef& entity);
   const ShardState& core() const { return host_.core().state(); }
 
+  // A snapshot between two inputs, and its restoration in a reading from nothing. restore() throws StoredError.
+  HostState snapshot() { return host_.known(); }
+  void restore(const HostState& snapshot) { host_.know(snapshot); }
+
  private:
   std::optional<std::vector<Entry>> tried_;  // during try_out
   DeterministicHost host_;

@@ -7,10 +7,6 @@
 
 namespace tally {
 
-BOOST_DESCRIBE_STRUCT(AccountBooks, (),
-                      (offset, at, account, cash, positions, products, marks, flows, drifts, started_at, foreign_cash, rates,
-                       rate_quotes, splits, facts, income, high_water_marks, names, periods, corrections, closing))
-
 namespace {
 
 void fold(AccountBooks& books, const InvestorLedgerUpdated& moved) {

@@ -90,6 +90,9 @@ struct AccountBooks {
   Price rate_of(const std::string& currency) const;  // 1 for an empty currency; zero if no rate is known
   std::string name_of(InvestorId investor, Offset as_of) const;
 };
+BOOST_DESCRIBE_STRUCT(AccountBooks, (),
+                      (offset, at, account, cash, positions, products, marks, flows, drifts, started_at, foreign_cash, rates,
+                       rate_quotes, splits, facts, income, high_water_marks, names, periods, corrections, closing))
 
 // Reads the whole shard. `venue` empty: marks are what the account captured; else its bars count as marks, too.
 AccountBooks account_books(const Journal& journal, Symbol account, Symbol venue);

@@ -7,12 +7,10 @@
 
 namespace tally {
 
-using KnownOrder = OrderFold::Known;
-BOOST_DESCRIBE_STRUCT(KnownOrder, (), (number, changed, view, paid))
-
 namespace {
 
-constexpr std::size_t newest_kept = 4'096;   // and all that are open
+using KnownOrder = OrderFold::Known;
+
 constexpr std::size_t kept_rows_in_piece = 1'024;
 
 void close(OrderView& order, const char* status, std::string reason) {
@@ -207,9 +205,9 @@ std::vector<OrderView> orders(const Journal& journal, Symbol account, const std:
 }
 
 std::vector<OrderView> open_orders(const Journal& journal, Symbol account) {
-  OrderFold fold(newest_kept);
+  OrderFold fold(0);  // a closed order never reopens, and only a small state can be cached by a running node
   fold_on<std::vector<KnownOrder>>(
-      journal, account, "orders/2", [&](std::vector<KnownOrder> kept) { fold.know(std::move(kept)); },
+      journal, account, "orders/3", [&](std::vector<KnownOrder> kept) { fold.know(std::move(kept)); },
       [&](const Entry& entry) { fold.fold(entry); }, [&] { return fold.known(); });
   std::vector<OrderView> open;
   fold.for_each([&](const OrderView& order) {

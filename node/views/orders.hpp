@@ -68,6 +68,7 @@ class OrderFold {
   std::map<std::uint64_t, Known> orders_;  // as they were commanded
   std::map<ClientOrderId, std::uint64_t> numbers_;
 };
+BOOST_DESCRIBE_STRUCT(OrderFold::Known, (), (number, changed, view, paid))
 
 std::vector<OrderView> orders(const Journal& journal, Symbol account);
 // The same by whoever may leave them beside the journal in `directory`, and find those of others there: only what came since is folded.

@@ -1,0 +1,46 @@
+#include "node/history/rows.hpp"
+
+#include "messages/stored.hpp"
+#include "persistence/wire.hpp"
+
+namespace tally {
+namespace {
+
+void update_intent_state(IntentRow& row) {
+  if (row.filled + row.released == row.wanted) row.state = row.filled == Quantity{} ? IntentState::released : IntentState::done;
+}
+
+}  // namespace
+
+IntentRow intent_row(const Entry& entry, const IntentCreated& intent) {
+  IntentRow row;
+  row.offset = entry.offset;
+  row.at = entry.at;
+  row.intent = intent.intent;
+  row.subscription = intent.intent.subscription;
+  row.investor = intent.investor;
+  row.source = intent.source;
+  row.product = intent.product;
+  row.reason = intent.reason;
+  row.signal = intent.signal;
+  row.target = intent.target;
+  row.wanted = intent.close + intent.open;
+  row.price = intent.price;
+  return row;
+}
+
+void add_filled(IntentRow& row, Quantity filled) {
+  row.filled += filled;
+  update_intent_state(row);
+}
+
+void add_released(IntentRow& row, const IntentReleased& released) {
+  row.released += released.quantity;
+  row.rule = released.rule;
+  row.why = released.reason;
+  update_intent_state(row);
+}
+
+Event IndexedEvent::event() const { return read_entry(wire::bytes_of(stored_event)).events.at(0); }
+
+}  // namespace tally

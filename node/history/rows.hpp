@@ -1,0 +1,174 @@
+// The rows of an account's history. Times are on the account's clock. `offset` is the journal entry that created a row, and
+// `number` orders the rows of one entry. `cursor` is set when a row is read: a query with it continues after that row.
+#pragma once
+
+#include "messages/message.hpp"
+#include "node/views/orders.hpp"
+
+namespace tally {
+
+enum class HistoryList : std::uint8_t { fills, bookings, intents, signals, alerts, payments, orders, events };
+
+// How a position or its money changed.
+enum class FillKind : std::uint8_t {
+  market,      // a fill at the venue
+  internal,    // crossed with others of the account, at the mid
+  drift,       // assigned by an operator
+  correction,  // a fill that the venue busted or corrected
+};
+BOOST_DESCRIBE_ENUM(FillKind, market, internal, drift, correction)
+
+// One subscription's allocation of a fill.
+struct FillRow {
+  static constexpr HistoryList list = HistoryList::fills;
+  Offset offset = 0;
+  std::uint32_t number = 0;
+  Time at;
+  SubscriptionId subscription;
+  InvestorId investor;
+  SignalSourceId source;
+  ProductId product;
+  FillKind kind = FillKind::market;
+  Quantity quantity;  // signed
+  Price price;
+  Money fee;
+  Money cash;                      // what the subscription's cash changed by, the fee included
+  std::optional<IntentId> intent;  // why
+  std::string currency{};          // of the price, the fee and the cash; empty: the account's
+  std::string cursor{};
+};
+BOOST_DESCRIBE_STRUCT(FillRow, (),
+                      (offset, number, at, subscription, investor, source, product, kind, quantity, price, fee, cash, intent,
+                       currency, cursor))
+
+// One subscription's or investor's part of a fact, or of a fee payment.
+struct BookingRow {
+  static constexpr HistoryList list = HistoryList::bookings;
+  Offset offset = 0;
+  std::uint32_t number = 0;
+  Time at;
+  std::uint64_t fact = 0;  // 0: none, or not shown
+  FactKind kind = FactKind::dividend;
+  ProductId product;
+  std::string currency;  // empty: the account's
+  InvestorId investor;
+  SubscriptionId subscription;
+  Quantity position;  // at the effective time
+  Quantity position_change;
+  Quantity delivered;  // to `receiver`
+  SubscriptionId receiver;
+  Money cash;    // paid (< 0) or received now
+  Money unpaid;  // the change of the receivable less the payable
+  Money tax;     // < 0 was withheld
+  std::string cursor{};
+};
+BOOST_DESCRIBE_STRUCT(BookingRow, (),
+                      (offset, number, at, fact, kind, product, currency, investor, subscription, position, position_change,
+                       delivered, receiver, cash, unpaid, tax, cursor))
+
+enum class IntentState : std::uint8_t { working, done, released };
+BOOST_DESCRIBE_ENUM(IntentState, working, done, released)
+
+// An intent and its outcome.
+struct IntentRow {
+  static constexpr HistoryList list = HistoryList::intents;
+  Offset offset = 0;
+  Time at;
+  IntentId intent;
+  SubscriptionId subscription;
+  InvestorId investor;
+  SignalSourceId source;
+  ProductId product;
+  IntentReason reason = IntentReason::signal;
+  IdempotencyKey signal;  // the key of the command that caused it, if any
+  Quantity target;        // the position that was wanted
+  Quantity wanted;        // signed: to be bought (+) or sold (-)
+  Quantity filled;
+  Quantity released;  // will not be traded
+  Price price;        // sized with
+  IntentState state = IntentState::working;
+  RuleId rule;        // of the last release
+  std::string why;    // the recorded reason, with its figures
+  std::string cause;  // the rule in a few words, without figures; set by the API
+  std::string cursor{};
+};
+BOOST_DESCRIBE_STRUCT(IntentRow, (),
+                      (offset, at, intent, subscription, investor, source, product, reason, signal, target, wanted, filled,
+                       released, price, state, rule, why, cause, cursor))
+
+// The fold of one intent.
+IntentRow intent_row(const Entry& entry, const IntentCreated& intent);
+void add_filled(IntentRow& row, Quantity filled);
+void add_released(IntentRow& row, const IntentReleased& released);
+
+struct SignalRow {
+  static constexpr HistoryList list = HistoryList::signals;
+  Offset offset = 0;
+  Time at;
+  SignalSourceId source;
+  ProductId product;
+  IdempotencyKey key;
+  Direction direction;
+  std::optional<Ratio> stop_loss_ratio;
+  Price price;                      // the mark it was sized with; 0: none was known
+  std::uint32_t subscriptions = 0;  // that follow it
+  std::uint32_t intents = 0;        // that it caused
+  std::string cursor{};
+};
+BOOST_DESCRIBE_STRUCT(SignalRow, (),
+                      (offset, at, source, product, key, direction, stop_loss_ratio, price, subscriptions, intents, cursor))
+
+struct AlertRow {
+  static constexpr HistoryList list = HistoryList::alerts;
+  Offset offset = 0;
+  std::uint32_t number = 0;
+  Time at;
+  RuleId rule;
+  Severity severity = Severity::warning;
+  std::string subject;
+  std::string text;
+  std::string cursor{};
+};
+BOOST_DESCRIBE_STRUCT(AlertRow, (), (offset, number, at, rule, severity, subject, text, cursor))
+
+// A reversal takes a deposit back. Allocations and releases move cash between the investor and a subscription.
+enum class PaymentKind : std::uint8_t { deposit, withdrawal, reversal, allocation, release };
+BOOST_DESCRIBE_ENUM(PaymentKind, deposit, withdrawal, reversal, allocation, release)
+
+struct PaymentRow {
+  static constexpr HistoryList list = HistoryList::payments;
+  static constexpr const char* external = "external";  // the HistoryQuery::name of deposits, withdrawals and reversals
+  Offset offset = 0;
+  std::uint32_t number = 0;
+  Time at;
+  InvestorId investor;
+  PaymentKind kind = PaymentKind::deposit;
+  SubscriptionId subscription;  // of an allocation or a release
+  Money amount;                 // the change of the investor's unallocated cash
+  std::string cursor{};
+};
+BOOST_DESCRIBE_STRUCT(PaymentRow, (), (offset, number, at, investor, kind, subscription, amount, cursor))
+
+struct IndexedOrder {
+  static constexpr HistoryList list = HistoryList::orders;
+  OrderView view;
+  Money paid;  // as OrderFold::Known
+  std::string cursor{};
+};
+BOOST_DESCRIBE_STRUCT(IndexedOrder, (), (view, paid, cursor))
+
+// An event that an investor's own actor emitted.
+struct IndexedEvent {
+  static constexpr HistoryList list = HistoryList::events;
+  Offset offset = 0;
+  std::uint32_t number = 0;
+  Time at;
+  EntityRef entity;
+  std::string stored_event;  // as a journal entry with this one event
+  std::string cursor{};
+
+  Event event() const;
+};
+BOOST_DESCRIBE_STRUCT(IndexedEvent, (), (offset, number, at, entity, stored_event, cursor))
+
+}  // namespace tally
