@@ -44,6 +44,19 @@ inline std::vector<VenuePosition> adjusted_positions(std::vector<VenuePosition> 
   return traded;
 }
 
+// How an order relates to the account's position at the broker.
+struct OrderFlags {
+  bool reduce_only = false;  // it can only reduce the position, even if every other open order on its side fills first
+  bool short_sale = false;   // it is a sale that may open or increase a short position
+  Quantity closing;          // the part of it that reduces the position
+};
+
+// The period of which a desk's record is complete.
+struct RecordCoverage {
+  Time began;       // when the record was created
+  Time reconciled;  // when the last complete state was recorded; ns 0: never
+};
+
 // What an adapter says. Any thread may call; no call waits for the adapter.
 class BrokerDesk {
  public:
@@ -62,6 +75,8 @@ class BrokerDesk {
   // What it holds as the sum of the recorded executions, for brokers that do not say it themselves, and the executions.
   virtual std::vector<VenuePosition> positions() const = 0;
   virtual std::vector<ExecutionReported> executions(Time from) const = 0;
+  // The flags for the unfilled part of `order`. The position is the last one reported in a complete state, plus later fills.
+  virtual OrderFlags flags(const OrderCommanded& /*order*/) const { return {}; }
 
   // Whether the broker answers. While it does not, orders are refused as NOT_CONNECTED; what was open is asked about afterwards.
   virtual void connected(bool yes, const std::string& why) = 0;
@@ -74,6 +89,12 @@ class BrokerDesk {
   virtual Time now() const = 0;
   virtual AccountId account() const = 0;
   virtual const std::vector<ProductDefined>& products() const = 0;
+
+  // The order to which the broker gave this id in any report.
+  virtual std::optional<DeskOrder> find_by_venue_order(ProductId, const VenueOrderId&) const { return std::nullopt; }
+  virtual RecordCoverage coverage() const { return {}; }
+  virtual std::vector<BarObserved> newest_bars() const { return {}; }  // one for each product
+  virtual void request_reconciliation() {}                             // after positions changed without an order
 };
 
 // One line of `tally broker check`.

@@ -5,6 +5,7 @@
 #include "node/broker/make_binance.hpp"
 #include "node/broker/read_binance_settings.hpp"
 #include "node/broker/read_fix_settings.hpp"
+#include "node/external/external_adapter.hpp"
 #include "venues/binance_spot/networks.hpp"
 
 namespace tally {
@@ -31,12 +32,17 @@ std::unique_ptr<BrokerAdapter> make_binance_spot(const BrokerConfig& config, con
   return make_binance(config.settings, config.folder, std::move(products), products_of(config));
 }
 
+std::unique_ptr<BrokerAdapter> make_external(const BrokerConfig& config, const std::filesystem::path&) {
+  return std::make_unique<ExternalAdapter>(read_external_settings(config), config.products);
+}
+
 }  // namespace
 
 const std::vector<BrokerKind>& broker_kinds() {
   static const std::vector<BrokerKind> all{
       {"fix", "Connect to a broker or exchange over FIX 4.4", make_fix, repair_fix},
       {"binance", "Binance spot", make_binance_spot},
+      {"external", "Connect through ccxt, Alpaca or an adapter of your own", make_external},
   };
   return all;
 }

@@ -9,6 +9,7 @@
 #include <iostream>
 
 #include "app/broker/adapters.hpp"
+#include "app/commands/conformance_command.hpp"
 #include "app/commands/go_live_command.hpp"
 #include "app/commands/parsed.hpp"
 #include "app/stop_signal.hpp"
@@ -18,6 +19,7 @@
 #include "node/broker/broker_process.hpp"
 #include "node/broker/local_checks.hpp"
 #include "node/broker/missed_trade.hpp"
+#include "node/broker/resolve_order.hpp"
 
 namespace tally {
 namespace {
@@ -94,17 +96,21 @@ void check_broker(const CommandLine& line, const BrokerOptions& asked) {
   const BrokerConfig config = configuration(asked);
   std::vector<BrokerCheck> checks;
   try {
-    checks = local_checks(config, line.where.data ? std::optional(DataDirectory{*line.where.data}) : std::nullopt);
+    checks =
+        local_checks(config, line.where.data ? std::optional(DataDirectory{*line.where.data}) : std::nullopt, line.where.profile);
   } catch (const ProfileError& error) {
     throw CommandFailed(exit_usage, error.what());
   }
   const auto adapter = adapter_of(config, {config.data_directory});
-  if (line.where.data) checks.push_back(check_trade_history(config, traits_of(config, adapter->traits()), {*line.where.data}));
+  const auto history_row = std::ssize(checks);
   if (config.data_directory.empty() && broker_kind(config.broker).repair)  // a session's numbers lie there
     checks.push_back(
         {"broker data directory", BrokerCheck::Verdict::missing, "set dataDirectory in the broker's configuration file"});
   else
     for (BrokerCheck& one : adapter->check()) checks.push_back(std::move(one));
+  if (line.where.data)  // after check(), which starts an external adapter and so learns its traits
+    checks.insert(checks.begin() + history_row,
+                  check_trade_history(config, traits_of(config, adapter->traits()), {*line.where.data}, line.where.profile));
   static constexpr const char* words[] = {"good", "warning", "MISSING"};
   Table table({{"CHECK"}, {"RESULT"}, {"DETAILS"}});
   json::array rows;
@@ -173,6 +179,22 @@ void enter_trade(const CommandLine& line, const BrokerOptions& asked, const Trad
     std::cout << "Trade recorded. The account will receive it when the broker adapter starts.\n";
 }
 
+void resolve_unknown_order(const CommandLine& line, const BrokerOptions& options, const std::string& order) {
+  const BrokerConfig config = configuration(options);
+  const DataDirectory data = broker_directory(line, config.data_directory);
+  if (!data.has_journal())
+    throw CommandFailed(exit_usage, "no broker journal found in " + data.path.string() + ". Specify its directory with --data");
+  ExecutionReported end;
+  at_desk(data, config, *adapter_of(config, data),
+          [&](BrokerDesk& desk) { end = resolve_order(desk, order, options.by, options.reason); });
+  const std::string_view status = shape::enumerator_name(end.type);
+  if (line.json)
+    print_json(json::object{{"resolved", end.order.text()}, {"status", status}, {"filled", end.cumulative_quantity.text()}});
+  else
+    std::cout << "Order " << end.order.text() << " recorded as " << status << " with " << end.cumulative_quantity.text()
+              << " filled. The account will receive this when the broker adapter starts.\n";
+}
+
 std::string connection_of(const BrokerStatus& standing) {
   if (!standing.running) return "not running";
   const std::string since = " since " + iso_time(standing.since);
@@ -238,7 +260,7 @@ void add_broker_commands(Command app, CommandLine& line) {
   Command checked =
       add_command(group, "check",
                   "Check whether everything is ready for live trading. Here --data is the data directory of the account's"
-                  " node. Exits with code 6 if a check fails.",
+                  " node, and --profile selects the profile to check. Exits with code 6 if a check fails.",
                   line);
   checked.example("tally broker check --config fix.yaml --data data");
   checked.add_option("--config", asked->config, "Broker configuration file (YAML)").required();
@@ -277,6 +299,17 @@ void add_broker_commands(Command app, CommandLine& line) {
   traded.add_option("--by", asked->by, "Name to record as the author of the change").required();
   traded.add_option("--reason", asked->reason, "Reason to record with the change").required();
   traded.callback([asked, said, &line] { enter_trade(line, *asked, *said); });
+  Command resolved = add_command(group, "resolve",
+                                 "End an order whose state stays unknown. Confirm with the broker that it is not open, and enter "
+                                 "any missing fills with `tally broker trade`. Stop the broker adapter first.",
+                                 line);
+  resolved.example("tally broker resolve ORDER_ID --config fix.yaml --by ada --reason 'the broker never received it'");
+  resolved.add_option("ORDER", said->order, "Our order id").required();
+  resolved.add_option("--config", asked->config, "Broker configuration file (YAML)").required();
+  resolved.add_option("--by", asked->by, "Name to record as the author of the change").required();
+  resolved.add_option("--reason", asked->reason, "Reason to record with the change").required();
+  resolved.callback([asked, said, &line] { resolve_unknown_order(line, *asked, said->order); });
+  add_conformance_command(group, line);
   Command shown = add_command(group, "status", "Show an adapter's connection state, open orders and recent alerts", line);
   shown.example("tally broker status --data broker");
   shown.callback([&line] { show_standing(line); });

@@ -419,8 +419,28 @@ void BrokerNode::connected(bool yes, const std::string& why) {
     record_note(yes ? desk_note::connected : desk_note::lost, yes ? Severity::info : Severity::warning,
                 std::string(options_.venue.text()), why);
   }
+  if (yes) request_reconciliation();
+}
+
+void BrokerNode::request_reconciliation() {
   std::lock_guard lock(bell_mutex_);
-  if (yes && bell_.compare) bell_.compare();
+  if (bell_.compare) bell_.compare();
+}
+
+OrderFlags BrokerNode::flags(const OrderCommanded& order) const {
+  std::lock_guard lock(mutex_);
+  return record_.flags(order);
+}
+
+std::optional<DeskOrder> BrokerNode::find_by_venue_order(ProductId product, const VenueOrderId& venue_order) const {
+  std::lock_guard lock(mutex_);
+  const DeskOrder* order = record_.find(product, venue_order);
+  return order ? std::optional(*order) : std::nullopt;
+}
+
+RecordCoverage BrokerNode::coverage() const {
+  std::lock_guard lock(mutex_);
+  return record_.coverage();
 }
 
 void BrokerNode::note(std::string_view rule, Severity severity, std::string subject, std::string text) {

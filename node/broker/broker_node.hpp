@@ -81,6 +81,10 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   void connected(bool yes, const std::string& why) override;
   void note(std::string_view rule, Severity severity, std::string subject, std::string text) override;
   void show(std::vector<BarObserved> bars) override;
+  OrderFlags flags(const OrderCommanded& order) const override;
+  std::optional<DeskOrder> find_by_venue_order(ProductId product, const VenueOrderId& venue_order) const override;
+  RecordCoverage coverage() const override;
+  void request_reconciliation() override;
   AccountId account() const override { return options_.account; }
   const std::vector<ProductDefined>& products() const override { return options_.products; }
 

@@ -38,6 +38,11 @@ const DeskOrder* BrokerRecord::find(const std::string& name) const {
   return its == orders_.end() ? nullptr : &its->second.order;
 }
 
+const DeskOrder* BrokerRecord::find(ProductId product, const VenueOrderId& venue_order) const {
+  const auto found = venue_orders_.find({product, venue_order});
+  return found == venue_orders_.end() ? nullptr : find(std::string(found->second.text()));
+}
+
 std::vector<DeskOrder> BrokerRecord::open_orders() const {
   std::vector<DeskOrder> open;
   for (const auto& [id, one] : orders_)
@@ -90,15 +95,19 @@ std::vector<Message> BrokerRecord::told_beside_executions(Time recorded_from, Ti
   return told;
 }
 
-bool BrokerRecord::only_closes(const OrderCommanded& order) const {
+OrderFlags BrokerRecord::flags(const OrderCommanded& order) const {
   const ProductId product = order.batch.product;
   const auto held = held_.find(product);
-  if (held == held_.end()) return false;
-  Quantity left = order.side == Side::sell ? held->second : -held->second;
-  for (const auto& [id, one] : orders_)
-    if (!one.order.closed && one.order.command.batch.product == product && one.order.command.side == order.side)
+  Quantity left = held == held_.end() ? Quantity{} : order.side == Side::sell ? held->second : -held->second;
+  Quantity unfilled = order.quantity;
+  for (const auto& [id, one] : orders_) {
+    if (id == order.order)
+      unfilled -= one.order.filled;
+    else if (!one.order.closed && one.order.command.batch.product == product && one.order.command.side == order.side)
       left -= one.order.leaves();
-  return order.quantity <= left;
+  }
+  const Quantity closing = std::max(std::min(left, unfilled), Quantity{});
+  return {closing >= unfilled, order.side == Side::sell && closing < unfilled, closing};
 }
 
 bool BrokerRecord::was_refused(const ClientOrderId& order) const {
@@ -172,6 +181,7 @@ void BrokerRecord::take(const Entry& entry) {
 
 void BrokerRecord::take(const Message& message, Time at) {
   newest_ = std::max(newest_, at);
+  if (coverage_.began == Time{}) coverage_.began = at;
   forget(newest_);
   if (from_venue(message)) last_report_ = at;
   if (std::holds_alternative<OrderCommanded>(message)) last_order_ = at;
@@ -234,7 +244,7 @@ void BrokerRecord::take(const ExecutionReported& report, Time at) {
   const auto its = orders_.find(report.order);
   if (its == orders_.end()) return;
   Known& known = its->second;
-  if (!report.venue_order.empty()) known.order.venue_order = report.venue_order;
+  note_venue_order(known, report.venue_order);
   if (report.type == ExecutionType::accepted && !known.acceptance) known.acceptance = report;
   if (!ends(report.type)) return;
   if (!known.end) known.end = report;
@@ -255,7 +265,7 @@ void BrokerRecord::take_trade(const Trade& trade, Time at) {
   const auto its = orders_.find(report.order);
   if (its == orders_.end()) return;
   Known& known = its->second;
-  if (!report.venue_order.empty()) known.order.venue_order = report.venue_order;
+  note_venue_order(known, report.venue_order);
   known.trades.push_back(key);
   known.order.filled += report.last_quantity;
   if (known.order.leaves() <= Quantity{}) close(known, at);
@@ -305,6 +315,7 @@ void BrokerRecord::remember(Time at, Message message) { beside_.emplace_back(at,
 
 void BrokerRecord::take(const VenueStateReported& state, Time at) {
   if (!state.complete) return;
+  coverage_.reconciled = at;
   held_.clear();
   for (const VenuePosition& position : state.positions) held_[position.product] += position.quantity;
   std::set<ClientOrderId> there;
@@ -322,10 +333,19 @@ void BrokerRecord::take(const AlertTriggered& note) {
   const bool refused = note.rule == desk_note::order_refused || note.rule == desk_note::dry_run;
   if (refused) refused_.push_back(note.subject);
   if (refused_.size() > refusals_max) refused_.pop_front();
-  if (note.rule != desk_note::order_named) return;
   const auto its = orders_.find(id_of(note.subject));
+  if (note.rule == desk_note::order_resolved && its != orders_.end() && its->second.end) remember(newest_, *its->second.end);
+  if (note.rule != desk_note::order_named) return;
   if (its == orders_.end() || !names_.emplace(note.text, its->first).second) return;
   its->second.order.names.push_back(note.text);
+}
+
+void BrokerRecord::note_venue_order(Known& known, const VenueOrderId& venue_order) {
+  if (venue_order.empty()) return;
+  known.order.venue_order = venue_order;
+  const OrderCommanded& command = known.order.command;
+  if (venue_orders_.try_emplace({command.batch.product, venue_order}, command.order).second)
+    known.venue_orders.push_back(venue_order);
 }
 
 void BrokerRecord::close(Known& known, Time at) {
@@ -338,6 +358,7 @@ void BrokerRecord::forget(Time now) {
     if (its == orders_.end()) continue;
     for (const std::string& name : its->second.order.names) names_.erase(name);
     for (const TradeKey& trade : its->second.old_trades) trades_.erase(trade);
+    for (const VenueOrderId& id : its->second.venue_orders) venue_orders_.erase({its->second.order.command.batch.product, id});
     orders_.erase(its);
   }
   for (; !traded_.empty() && traded_.front().first + kept_ns < now; traded_.pop_front()) {

@@ -26,11 +26,12 @@ namespace tally {
 
 // Rules of the AlertTriggered that are the desk's own notes.
 namespace desk_note {
-inline const RuleId order_named{"ORDER_NAMED"};      // subject: the order; text: the name
-inline const RuleId order_refused{"ORDER_REFUSED"};  // subject: the order; text: why it never left
-inline const RuleId dry_run{"DRY_RUN"};              // subject: the order; text: what would have been sent
-inline const RuleId go_live{"GO_LIVE"};              // subject: the operator; text: the reason
-inline const RuleId account_bound{"ACCOUNT_BOUND"};  // subject: when the account was created
+inline const RuleId order_named{"ORDER_NAMED"};        // subject: the order; text: the name
+inline const RuleId order_refused{"ORDER_REFUSED"};    // subject: the order; text: why it never left
+inline const RuleId dry_run{"DRY_RUN"};                // subject: the order; text: what would have been sent
+inline const RuleId go_live{"GO_LIVE"};                // subject: the operator; text: the reason
+inline const RuleId account_bound{"ACCOUNT_BOUND"};    // subject: when the account was created
+inline const RuleId order_resolved{"ORDER_RESOLVED"};  // subject: the order; text: the operator and the reason
 inline const RuleId connected{"BROKER_CONNECTED"};
 inline const RuleId lost{"BROKER_LOST"};
 }  // namespace desk_note
@@ -50,6 +51,7 @@ class BrokerRecord {
   bool is_news(const Message& report) const;
 
   const DeskOrder* find(const std::string& name) const;
+  const DeskOrder* find(ProductId product, const VenueOrderId& venue_order) const;
   std::vector<DeskOrder> open_orders() const;
   std::vector<VenuePosition> positions() const;                // not zero
   std::vector<ExecutionReported> executions(Time from) const;  // by the broker's clock, in the order of the record
@@ -60,7 +62,9 @@ class BrokerRecord {
   // far back as accounts are sure to know what they have heard.
   std::vector<Message> told_beside_executions(Time recorded_from, Time now) const;
   // Whether it takes from what the account holds, and no more than other orders leave of it.
-  bool only_closes(const OrderCommanded& order) const;
+  bool only_closes(const OrderCommanded& order) const { return flags(order).reduce_only; }
+  OrderFlags flags(const OrderCommanded& order) const;
+  RecordCoverage coverage() const { return coverage_; }
 
   bool was_refused(const ClientOrderId& order) const;
   AccountId account() const { return account_; }                       // whose record it is; empty: nobody's yet
@@ -90,6 +94,7 @@ class BrokerRecord {
     std::optional<OrderChangeReported> changed;             // the newest answer
     std::vector<TradeKey> trades;
     std::vector<TradeKey> old_trades;  // known as long as the order
+    std::vector<VenueOrderId> venue_orders;
   };
 
   void take(const OrderCommanded& command);
@@ -102,6 +107,7 @@ class BrokerRecord {
   void take(const FactReported& reported, Time at);
   void take(const VenueStateReported& state, Time at);
   void take(const AlertTriggered& note);
+  void note_venue_order(Known& known, const VenueOrderId& venue_order);
   void close(Known& known, Time at);
   void forget(Time now);
   void fill_in(ExecutionReported& report) const;
@@ -115,6 +121,8 @@ class BrokerRecord {
   Time last_order_;
   std::map<ClientOrderId, Known> orders_;
   std::map<std::string, ClientOrderId> names_;  // the other ones
+  std::map<std::pair<ProductId, VenueOrderId>, ClientOrderId> venue_orders_;
+  RecordCoverage coverage_;
   std::map<TradeKey, Trade> trades_;
   std::set<ExecutionId> revisions_;  // for ever, as the next: they are few
   std::set<IdempotencyKey> facts_;

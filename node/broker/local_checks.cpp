@@ -49,6 +49,14 @@ BrokerCheck check_product(const BrokerProduct& product, const Profile& profile) 
   return {what, Verdict::good, "matches the profile"};
 }
 
+// The names may differ on purpose, as with USD and USDT.
+BrokerCheck check_currency(const BrokerConfig& config, const Profile& profile) {
+  const auto currency = YamlSection(config.settings).value<std::string>("currency");
+  if (currency == profile.account.currency) return {"currency", Verdict::good, currency};
+  return {"currency", Verdict::warning,
+          "the broker's balance in " + currency + " is counted one to one as the account's " + profile.account.currency};
+}
+
 BrokerCheck check_limits(const Profile& profile) {
   std::string unset;
   for (const auto& [name, value] : limits_as_text(profile.limits, PickerKey::account))
@@ -60,22 +68,33 @@ BrokerCheck check_limits(const Profile& profile) {
 }  // namespace
 
 std::vector<BrokerCheck> local_checks(const BrokerConfig& config, const std::optional<DataDirectory>& account) {
+  return local_checks(config, account, std::nullopt);
+}
+
+std::vector<BrokerCheck> local_checks(const BrokerConfig& config, const std::optional<DataDirectory>& account,
+                                      const std::optional<std::filesystem::path>& file) {
   std::vector<BrokerCheck> checks{check_clock()};
-  if (!account) {
-    checks.push_back({"account", Verdict::warning, "not checked. Specify the node's data directory with --data"});
+  if (!account && !file) {
+    checks.push_back({"account", Verdict::warning, "not checked. Specify the node's data directory with --data, or a --profile"});
     return checks;
   }
-  const Profile profile = read_profile(profile_file({}, account->path, std::string(config.account.text())));
+  const Profile profile = read_profile(file ? *file : profile_file({}, account->path, std::string(config.account.text())));
   checks.push_back(check_way(config, profile));
   for (const BrokerProduct& product : config.products) checks.push_back(check_product(product, profile));
+  if (config.broker == "external") checks.push_back(check_currency(config, profile));
   checks.push_back(check_limits(profile));
   return checks;
 }
 
 BrokerCheck check_trade_history(const BrokerConfig& config, const VenueTraits& traits, const DataDirectory& account) {
+  return check_trade_history(config, traits, account, std::nullopt);
+}
+
+BrokerCheck check_trade_history(const BrokerConfig& config, const VenueTraits& traits, const DataDirectory& account,
+                                const std::optional<std::filesystem::path>& file) {
   const std::string what = "trade history";
   if (!account.has_journal()) return {what, Verdict::good, "the account is new"};
-  Profile profile = read_profile(profile_file({}, account.path, std::string(config.account.text())));
+  Profile profile = read_profile(profile_file(file, account.path, std::string(config.account.text())));
   profile.venue.venue = config.venue;
   profile.venue_reach.address = config.listen;
   const OpenedJournal opened = open_journal({account.path, {}, std::string(profile.account.account.text())});

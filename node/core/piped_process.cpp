@@ -114,6 +114,17 @@ PipeResponse PipedProcess::finish(std::string_view input, std::chrono::milliseco
   return pump(input, timeout, true);
 }
 
+bool PipedProcess::write(std::string_view input, std::chrono::milliseconds timeout) {
+  const auto deadline = std::chrono::steady_clock::now() + timeout;
+  StreamEnds& in = streams_->input;
+  for (in.write_from(input); !input.empty(); in.write_from(input)) {
+    if (in.ours() < 0 || std::chrono::steady_clock::now() >= deadline) return false;
+    pollfd watched{in.ours(), POLLOUT, 0};
+    ::poll(&watched, 1, 20);
+  }
+  return true;
+}
+
 PipeResponse PipedProcess::pump(std::string_view input, std::chrono::milliseconds timeout, bool until_exit) {
   constexpr int poll_ms = 20;  // the exit of a child whose own children keep its pipes open wakes no poll
   const auto deadline = std::chrono::steady_clock::now() + timeout;

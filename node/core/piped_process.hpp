@@ -44,6 +44,8 @@ class PipedProcess {
   PipeResponse request(std::string_view input, std::chrono::milliseconds timeout);
   // Writes `input`, closes standard input, and reads until the child exits. The outcome is `done` if its exit code is zero.
   PipeResponse finish(std::string_view input, std::chrono::milliseconds timeout);
+  // Only writes, and may run while another thread is in a request() without input. Returns false if not all was written.
+  bool write(std::string_view input, std::chrono::milliseconds timeout);
 
   // "exit 1" or "signal 9", once a call has seen the child end.
   const std::string& ended() const { return child_->ended(); }

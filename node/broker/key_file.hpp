@@ -1,0 +1,12 @@
+// A file with a broker's keys, which only its owner may access.
+#pragma once
+
+#include <filesystem>
+#include <string>
+
+namespace tally {
+
+// Throws std::runtime_error with the remedy, and without any of the content.
+std::string read_key_file(const std::filesystem::path& file);
+
+}  // namespace tally
