@@ -44,6 +44,7 @@ struct Watches::Watch {
   WatchedRows rows;
   Offset offset = 0;
   Time at;
+  std::string next;     // the cursor of the next page
   bool read = false;    // once at least
   std::string problem;  // why it cannot be, as JSON
   std::size_t viewers = 0;
@@ -125,6 +126,7 @@ class Watches::Viewer final : public WebSocketHandler {
     std::uint64_t version = 0;
     bool begins = true;
     bool told = false;  // reached the end once
+    std::string next{};
   };
 
   static void leave(Watch& watch) {
@@ -186,7 +188,8 @@ class Watches::Viewer final : public WebSocketHandler {
       return "{\"id\":" + std::to_string(id) + ",\"begin\":true}";
     }
     auto change = watch.rows.after(seen.version);
-    if (!change && seen.told) return std::nullopt;
+    if (!change && seen.told && seen.next == watch.next) return std::nullopt;
+    seen.next = watch.next;
     std::string rows, gone;
     while (change && rows.size() + gone.size() < frame_bytes) {
       std::string& into = change->row ? rows : gone;
@@ -200,7 +203,7 @@ class Watches::Viewer final : public WebSocketHandler {
     return "{\"id\":" + std::to_string(id) + ",\"rows\":[" + rows + "],\"gone\":[" + gone + "],\"offset\":\"" +
            std::to_string(watch.offset) + "\",\"at\":\"" + exact_iso_time(watch.at) + "\",\"place\":\"" +
            text_of({watch.rows.place().epoch, change ? seen.version : watch.rows.place().version}) +
-           "\",\"reached\":" + (change ? "false}" : "true}");
+           (watch.next.empty() ? "" : "\",\"next\":\"" + watch.next) + "\",\"reached\":" + (change ? "false}" : "true}");
   }
 
   Watches& all_;
@@ -320,7 +323,8 @@ void Watches::read(Watch& watch) {
   try {
     const QueryResult told = read_now(watch.target, mirrors_, !watch.target.moment.now());
     std::lock_guard lock(mutex_);
-    const bool changed = watch.rows.take(told.rows) || !watch.read;
+    const bool changed = watch.rows.take(told.rows) || !watch.read || watch.next != told.next;
+    watch.next = told.next;
     watch.offset = told.offset;
     watch.at = told.at;
     watch.read = true;
