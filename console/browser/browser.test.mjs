@@ -2,11 +2,16 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
+import { after, afterEach, before, test } from 'node:test';
+import { chart_tests } from './charts.cases.mjs';
+import { eventually, visit } from './fixture.mjs';
+import { history_tests } from './history.cases.mjs';
+import { screen_tests } from './screens.cases.mjs';
 import { World } from './world.mjs';
 
 const world = new World();
 before(() => world.begin(), { timeout: 60_000 });
+afterEach(() => world.close_pages());
 after(() => world.end());
 
 // The market up to that minute; what the account has seen of it is left out.
@@ -14,16 +19,27 @@ const bars = (minutes) => ['BTC-USD', 'EUR-USD', 'SPY'].flatMap((product) => ['-
 
 const figures = (page) => page.locator('main data').evaluateAll((all) => all.map((one) => one.value));
 
-// Asked again until it holds: the page is a moment behind the journal.
-async function eventually(holds, what) {
-  const until = Date.now() + 15_000;
-  for (;;) {
-    const problem = await holds();
-    if (!problem) return;
-    if (Date.now() > until) assert.fail(`${what}: ${problem}`);
-    await new Promise((later) => setTimeout(later, 50));
-  }
-}
+test('An investor closes one position, and every other position stays', { timeout: 120_000 }, async () => {
+  const positions = () => {
+    const lines = world.json('statement').investors.flatMap(({ subscriptions }) => subscriptions);
+    return Object.fromEntries(lines.map(({ subscription, position }) => [subscription, Number(position)]));
+  };
+  const before = positions();
+  assert.notEqual(before['ann-btc'], 0);
+  assert.ok(Object.values(before).filter(Boolean).length > 1);
+  const page = await world.page('ann');
+  await visit(page, 'investors/ann/ann-btc');
+  await page.getByRole('button', { name: 'Close position…' }).click();
+  await page.getByRole('button', { name: 'Confirm: close at market' }).click();
+  await page.getByText('being closed at the market price').waitFor();
+  world.tally('play', ...bars(401));
+  await page.getByText('No open position').waitFor();
+  assert.deepEqual(positions(), { ...before, 'ann-btc': 0 });
+});
+
+screen_tests(world);
+history_tests(world);
+chart_tests(world);
 
 test('An investor sees what the statement says, to the last unit, after a hundred lost connections', { timeout: 120_000 }, async () => {
   const page = await world.page('ann');
@@ -100,8 +116,7 @@ test('Two investors see nothing of each other', { timeout: 60_000 }, async () =>
     await page.reload();
     await page.locator('nav a').first().waitFor();
     for (const link of await page.locator('nav a').evaluateAll((all) => all.map((one) => one.href))) {
-      await page.goto(link);
-      await page.waitForTimeout(300);
+      await visit(page, link.split('#/demo/')[1]);
       assert.ok(!new RegExp(`\\b${other}\\b`).test(await page.locator('body').innerText()), `${name} sees ${other} at ${link}`);
     }
     assert.ok(heard.length > 3, `${name} was sent ${heard.length} messages`);

@@ -1,20 +1,35 @@
-// Takes the screenshots for docs/console-and-api.md from the demo account: run.sh BINARY_DIR pictures.mjs FOLDER
+// Takes the screenshots for the docs, from the demo account and from a cluster: run.sh BINARY_DIR pictures.mjs FOLDER
 import { join } from 'node:path';
+import { Cluster } from './cluster.mjs';
+import { visit } from './fixture.mjs';
 import { World } from './world.mjs';
 
-const screens = { now: 'now', investor: 'investors/fay', why: 'why/fay-btc%232', actors: 'actors', risk: 'risk' };
+async function photograph(page, name, path, settle_ms = 1500) {
+  await page.setViewportSize({ width: 1280, height: 800 });
+  await visit(page, path);
+  await page.waitForTimeout(settle_ms);
+  await page.screenshot({ path: join(process.argv[2], `${name}.png`) });
+}
 
 const world = new World();
 try {
   await world.begin('2400');
   const page = await world.page('ada');
-  await page.setViewportSize({ width: 1200, height: 780 });
-  const base = page.url().split('#')[0];
-  for (const [name, path] of Object.entries(screens)) {
-    await page.goto(`${base}#/demo/${path}`);
-    await page.waitForTimeout(1500);
-    await page.screenshot({ path: join(process.argv[2], `${name}.png`) });
-  }
+  const screens = { now: 'now', investor: 'investors/fay', why: 'why/fay-btc%232', risk: 'risk', prices: 'charts' };
+  for (const [name, path] of Object.entries(screens)) await photograph(page, name, path);
 } finally {
   await world.end();
+}
+
+const cluster = new Cluster();
+try {
+  await cluster.begin();
+  for (const investor of ['ann', 'bob']) cluster.add_investor(investor);
+  cluster.add_user('a', 'ada', 'operator');
+  const page = await cluster.page('a', 'ada');
+  await photograph(page, 'actors', 'actors');
+  for (const node of cluster.others('a')) await cluster.crash(node);
+  await photograph(page, 'no-leader', 'investors/ann', 12_000);
+} finally {
+  await cluster.end();
 }

@@ -10,9 +10,10 @@ TALLY_CHROMIUM=${TALLY_CHROMIUM:-$(command -v chromium || true)}
 built=$1/browser
 mkdir -p "$built"
 cp "$here"/package.json "$here"/package-lock.json "$here"/*.mjs "$built"
-(cd "$built" && npm ci --ignore-scripts --no-audit --no-fund --silent) || skip "npm cannot get playwright-core"
+(cd "$built" && npm ci --ignore-scripts --no-audit --no-fund --silent) || skip "npm cannot get playwright-core and axe-core"
 TALLY_BINARY_DIR=$1
-export TALLY_BINARY_DIR TALLY_CHROMIUM
+TALLY_PROFILE=$here/../../cfg/default.yaml
+export TALLY_BINARY_DIR TALLY_CHROMIUM TALLY_PROFILE
 shift
 [ $# -eq 0 ] || { script=$built/$1; shift; exec node "$script" "$@"; }
-exec node --test "$built/browser.test.mjs"
+exec node --test --test-concurrency=1 "$built/browser.test.mjs" "$built/cluster.test.mjs"

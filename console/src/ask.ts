@@ -92,10 +92,12 @@ export function useAsked<Result>(
   every_ms = 5000,
 ): { answer: Result | undefined; problem: Problem | undefined; again: () => void } {
   const [state, set_state] = useState<{ answer?: Result; problem?: Problem }>({});
+  const wanted = useRef(path); // a late response for an earlier path is dropped
+  wanted.current = path;
   const look = useCallback(() => {
     ask<Result>('GET', path).then(
-      (answer) => set_state({ answer }),
-      (problem: Problem) => set_state((before) => ({ ...before, problem })),
+      (answer) => wanted.current === path && set_state({ answer }),
+      (problem: Problem) => wanted.current === path && set_state((before) => ({ ...before, problem })),
     );
   }, [path]);
   useEffect(() => {

@@ -10,39 +10,7 @@ type Scope = { kind: 'investor' | 'subscription' | 'source'; name: string };
 export function Flatten({ scope }: { scope?: Scope }): JSX.Element {
   const [sure, set_sure] = useState(false);
   const close = useAsk((key) => below<FlattenTold>('/flatten', { confirm: true, ...(scope && { scope }) }, key));
-  if (close.answer) {
-    const { positions, remarks } = close.answer;
-    return (
-      <div role="status">
-        <p>
-          {positions.length ? 'The following positions are being closed at the market price:' : 'There are no open positions.'}
-        </p>
-        <ul className="plain">
-          {positions.map(({ subscription, product, held, left, closed }) => (
-            <li key={subscription}>
-              <span>
-                {subscription}: <Quantity of={held} way /> {product}
-              </span>
-              <span className="muted">
-                {!closed ? (
-                  <>
-                    <Quantity of={left} way /> still to close
-                  </>
-                ) : (
-                  'closed'
-                )}
-              </span>
-            </li>
-          ))}
-        </ul>
-        {remarks.map((remark) => (
-          <p key={remark} className="muted">
-            {remark}
-          </p>
-        ))}
-      </div>
-    );
-  }
+  if (close.answer) return <ClosingPositions of={close.answer} />;
   return (
     <div className="row">
       {sure ? (
@@ -53,6 +21,37 @@ export function Flatten({ scope }: { scope?: Scope }): JSX.Element {
         <button onClick={() => set_sure(true)}>Close all positions{scope && ` of ${scope.name}`}…</button>
       )}
       {close.problem && <Refused problem={close.problem} />}
+    </div>
+  );
+}
+
+export function ClosingPositions({ of: { positions, remarks } }: { of: FlattenTold }): JSX.Element {
+  return (
+    <div role="status">
+      <p>{positions.length ? 'The following positions are being closed at the market price:' : 'There are no open positions.'}</p>
+      <ul className="plain">
+        {positions.map(({ subscription, product, held, left, closed }) => (
+          <li key={subscription}>
+            <span>
+              {subscription}: <Quantity of={held} way /> {product}
+            </span>
+            <span className="muted">
+              {!closed ? (
+                <>
+                  <Quantity of={left} way /> still to close
+                </>
+              ) : (
+                'closed'
+              )}
+            </span>
+          </li>
+        ))}
+      </ul>
+      {remarks.map((remark) => (
+        <p key={remark} className="muted">
+          {remark}
+        </p>
+      ))}
     </div>
   );
 }

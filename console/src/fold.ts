@@ -9,6 +9,7 @@ export type Held = {
   offset?: string;
   at?: string;
   place?: string; // where to go on after a cut
+  next?: string; // the cursor of the next page, if there is one
 };
 
 export const nothing: Held = { rows: new Map(), reached: false };
@@ -21,7 +22,14 @@ export function fold(held: Held, piece: Piece): Held {
   for (const key of piece.gone ?? []) draft.delete(key);
   for (const [key, row] of piece.rows ?? []) draft.set(key, row);
   if (!piece.reached) return { ...held, draft };
-  return { rows: draft, reached: true, offset: piece.offset, at: piece.at, place: piece.place };
+  return {
+    rows: draft,
+    reached: true,
+    offset: piece.offset,
+    at: piece.at,
+    place: piece.place,
+    ...(piece.next && { next: piece.next }),
+  };
 }
 
 /** After a cut a half-told change is told again. */

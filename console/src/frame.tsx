@@ -1,7 +1,6 @@
 // What is always there: menu, account, search, age of the data, Stop, the time bar. The screen is in the middle.
 import { useEffect, useRef, useState } from 'react';
 import type { AccountHere } from './api';
-import { Age } from './age';
 import { useAsked } from './ask';
 import { places_of } from './decimal';
 import { Mark } from './enter';
@@ -12,10 +11,12 @@ import { Empty, Loading, Refused } from './parts/shown';
 import { go, to, useRoute } from './route';
 import { screens_of } from './screens';
 import { Search } from './search';
-import { Halted, Stop } from './stop';
+import { StatusBanners, StatusIndicator } from './status';
+import { Stop } from './stop';
 import { ThemeButton } from './theme';
 import { TimeBar } from './time_bar';
 import type { Problem } from './wire';
+import { ZoneButton } from './zone_button';
 
 export function Frame({ leave }: { leave: () => void }): JSX.Element {
   const me = useMe();
@@ -77,7 +78,7 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
         <button className="find" onClick={() => set_open('search')}>
           Search<kbd>/</kbd>
         </button>
-        <Age />
+        <StatusIndicator />
         <Stop />
       </header>
       <nav id="menu" className={open === 'menu' ? 'open' : ''} aria-label="Screens">
@@ -115,6 +116,7 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
             <strong>{me.name}</strong> <span className="muted">{me.role}</span>
           </span>
           <ThemeButton />
+          <ZoneButton />
           <button className="quiet" onClick={() => set_open('help')}>
             Shortcuts<kbd>?</kbd>
           </button>
@@ -124,7 +126,7 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
         </div>
       </nav>
       <main id="main" ref={main} tabIndex={-1}>
-        <Halted />
+        <StatusBanners />
         {route.account && screen ? (
           <MoneyPlaces.Provider value={unit && unit !== '0' ? places_of(unit) : 2}>
             <Currency.Provider value={currency}>

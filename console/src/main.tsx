@@ -1,4 +1,5 @@
 // The page begins here: who is it, and then the frame with its screens.
+import './style.css'; // first, so that the styles of the components override it
 import { useEffect, useState } from 'react';
 import { createRoot } from 'react-dom/client';
 import type { Me } from './api';
@@ -10,7 +11,6 @@ import { Loading, Refused } from './parts/shown';
 import { stream } from './stream';
 import { useLink } from './watch';
 import type { Problem } from './wire';
-import './style.css';
 
 function Page(): JSX.Element {
   const [me, set_me] = useState<Me | null>(); // null: nobody yet

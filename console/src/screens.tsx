@@ -1,7 +1,10 @@
 // The screens, in the order of the menu. A new one: a file in screens/, and a line here.
 import type { Role } from './me';
 import { Actors } from './screens/actors';
+import { Alerts } from './screens/alerts';
+import { Audit } from './screens/audit';
 import { Backtests } from './screens/backtests';
+import { Charts } from './screens/charts';
 import { Cluster } from './screens/cluster';
 import { Drills } from './screens/drills';
 import { Facts } from './screens/facts';
@@ -31,6 +34,7 @@ const staff: Role[] = ['operator', 'auditor'];
 
 export const screens: Screen[] = [
   { name: 'now', title: 'Overview', key: 'n', roles: staff, view: Now },
+  { name: 'alerts', title: 'Alerts', key: 'x', roles: staff, view: Alerts },
   { name: 'investors', title: 'Investors', key: 'i', roles: staff, view: Investors },
   { name: 'investors', title: 'My portfolio', key: 'i', roles: ['investor'], view: Investors },
   { name: 'transfers', title: 'Transfers', key: 't', roles: staff, view: Transfers },
@@ -41,9 +45,11 @@ export const screens: Screen[] = [
   { name: 'signals', title: 'My signals', key: 's', roles: ['provider'], view: Signals },
   { name: 'why', title: 'Trade trace', key: 'w', roles: [...staff, 'investor'], view: Why },
   { name: 'orders', title: 'Orders', key: 'o', roles: staff, view: Orders },
+  { name: 'charts', title: 'Price charts', key: 'h', roles: [...staff, 'investor', 'provider'], view: Charts },
   { name: 'risk', title: 'Risk and P&L', key: 'r', roles: staff, view: Risk },
   { name: 'strategies', title: 'Strategies', key: 's', roles: staff, view: Strategies },
   { name: 'actors', title: 'Actors', key: 'a', roles: staff, view: Actors },
+  { name: 'actors', title: 'My actors', key: 'a', roles: ['investor'], view: Actors },
   { name: 'journal', title: 'Journal', key: 'l', roles: staff, view: Journal },
   { name: 'backtests', title: 'Backtests', key: 'b', roles: staff, view: Backtests },
   { name: 'drills', title: 'Drills', key: 'd', roles: staff, view: Drills },
@@ -51,6 +57,7 @@ export const screens: Screen[] = [
   { name: 'cluster', title: 'Cluster', key: 'c', roles: staff, view: Cluster },
   { name: 'people', title: 'Users', key: 'p', roles: staff, view: People },
   { name: 'people', title: 'My login', key: 'p', roles: ['investor', 'provider'], view: People },
+  { name: 'audit', title: 'Audit log', key: 'u', roles: staff, view: Audit },
 ];
 
 export const screens_of = (role: string): Screen[] => screens.filter((screen) => screen.roles.some((each) => each === role));

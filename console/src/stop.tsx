@@ -1,4 +1,4 @@
-// The Halt button and banner. A halt blocks new entries and cancels open entry orders. Positions are kept and exits still run.
+// The Halt and Resume buttons. A halt blocks new entries and cancels open entry orders. Positions are kept and exits still run.
 import { useState, type FormEvent } from 'react';
 import type { RearmTold, StopTold } from './api';
 import { below, useAsk } from './ask';
@@ -8,8 +8,6 @@ import { Dialog } from './parts/dialog';
 import { Quantity } from './parts/figures';
 import { Refused } from './parts/shown';
 import { useRoute } from './route';
-import { sentence } from './rules';
-import { useWatch } from './watch';
 
 export function Stop(): JSX.Element | null {
   const me = useMe();
@@ -59,7 +57,7 @@ function WhatStopped({ answer }: { answer: StopTold }): JSX.Element {
     <>
       <p>
         New positions are blocked. Existing positions are kept and can still be closed.{' '}
-        {answer.orders.length === 0 && 'No orders needed to be cancelled.'}
+        {answer.orders.length === 0 && answer.working === 0 && 'No orders needed to be cancelled.'}
         {answer.working > 0 && (
           <strong>
             {answer.working === 1 ? '1 order is' : `${answer.working} orders are`} still open. To retry the cancellation, press
@@ -132,28 +130,11 @@ function Rearm({ done }: { done?: () => void }): JSX.Element {
   );
 }
 
-/** Above each screen while openings are halted. */
-export function Halted(): JSX.Element | null {
-  const me = useMe();
-  const { at } = useRoute();
+/** The button in the banner of a halt. */
+export function Resume(): JSX.Element {
   const [open, set_open] = useState(false);
-  const { row } = useWatch(operates(me) && '', {}, 'now');
-  if (!row?.halted || at) return null;
-  const halt = row.halts[0];
   return (
-    <div className="halted" role="status">
-      <span>
-        <strong>Trading halted{halt?.by && ` by ${halt.by}`}.</strong>{' '}
-        {sentence(
-          [
-            'New positions are blocked',
-            halt && halt.scope !== 'the account' && ` for ${halt.scope}`,
-            halt?.reason && !['stop', 'no reason given'].includes(halt.reason) && `: ${halt.reason}`,
-          ]
-            .filter(Boolean)
-            .join(''),
-        )}
-      </span>
+    <>
       <button onClick={() => set_open(true)}>Resume…</button>
       {open && (
         <Dialog title="Resume trading" close={() => set_open(false)}>
@@ -163,6 +144,6 @@ export function Halted(): JSX.Element | null {
           <Rearm done={() => set_open(false)} />
         </Dialog>
       )}
-    </div>
+    </>
   );
 }

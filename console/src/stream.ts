@@ -1,4 +1,6 @@
 // One WebSocket for the whole page. Watches of one path are shared; after a cut each goes on from the last place it saw.
+import type { ConsoleStatus } from './api';
+import { with_known_nodes, type ReceivedStatus } from './condition';
 import { parse_exactly } from './exact_json';
 import { cut, fold, nothing, type Held } from './fold';
 import type { Frame, Problem, Wish } from './wire';
@@ -15,8 +17,8 @@ export type Watched = Held & { problem?: Problem };
 const silence_ms_max = 12_000; // the server says something every five seconds
 const linger_ms = 10_000; // so that going back to a screen shows it at once
 
-/** How long to wait before the next try: doubling up to half a minute, half of it chance, so that not all come at once. */
-export const pause_ms = (failures: number, chance: number): number => Math.min(30_000, 250 * 2 ** failures) * (0.5 + chance / 2);
+/** How long to wait before the next try: doubling up to eight seconds, half of it chance, so that not all come at once. */
+export const pause_ms = (failures: number, chance: number): number => Math.min(8000, 250 * 2 ** failures) * (0.5 + chance / 2);
 
 type Watch = { id: number; path: string; held: Watched; listeners: Set<() => void>; leaving?: number };
 
@@ -24,12 +26,14 @@ export class Stream {
   private readonly watches = new Map<string, Watch>();
   private readonly by_id = new Map<number, Watch>();
   private readonly link_listeners = new Set<() => void>();
+  private readonly status_listeners = new Set<() => void>();
   private socket: WebSocket | undefined;
   private next_id = 1;
   private failures = 0;
   private heard_at = 0;
   private timer = 0;
   link: Link = { phase: 'connecting', since: Date.now() };
+  status: ReceivedStatus | undefined; // the latest, which outlives the connection
 
   constructor(private readonly url: string) {
     addEventListener('online', () => this.retry());
@@ -61,6 +65,7 @@ export class Stream {
     this.watches.clear();
     this.by_id.clear();
     this.failures = 0;
+    this.status = undefined;
   }
 
   /** Does not wait for the pause to end. */
@@ -102,6 +107,16 @@ export class Stream {
     return () => this.link_listeners.delete(listener);
   }
 
+  on_status(listener: () => void): () => void {
+    this.status_listeners.add(listener);
+    return () => this.status_listeners.delete(listener);
+  }
+
+  private update_status(status: ConsoleStatus): void {
+    this.status = { status: with_known_nodes(status, this.status?.status), received_at: Date.now() };
+    for (const listener of [...this.status_listeners]) listener();
+  }
+
   private ask(watches: Watch[]): void {
     if (!watches.length) return;
     this.send({ watch: watches.map(({ id, path, held }) => (held.place ? { id, path, since: held.place } : { id, path })) });
@@ -122,6 +137,7 @@ export class Stream {
     this.failures = 0;
     if ('ping' in frame) this.send({ pong: frame.ping });
     else if ('bye' in frame) this.lost(frame.bye);
+    else if ('status' in frame) this.update_status(frame.status);
     else if ('node' in frame)
       this.say_link({
         ...this.link,

@@ -3,7 +3,7 @@
 import { useEffect, useRef, useState, type FormEvent } from 'react';
 import { go, here, useRoute } from './route';
 import { stream } from './stream';
-import { clock, day, moment } from './time';
+import { clock, day, from_input, moment, to_input, zone_name } from './time';
 import { useWatch } from './watch';
 
 const speeds = [1, 10, 50, 250]; // entries a second
@@ -116,7 +116,7 @@ export function TimeBar(): JSX.Element | null {
       />
       {when && <Moment when={when} />}
       {at === undefined ? (
-        <span className="faint">live</span>
+        <span className="faint">latest</span>
       ) : (
         <button
           className="main"
@@ -137,15 +137,15 @@ function Moment({ when }: { when: string }): JSX.Element {
   const [asked, ask] = useState<string>();
   if (asked === undefined) {
     return (
-      <button className="quiet figure" onClick={() => ask(when.slice(0, 19))} title="Go to a date and time">
+      <button className="quiet figure" onClick={() => ask(to_input(when))} title="Go to a date and time">
         <span>{day(when)}</span> <strong>{clock(when)}</strong>
-        <span className="wide"> UTC</span>
+        <span className="wide"> {zone_name(when)}</span>
       </button>
     );
   }
   const submit = (event: FormEvent): void => {
     event.preventDefault();
-    if (asked) go({ at: `${asked.length === 16 ? `${asked}:00` : asked}Z` });
+    if (asked) go({ at: from_input(asked) });
     ask(undefined);
   };
   return (
@@ -153,7 +153,7 @@ function Moment({ when }: { when: string }): JSX.Element {
       <input
         type="datetime-local"
         step={1}
-        aria-label="Date and time (UTC)"
+        aria-label={`Date and time (${zone_name(when)})`}
         value={asked}
         autoFocus
         onChange={(event) => ask(event.target.value)}

@@ -18,9 +18,10 @@ export type Watch<Row> = {
   row: Row | undefined; // of a path that tells one thing
   offset?: string;
   at?: string;
+  next?: string; // the cursor of the next page, if there is one
   problem?: Problem;
 };
-type RowOf<Path extends keyof Reads> = Reads[Path] extends (infer Row)[] ? Row : Reads[Path];
+export type RowOf<Path extends keyof Reads> = Reads[Path] extends (infer Row)[] ? Row : Reads[Path];
 
 export function useWatch<Path extends keyof Reads>(
   path: Path | false | undefined,
@@ -52,7 +53,7 @@ export function useWatch<Path extends keyof Reads>(
       return waiting === 'disconnected' ? { ...before.watch, state: waiting } : before.watch;
     }
     const state = at !== undefined ? 'past' : gone ? 'disconnected' : 'live';
-    return { state, rows, row: rows[0], offset: held.offset, at: held.at };
+    return { state, rows, row: rows[0], offset: held.offset, at: held.at, next: held.next };
   }, [held, rows, gone, wanted, at]);
   shown.current = { wanted, watch };
   return watch;

@@ -1,5 +1,5 @@
 // What api.ts does not tell: refusals, and the frames of /v1/stream.
-import type { Instant, Whole } from './api';
+import type { ConsoleStatus, Instant, Whole } from './api';
 
 export type Problem = {
   title: string;
@@ -11,9 +11,19 @@ export type Problem = {
 
 export type Frame =
   | { id: number; begin: true }
-  | { id: number; rows?: [string, unknown][]; gone?: string[]; offset: Whole; at: Instant; place: string; reached: boolean }
+  | {
+      id: number;
+      rows?: [string, unknown][];
+      gone?: string[];
+      offset: Whole;
+      at: Instant;
+      place: string;
+      next?: string;
+      reached: boolean;
+    }
   | { id: number; problem: Problem }
   | { node: { connected: boolean; why?: string } }
+  | { status: ConsoleStatus }
   | { ping: number }
   | { bye: string };
 

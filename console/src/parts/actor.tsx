@@ -3,8 +3,10 @@
 import { useEffect, useRef } from 'react';
 import type { ActorRow } from '../api';
 import { go, here, useRoute, write } from '../route';
+import { troubled } from '../tree';
 import { useWatch } from '../watch';
 import { EntryLink } from './entry_link';
+import { Paged, usePaged } from './paged';
 import { Shown } from './shown';
 import { SteerActor } from './steer_actor';
 import { in_short, State } from './state';
@@ -42,7 +44,6 @@ export function close_actor(): void {
 const lives: Record<string, string> = { running: 'running', passive: 'idle', 'at rest': '' };
 /** How it is, in a word; of a past moment only whether it had stopped is known. */
 export const life_of = (state: string): string => lives[state] ?? state;
-export const troubled = ({ state }: { state: string }): boolean => state === 'stopped' || state === 'restarting';
 
 export function ActorLink({ actor }: { actor: ActorRow }): JSX.Element {
   const { entity, state, restarts } = actor;
@@ -69,7 +70,7 @@ function Panel({ entity }: { entity: string }): JSX.Element {
   const [kind = '', ...key] = entity.split('/');
   const named = { kind, key: key.join('/') };
   const view = useWatch('actors/{kind}/{key}', named);
-  const history = useWatch('actors/{kind}/{key}/history', named);
+  const history = usePaged('actors/{kind}/{key}/history', named, 50);
   const panel = useRef<HTMLElement>(null);
   useEffect(() => panel.current?.focus(), []);
   return (
@@ -110,7 +111,7 @@ function Panel({ entity }: { entity: string }): JSX.Element {
         }
       </Shown>
       <h3>Message history</h3>
-      <Shown watch={history} empty="No messages yet.">
+      <Paged of={history} empty="No messages yet.">
         {({ rows }) => (
           <ol className="said">
             {rows.map((entry) => (
@@ -126,7 +127,7 @@ function Panel({ entity }: { entity: string }): JSX.Element {
             ))}
           </ol>
         )}
-      </Shown>
+      </Paged>
     </aside>
   );
 }

@@ -3,10 +3,9 @@ import type { BookingRow } from '../api';
 import { sign } from '../decimal';
 import { fee_kinds, kind_title } from '../fact_forms';
 import { Money, Quantity } from '../parts/figures';
-import { Shown } from '../parts/shown';
+import { Paged, usePaged } from '../parts/paged';
 import { Table, type Column } from '../parts/table';
 import { day } from '../time';
-import { useWatch } from '../watch';
 
 const amount = (of: string, currency: string): JSX.Element => (
   <Money of={sign(of) === 0 ? undefined : of} way currency={currency} />
@@ -20,18 +19,19 @@ const Change = ({ of: row }: { of: BookingRow }): JSX.Element => (
 );
 
 export function Bookings({ of, empty }: { of: { fact: string } | { investor: string }; empty: string }): JSX.Element {
-  const bookings = useWatch('bookings', { ...of, limit: 'fact' in of ? '1000' : '100' });
+  const bookings = usePaged('bookings', of, 'fact' in of ? 100 : 20);
   const subject: Column<BookingRow> =
     'fact' in of
       ? { head: 'Holder', cell: (row) => row.subscription || row.investor, grow: true }
       : { head: 'Kind', cell: (row) => `${kind_title(row.kind)} ${row.product}`, grow: true };
   return (
-    <Shown watch={bookings} empty={empty}>
-      {({ rows }) => (
+    <Paged of={bookings} empty={empty}>
+      {({ rows, all }) => (
         <Table
           label="Bookings"
-          rows={rows.map((row, place) => ({ ...row, number: place }))}
-          id={(row) => String(row.number)}
+          rows={rows}
+          all={all}
+          id={(row) => row.cursor}
           columns={[
             { head: 'Date', cell: (row) => day(row.at) },
             subject,
@@ -47,6 +47,6 @@ export function Bookings({ of, empty }: { of: { fact: string } | { investor: str
           ]}
         />
       )}
-    </Shown>
+    </Paged>
   );
 }

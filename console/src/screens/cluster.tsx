@@ -181,7 +181,11 @@ function Nodes({ of: cluster, again }: { of: Together; again: () => void }): JSX
 
 const by_name = <Named extends { name: string }>(all: Named[]): Named[] => [...all].sort((a, b) => (a.name < b.name ? -1 : 1));
 
-const own_logs: { [shard: string]: string } = { accounts: 'account registry', system: 'cluster system log' };
+const own_logs: { [shard: string]: string } = {
+  accounts: 'account registry',
+  system: 'cluster system log',
+  users: 'users and tokens',
+};
 const duties: { [duty: string]: string } = {
   voter: 'voter',
   witness: 'witness (votes, but never leads)',

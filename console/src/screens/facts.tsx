@@ -6,10 +6,10 @@ import { fact_forms, fact_request, kind_title, number_rules, type FactField } fr
 import { operates, useMe } from '../me';
 import { ChoiceField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
 import { NumberField } from '../parts/number_field';
-import { Shown } from '../parts/shown';
+import { Paged, usePaged } from '../parts/paged';
 import { Table } from '../parts/table';
 import { to, useRoute } from '../route';
-import { day, moment } from '../time';
+import { moment, utc_day, zone_name } from '../time';
 import { read_number } from '../typed_number';
 import { useWatch } from '../watch';
 import { Bookings } from './bookings';
@@ -19,9 +19,9 @@ const title_of = ({ fact }: FactListRow): string => `${kind_title(fact.kind)}${f
 export function Facts(): JSX.Element {
   const me = useMe();
   const { at, rest } = useRoute();
-  const facts = useWatch('facts', { limit: '1000' });
+  const facts = usePaged('facts', {}, 1000);
   const [booking, set_booking] = useState(false);
-  const chosen = facts.rows.find(({ number }) => number === rest[0]);
+  const chosen = facts.watch.rows.find(({ number }) => number === rest[0]);
   if (chosen) return <FactPage of={chosen} />;
   return (
     <>
@@ -34,16 +34,17 @@ export function Facts(): JSX.Element {
         time. To book a whole file, use <code>tally fact import</code>.
       </p>
       {booking && <BookFact close={() => set_booking(false)} />}
-      <Shown watch={facts} empty="Nothing has been booked yet.">
-        {({ rows }) => (
+      <Paged of={facts} empty="Nothing has been booked yet.">
+        {({ rows, all }) => (
           <Table
             label="Facts"
+            all={all}
             rows={[...rows].sort((a, b) => Number(b.number) - Number(a.number))}
             id={(row) => row.number}
             href={(row) => to('facts', row.number)}
             columns={[
               { head: 'No.', cell: (row) => row.number, figure: true, wide: true },
-              { head: 'Effective', cell: (row) => <span title={row.fact.effective_at}>{day(row.fact.effective_at)}</span> },
+              { head: 'Effective', cell: (row) => <span title={row.fact.effective_at}>{utc_day(row.fact.effective_at)}</span> },
               { head: 'Kind', cell: (row) => kind_title(row.fact.kind) },
               { head: 'Product', cell: (row) => row.fact.product },
               { head: 'Status', cell: (row) => row.status },
@@ -51,7 +52,7 @@ export function Facts(): JSX.Element {
             ]}
           />
         )}
-      </Shown>
+      </Paged>
     </>
   );
 }
@@ -75,7 +76,8 @@ function FactPage({ of: row }: { of: FactListRow }): JSX.Element {
         {operates(me) && !at && row.status !== 'reversed' && <button onClick={() => set_reversing(true)}>{verb}…</button>}
       </header>
       <p className="lead">
-        Fact {row.number} is {row.status}, effective {moment(row.fact.effective_at)} UTC{row.details && `: ${row.details}`}.
+        Fact {row.number} is {row.status}, effective {moment(row.fact.effective_at)} {zone_name(row.fact.effective_at)}
+        {row.details && `: ${row.details}`}.
       </p>
       <Bookings of={{ fact: row.number }} empty="It has no recent allocation. See tally fact show for older ones." />
       {reversing && (

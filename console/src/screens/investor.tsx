@@ -1,12 +1,13 @@
 // One investor: what I have, how that went, what is held and why. For somebody who knows none of our words.
 import { useState } from 'react';
-import type { StatementRow, SubscriptionStatement, WorthRow } from '../api';
+import type { StatementRow, SubscriptionStatement } from '../api';
 import { minus, negative, ratio, sign, sum } from '../decimal';
 import { operates, sees_all, useMe } from '../me';
 import { Gain, Money, Share } from '../parts/figures';
 import { ActorPanel } from '../parts/actor';
 import { Shown } from '../parts/shown';
-import { WorthLine } from '../parts/worth_line';
+import { EquityChart } from '../parts/equity_chart';
+import { PlainTable } from '../parts/table';
 import { to, useRoute } from '../route';
 import { moment } from '../time';
 import { useWatch } from '../watch';
@@ -25,7 +26,6 @@ export function Investor({ name }: { name: string }): JSX.Element {
   const me = useMe();
   const { rest, at } = useRoute();
   const statement = useWatch('investors/{investor}/statement', { investor: name });
-  const worth = useWatch('investors/{investor}/worth', { investor: name }, 'now');
   const holdings = useWatch('subscriptions', { investor: name });
   const [paying, set_paying] = useState<'in' | 'out' | 'to work' | 'follow' | 'group' | 'name'>();
   const open = rest[1];
@@ -54,6 +54,12 @@ export function Investor({ name }: { name: string }): JSX.Element {
             name
           )}
         </h1>
+        <a className="button" href={`${to('why')}${at ? '&' : '?'}investor=${encodeURIComponent(name)}`}>
+          Trades
+        </a>
+        <a className="button" href={to('actors', name)}>
+          Actors
+        </a>
         {operates(me) && !at && <button onClick={() => set_paying('name')}>Name…</button>}
         {me.role !== 'auditor' && !at && (
           <>
@@ -76,7 +82,7 @@ export function Investor({ name }: { name: string }): JSX.Element {
                   <p className="result">
                     <Gain of={have.result} /> <Share of={ratio(have.result, have.deposits, 4)} />
                   </p>
-                  <table className="sum" aria-label="Equity breakdown">
+                  <PlainTable label="Equity breakdown" className="sum">
                     <tbody>
                       <Line name="Deposits" of={<Money of={have.deposits} />} />
                       <Line name="Withdrawals" of={<Money of={negative(have.withdrawals)} />} />
@@ -89,11 +95,11 @@ export function Investor({ name }: { name: string }): JSX.Element {
                       {sign(have.fx_effect) !== 0 && <Line name="Currency effect" of={<Gain of={have.fx_effect} />} />}
                       <Line name="Equity" of={<Money of={have.virtual_capital} />} />
                     </tbody>
-                  </table>
+                  </PlainTable>
                   <Unpaid of={have} />
                 </section>
                 <section aria-label="Equity curve">
-                  <WorthLine rows={at ? worth.rows : [...worth.rows, ...newest(statement.at, have)]} at={at && statement.at} />
+                  <EquityChart investor={name} />
                 </section>
               </div>
               <section>
@@ -145,7 +151,7 @@ export function Investor({ name }: { name: string }): JSX.Element {
               <InvestorFees investor={name} />
               <section>
                 <h2>Income, costs and corporate actions</h2>
-                <Bookings of={{ investor: name }} empty="No recent dividends, charges or corporate actions." />
+                <Bookings of={{ investor: name }} empty="No dividends, charges or corporate actions." />
               </section>
               <Payments investor={name} />
               {paying === 'name' && <NameInvestor of={have} close={() => set_paying(undefined)} />}
@@ -190,10 +196,6 @@ const Unpaid = ({ of: { receivable, payable, foreign_cash } }: { of: StatementRo
     ))}
   </ul>
 );
-
-/** The line ends where the large number is. */
-const newest = (at: string | undefined, have: StatementRow): WorthRow[] =>
-  at ? [{ at, worth: have.virtual_capital, paid_in: minus(have.deposits, have.withdrawals) }] : [];
 
 const Line = ({ name, of }: { name: string; of: JSX.Element }): JSX.Element => (
   <tr>

@@ -6,10 +6,11 @@ import { Gain, Money, Price, Quantity, Share } from '../parts/figures';
 import { Shown } from '../parts/shown';
 import { Table } from '../parts/table';
 import { When } from '../parts/when';
-import { WorthLine } from '../parts/worth_line';
+import { EquityChart } from '../parts/equity_chart';
 import { to, useRoute } from '../route';
+import { useCondition } from '../status';
 import { clock, moment } from '../time';
-import { useLink, useWatch } from '../watch';
+import { useWatch } from '../watch';
 import { Drifts } from './drifts';
 import { FirstSteps } from './first_steps';
 import { OpenAlerts } from './open_alerts';
@@ -65,11 +66,13 @@ export function Now(): JSX.Element {
             </dl>
             <Health of={row} />
             {!at && <FirstSteps of={row} />}
-            {row.open_alerts > 0 && <OpenAlerts />}
+            <OpenAlerts />
             {row.open_drifts > 0 && <Drifts />}
             <div className="two">
               <div>
-                <OverTime />
+                <section aria-label="Equity curve">
+                  <EquityChart />
+                </section>
                 <Positions />
                 <Working />
               </div>
@@ -86,16 +89,26 @@ export function Now(): JSX.Element {
 /** Each check in one sentence: what is right, or what to do. */
 function Health({ of: row }: { of: Overview }): JSX.Element {
   const { at } = useRoute();
-  const gone = useLink().node_gone !== undefined && !at;
+  const { current, broker, problems } = useCondition();
+  if (!at && !current)
+    return (
+      <ul className="health" aria-label="Health">
+        <li className="bad">The account’s health is unknown, because the data on this page is not current</li>
+      </ul>
+    );
+  const present = (code: string): boolean => !at && problems.some((problem) => problem.code === code);
+  const cut_off = present('BROKER_DISCONNECTED');
   const checks: { good: boolean; text: JSX.Element | string }[] = [
-    { good: !gone, text: gone ? 'The trading server is unreachable: start the server with tallyd' : 'Trading server connected' },
+    ...(!at && broker !== 'unknown' ? [{ good: !cut_off, text: `Broker ${broker}` }] : []),
     {
-      good: !row.halted && row.armed,
+      good: !row.halted && row.armed && !cut_off,
       text: row.halted
         ? `New positions are blocked for ${[...new Set(row.halts.map(({ scope }) => scope))].join(', ')}`
-        : row.armed
-          ? 'Trading is enabled'
-          : 'New positions are blocked until the account is reconciled with the broker',
+        : cut_off
+          ? 'No order can be sent until the broker is connected'
+          : row.armed
+            ? 'Trading is enabled'
+            : 'New positions are blocked until the account is reconciled with the broker',
     },
     {
       good: row.conservation_holds,
@@ -132,10 +145,10 @@ function Health({ of: row }: { of: Overview }): JSX.Element {
       good: row.stopped_entities === 0,
       text:
         row.stopped_entities === 0
-          ? 'All server components are running'
-          : `Stopped server components: ${row.stopped_entities} (resume them on the Actors screen)`,
+          ? 'All actors are running'
+          : `Stopped actors: ${row.stopped_entities} (resume them on the Actors screen)`,
     },
-    { good: true, text: row.prices_at ? `Last price at ${clock(row.prices_at)}` : 'No prices received yet' },
+    { good: !present('PRICES_STALE'), text: row.prices_at ? `Last price at ${clock(row.prices_at)}` : 'No prices received yet' },
   ];
   return (
     <ul className="health" aria-label="Health">
@@ -164,17 +177,6 @@ const Shortfall = ({ of: row }: { of: Overview }): JSX.Element => (
     the amount is held back from {row.guarantor ? `the guarantor ${row.guarantor} first, and then from ` : ''}the other investors.
   </>
 );
-
-function OverTime(): JSX.Element | null {
-  const { at } = useRoute();
-  const worth = useWatch('worth', {}, 'now');
-  const shown_at = useWatch(at !== undefined && 'span').at;
-  return worth.rows.length > 1 ? (
-    <section aria-label="Equity curve">
-      <WorthLine rows={worth.rows} at={shown_at} />
-    </section>
-  ) : null;
-}
 
 function Positions(): JSX.Element {
   const positions = useWatch('positions');
@@ -257,12 +259,17 @@ function Alerts(): JSX.Element {
   const alerts = useWatch('alerts');
   return (
     <section>
-      <h2>Alerts</h2>
+      <div className="section-head">
+        <h2>Recent alerts</h2>
+        <a className="link" href={to('alerts')}>
+          All alerts
+        </a>
+      </div>
       <Shown watch={alerts} empty="No alerts.">
         {({ rows }) => (
           <ol className="alerts">
             {together(rows)
-              .slice(0, 25)
+              .slice(0, 12)
               .map(({ first, subjects }) => (
                 <li key={`${first.offset}/${first.number}`} className={first.severity}>
                   <When at={first.at} date seconds={false} entry={first.offset} />

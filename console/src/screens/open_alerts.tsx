@@ -7,11 +7,14 @@ import { capitalized, sentence } from '../rules';
 import { moment } from '../time';
 import { useWatch } from '../watch';
 
-export function OpenAlerts(): JSX.Element {
+const clears_itself = 'NO_LEADER'; // without a leader, an acknowledgement cannot be recorded
+
+export function OpenAlerts(): JSX.Element | null {
   const me = useMe();
   const { at } = useRoute();
-  const { rows } = useWatch('alerts/open', { limit: '20' });
+  const { rows } = useWatch('alerts/open');
   const acknowledge = useAsk((key, which: object) => command({ message: 'AlertAcknowledged', ...which }, key));
+  if (rows.length === 0) return null;
   return (
     <section className="open-alerts">
       <h2>Critical alerts</h2>
@@ -26,7 +29,7 @@ export function OpenAlerts(): JSX.Element {
               </p>
             </div>
             <div className="row">
-              {operates(me) && !at && (
+              {operates(me) && !at && rule !== clears_itself && (
                 <button disabled={acknowledge.busy} onClick={() => void acknowledge.run({ rule, subject })}>
                   Acknowledge
                 </button>

@@ -1,8 +1,8 @@
 // Orders at the market: those at work, and all there were. Everybody's wishes on a product go out as one.
 import type { OrderRow } from '../api';
-import { useFilter } from '../parts/filter';
 import { Money, Price, Quantity } from '../parts/figures';
-import { Shown } from '../parts/shown';
+import { no_match, useHistoryFilters } from '../parts/history_filters';
+import { Paged, usePaged } from '../parts/paged';
 import { Table } from '../parts/table';
 import { useChoice } from '../parts/tabs';
 import { When } from '../parts/when';
@@ -10,64 +10,60 @@ import { useWatch } from '../watch';
 
 export function Orders(): JSX.Element {
   const [which, tabs] = useChoice('show', { all: 'All', open: 'Open' });
-  const orders = useWatch('orders', which === 'open' ? { open: 'true' } : { limit: '1000' });
-  const [rows, filter] = useFilter(
-    orders.rows,
-    (row) =>
-      `${row.order} ${row.venue_order} ${row.batch} ${row.product} ${row.side} ${row.status} ${row.reason} ${row.commanded_at}`,
-  );
+  const filters = useHistoryFilters([
+    { name: 'product', label: 'Product', known: useWatch('prices').rows.map((row) => row.product) },
+  ]);
+  const orders = usePaged('orders', { ...filters.named, open: which === 'open' ? 'true' : undefined });
   return (
     <>
       <h1>Orders</h1>
       {tabs}
-      <Shown
-        watch={orders}
+      {filters.form}
+      <Paged
+        of={orders}
         empty={
-          which === 'open'
-            ? 'No open orders.'
-            : 'No orders yet. An order is sent when a trading signal changes an investor’s position.'
+          filters.active
+            ? no_match
+            : which === 'open'
+              ? 'No open orders.'
+              : 'No orders yet. An order is sent when a trading signal changes an investor’s position.'
         }
       >
-        {() => (
-          <>
-            {filter}
-            <Table
-              label="Orders"
-              rows={rows}
-              id={(row) => row.order}
-              columns={[
-                { head: 'Sent', cell: (row) => <When at={row.commanded_at} date entry={row.offset} /> },
-                { head: 'Product', cell: (row) => row.product },
-                { head: 'Side', cell: (row) => row.side },
-                { head: 'Quantity', cell: (row) => <Quantity of={row.quantity} />, figure: true },
-                { head: 'Filled', cell: (row) => <Quantity of={row.cumulative} />, figure: true, wide: true },
-                {
-                  head: 'Avg price',
-                  cell: (row) => <Price of={row.average_price} />,
-                  figure: true,
-                  wide: true,
-                  title: 'Average fill price',
-                },
-                { head: 'Fees', cell: (row) => <Money of={row.fees} />, figure: true, wide: true },
-                { head: 'Status', cell: (row) => <Status of={row} /> },
-                { head: '', cell: (row) => <span className="muted">{row.reason}</span>, wide: true, grow: true },
-                {
-                  head: 'Order',
-                  cell: (row) => (
-                    <span
-                      className="faint"
-                      title={`Client order ID ${row.order}, broker order ID ${row.venue_order || 'unknown'}`}
-                    >
-                      {row.batch}
-                    </span>
-                  ),
-                  wide: true,
-                },
-              ]}
-            />
-          </>
+        {({ rows, all }) => (
+          <Table
+            label="Orders"
+            rows={rows}
+            all={all}
+            id={(row) => row.order}
+            columns={[
+              { head: 'Sent', cell: (row) => <When at={row.commanded_at} date entry={row.offset} /> },
+              { head: 'Product', cell: (row) => row.product },
+              { head: 'Side', cell: (row) => row.side },
+              { head: 'Quantity', cell: (row) => <Quantity of={row.quantity} />, figure: true },
+              { head: 'Filled', cell: (row) => <Quantity of={row.cumulative} />, figure: true, wide: true },
+              {
+                head: 'Avg price',
+                cell: (row) => <Price of={row.average_price} />,
+                figure: true,
+                wide: true,
+                title: 'Average fill price',
+              },
+              { head: 'Fees', cell: (row) => <Money of={row.fees} />, figure: true, wide: true },
+              { head: 'Status', cell: (row) => <Status of={row} /> },
+              { head: 'Reason', cell: (row) => <span className="muted">{row.reason}</span>, wide: true, grow: true },
+              {
+                head: 'Order',
+                cell: (row) => (
+                  <span className="faint" title={`Client order ID ${row.order}, broker order ID ${row.venue_order || 'unknown'}`}>
+                    {row.batch}
+                  </span>
+                ),
+                wide: true,
+              },
+            ]}
+          />
         )}
-      </Shown>
+      </Paged>
     </>
   );
 }

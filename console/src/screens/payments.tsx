@@ -1,33 +1,47 @@
-// What went in and out of an investor's hands, newest first, as the actor that keeps their money tells it.
+// An investor's deposits and withdrawals, and optionally the capital that moved to and from their subscriptions.
+import { useState } from 'react';
+import type { PaymentRow } from '../api';
+import { CheckField } from '../parts/command_dialog';
 import { Money } from '../parts/figures';
-import { Shown } from '../parts/shown';
+import { no_match, useHistoryFilters } from '../parts/history_filters';
+import { Paged, usePaged } from '../parts/paged';
+import { Table } from '../parts/table';
 import { When } from '../parts/when';
-import { payment_of } from '../payment';
-import { useWatch } from '../watch';
+
+const descriptions: Record<PaymentRow['kind'], string> = {
+  deposit: 'Deposit',
+  withdrawal: 'Withdrawal',
+  reversal: 'Reversal',
+  allocation: 'Allocated to',
+  release: 'Released from',
+};
 
 export function Payments({ investor }: { investor: string }): JSX.Element {
-  const history = useWatch('actors/{kind}/{key}/history', { kind: 'investor', key: investor, limit: '200' });
-  const rows = history.rows.flatMap((row) => {
-    const payment = row.said ? payment_of(row) : undefined;
-    return payment ? [{ ...row, ...payment }] : [];
-  });
+  const [allocations, set_allocations] = useState(false);
+  const filters = useHistoryFilters([]);
+  const payments = usePaged('payments', { investor, external: allocations ? undefined : 'true', ...filters.named }, 20);
   return (
     <section className="payments">
       <h2>Cash movements</h2>
-      <Shown watch={{ ...history, rows }} empty="No recent cash movements.">
-        {() => (
-          <ul className="plain">
-            {rows.map(({ offset, number, at, what, amount }) => (
-              <li key={`${offset}/${number}`}>
-                <span>
-                  <When at={at} date seconds={false} entry={offset} /> {what}
-                </span>
-                <Money of={amount} way />
-              </li>
-            ))}
-          </ul>
+      {filters.form}
+      <CheckField on={allocations} set={set_allocations}>
+        Include allocations to subscriptions
+      </CheckField>
+      <Paged of={payments} empty={filters.active ? no_match : 'No deposits or withdrawals yet.'}>
+        {({ rows, all }) => (
+          <Table
+            label="Cash movements"
+            rows={rows}
+            all={all}
+            id={(row) => row.cursor}
+            columns={[
+              { head: 'Time', cell: (row) => <When at={row.at} date seconds={false} entry={row.offset} /> },
+              { head: 'Movement', cell: (row) => `${descriptions[row.kind]} ${row.subscription}`.trim(), grow: true },
+              { head: 'Amount', cell: (row) => <Money of={row.amount} way />, figure: true },
+            ]}
+          />
         )}
-      </Shown>
+      </Paged>
     </section>
   );
 }

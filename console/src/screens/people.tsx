@@ -1,10 +1,11 @@
 // Who gets in, and as what. Whoever does not see everybody sees themselves: tokens and password.
 import { useState, type FormEvent } from 'react';
-import type { PeopleRow, PersonRow } from '../api';
+import type { PeopleRow, PersonRow, UserChange } from '../api';
 import { ask, new_key, useAsk, useAsked } from '../ask';
 import { operates, sees_all, useMe } from '../me';
 import { Dialog } from '../parts/dialog';
 import { useFilter } from '../parts/filter';
+import { PendingNodes } from '../parts/pending_nodes';
 import { Asked, Refused } from '../parts/shown';
 import { Table } from '../parts/table';
 import { to, useRoute } from '../route';
@@ -57,7 +58,11 @@ function All({ people, again }: { people: PersonRow[]; again: () => void }): JSX
             ),
           },
           { head: 'Role', cell: ({ role, of }) => role_text(role, of) },
-          { head: 'Last login', cell: ({ last_login }) => (last_login ? day(last_login) : <span className="faint">never</span>) },
+          {
+            head: 'Last login',
+            cell: ({ last_login }) => (last_login ? day(last_login) : <span className="faint">never</span>),
+            wide: true,
+          },
           {
             head: 'API tokens',
             cell: ({ tokens }) => <span className={tokens.length ? '' : 'faint'}>{tokens.length}</span>,
@@ -76,7 +81,7 @@ function Add({ close, again }: { close: () => void; again: () => void }): JSX.El
   const [role, set_role] = useState('investor');
   const [of, set_of] = useState('');
   const [password, set_password] = useState(() => new_key().slice(0, 16));
-  const add = useAsk((_key, person: object) => ask<object>('POST', '/people', person));
+  const add = useAsk((_key, person: object) => ask<UserChange>('POST', '/people', person));
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     if (await add.run({ name, role, ...(is_of(role) && { of }), ...(password && { password }) })) again();
@@ -110,6 +115,7 @@ function Add({ close, again }: { close: () => void; again: () => void }): JSX.El
               : 'The new user has no password. Create an API token to give the user access.'}
           </p>
         </div>
+        <PendingNodes of={add.answer} />
         <button className="main" onClick={close}>
           Close
         </button>

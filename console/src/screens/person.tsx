@@ -1,9 +1,10 @@
 // One person who gets in: their tokens for programs, their password, and the end of it.
 import { useState, type FormEvent } from 'react';
-import type { PersonRow, TokenMade, TokenRow } from '../api';
+import type { PersonRow, TokenMade, TokenRow, UserChange } from '../api';
 import { ask, useAsk } from '../ask';
 import { operates, sees_all, useMe } from '../me';
 import { Dialog } from '../parts/dialog';
+import { PendingNodes } from '../parts/pending_nodes';
 import { Empty, Refused } from '../parts/shown';
 import { go, to } from '../route';
 import { day } from '../time';
@@ -28,7 +29,7 @@ export function PersonPage({ name, person, again }: Props): JSX.Element {
           )}
           {name}
         </h1>
-        {operates(me) && !own && person && <Remove name={name} again={again} />}
+        {operates(me) && !own && <Remove name={name} exists={person !== undefined} again={again} />}
       </header>
       {person ? (
         <>
@@ -52,6 +53,11 @@ function Tokens({ person, again }: { person: PersonRow; again: () => void }): JS
   const me = useMe();
   const may = operates(me) || (person.name === me.name && me.role !== 'auditor');
   const [open, set_open] = useState(false);
+  const [revocation, set_revocation] = useState<UserChange>();
+  const revoked = (change: UserChange | undefined): void => {
+    set_revocation(change);
+    again();
+  };
   return (
     <section>
       <h2>API tokens</h2>
@@ -59,10 +65,11 @@ function Tokens({ person, again }: { person: PersonRow; again: () => void }): JS
       {person.tokens.length > 0 && (
         <ul className="plain">
           {person.tokens.map((token) => (
-            <Token key={token.id} of={token} owner={person} may={may} again={again} />
+            <Token key={token.id} of={token} owner={person} may={may} revoked={revoked} />
           ))}
         </ul>
       )}
+      <PendingNodes of={revocation} />
       {may ? (
         <div className="row pages">
           <button onClick={() => set_open(true)}>Create token…</button>
@@ -77,11 +84,12 @@ function Tokens({ person, again }: { person: PersonRow; again: () => void }): JS
 
 const path_of = (name: string): string => `/people/${encodeURIComponent(name)}`;
 
-type TokenProps = { of: TokenRow; owner: PersonRow; may: boolean; again: () => void };
+type TokenProps = { of: TokenRow; owner: PersonRow; may: boolean; revoked: (change: UserChange | undefined) => void };
 
-function Token({ of: token, owner, may, again }: TokenProps): JSX.Element {
+function Token({ of: token, owner, may, revoked }: TokenProps): JSX.Element {
   const [sure, set_sure] = useState(false);
-  const end = useAsk(() => ask<object>('DELETE', `${path_of(owner.name)}/tokens/${encodeURIComponent(token.id)}`));
+  const end = useAsk(() => ask<UserChange>('DELETE', `${path_of(owner.name)}/tokens/${encodeURIComponent(token.id)}`));
+  const parent = owner.tokens.find(({ id }) => id === token.parent);
   const less = token.role !== owner.role || token.of !== owner.of;
   return (
     <li>
@@ -89,6 +97,7 @@ function Token({ of: token, owner, may, again }: TokenProps): JSX.Element {
         <strong>{token.what}</strong>{' '}
         <span className="muted">
           {less && `restricted to the role ${role_text(token.role, token.of)}, `}expires {day(token.expires)}
+          {parent && `, or when the token “${parent.what}” is revoked`}
         </span>
         {end.problem && <Refused problem={end.problem} />}
       </span>
@@ -97,7 +106,7 @@ function Token({ of: token, owner, may, again }: TokenProps): JSX.Element {
           className={sure ? 'stop' : ''}
           disabled={end.busy}
           aria-label={`${sure ? 'Confirm: revoke' : 'Revoke'} the token for ${token.what}`}
-          onClick={() => (sure ? void end.run().then(again) : set_sure(true))}
+          onClick={() => (sure ? void end.run().then(revoked) : set_sure(true))}
         >
           {sure ? 'Confirm: revoke' : 'Revoke…'}
         </button>
@@ -145,7 +154,8 @@ function Make({ person, close, again }: { person: PersonRow; close: () => void; 
   );
 }
 
-function Once({ made: { secret, token }, close }: { made: TokenMade; close: () => void }): JSX.Element {
+function Once({ made, close }: { made: TokenMade; close: () => void }): JSX.Element {
+  const { secret, token } = made;
   const [copied, set_copied] = useState(false);
   const copy = (): void => void navigator.clipboard?.writeText(secret).then(() => set_copied(true));
   return (
@@ -160,6 +170,7 @@ function Once({ made: { secret, token }, close }: { made: TokenMade; close: () =
       <p className="muted">
         Send the API token with every request, in the HTTP header <code>Authorization: Bearer …</code>
       </p>
+      <PendingNodes of={made} />
       <button className="main" onClick={close}>
         Done
       </button>
@@ -171,7 +182,9 @@ function Password(): JSX.Element {
   const me = useMe();
   const [old, set_old] = useState('');
   const [fresh, set_fresh] = useState('');
-  const change = useAsk((_key, before: string, after: string) => ask<object>('POST', '/password', { old: before, fresh: after }));
+  const change = useAsk((_key, before: string, after: string) =>
+    ask<UserChange>('POST', '/password', { old: before, fresh: after }),
+  );
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     if (!(await change.run(old, fresh))) return;
@@ -206,21 +219,31 @@ function Password(): JSX.Element {
         </label>
         {change.problem && <Refused problem={change.problem} />}
         <div role="status">{change.answer && <p>Password changed. Your other sessions have been logged out.</p>}</div>
+        <PendingNodes of={change.answer} />
         <button disabled={change.busy}>Change password</button>
       </form>
     </section>
   );
 }
 
-function Remove({ name, again }: { name: string; again: () => void }): JSX.Element {
+function Remove({ name, exists, again }: { name: string; exists: boolean; again: () => void }): JSX.Element | null {
   const [open, set_open] = useState(false);
-  const remove = useAsk(() => ask<object>('DELETE', path_of(name)));
-  const submit = async (event: FormEvent): Promise<void> => {
-    event.preventDefault();
-    if (!(await remove.run())) return;
+  const remove = useAsk(() => ask<UserChange>('DELETE', path_of(name)));
+  const leave = (): void => {
     again();
     go({ screen: 'people', rest: [] });
   };
+  const submit = async (event: FormEvent): Promise<void> => {
+    event.preventDefault();
+    if ((await remove.run())?.pending_nodes.length === 0) leave();
+  };
+  if (remove.answer)
+    return (
+      <Dialog title={`User ${name} removed`} close={leave}>
+        <PendingNodes of={remove.answer} />
+      </Dialog>
+    );
+  if (!exists) return null;
   return (
     <>
       <button onClick={() => set_open(true)}>Remove user…</button>

@@ -1,6 +1,7 @@
 // Is the record sound, and does it still lead to what was decided? Going through time is the time bar's: it is on every screen.
 import type { Run, RunKind } from '../api';
 import { operates, useMe } from '../me';
+import { PlainTable } from '../parts/table';
 import { When } from '../parts/when';
 import { to, useRoute } from '../route';
 import { RunHead, Progress, Said, Standing, Whole, over, useRuns, useStart } from './run_parts';
@@ -103,7 +104,7 @@ const Check = ({ id }: { id: string }): JSX.Element => (
 const count = (of: number | undefined): string => of?.toLocaleString('en-US') ?? '–';
 
 const Shards = ({ of }: { of: Shard[] }): JSX.Element => (
-  <table className="against">
+  <PlainTable label="Replay results" className="against">
     <thead>
       <tr>
         <th scope="col">Journal</th>
@@ -130,5 +131,5 @@ const Shards = ({ of }: { of: Shard[] }): JSX.Element => (
         </tr>
       ))}
     </tbody>
-  </table>
+  </PlainTable>
 );

@@ -8,10 +8,11 @@ import { to } from '../route';
 
 export const says = (direction: number): string => (direction > 0 ? 'long' : direction < 0 ? 'short' : 'flat');
 
-export const SignalTable = ({ rows }: { rows: SignalRow[] }): JSX.Element => (
+export const SignalTable = ({ rows, all }: { rows: SignalRow[]; all: () => Promise<SignalRow[]> }): JSX.Element => (
   <Table
     label="Signals"
     rows={rows}
+    all={all}
     id={(row) => row.offset}
     href={(row) => to('why', 'signal', row.source, row.key)}
     columns={[

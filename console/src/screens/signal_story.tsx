@@ -1,7 +1,7 @@
 // One signal, and forward: who followed, what they wished for, what was traded and what it cost.
 import { sign } from '../decimal';
 import { Price } from '../parts/figures';
-import { Shown } from '../parts/shown';
+import { Paged, usePaged } from '../parts/paged';
 import { When } from '../parts/when';
 import { to } from '../route';
 import { useWatch } from '../watch';
@@ -9,10 +9,8 @@ import { says } from './signal_parts';
 import { WishTable } from './wish_parts';
 
 export function SignalStory({ source, name }: { source: string; name: string }): JSX.Element {
-  const signals = useWatch('signals', { source, limit: '1000' });
-  const intents = useWatch('intents', { source, limit: '1000' });
-  const signal = signals.rows.find(({ key }) => key === name);
-  const wishes = intents.rows.filter((row) => row.signal === name);
+  const signal = useWatch('signals', { source, key: name, limit: '1' }).row;
+  const intents = usePaged('intents', { source, signal: name });
   return (
     <>
       <header className="head">
@@ -39,12 +37,12 @@ export function SignalStory({ source, name }: { source: string; name: string }):
           signal caused: {signal.intents}.
         </p>
       )}
-      <Shown
-        watch={{ ...intents, rows: wishes }}
+      <Paged
+        of={intents}
         empty="The signal led to no trade. Every subscribed investor already had the signalled position or could not open it."
       >
-        {({ rows }) => <WishTable rows={rows} />}
-      </Shown>
+        {(page) => <WishTable {...page} />}
+      </Paged>
     </>
   );
 }

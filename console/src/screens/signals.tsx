@@ -3,34 +3,29 @@ import { useState, type FormEvent } from 'react';
 import type { CommandTold } from '../api';
 import { below, useAsk } from '../ask';
 import { useMe } from '../me';
-import { useFilter } from '../parts/filter';
+import { no_match, useHistoryFilters } from '../parts/history_filters';
 import { NumberField, usePercentage } from '../parts/number_field';
-import { Refused, Shown } from '../parts/shown';
+import { Paged, usePaged } from '../parts/paged';
+import { Refused } from '../parts/shown';
 import { useRoute } from '../route';
 import { useWatch } from '../watch';
-import { says, SignalTable } from './signal_parts';
+import { SignalTable } from './signal_parts';
 
 export function Signals(): JSX.Element {
   const me = useMe();
   const { at } = useRoute();
-  const signals = useWatch('signals', { limit: '1000' });
-  const [rows, filter] = useFilter(signals.rows, (row) => `${row.product} ${row.key} ${row.at} ${says(row.direction)}`);
+  const filters = useHistoryFilters([{ name: 'product', label: 'Product' }]);
+  const signals = usePaged('signals', filters.named);
+  const none = 'You have not sent any signals yet. Investors who subscribe to you copy each trading signal that you send.';
   return (
     <>
       <h1>{me.of}</h1>
       {!at && <Send />}
-      <Shown
-        watch={signals}
-        empty="You have not sent any signals yet. Investors who subscribe to you copy each trading signal that you send."
-      >
-        {() => (
-          <>
-            <h2>Sent signals</h2>
-            {filter}
-            <SignalTable rows={rows} />
-          </>
-        )}
-      </Shown>
+      <h2>Sent signals</h2>
+      {filters.form}
+      <Paged of={signals} empty={filters.active ? no_match : none}>
+        {(page) => <SignalTable {...page} />}
+      </Paged>
     </>
   );
 }

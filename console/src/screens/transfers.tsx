@@ -6,7 +6,7 @@ import { operates, useMe } from '../me';
 import { CheckField, CommandDialog, TextField } from '../parts/command_dialog';
 import { Amount, Money } from '../parts/figures';
 import { NumberField, useAmount } from '../parts/number_field';
-import { Shown } from '../parts/shown';
+import { PageButtons, Paged, usePaged } from '../parts/paged';
 import { useRoute } from '../route';
 import { capitalized, sentence } from '../rules';
 import { moment } from '../time';
@@ -16,7 +16,7 @@ import { useWatch } from '../watch';
 export function Transfers(): JSX.Element {
   const me = useMe();
   const { at } = useRoute();
-  const transfers = useWatch('transfers', { limit: '500' });
+  const transfers = usePaged('transfers', {});
   const policy = useWatch('transfers/policy').row;
   const [editing, set_editing] = useState(false);
   return (
@@ -31,20 +31,21 @@ export function Transfers(): JSX.Element {
         </p>
       )}
       {editing && policy && <EditPolicy of={policy} close={() => set_editing(false)} />}
-      <Shown watch={transfers} empty="No transfers yet.">
+      <Paged of={transfers} empty="No transfers yet.">
         {({ rows }) => <TransferList rows={rows} />}
-      </Shown>
+      </Paged>
     </>
   );
 }
 
 /** One investor's deposits and withdrawals. Nothing is shown if there are none. */
 export function InvestorTransfers({ investor }: { investor: string }): JSX.Element | null {
-  const { rows } = useWatch('transfers', { investor, limit: '10' });
-  return rows.length === 0 ? null : (
+  const { watch, pager } = usePaged('transfers', { investor }, 10);
+  return watch.rows.length === 0 && !pager.newer ? null : (
     <section>
       <h2>Deposits and withdrawals</h2>
-      <TransferList rows={rows} />
+      <TransferList rows={watch.rows} />
+      <PageButtons of={pager} />
     </section>
   );
 }

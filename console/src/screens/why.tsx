@@ -1,20 +1,22 @@
 // Why did this happen? Each trade leads back to a wish, and the wish to a signal; each signal leads on to what became of it.
 import { useMe } from '../me';
 import { Money, Price, Quantity } from '../parts/figures';
-import { useFilter } from '../parts/filter';
-import { Shown } from '../parts/shown';
+import { no_match, useHistoryFilters, type Filters } from '../parts/history_filters';
+import { Paged, usePaged } from '../parts/paged';
 import { Table } from '../parts/table';
 import { useChoice } from '../parts/tabs';
 import { When } from '../parts/when';
 import { to, useRoute } from '../route';
+import { capitalized } from '../rules';
 import { useWatch } from '../watch';
-import { says, SignalTable } from './signal_parts';
+import { SignalTable } from './signal_parts';
 import { SignalStory } from './signal_story';
 import { kinds, WishTable } from './wish_parts';
 import { WishStory } from './wish_story';
 
 const own = { trades: 'Fills', wishes: 'Intents' };
 const lists = { ...own, signals: 'Signals' };
+const filter_names = ['investor', 'subscription', 'source', 'product'] as const;
 
 export function Why(): JSX.Element {
   const {
@@ -27,6 +29,11 @@ export function Why(): JSX.Element {
 function Begin(): JSX.Element {
   const me = useMe();
   const [list, tabs] = useChoice<keyof typeof lists>('from', me.role === 'investor' ? own : lists); // a signal is its provider's
+  const subscriptions = useWatch('subscriptions').rows;
+  const names = list === 'signals' ? (['source', 'product'] as const) : filter_names.slice(me.role === 'investor' ? 1 : 0);
+  const filters = useHistoryFilters(
+    names.map((name) => ({ name, label: capitalized(name), known: subscriptions.map((row) => row[name]) })),
+  );
   return (
     <>
       <h1>Trade trace</h1>
@@ -36,94 +43,71 @@ function Begin(): JSX.Element {
         trace a trade from its signal to its fills.
       </p>
       {tabs}
-      {list === 'trades' ? <Trades /> : list === 'wishes' ? <Wishes /> : <Signals />}
+      {filters.form}
+      {list === 'trades' ? (
+        <Trades filters={filters} />
+      ) : list === 'wishes' ? (
+        <Wishes filters={filters} />
+      ) : (
+        <Signals filters={filters} />
+      )}
     </>
   );
 }
 
-const many = { limit: '1000' };
-
-function Trades(): JSX.Element {
-  const fills = useWatch('fills', many);
-  const [rows, filter] = useFilter(
-    fills.rows,
-    (row) => `${row.subscription} ${row.investor} ${row.source} ${row.product} ${row.at} ${row.cash}`,
-  );
+function Trades({ filters }: { filters: Filters }): JSX.Element {
+  const fills = usePaged('fills', filters.named);
   return (
-    <Shown watch={fills} empty="No fills yet.">
-      {() => (
-        <>
-          {filter}
-          <Table
-            label="Fills"
-            rows={rows}
-            id={(row) => `${row.offset}/${row.number}`}
-            href={(row) => row.intent && to('why', row.intent)}
-            columns={[
-              { head: 'Time', cell: (row) => <When at={row.at} date /> },
-              { head: 'Subscription', cell: (row) => row.subscription },
-              { head: 'Quantity', cell: (row) => <Quantity of={row.quantity} way />, figure: true },
-              { head: 'Product', cell: (row) => row.product, wide: true },
-              { head: 'Price', cell: (row) => <Price of={row.price} />, figure: true },
-              { head: 'Fees', cell: (row) => <Money of={row.fee} currency={row.currency} />, figure: true, wide: true },
-              {
-                head: 'Cash flow',
-                cell: (row) => <Money of={row.cash} way currency={row.currency} />,
-                figure: true,
-                wide: true,
-                title: 'Change in the investor’s cash',
-              },
-              { head: 'Execution', cell: (row) => kinds[row.kind], wide: true, grow: true },
-            ]}
-          />
-        </>
+    <Paged of={fills} empty={filters.active ? no_match : 'No fills yet.'}>
+      {({ rows, all }) => (
+        <Table
+          label="Fills"
+          rows={rows}
+          all={all}
+          id={(row) => `${row.offset}/${row.number}`}
+          href={(row) => row.intent && to('why', row.intent)}
+          columns={[
+            { head: 'Time', cell: (row) => <When at={row.at} date /> },
+            { head: 'Subscription', cell: (row) => row.subscription },
+            { head: 'Quantity', cell: (row) => <Quantity of={row.quantity} way />, figure: true },
+            { head: 'Product', cell: (row) => row.product, wide: true },
+            { head: 'Price', cell: (row) => <Price of={row.price} />, figure: true },
+            { head: 'Fees', cell: (row) => <Money of={row.fee} currency={row.currency} />, figure: true, wide: true },
+            {
+              head: 'Cash flow',
+              cell: (row) => <Money of={row.cash} way currency={row.currency} />,
+              figure: true,
+              wide: true,
+              title: 'Change in the investor’s cash',
+            },
+            { head: 'Execution', cell: (row) => kinds[row.kind], wide: true, grow: true },
+          ]}
+        />
       )}
-    </Shown>
+    </Paged>
   );
 }
 
-function Wishes(): JSX.Element {
-  const intents = useWatch('intents', many);
-  const [rows, filter] = useFilter(
-    intents.rows,
-    (row) => `${row.intent} ${row.investor} ${row.source} ${row.product} ${row.at} ${row.state} ${row.why}`,
-  );
+function Wishes({ filters }: { filters: Filters }): JSX.Element {
+  const intents = usePaged('intents', filters.named);
+  const none = 'There are no intents (requested position changes) yet, because no trading signal has led to a trade.';
   return (
-    <Shown
-      watch={intents}
-      empty="There are no intents (requested position changes) yet, because no trading signal has led to a trade."
-    >
-      {() => (
-        <>
-          {filter}
-          <WishTable rows={rows} />
-        </>
-      )}
-    </Shown>
+    <Paged of={intents} empty={filters.active ? no_match : none}>
+      {(page) => <WishTable {...page} />}
+    </Paged>
   );
 }
 
-function Signals(): JSX.Element {
-  const signals = useWatch('signals', many);
-  const [rows, filter] = useFilter(
-    signals.rows,
-    (row) => `${row.source} ${row.product} ${row.key} ${row.at} ${says(row.direction)}`,
+function Signals({ filters }: { filters: Filters }): JSX.Element {
+  const signals = usePaged('signals', filters.named);
+  const none = (
+    <>
+      No trading signals yet. To send a signal, run <code>tally signal send</code>.
+    </>
   );
   return (
-    <Shown
-      watch={signals}
-      empty={
-        <>
-          No trading signals yet. To send a signal, run <code>tally signal send</code>.
-        </>
-      }
-    >
-      {() => (
-        <>
-          {filter}
-          <SignalTable rows={rows} />
-        </>
-      )}
-    </Shown>
+    <Paged of={signals} empty={filters.active ? no_match : none}>
+      {(page) => <SignalTable {...page} />}
+    </Paged>
   );
 }

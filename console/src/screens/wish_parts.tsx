@@ -13,10 +13,11 @@ export const kinds: Record<FillRow['kind'], string> = {
   correction: 'broker correction',
 };
 
-export const WishTable = ({ rows }: { rows: IntentRow[] }): JSX.Element => (
+export const WishTable = ({ rows, all }: { rows: IntentRow[]; all: () => Promise<IntentRow[]> }): JSX.Element => (
   <Table
     label="Intents"
     rows={rows}
+    all={all}
     id={(row) => row.intent}
     href={(row) => to('why', row.intent)}
     columns={[

@@ -4,6 +4,7 @@ import { minus, sign, sum } from '../decimal';
 import { useMe } from '../me';
 import { Money, Price, Quantity } from '../parts/figures';
 import { Shown } from '../parts/shown';
+import { PlainTable } from '../parts/table';
 import { When } from '../parts/when';
 import { to } from '../route';
 import { useWatch } from '../watch';
@@ -23,9 +24,8 @@ const headings: Record<string, string> = {
 export function WishStory({ intent }: { intent: string }): JSX.Element {
   const [subscription = '', number = ''] = intent.split('#');
   const trace = useWatch('intents/{subscription}/{number}', { subscription, number });
-  const mine = { subscription, limit: '1000' };
-  const wish = useWatch('intents', mine).rows.find((row) => row.intent === intent);
-  const fills = useWatch('fills', mine).rows.filter((row) => row.intent === intent);
+  const wish = useWatch('intents', { subscription, intent, limit: '1' }).row;
+  const fills = useWatch('fills', { subscription, intent, limit: '1000' }).rows;
   return (
     <>
       <header className="head">
@@ -153,7 +153,7 @@ function Ledger({ fills }: { fills: FillRow[] }): JSX.Element {
   return (
     <section>
       <h2>Fills and cash flow</h2>
-      <table>
+      <PlainTable label="Fills and cash flow">
         <thead>
           <tr>
             <th>Time</th>
@@ -202,7 +202,7 @@ function Ledger({ fills }: { fills: FillRow[] }): JSX.Element {
             <td className="wide" />
           </tr>
         </tfoot>
-      </table>
+      </PlainTable>
     </section>
   );
 }

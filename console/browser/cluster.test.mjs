@@ -1,0 +1,122 @@
+// The page in a real browser, against three nodes that fail.
+import assert from 'node:assert/strict';
+import { after, afterEach, before, beforeEach, test } from 'node:test';
+import { accessibility_problems, layout_problems } from './audit.mjs';
+import { Cluster } from './cluster.mjs';
+import { eventually, visit } from './fixture.mjs';
+
+const cluster = new Cluster();
+const limit = { timeout: 180_000 };
+
+before(async () => {
+  await cluster.begin();
+  cluster.add_investor('ann');
+  cluster.add_user('a', 'ada', 'operator');
+  cluster.add_user('b', 'ann', 'investor', 'ann');
+  cluster.add_user('c', 'pat', 'provider', 'tips');
+  for (const node of cluster.nodes.keys())
+    await eventually(
+      () => (cluster.run('user', 'list', '--data', node).match(/^(ada|ann|pat) /gm)?.length === 3 ? '' : node),
+      'users',
+    );
+}, limit);
+beforeEach(() => cluster.healthy(), limit);
+afterEach(() => cluster.close_pages());
+after(() => cluster.end());
+
+/** Waits until the header shows the text. */
+const header_shows = (page, pattern) =>
+  eventually(async () => {
+    const text = (await page.locator('header .status').innerText()).replace(/\s+/g, ' ');
+    return pattern.test(text) ? '' : text;
+  }, `the header does not match ${pattern}`);
+
+const banner = (page, text) => page.getByRole('region', { name: 'Status' }).getByText(text, { exact: true }).waitFor();
+
+/** Waits until the tree lists ann's subscription once, below the given node. */
+const actor_runs_on = (page, node) =>
+  eventually(async () => {
+    const names = await page.locator('.tree .branch > span').allTextContents();
+    const host = names.slice(0, names.indexOf('ann-btc') + 1).findLast((name) => name.startsWith('node '));
+    return host === `node ${node}` && names.filter((name) => name === 'ann-btc').length === 1 ? '' : names.join(', ');
+  }, `the actor is not below node ${node}`);
+
+test('When the leader dies, an investor sees their actors move, and can continue on another node', limit, async () => {
+  const old_leader = cluster.leader();
+  const [follower] = cluster.others(old_leader);
+  const at_leader = await cluster.page(old_leader, 'ann');
+  const at_follower = await cluster.page(follower, 'ann');
+  await visit(at_leader, 'investors/ann');
+  await visit(at_follower, 'actors');
+  await header_shows(at_follower, new RegExp(`^Live Node ${follower} Leader ${old_leader} `));
+  await header_shows(at_leader, /^Live /);
+  await actor_runs_on(at_follower, old_leader);
+  const offer = at_leader.getByRole('link', { name: `Continue on node ${follower}` });
+
+  await cluster.crash(old_leader, ['node']);
+  await banner(at_leader, 'Node down.');
+  await offer.waitFor();
+  await header_shows(at_follower, new RegExp(`^Live Node ${follower} Leader [${cluster.others(old_leader).join('')}] `));
+  await actor_runs_on(at_follower, cluster.leader(follower));
+
+  await cluster.crash(old_leader, ['console']);
+  await banner(at_leader, 'Disconnected.');
+  cluster.run('investor', 'deposit', 'ann', '777', '--data', follower);
+  await offer.click();
+  await at_leader.waitForURL(`${cluster.url(follower)}#/demo/investors/ann`);
+  await header_shows(at_leader, new RegExp(`^Live Node ${follower} `));
+  await at_leader.locator('.large', { hasText: '10,777.00' }).waitFor();
+});
+
+test('Without a quorum no role sees a healthy account, and an operator can still log in', limit, async () => {
+  const survivor = cluster.leader();
+  const pages = [await cluster.page(survivor, 'ann'), await cluster.page(survivor, 'pat')];
+  for (const page of pages) await header_shows(page, /^Live /);
+
+  for (const node of cluster.others(survivor)) await cluster.crash(node);
+  const operator = await cluster.page(survivor, 'ada');
+  pages.push(operator);
+  for (const page of pages) {
+    await banner(page, 'No leader.');
+    await header_shows(page, /^No leader Node \w Leader none Data age \d+ s$/);
+  }
+  await operator.locator('.open-alerts', { hasText: 'NO_LEADER' }).waitFor();
+  assert.doesNotMatch(await operator.locator('body').innerText(), /\blive\b|Trading is enabled|actors are running/i);
+  await visit(operator, 'actors');
+  assert.doesNotMatch(await operator.locator('.tree').innerText(), /running/);
+  await pages[0].setViewportSize({ width: 375, height: 740 });
+  await eventually(async () => (await layout_problems(pages[0])).join(), 'the banner on a phone');
+  assert.deepEqual(await accessibility_problems(pages[0]), []);
+
+  await cluster.healthy();
+  for (const page of pages) await header_shows(page, /^Live /);
+});
+
+test('A lost broker connection is shown to an investor, and raises an alert that an operator acknowledges', limit, async () => {
+  const [follower] = cluster.others(cluster.leader());
+  const [investor, operator] = [await cluster.page(follower, 'ann'), await cluster.page(follower, 'ada')];
+  await operator.getByText('Broker connected').waitFor();
+
+  await cluster.kill(cluster.venue);
+  await banner(investor, 'Broker disconnected.');
+  await operator.getByText('No order can be sent until the broker is connected').waitFor();
+  const alert = operator.locator('.open-alerts li', { hasText: 'BROKER_DISCONNECTED' });
+  await alert.getByRole('button', { name: 'Acknowledge' }).click();
+  await alert.waitFor({ state: 'detached' });
+  await header_shows(operator, /^Broker disconnected /);
+
+  await cluster.start_venue();
+  await header_shows(investor, /^Live /);
+});
+
+test('An investor sees a halt that an operator ordered on another node, until trading resumes', limit, async () => {
+  const [operator, investor] = [await cluster.page('b', 'ada'), await cluster.page('c', 'ann')];
+  await operator.getByRole('button', { name: 'Halt', exact: true }).click();
+  await banner(investor, 'Trading halted.');
+  assert.equal(await investor.getByRole('button', { name: 'Resume…' }).count(), 0);
+  await operator.getByRole('dialog', { name: 'Trading halted' }).getByRole('button', { name: 'Close', exact: true }).click();
+  await operator.getByRole('button', { name: 'Resume…' }).click();
+  await operator.getByLabel('Reason').fill('test over');
+  await operator.keyboard.press('Enter');
+  await header_shows(investor, /^Live /);
+});

@@ -1,0 +1,54 @@
+// Every screen of every role: no serious accessibility violation, nothing that overflows, and no script error.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { accessibility_problems, layout_problems } from './audit.mjs';
+import { eventually, log_in, visit } from './fixture.mjs';
+
+const widths = [375, 1100, 1440];
+
+/** `details` are screens that the menu does not list. The roles share most screens, so they divide the themes and widths. */
+const visitors = [
+  {
+    name: 'ada',
+    theme: 'light',
+    axe_width: 1440,
+    details: ['investors/ann/ann-btc', 'why/ann-btc%231', 'actors?actor=subscription/ann-btc', 'journal/900', 'people/ada'],
+  },
+  { name: 'ann', theme: 'dark', axe_width: 375, details: ['investors/ann/ann-btc'] },
+  { name: 'pat', theme: 'dark', axe_width: 1440, details: [] },
+];
+
+export function screen_tests(world) {
+  for (const { name, theme, axe_width, details } of visitors)
+    test(`Every screen of ${name} is accessible and fits the window`, { timeout: 300_000 }, async () => {
+      if (name === 'pat') world.add_user(world.data, name, 'provider', 'crossing');
+      const page = await world.blank_page(world.url, { colorScheme: theme });
+      const problems = [];
+      page.on('pageerror', (error) => problems.push(String(error)));
+      await page.getByRole('button', { name: 'Log in' }).waitFor();
+      problems.push(...(await accessibility_problems(page)));
+      await log_in(page, name);
+      const menu = await page.locator('#menu li a').evaluateAll((links) => links.map(({ hash }) => hash.replace('#/demo/', '')));
+      assert.ok(menu.length > 1);
+      for (const path of [...menu, ...details]) {
+        await visit(page, path);
+        for (const width of widths) {
+          await page.setViewportSize({ width, height: 900 });
+          await eventually(async () => (await layout_problems(page)).join(), `${path} at ${width} px`); // charts resize later
+          if (width === axe_width) problems.push(...(await accessibility_problems(page)).map((line) => `${path}: ${line}`));
+        }
+        problems.push(...(await page.locator('main .refused').allTextContents()).map((text) => `${path}: ${text}`));
+      }
+      assert.deepEqual(problems, []);
+    });
+
+  test('The checks report an unnamed button and a page that is too wide', async () => {
+    const page = await world.blank_page(world.url);
+    await page.getByRole('button', { name: 'Log in' }).evaluate((button) => {
+      button.textContent = '';
+      button.style.width = '3000px';
+    });
+    assert.match((await accessibility_problems(page)).join(), /button-name/);
+    assert.match((await layout_problems(page)).join(), /px wide/);
+  });
+}

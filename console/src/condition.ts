@@ -1,0 +1,86 @@
+// Condition of an account as the page must present it: the server's status, corrected for what the browser knows about its own
+// connection. The page is live only while a recent status has confirmed it. Pure.
+import type { AccountStatus, ClusterNodeRow, ConsoleStatus, StatusProblem } from './api';
+
+export type ReceivedStatus = { status: ConsoleStatus; received_at: number };
+
+export type Condition = {
+  label: string;
+  tone: 'live' | 'waiting' | 'warning' | 'critical';
+  current: boolean; // false: the figures on the screen may be out of date
+  reachable: boolean; // whether the console responds
+  node: string;
+  leader: string | undefined; // empty if there is none, undefined if it is unknown
+  age_ms: number | undefined;
+  broker: string;
+  problems: StatusProblem[]; // worst first
+  alternatives: ClusterNodeRow[]; // consoles to offer instead of this one
+};
+
+const reconnect_grace_ms = 1500; // a connection that returns at once is not worth a banner
+const status_timeout_ms = 6000; // the server sends its status every two seconds
+
+const labels: Record<string, string> = {
+  DISCONNECTED: 'Disconnected',
+  NODE_UNREACHABLE: 'Node down',
+  NO_LEADER: 'No leader',
+  CATCHING_UP: 'Catching up',
+  BROKER_DISCONNECTED: 'Broker disconnected',
+  TRADING_HALTED: 'Trading halted',
+  PRICES_STALE: 'Prices stale',
+  ACTOR_STOPPED: 'Actor stopped',
+  NOT_RECONCILED: 'Not reconciled',
+};
+export const label_of = ({ code }: StatusProblem): string => labels[code] ?? 'Needs attention';
+
+const disconnected: StatusProblem = {
+  code: 'DISCONNECTED',
+  severity: 'critical',
+  text: 'The console does not respond. The figures on this page are out of date, and the state of trading is unknown.',
+};
+
+/** Problems that may concern only the serving node. Without a leader, this node may be the one that is cut off. */
+const local_problems = ['DISCONNECTED', 'NODE_UNREACHABLE', 'NO_LEADER'];
+
+/** `cut_since` is the time at which the connection was lost, if it is down. */
+export function condition_of(
+  account: string,
+  latest: ReceivedStatus | undefined,
+  cut_since: number | undefined,
+  now: number,
+): Condition {
+  const own = latest?.status.accounts.find((each) => each.account === account);
+  const silence_ms = latest ? Math.max(0, now - latest.received_at) : 0;
+  const reachable = silence_ms <= status_timeout_ms && (cut_since === undefined || now - cut_since <= reconnect_grace_ms);
+  const problems = reachable ? (own?.problems ?? []) : [disconnected];
+  const current = reachable && cut_since === undefined && own?.current === true;
+  const failed_here = problems.some(({ code }) => local_problems.includes(code));
+  return {
+    ...headline(problems[0], current),
+    current,
+    reachable,
+    node: latest?.status.node ?? '',
+    leader: reachable ? known_leader(own) : undefined,
+    age_ms: own?.age_ms === undefined ? undefined : Number(own.age_ms) + silence_ms,
+    broker: (current && own?.broker) || 'unknown',
+    problems,
+    alternatives: failed_here ? other_consoles(latest?.status.nodes ?? []) : [],
+  };
+}
+
+function headline(worst: StatusProblem | undefined, current: boolean): Pick<Condition, 'label' | 'tone'> {
+  if (worst) return { label: label_of(worst), tone: worst.severity === 'critical' ? 'critical' : 'warning' };
+  return current ? { label: 'Live', tone: 'live' } : { label: 'Connecting', tone: 'waiting' };
+}
+
+const known_leader = (own: AccountStatus | undefined): string | undefined =>
+  own?.problems.some(({ code }) => code === 'NODE_UNREACHABLE') ? undefined : own?.leader;
+
+const other_consoles = (nodes: ClusterNodeRow[]): ClusterNodeRow[] =>
+  nodes
+    .filter((node) => !node.self && /^https?:\/\//.test(node.console))
+    .sort((a, b) => Number(b.reachable) - Number(a.reachable) || a.name.localeCompare(b.name));
+
+/** A console whose node is down cannot list the other nodes, which is when the page needs them. */
+export const with_known_nodes = (status: ConsoleStatus, previous: ConsoleStatus | undefined): ConsoleStatus =>
+  status.nodes.length === 0 && previous ? { ...status, nodes: previous.nodes } : status;

@@ -1,0 +1,86 @@
+// Filters and a time range for a list of history. They are kept in the address, so a filtered list can be shared.
+import { useEffect, useId, useState, type FormEvent } from 'react';
+import { go, here, useRoute } from '../route';
+import { from_input, ms_of, to_input } from '../time';
+import type { Named } from '../watch_path';
+
+/** `name` is the API's query parameter. `known` values are suggested. */
+export type FilterField = { name: string; label: string; known?: string[] };
+export type Filters = { named: Named; active: boolean; form: JSX.Element };
+
+export const no_match = 'Nothing matches these filters. Names must match exactly.';
+
+export function useHistoryFilters(fields: FilterField[]): Filters {
+  const { query } = useRoute();
+  const names = Object.fromEntries(fields.map(({ name }) => [name, query.get(name) || undefined]));
+  const applied = { ...names, since: valid_time(query.get('since')), until: valid_time(query.get('until')) };
+  const active = Object.values(applied).some(Boolean);
+  const named = { ...names, from: applied.since, to: applied.until };
+  return { named, active, form: <FilterForm fields={fields} applied={applied} active={active} /> };
+}
+
+const valid_time = (text: string | null): string | undefined => (text && !Number.isNaN(ms_of(text)) ? text : undefined);
+
+function apply(values: Named): void {
+  const query = new URLSearchParams(here().query);
+  for (const [name, value] of Object.entries(values)) {
+    if (value) query.set(name, value);
+    else query.delete(name);
+  }
+  go({ query });
+}
+
+const as_typed = ({ since, until, ...names }: Named): Named => ({
+  ...names,
+  since: since && to_input(since),
+  until: until && to_input(until),
+});
+
+function FilterForm({ fields, applied, active }: { fields: FilterField[]; applied: Named; active: boolean }): JSX.Element {
+  const id = useId();
+  const [typed, set_typed] = useState(() => as_typed(applied));
+  const [unfolded, set_unfolded] = useState(false);
+  useEffect(() => set_typed(as_typed(applied)), [JSON.stringify(applied)]);
+  const bound = (name: string) => ({
+    value: typed[name] ?? '',
+    onChange: (event: { target: HTMLInputElement }) => set_typed({ ...typed, [name]: event.target.value }),
+  });
+  const submit = (event: FormEvent): void => {
+    event.preventDefault();
+    const names = Object.fromEntries(fields.map(({ name }) => [name, typed[name]?.trim()]));
+    apply({ ...names, since: typed.since && from_input(typed.since), until: typed.until && from_input(typed.until) });
+  };
+  const clear = (): void => apply(Object.fromEntries(Object.keys(applied).map((name) => [name, undefined])));
+  return (
+    <form className={`history-filters${unfolded || active ? ' unfolded' : ''}`} aria-label="Filters" onSubmit={submit}>
+      <button type="button" className="unfold" onClick={() => set_unfolded(true)}>
+        Filter…
+      </button>
+      {fields.map(({ name, label, known = [] }) => (
+        <label key={name}>
+          {label}
+          <input list={`${id}${name}`} autoComplete="off" autoCapitalize="off" {...bound(name)} />
+          <datalist id={`${id}${name}`}>
+            {[...new Set(known)].map((value) => (
+              <option key={value} value={value} />
+            ))}
+          </datalist>
+        </label>
+      ))}
+      <label className="moment">
+        From
+        <input type="datetime-local" max={typed.until} {...bound('since')} />
+      </label>
+      <label className="moment">
+        Before
+        <input type="datetime-local" min={typed.since} {...bound('until')} />
+      </label>
+      <button>Apply</button>
+      {active && (
+        <button type="button" className="quiet" onClick={clear}>
+          Clear
+        </button>
+      )}
+    </form>
+  );
+}

@@ -1,0 +1,103 @@
+// The supervision tree: cluster, node, account, supervisor, actor. Selecting an actor opens it beside the screen.
+import { useMemo, useState } from 'react';
+import type { SupervisionRow } from '../api';
+import { useRoute } from '../route';
+import { tree_lines, troubled, type TreeLine } from '../tree';
+import { useLink, useWatch } from '../watch';
+import { beside, duty_of, life_of } from './actor';
+import { EntryLink } from './entry_link';
+import { Shown } from './shown';
+import { Table, type Column } from './table';
+import './supervision_tree.css';
+
+const searchable = ({ name, entity, state, restarts }: SupervisionRow): string =>
+  `${name} ${entity} ${state} ${life_of(state)} ${restarts === '0' ? '' : 'restarted'}`.toLowerCase();
+
+/** With `investor`, only that investor's actors. `search` keeps the rows that contain all of its words. */
+export function SupervisionTree({ investor, search = '' }: { investor?: string; search?: string }): JSX.Element {
+  const { query } = useRoute();
+  const open = query.get('actor');
+  const tree = useWatch('tree', { investor });
+  const known = useLink().phase === 'open' && tree.state !== 'disconnected';
+  const [toggled, set_toggled] = useState<ReadonlyMap<string, boolean>>(new Map());
+  const matches = useMemo(() => {
+    const words = search.toLowerCase().split(/\s+/).filter(Boolean);
+    return words.length ? (row: SupervisionRow) => words.every((word) => searchable(row).includes(word)) : undefined;
+  }, [search]);
+  const lines = useMemo(() => tree_lines(tree.rows, toggled, matches), [tree.rows, toggled, matches]);
+  const everything = async (): Promise<TreeLine[]> =>
+    tree_lines(tree.rows, new Map(tree.rows.map(({ id }) => [id, true])), matches);
+  const toggle = ({ row, expanded }: TreeLine): void => set_toggled(new Map(toggled).set(row.id, !expanded));
+  const columns: Column<TreeLine>[] = [
+    { head: 'Name', cell: (line) => <Branch line={line} toggle={() => toggle(line)} /> },
+    { head: 'State', cell: ({ row }) => (known ? <RowState of={row} /> : <span className="muted">unknown</span>) },
+    ...figures,
+    ...(open === null ? [purpose] : []),
+  ];
+  return (
+    <Shown watch={{ ...tree, rows: lines, row: lines[0] }} empty={matches ? 'No actor matches.' : 'No actors have started yet.'}>
+      {() => (
+        <div className="tree">
+          <Table
+            label="Supervision tree"
+            rows={lines}
+            all={everything}
+            id={({ row }) => row.id}
+            href={({ row }) => (row.entity ? beside(row.entity) : undefined)}
+            chosen={({ row }) => row.entity === open}
+            columns={columns}
+          />
+        </div>
+      )}
+    </Shown>
+  );
+}
+
+function Branch({ line: { row, guides, children, expanded }, toggle }: { line: TreeLine; toggle: () => void }): JSX.Element {
+  const name = row.level === 'actor' ? row.name : `${row.level} ${row.name.replace(/_/g, ' ')}`;
+  return (
+    <span className={`branch ${row.level}`}>
+      {guides.map((continues, level) => (
+        // biome-ignore lint/suspicious/noArrayIndexKey: the index is the depth
+        <i key={level} className={`${continues ? 'continues' : ''} ${level === guides.length - 1 ? 'own' : ''}`} />
+      ))}
+      {children > 0 && <button aria-label={name} aria-expanded={expanded} onClick={toggle} />}
+      <span>{name}</span>
+      {children > 0 && !expanded && <span className="faint figure">({children})</span>}
+    </span>
+  );
+}
+
+const RowState = ({ of: row }: { of: SupervisionRow }): JSX.Element => (
+  <span className={troubled(row) ? 'loss' : row.state === 'leader' ? 'leader' : 'muted'}>
+    {life_of(row.state)}
+    {row.state === 'standby' && Number(row.lag) > 0 && `, ${row.lag} behind`}
+  </span>
+);
+
+const count = (row: SupervisionRow, of: string): JSX.Element | null =>
+  row.level === 'actor' || row.level === 'supervisor' ? <span className={of === '0' ? 'faint' : ''}>{of}</span> : null;
+
+const figures: Column<TreeLine>[] = [
+  { head: 'Mailbox', title: 'Messages that wait to be processed', cell: ({ row }) => count(row, row.mailbox), figure: true },
+  { head: 'Restarts', cell: ({ row }) => count(row, row.restarts), figure: true },
+  {
+    head: 'Events',
+    title: 'Events that the actor has recorded',
+    cell: ({ row }) => row.level === 'actor' && count(row, row.version),
+    figure: true,
+    wide: true,
+  },
+  {
+    head: 'Last input',
+    cell: ({ row }) => row.level === 'actor' && row.last_input !== '0' && <EntryLink entry={row.last_input} />,
+    wide: true,
+  },
+];
+
+const purpose: Column<TreeLine> = {
+  head: 'Purpose',
+  cell: ({ row }) => row.entity && <span className="muted">{duty_of(row.entity)}</span>,
+  wide: true,
+  grow: true,
+};

@@ -1,0 +1,45 @@
+// Every alert of the account, below those that wait to be acknowledged.
+import { no_match, useHistoryFilters } from '../parts/history_filters';
+import { Paged, usePaged } from '../parts/paged';
+import { Table } from '../parts/table';
+import { When } from '../parts/when';
+import { useWatch } from '../watch';
+import { OpenAlerts } from './open_alerts';
+
+export function Alerts(): JSX.Element {
+  const recent = useWatch('alerts').rows;
+  const filters = useHistoryFilters([{ name: 'rule', label: 'Rule', known: recent.map(({ rule }) => rule) }]);
+  const alerts = usePaged('alerts', filters.named);
+  return (
+    <>
+      <header className="head">
+        <h1>Alerts</h1>
+      </header>
+      <OpenAlerts />
+      <section className="wrapping">
+        <h2>History</h2>
+        {filters.form}
+        <Paged of={alerts} empty={filters.active ? no_match : 'No alerts.'}>
+          {({ rows, all }) => (
+            <Table
+              label="Alerts"
+              rows={rows}
+              all={all}
+              id={(row) => row.cursor}
+              columns={[
+                { head: 'Time', cell: (row) => <When at={row.at} date entry={row.offset} /> },
+                {
+                  head: 'Severity',
+                  cell: ({ severity }) => <span className={severity === 'info' ? 'muted' : 'loss'}>{severity}</span>,
+                },
+                { head: 'Rule', cell: (row) => row.rule, wide: true },
+                { head: 'Subject', cell: (row) => row.subject, wide: true },
+                { head: 'Message', cell: (row) => row.text, grow: true },
+              ]}
+            />
+          )}
+        </Paged>
+      </section>
+    </>
+  );
+}

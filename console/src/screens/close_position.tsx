@@ -1,0 +1,58 @@
+// Closing the position of one subscription at the market price.
+import { useState } from 'react';
+import type { FlattenTold, SubscriptionStatement } from '../api';
+import { below, useAsk } from '../ask';
+import { sign, size } from '../decimal';
+import { ClosingPositions } from '../flatten';
+import { useMe } from '../me';
+import { Dialog } from '../parts/dialog';
+import { Quantity } from '../parts/figures';
+import { Refused } from '../parts/shown';
+import { useRoute } from '../route';
+
+export function ClosePosition({ line }: { line: SubscriptionStatement }): JSX.Element | null {
+  const { role } = useMe();
+  const { at } = useRoute();
+  const [open, set_open] = useState(false);
+  const offered = !at && sign(line.position) !== 0 && (role === 'operator' || role === 'investor');
+  if (!offered && !open) return null;
+  return (
+    <div className="close-position">
+      {offered && <button onClick={() => set_open(true)}>Close position…</button>}
+      {open && <Confirmation line={line} close={() => set_open(false)} />}
+    </div>
+  );
+}
+
+function Confirmation({ line, close }: { line: SubscriptionStatement; close: () => void }): JSX.Element {
+  const path = `/subscriptions/${encodeURIComponent(line.subscription)}/close`;
+  const request = useAsk((key) => below<FlattenTold>(path, { confirm: true }, key));
+  return (
+    <Dialog title={`Close the position of ${line.subscription}`} close={close}>
+      {request.answer ? (
+        <>
+          <ClosingPositions of={request.answer} />
+          <button className="main" onClick={close}>
+            Done
+          </button>
+        </>
+      ) : (
+        <>
+          <p>
+            {sign(line.position) > 0 ? 'Sell' : 'Buy'} <Quantity of={size(line.position)} /> {line.product} at the market price?
+          </p>
+          {line.active && (
+            <p className="muted">The subscription stays active, so a later signal from {line.source} can open a new position.</p>
+          )}
+          {request.problem && <Refused problem={request.problem} />}
+          <div className="row">
+            <button onClick={close}>Cancel</button>
+            <button className="stop" disabled={request.busy} onClick={() => void request.run()}>
+              {request.busy ? 'Closing…' : 'Confirm: close at market'}
+            </button>
+          </div>
+        </>
+      )}
+    </Dialog>
+  );
+}

@@ -1,0 +1,86 @@
+// Status of the account on every screen and for every role: the indicator in the header, and a banner for each problem.
+import { useEffect, useState, useSyncExternalStore } from 'react';
+import type { ClusterNodeRow } from './api';
+import { condition_of, label_of, type Condition } from './condition';
+import { operates, useMe } from './me';
+import { useRoute } from './route';
+import { capitalized, sentence } from './rules';
+import { Resume } from './stop';
+import { stream } from './stream';
+import { span } from './time';
+import { useLink } from './watch';
+import './status.css';
+
+const subscribe = (listener: () => void): (() => void) => stream.on_status(listener);
+
+/** Renders the caller again every second, because the condition gets worse when nothing arrives. */
+export function useCondition(): Condition {
+  const { account } = useRoute();
+  const link = useLink();
+  const latest = useSyncExternalStore(subscribe, () => stream.status);
+  const [, tick] = useState(0);
+  useEffect(() => {
+    const timer = setInterval(() => tick((count) => count + 1), 1000);
+    return () => clearInterval(timer);
+  }, []);
+  return condition_of(account, latest, link.phase === 'cut' ? link.since : undefined, Date.now());
+}
+
+export function StatusIndicator(): JSX.Element {
+  const { at } = useRoute();
+  const { label, tone, node, leader, age_ms } = useCondition();
+  const past = at !== undefined && tone === 'live';
+  return (
+    <div className="status">
+      <strong role="status" className={past ? 'waiting' : tone}>
+        {past ? 'Historical' : label}
+      </strong>
+      <dl>
+        <div title="The server that serves this page">
+          <dt>Node</dt>
+          <dd>{node || 'unknown'}</dd>
+        </div>
+        <div title="The server that trades for this account">
+          <dt>Leader</dt>
+          <dd>{leader === '' ? 'none' : (leader ?? 'unknown')}</dd>
+        </div>
+        <div title="Time since this page last had confirmation that its data is complete">
+          <dt>Data age</dt>
+          <dd className="figure">{age_ms === undefined ? 'unknown' : age_ms < 3000 ? '< 3 s' : span(age_ms)}</dd>
+        </div>
+      </dl>
+    </div>
+  );
+}
+
+export function StatusBanners(): JSX.Element | null {
+  const me = useMe();
+  const { problems, reachable, alternatives } = useCondition();
+  if (problems.length === 0) return null;
+  return (
+    <section className="banners" aria-label="Status">
+      {problems.map((problem, index) => (
+        <div key={`${problem.code} ${problem.text}`} className={`banner ${problem.severity}`}>
+          <p role={problem.severity === 'critical' ? 'alert' : 'status'}>
+            <strong>{label_of(problem)}.</strong> {sentence(capitalized(problem.text))}
+          </p>
+          {problem.code === 'TRADING_HALTED' && operates(me) && <Resume />}
+          {!reachable && <button onClick={() => stream.retry()}>Retry now</button>}
+          {index === 0 && alternatives.length > 0 && <Alternatives nodes={alternatives} />}
+        </div>
+      ))}
+    </section>
+  );
+}
+
+/** Links to the same screen at the other nodes. */
+const Alternatives = ({ nodes }: { nodes: ClusterNodeRow[] }): JSX.Element => (
+  <div className="row alternatives">
+    {nodes.map(({ name, console: url, reachable }) => (
+      <a key={name} className="button" href={`${url.replace(/\/*$/, '/')}${location.hash}`} title={url}>
+        Continue on node {name}
+        {!reachable && ' (may be down)'}
+      </a>
+    ))}
+  </div>
+);
