@@ -1,4 +1,5 @@
 // Reader for numbers that a user types. It never guesses: a comma is a decimal mark in half the world. Pure.
+import { compare, ratio } from './decimal';
 
 /** Either `value`, a plain decimal, or a `problem` with the `readings` that the user may have meant. Blank text has neither. */
 export type TypedNumber = { value?: string; problem?: string; readings: string[] };
@@ -50,4 +51,12 @@ export function read_number(typed: string, { places = 9, sign = 'positive' }: Nu
   if (sign === 'positive' && (zero || negative)) return refuse('Enter a number above zero.');
   if (sign === 'not negative' && negative) return refuse('Enter zero or a positive number.');
   return { value: trimmed(zero ? '0' : with_point), readings: [] };
+}
+
+/** A percentage, with or without the percent sign. `value` is the fraction: "0.2" for "20". `most` is a percentage too. */
+export function read_percentage(typed: string, sign: NumberRules['sign'] = 'positive', most?: string): TypedNumber {
+  const read = read_number(typed.replace(/(\d)\s*%\s*$/, '$1'), { places: 7, sign });
+  if (read.value === undefined) return read;
+  if (most !== undefined && compare(read.value, most) > 0) return { problem: `Enter at most ${most} %.`, readings: [] };
+  return { ...read, value: ratio(read.value, '100', 9) };
 }

@@ -1,7 +1,7 @@
 // Typed numbers are read as the user meant them, or refused.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { read_number } from '../src/typed_number';
+import { read_number, read_percentage } from '../src/typed_number';
 
 const cents = { places: 2 };
 
@@ -52,4 +52,12 @@ test('A field that is not money takes more decimal places, and a sign if its rul
   assert.equal(read_number('−2.5', { sign: 'any' }).value, '-2.5');
   assert.equal(read_number('0.0', { sign: 'not negative' }).value, '0');
   assert.equal(read_number('2.5', { places: 0 }).problem, 'Enter a whole number.');
+});
+
+test('A percentage is typed as a percentage, with or without its sign', () => {
+  assert.deepEqual(
+    ['20', '20 %', '0.5%', '100'].map((text) => read_percentage(text, 'positive', '100').value),
+    ['0.2', '0.2', '0.005', '1'],
+  );
+  for (const text of ['2000', '%', '20%%', '12,5']) assert.ok(read_percentage(text, 'positive', '100').problem, text);
 });

@@ -1,7 +1,7 @@
 // An input for a number. Every typed number goes through it, so that no form misreads a comma.
 import { useContext, useId, useState, type ReactNode } from 'react';
-import { ratio, times } from '../decimal';
-import { read_number, type NumberRules, type TypedNumber } from '../typed_number';
+import { times } from '../decimal';
+import { read_number, read_percentage, type NumberRules, type TypedNumber } from '../typed_number';
 import { MoneyPlaces } from './figures';
 
 export type NumberInput = TypedNumber & { text: string; set: (text: string) => void };
@@ -16,9 +16,9 @@ export const useAmount = (initial = '', sign: NumberRules['sign'] = 'positive'):
   useNumber(initial, { places: useContext(MoneyPlaces), sign });
 
 /** A fraction that the user types as a percentage: `initial` and `value` are 0.02 if the field shows 2. */
-export function usePercentage(initial = '', sign: NumberRules['sign'] = 'positive'): NumberInput {
-  const input = useNumber(initial && times(initial, '100'), { places: 7, sign });
-  return { ...input, value: input.value && ratio(input.value, '100', 9) };
+export function usePercentage(initial = '', sign: NumberRules['sign'] = 'positive', most?: string): NumberInput {
+  const [text, set] = useState(initial && times(initial, '100'));
+  return { ...read_percentage(text, sign, most), text, set };
 }
 
 export function NumberField({ of, children }: { of: NumberInput; children: ReactNode }): JSX.Element {

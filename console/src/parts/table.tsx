@@ -1,6 +1,9 @@
 // A table of any length: only what is in sight is built. By keyboard: one Tab stop, then up and down (or j and k), Page Up and
 // Down, Home, End; Enter opens.
 import { memo, useEffect, useLayoutEffect, useRef, useState, type KeyboardEvent, type MouseEvent, type ReactNode } from 'react';
+import { download_csv, fields_of } from '../csv';
+import { CsvButton, CsvOfRows } from './csv_download';
+import './table.css';
 
 export type Column<Row> = {
   head: ReactNode;
@@ -18,12 +21,13 @@ type Props<Row> = {
   id: (row: Row) => string;
   href?: (row: Row) => string | undefined; // where a row leads
   chosen?: (row: Row) => boolean;
+  all?: () => Promise<Row[]>; // every page, for the download; default: `rows`
 };
 
 const all_up_to = 120; // shorter tables are built whole
 const ahead = 12;
 
-export function Table<Row>({ label, rows, columns, id, href, chosen }: Props<Row>): JSX.Element {
+export function Table<Row>({ label, rows, columns, id, href, chosen, all }: Props<Row>): JSX.Element {
   const body = useRef<HTMLTableSectionElement>(null);
   const [height, set_height] = useState(33);
   const [current, set_current] = useState(0);
@@ -76,41 +80,90 @@ export function Table<Row>({ label, rows, columns, id, href, chosen }: Props<Row
   };
 
   return (
-    <table aria-label={label} aria-rowcount={rows.length + 1} onKeyDown={key} className={href ? 'leads' : undefined}>
-      <thead>
-        <tr aria-rowindex={1}>
-          {columns.map((column, index) => (
-            <th key={index} scope="col" className={look(column)} title={column.title}>
-              {column.head}
-            </th>
-          ))}
-        </tr>
-      </thead>
-      <tbody ref={body}>
-        {from > 0 && (
-          <tr aria-hidden className="room">
-            <td colSpan={columns.length} style={{ height: from * height }} />
-          </tr>
-        )}
-        {rows.slice(from, to).map((row, index) => (
-          <Line
-            key={id(row)}
-            row={row}
-            index={from + index}
-            columns={columns}
-            where={href?.(row)}
-            chosen={chosen?.(row)}
-            stop={from + index === stop}
-            focused={set_current}
-          />
-        ))}
-        {to < rows.length && (
-          <tr aria-hidden className="room">
-            <td colSpan={columns.length} style={{ height: (rows.length - to) * height }} />
-          </tr>
-        )}
-      </tbody>
-    </table>
+    <div className="table">
+      <CsvOfRows label={label} columns={columns} all={all ?? (async () => rows)} />
+      <Overflow label={label}>
+        <table aria-label={label} aria-rowcount={rows.length + 1} onKeyDown={key} className={href ? 'leads' : undefined}>
+          <thead>
+            <tr aria-rowindex={1}>
+              {columns.map((column, index) => (
+                <th key={index} scope="col" className={look(column)} title={column.title}>
+                  {column.head === '' ? <span className="unseen">Details</span> : column.head}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody ref={body}>
+            {from > 0 && (
+              <tr aria-hidden className="room">
+                <td colSpan={columns.length} style={{ height: from * height }} />
+              </tr>
+            )}
+            {rows.slice(from, to).map((row, index) => (
+              <Line
+                key={id(row)}
+                row={row}
+                index={from + index}
+                columns={columns}
+                where={href?.(row)}
+                chosen={chosen?.(row)}
+                stop={from + index === stop}
+                focused={set_current}
+              />
+            ))}
+            {to < rows.length && (
+              <tr aria-hidden className="room">
+                <td colSpan={columns.length} style={{ height: (rows.length - to) * height }} />
+              </tr>
+            )}
+          </tbody>
+        </table>
+      </Overflow>
+    </div>
+  );
+}
+
+/** A short table whose rows the caller writes. It has a download too. */
+export function PlainTable({
+  label,
+  className,
+  children,
+}: {
+  label: string;
+  className?: string;
+  children: ReactNode;
+}): JSX.Element {
+  const table = useRef<HTMLTableElement>(null);
+  return (
+    <div className="table plain">
+      <Overflow label={label}>
+        <table ref={table} aria-label={label} className={className}>
+          {children}
+        </table>
+      </Overflow>
+      <CsvButton label={label} download={() => download_csv(label, [...(table.current?.rows ?? [])].map(fields_of))} />
+    </div>
+  );
+}
+
+/** Scrolls sideways only if the table is too wide, because a scrolling box ends the sticky header. */
+function Overflow({ label, children }: { label: string; children: ReactNode }): JSX.Element {
+  const box = useRef<HTMLDivElement>(null);
+  const [scrolls, set_scrolls] = useState(false);
+  useLayoutEffect(() => {
+    const [outer, table] = [box.current, box.current?.querySelector('table')];
+    if (!outer || !table) return undefined;
+    const measure = (): void => set_scrolls(table.offsetWidth > outer.clientWidth + 1);
+    measure();
+    const observer = new ResizeObserver(measure);
+    observer.observe(outer);
+    observer.observe(table);
+    return () => observer.disconnect();
+  }, []);
+  return (
+    <div ref={box} {...(scrolls && { className: 'scrolls', tabIndex: 0, role: 'group', 'aria-label': `${label}, scrollable` })}>
+      {children}
+    </div>
   );
 }
 

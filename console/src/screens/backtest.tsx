@@ -6,9 +6,9 @@ import { differences, compared, figure_text, figures, is_result, is_trials, type
 import { operates, useMe } from '../me';
 import { EquityLines, type Curve } from '../parts/equity_lines';
 import { Loading, Refused } from '../parts/shown';
-import { Table } from '../parts/table';
+import { PlainTable, Table } from '../parts/table';
 import { go, here, useRoute, write } from '../route';
-import { day } from '../time';
+import { utc_day } from '../time';
 import { Files, Progress, RunHead, Said, Whole, file_of, over, useRuns, plainly } from './run_parts';
 
 export const Backtest = ({ id }: { id: string }): JSX.Element => <Whole id={id}>{(detail) => <One of={detail} />}</Whole>;
@@ -124,7 +124,7 @@ function Earned({ of: detail, result }: { of: RunDetail; result: Result }): JSX.
       <div className="two">
         <section>
           <h2>Statistics</h2>
-          <table className="sum">
+          <PlainTable label="Backtest statistics" className="sum">
             <tbody>
               {figures.map(({ name, title, as, means }) => (
                 <tr key={name} title={means}>
@@ -133,13 +133,13 @@ function Earned({ of: detail, result }: { of: RunDetail; result: Result }): JSX.
                 </tr>
               ))}
             </tbody>
-          </table>
+          </PlainTable>
         </section>
         <section>
-          <h2>{result.first_bar_opened && `${day(result.first_bar_opened)} to ${day(result.last_bar_closed)}`}</h2>
+          <h2>{result.first_bar_opened && `${utc_day(result.first_bar_opened)} to ${utc_day(result.last_bar_closed)}`}</h2>
           <Months of={result.months} />
           <h2>Activity</h2>
-          <table className="sum">
+          <PlainTable label="Backtest activity" className="sum">
             <tbody>
               {Object.entries(result.happened)
                 .filter(([, count]) => count > 0)
@@ -150,7 +150,7 @@ function Earned({ of: detail, result }: { of: RunDetail; result: Result }): JSX.
                   </tr>
                 ))}
             </tbody>
-          </table>
+          </PlainTable>
         </section>
       </div>
     </>
@@ -229,10 +229,10 @@ function Against({ here: first, other }: { here: RunDetail; other: string }): JS
 type FiguresOf = { rows: ReturnType<typeof differences>['differ']; first: RunDetail; second: RunDetail };
 
 const Figures = ({ rows, first, second }: FiguresOf): JSX.Element => (
-  <table className="against">
+  <PlainTable label="Backtest comparison" className="against">
     <thead>
       <tr>
-        <th scope="col" />
+        <th scope="col">Statistic</th>
         <th scope="col" className="right">
           Run {first.run.id}
         </th>
@@ -254,7 +254,7 @@ const Figures = ({ rows, first, second }: FiguresOf): JSX.Element => (
         </tr>
       ))}
     </tbody>
-  </table>
+  </PlainTable>
 );
 
 /** Each change with a line around it. */

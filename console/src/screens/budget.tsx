@@ -72,7 +72,7 @@ export function Budget({ source, budgets }: { source: string; budgets: Budgets }
 }
 
 function Change({ source, budgets, close }: { source: string; budgets: Budgets; close: () => void }): JSX.Element {
-  const share = usePercentage(budgets.share(source), 'not negative');
+  const share = usePercentage(budgets.share(source), 'not negative', '100');
   const [on, set_on] = useState(budgets.on);
   const right = share.problem === undefined;
   const change = useAsk((key, weight: string | undefined, binds: boolean) =>

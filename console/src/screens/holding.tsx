@@ -4,11 +4,14 @@ import { minus, negative, sign, size, sum, times } from '../decimal';
 import { useMe } from '../me';
 import { ActorLink } from '../parts/actor';
 import { Gain, Money, Price, Quantity } from '../parts/figures';
+import { PriceChart } from '../parts/price_chart';
 import { Shown } from '../parts/shown';
+import { PlainTable } from '../parts/table';
 import { When } from '../parts/when';
 import { to, useRoute } from '../route';
 import { useWatch } from '../watch';
 import { entered, why_held } from '../why_held';
+import { ClosePosition } from './close_position';
 import { TermsOf } from './terms';
 
 type Props = { line: SubscriptionStatement; holding: Holding | undefined; investor: string; open: boolean };
@@ -74,9 +77,12 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
   ].flatMap((entity) => actors.rows.find((row) => row.entity === entity) ?? []); // an investor sees only their own
   return (
     <div className="behind">
+      <section className="whole-row">
+        <PriceChart product={line.product} subscription={line.subscription} />
+      </section>
       <section>
         <h4>P&amp;L</h4>
-        <table className="sum">
+        <PlainTable label={`P&L of ${line.subscription}`} className="sum">
           <tbody>
             <tr>
               <th scope="row">Realized P&amp;L</th>
@@ -105,12 +111,12 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
               </tr>
             ))}
           </tbody>
-        </table>
+        </PlainTable>
       </section>
       <section>
         <h4>{holding.lots.length ? `Open lots (${holding.lots.length})` : 'No open position'}</h4>
         {holding.lots.length > 0 && (
-          <table>
+          <PlainTable label={`Open lots of ${line.subscription}`}>
             <thead>
               <tr>
                 <th>Opened</th>
@@ -140,7 +146,7 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
                 </tr>
               ))}
             </tbody>
-          </table>
+          </PlainTable>
         )}
       </section>
       <section>
@@ -168,6 +174,7 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
           )}
         </Shown>
       </section>
+      <ClosePosition line={line} />
       {!at && (me.role === 'operator' || me.role === 'investor') && <TermsOf line={line} holding={holding} />}
       {involved.length > 0 && (
         <section className="actors">

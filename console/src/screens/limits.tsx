@@ -33,7 +33,7 @@ function LimitsDialog({ limits, close }: { limits: Limits; close: () => void }):
     gross_notional_max: { title: 'Maximum gross exposure', input: useAmount(before('gross_notional_max'), sign) },
     order_notional_max: { title: 'Maximum order value', input: useAmount(before('order_notional_max'), sign) },
     leverage_max: { title: 'Maximum leverage', input: useNumber(before('leverage_max'), { sign }) },
-    drawdown_max: { title: 'Maximum drawdown (%)', input: usePercentage(before('drawdown_max'), sign) },
+    drawdown_max: { title: 'Maximum drawdown (%)', input: usePercentage(before('drawdown_max'), sign, '100') },
     daily_loss_max: { title: 'Maximum daily loss', input: useAmount(before('daily_loss_max'), sign) },
     open_positions_max: { title: 'Maximum open positions', input: useNumber(before('open_positions_max'), { sign, places: 0 }) },
   };

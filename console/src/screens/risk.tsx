@@ -8,6 +8,7 @@ import { Table } from '../parts/table';
 import { to, useRoute } from '../route';
 import { useWatch } from '../watch';
 import { ChangeLimits } from './limits';
+import { SourcePnl } from './source_pnl';
 
 export function Risk(): JSX.Element {
   const risk = useWatch('risk');
@@ -28,6 +29,7 @@ export function Risk(): JSX.Element {
               </section>
               <Profit />
             </div>
+            <SourcePnl />
           </>
         )
       }

@@ -6,6 +6,7 @@ import { Flatten } from '../flatten';
 import { operates, useMe } from '../me';
 import { EntryLink } from '../parts/entry_link';
 import { Money, Quantity } from '../parts/figures';
+import { PriceChart } from '../parts/price_chart';
 import { Refused, Shown } from '../parts/shown';
 import { Table } from '../parts/table';
 import { When } from '../parts/when';
@@ -33,6 +34,19 @@ export function StrategyPage({ name }: { name: string }): JSX.Element {
       </header>
       {at && <OfNow />}
       {row && <Standing of={row} />}
+      {row?.roles[0] && (
+        <section className="strategy-chart">
+          <div className="section-head">
+            <h2>{row.roles[0].product}</h2>
+            {row.roles.length > 1 && (
+              <a className="link" href={to('charts')}>
+                Other products
+              </a>
+            )}
+          </div>
+          <PriceChart product={row.roles[0].product} source={name} strategy={name} />
+        </section>
+      )}
       <div className="two">
         <section>
           <h2>Rules and latest decisions</h2>

@@ -1,0 +1,51 @@
+// Polls an endpoint for a chart. The previous response stays on screen while the next one loads.
+import { useEffect, useState } from 'react';
+import { ask } from './ask';
+import { useRoute } from './route';
+import { full_path, type Named } from './watch_path';
+import type { Problem } from './wire';
+
+export type ChartData<Data> = { data?: Data; problem?: Problem; computing?: boolean };
+
+const refresh_ms = 3000;
+const retry_ms = 1000;
+
+/** `path` is below the account. Without one, nothing is requested. */
+export function useChartData<Data>(path: string | false, named: Named): ChartData<Data> {
+  const { account } = useRoute();
+  const full = path && full_path(account, path, named, undefined).replace(/^\/v1/, '');
+  const subject = full ? full.split('?')[0] : '';
+  const [state, set_state] = useState<ChartData<Data> & { subject?: string }>({});
+  useEffect(() => {
+    if (!full) return undefined;
+    let timer: number | undefined;
+    let ended = false;
+    const poll = async (): Promise<void> => {
+      let pause = refresh_ms;
+      try {
+        const data = await ask<Data>('GET', full);
+        if (!ended) set_state({ subject, data });
+      } catch (thrown) {
+        const problem = thrown as Problem;
+        const computing = problem.status === 503 && problem.kind === 'again';
+        if (computing) pause = retry_ms;
+        if (!ended)
+          set_state((before) => ({
+            subject,
+            data: before.subject === subject ? before.data : undefined,
+            ...(computing ? { computing } : { problem }),
+          }));
+      }
+      schedule(pause);
+    };
+    const schedule = (pause: number): void => {
+      if (!ended) timer = window.setTimeout(() => (document.hidden ? schedule(retry_ms) : void poll()), pause);
+    };
+    void poll();
+    return () => {
+      ended = true;
+      clearTimeout(timer);
+    };
+  }, [full, subject]);
+  return state.subject === subject ? state : {};
+}

@@ -1,0 +1,50 @@
+// CSV for spreadsheets. Numbers are exact, times are ISO 8601 in UTC, and text never becomes a formula or a number.
+
+/** A string is text. */
+export type Field = string | { number: string };
+
+const formula = /^\s*[=+\-@]|^[\t\r]/;
+const altered_as_number = /^(0\d+|\d{16,}|\d+(\.\d+)?e[+-]?\d+)$/i; // 007 would become 7
+
+export function csv_field(field: Field): string {
+  if (typeof field !== 'string' && /^-?\d+(\.\d+)?(e[+-]?\d+|%)?$/.test(field.number)) return field.number;
+  const text = typeof field === 'string' ? field : field.number;
+  return text && `"${formula.test(text) || altered_as_number.test(text) ? "'" : ''}${text.replaceAll('"', '""')}"`;
+}
+
+/** The byte order mark makes Excel read UTF-8. */
+export const csv_text = (rows: Field[][]): string => `\ufeff${rows.map((row) => `${row.map(csv_field).join(',')}\r\n`).join('')}`;
+
+/** The text of a figure as a number, if it is one: "−1,234.5", "+2.1 %". */
+export function displayed_figure(text: string): Field {
+  const plain = text.replace('−', '-').replace(/^\+|,(?=\d{3})|\s(?=%$)/g, '');
+  return /^-?\d+(\.\d+)?%?$/.test(plain) ? { number: plain } : text;
+}
+
+function text_of(node: Node): string {
+  if (node instanceof HTMLTimeElement) return node.dateTime;
+  if (node instanceof HTMLDataElement) return `${node.value}${/ [A-Za-z][A-Za-z0-9]*$/.exec(node.textContent ?? '')?.[0] ?? ''}`; // currency
+  if (!(node instanceof Element)) return node.textContent ?? '';
+  if (node.matches('button, svg, [aria-hidden=true]')) return '';
+  const text = [...node.childNodes].map(text_of).join('');
+  return node.matches('div, p, li, br') ? ` ${text} ` : text;
+}
+
+/** A rendered row, with the exact values behind its rounded figures. */
+export const fields_of = (row: HTMLTableRowElement): Field[] =>
+  [...row.cells].map((cell) => {
+    const text = text_of(cell).trim();
+    if (text === '–') return '';
+    return cell.matches('td.right') || cell.querySelector('data') ? displayed_figure(text) : text;
+  });
+
+export function download_csv(name: string, rows: Field[][]): void {
+  const link = document.createElement('a');
+  link.href = URL.createObjectURL(new Blob([csv_text(rows)], { type: 'text/csv;charset=utf-8' }));
+  link.download = `${name
+    .toLowerCase()
+    .replace('&', 'n')
+    .replace(/[^\p{L}\d]+/gu, '-')}.csv`;
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+}
