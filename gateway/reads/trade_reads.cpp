@@ -10,7 +10,7 @@
 namespace tally {
 namespace {
 
-constexpr Offset traced_max = 100'000;  // entries after the intent
+constexpr Offset traced_min = 64, traced_max = 100'000;  // entries after the intent
 
 struct OrderRow {
   ClientOrderId order;
@@ -131,6 +131,30 @@ IntentTrace own_trace(const IntentRow& intent, const std::vector<FillRow>& newes
   return trace;
 }
 
+// Whether the trace has been reconciled, and every drift in it is resolved.
+bool is_settled(const IntentTrace& trace) {
+  std::map<std::string, int> count;
+  for (const TraceStage& stage : trace.stages)
+    for (const TraceRecord& record : stage.records) ++count[record.what];
+  return trace.operator_flag != "working" && count["ReconciliationCompleted"] > 0 &&
+         count["DriftResolved"] >= count["DriftDetected"];
+}
+
+// Reads the journal at least up to the subscription's next intent and this one's last fill, and further until it is settled.
+std::vector<IntentTrace> full_trace(const HistoryRequest& request, const IntentRow& intent, Offset last_fill) {
+  HistoryQuery successor = request.filter;
+  successor.name = std::to_string(intent.intent.number + 1);
+  successor.limit = 1;
+  const std::vector<IntentRow> next = request.index->page<IntentRow>(successor).rows;
+  const Offset last = std::min(successor.upto, intent.offset + traced_max);
+  for (Offset length = std::max(last_fill, next.empty() ? last : next.front().offset) - intent.offset + traced_min;;
+       length *= 8) {
+    const Offset to = std::min(last, intent.offset + length);
+    auto found = traces(request.context.node, request.account, intent.intent, intent.offset, to);
+    if (to == last || found.empty() || is_settled(found.front())) return found;
+  }
+}
+
 Keyed<IntentTrace> trace(QueryContext& query) {
   const AccountConfigured account = query.account.books().account;
   HistoryRequest request(query);
@@ -145,12 +169,10 @@ Keyed<IntentTrace> trace(QueryContext& query) {
   const std::vector<IntentRow> intents = request.index->page<IntentRow>(filter).rows;
   if (intents.empty()) throw missing();
   const IntentRow intent = for_reader(query.who, intents.front());
-  if (!query.sees_all()) {
-    filter.limit = traced_max;
-    return {{"", own_trace(intent, request.index->page<FillRow>(filter).rows, account.minimum_unit)}};
-  }
-  auto found =
-      traces(query.node, request.account, intent.intent, intent.offset, std::min(filter.upto, intent.offset + traced_max));
+  filter.limit = traced_max;
+  const std::vector<FillRow> own_fills = request.index->page<FillRow>(filter).rows;
+  if (!query.sees_all()) return {{"", own_trace(intent, own_fills, account.minimum_unit)}};
+  auto found = full_trace(request, intent, own_fills.empty() ? intent.offset : own_fills.front().offset);
   if (found.empty()) throw missing();
   found.front().venue = account.venue;
   return {{"", std::move(found.front())}};

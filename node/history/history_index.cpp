@@ -19,7 +19,7 @@ namespace {
 constexpr std::size_t entries_per_transaction = 1'024;
 constexpr int writer_cache_mib = 24, reader_cache_mib = 4;
 constexpr int rebuilds_per_call_max = 2;
-constexpr std::uintmax_t free_bytes_min = std::uintmax_t{256} << 20;  // the rest of the disk is left to the journal
+constexpr std::uintmax_t free_bytes_min = std::uintmax_t{768} << 20;  // more than the journal's default reserve
 constexpr std::chrono::seconds snapshot_timeout{2};
 constexpr std::chrono::milliseconds retry_pause{2};
 
