@@ -130,6 +130,39 @@ TEST_CASE("A venue that says 429 or 418 is asked nothing until it allows it") {
   });
 }
 
+TEST_CASE("The rate limit on new orders does not hold back a cancel") {
+  const auto rig = test::virtual_rig();
+  REQUIRE(rig->until([&] { return rig->desk().is_connected(); }));
+  const auto resting = rig->buy("0.01", "100");
+  REQUIRE(rig->until([&] { return rig->venue.open() == 1; }));
+  rig->venue.misbehave([](Misbehaviour& bad) { bad.too_many_orders = 1; });
+  rig->ends(rig->buy("0.01"), "rejected");
+  rig->cancel(resting);
+  rig->pass(200);
+  CHECK(rig->venue.open() == 0);
+  rig->ends(rig->buy("0.01"), "rejected");
+  CHECK(rig->venue.asked("order.place") == 2);
+  rig->pass(11'000);
+  rig->ends(rig->buy("0.01"), "filled");
+  rig->agree();
+}
+
+TEST_CASE("After a restart, the fills of an order are found although a cancel has replaced its client id") {
+  const bool replaced = GENERATE(false, true);
+  const auto rig = test::virtual_rig();
+  REQUIRE(rig->until([&] { return rig->desk().is_connected(); }));
+  const auto order = rig->buy("0.02", "100");
+  REQUIRE(rig->until([&] { return rig->venue.open() == 1; }));
+  if (replaced) rig->change(order, 1, "101");
+  rig->pass(500);
+  rig->venue.cancel_unreported(text_of(order) + (replaced ? "_2" : ""), "0.01");
+  rig->restart();
+  rig->ends(order, "canceled");
+  CHECK(rig->desk().find(text_of(order))->filled == Quantity::parse("0.01"));
+  CHECK(rig->venue.asked("an order that is not there") == 0);
+  rig->agree();
+}
+
 TEST_CASE("A clock that is an hour off does not keep orders from the venue, nor does one that moves") {
   on_both([](Rig& rig) {
     rig.venue.misbehave([](Misbehaviour& bad) { bad.clock_ahead_ms = 3'600'000; });
@@ -227,7 +260,7 @@ TEST_CASE("Other terms: the rest goes on under another name, and all fills are t
     REQUIRE(rig.until([&] { return rig.desk().changes().size() == 1; }));
     CHECK(rig.desk().changes()[0].changed);
     CHECK(rig.desk().filled(order) == Quantity::parse("0.01"));
-    CHECK(rig.desk().find(text_of(order))->names == std::vector<std::string>{text_of(order) + "_2"});
+    CHECK(rig.desk().find(text_of(order) + "_2")->command.order == order);
     rig.change(order, 1, "49500");  // said again: answered again
     REQUIRE(rig.until([&] { return rig.desk().changes().size() == 2; }));
     CHECK(rig.venue.orders() == 2);
@@ -281,7 +314,7 @@ TEST_CASE("Another process goes on with the orders of one that ended, in the mid
     const auto other = rig.buy("0.01", "48500");
     REQUIRE(rig.until([&] { return rig.desk().accepted(resting) && rig.desk().accepted(other); }));
     rig.change(resting, 1, "49500");
-    REQUIRE(rig.until([&] { return !rig.desk().find(text_of(resting))->names.empty(); }));
+    REQUIRE(rig.until([&] { return rig.desk().find(text_of(resting) + "_2").has_value(); }));
     rig.restart();
     rig.venue.fill(text_of(other), "0.004");
     REQUIRE(rig.until([&] { return rig.desk().is_connected() && rig.desk().filled(other) == Quantity::parse("0.004"); }));

@@ -209,6 +209,10 @@ json::value SpotVenue::perform(const std::string& method, const Fields& fields, 
   if (method == "exchangeInfo") return exchange_info(fields.at("symbol"));
   if (fields.contains("symbol") && fields.at("symbol") != symbol) throw Problem{400, -1121, "Invalid symbol."};
   check(fields, now_ms);
+  if (method == "order.place" && bad_.too_many_orders > 0) {
+    --bad_.too_many_orders;
+    throw Problem{429, -1015, "Too many new orders."};
+  }
   if (method == "order.place") return place(fields, now_ms);
   if (method == "order.cancel") return cancel(fields, now_ms);
   if (method == "order.status") return json_of(order_by(fields));
@@ -277,7 +281,9 @@ json::value SpotVenue::place(const Fields& fields, std::int64_t now_ms) {
 json::value SpotVenue::cancel(const Fields& fields, std::int64_t now_ms) {
   Order* order = nullptr;
   for (Order& one : orders_)
-    if (one.name == fields.at("origClientOrderId") && !is_over(one.status)) order = &one;
+    if (!is_over(one.status) && (fields.contains("orderId") ? std::to_string(one.number) == fields.at("orderId")
+                                                            : one.name == fields.at("origClientOrderId")))
+      order = &one;
   if (!order) throw Problem{400, -2011, "Unknown order sent."};
   std::vector<std::string> fill_told_late;
   if (bad_.fill_during_cancel > 0 && bad_.fill_during_cancel--) {
@@ -294,6 +300,7 @@ json::value SpotVenue::cancel(const Fields& fields, std::int64_t now_ms) {
   json::object answer = json_of(*order);
   answer["origClientOrderId"] = order->name;
   answer["clientOrderId"] = "cancel-of-" + std::to_string(order->number);
+  order->name = "cancel-of-" + std::to_string(order->number);  // from now on, its first client id finds nothing
   return answer;
 }
 
@@ -435,6 +442,14 @@ void SpotVenue::fill(const std::string& name, const std::string& quantity) {
   for (Order& order : orders_)
     if (order.name == name && !is_over(order.status)) return execute(order, Quantity::parse(quantity), order.limit, now_ms_);
   throw std::runtime_error("the test fills an order that is not open: " + name);
+}
+
+void SpotVenue::cancel_unreported(const std::string& name, const std::string& filled) {
+  const std::lock_guard held(mutex_);
+  const std::set<unsigned> subscribed = std::exchange(subscribed_, {});
+  fill(name, filled);
+  cancel({{"origClientOrderId", name}}, now_ms_);
+  subscribed_ = subscribed;
 }
 
 void SpotVenue::trade_by_hand(Side side, const std::string& quantity, const std::string& limit) {

@@ -27,8 +27,9 @@ struct Misbehaviour {
   bool events_first = false;   // before the answer to the order
   int fill_during_cancel = 0;  // a part trades before the cancel counts, and is told after it
   int too_many_requests = 0;   // questions answered with 429
+  int too_many_orders = 0;     // new orders that are refused with 429 and -1015
   int bans = 0;                // ... with 418
-  std::int64_t wait_ms = 300;  // of both
+  std::int64_t wait_ms = 300;  // of all three
   std::int64_t clock_ahead_ms = 0;
   bool fees_in_bnb = false;
   bool refuse_key = false;
@@ -67,6 +68,8 @@ class SpotVenue {
   void misbehave(const std::function<void(Misbehaviour&)>& change);
   void set_price(const std::string& price);  // fills what rests at it
   void fill(const std::string& name, const std::string& quantity);
+  // Fills a part of an order and cancels the rest, and loses both events.
+  void cancel_unreported(const std::string& name, const std::string& filled);
   // A person's order, by hand.
   void trade_by_hand(Side side, const std::string& quantity, const std::string& limit = {});
   void set_lot(const std::string& lot);

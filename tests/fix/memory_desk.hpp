@@ -65,6 +65,9 @@ class MemoryDesk final : public BrokerDesk {
       if (one.at >= from) found.push_back(one);
     return found;
   }
+  OrderFlags flags(const OrderCommanded& order) const override {
+    return {false, order.side == Side::sell && order.quantity > position(), {}};
+  }
   void connected(bool yes, const std::string& why) override {
     const std::lock_guard lock(mutex_);
     connected_ = yes;

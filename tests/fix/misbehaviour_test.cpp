@@ -312,7 +312,7 @@ TEST_CASE("The check logs on, asks, and takes no trade from those who come after
       text += one.what + (one.verdict == BrokerCheck::Verdict::good ? ": good\n" : ": " + one.text + "\n");
     return text;
   };
-  CHECK(check() == "session: good\nsession heartbeat: good\nclock: good\norder status: good\n");
+  CHECK(check() == "session: good\nsession heartbeat: good\nclock: good\norder status: good\npositions: good\n");
   both.broker.fill("T1", 10, "10");
   for (const char* time : {"once", "twice"}) {
     const std::string found = check();

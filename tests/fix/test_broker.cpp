@@ -35,6 +35,7 @@ void TestBroker::hear(const FixMessage& message) {
   if (message.type == "G") return change(message);
   if (message.type == "AF") return tell_all(message);
   if (message.type == "H") return tell_one(message);
+  if (message.type == "AN" && reports_positions) return report_positions(message);
   if (message.type == "AD" && tells_trades) return tell_trades(message);
   if (message.type != "D" || !takes_orders) return;
   const std::string id = message.text(11);
@@ -101,6 +102,15 @@ void TestBroker::tell_one(const FixMessage& message) {
               {14, "0"},
               {151, "0"},
               {58, "unknown order"}}});
+}
+
+void TestBroker::report_positions(const FixMessage& message) {
+  const Quantity held = position();
+  const bool flat = held == Quantity{};
+  line.send({"AO", {{721, "A"}, {710, message.text(710)}, {727, flat ? "0" : "1"}, {728, flat ? "2" : "0"}, {729, "0"}}});
+  if (flat) return;
+  line.send({"AP", {{721, "P"}, {710, message.text(710)}, {727, "1"}, {728, "0"}, {55, "SPY US"}}}, 702,
+            {{703, "TOT"}, {held > Quantity{} ? 704 : 705, abs(held).text()}});
 }
 
 void TestBroker::tell_trades(const FixMessage& message) {

@@ -88,6 +88,7 @@ class TestBroker {
   std::atomic<bool> answers_orders{true};  // with New
   std::atomic<bool> answers_cancels{true};
   std::atomic<bool> answers_statuses{true};
+  std::atomic<bool> reports_positions{true};
   std::atomic<bool> tells_trades{false};  // on request (AD)
   std::atomic<bool> takes_orders{true};   // false: it gets them and books nothing
 
@@ -97,6 +98,7 @@ class TestBroker {
   void change(const FixMessage& message);
   void tell_all(const FixMessage& message);
   void tell_one(const FixMessage& message);
+  void report_positions(const FixMessage& message);
   void tell_trades(const FixMessage& message);
   FixMessage report_of(const Order& order, char type);
   std::map<std::string, Order>::iterator find(const std::string& name);

@@ -16,6 +16,30 @@ TEST_CASE("One request at a time: who asks meanwhile joins it, and an answer to 
   CHECK(only<VenueStateRequested>(ours.ask("reconnect")).request == 2);
 }
 
+TEST_CASE("A broker that reports no positions is sent the booked ones, and its adapter's own sum opens no drift") {
+  Comparison ours;
+  ShardStarted started{"node", "build", ours.now};
+  started.rules = 6;
+  ours.fill("o1", "BTC", 5);
+  CHECK_FALSE(only<VenueStateRequested>(ours.give(started)).booked);
+  const auto unverified = [&](std::vector<Held> positions) {
+    VenueStateFolded report = ours.report(std::move(positions));
+    report.unverified = true;
+    return ours.give(report);
+  };
+  const auto decided = unverified({});
+  CHECK_FALSE(has<DriftDetected>(decided));
+  const auto booked = only<VenueStateRequested>(decided).booked.value();
+  REQUIRE(booked.size() == 1);
+  CHECK(booked[0].quantity == Quantity::whole(5));
+  CHECK(only<ReconciliationCompleted>(unverified({{"BTC", 5}})).unverified);
+
+  CHECK(only<VenueStateRequested>(ours.ask()).booked);
+  CHECK_FALSE(only<ReconciliationCompleted>(ours.answer({{"BTC", 7}})).unverified);
+  CHECK_FALSE(only<VenueStateRequested>(ours.ask()).booked);
+  CHECK(only<VenueStateRequested>(unverified({})).booked.value().at(0).quantity == Quantity::whole(7));  // the drift stays
+}
+
 TEST_CASE("A start asks anew, because the question that waited died with its host") {
   Comparison ours;
   ours.start();

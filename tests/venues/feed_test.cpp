@@ -406,6 +406,35 @@ TEST_CASE("Bars that fell into a gap are fetched, and stand before those that ca
   CHECK(desk.feed.counters().fetched_bars == 2);
 }
 
+TEST_CASE("A resumed feed fetches the missed bars in pages, and reports those that the venue lacks") {
+  constexpr std::int64_t first_ms = 1'760'000'040'000;
+  const auto ms_of = [&](std::int64_t minute) { return std::to_string(first_ms + minute * 60'000); };
+  const auto close_of = [&](std::int64_t minute) { return std::to_string(first_ms + minute * 60'000 + 59'999); };
+  const std::int64_t available = GENERATE(2'500, 2'400);
+  Desk desk;
+  desk.feed.resume(0, Time{first_ms * ns_per_ms});
+  desk.connect();
+  desk.text(R"({"stream":"btcusdt@kline_1m","data":{"e":"kline","E":1,"s":"BTCUSDT","k":{"t":)" + ms_of(2'500) + R"(,"T":)" +
+            close_of(2'500) + R"(,"i":"1m","o":"1","c":"1","h":"1","l":"1","v":"1","n":1,"x":true}}})");
+  std::int64_t served = 0;
+  while (const auto asked = desk.take<AskMissing>()) {
+    REQUIRE(asked->target.find("&startTime=" + ms_of(served)) != std::string::npos);
+    std::string page;
+    for (const std::int64_t end = std::min(served + 1'000, available); served < end; ++served)
+      page.append(page.empty() ? "[" : ",[").append(ms_of(served)).append(R"(,"1","1","1","1","1",)").append(close_of(served))
+          .append(R"(,"1",1,"1","1","0"])");
+    desk.feed.missing(asked->request, "[" + page + "]", desk.now, desk.out);
+  }
+  std::vector<Time> opens;
+  for (const Message& message : desk.out.messages)
+    if (const auto* bar = std::get_if<MarketBar>(&message)) opens.push_back(bar->opened_at);
+  CHECK(std::ssize(opens) == available + 1);
+  CHECK(std::ranges::is_sorted(opens));
+  std::int64_t missing = 0;
+  for (const FeedReported& gap : desk.reports(FeedEvent::gap)) missing += static_cast<std::int64_t>(gap.count);
+  CHECK(missing == 2'500 - available);
+}
+
 TEST_CASE("A book in which nothing changes stays valid: it is compared with the venue's, less and less often") {
   Desk desk;
   desk.connect();
