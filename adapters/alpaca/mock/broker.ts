@@ -1,0 +1,195 @@
+// A mock of Alpaca's trading API for a paper account. A request's path starts with the host that it was meant for.
+import type { Server } from "node:http";
+import { trading } from "@alpacahq/alpaca-trade-api";
+import { abs, add, compare, isMultiple, multiply, sign, subtract } from "../../kit/decimal.js";
+import { MockAccount, type MockOrder } from "../../kit/mock_account.js";
+import type { MockBroker, MockRequest, MockResponse } from "../../kit/mock_server.js";
+import { MockMarket } from "./market.js";
+import { credentials, MockStreams } from "./streams.js";
+import { failure, fillActivity, type MockActivity, uuid, wireActivity, wireAsset, wireOrder, wirePosition } from "./wire.js";
+
+const price = "100";
+const tradingHost = "/paper-api.alpaca.markets";
+const dataHost = "/data.alpaca.markets";
+
+export class MockAlpaca implements MockBroker {
+  readonly account: MockAccount;
+  readonly market = new MockMarket();
+  readonly streams = new MockStreams();
+  /** The activities that are not fills. */
+  readonly postings: MockActivity[] = [];
+  readonly hardToBorrow = new Set<string>();
+  /** The method, path and query of the newest requests. */
+  readonly requests: string[] = [];
+  /** The number of requests that the rate limit still allows. */
+  remaining = 199;
+  private readonly shortSales = new Set<string>();
+
+  constructor(private readonly symbols: string[]) {
+    const markets = symbols.map((symbol) => ({ symbol, perpetual: false }));
+    this.account = new MockAccount(markets, "USD", "100000");
+    this.account.onFill = (fill) => {
+      const order = this.account.orders.find((order) => order.order_id === fill.order_id);
+      const execution = { execution_id: uuid(fill.id), qty: fill.quantity, price: fill.price };
+      if (order) this.streams.update(order.status === "filled" ? "fill" : "partial_fill", wireOrder(order), execution);
+    };
+  }
+
+  describe(url: string) {
+    return { settings: { mockUrl: url, paper: "true" }, credentials, price, quantity: "8" };
+  }
+
+  attach(server: Server): void {
+    this.streams.attach(server);
+  }
+
+  outage(down: boolean): void {
+    this.streams.outage(down);
+  }
+
+  isNewOrder({ method, path }: MockRequest): boolean {
+    return method === "POST" && path === `${tradingHost}/v2/orders`;
+  }
+
+  refusal(fault: "reject" | "rate_limit"): MockResponse {
+    if (fault === "reject") return failure(403, 40310000, "insufficient buying power");
+    return { ...failure(429, 42910000, "rate limit exceeded"), headers: this.rateLimit(0) };
+  }
+
+  respond(request: MockRequest): MockResponse {
+    const { method, path, headers } = request;
+    if (this.requests.push(`${method} ${path}?${request.query}`) > 1000) this.requests.shift();
+    const known = headers["apca-api-key-id"] === credentials.keyId && headers["apca-api-secret-key"] === credentials.secret;
+    const query = new URLSearchParams(request.query);
+    if (known && path.startsWith(dataHost)) return this.respondWithData(path.slice(dataHost.length), query);
+    if (!known || !path.startsWith(tradingHost)) return failure(401, 40110000, "request is not authorized");
+    const response = this.respondToTrading(`${method} ${path.slice(tradingHost.length)}`, query, request.body);
+    return { ...response, headers: this.rateLimit(this.remaining) };
+  }
+
+  private rateLimit(remaining: number): Record<string, string> {
+    const reset = String(Math.ceil(Date.now() / 1000));
+    return { "x-ratelimit-limit": "200", "x-ratelimit-remaining": String(remaining), "x-ratelimit-reset": reset };
+  }
+
+  private respondWithData(path: string, query: URLSearchParams): MockResponse {
+    if (path === "/v1/corporate-actions") return this.market.corporateActions(query);
+    const symbol = /^\/v2\/stocks\/([A-Z.]+)\/bars$/.exec(path)?.[1];
+    return symbol ? this.market.bars(symbol, query) : { status: 404, body: { message: "endpoint not found" } };
+  }
+
+  private respondToTrading(route: string, query: URLSearchParams, body: string): MockResponse {
+    const last = route.slice(route.lastIndexOf("/") + 1);
+    const { orders } = this.account;
+    const numbered = orders.find((order) => uuid(order.order_id) === last);
+    const show = (order?: MockOrder) => (order ? { body: wireOrder(order) } : failure(404, 40410000, "order not found"));
+    switch (route.replace(/(\/orders|\/assets)\/.*/, "$1/ID")) {
+      case "GET /v2/account":
+        return { body: trading.AccountToJSON(this.summary()) };
+      case "GET /v2/clock":
+        return this.market.clock();
+      case "GET /v2/calendar":
+        return this.market.calendar(query);
+      case "GET /v2/assets":
+        return { body: [...this.symbols, "OTHER"].map((symbol) => wireAsset(symbol, !this.hardToBorrow.has(symbol))) };
+      case "GET /v2/assets/ID":
+        if (!this.symbols.includes(last)) return failure(404, 40410000, `asset not found for ${last}`);
+        return { body: wireAsset(last, !this.hardToBorrow.has(last)) };
+      case "GET /v2/positions":
+        return { body: this.positions().map(({ symbol, quantity, entry }) => wirePosition(symbol, quantity, entry, price)) };
+      case "GET /v2/account/activities":
+        return { body: this.activities(query).map(wireActivity) };
+      case "POST /v2/orders":
+        return this.place(trading.CreateOrderRequestFromJSON(JSON.parse(body)));
+      case "GET /v2/orders": {
+        const open = orders.filter(
+          (order) => order.status === "open" && uuid(order.order_id) > (query.get("after_order_id") ?? ""),
+        );
+        return { body: open.slice(0, Number(query.get("limit") ?? 50)).map(wireOrder) };
+      }
+      case "GET /v2/orders:by_client_order_id":
+        return show(orders.find((order) => order.client_id === query.get("client_order_id")));
+      case "GET /v2/orders/ID":
+        return show(numbered);
+      case "DELETE /v2/orders/ID":
+        if (!numbered) return show();
+        if (!this.account.cancel(numbered)) return failure(422, 42210000, `order is already in "${numbered.status}" state`);
+        this.streams.update("canceled", wireOrder(numbered));
+        return { status: 204 };
+      default:
+        return { status: 404, body: { message: "endpoint not found" } };
+    }
+  }
+
+  private positions() {
+    const all = this.symbols.map((symbol) => ({ symbol, ...this.account.position(symbol) }));
+    return all.filter(({ quantity }) => sign(quantity) !== 0);
+  }
+
+  private summary(): trading.Account {
+    const cash = this.account.balance("USD");
+    const values = this.positions().map(({ quantity }) => multiply(quantity, price));
+    const gross = add(...values.map(abs));
+    return {
+      id: uuid(0),
+      status: "ACTIVE",
+      currency: "USD",
+      cash,
+      equity: add(cash, ...values),
+      initialMargin: multiply(gross, "0.5"),
+      maintenanceMargin: multiply(gross, "0.3"),
+      shortingEnabled: true,
+      tradingBlocked: false,
+    };
+  }
+
+  private activities(query: URLSearchParams): MockActivity[] {
+    const fills = this.account.listedFills().map((fill) => fillActivity(fill, this.shortSales.has(fill.order_id)));
+    const [after, until] = [Date.parse(query.get("after") ?? ""), Date.parse(query.get("until") ?? "")];
+    const listed = (query.get("category") === "non_trade_activity" ? this.postings : fills).filter((activity) => {
+      const time = (activity.transactionTime ?? activity.date)?.getTime() ?? 0;
+      return !(time <= after) && !(time >= until) && activity.id > (query.get("page_token") ?? "");
+    });
+    return listed.sort((a, b) => a.id.localeCompare(b.id)).slice(0, Math.min(Number(query.get("page_size") ?? 100), 100));
+  }
+
+  private place(request: trading.CreateOrderRequest): MockResponse {
+    const { symbol = "", side, qty = "0", type, timeInForce, clientOrderId = "", positionIntent } = request;
+    if (!this.symbols.includes(symbol)) return failure(422, 42210000, `asset "${symbol}" not found`);
+    const valid = side && sign(qty) > 0 && type !== "trailing_stop" && timeInForce !== "opg" && timeInForce !== "cls";
+    if (
+      !valid ||
+      type.endsWith("limit") !== Boolean(request.limitPrice) ||
+      type.startsWith("stop") !== Boolean(request.stopPrice)
+    )
+      return failure(422, 40010001, "invalid order");
+    if (!isMultiple(qty, "1") && timeInForce !== "day") return failure(422, 42210000, "fractional orders must be DAY orders");
+    const held = this.account.position(symbol).quantity;
+    const closes = sign(held) === (side === "buy" ? -1 : 1);
+    const intent = `${side}_to_${closes ? "close" : "open"}`;
+    if (positionIntent && positionIntent !== intent)
+      return failure(422, 42210000, `position intent mismatch, inferred: ${intent}, specified: ${positionIntent}`);
+    const rivals = this.account.orders.filter(
+      (order) => order.status === "open" && order.symbol === symbol && order.side === side,
+    );
+    const available = rivals.reduce((left, order) => subtract(left, subtract(order.quantity, order.filled_quantity)), abs(held));
+    if (closes && compare(qty, available) > 0)
+      return failure(403, 40310000, `insufficient qty available for order (requested: ${qty}, available: ${available})`);
+    const shortSale = intent === "sell_to_open";
+    if (shortSale && this.hardToBorrow.has(symbol)) return failure(422, 42210000, `asset "${symbol}" cannot be sold short`);
+    const order = this.account.place({
+      client_id: clientOrderId,
+      symbol,
+      side,
+      type,
+      quantity: qty,
+      limit_price: request.limitPrice,
+      stop_price: request.stopPrice,
+      time_in_force: timeInForce,
+      reduce_only: positionIntent !== undefined && closes,
+    });
+    if (shortSale) this.shortSales.add(order.order_id);
+    this.streams.update("new", wireOrder(order));
+    return { body: wireOrder(order) };
+  }
+}

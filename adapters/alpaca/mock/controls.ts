@@ -1,0 +1,85 @@
+// The mock's control methods: those of the conformance command, and those that post what Alpaca posts after hours.
+import { divide, multiply, negate, subtract } from "../../kit/decimal.js";
+import { MockServer } from "../../kit/mock_server.js";
+import { newYorkDate } from "../src/calendar.js";
+import { MockAlpaca } from "./broker.js";
+import { activityId, type MockActivity, uuid } from "./wire.js";
+
+export function createMock() {
+  const server = new MockServer(({ symbols }) => new MockAlpaca(symbols));
+  const today = () => newYorkDate(Date.now());
+  let serial = 9000;
+
+  function post(activity: Omit<MockActivity, "id" | "date">, day = today()): void {
+    const date = new Date(day);
+    const id = activityId(date, ++serial);
+    server.broker.postings.push({ id, date, createdAt: new Date(), status: "executed", currency: "USD", ...activity });
+    server.broker.account.credit("USD", activity.netAmount ?? "0");
+  }
+
+  const controls = {
+    ...server.controls(),
+    post: (activity: Omit<MockActivity, "id" | "date">) => post(activity),
+
+    /** A regulatory fee for the trades of one day. */
+    fee({ kind, amount, date = today() }: { kind: "REG" | "TAF" | "CAT"; amount: string; date?: string }) {
+      post(
+        { activityType: "FEE", activitySubType: kind, netAmount: negate(amount), description: `${kind} fee on ${date}` },
+        date,
+      );
+    },
+
+    /** Pays a dividend today on the `quantity` that was held on the ex-date. */
+    dividend(terms: { symbol: string; rate: string; quantity: string; ex_date: string; tax?: string }) {
+      const { symbol, rate, quantity, tax } = terms;
+      const paid = new Date(today());
+      server.broker.market.actions.cashDividends.push({
+        id: uuid(++serial),
+        symbol,
+        cusip: "000000000",
+        rate: Number(rate),
+        exDate: new Date(terms.ex_date),
+        payableDate: paid,
+        processDate: paid,
+        foreign: false,
+        special: false,
+      });
+      if (tax) post({ activityType: "DIVNRA", symbol, netAmount: negate(tax) });
+      const netAmount = multiply(rate, quantity);
+      post({ activityType: "DIV", activitySubType: "CDIV", symbol, qty: quantity, perShareAmount: rate, netAmount });
+    },
+
+    split({ symbol, new_rate, old_rate }: { symbol: string; new_rate: string; old_rate: string }) {
+      const { account, market } = server.broker;
+      const date = new Date(today());
+      const split = {
+        id: uuid(++serial),
+        symbol,
+        newRate: Number(new_rate),
+        oldRate: Number(old_rate),
+        exDate: date,
+        processDate: date,
+      };
+      if (split.newRate > split.oldRate) market.actions.forwardSplits.push({ ...split, cusip: "000000000" });
+      else market.actions.reverseSplits.push({ ...split, oldCusip: "000000000", newCusip: "000000001" });
+      const { quantity, entry } = account.position(symbol);
+      const after = divide(multiply(quantity, new_rate), old_rate);
+      account.setPosition(symbol, after, divide(multiply(entry, old_rate), new_rate));
+      for (const qty of [negate(quantity), after]) post({ activityType: "SPLIT", symbol, qty, netAmount: "0" });
+    },
+
+    /** Opens or closes the market, which changes back after `for_ms`. */
+    market({ open, for_ms = "3600000" }: { open: boolean; for_ms?: string }) {
+      Object.assign(server.broker.market, { open, nextChange: Date.now() + Number(for_ms) });
+    },
+
+    hard_to_borrow: ({ symbol }: { symbol: string }) => void server.broker.hardToBorrow.add(symbol),
+
+    /** Streams a minute bar that opened at `time`. */
+    bar({ symbol, time, close }: { symbol: string; time: string; close: string }) {
+      const [c, o] = [Number(close), Number(subtract(close, "0.01"))];
+      return { receivers: server.broker.streams.bar({ T: "b", S: symbol, t: new Date(time), o, h: c, l: o, c, v: 1000 }) };
+    },
+  };
+  return { server, controls };
+}

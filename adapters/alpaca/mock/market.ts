@@ -1,0 +1,104 @@
+// The mock's calendar and market data API. Weekdays trade from 9:30 to 16:00, with synthetic bars from 4:00 to 20:00.
+import { marketData, trading } from "@alpacahq/alpaca-trade-api";
+import type { MockResponse } from "../../kit/mock_server.js";
+import { dayMs, minuteMs, newYorkDate, newYorkTime, utcDate } from "../src/calendar.js";
+
+const holidays = ["2025-07-04"];
+const earlyCloses = ["2025-07-03"];
+/** Alpaca may return fewer bars than the limit, also before the last page. */
+const barsPerPage = 700;
+
+function datesBetween(from: number, to: number): string[] {
+  const first = from - (from % dayMs);
+  return Array.from({ length: Math.floor((to - first) / dayMs) + 1 }, (_, day) => utcDate(first + day * dayMs));
+}
+
+const isTradingDay = (date: string): boolean => new Date(date).getUTCDay() % 6 !== 0 && !holidays.includes(date);
+
+/** The price rises by a cent each half hour, and falls back every ten days. The volume is 100 for each minute. */
+function barAt(time: number, minutes: number): marketData.StockBar {
+  const cents = 10_000 + (Math.floor(time / (30 * minuteMs)) % 480);
+  const price = (offset: number) => (cents + offset) / 100;
+  return { t: new Date(time), o: price(0), h: price(5), l: price(-5), c: price(1), v: 100 * minutes, n: minutes, vw: price(0) };
+}
+
+export class MockMarket {
+  open = true;
+  /** When the market opens or closes next. */
+  nextChange = Date.now() + dayMs / 4;
+  /** Makes the last two days trading days without a night, so that a test of live bars can run at any time. */
+  alwaysInSession = true;
+  readonly actions = { cashDividends: [], forwardSplits: [], reverseSplits: [] } as Required<
+    Pick<marketData.CorporateActions, "cashDividends" | "forwardSplits" | "reverseSplits">
+  >;
+
+  clock(): MockResponse {
+    if (Date.now() >= this.nextChange) {
+      this.open = !this.open;
+      this.nextChange += dayMs / 4;
+    }
+    const [next, later] = [new Date(this.nextChange), new Date(this.nextChange + dayMs / 4)];
+    const clock: trading.LegacyClock = {
+      timestamp: new Date(),
+      isOpen: this.open,
+      nextOpen: this.open ? later : next,
+      nextClose: this.open ? next : later,
+    };
+    return { body: trading.LegacyClockToJSON(clock) };
+  }
+
+  calendar(query: URLSearchParams): MockResponse {
+    const days = datesBetween(Date.parse(query.get("start") ?? ""), Date.parse(query.get("end") ?? "")).flatMap((text) => {
+      const date = new Date(text);
+      const day = { date, settlementDate: date, sessionOpen: "0400", sessionClose: "2000" };
+      if (this.alwaysInSession && date.getTime() > Date.now() - 2 * dayMs) return [{ ...day, open: "00:00", close: "24:00" }];
+      return isTradingDay(text) ? [{ ...day, open: "09:30", close: earlyCloses.includes(text) ? "13:00" : "16:00" }] : [];
+    }) satisfies trading.LegacyCalendarDay[];
+    return { body: days.map((day) => trading.LegacyCalendarDayToJSON(day)) };
+  }
+
+  bars(symbol: string, query: URLSearchParams): MockResponse {
+    const [start, end] = [Date.parse(query.get("start") ?? ""), Date.parse(query.get("end") ?? "")];
+    if (query.get("feed") !== "iex" && end > Date.now() - 15 * minuteMs)
+      return { status: 403, body: { message: "subscription does not permit querying recent SIP data" } };
+    const timeframe = /^(?:1Day|1Week|([1-5]?\d)Min)$/.exec(query.get("timeframe") ?? "");
+    if (!timeframe) return { status: 400, body: { message: "invalid timeframe" } };
+    const from = Number(query.get("page_token") ?? start);
+    const limit = Math.min(Number(query.get("limit") ?? 1000), barsPerPage);
+    const minutes = Number(timeframe[1] ?? 960);
+    const times: number[] = [];
+    for (const date of datesBetween(Date.parse(newYorkDate(from)), end)) {
+      if (times.length > limit) break;
+      if (timeframe[0] === "1Week" ? new Date(date).getUTCDay() !== 1 : !isTradingDay(date)) continue;
+      const first = newYorkTime(date, timeframe[1] ? "04:00" : "00:00");
+      const day = Array.from({ length: 960 / minutes }, (_, index) => first + index * minutes * minuteMs);
+      times.push(...day.filter((time) => from <= time && time <= end));
+    }
+    const page: marketData.StockBarsRespSingle = {
+      symbol,
+      bars: times.slice(0, limit).map((time) => barAt(time, minutes)),
+      nextPageToken: times[limit]?.toString() ?? null,
+    };
+    return { body: marketData.StockBarsRespSingleToJSON(page) };
+  }
+
+  corporateActions(query: URLSearchParams): MockResponse {
+    const select = <Action extends { symbol: string; processDate: Date }>(type: string, actions: Action[]): Action[] =>
+      actions.filter(
+        ({ symbol, processDate }) =>
+          query.get("types")?.split(",").includes(type) &&
+          symbol === query.get("symbols") &&
+          (query.get("start") ?? "") <= utcDate(processDate) &&
+          utcDate(processDate) <= (query.get("end") ?? ""),
+      );
+    const response: marketData.CorporateActionsResp = {
+      corporateActions: {
+        cashDividends: select("cash_dividend", this.actions.cashDividends),
+        forwardSplits: select("forward_split", this.actions.forwardSplits),
+        reverseSplits: select("reverse_split", this.actions.reverseSplits),
+      },
+      nextPageToken: null,
+    };
+    return { body: marketData.CorporateActionsRespToJSON(response) };
+  }
+}

@@ -1,0 +1,126 @@
+// The adapter for US stocks at Alpaca. See docs/reference/brokers-alpaca.md.
+import type { trading } from "@alpacahq/alpaca-trade-api";
+import { abs, negate, plain, subtract } from "../../kit/decimal.js";
+import {
+  type Account,
+  type Adapter,
+  AdapterError,
+  type Emit,
+  type Instrument,
+  type OrderReference,
+  type Setup,
+} from "../../kit/protocol.js";
+import { accountBlock, check } from "./checks.js";
+import { allPages, Client, required, unlessMissing } from "./client.js";
+import { Facts } from "./facts.js";
+import { history } from "./history.js";
+import { readOptions } from "./options.js";
+import { fillsBetween, toOrder, toOrderRequest } from "./orders.js";
+import { Streams } from "./streams.js";
+
+const ordersPerPage = 500;
+
+function assetBlock(asset: trading.Assets): string | undefined {
+  if (asset._class !== "us_equity") return "the Alpaca adapter trades only US stocks and ETFs";
+  return asset.tradable && asset.status === "active" ? undefined : "not tradable at Alpaca";
+}
+
+async function instruments(client: Client, symbols: string[]): Promise<Instrument[]> {
+  const account = await client.query((trading) => trading.account.getAccount());
+  const clock = await client.query((trading) => trading.clock.legacyClock());
+  const next_change = (clock.isOpen ? clock.nextClose : clock.nextOpen).toISOString();
+  const closed = clock.isOpen || client.options.queueWhileClosed ? undefined : `the market is closed until ${next_change}`;
+  // A request for each of many symbols would use up the rate limit, but the list of all assets has several megabytes.
+  const lookUp = (symbolOrAssetId: string) =>
+    client.query((trading) => trading.assets.getV2AssetsSymbolOrAssetId({ symbolOrAssetId }).catch(unlessMissing));
+  const assets = await (symbols.length <= 20
+    ? Promise.all(symbols.map(lookUp))
+    : client.query((trading) => trading.assets.getV2Assets({ status: "active", assetClass: "us_equity" })));
+  return assets.flatMap((asset) => {
+    if (!asset || !symbols.includes(asset.symbol)) return [];
+    const status = assetBlock(asset) ?? accountBlock(account) ?? closed;
+    // A stock that is hard to borrow needs a locate, which this adapter does not request.
+    const shortable = account.shortingEnabled === true && asset.shortable && asset.borrowStatus !== "hard_to_borrow";
+    return [{ symbol: asset.symbol, lot: "1", tick: "0.01", currency: "USD", tradable: !status, status, next_change, shortable }];
+  });
+}
+
+async function account(client: Client, symbols: string[]): Promise<Account> {
+  const [account, positions] = await Promise.all([
+    client.query((trading) => trading.account.getAccount()),
+    client.query((trading) => trading.positions.getAllOpenPositions()),
+  ]);
+  const equity = plain(required(account.equity, "equity"));
+  return {
+    balances: [{ currency: account.currency ?? "USD", amount: plain(required(account.cash, "cash")) }],
+    positions: positions
+      .filter(({ symbol }) => symbols.includes(symbol))
+      .map(({ symbol, side, qty }) => ({ symbol, quantity: side === "short" ? negate(abs(qty)) : plain(qty) })),
+    margin: {
+      equity,
+      available: subtract(equity, account.initialMargin ?? "0"),
+      maintenance: plain(account.maintenanceMargin ?? "0"),
+    },
+  };
+}
+
+function findOrder({ orders }: Client["sdk"]["trading"], reference: OrderReference): Promise<trading.Order | undefined> {
+  const found = reference.order_id
+    ? orders.getOrderByOrderID({ orderId: reference.order_id })
+    : orders.getOrderByClientOrderId({ clientOrderId: required(reference.client_id, "client_id") });
+  return found.catch(unlessMissing);
+}
+
+export function createAdapter(setup: Setup, emit: Emit): Adapter {
+  const { symbols } = setup;
+  const client = new Client(readOptions(setup));
+  const streams = new Streams(client, symbols, emit);
+  const facts = new Facts(client, symbols);
+  return {
+    capabilities: {
+      name: client.options.paper ? "Alpaca (paper)" : "Alpaca",
+      simulated: client.options.paper,
+      allows_short: true,
+      allows_credit: true,
+      client_id_max_length: "48",
+      order_types: ["market", "limit", "stop", "stop_limit"],
+      time_in_force: ["gtc", "day", "ioc", "fok"],
+      splits_reversals: true,
+    },
+    async connect({ bar_interval }) {
+      await client.query((trading) => trading.account.getAccount());
+      streams.start(bar_interval);
+    },
+    instruments: () => instruments(client, symbols),
+    async place(order) {
+      if (Date.now() > Date.parse(order.deadline)) throw new AdapterError("unavailable", "the order's deadline has passed");
+      const placed = await client.send((sdk) => sdk.trading.orders.postOrder({ createOrderRequest: toOrderRequest(order) }));
+      return required(placed.id, "id");
+    },
+    async cancel(reference) {
+      const orderId = reference.order_id ?? (await client.send((sdk) => findOrder(sdk.trading, reference)))?.id;
+      if (!orderId) throw new AdapterError("rejected", "Alpaca has no such order");
+      await client.send((sdk) => sdk.trading.orders.deleteOrderByOrderID({ orderId }));
+    },
+    async order(reference) {
+      const order = await client.query((trading) => findOrder(trading, reference));
+      return order ? toOrder(order) : null;
+    },
+    async openOrders() {
+      const orders = await allPages(async (afterOrderId) => {
+        const request = { status: "open", direction: "asc", limit: ordersPerPage, afterOrderId } as const;
+        const page = await client.query((trading) => trading.orders.getAllOrders(request));
+        return [page, page.length < ordersPerPage ? undefined : page.at(-1)?.id];
+      });
+      return orders.filter((order) => symbols.includes(order.symbol ?? "")).map(toOrder);
+    },
+    async fills({ since, symbol }) {
+      const fills = await fillsBetween(client, Date.parse(since));
+      return fills.filter((fill) => (symbol ? [symbol] : symbols).includes(fill.symbol));
+    },
+    facts: ({ since }) => facts.since(Date.parse(since)),
+    account: () => account(client, symbols),
+    history: (request) => history(client, request),
+    check: () => check(client, symbols),
+  };
+}

@@ -1,0 +1,99 @@
+// Alpaca's SDK without its retries and its request queue, and with its errors translated.
+import { Alpaca, ApiError, AuthError, errors, FetchError, NotFoundError, RateLimitError } from "@alpacahq/alpaca-trade-api";
+import { errorText } from "../../kit/lines.js";
+import { AdapterError } from "../../kit/protocol.js";
+import type { Options } from "./options.js";
+
+const requestTimeoutMs = 10_000;
+/** Queries leave this many of a minute's requests to orders and cancels. */
+const reservedRequests = 30;
+const pagesMax = 1000;
+const unsentCodes = ["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "ENETUNREACH", "UND_ERR_CONNECT_TIMEOUT"];
+
+function wasNeverSent(error: unknown): boolean {
+  if (!(error instanceof Error)) return false;
+  return ("code" in error && unsentCodes.includes(String(error.code))) || wasNeverSent(error.cause);
+}
+
+function translate(error: unknown, paper: boolean): unknown {
+  if (error instanceof FetchError) {
+    const cause = errorText(error.cause.cause ?? error.cause);
+    return wasNeverSent(error)
+      ? new AdapterError("unavailable", `cannot reach Alpaca: ${cause}`)
+      : new AdapterError("unknown", `no response from Alpaca: ${cause}`);
+  }
+  if (!(error instanceof ApiError)) return error;
+  const text = `Alpaca responded ${error.status}: ${error.message}`;
+  if (error instanceof RateLimitError) return new AdapterError("rate_limited", text, error.retryAfterMs ?? 5000);
+  if (error instanceof AuthError || (error.status === 403 && error.code === undefined)) {
+    const [kind, other] = paper ? ["paper", "live"] : ["live", "paper"];
+    return new AdapterError("rejected", `${text}. Check that the key file has the keys of a ${kind} account, not a ${other} one`);
+  }
+  // A repeated client id means that the order exists.
+  const certain = error.status < 500 && error.status !== 408 && !/client_order_id must be unique/i.test(error.message);
+  return new AdapterError(certain ? "rejected" : "unknown", text);
+}
+
+export class Client {
+  readonly sdk: Alpaca;
+  private queriesPausedUntil = 0;
+
+  constructor(readonly options: Options) {
+    const { keyId, secret, paper } = options;
+    const fetchApi: typeof fetch = (url, init) => this.fetch(new URL(String(url)), init);
+    this.sdk = new Alpaca({ keyId, secret, paper, retry: false, rateLimit: false, timeoutMs: requestTimeoutMs, fetchApi });
+  }
+
+  /** An order, a cancel, or a request to the market data API, which has a rate limit of its own. */
+  async send<Result>(request: (sdk: Alpaca) => Promise<Result>): Promise<Result> {
+    try {
+      return await request(this.sdk);
+    } catch (error) {
+      throw translate(error, this.options.paper);
+    }
+  }
+
+  /** A query of the trading API. */
+  async query<Result>(request: (trading: Alpaca["trading"]) => Promise<Result>): Promise<Result> {
+    const pause = this.queriesPausedUntil - Date.now();
+    if (pause > 0) throw new AdapterError("rate_limited", "the rest of Alpaca's rate limit is reserved for orders", pause);
+    return this.send((sdk) => request(sdk.trading));
+  }
+
+  private async fetch(url: URL, init?: RequestInit): Promise<Response> {
+    const { mockUrl } = this.options;
+    const response = await fetch(mockUrl ? `${mockUrl}/${url.host}${url.pathname}${url.search}` : url, init);
+    const limit = url.host.startsWith("data.") ? undefined : errors.parseRateLimit(response.headers);
+    if (limit?.remaining !== undefined && limit.remaining <= reservedRequests) {
+      const now = Date.now();
+      this.queriesPausedUntil = Math.min(Math.max(limit.reset?.getTime() ?? 0, now + 1000), now + 60_000);
+    }
+    return response;
+  }
+}
+
+/** Turns Alpaca's own "not found" into `undefined`. A 404 without its error code may come from a proxy, and proves nothing. */
+export function unlessMissing(error: unknown): undefined {
+  if (error instanceof NotFoundError && error.code !== undefined) return undefined;
+  throw error;
+}
+
+/** All rows of a list. `page` returns some rows and the token of the next page, if there is one. */
+export async function allPages<Row>(page: (token?: string) => Promise<[Row[], string | null | undefined]>): Promise<Row[]> {
+  const rows: Row[] = [];
+  let token: string | undefined;
+  for (let pages = 0; pages < pagesMax; pages++) {
+    const [more, next] = await page(token);
+    rows.push(...more);
+    if (!next) return rows;
+    if (next === token) break;
+    token = next;
+  }
+  throw new AdapterError("unknown", "a list from Alpaca does not end");
+}
+
+/** The SDK declares most fields as optional. */
+export function required<Value>(value: Value | null | undefined, name: string): Value {
+  if (value === null || value === undefined) throw new AdapterError("unknown", `a response from Alpaca lacks the field ${name}`);
+  return value;
+}

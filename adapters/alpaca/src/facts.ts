@@ -1,0 +1,141 @@
+// Fees, dividends, splits and the other account activities that are not trades.
+import type { marketData } from "@alpacahq/alpaca-trade-api";
+import { abs, compare, plain, sign } from "../../kit/decimal.js";
+import { type Fact, isoTime } from "../../kit/protocol.js";
+import { dayMs, newYorkTime, utcDate } from "./calendar.js";
+import { allPages, type Client, required } from "./client.js";
+import { allocateFee, feeBases } from "./fees.js";
+import { greatestDivisor } from "./history.js";
+import { type Activity, activities, activityId, fillsBetween } from "./orders.js";
+
+const transfers = ["CSD", "CSW", "TRANS", "JNLC", "ACATC"];
+const dividends = ["DIV", "DIVCGL", "DIVCGS", "DIVROC", "DIVTXEX", "CGD"];
+const taxes = ["DIVNRA", "DIVFT", "DIVTW", "DIVWH"];
+const fees = ["FEE", "DIVFEE", "PTC", "PTR"];
+const interest = ["INT", "INTNRA", "INTTW"];
+
+/** An activity may be posted this long after its date, and a corporate action may be dated this far from its activity. */
+const slackMs = 7 * dayMs;
+const rememberedMax = 10_000;
+
+const dateOf = (activity: Activity): Date => required(activity.date, "date");
+const startOf = (date: Date): string => isoTime(newYorkTime(utcDate(date)));
+const isNear = (a: Date, b: Date): boolean => Math.abs(a.getTime() - b.getTime()) <= slackMs;
+/** The description is on the wire, but not in the SDK's types. */
+const descriptionOf = (activity: Activity): string => (typeof activity.description === "string" ? activity.description : "");
+
+/** 1.5 for 1 becomes 3 for 2. */
+export function wholeRatio(newRate: number, oldRate: number): Pick<Fact, "new_shares" | "old_shares"> {
+  const [after, before] = [Math.round(newRate * 1e6), Math.round(oldRate * 1e6)];
+  const divisor = greatestDivisor(after, before);
+  return { new_shares: String(after / divisor), old_shares: String(before / divisor) };
+}
+
+export class Facts {
+  /** By activity id. It only saves requests. */
+  private readonly translated = new Map<string, Fact[]>();
+
+  constructor(
+    private readonly client: Client,
+    private readonly symbols: string[],
+  ) {}
+
+  async since(time: number): Promise<Fact[]> {
+    const facts = new Map<string, Fact>();
+    for (const activity of await activities(this.client, { category: "non_trade_activity", after: new Date(time - slackMs) })) {
+      const posted = activity.createdAt?.getTime() ?? dateOf(activity).getTime() + 2 * dayMs;
+      // A cancellation or correction changes only the balance here, so the reconciliation finds it.
+      if (posted < time || (activity.status ?? "executed") !== "executed") continue;
+      const id = activityId(activity);
+      const found = this.translated.get(id) ?? (await this.translate(activity));
+      if (this.translated.size >= rememberedMax) this.translated.clear();
+      if (found) this.translated.set(id, found);
+      for (const fact of found ?? []) facts.set(fact.id, fact);
+    }
+    // A tax or cash in lieu refers to a dividend or split that may be listed after it.
+    const isSequel = (fact: Fact) => Number(fact.kind === "withholding_tax" || fact.kind === "cash_in_lieu");
+    return [...facts.values()].sort((a, b) => isSequel(a) - isSequel(b));
+  }
+
+  /** Returns nothing if the activity cannot be translated yet. */
+  private async translate(activity: Activity): Promise<Fact[] | undefined> {
+    const type: string = required(activity.activityType, "activity_type");
+    const symbol = this.symbols.find((symbol) => symbol === activity.symbol);
+    const amount = plain(activity.netAmount ?? "0");
+    const common = { id: activityId(activity), time: startOf(dateOf(activity)), symbol, amount };
+    const isCash =
+      [dividends, taxes, fees, interest].some((types) => types.includes(type)) && activity.activitySubType !== "SDIV";
+    const quantity = symbol && !isCash && activity.qty && sign(activity.qty) !== 0 ? plain(activity.qty) : undefined;
+    if (symbol && type === "SPLIT") return this.split(activity, symbol, common);
+    if (transfers.includes(type) || (sign(amount) === 0 && !quantity)) return [];
+    if (interest.includes(type)) return [{ ...common, kind: "interest", symbol: undefined }];
+    if (fees.includes(type)) return this.fee(activity, { ...common, kind: "fee" });
+    if (symbol && taxes.includes(type)) return [{ ...common, kind: "withholding_tax" }];
+    if (symbol && isCash) return [{ ...common, kind: "dividend", ...(await this.dividendTerms(activity, symbol)) }];
+    const text = ["Alpaca activity", type, activity.symbol, descriptionOf(activity)].filter(Boolean).join(" ");
+    return [{ ...common, kind: "other", quantity, text }];
+  }
+
+  private async fee(activity: Activity, fact: Fact & { amount: string }): Promise<Fact[]> {
+    const description = descriptionOf(activity);
+    if (activity.orderId) return [{ ...fact, order_id: activity.orderId }];
+    if (fact.symbol && /borrow/i.test(description)) return [{ ...fact, kind: "borrow_fee" }];
+    const base = feeBases[activity.activitySubType ?? description.slice(0, 3)];
+    if (!base) return [fact];
+    const day = newYorkTime(/ on (\d{4}-\d\d-\d\d)/.exec(description)?.[1] ?? utcDate(dateOf(activity)));
+    const shares = allocateFee(fact.amount, await fillsBetween(this.client, day, day + dayMs), base);
+    if (shares.length === 0) return [fact];
+    return shares.map(({ fill, amount }, index): Fact => {
+      const share = { id: `${fact.id}:${index + 1}`, time: fill.time, amount };
+      return this.symbols.includes(fill.symbol)
+        ? { ...share, kind: "fee", symbol: fill.symbol, fill_id: fill.id }
+        : { ...share, kind: "other", text: `regulatory fee for a trade in ${fill.symbol}` };
+    });
+  }
+
+  // The activity has only the pay date, but the dividend belongs to those who held on the ex-date.
+  private async dividendTerms(activity: Activity, symbol: string): Promise<Partial<Fact>> {
+    const paid = dateOf(activity);
+    const perUnit = activity.perShareAmount && sign(activity.perShareAmount) !== 0 ? abs(activity.perShareAmount) : undefined;
+    const announced = (await this.corporateActions(symbol, "cash_dividend", paid, 90 * dayMs))
+      .flatMap((page) => page.cashDividends ?? [])
+      .filter((dividend) => isNear(dividend.payableDate ?? dividend.processDate, paid));
+    const distance = (dividend: marketData.CashDividend) =>
+      Math.abs((dividend.payableDate ?? dividend.processDate).getTime() - paid.getTime());
+    const differs = (dividend: marketData.CashDividend) => Number(!perUnit || compare(plain(dividend.rate), perUnit) !== 0);
+    const [match] = announced.sort((a, b) => differs(a) - differs(b) || distance(a) - distance(b));
+    // Stocks settle in one day, so the record date is the ex-date.
+    const recorded = /Rec Date: (\d{4}-\d\d-\d\d)/.exec(descriptionOf(activity))?.[1];
+    const exDate = match?.exDate ?? (recorded ? new Date(recorded) : undefined);
+    return exDate ? { time: startOf(exDate), pay_time: startOf(paid), per_unit: perUnit } : {};
+  }
+
+  // A split is listed as a removal and an addition of shares, without its ratio. Both rows give the same fact.
+  private async split(activity: Activity, symbol: string, row: Omit<Fact, "kind"> & { amount: string }) {
+    const date = dateOf(activity);
+    const split = (await this.corporateActions(symbol, "forward_split,reverse_split", date, slackMs))
+      .flatMap((page) => [...(page.forwardSplits ?? []), ...(page.reverseSplits ?? [])])
+      .find((split) => isNear(split.exDate, date));
+    if (!split) {
+      console.error(`Alpaca has not published the ratio of the split of ${symbol}. Book it with \`tally fact split\``);
+      return undefined;
+    }
+    const fact: Fact = {
+      id: split.id,
+      kind: "split",
+      time: startOf(split.exDate),
+      symbol,
+      ...wholeRatio(split.newRate, split.oldRate),
+    };
+    return sign(row.amount) === 0 ? [fact] : [fact, { ...row, kind: "cash_in_lieu" } satisfies Fact];
+  }
+
+  private corporateActions(symbols: string, types: string, date: Date, lookBackMs: number) {
+    const range = { start: new Date(date.getTime() - lookBackMs), end: new Date(date.getTime() + slackMs) };
+    return allPages<marketData.CorporateActions>(async (pageToken) => {
+      const request = { symbols, types, ...range, pageToken };
+      const page = await this.client.send((sdk) => sdk.marketData.corporateActions.corporateActions(request));
+      return [[page.corporateActions], page.nextPageToken];
+    });
+  }
+}

@@ -1,0 +1,74 @@
+// Historical bars. Intraday bars are aligned to UTC, and a daily or weekly bar opens at midnight UTC of its date.
+import type { marketData } from "@alpacahq/alpaca-trade-api";
+import { add, plain } from "../../kit/decimal.js";
+import { AdapterError, type Bar, type HistoryPage, type HistoryRequest, isoTime } from "../../kit/protocol.js";
+import { dayMs, isRegular, minuteMs, newYorkDate, sessions } from "./calendar.js";
+import { allPages, type Client } from "./client.js";
+
+const firstBar = Date.parse("2016-01-01T00:00:00Z");
+const barsPerRequest = 10_000;
+
+export const greatestDivisor = (a: number, b: number): number => (b === 0 ? a : greatestDivisor(b, a % b));
+
+export function intervalMs(interval: string): number {
+  if (interval === "1d") return dayMs;
+  if (interval === "1w") return 7 * dayMs;
+  const [, count, unit] = /^(\d+)([mh])$/.exec(interval) ?? [];
+  const length = Number(count) * (unit === "h" ? 60 : 1) * minuteMs;
+  if (length < dayMs && dayMs % length === 0) return length;
+  throw new AdapterError(
+    "unsupported",
+    `Alpaca has no ${interval} bars. Use 1d, 1w, or minutes or hours that divide a day, such as 5m`,
+  );
+}
+
+export function toBar(time: number, { o, h, l, c, v }: Pick<marketData.StockBar, "o" | "h" | "l" | "c" | "v">): Bar {
+  return { time: isoTime(time), open: plain(o), high: plain(h), low: plain(l), close: plain(c), volume: plain(v) };
+}
+
+function combine(parts: marketData.StockBar[], openOf: (time: number) => number): Bar[] {
+  const bars = new Map<number, Bar>();
+  for (const part of parts) {
+    const time = openOf(part.t.getTime());
+    const bar = bars.get(time);
+    const next = toBar(time, part);
+    if (bar) {
+      next.open = bar.open;
+      next.high = plain(Math.max(Number(bar.high), part.h));
+      next.low = plain(Math.min(Number(bar.low), part.l));
+      next.volume = add(bar.volume, next.volume);
+    }
+    bars.set(time, next);
+  }
+  return [...bars.values()];
+}
+
+export async function history(client: Client, request: HistoryRequest): Promise<HistoryPage> {
+  const { feed, adjustment, extendedHours, dataDelayMs } = client.options;
+  const length = intervalMs(request.interval);
+  const intraday = length < dayMs;
+  // Alpaca's hourly bar of 9:00 includes pre-market trades, so intraday bars are built from parts that do not span 9:30.
+  const partMs = greatestDivisor(length, 30 * minuteMs);
+  const timeframe = intraday ? `${partMs / minuteMs}Min` : length === dayMs ? "1Day" : "1Week";
+  const grid = Math.min(length, dayMs);
+  const available = Date.now() - dataDelayMs;
+  const from = Math.ceil(Math.max(Date.parse(request.from), firstBar) / grid) * grid;
+  const end = Math.min(Math.ceil(Date.parse(request.to) / grid), Math.floor((available - length) / grid) + 1) * grid;
+  if (from >= end) return { bars: [] };
+  const pageDays = intraday ? Math.min(Math.floor((barsPerRequest * partMs) / dayMs), 60) : barsPerRequest;
+  const to = Math.min(end, from + pageDays * dayMs);
+
+  const range = { start: new Date(from), end: new Date(Math.min(to - grid + length, available) - 1) };
+  const query = { symbol: request.symbol, timeframe, ...range, feed, adjustment, limit: barsPerRequest };
+  let parts = await allPages(async (pageToken) => {
+    const page = await client.send((sdk) => sdk.marketData.stocks.stockBarSingle({ ...query, pageToken }));
+    return [page.bars, page.nextPageToken];
+  });
+  if (intraday && !extendedHours && parts.length > 0) {
+    const days = await sessions(client, from, to);
+    parts = parts.filter((part) => isRegular(days, part.t.getTime()));
+  }
+  const openOf = (time: number) => (intraday ? time - (time % length) : Date.parse(newYorkDate(time)));
+  const bars = combine(parts, openOf).filter((bar) => from <= Date.parse(bar.time) && Date.parse(bar.time) < to);
+  return { bars, next: to < end ? isoTime(to) : undefined };
+}

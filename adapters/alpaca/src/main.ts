@@ -1,0 +1,3 @@
+import { serveAdapter } from "../../kit/serve.js";
+
+serveAdapter(async (setup, emit) => (await import("./adapter.js")).createAdapter(setup, emit));

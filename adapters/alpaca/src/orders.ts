@@ -1,0 +1,79 @@
+// Orders and fills in the protocol's terms.
+import type { trading } from "@alpacahq/alpaca-trade-api";
+import { compare, plain } from "../../kit/decimal.js";
+import type { Fill, NewOrder, Order, OrderStatus } from "../../kit/protocol.js";
+import { allPages, type Client, required } from "./client.js";
+
+export type Activity = trading.GetAccountActivities200ResponseInner;
+
+const activitiesPerPage = 100;
+
+// Every other status may still be followed by a fill. That includes `done_for_day`, since a GTC order resumes the next day.
+const endings: Partial<Record<trading.OrderStatus, OrderStatus>> = {
+  filled: "filled",
+  canceled: "canceled",
+  replaced: "canceled",
+  expired: "expired",
+  rejected: "rejected",
+};
+
+export function toOrderRequest(order: NewOrder): trading.CreateOrderRequest {
+  return {
+    clientOrderId: order.client_id,
+    symbol: order.symbol,
+    side: order.side,
+    type: order.type,
+    qty: order.quantity,
+    limitPrice: order.limit_price,
+    stopPrice: order.stop_price,
+    timeInForce: order.time_in_force,
+    positionIntent: order.reduce_only ? `${order.side}_to_close` : undefined,
+  };
+}
+
+export function toOrder(order: trading.Order): Order {
+  const filled = plain(order.filledQty ?? "0");
+  const status = required(order.status, "status");
+  const complete = order.qty && compare(filled, order.qty) >= 0;
+  return {
+    order_id: required(order.id, "id"),
+    client_id: order.clientOrderId,
+    symbol: required(order.symbol, "symbol"),
+    side: required(order.side, "side") === "buy" ? "buy" : "sell",
+    // An order that somebody placed for a dollar amount has no quantity.
+    quantity: plain(order.qty ?? filled),
+    filled_quantity: filled,
+    status: endings[status] ?? (complete ? "filled" : "open"),
+    reason: status === "replaced" ? "the order was replaced outside Tallystick" : undefined,
+  };
+}
+
+/** An activity's id is a timestamp, "::" and a UUID. */
+export const activityId = (activity: Activity): string => required(activity.id, "id").replace(/^.*::/, "");
+
+export function toFill(activity: Activity): Fill {
+  return {
+    id: activityId(activity),
+    order_id: required(activity.orderId, "order_id"),
+    symbol: required(activity.symbol, "symbol"),
+    side: required(activity.side, "side") === "buy" ? "buy" : "sell", // or sell_short
+    quantity: plain(required(activity.qty, "qty")),
+    price: plain(required(activity.price, "price")),
+    time: required(activity.transactionTime, "transaction_time").toISOString(),
+  };
+}
+
+/** Oldest first. */
+export function activities(client: Client, filter: trading.GetAccountActivitiesRequest): Promise<Activity[]> {
+  return allPages(async (pageToken) => {
+    const request = { ...filter, direction: "asc", pageSize: activitiesPerPage, pageToken } as const;
+    const page = await client.query((trading) => trading.accountActivities.getAccountActivities(request));
+    return [page, page.length < activitiesPerPage ? undefined : page.at(-1)?.id];
+  });
+}
+
+/** The fills in all symbols from `from` on, and before `to`. */
+export async function fillsBetween(client: Client, from: number, to?: number): Promise<Fill[]> {
+  const until = to === undefined ? undefined : new Date(to);
+  return (await activities(client, { activityTypes: ["FILL"], after: new Date(from - 1), until })).map(toFill);
+}

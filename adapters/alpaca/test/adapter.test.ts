@@ -1,0 +1,251 @@
+// The adapter and Alpaca's SDK against the mock. tests/python/alpaca_test.py runs this in a network namespace.
+import assert from "node:assert/strict";
+import { networkInterfaces } from "node:os";
+import { after, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { add } from "../../kit/decimal.js";
+import { type Adapter, type Bar, isoTime, type NewOrder, type Setup } from "../../kit/protocol.js";
+import { createMock } from "../mock/controls.js";
+import { createAdapter } from "../src/adapter.js";
+import { dayMs, minuteMs, newYorkDate, newYorkTime } from "../src/calendar.js";
+import { wholeRatio } from "../src/facts.js";
+
+assert.deepEqual(Object.keys(networkInterfaces()), ["lo"], "run this test in a network namespace that has only loopback");
+// The streams reconnect for ever.
+after(() => void setTimeout(() => process.exit(), 100));
+
+async function start(changes: Partial<Setup> = {}, symbols = ["AAPL", "MSFT"]) {
+  const { server, controls: mock } = createMock();
+  const { settings, credentials } = await mock.start({ symbols, currency: "USD", settings: {} });
+  const events: [string, unknown][] = [];
+  const setup: Setup = { protocol: "1", purpose: "trade", credentials, symbols, currency: "USD", simulated: true, settings: {} };
+  const adapter = createAdapter({ ...setup, ...changes, settings: { ...settings, ...changes.settings } }, (name, data) => {
+    events.push([name, data]);
+  });
+  let serial = 0;
+  const order = (terms: Partial<NewOrder> = {}): NewOrder => ({
+    client_id: `T${++serial}`,
+    symbol: "AAPL",
+    side: "buy",
+    type: "market",
+    quantity: "10",
+    time_in_force: "gtc",
+    reduce_only: false,
+    short_sale: false,
+    deadline: isoTime(Date.now() + minuteMs),
+    ...terms,
+  });
+  async function trade(terms: Partial<NewOrder>, price = "100", time?: string) {
+    const placed = order(terms);
+    await adapter.place(placed);
+    mock.fill({ client_id: placed.client_id, quantity: placed.quantity, price, time });
+  }
+  return { adapter, mock, broker: server.broker, events, order, trade };
+}
+
+async function eventually(condition: () => unknown): Promise<void> {
+  for (const end = performance.now() + minuteMs; !condition(); await sleep(10))
+    assert.ok(performance.now() < end, `timed out: ${condition}`);
+}
+
+async function download(adapter: Adapter, interval: string, first: string, to: string): Promise<Bar[]> {
+  const bars: Bar[] = [];
+  for (let from: string | undefined = first; from; ) {
+    const page = await adapter.history({ symbol: "AAPL", interval, from, to });
+    bars.push(...page.bars);
+    from = page.next;
+  }
+  return bars;
+}
+
+const since = isoTime(Date.now() - dayMs);
+
+test("a bad setup is refused with its remedy", async () => {
+  await assert.rejects(start({ credentials: {} }), { code: "unsupported", message: /`keyId` and `secret`/ });
+  await assert.rejects(start({ currency: "EUR" }), /currency: USD/);
+  await assert.rejects(start({ settings: { paper: "false" } }), /simulated: true/);
+  await assert.rejects(start({ settings: { mockUrl: "http://example.invalid:1" } }), /mock on this machine/);
+});
+
+test("the check reports paper keys on a live account, and a feed without a subscription", async () => {
+  const live = await start({ simulated: false, settings: { paper: "false" } });
+  assert.equal(live.adapter.capabilities.simulated, false);
+  assert.match((await live.adapter.check())[0]?.text ?? "", /keys of a live account/);
+  const checks = await (await start({ settings: { feed: "sip" } })).adapter.check();
+  assert.match(checks.find((row) => row.name === "market data")?.text ?? "", /subscription/);
+});
+
+test("an order is sent once, and is called rejected only if it certainly does not exist", async () => {
+  const { adapter, mock, broker, order } = await start();
+  const outcomes = { reject: "rejected", lose_request: "unknown", lose_response: "unknown" } as const;
+  for (const [kind, code] of Object.entries(outcomes)) {
+    mock.fault({ kind: kind as keyof typeof outcomes });
+    await assert.rejects(adapter.place(order({ client_id: kind })), { code });
+    assert.equal((await adapter.order({ symbol: "AAPL", client_id: kind, since })) !== null, kind === "lose_response");
+  }
+  await assert.rejects(adapter.place(order({ deadline: since })), { code: "unavailable" });
+  mock.outage({ down: true });
+  await assert.rejects(adapter.place(order()), { code: "unknown" });
+  await assert.rejects(adapter.order({ symbol: "AAPL", client_id: "T1", since }), { code: "unknown" });
+  mock.outage({ down: false });
+  mock.fault({ kind: "rate_limit" });
+  await assert.rejects(adapter.place(order()), { code: "rate_limited" });
+  assert.equal(broker.account.orders.length, 1);
+});
+
+test("queries leave the end of the rate limit to orders and cancels", async () => {
+  const { adapter, broker, order } = await start();
+  broker.remaining = 5;
+  await assert.rejects(async () => {
+    for (let queries = 0; queries < 50; queries++) await adapter.openOrders();
+  }, /reserved for orders/);
+  await adapter.place(order({ client_id: "A" }));
+  await adapter.cancel({ symbol: "AAPL", client_id: "A" });
+  assert.equal(broker.account.orders[0]?.status, "canceled");
+});
+
+test("a short sale is a sale, and an exit cannot open a position", async () => {
+  const { adapter, order, trade } = await start();
+  await assert.rejects(adapter.place(order({ side: "sell", reduce_only: true })), { code: "rejected" });
+  await trade({ side: "sell", short_sale: true });
+  assert.equal((await adapter.fills({ since }))[0]?.side, "sell");
+  const { positions, balances } = await adapter.account();
+  assert.deepEqual(positions, [{ symbol: "AAPL", quantity: "-10" }]);
+  assert.deepEqual(balances, [{ currency: "USD", amount: "101000" }]);
+});
+
+test("lists are followed to their last page", async () => {
+  const { adapter, mock, broker, order } = await start();
+  for (let i = 0; i < 520; i++) broker.account.place(order({ quantity: "300" }));
+  for (let i = 0; i < 230; i++) mock.fill({ client_id: "T1", quantity: "1", price: "100" });
+  assert.equal((await adapter.openOrders()).length, 520);
+  assert.equal(new Set((await adapter.fills({ since })).map((fill) => fill.id)).size, 230);
+  assert.deepEqual(await adapter.fills({ since, symbol: "MSFT" }), []);
+});
+
+test("instruments follow the market hours and the borrow status", async () => {
+  const { adapter, mock } = await start({ symbols: ["AAPL", "MSFT", "NOPE"] });
+  mock.hard_to_borrow({ symbol: "MSFT" });
+  const flags = (await adapter.instruments()).map(({ symbol, tradable, shortable }) => `${symbol} ${tradable} ${shortable}`);
+  assert.deepEqual(flags, ["AAPL true true", "MSFT true false"]);
+  mock.market({ open: false });
+  const [closed] = await adapter.instruments();
+  assert.equal(closed?.tradable, false);
+  assert.equal(closed?.status, `the market is closed until ${closed?.next_change}`);
+
+  const many = await start({ settings: { queueWhileClosed: "true" } }, [..."ABCDEFGHIJKLMNOPQRSTUVWXYZ"]);
+  many.mock.market({ open: false });
+  assert.equal((await many.adapter.instruments()).filter((instrument) => instrument.tradable).length, 26);
+  assert.equal(many.broker.requests.length, 3);
+});
+
+test("a day's regulatory fees go to that day's orders, and add up exactly", async () => {
+  const { adapter, mock, trade } = await start();
+  const date = newYorkDate(Date.now() - 2 * dayMs);
+  const at = (clock: string) => isoTime(newYorkTime(date, clock));
+  await trade({ quantity: "30" }, "100", at("10:00"));
+  await trade({ side: "sell" }, "100", at("11:00"));
+  await trade({ side: "sell", symbol: "MSFT" }, "200", at("19:30"));
+  await trade({ side: "sell" });
+  for (const kind of ["REG", "TAF", "CAT"] as const) mock.fee({ kind, amount: "0.1", date });
+  const facts = await adapter.facts({ since });
+  assert.deepEqual(
+    facts.map((fact) => `${fact.symbol} ${fact.amount}`),
+    ["AAPL -0.033333", "MSFT -0.066667", "AAPL -0.05", "MSFT -0.05", "AAPL -0.06", "AAPL -0.02", "MSFT -0.02"],
+  );
+  assert.equal(add(...facts.map((fact) => fact.amount ?? "0")), "-0.3");
+  assert.equal(facts[0]?.fill_id, (await adapter.fills({ since: at("11:00") }))[0]?.id);
+  assert.deepEqual(await adapter.facts({ since }), facts);
+  assert.deepEqual(await adapter.facts({ since: isoTime(Date.now() + minuteMs) }), []);
+});
+
+test("a dividend takes effect on its ex-date, and precedes its tax", async () => {
+  const { adapter, mock } = await start();
+  const ex_date = newYorkDate(Date.now() - 20 * dayMs);
+  mock.dividend({ symbol: "AAPL", rate: "0.26", quantity: "100", ex_date, tax: "3.9" });
+  const [dividend, tax] = await adapter.facts({ since });
+  assert.deepEqual([dividend?.kind, dividend?.amount, dividend?.per_unit], ["dividend", "26", "0.26"]);
+  assert.equal(dividend?.time, isoTime(newYorkTime(ex_date)));
+  assert.deepEqual([tax?.kind, tax?.amount, tax?.time], ["withholding_tax", "-3.9", dividend?.pay_time]);
+});
+
+test("the two rows of a split are one fact with a whole ratio", async () => {
+  const { adapter, mock, trade } = await start();
+  await trade({});
+  mock.split({ symbol: "AAPL", new_rate: "1.5", old_rate: "1" });
+  const facts = (await adapter.facts({ since })).map((fact) => `${fact.kind} ${fact.new_shares}:${fact.old_shares}`);
+  assert.deepEqual(facts, ["split 3:2"]);
+  assert.deepEqual(wholeRatio(1, 20), { new_shares: "1", old_shares: "20" });
+});
+
+test("transfers are left out, and an activity without a rule becomes a break", async () => {
+  const { adapter, mock } = await start();
+  mock.post({ activityType: "CSD", netAmount: "500" });
+  mock.post({ activityType: "FEE", netAmount: "-9", status: "canceled" });
+  mock.post({ activityType: "INT", netAmount: "-2", symbol: "SWEEP" });
+  mock.post({ activityType: "FEE", netAmount: "-25", description: "Wire fee" });
+  mock.post({ activityType: "DIV", netAmount: "4", symbol: "OTHER" });
+  mock.post({ activityType: "DIV", activitySubType: "SDIV", symbol: "AAPL", qty: "2", netAmount: "0" });
+  assert.deepEqual(
+    (await adapter.facts({ since })).map(({ kind, symbol, amount, quantity }) => [kind, symbol, amount, quantity].join()),
+    ["interest,,-2,", "fee,,-25,", "other,,4,", "other,AAPL,0,2"],
+  );
+});
+
+test("hourly bars cover only the regular session, with holidays, early closes and daylight saving time", async () => {
+  const { adapter, broker } = await start({ purpose: "history", currency: "" });
+  const july = await download(adapter, "1h", "2025-07-03T00:00:00Z", "2025-07-07T00:00:00Z");
+  const hours = july.map((bar) => `${bar.time.slice(8, 16)} ${bar.volume}`);
+  assert.deepEqual(hours, ["03T13:00 3000", "03T14:00 6000", "03T15:00 6000", "03T16:00 6000"]);
+  assert.equal(add(july[1]?.open ?? "", "0.02"), july[1]?.close);
+  assert.match(broker.requests[0] ?? "", /adjustment=split.*feed=sip/);
+  const winter = await download(adapter, "1h", "2025-01-06T00:00:00Z", "2025-04-07T00:00:00Z");
+  assert.equal(winter.length, 13 * 5 * 7);
+  assert.deepEqual([winter[0]?.time, winter.at(-1)?.time], ["2025-01-06T14:00:00.000Z", "2025-04-04T19:00:00.000Z"]);
+});
+
+test("daily and weekly bars open at midnight UTC, and an unfinished bar is left out", async () => {
+  const { adapter } = await start({ purpose: "history" });
+  const dates = async (interval: string) =>
+    (await download(adapter, interval, "2025-07-02T00:00:00Z", "2025-07-08T00:00:00Z")).map((bar) => bar.time.slice(5, 13));
+  assert.deepEqual(await dates("1d"), ["07-02T00", "07-03T00", "07-07T00"]);
+  assert.deepEqual(await dates("1w"), ["07-07T00"]);
+  const recent = await download(adapter, "1d", isoTime(Date.now() - 9 * dayMs), isoTime(Date.now() + dayMs));
+  assert.ok(recent.length > 0 && recent.every((bar) => Date.parse(bar.time) + dayMs <= Date.now()));
+  await assert.rejects(download(adapter, "7m", since, since), { code: "unsupported" });
+});
+
+test("the streams deliver order updates and regular-hours bars, also after an outage", async () => {
+  const { adapter, mock, events, order } = await start();
+  await adapter.connect({ bar_interval: "1m" });
+  const bar = (time: string) => mock.bar({ symbol: "AAPL", time, close: "101.5" }).receivers;
+  await eventually(() => bar("2025-07-02T13:29:00Z"));
+  bar("2025-07-02T13:30:00Z");
+  await eventually(() => events.length > 0);
+  const first = {
+    time: "2025-07-02T13:30:00.000Z",
+    open: "101.49",
+    high: "101.5",
+    low: "101.49",
+    close: "101.5",
+    volume: "1000",
+  };
+  assert.deepEqual(events, [["bar", { symbol: "AAPL", ...first }]]);
+  mock.outage({ down: true });
+  mock.outage({ down: false });
+  await adapter.place(order({ quantity: "100000" }));
+  await eventually(() => {
+    mock.fill({ client_id: "T1", quantity: "1", price: "100" });
+    bar("2025-07-02T13:31:00Z");
+    return events.slice(1).some(([name]) => name === "bar") && events.some(([name]) => name === "order");
+  });
+});
+
+test("a longer bar is fetched when it has closed", async (context) => {
+  const { adapter, events } = await start();
+  context.mock.timers.enable({ apis: ["Date"], now: Date.parse("2025-07-02T14:05:04.900Z") });
+  await adapter.connect({ bar_interval: "5m" });
+  context.mock.timers.tick(200);
+  await eventually(() => events.length >= 2);
+  assert.deepEqual(new Set(events.map(([, bar]) => (bar as Bar).time)), new Set(["2025-07-02T14:00:00.000Z"]));
+});
