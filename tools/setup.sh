@@ -43,6 +43,7 @@ packages_to_test=(
   "file|builds the Debian package"
   "python3|reference results in tests, and Python strategies"
   "python3-pandas|tests of the Python package"
+  "python3-jsonschema|checks the adapter protocol against its schema"
   "python3-pip|installs the Python package in a test"
   "curl|webhook notifications"
   "libxgboost-dev|trains models"
