@@ -1,5 +1,6 @@
 #!/bin/sh
-# Lints the console's TypeScript and JavaScript with Biome, which it installs from npm: run.sh BUILD_DIR. The rules are in biome.jsonc.
+# Lints TypeScript and JavaScript with Biome, which it installs from npm: run.sh BUILD_DIR [FOLDER].
+# The default folder is the console. The rules are in the folder's biome.jsonc.
 set -eu
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 mkdir -p "$1/biome"
@@ -9,5 +10,5 @@ if ! cmp -s "$here/package-lock.json" "$installed/installed"; then
   (cd "$installed" && npm ci --ignore-scripts --no-audit --no-fund --silent)
   cp "$here/package-lock.json" "$installed/installed"
 fi
-cd "$here/.."
+cd "${2:-$here/..}"
 exec "$installed/node_modules/.bin/biome" lint --error-on-warnings --max-diagnostics=none

@@ -1,0 +1,334 @@
+// Binance's spot and USD-M REST APIs, after binance/binance-spot-api-docs and the types of Binance's USD-M connector.
+import { createHmac } from "node:crypto";
+import { abs, add, multiply, negate, sign, subtract, truncate } from "../../kit/decimal.js";
+import type { MockFill, MockOrder, MockOrderTerms } from "../../kit/mock_account.js";
+import type { MockRequest } from "../../kit/mock_server.js";
+import type { OrderType, TimeInForce } from "../../kit/protocol.js";
+import {
+  credentials,
+  dayMs,
+  formParams,
+  type Listing,
+  leverage,
+  listedAt,
+  MockExchange,
+  maintenanceRate,
+  type Params,
+  Refusal,
+} from "./exchange.js";
+
+const orderTypes: Record<string, OrderType> = {
+  MARKET: "market",
+  LIMIT: "limit",
+  STOP_LOSS: "stop",
+  STOP_LOSS_LIMIT: "stop_limit",
+};
+const intervals: Record<string, number> = { "1s": 1000, "1m": 60_000, "15m": 900_000, "1h": 3_600_000, "1d": dayMs };
+
+function refuse(code: number, msg: string, status = 400): never {
+  throw new Refusal({ status, body: { code, msg } });
+}
+
+export class MockBinance extends MockExchange {
+  isNewOrder({ method, path }: MockRequest) {
+    return method === "POST" && path.endsWith("/order");
+  }
+
+  refusal(fault: "reject" | "rate_limit") {
+    if (fault === "rate_limit")
+      return { status: 429, headers: { "retry-after": "1" }, body: { code: -1003, msg: "Too many requests." } };
+    if (this.perpetual) return { status: 400, body: { code: -2019, msg: "Margin is insufficient." } };
+    return { status: 400, body: { code: -2010, msg: "Account has insufficient balance for requested action." } };
+  }
+
+  override liquidate(symbol: string, price: string): void {
+    const notional = multiply(abs(this.account.position(symbol).quantity), price);
+    super.liquidate(symbol, price);
+    this.pay("clearance", symbol, negate(multiply(notional, "0.0125")));
+  }
+
+  protected override fee(order: MockOrder, quantity: string, price: string) {
+    if (!this.conditions.feesInBnb) return super.fee(order, quantity, price);
+    return { currency: "BNB", amount: truncate(multiply(multiply(quantity, price), "0.00000125"), 8) };
+  }
+
+  protected route(request: MockRequest): unknown {
+    const params = { ...formParams(request.body), ...formParams(request.query) };
+    const v1 = this.perpetual ? "/fapi/v1" : "/api/v3";
+    const endpoint = `${request.method} ${request.path}`;
+    if (endpoint === `GET ${v1}/time`) return { serverTime: this.now() };
+    if (endpoint === `GET ${v1}/exchangeInfo`)
+      return { serverTime: this.now(), symbols: this.listings.map((row) => this.symbol(row)) };
+    if (endpoint === `GET ${v1}/klines`) return this.klines(params);
+    this.authenticate(request, params);
+    const common: Record<string, () => unknown> = {
+      [`POST ${v1}/order`]: () => this.order(this.place(params)),
+      [`GET ${v1}/order`]: () => this.order(this.find(params) ?? refuse(-2013, "Order does not exist.")),
+      [`DELETE ${v1}/order`]: () => this.cancel(params),
+      [`GET ${v1}/openOrders`]: () =>
+        this.ordersOf(params)
+          .filter((order) => order.status === "open")
+          .map((order) => this.order(order)),
+      "GET /sapi/v1/account/apiRestrictions": () => ({
+        enableReading: true,
+        enableWithdrawals: this.conditions.withdrawals,
+        enableFutures: this.perpetual,
+        enableSpotAndMarginTrading: !this.perpetual,
+      }),
+    };
+    const handler = { ...common, ...(this.perpetual ? this.futuresRoutes(params) : this.spotRoutes(params)) }[endpoint];
+    return handler ? handler() : refuse(-5000, `Path ${request.path} is invalid`, 404);
+  }
+
+  private spotRoutes(params: Params): Record<string, () => unknown> {
+    return {
+      "GET /api/v3/myTrades": () => this.trades(params, dayMs),
+      "GET /api/v3/allOrders": () => this.ordersOf(params).map((order) => this.order(order)),
+      "GET /api/v3/account": () => ({
+        accountType: "SPOT",
+        updateTime: this.now(),
+        balances: this.account
+          .allBalances()
+          .map(({ currency, amount }) => ({
+            asset: currency,
+            free: subtract(amount, this.locked(currency)),
+            locked: this.locked(currency),
+          })),
+      }),
+    };
+  }
+
+  private futuresRoutes(params: Params): Record<string, () => unknown> {
+    const bracket = {
+      bracket: 1,
+      initialLeverage: 125,
+      notionalFloor: 0,
+      notionalCap: 1e9,
+      maintMarginRatio: Number(maintenanceRate),
+    };
+    return {
+      "GET /fapi/v1/userTrades": () => this.trades(params, 7 * dayMs),
+      "GET /fapi/v1/income": () => this.income(params),
+      "GET /fapi/v1/forceOrders": () => {
+        const forced = this.ordersOf(params).filter((order) => this.isForced(order));
+        return this.select(forced, (order) => order.created, params, 7 * dayMs, 100).map((order) => this.order(order));
+      },
+      "GET /fapi/v1/positionSide/dual": () => ({ dualSidePosition: this.conditions.hedged }),
+      "GET /fapi/v1/leverageBracket": () => this.listings.map(({ id }) => ({ symbol: id, brackets: [bracket] })),
+      "GET /fapi/v1/symbolConfig": () =>
+        this.listings.map(({ id }) => ({ symbol: id, marginType: "CROSSED", leverage: Number(leverage) })),
+      "GET /fapi/v3/positionRisk": () =>
+        this.listings.map((row) => this.position(row)).filter((row) => sign(row.positionAmt) !== 0),
+      "GET /fapi/v3/account": () => ({ assets: this.account.allBalances().map(({ currency }) => this.marginAsset(currency)) }),
+    };
+  }
+
+  private authenticate({ headers, query, body }: MockRequest, params: Params): void {
+    if (headers["x-mbx-apikey"] !== credentials.apiKey) refuse(-2015, "Invalid API-key, IP, or permissions for action.", 401);
+    const signed = (query + body).replace(/&signature=\w+$/, "");
+    if (params.signature !== createHmac("sha256", credentials.secret).update(signed).digest("hex"))
+      refuse(-1022, "Signature for this request is not valid.");
+    const window = Number(params.recvWindow ?? 5000);
+    if (!(window <= 60_000)) refuse(-1131, "recvWindow must be less than 60000");
+    const age = this.now() - Number(params.timestamp);
+    if (!(age > -1000 && age <= window)) refuse(-1021, "Timestamp for this request is outside of the recvWindow.");
+  }
+
+  private market(params: Params): Listing {
+    return this.listings.find(({ id }) => id === params.symbol) ?? refuse(-1121, "Invalid symbol.");
+  }
+
+  private symbol({ id, base, quote }: Listing) {
+    const stepSize = this.perpetual ? "0.001" : "0.00001000";
+    const filters = [
+      { filterType: "PRICE_FILTER", minPrice: "0.10000000", maxPrice: "1000000.00000000", tickSize: "0.10000000" },
+      { filterType: "LOT_SIZE", minQty: stepSize, maxQty: "1000", stepSize },
+      { filterType: "MARKET_LOT_SIZE", minQty: "0", maxQty: "120", stepSize: "0" },
+      this.perpetual ? { filterType: "MIN_NOTIONAL", notional: "5" } : { filterType: "NOTIONAL", minNotional: "5.00000000" },
+    ];
+    const common = {
+      symbol: id,
+      status: this.conditions.halted ? "BREAK" : "TRADING",
+      baseAsset: base,
+      quoteAsset: quote,
+      filters,
+    };
+    const precisions = { baseAssetPrecision: 8, quotePrecision: 8 };
+    if (!this.perpetual) return { ...common, ...precisions, orderTypes: Object.keys(orderTypes), isSpotTradingAllowed: true };
+    const contract = {
+      pair: id,
+      contractType: "PERPETUAL",
+      deliveryDate: 4133404800000,
+      onboardDate: listedAt,
+      marginAsset: quote,
+    };
+    return { ...common, ...precisions, ...contract, pricePrecision: 2, quantityPrecision: 3, orderTypes: ["LIMIT", "MARKET"] };
+  }
+
+  private klines(params: Params) {
+    this.market(params);
+    const ms = intervals[params.interval ?? ""];
+    if (!ms || (this.perpetual && ms === 1000)) refuse(-1120, "Invalid interval.");
+    const [from, to] = [Number(params.startTime ?? 0), Number(params.endTime ?? Infinity)];
+    const times = this.candleTimes(
+      ms,
+      from,
+      to,
+      Math.min(Number(params.limit ?? 500), 1000),
+      params.startTime ? "oldest" : "newest",
+    );
+    return times.map((time) => [time, ...this.candle(time, ms), time + ms - 1, "500000", 100, "6", "240000", "0"]);
+  }
+
+  private place(params: Params): MockOrder {
+    const type = orderTypes[params.type ?? ""] ?? refuse(-1116, "Invalid orderType.");
+    const limited = type.endsWith("limit");
+    if (!/^[\w.:/-]{1,36}$/.test(params.newClientOrderId ?? "")) refuse(-1100, "Illegal characters found in a parameter.");
+    if (!params.quantity || (limited && !(params.price && params.timeInForce)) || (type.startsWith("stop") && !params.stopPrice))
+      refuse(-1102, "A mandatory parameter was not sent, was empty/null, or malformed.");
+    if ((!limited && (params.timeInForce || params.price)) || (!this.perpetual && params.reduceOnly))
+      refuse(-1106, "A parameter was sent when not required.");
+    const terms: MockOrderTerms = {
+      client_id: params.newClientOrderId ?? "",
+      symbol: this.market(params).symbol,
+      side: params.side === "BUY" ? "buy" : "sell",
+      type,
+      quantity: params.quantity,
+      limit_price: params.price,
+      stop_price: params.stopPrice,
+      time_in_force: (params.timeInForce ?? "GTC").toLowerCase() as TimeInForce,
+      reduce_only: params.reduceOnly === "true",
+    };
+    const objection = this.objection(terms);
+    if (objection === "reduce_only") refuse(-2022, "ReduceOnly Order is rejected.");
+    if (objection) throw new Refusal(this.refusal("reject"));
+    return this.account.place(terms);
+  }
+
+  private isForced(order: MockOrder): boolean {
+    return this.account.fills.some((fill) => fill.liquidation && fill.order_id === order.order_id);
+  }
+
+  /** On spot, a cancel replaces the order's client id with its own. */
+  private clientId(order: MockOrder): string {
+    if (!order.client_id) return `${this.isForced(order) ? "autoclose-" : "web_"}${order.order_id}`;
+    return order.status === "canceled" && !this.perpetual ? `cancel${order.order_id}` : order.client_id;
+  }
+
+  private ordersOf(params: Params): MockOrder[] {
+    const { symbol } = this.market(params);
+    return this.account.orders.filter((order) => order.symbol === symbol);
+  }
+
+  private find(params: Params): MockOrder | undefined {
+    return this.ordersOf(params).findLast((order) =>
+      params.orderId ? order.order_id === params.orderId : this.clientId(order) === params.origClientOrderId,
+    );
+  }
+
+  private cancel(params: Params) {
+    const order = this.find(params);
+    if (!order || !this.account.cancel(order)) refuse(-2011, "Unknown order sent.");
+    return { ...this.order(order), ...(!this.perpetual && { origClientOrderId: order.client_id }) };
+  }
+
+  private order(order: MockOrder) {
+    const open = sign(order.filled_quantity) > 0 ? "PARTIALLY_FILLED" : "NEW";
+    return {
+      symbol: this.listing(order.symbol).id,
+      orderId: Number(order.order_id),
+      clientOrderId: this.clientId(order),
+      price: order.limit_price ?? "0.00000000",
+      stopPrice: order.stop_price ?? "0.00000000",
+      origQty: order.quantity,
+      executedQty: order.filled_quantity,
+      status: order.status === "open" ? open : order.status.toUpperCase(),
+      timeInForce: order.time_in_force.toUpperCase(),
+      type: Object.keys(orderTypes).find((name) => orderTypes[name] === order.type),
+      side: order.side.toUpperCase(),
+      time: order.created,
+      updateTime: order.updated,
+      ...(this.perpetual ? { reduceOnly: order.reduce_only, positionSide: "BOTH" } : { orderListId: -1 }),
+    };
+  }
+
+  private select<Row>(rows: Row[], timeOf: (row: Row) => number, params: Params, spanMs: number, limitMax: number): Row[] {
+    const [from, to] = [Number(params.startTime ?? 0), Number(params.endTime ?? Infinity)];
+    if (params.startTime && params.endTime && to - from > spanMs) refuse(-1127, "Lookup interval is too big.");
+    const limit = Number(params.limit ?? limitMax / 2);
+    if (limit > limitMax) refuse(-1130, "Invalid data sent for a parameter.");
+    const selected = rows.filter((row) => timeOf(row) >= from && timeOf(row) <= to);
+    return params.startTime || params.fromId ? selected.slice(0, limit) : selected.slice(-limit);
+  }
+
+  private trades(params: Params, spanMs: number) {
+    const { symbol, id } = this.market(params);
+    if (params.fromId && (params.startTime || params.endTime)) refuse(-1128, "Combination of optional parameters invalid.");
+    const fills = this.account
+      .listedFills()
+      .filter((fill) => fill.symbol === symbol && Number(fill.id) >= Number(params.fromId ?? 0));
+    return this.select(fills, (fill: MockFill) => Date.parse(fill.time), params, spanMs, 1000).map((fill) => ({
+      symbol: id,
+      id: Number(fill.id),
+      orderId: Number(fill.order_id),
+      price: fill.price,
+      qty: fill.quantity,
+      quoteQty: multiply(fill.quantity, fill.price),
+      commission: fill.fees[0]?.amount,
+      commissionAsset: fill.fees[0]?.currency,
+      time: Date.parse(fill.time),
+      ...(this.perpetual
+        ? { side: fill.side.toUpperCase(), buyer: fill.side === "buy", maker: false, positionSide: "BOTH" }
+        : { orderListId: -1, isBuyer: fill.side === "buy", isMaker: false, isBestMatch: true }),
+    }));
+  }
+
+  private income(params: Params) {
+    const rows = this.payments.map((payment) => ({
+      symbol: this.listing(payment.symbol).id,
+      incomeType: payment.kind === "funding" ? "FUNDING_FEE" : "INSURANCE_CLEAR",
+      income: payment.amount,
+      asset: this.account.currency,
+      time: payment.time,
+      tranId: Number(payment.id),
+      tradeId: "",
+    }));
+    const matching = rows.filter((row) => row.incomeType === (params.incomeType ?? row.incomeType));
+    return this.select(matching, (row) => row.time, params, Infinity, 1000);
+  }
+
+  private position({ symbol, id, quote }: Listing) {
+    const exposure = this.exposure(symbol);
+    return {
+      symbol: id,
+      positionSide: "BOTH",
+      positionAmt: exposure.quantity,
+      entryPrice: exposure.entry,
+      markPrice: this.conditions.price,
+      unRealizedProfit: exposure.unrealized,
+      liquidationPrice: exposure.liquidation,
+      isolatedMargin: "0",
+      notional: exposure.notional,
+      marginAsset: quote,
+      initialMargin: exposure.initial,
+      maintMargin: exposure.maintenance,
+      updateTime: this.now(),
+    };
+  }
+
+  private marginAsset(asset: string) {
+    const total = (field: "unrealized" | "initial" | "maintenance") =>
+      asset === this.account.currency ? this.totalExposure(field) : "0";
+    const marginBalance = add(this.account.balance(asset), total("unrealized"));
+    return {
+      asset,
+      walletBalance: this.account.balance(asset),
+      unrealizedProfit: total("unrealized"),
+      marginBalance,
+      maintMargin: total("maintenance"),
+      initialMargin: total("initial"),
+      availableBalance: subtract(marginBalance, total("initial")),
+      updateTime: this.now(),
+    };
+  }
+}

@@ -1,0 +1,214 @@
+// The part of a mock exchange that does not depend on its API: markets, prices, margin and the checks of a new order.
+import { abs, add, compare, divide, multiply, negate, sign, subtract, truncate } from "../../kit/decimal.js";
+import { MockAccount, type MockOrder, type MockOrderTerms } from "../../kit/mock_account.js";
+import type { MockBroker, MockRequest, MockResponse, MockStart } from "../../kit/mock_server.js";
+
+export interface Listing {
+  symbol: string;
+  /** The exchange's name, such as BTCUSDT. */
+  id: string;
+  base: string;
+  quote: string;
+}
+
+export interface Payment {
+  id: string;
+  kind: "funding" | "clearance";
+  symbol: string;
+  time: number;
+  /** The change of the wallet. */
+  amount: string;
+  rate: string;
+}
+
+/** The state that a test can change with the `configure` method. */
+export interface Conditions {
+  price: string;
+  hedged: boolean;
+  withdrawals: boolean;
+  halted: boolean;
+  clockOffsetMs: number;
+  /** Binance takes its fees in BNB. */
+  feesInBnb: boolean;
+  /** Bybit has restarted, and its real-time list has lost the closed orders. */
+  restarted: boolean;
+  /** The next request to a path that ends with `path` gets this response. */
+  nextResponse?: MockResponse & { path: string };
+}
+
+export const credentials = {
+  apiKey: "mock-key-0a1b2c3d4e5f",
+  secret: Buffer.from("mock-secret-9f8e7d6c5b4a").toString("base64"),
+};
+export const dayMs = 86_400_000;
+export const listedAt = Date.parse("2024-01-01T00:00:00Z");
+export const leverage = "10";
+export const maintenanceRate = "0.005";
+
+/** An error response, thrown from the depth of a request. */
+export class Refusal extends Error {
+  constructor(readonly response: MockResponse) {
+    super("refused");
+  }
+}
+
+export type Params = Record<string, string | undefined>;
+export const formParams = (text: string): Params => Object.fromEntries(new URLSearchParams(text));
+
+export abstract class MockExchange implements MockBroker {
+  readonly account: MockAccount;
+  readonly listings: Listing[];
+  readonly perpetual: boolean;
+  readonly payments: Payment[] = [];
+  readonly conditions: Conditions = {
+    price: "40000",
+    hedged: false,
+    withdrawals: false,
+    halted: false,
+    clockOffsetMs: 0,
+    feesInBnb: false,
+    restarted: false,
+  };
+
+  constructor({ symbols, currency }: MockStart) {
+    this.perpetual = symbols.some((symbol) => symbol.includes(":"));
+    this.listings = symbols.map((symbol) => {
+      const [base = "", quote = ""] = symbol.split(/[/:]/);
+      return { symbol, id: this.marketId(base, quote), base, quote };
+    });
+    const { perpetual } = this;
+    const markets = this.listings.map(({ symbol, base }) => ({ symbol, perpetual, base: perpetual ? undefined : base }));
+    this.account = new MockAccount(markets, currency, "1000000");
+    this.account.fees = (order, fill) => [this.fee(order, fill.quantity, fill.price)];
+  }
+
+  abstract isNewOrder(request: MockRequest): boolean;
+  abstract refusal(fault: "reject" | "rate_limit"): MockResponse;
+  /** Returns the body of a successful response, or throws a Refusal. */
+  protected abstract route(request: MockRequest): unknown;
+
+  describe(url: string) {
+    return { settings: { url, rateLimitMs: "0" }, credentials, price: this.conditions.price, quantity: "0.04" };
+  }
+
+  respond(request: MockRequest): MockResponse {
+    const { nextResponse } = this.conditions;
+    if (nextResponse && request.path.endsWith(nextResponse.path)) {
+      this.conditions.nextResponse = undefined;
+      return nextResponse;
+    }
+    try {
+      return { body: this.route(request) };
+    } catch (error) {
+      if (error instanceof Refusal) return error.response;
+      throw error;
+    }
+  }
+
+  /** A long position pays a positive rate. */
+  payFunding(symbol: string, rate: string): void {
+    const amount = negate(multiply(multiply(this.account.position(symbol).quantity, this.conditions.price), rate));
+    this.pay("funding", symbol, truncate(amount, 8), rate);
+  }
+
+  /** Closes the position with an order of the exchange's own. */
+  liquidate(symbol: string, price: string): void {
+    const { quantity } = this.account.position(symbol);
+    const order = this.account.place({
+      client_id: "",
+      symbol,
+      side: sign(quantity) > 0 ? "sell" : "buy",
+      type: "market",
+      quantity: abs(quantity),
+      time_in_force: "ioc",
+      reduce_only: true,
+    });
+    this.account.fill(order, { quantity: order.quantity, price, liquidation: true });
+  }
+
+  protected marketId(base: string, quote: string): string {
+    return base + quote;
+  }
+
+  protected now(): number {
+    return Date.now() + this.conditions.clockOffsetMs;
+  }
+
+  protected listing(symbol: string): Listing {
+    return this.listings.find((listing) => listing.symbol === symbol) as Listing;
+  }
+
+  /** 0.1 % of what a spot order receives, and 0.05 % of a perpetual's notional. */
+  protected fee(order: MockOrder, quantity: string, price: string) {
+    const { base, quote } = this.listing(order.symbol);
+    if (!this.perpetual && order.side === "buy") return { currency: base, amount: truncate(multiply(quantity, "0.001"), 8) };
+    return { currency: quote, amount: truncate(multiply(multiply(quantity, price), this.perpetual ? "0.0005" : "0.001"), 8) };
+  }
+
+  protected pay(kind: Payment["kind"], symbol: string, amount: string, rate = "0"): void {
+    this.payments.push({ id: String(9001 + this.payments.length), kind, symbol, time: Date.now(), amount, rate });
+    this.account.credit(this.account.currency, amount);
+  }
+
+  /** Why the exchange would refuse the order. */
+  protected objection(order: MockOrderTerms): "funds" | "reduce_only" | undefined {
+    const held = this.account.position(order.symbol).quantity;
+    const reducible = order.side === "sell" ? held : negate(held);
+    if (this.perpetual) return order.reduce_only && sign(reducible) <= 0 ? "reduce_only" : undefined;
+    if (order.side === "sell") return compare(order.quantity, held) > 0 ? "funds" : undefined;
+    const cost = multiply(order.quantity, order.limit_price ?? this.conditions.price);
+    return compare(cost, this.account.balance(this.account.currency)) > 0 ? "funds" : undefined;
+  }
+
+  /** The part of a spot balance that open limit orders and sales hold. */
+  protected locked(asset: string): string {
+    const holds = this.account.orders.map((order) => {
+      if (this.perpetual || order.status !== "open") return "0";
+      const { base, quote } = this.listing(order.symbol);
+      const open = subtract(order.quantity, order.filled_quantity);
+      if (order.side === "sell") return asset === base ? open : "0";
+      return asset === quote ? multiply(open, order.limit_price ?? "0") : "0";
+    });
+    return add(...holds);
+  }
+
+  protected exposure(symbol: string) {
+    const { quantity, entry } = this.account.position(symbol);
+    const notional = multiply(quantity, this.conditions.price);
+    return {
+      quantity,
+      entry,
+      notional,
+      unrealized: subtract(notional, multiply(quantity, entry)),
+      initial: divide(abs(notional), leverage),
+      maintenance: multiply(abs(notional), maintenanceRate),
+      liquidation: multiply(entry, sign(quantity) > 0 ? "0.905" : "1.095"),
+    };
+  }
+
+  protected totalExposure(field: "unrealized" | "initial" | "maintenance"): string {
+    return this.perpetual ? add(...this.listings.map(({ symbol }) => this.exposure(symbol)[field])) : "0";
+  }
+
+  /** The open times of the oldest or newest `limit` candles in a range. The last candle of all is still open. */
+  protected candleTimes(ms: number, from: number, to: number, limit: number, keep: "oldest" | "newest"): number[] {
+    const first = Math.ceil(Math.max(from, listedAt) / ms);
+    const last = Math.floor(Math.min(to, this.now()) / ms);
+    const count = Math.max(0, Math.min(limit, last - first + 1));
+    return Array.from({ length: count }, (_, row) => ((keep === "oldest" ? first : last - count + 1) + row) * ms);
+  }
+
+  /** Open, high, low, close and volume. Older candles oscillate, and those of the last ten minutes are at the current price. */
+  protected candle(time: number, ms: number): [string, string, string, string, string] {
+    const priceAt = (at: number) =>
+      Number(this.conditions.price) + (this.now() - at < 600_000 ? 0 : Math.round(2000 * Math.sin(at / dayMs)));
+    const [open, close] = [priceAt(time), priceAt(time + ms)];
+    return [
+      open.toFixed(1),
+      (Math.max(open, close) + 5).toFixed(1),
+      (Math.min(open, close) - 5).toFixed(1),
+      close.toFixed(1),
+      "12.5",
+    ];
+  }
+}

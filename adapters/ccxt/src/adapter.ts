@@ -1,0 +1,276 @@
+// The protocol's methods on a ccxt exchange.
+import type * as ccxt from "ccxt";
+import { divide, isMultiple, plain, sign, truncate } from "../../kit/decimal.js";
+import { errorText } from "../../kit/lines.js";
+import {
+  type Account,
+  type Adapter,
+  AdapterError,
+  type Capabilities,
+  type Check,
+  type Emit,
+  type HistoryRequest,
+  type Instrument,
+  type NewOrder,
+  type Order,
+  type OrderReference,
+} from "../../kit/protocol.js";
+import { findTimeframe, followBars, historyPage } from "./bars.js";
+import type { Dialect } from "./dialect.js";
+import { optional, required, toOrder } from "./translate.js";
+import type { Transport } from "./transport.js";
+
+const marketsAgeMsMax = 60_000;
+/** Binance and Bybit refuse a request whose timestamp is more than a second ahead. */
+const clockOffsetMsMax = 1000;
+const hedgeModeText = "the account is in hedge mode. Switch it to one-way mode at the exchange";
+
+export class CcxtAdapter implements Adapter {
+  readonly capabilities: Capabilities;
+  private readonly exchange: ccxt.Exchange;
+  private marketsLoadedAt = 0;
+  private followsBars = false;
+
+  constructor(
+    private readonly dialect: Dialect,
+    private readonly transport: Transport,
+    private readonly symbols: string[],
+    identity: Pick<Capabilities, "name" | "simulated">,
+    private readonly emit: Emit,
+  ) {
+    this.exchange = dialect.exchange;
+    this.capabilities = {
+      ...identity,
+      allows_short: dialect.perpetual,
+      allows_credit: dialect.perpetual,
+      client_id_max_length: String(dialect.clientIdLengthMax),
+      order_types: dialect.orderTypes(),
+      time_in_force: dialect.timeInForce(),
+    };
+  }
+
+  async connect({ bar_interval }: { bar_interval?: string }): Promise<void> {
+    const timeframe = bar_interval ? findTimeframe(this.dialect, bar_interval) : undefined;
+    await this.transport.run(async () => {
+      await this.logIn();
+      if (await this.hedged()) throw new AdapterError("unsupported", hedgeModeText);
+    });
+    if (!timeframe || this.followsBars) return;
+    this.followsBars = true;
+    for (const symbol of this.knownSymbols()) void followBars(this.dialect, this.transport, symbol, timeframe, this.emit);
+  }
+
+  instruments(): Promise<Instrument[]> {
+    return this.transport.run(async () => {
+      if (Date.now() - this.marketsLoadedAt > marketsAgeMsMax) await this.loadMarkets();
+      const instruments: Instrument[] = [];
+      for (const symbol of this.knownSymbols()) instruments.push(await this.instrument(symbol));
+      return instruments;
+    });
+  }
+
+  place(order: NewOrder): Promise<string> {
+    const send = async () => {
+      this.validate(order);
+      const type = order.limit_price ? "limit" : "market";
+      const [quantity, limit] = [order.quantity, order.limit_price] as unknown as [number, number | undefined];
+      const placed = await this.exchange.createOrder(
+        order.symbol,
+        type,
+        order.side,
+        quantity,
+        limit,
+        this.dialect.orderParams(order),
+      );
+      return required(placed.id, "order id");
+    };
+    return this.transport.run(send, { urgent: true, deadline: Date.parse(order.deadline) });
+  }
+
+  cancel(reference: OrderReference): Promise<void> {
+    const send = async () => {
+      let id = reference.order_id;
+      if (!id) {
+        const order = await this.lookUp(reference, Date.now() - 86_400_000);
+        if (!order) throw new AdapterError("rejected", `${this.exchange.id} has no order ${reference.client_id}`);
+        // Binance replaces the client id of a cancelled order, so the host must learn the order id first.
+        this.emit("order", order);
+        id = order.order_id;
+      }
+      await this.exchange.cancelOrder(id, reference.symbol);
+    };
+    return this.transport.run(send, { urgent: true });
+  }
+
+  order(reference: OrderReference & { since: string }): Promise<Order | null> {
+    return this.transport.run(() => this.lookUp(reference, Date.parse(reference.since)));
+  }
+
+  openOrders() {
+    return this.transport.run(async () => (await this.dialect.openOrders(this.knownSymbols())).map(toOrder));
+  }
+
+  fills({ since, symbol }: { since: string; symbol?: string }) {
+    return this.transport.run(() => this.dialect.fills(symbol ? [symbol] : this.knownSymbols(), Date.parse(since)));
+  }
+
+  async facts({ since }: { since: string }) {
+    return this.dialect.perpetual ? this.transport.run(() => this.dialect.facts(this.knownSymbols(), Date.parse(since))) : [];
+  }
+
+  account(): Promise<Account> {
+    return this.transport.run(async () => {
+      const { perpetual, currency } = this.dialect;
+      const symbols = this.knownSymbols();
+      const { totals, margin } = await this.dialect.wallet();
+      const baseOf = (symbol: string) => this.exchange.market(symbol).base ?? "";
+      const positions = perpetual
+        ? await this.dialect.positions(symbols)
+        : symbols.map((symbol) => ({ symbol, quantity: totals[baseOf(symbol)] ?? "0" }));
+      // Exchanges omit an empty balance, but the host compares only the currencies that are listed.
+      const currencies = new Set([currency, ...symbols.map((symbol) => this.exchange.market(symbol).quote ?? currency)]);
+      for (const [asset, amount] of Object.entries(totals))
+        if (sign(amount) !== 0 && (perpetual || !symbols.map(baseOf).includes(asset))) currencies.add(asset);
+      return {
+        balances: [...currencies].map((currency) => ({ currency, amount: totals[currency] ?? "0" })),
+        positions: positions.filter((position) => sign(position.quantity) !== 0),
+        margin,
+      };
+    });
+  }
+
+  history(request: HistoryRequest) {
+    return this.transport.run(async () => {
+      if (!this.marketsLoadedAt) await this.loadMarkets();
+      this.requireMarket(request.symbol);
+      return historyPage(this.dialect, request);
+    });
+  }
+
+  async check(): Promise<Check[]> {
+    const checks: Check[] = [];
+    const attempt = async (name: string, inspect: () => Promise<Check[]>) => {
+      try {
+        checks.push(...(await this.transport.run(inspect)));
+        return true;
+      } catch (error) {
+        checks.push({ name, result: "missing", text: errorText(error) });
+        return false;
+      }
+    };
+    if (this.exchange.has.fetchTime && !(await attempt("connection", async () => [await this.checkClock()]))) return checks;
+    const loggedIn = await attempt("key", async () => {
+      await this.logIn();
+      return [{ name: "key", result: "good", text: `${this.exchange.id} accepts the key` }];
+    });
+    if (!loggedIn) return checks;
+    await attempt("key permissions", () => this.dialect.checks());
+    if (this.dialect.perpetual) await attempt("position mode", async () => [await this.checkPositionMode()]);
+    return checks;
+  }
+
+  private async checkClock(): Promise<Check> {
+    const before = Date.now();
+    const time = Number(await this.exchange.fetchTime());
+    // The exchange read its clock during the request. Kraken's has whole seconds.
+    const resolution = time % 1000 === 0 ? 999 : 0;
+    const offset = Math.max(0, time - Date.now(), before - time - resolution);
+    if (offset < clockOffsetMsMax) return { name: "clock", result: "good", text: "within a second of the exchange's" };
+    return { name: "clock", result: "missing", text: `differs from the exchange's by ${offset} ms. Synchronize it with NTP` };
+  }
+
+  private async checkPositionMode(): Promise<Check> {
+    const name = "position mode";
+    const hedged = await this.hedged();
+    if (hedged === undefined) return { name, result: "warning", text: "not verified. The account must be in one-way mode" };
+    return hedged ? { name, result: "missing", text: hedgeModeText } : { name, result: "good", text: "one-way" };
+  }
+
+  private async hedged(): Promise<boolean | undefined> {
+    for (const symbol of this.dialect.perpetual ? this.knownSymbols() : []) {
+      const hedged = await this.dialect.hedged(symbol);
+      if (hedged !== false) return hedged;
+    }
+    return false;
+  }
+
+  private async logIn(): Promise<void> {
+    if (!this.marketsLoadedAt) await this.loadMarkets();
+    await this.dialect.prepare();
+    await this.dialect.wallet();
+  }
+
+  /** Always reloads, because ccxt keeps the failure of an earlier attempt. A failed reload leaves the old markets in use. */
+  private async loadMarkets(): Promise<void> {
+    const { exchange } = this;
+    const previous = exchange.marketsLoading;
+    try {
+      await exchange.loadMarkets(true);
+    } catch (error) {
+      if (this.marketsLoadedAt) exchange.marketsLoading = previous;
+      throw error;
+    }
+    this.marketsLoadedAt = Date.now();
+  }
+
+  private knownSymbols(): string[] {
+    if (!this.marketsLoadedAt) throw new AdapterError("unavailable", "the adapter is not connected");
+    return this.symbols.filter((symbol) => this.exchange.markets?.[symbol]);
+  }
+
+  private requireMarket(symbol: string): ccxt.MarketInterface {
+    const markets = this.exchange.markets ?? {};
+    if (Object.hasOwn(markets, symbol)) return markets[symbol] as ccxt.MarketInterface;
+    const letters = (text: string) => text.toUpperCase().replace(/[^A-Z0-9]/g, "");
+    const similar = Object.keys(markets).filter((known) => letters(known).startsWith(letters(symbol)));
+    const hint = similar.length > 0 ? `Did you mean ${similar.slice(0, 3).join(" or ")}?` : "Use a ccxt symbol, such as BTC/USDT";
+    throw new AdapterError("unsupported", `${this.exchange.id} has no market ${symbol}. ${hint}`);
+  }
+
+  private async instrument(symbol: string): Promise<Instrument> {
+    const market = this.requireMarket(symbol);
+    const leverage = market.swap ? await this.dialect.leverage(symbol) : undefined;
+    const tradable = market.active !== false;
+    return {
+      symbol,
+      ...this.dialect.rules(market),
+      tradable,
+      status: tradable ? undefined : String(market.info.status ?? "inactive"),
+      min_quantity: optional(market.limits.amount?.min),
+      min_notional: optional(market.limits.cost?.min),
+      multiplier: market.swap ? plain(market.contractSize) : undefined,
+      base: market.spot ? market.base : undefined,
+      currency: market.quote,
+      shortable: market.swap === true,
+      margin_rate: leverage && truncate(divide("1", leverage), 9),
+    };
+  }
+
+  /** ccxt would round a quantity or a price silently, and the order would then differ from the host's record. */
+  private validate(order: NewOrder): void {
+    const refuse = (reason: string): never => {
+      throw new AdapterError("rejected", reason);
+    };
+    const { order_types, time_in_force } = this.capabilities;
+    if (!this.knownSymbols().includes(order.symbol)) refuse(`${this.exchange.id} has no market ${order.symbol}`);
+    if (!order_types.includes(order.type)) refuse(`${order.type} orders are not supported here. Use ${order_types.join(" or ")}`);
+    if (!time_in_force.includes(order.time_in_force))
+      refuse(`time in force ${order.time_in_force} is not supported here. Use ${time_in_force.join(" or ")}`);
+    if (order.type.endsWith("limit") !== !!order.limit_price || order.type.startsWith("stop") !== !!order.stop_price)
+      refuse(`the prices of the order do not match its type, ${order.type}`);
+    if (!order.limit_price && order.time_in_force === "fok") refuse("a market order cannot be FOK. Use a limit order");
+    const { lot, tick } = this.dialect.rules(this.requireMarket(order.symbol));
+    if (!isMultiple(order.quantity, lot)) refuse(`quantity ${order.quantity} is not a multiple of the lot size, ${lot}`);
+    for (const price of [order.limit_price, order.stop_price])
+      if (price && !isMultiple(price, tick)) refuse(`price ${price} is not a multiple of the tick size, ${tick}`);
+  }
+
+  private async lookUp({ symbol, client_id, order_id }: OrderReference, since: number): Promise<Order | null> {
+    const found = order_id
+      ? await this.dialect.orderById(symbol, order_id, since)
+      : await this.dialect.orderByClientId(symbol, required(client_id, "client id"), since);
+    if (!found) return null;
+    const order = toOrder(found);
+    return { ...order, client_id: client_id ?? order.client_id };
+  }
+}

@@ -1,0 +1,154 @@
+// Bybit spot and linear perpetuals, in a unified trading account.
+import type * as ccxt from "ccxt";
+import { add, negate, plain, subtract } from "../../kit/decimal.js";
+import {
+  AdapterError,
+  type Check,
+  type Fact,
+  type Fill,
+  type NewOrder,
+  type OrderType,
+  type Position,
+} from "../../kit/protocol.js";
+import { Dialect, eachSymbol, permissionChecks, type Wallet } from "./dialect.js";
+import { dayMs, listPages, listWindows } from "./paging.js";
+import { optional, toFill, toFunding, toPosition } from "./translate.js";
+
+const spanMs = 7 * dayMs;
+const retained = (since: number) => Math.max(since, Date.now() - 729 * dayMs);
+
+/** ccxt stores the next page's cursor in one of the page's rows. */
+function allPages<Row extends { info: { nextPageCursor?: string } }>(fetch: (params: object) => Promise<Row[]>): Promise<Row[]> {
+  return listPages(
+    (cursor: string | undefined) => fetch(cursor ? { cursor } : {}),
+    (page) => page.find((row) => row.info.nextPageCursor)?.info.nextPageCursor,
+  );
+}
+
+export class BybitDialect extends Dialect {
+  override readonly clientIdLengthMax = 36;
+  override readonly retryAfterMs = 1000;
+  override readonly uncertainErrors = /"retCode":\s*(10000|10016|110072|170007|170141|170146|170147)\b/;
+  private readonly bybit = this.exchange as ccxt.bybit;
+
+  override configure(): void {
+    this.exchange.has.fetchCurrencies = false;
+    this.exchange.options.fetchMarkets = { types: [this.perpetual ? "linear" : "spot"] };
+  }
+
+  override async prepare(): Promise<void> {
+    const [, unified] = await this.bybit.isUnifiedEnabled();
+    if (!unified)
+      throw new AdapterError("unsupported", "this is a classic Bybit account. Upgrade it to a unified trading account");
+  }
+
+  /** A spot stop needs another cancel request before it triggers than afterwards, so a cancel could miss it. */
+  override orderTypes(): OrderType[] {
+    return this.perpetual ? ["market", "limit", "stop", "stop_limit"] : super.orderTypes();
+  }
+
+  override orderParams(order: NewOrder) {
+    const triggerDirection = order.side === "buy" ? "ascending" : "descending";
+    return { ...super.orderParams(order), ...(order.stop_price && { triggerPrice: order.stop_price, triggerDirection }) };
+  }
+
+  override rules(market: ccxt.MarketInterface) {
+    const { maxMktOrderQty, maxMarketOrderQty } = market.info.lotSizeFilter;
+    const rules = super.rules(market);
+    return { ...rules, max_quantity: optional(maxMktOrderQty ?? maxMarketOrderQty) ?? rules.max_quantity };
+  }
+
+  override orderById(symbol: string, orderId: string, since: number) {
+    return this.lookUp(symbol, { orderId }, since);
+  }
+
+  override orderByClientId(symbol: string, orderLinkId: string, since: number) {
+    return this.lookUp(symbol, { orderLinkId }, since);
+  }
+
+  override openOrders(symbols: string[]): Promise<ccxt.Order[]> {
+    return eachSymbol(symbols, (symbol) => allPages((params) => this.exchange.fetchOpenOrders(symbol, undefined, 50, params)));
+  }
+
+  /** By default ccxt requests only the execution type Trade, which omits liquidations. */
+  override async fills(symbols: string[], since: number): Promise<Fill[]> {
+    const trades = await this.executions(symbols, since, (symbol, from, params) =>
+      this.exchange.fetchMyTrades(symbol, from, 100, { ...params, execType: undefined }),
+    );
+    return trades
+      .filter(({ info }) => !["Funding", "Settle"].includes(info.execType))
+      .map((trade) => {
+        const { execType, feeCurrency, orderLinkId } = trade.info;
+        const fill = toFill(trade);
+        return {
+          ...fill,
+          client_id: orderLinkId || undefined,
+          fees: fill.fees?.map((fee) => ({ ...fee, currency: feeCurrency || fee.currency })),
+          liquidation: ["BustTrade", "AdlTrade"].includes(execType),
+        };
+      });
+  }
+
+  /** ccxt passes on Bybit's `execFee`, which is positive for a payment, and always names USDT as its currency. */
+  override async facts(symbols: string[], since: number): Promise<Fact[]> {
+    const payments = await this.executions(symbols, since, (symbol, from, params) =>
+      this.exchange.fetchFundingHistory(symbol, from, undefined, { ...params, limit: 100 }),
+    );
+    return payments.map((payment) => ({ ...toFunding(payment), amount: negate(plain(payment.amount)), currency: this.currency }));
+  }
+
+  override async wallet(): Promise<Wallet> {
+    const response = await this.bybit.privateGetV5AccountWalletBalance({ accountType: "UNIFIED" });
+    const coins: Record<string, string>[] = response.result.list[0].coin;
+    const totals = Object.fromEntries(coins.map((row) => [row.coin, plain(row.walletBalance)]));
+    const own = coins.find((row) => row.coin === this.currency);
+    // In portfolio margin mode, the margin fields are empty.
+    if (!this.perpetual || !own?.totalPositionMM) return { totals };
+    const equity = plain(own.equity);
+    const used = add(plain(own.totalPositionIM), plain(own.totalOrderIM), plain(own.locked));
+    return { totals, margin: { equity, available: subtract(equity, used), maintenance: plain(own.totalPositionMM) } };
+  }
+
+  /** USDC perpetuals pay their P&L into the wallet every session, up to `sessionAvgPrice`. */
+  override async positions(symbols: string[]): Promise<Position[]> {
+    const positions = await eachSymbol(symbols, (symbol) => this.exchange.fetchPositions([symbol]));
+    return positions.map((row) => ({ ...toPosition(row), entry_price: optional(row.info.sessionAvgPrice || row.entryPrice) }));
+  }
+
+  override async hedged(symbol: string): Promise<boolean> {
+    return (await this.exchange.fetchPositions([symbol])).some((position) => position.hedged);
+  }
+
+  /** Bybit returns the newest candles of a range, so the range must not be longer than a page. */
+  override candles(symbol: string, timeframe: string, since: number, limit: number) {
+    const until = since + limit * this.exchange.parseTimeframe(timeframe) * 1000 - 1;
+    return this.exchange.fetchOHLCV(symbol, timeframe, since, limit, { until });
+  }
+
+  override async checks(): Promise<Check[]> {
+    // Demo trading does not have this endpoint.
+    if (this.exchange.options.enableDemoTrading) return [];
+    const { readOnly, permissions } = (await this.bybit.privateGetV5UserQueryApi()).result;
+    const trades = this.perpetual ? permissions.ContractTrade?.includes("Order") : permissions.Spot?.includes("SpotTrade");
+    return permissionChecks(Number(readOnly) === 0 && !!trades, !!permissions.Wallet?.includes("Withdraw"));
+  }
+
+  /** The real-time list has open and recently closed orders. It loses the closed ones when Bybit restarts its servers. */
+  private async lookUp(symbol: string, id: object, since: number): Promise<ccxt.Order | undefined> {
+    const [recent] = await this.exchange.fetchOpenOrders(symbol, undefined, undefined, id);
+    if (recent) return recent;
+    const history = (startTime: number, until: number) =>
+      this.exchange.fetchCanceledAndClosedOrders(symbol, undefined, undefined, { ...id, startTime, until });
+    return (await listWindows(retained(since), spanMs, history))[0];
+  }
+
+  private executions<Row extends { info: object }>(
+    symbols: string[],
+    since: number,
+    fetch: (symbol: string, from: number, params: object) => Promise<Row[]>,
+  ): Promise<Row[]> {
+    return eachSymbol(symbols, (symbol) =>
+      listWindows(retained(since), spanMs, (from, until) => allPages((params) => fetch(symbol, from, { ...params, until }))),
+    );
+  }
+}

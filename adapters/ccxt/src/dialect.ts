@@ -1,0 +1,188 @@
+// An exchange as ccxt's unified API describes it. This class serves untested exchanges. Its subclasses correct it where a tested
+// exchange's documentation differs from the unified API.
+import type * as ccxt from "ccxt";
+import { add, plain } from "../../kit/decimal.js";
+import {
+  AdapterError,
+  type Check,
+  type Fact,
+  type Fill,
+  type Instrument,
+  type Margin,
+  type NewOrder,
+  type OrderType,
+  type Position,
+  type TimeInForce,
+} from "../../kit/protocol.js";
+import { dayMs, halving, listWindows } from "./paging.js";
+import { optional, toFill, toFunding, toPosition } from "./translate.js";
+
+export interface Wallet {
+  /** By asset, without unrealized P&L. */
+  totals: Record<string, string>;
+  margin?: Margin;
+}
+
+export class Dialect {
+  readonly clientIdLengthMax: number = 16;
+  /** The part of the rate limit that queries may use at once. */
+  readonly burstMs: number = 2000;
+  /** The pause after a rate limit error that does not specify one. */
+  readonly retryAfterMs?: number;
+  /** Signed requests must arrive in the order of their nonces. */
+  readonly orderedNonces: boolean = false;
+  readonly receiveWindowMsMin: number = 0;
+  /** Error responses after which an order may exist, whatever class ccxt gives them. */
+  readonly uncertainErrors?: RegExp;
+  /** Error responses that are refusals, although ccxt has no class for them. */
+  readonly certainErrors?: RegExp;
+
+  constructor(
+    readonly exchange: ccxt.Exchange,
+    readonly perpetual: boolean,
+    readonly currency: string,
+  ) {}
+
+  configure(): void {}
+
+  /** Makes the requests that ccxt would otherwise make before the first order. */
+  async prepare(): Promise<void> {}
+
+  orderTypes(): OrderType[] {
+    return ["market", "limit"];
+  }
+
+  timeInForce(): TimeInForce[] {
+    const supported = this.features("createOrder").timeInForce ?? {};
+    return ["gtc", ...(["ioc", "fok"] as const).filter((name) => supported[name.toUpperCase()])];
+  }
+
+  orderParams(order: NewOrder): Record<string, unknown> {
+    return {
+      clientOrderId: order.client_id,
+      ...(order.limit_price && order.time_in_force !== "gtc" && { timeInForce: order.time_in_force.toUpperCase() }),
+      ...(this.perpetual && order.reduce_only && { reduceOnly: true }),
+    };
+  }
+
+  deadlineParams(_deadline: number): object {
+    return {};
+  }
+
+  rules(market: ccxt.MarketInterface): Pick<Instrument, "lot" | "tick" | "max_quantity"> {
+    const { precision, limits } = market;
+    return {
+      lot: plain(precision.amount),
+      tick: plain(precision.price),
+      max_quantity: optional(limits.market?.max) ?? optional(limits.amount?.max),
+    };
+  }
+
+  async leverage(symbol: string): Promise<string | undefined> {
+    return this.exchange.has.fetchLeverage ? optional((await this.exchange.fetchLeverage(symbol)).longLeverage) : undefined;
+  }
+
+  /** Returns nothing only if the order certainly does not exist. */
+  async orderById(symbol: string, id: string, _since: number): Promise<ccxt.Order | undefined> {
+    return this.exchange.fetchOrder(id, symbol);
+  }
+
+  /** Returns nothing only if the order certainly does not exist. */
+  async orderByClientId(symbol: string, clientId: string, since: number): Promise<ccxt.Order | undefined> {
+    const { exchange } = this;
+    const lists = ["fetchOpenOrders", "fetchClosedOrders", "fetchCanceledOrders", "fetchOrders"] as const;
+    for (const list of lists.filter((name) => exchange.has[name])) {
+      const order = (await exchange[list](symbol, since)).find((order) => order.clientOrderId === clientId);
+      if (order) return order;
+    }
+    // These lists may be incomplete, so absence from them proves nothing.
+    throw new AdapterError(
+      "unknown",
+      `${exchange.id} does not list order ${clientId}. Check there, then use \`tally broker resolve\``,
+    );
+  }
+
+  async openOrders(symbols: string[]): Promise<ccxt.Order[]> {
+    return eachSymbol(symbols, (symbol) => this.exchange.fetchOpenOrders(symbol));
+  }
+
+  async fills(symbols: string[], since: number): Promise<Fill[]> {
+    const { limit = 100, untilDays = 7 } = this.features("fetchMyTrades");
+    const trades = await eachSymbol(symbols, (symbol) => {
+      const page = (from: number, until: number) => this.exchange.fetchMyTrades(symbol, from, limit, { until });
+      return listWindows(since, untilDays * dayMs, halving(limit, page));
+    });
+    return trades.map(toFill);
+  }
+
+  /** Called for perpetuals only. */
+  async facts(symbols: string[], since: number): Promise<Fact[]> {
+    const payments = await eachSymbol(symbols, (symbol) => {
+      const page = (from: number, until: number) => this.exchange.fetchFundingHistory(symbol, from, 100, { until });
+      return listWindows(since, 7 * dayMs, halving(100, page));
+    });
+    return payments.map(toFunding);
+  }
+
+  async wallet(): Promise<Wallet> {
+    const { total } = await this.exchange.fetchBalance();
+    const totals: Wallet["totals"] = {};
+    for (const [code, amount] of Object.entries(total ?? {})) {
+      const asset = this.tradableAsset(code);
+      totals[asset] = add(totals[asset] ?? "0", plain(amount ?? 0));
+    }
+    return { totals };
+  }
+
+  /** Called for perpetuals only. */
+  async positions(symbols: string[]): Promise<Position[]> {
+    return (await this.exchange.fetchPositions(symbols)).map(toPosition);
+  }
+
+  /** Whether the account keeps separate long and short positions. Returns nothing if that is unknown. */
+  async hedged(symbol: string): Promise<boolean | undefined> {
+    if (!this.exchange.has.fetchPositionMode) return undefined;
+    return ((await this.exchange.fetchPositionMode(symbol)) as { hedged?: boolean }).hedged;
+  }
+
+  /** Returns at most `limit` candles from `since` on, or from the oldest one that the exchange has. */
+  async candles(symbol: string, timeframe: string, since: number, limit: number): Promise<ccxt.OHLCV[]> {
+    return this.exchange.fetchOHLCV(symbol, timeframe, since, limit);
+  }
+
+  candlesPerPage(): number {
+    return this.features("fetchOHLCV").limit ?? 100;
+  }
+
+  async checks(): Promise<Check[]> {
+    const text = `${this.exchange.id} is untested. Trade a small amount first, and compare the books with its statement`;
+    return [{ name: "exchange", result: "warning", text }];
+  }
+
+  /** The asset that a balance can be traded as. */
+  protected tradableAsset(code: string): string {
+    return code;
+  }
+
+  private features(method: string): { limit?: number; untilDays?: number; timeInForce?: Record<string, boolean> } {
+    const { spot, swap } = this.exchange.features ?? {};
+    return (this.perpetual ? swap?.linear : spot)?.[method] ?? {};
+  }
+}
+
+export async function eachSymbol<Row>(symbols: string[], list: (symbol: string) => Promise<Row[]>): Promise<Row[]> {
+  const lists: Row[][] = [];
+  for (const symbol of symbols) lists.push(await list(symbol));
+  return lists.flat();
+}
+
+export function permissionChecks(trades: boolean, withdraws: boolean): Check[] {
+  return [
+    trades
+      ? { name: "trading permission", result: "good", text: "the key may trade" }
+      : { name: "trading permission", result: "missing", text: "the key may not trade these markets. Enable that for the key" },
+    withdraws
+      ? { name: "withdrawal permission", result: "missing", text: "the key may withdraw funds. Create a key that may not" }
+      : { name: "withdrawal permission", result: "good", text: "the key may not withdraw funds" },
+  ];
+}

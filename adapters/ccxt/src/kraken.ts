@@ -1,0 +1,76 @@
+// Kraken spot.
+import type * as ccxt from "ccxt";
+import { type Check, type Fill, isoTime, type NewOrder, type OrderType, type TimeInForce } from "../../kit/protocol.js";
+import { Dialect } from "./dialect.js";
+import { listPages } from "./paging.js";
+import { optional, toFill } from "./translate.js";
+
+const tradesPerPage = 50;
+
+export class KrakenDialect extends Dialect {
+  override readonly clientIdLengthMax = 18;
+  /** The lowest tier's counter holds 15 calls, and frees one every three seconds. */
+  override readonly burstMs = 42_000;
+  override readonly orderedNonces = true;
+  /** Kraken refuses a deadline that is less than two seconds away. */
+  override readonly receiveWindowMsMin = 2000;
+  override readonly uncertainErrors = /EService:(Unavailable|Busy)|Internal error/;
+  override readonly certainErrors = /"(EOrder:|EGeneral:Invalid arguments|EService:Market in|EService:Deadline elapsed)/;
+
+  override orderTypes(): OrderType[] {
+    return ["market", "limit", "stop", "stop_limit"];
+  }
+
+  override timeInForce(): TimeInForce[] {
+    return ["gtc", "ioc"];
+  }
+
+  /** A trade states its fee in the quote currency, even if it was paid in the base asset. `fciq` makes the two agree. */
+  override orderParams(order: NewOrder) {
+    return { ...super.orderParams(order), oflags: "fciq", ...(order.stop_price && { stopLossPrice: order.stop_price }) };
+  }
+
+  override deadlineParams(deadline: number) {
+    return { deadline: isoTime(deadline) };
+  }
+
+  override rules(market: ccxt.MarketInterface) {
+    const rules = super.rules(market);
+    return { ...rules, tick: optional(market.info.tick_size) ?? rules.tick };
+  }
+
+  /** An order only moves from the open list to the closed one, so reading them in this order cannot miss it. */
+  override async orderByClientId(symbol: string, clientOrderId: string): Promise<ccxt.Order | undefined> {
+    for (const list of ["fetchOpenOrders", "fetchClosedOrders"] as const) {
+      const orders = await this.exchange[list](symbol, undefined, undefined, { clientOrderId });
+      const order = orders.find((order) => order.clientOrderId === clientOrderId);
+      if (order) return order;
+    }
+    return undefined;
+  }
+
+  override async openOrders(symbols: string[]): Promise<ccxt.Order[]> {
+    return (await this.exchange.fetchOpenOrders()).filter((order) => symbols.includes(order.symbol ?? ""));
+  }
+
+  /** The list covers all pairs, newest first. A trade that arrives between two pages repeats a row, but hides none. */
+  override async fills(symbols: string[], since: number): Promise<Fill[]> {
+    const request = { start: Math.max(0, Math.floor(since / 1000) - 1), consolidate_taker: "false" };
+    const trades = await listPages(
+      (ofs: number | undefined) => this.exchange.fetchMyTrades(undefined, undefined, undefined, { ...request, ofs: ofs ?? 0 }),
+      (page, ofs = 0) => (page.length < tradesPerPage ? undefined : ofs + page.length),
+    );
+    return trades.filter((trade) => symbols.includes(trade.symbol ?? "") && (trade.timestamp ?? 0) >= since).map(toFill);
+  }
+
+  override async checks(): Promise<Check[]> {
+    const text =
+      "not verified. The key must be able to query funds, orders and trades, and to create and cancel orders, but not withdraw";
+    return [{ name: "key permissions", result: "warning", text }];
+  }
+
+  /** A balance that earns rewards automatically has the suffix .F, and can still be traded. */
+  protected override tradableAsset(code: string): string {
+    return code.replace(/\.F$/, "");
+  }
+}

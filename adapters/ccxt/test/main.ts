@@ -1,0 +1,5 @@
+// All tests in one process, so that ccxt is loaded once.
+import "./bars.js";
+import "./books.js";
+import "./orders.js";
+import "./setup.js";

@@ -1,0 +1,139 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { NewOrder } from "../../kit/protocol.js";
+import { ago, connect, fails, has, hourMs, markets, perpetual, spot } from "./rig.js";
+
+for (const [exchange, symbol] of markets) {
+  const name = `${exchange} ${symbol}`;
+
+  test(`${name}: every declared order type and time in force arrives unchanged`, async () => {
+    const { mock, adapter, place } = await connect(exchange, symbol);
+    const { order_types, time_in_force } = adapter.capabilities;
+    const orders: Partial<NewOrder>[] = [
+      ...order_types.map((type) => ({
+        type,
+        limit_price: type.endsWith("limit") ? "41000.1" : undefined,
+        stop_price: type.startsWith("stop") ? "40500.3" : undefined,
+      })),
+      ...time_in_force.map((time_in_force) => ({ type: "limit" as const, limit_price: "39000.7", time_in_force })),
+    ];
+    for (const terms of orders) {
+      const order = await place(terms);
+      has(mock.books().orders.at(-1), { ...terms, client_id: order.client_id, quantity: "0.04", side: "buy" });
+      has(await adapter.order(order), { status: "open", quantity: "0.04", filled_quantity: "0" });
+    }
+    assert.equal((await adapter.openOrders()).length, orders.length);
+  });
+
+  test(`${name}: an order that cannot be sent as it is never leaves`, async () => {
+    const { mock, place } = await connect(exchange, symbol);
+    await fails(place({ quantity: "0.040000001" }), "rejected", /lot size/);
+    await fails(place({ type: "limit", limit_price: "40000.05" }), "rejected", /tick size/);
+    await fails(place({ time_in_force: "day" }), "rejected", /time in force/);
+    await fails(place({ type: "limit" }), "rejected", /prices/);
+    await fails(place({ deadline: ago(1) }), "unavailable", /deadline/);
+    assert.deepEqual(mock.books().orders, []);
+  });
+
+  test(`${name}: the exchange refuses an order that arrives after its deadline`, async () => {
+    const { mock, place } = await connect(exchange, symbol);
+    mock.configure({ clockOffsetMs: 55_000 });
+    await fails(place(), "rejected", /recvWindow|time window|Deadline/);
+    mock.configure({ clockOffsetMs: 20_000 });
+    await place();
+  });
+
+  test(`${name}: only a certain refusal is reported as one`, async () => {
+    const { mock, adapter, place } = await connect(exchange, symbol);
+    const faults = { reject: "rejected", rate_limit: "rate_limited", lose_request: "unknown", lose_response: "unknown" } as const;
+    for (const kind of Object.keys(faults) as (keyof typeof faults)[]) {
+      mock.fault({ kind });
+      await fails(place(), faults[kind], /^(?!.*signature=)/);
+    }
+    mock.outage({ down: true });
+    await fails(place(), "unknown");
+    await fails(adapter.order({ symbol, client_id: "ORDER3", since: ago(hourMs) }), "unknown");
+    mock.outage({ down: false });
+    assert.equal(mock.books().orders.length, 1);
+    assert.equal(await adapter.order({ symbol, client_id: "ORDER3", since: ago(hourMs) }), null);
+    has(await adapter.order({ symbol, client_id: "ORDER4", since: ago(hourMs) }), { order_id: "1001", status: "open" });
+    mock.fill({ client_id: "ORDER4", quantity: "0.04", price: "40000" });
+    mock.configure({ restarted: true });
+    has(await adapter.order({ symbol, client_id: "ORDER4", since: ago(hourMs) }), { status: "filled", filled_quantity: "0.04" });
+  });
+
+  test(`${name}: a partly filled order is cancelled by its client id, and found afterwards`, async () => {
+    const { mock, adapter, events, place } = await connect(exchange, symbol);
+    const order = await place();
+    mock.fill({ client_id: order.client_id, quantity: "0.01", price: "40000" });
+    await adapter.cancel({ symbol, client_id: order.client_id });
+    has(events[0]?.data as object, { client_id: order.client_id, order_id: order.order_id });
+    has(await adapter.order(order), { client_id: order.client_id, status: "canceled", filled_quantity: "0.01" });
+    await fails(adapter.cancel(order), "rejected");
+  });
+}
+
+const uncertainResponses = [
+  ["binance", "/order", 400, { code: -1007, msg: "Timeout waiting for response from backend server." }],
+  ["binance", "/order", 400, { code: -2010, msg: "Duplicate order sent." }],
+  ["binance", "/order", 503, { code: -1102, msg: "A mandatory parameter was not sent." }],
+  ["binance", "/order", 200, {}],
+  ["bybit", "/create", 200, { retCode: 10016, retMsg: "Server error." }],
+  ["bybit", "/create", 200, { retCode: 170146, retMsg: "Order creation timeout" }],
+  ["bybit", "/create", 200, { retCode: 170141, retMsg: "Duplicate clientOrderId" }],
+  ["bybit", "/create", 200, { retCode: 999999, retMsg: "An error that nobody knows yet" }],
+  ["kraken", "/AddOrder", 200, { error: ["EService:Unavailable"] }],
+  ["kraken", "/AddOrder", 200, { error: ["EGeneral:Internal error"] }],
+] as const;
+
+for (const [exchange, path, status, body] of uncertainResponses)
+  test(`${exchange}: the order may exist after ${status} ${JSON.stringify(body)}`, async () => {
+    const { mock, place } = await connect(exchange, spot);
+    mock.configure({ nextResponse: { path, status, body } });
+    await fails(place(), "unknown");
+  });
+
+for (const exchange of ["binance", "bybit"])
+  test(`${exchange}: reduce-only is sent for a perpetual, and not for spot`, async () => {
+    const { mock, place, trade } = await connect(exchange, perpetual);
+    await fails(place({ side: "sell", reduce_only: true }), "rejected");
+    await trade();
+    await place({ side: "sell", reduce_only: true });
+    assert.deepEqual(
+      mock.books().orders.map((order) => order.reduce_only),
+      [false, true],
+    );
+    const cash = await connect(exchange, spot);
+    await cash.trade();
+    await cash.place({ side: "sell", quantity: "0.03", reduce_only: true });
+    has(cash.mock.books().orders[1], { reduce_only: false });
+  });
+
+test("a rate limit error carries the exchange's Retry-After", async () => {
+  const { mock, adapter } = await connect("binance", spot);
+  mock.configure({ nextResponse: { path: "/account", status: 418, headers: { "retry-after": "120" }, body: { code: -1003 } } });
+  await assert.rejects(adapter.account(), { code: "rate_limited", retryAfterMs: 120_000 });
+});
+
+test("queries beyond the rate limit are refused, while orders and cancels are still sent", async () => {
+  const { adapter, place } = await connect("kraken", spot, { settings: { rateLimitMs: "4000" } });
+  await fails(Promise.all(Array.from({ length: 30 }, () => adapter.account())), "rate_limited", /pollMs/);
+  await adapter.cancel(await place());
+});
+
+test("kraken: concurrent requests arrive in the order of their nonces", async () => {
+  const { mock, adapter, place } = await connect("kraken", spot);
+  await adapter.openOrders();
+  await Promise.all(Array.from({ length: 40 }, (_, row) => (row % 2 ? place() : adapter.account())));
+  assert.equal(mock.books().orders.length, 20);
+});
+
+test("an untested exchange trades through the unified API, and never claims that an order does not exist", async () => {
+  const { mock, adapter, place } = await connect("binanceus", spot, { settings: { allowUntested: "true" } });
+  const order = await place();
+  mock.fill({ client_id: order.client_id, quantity: "0.01", price: "40000" });
+  has(await adapter.order({ ...order, order_id: undefined }), { order_id: order.order_id, filled_quantity: "0.01" });
+  has((await adapter.fills(order))[0], { order_id: order.order_id, quantity: "0.01" });
+  await fails(adapter.order({ symbol: spot, client_id: "ABSENT", since: order.since }), "unknown", /tally broker resolve/);
+  has((await adapter.check()).at(-1), { name: "exchange", result: "warning" });
+});

@@ -1,0 +1,86 @@
+// The adapter and a mock exchange in one process. Run these tests through tests/python/ccxt_test.py, which isolates the network.
+import assert from "node:assert/strict";
+import { networkInterfaces } from "node:os";
+import { AdapterError, type ErrorCode, isoTime, type NewOrder, type Setup } from "../../kit/protocol.js";
+import { credentials } from "../mock/exchange.js";
+import { createMock } from "../mock/server.js";
+import { createAdapter } from "../src/create.js";
+
+assert.deepEqual(Object.keys(networkInterfaces()), ["lo"], "these tests need a network namespace that has only loopback");
+
+export const spot = "BTC/USDT";
+export const perpetual = "BTC/USDT:USDT";
+export const hourMs = 3_600_000;
+export const ago = (ms: number) => isoTime(Date.now() - ms);
+
+export const markets = [
+  ["binance", spot],
+  ["binance", perpetual],
+  ["bybit", spot],
+  ["bybit", perpetual],
+  ["kraken", spot],
+] as const;
+
+export function setupOf(changes: Partial<Setup>): Setup {
+  return {
+    protocol: "1",
+    purpose: "trade",
+    settings: {},
+    credentials,
+    symbols: [spot],
+    currency: "USDT",
+    simulated: false,
+    ...changes,
+  };
+}
+
+export async function start(exchange: string, symbol: string, changes: Partial<Setup> = {}) {
+  const mock = createMock();
+  const setup = setupOf({ symbols: [symbol], ...changes });
+  const started = await mock.start({ symbols: setup.symbols, currency: setup.currency, settings: { exchange } });
+  const events: { event: string; data: unknown }[] = [];
+  const settings = { exchange, ...started.settings, ...changes.settings };
+  const adapter = await createAdapter({ ...setup, settings }, (event, data) => events.push({ event, data }));
+  let orders = 0;
+  const place = async (terms: Partial<NewOrder> = {}) => {
+    const client_id = `ORDER${++orders}`;
+    const order_id = await adapter.place({
+      client_id,
+      symbol,
+      side: "buy",
+      type: "market",
+      quantity: "0.04",
+      time_in_force: "gtc",
+      reduce_only: false,
+      short_sale: false,
+      deadline: ago(-50_000),
+      ...terms,
+    });
+    return { symbol, client_id, order_id, since: ago(hourMs) };
+  };
+  const trade = async (terms: Partial<NewOrder> = {}) => {
+    const { client_id } = await place(terms);
+    mock.fill({ client_id, quantity: terms.quantity ?? "0.04", price: "40000" });
+  };
+  return { mock, adapter, events, place, trade };
+}
+
+export async function connect(exchange: string, symbol: string, changes: Partial<Setup> = {}) {
+  const rig = await start(exchange, symbol, changes);
+  await rig.adapter.connect({});
+  return rig;
+}
+
+export function fails(work: Promise<unknown>, code: ErrorCode, text = /./): Promise<void> {
+  return assert.rejects(work, (error) => {
+    assert.ok(error instanceof AdapterError, String(error));
+    assert.equal(error.code, code, error.message);
+    assert.match(error.message, text);
+    return true;
+  });
+}
+
+/** Asserts that an object has at least these fields. */
+export function has<Value extends object>(actual: Value | null | undefined, expected: Partial<Value>): void {
+  assert.deepEqual(actual, { ...actual, ...expected });
+}

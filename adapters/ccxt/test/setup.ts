@@ -1,0 +1,110 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { add, divide, isMultiple, plain, truncate } from "../../kit/decimal.js";
+import type { Adapter, Setup } from "../../kit/protocol.js";
+import { requireNodeVersion } from "../../kit/serve.js";
+import { credentials } from "../mock/exchange.js";
+import { createAdapter } from "../src/create.js";
+import { halving, listPages } from "../src/paging.js";
+import { connect, fails, has, markets, perpetual, setupOf, spot, start } from "./rig.js";
+
+const create = (changes: Partial<Setup>) => createAdapter(setupOf(changes), () => {});
+const missing = async (adapter: Adapter) =>
+  (await adapter.check()).flatMap((row) => (row.result === "missing" ? [row.name] : []));
+const bybit = { exchange: "bybit" };
+
+const refusedSetups: [Partial<Setup>, RegExp][] = [
+  [{}, /settings.exchange is missing/],
+  [{ settings: { exchange: "Bybit" } }, /"Bybit" is not an exchange/],
+  [{ settings: { exchange: "base/Exchange" } }, /is not an exchange/],
+  [{ settings: { ...bybit, sandbox: "true" } }, /settings.sandbox is unknown/],
+  [{ settings: { ...bybit, environment: "paper" } }, /one of live, testnet, demo/],
+  [{ settings: { ...bybit, url: "https://exchange.invalid" } }, /must be a mock on this machine/],
+  [{ settings: { exchange: "kraken", environment: "testnet" } }, /no separate testnet host for kraken/],
+  [{ settings: { exchange: "kraken", environment: "demo" } }, /no separate demo host for kraken/],
+  [{ settings: { exchange: "kraken" }, symbols: [perpetual] }, /kraken has no perpetuals/],
+  [{ settings: { exchange: "bitflyer", allowUntested: "true" } }, /bitflyer cannot be traded safely.*client order ids/],
+  [{ settings: { exchange: "okx" } }, /okx has not been tested.*allowUntested/],
+  [{ settings: { exchange: "okx", allowUntested: "true" } }, /okx needs password in the key file/],
+  [{ settings: bybit, simulated: true }, /is live, but the configuration has simulated: true/],
+  [{ settings: bybit, symbols: ["BTCUSDT"] }, /not a ccxt symbol/],
+  [{ settings: bybit, symbols: ["BTC/USDT:USDT-260327"] }, /not a ccxt symbol/],
+  [{ settings: bybit, symbols: ["BTC/USD:BTC"] }, /inverse contract/],
+  [{ settings: bybit, symbols: ["BTC/USDC:USDC"] }, /settles in USDC/],
+  [{ settings: bybit, symbols: [spot, perpetual] }, /cannot mix/],
+];
+
+for (const [setup, message] of refusedSetups)
+  test(`refused: ${message.source}`, () => fails(create(setup), "unsupported", message));
+
+test("only a test network or a demo account is simulated, and only perpetuals can be short", async () => {
+  for (const exchange of ["binance", "bybit"])
+    for (const environment of ["live", "testnet", "demo"])
+      has((await create({ settings: { exchange, environment } })).capabilities, {
+        simulated: environment !== "live",
+        allows_short: false,
+        allows_credit: false,
+      });
+  has((await create({ settings: bybit, symbols: [perpetual] })).capabilities, { allows_short: true, allows_credit: true });
+});
+
+for (const [exchange, symbol] of markets)
+  test(`${exchange} ${symbol}: the check finds a wrong key, a wrong clock, withdrawals and hedge mode`, async () => {
+    const wrongKey = await start(exchange, symbol, { credentials: { ...credentials, secret: "d3Jvbmc=" } });
+    assert.deepEqual(await missing(wrongKey.adapter), ["key"]);
+    const { mock, adapter } = await start(exchange, symbol);
+    assert.deepEqual(await missing(adapter), []);
+    mock.configure({ withdrawals: true, hedged: true });
+    assert.deepEqual(await missing(adapter), [
+      ...(exchange === "kraken" ? [] : ["withdrawal permission"]),
+      ...(symbol === perpetual ? ["position mode"] : []),
+    ]);
+    if (symbol === perpetual) await fails(adapter.connect({}), "unsupported", /hedge mode/);
+    mock.configure({ clockOffsetMs: 120_000 });
+    assert.ok((await missing(adapter)).includes("clock"));
+    assert.deepEqual(mock.books().orders, []);
+  });
+
+test("connecting succeeds after a failed attempt, and reports a halted market", async () => {
+  for (const [exchange, symbol] of markets) {
+    const { mock, adapter } = await start(exchange, symbol);
+    mock.outage({ down: true });
+    await fails(adapter.connect({}), "unknown");
+    mock.outage({ down: false });
+    mock.configure({ halted: true });
+    await adapter.connect({});
+    has((await adapter.instruments())[0], { tradable: false });
+  }
+});
+
+test("orders are still sent after a reload of the markets has failed", async (context) => {
+  const { mock, adapter, place } = await connect("binance", spot);
+  const later = Date.now() + 61_000;
+  const clock = context.mock.method(Date, "now", () => later);
+  mock.configure({ nextResponse: { path: "/exchangeInfo", status: 503, body: "" } });
+  await fails(adapter.instruments(), "unknown");
+  clock.mock.restore();
+  await place();
+});
+
+test("an old Node.js is named", () => {
+  for (const version of ["18.19.0", "20.9.0"]) assert.throws(() => requireNodeVersion(version), /is too old.*20\.19/);
+  for (const version of ["20.19.0", "20.100.1", "22.0.0"]) requireNodeVersion(version);
+});
+
+test("decimals are exact and plain", () => {
+  assert.deepEqual(["1e-8", "-0.10", "1.5E+3", "-0", ".5"].map(plain), ["0.00000001", "-0.1", "1500", "0", "0.5"]);
+  assert.equal(add("0.1", "0.2", "12345678901234567890"), "12345678901234567890.3");
+  assert.equal(truncate(divide("-2", "3"), 4), "-0.6666");
+  assert.deepEqual([isMultiple("0.3", "0.1"), isMultiple("0.35", "0.1")], [true, false]);
+  for (const text of ["", ".", "NaN", "1,5", undefined]) assert.throws(() => plain(text), /expected a decimal number/);
+});
+
+test("a list without an end is an error, and not a partial result", async () => {
+  const fullPage = async () => [1, 2];
+  await fails(halving(2, fullPage)(0, 1000), "unknown");
+  await fails(
+    listPages(fullPage, () => "more"),
+    "unknown",
+  );
+});

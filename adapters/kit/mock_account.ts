@@ -1,0 +1,147 @@
+// The books of a mock broker: orders, fills, balances and positions. A mock translates them into its broker's API.
+import { abs, add, compare, divide, multiply, negate, sign, subtract, truncate } from "./decimal.js";
+import { AdapterError, type Amount, type Fill, isoTime, type NewOrder, type Order } from "./protocol.js";
+
+export interface MockMarket {
+  symbol: string;
+  /** A perpetual's P&L reaches the balance when the position shrinks. Everything else is paid in full. */
+  perpetual: boolean;
+  /** The asset that a spot market trades. */
+  base?: string;
+}
+
+export type MockOrderTerms = Omit<NewOrder, "deadline" | "short_sale">;
+export type MockOrder = MockOrderTerms & Order & { created: number; updated: number };
+export type MockFill = Fill & { fees: Amount[]; late: boolean; duplicate: boolean };
+export type FillTerms = Pick<Fill, "quantity" | "price" | "liquidation"> & { late?: boolean; duplicate?: boolean; time?: string };
+
+export class MockAccount {
+  readonly orders: MockOrder[] = [];
+  readonly fills: MockFill[] = [];
+  /** The broker's fees for a fill. */
+  fees: (order: MockOrder, terms: FillTerms) => Amount[] = () => [];
+  /** Called for each fill that becomes visible, and twice for a duplicate. A mock with a stream sends it there. */
+  onFill: (fill: MockFill) => void = () => {};
+  private readonly balances = new Map<string, string>();
+  private readonly positions = new Map<string, { quantity: string; entry: string }>();
+
+  constructor(
+    readonly markets: MockMarket[],
+    readonly currency: string,
+    cash: string,
+  ) {
+    this.credit(currency, cash);
+  }
+
+  balance(currency: string): string {
+    return this.balances.get(currency) ?? "0";
+  }
+
+  allBalances(): Amount[] {
+    return [...this.balances].map(([currency, amount]) => ({ currency, amount }));
+  }
+
+  credit(currency: string, amount: string): void {
+    this.balances.set(currency, add(this.balance(currency), amount));
+  }
+
+  position(symbol: string): { quantity: string; entry: string } {
+    const { base } = this.market(symbol);
+    if (base) return { quantity: this.balance(base), entry: "0" };
+    return this.positions.get(symbol) ?? { quantity: "0", entry: "0" };
+  }
+
+  setPosition(symbol: string, quantity: string, entry: string): void {
+    this.positions.set(symbol, { quantity, entry });
+  }
+
+  /** Order ids count up from 1001. A repeated client id is accepted, so that a test can see it. */
+  place(terms: MockOrderTerms): MockOrder {
+    const now = Date.now();
+    const order_id = String(1001 + this.orders.length);
+    const order: MockOrder = { ...terms, order_id, filled_quantity: "0", status: "open", created: now, updated: now };
+    this.orders.push(order);
+    return order;
+  }
+
+  /** Returns false if the order had already ended. */
+  cancel(order: MockOrder): boolean {
+    if (order.status !== "open") return false;
+    order.status = "canceled";
+    order.updated = Date.now();
+    return true;
+  }
+
+  fill(order: MockOrder, terms: FillTerms): MockFill {
+    const filled = add(order.filled_quantity, terms.quantity);
+    if (order.status !== "open" || compare(filled, order.quantity) > 0)
+      throw new AdapterError("rejected", `order ${order.client_id} does not have ${terms.quantity} open`);
+    order.filled_quantity = filled;
+    order.updated = Date.now();
+    if (compare(filled, order.quantity) === 0) order.status = "filled";
+    const { order_id, client_id, symbol, side } = order;
+    const fill: MockFill = {
+      id: String(5001 + this.fills.length),
+      order_id,
+      client_id,
+      symbol,
+      side,
+      quantity: terms.quantity,
+      price: terms.price,
+      time: terms.time ?? isoTime(order.updated),
+      fees: this.fees(order, terms),
+      liquidation: terms.liquidation,
+      late: terms.late ?? false,
+      duplicate: terms.duplicate ?? false,
+    };
+    this.fills.push(fill);
+    this.settle(fill);
+    if (!fill.late) this.publish(fill);
+    return fill;
+  }
+
+  release(): void {
+    for (const fill of this.fills.filter((fill) => fill.late)) {
+      fill.late = false;
+      this.publish(fill);
+    }
+  }
+
+  /** The list of fills of a broker without a stream, oldest first: without late fills, and with duplicates twice. */
+  listedFills(): MockFill[] {
+    return this.fills.flatMap((fill) => (fill.late ? [] : fill.duplicate ? [fill, fill] : [fill]));
+  }
+
+  private market(symbol: string): MockMarket {
+    const market = this.markets.find((market) => market.symbol === symbol);
+    if (!market) throw new AdapterError("rejected", `the mock has no market ${symbol}`);
+    return market;
+  }
+
+  private publish(fill: MockFill): void {
+    this.onFill(fill);
+    if (fill.duplicate) this.onFill(fill);
+  }
+
+  private settle(fill: MockFill): void {
+    const { base, perpetual } = this.market(fill.symbol);
+    const change = fill.side === "buy" ? fill.quantity : negate(fill.quantity);
+    for (const fee of fill.fees) this.credit(fee.currency, negate(fee.amount));
+    if (!perpetual) this.credit(this.currency, negate(multiply(change, fill.price)));
+    if (base) {
+      this.credit(base, change);
+      return;
+    }
+    const before = this.position(fill.symbol);
+    const quantity = add(before.quantity, change);
+    if (sign(before.quantity) !== -sign(change)) {
+      const cost = add(multiply(before.quantity, before.entry), multiply(change, fill.price));
+      this.setPosition(fill.symbol, quantity, truncate(divide(cost, quantity), 8));
+      return;
+    }
+    const crosses = compare(abs(change), abs(before.quantity)) >= 0;
+    const closed = crosses ? before.quantity : negate(change);
+    if (perpetual) this.credit(this.currency, truncate(multiply(closed, subtract(fill.price, before.entry)), 8));
+    this.setPosition(fill.symbol, quantity, !crosses ? before.entry : sign(quantity) === 0 ? "0" : fill.price);
+  }
+}

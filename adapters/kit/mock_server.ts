@@ -1,0 +1,127 @@
+// A mock broker's HTTP server on loopback, and the control methods of docs/reference/adapter-conformance.md.
+import { once } from "node:events";
+import { createServer, type IncomingHttpHeaders, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import { text } from "node:stream/consumers";
+import type { Methods } from "./lines.js";
+import type { FillTerms, MockAccount } from "./mock_account.js";
+import { AdapterError } from "./protocol.js";
+
+export type Fault = "reject" | "rate_limit" | "lose_request" | "lose_response";
+
+export interface MockStart {
+  symbols: string[];
+  currency: string;
+  settings: Record<string, string>;
+}
+
+export interface MockRequest {
+  method: string;
+  path: string;
+  /** The query string as it was sent, without the question mark. */
+  query: string;
+  headers: IncomingHttpHeaders;
+  body: string;
+}
+
+export interface MockResponse {
+  status?: number;
+  headers?: Record<string, string>;
+  /** Sent as JSON. */
+  body?: unknown;
+}
+
+export interface MockBroker {
+  readonly account: MockAccount;
+  /** The result of `start`, for a server at this URL. */
+  describe(url: string): { settings: object; credentials: Record<string, string>; price: string; quantity: string };
+  isNewOrder(request: MockRequest): boolean;
+  refusal(fault: "reject" | "rate_limit"): MockResponse;
+  respond(request: MockRequest): MockResponse;
+  /** Adds streams to the server. */
+  attach?(server: Server): void;
+  /** Closes the streams, and refuses new ones while `down` is true. */
+  outage?(down: boolean): void;
+}
+
+export class MockServer<Broker extends MockBroker> {
+  private started?: Broker;
+  private fault?: Fault;
+  private down = false;
+
+  constructor(private readonly create: (start: MockStart) => Broker) {}
+
+  get broker(): Broker {
+    if (!this.started) throw new AdapterError("unavailable", "the mock is not started");
+    return this.started;
+  }
+
+  /** Pass these to `serveLines`, together with the mock's own methods. */
+  controls() {
+    return {
+      start: (params: MockStart) => this.start(params),
+      fill: (params: FillTerms & { client_id: string }) => {
+        const { account } = this.broker;
+        const order = account.orders.find((order) => order.client_id === params.client_id);
+        if (!order) throw new AdapterError("rejected", `no order has the client id ${params.client_id}`);
+        account.fill(order, params);
+      },
+      release: () => this.broker.account.release(),
+      fault: (params: { kind: Fault }) => {
+        this.fault = params.kind;
+      },
+      outage: (params: { down: boolean }) => {
+        this.down = params.down;
+        this.broker.outage?.(params.down);
+      },
+      books: () => {
+        const { account } = this.broker;
+        const positions = account.markets.map(({ symbol, perpetual }) => {
+          const { quantity, entry } = account.position(symbol);
+          return { symbol, quantity, entry_price: perpetual ? entry : undefined };
+        });
+        const orders = account.orders.map(({ created, updated, ...order }) => order);
+        return { orders, fills: account.fills, positions, balances: account.allBalances() };
+      },
+    } satisfies Methods;
+  }
+
+  private async start(params: MockStart) {
+    this.started = this.create(params);
+    const server = createServer((request, response) => {
+      this.serve(request, response).catch((error) => {
+        console.error("the mock failed:", error);
+        response.destroy();
+      });
+    });
+    // A connection that closes while the client reuses it would be a fault that no test asked for.
+    server.keepAliveTimeout = 0;
+    this.started.attach?.(server);
+    await once(server.listen(0, "127.0.0.1").unref(), "listening");
+    return this.started.describe(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  }
+
+  private async serve(incoming: IncomingMessage, outgoing: ServerResponse): Promise<void> {
+    const body = await text(incoming).catch(() => undefined);
+    if (body === undefined) return;
+    const [path = "", query = ""] = (incoming.url ?? "").split("?");
+    const response = this.respond({ method: incoming.method ?? "", path, query, headers: incoming.headers, body });
+    if (!response) {
+      outgoing.destroy();
+      return;
+    }
+    outgoing.writeHead(response.status ?? 200, { "content-type": "application/json", ...response.headers });
+    outgoing.end(JSON.stringify(response.body));
+  }
+
+  /** Returns nothing if the connection is to be closed. */
+  private respond(request: MockRequest): MockResponse | undefined {
+    if (this.down) return { status: 503, body: "Service Unavailable" };
+    const fault = this.broker.isNewOrder(request) ? this.fault : undefined;
+    if (fault) this.fault = undefined;
+    if (fault === "reject" || fault === "rate_limit") return this.broker.refusal(fault);
+    if (fault === "lose_request") return undefined;
+    const response = this.broker.respond(request);
+    return fault === "lose_response" ? undefined : response;
+  }
+}

@@ -1,0 +1,203 @@
+// The objects of docs/reference/adapter-protocol.md. Every number is a decimal string, and every time is ISO 8601 in UTC.
+
+export type Side = "buy" | "sell";
+export type OrderType = "market" | "limit" | "stop" | "stop_limit";
+export type TimeInForce = "gtc" | "day" | "ioc" | "fok";
+export type OrderStatus = "open" | "filled" | "canceled" | "expired" | "rejected";
+export type ErrorCode = "rejected" | "rate_limited" | "unavailable" | "unknown" | "unsupported";
+
+/** A failure with a known meaning. Any other exception is reported as `unknown`. */
+export class AdapterError extends Error {
+  constructor(
+    readonly code: ErrorCode,
+    message: string,
+    readonly retryAfterMs?: number,
+  ) {
+    super(message);
+  }
+}
+
+export interface Setup {
+  protocol: string;
+  purpose: "trade" | "check" | "history";
+  settings: Record<string, unknown>;
+  credentials: Record<string, string>;
+  symbols: string[];
+  currency: string;
+  simulated: boolean;
+}
+
+export interface Capabilities {
+  name: string;
+  simulated: boolean;
+  allows_short: boolean;
+  allows_credit: boolean;
+  client_id_max_length: string;
+  order_types: OrderType[];
+  time_in_force: TimeInForce[];
+  splits_reversals?: boolean;
+}
+
+export interface NewOrder {
+  client_id: string;
+  symbol: string;
+  side: Side;
+  type: OrderType;
+  quantity: string;
+  limit_price?: string;
+  stop_price?: string;
+  time_in_force: TimeInForce;
+  reduce_only: boolean;
+  short_sale: boolean;
+  deadline: string;
+}
+
+export interface OrderReference {
+  symbol: string;
+  client_id?: string;
+  order_id?: string;
+}
+
+export interface Order {
+  order_id: string;
+  client_id?: string;
+  symbol: string;
+  side: Side;
+  quantity: string;
+  filled_quantity: string;
+  status: OrderStatus;
+  reason?: string;
+}
+
+export interface Amount {
+  amount: string;
+  currency: string;
+}
+
+export interface Fill {
+  id: string;
+  order_id: string;
+  client_id?: string;
+  symbol: string;
+  side: Side;
+  quantity: string;
+  price: string;
+  time: string;
+  fees?: Amount[];
+  liquidation?: boolean;
+}
+
+export interface Instrument {
+  symbol: string;
+  lot: string;
+  tick: string;
+  tradable: boolean;
+  status?: string;
+  next_change?: string;
+  min_quantity?: string;
+  max_quantity?: string;
+  min_notional?: string;
+  multiplier?: string;
+  base?: string;
+  currency?: string;
+  shortable?: boolean;
+  margin_rate?: string;
+}
+
+export interface Position {
+  symbol: string;
+  quantity: string;
+  entry_price?: string;
+  mark_price?: string;
+  liquidation_price?: string;
+}
+
+export interface Margin {
+  equity: string;
+  available: string;
+  maintenance: string;
+}
+
+export interface Account {
+  balances: Amount[];
+  positions: Position[];
+  margin?: Margin;
+}
+
+export interface Bar {
+  time: string;
+  open: string;
+  high: string;
+  low: string;
+  close: string;
+  volume: string;
+}
+
+export interface HistoryRequest {
+  symbol: string;
+  interval: string;
+  from: string;
+  to: string;
+}
+
+export interface HistoryPage {
+  bars: Bar[];
+  next?: string;
+}
+
+export interface Fact {
+  id: string;
+  kind: "funding" | "dividend" | "withholding_tax" | "borrow_fee" | "cash_in_lieu" | "fee" | "interest" | "split" | "other";
+  time: string;
+  symbol?: string;
+  currency?: string;
+  amount?: string;
+  rate?: string;
+  price?: string;
+  per_unit?: string;
+  tax?: string;
+  pay_time?: string;
+  fill_id?: string;
+  order_id?: string;
+  new_shares?: string;
+  old_shares?: string;
+  position?: string;
+  quantity?: string;
+  text?: string;
+}
+
+export interface Check {
+  name: string;
+  result: "good" | "warning" | "missing";
+  text: string;
+}
+
+export interface Events {
+  bar: Bar & { symbol: string };
+  order: Order;
+  fill: Fill;
+  fact: Fact;
+  instrument: Instrument;
+  disconnected: { reason: string };
+}
+
+export type Emit = <Name extends keyof Events>(event: Name, data: Events[Name]) => void;
+
+/** The protocol's methods after `initialize`. Parameters that are `null` on the wire arrive as `undefined`. */
+export interface Adapter {
+  readonly capabilities: Capabilities;
+  connect(params: { bar_interval?: string }): Promise<void>;
+  instruments(): Promise<Instrument[]>;
+  /** Returns the broker's order id. */
+  place(order: NewOrder): Promise<string>;
+  cancel(order: OrderReference): Promise<void>;
+  order(order: OrderReference & { since: string }): Promise<Order | null>;
+  openOrders(): Promise<Order[]>;
+  fills(params: { since: string; symbol?: string }): Promise<Fill[]>;
+  facts(params: { since: string }): Promise<Fact[]>;
+  account(): Promise<Account>;
+  history(request: HistoryRequest): Promise<HistoryPage>;
+  check(): Promise<Check[]>;
+}
+
+export const isoTime = (milliseconds: number): string => new Date(milliseconds).toISOString();

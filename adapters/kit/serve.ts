@@ -1,0 +1,45 @@
+// The entry point of an adapter. It must load on an old Node.js, so that it can report the version.
+import { serveLines, writeLine } from "./lines.js";
+import { type Adapter, AdapterError, type Emit, type Setup } from "./protocol.js";
+
+const nodeVersionMin = "20.19.0";
+
+export function requireNodeVersion(version: string): void {
+  if (version.localeCompare(nodeVersionMin, "en", { numeric: true }) >= 0) return;
+  throw new AdapterError(
+    "unsupported",
+    `Node.js ${version} is too old: this adapter needs ${nodeVersionMin} or newer. Install it from Debian 13 or nodejs.org, ` +
+      "then run `tally broker install` again",
+  );
+}
+
+type Params<Method extends Exclude<keyof Adapter, "capabilities">> = Parameters<Adapter[Method]>[0];
+
+/** `create` should import the broker's library dynamically, because it runs after the version check. */
+export function serveAdapter(create: (setup: Setup, emit: Emit) => Promise<Adapter>): void {
+  let created: Adapter | undefined;
+  const adapter = (): Adapter => {
+    if (!created) throw new AdapterError("unavailable", "the adapter is not initialized");
+    return created;
+  };
+  serveLines({
+    async initialize(setup: Setup) {
+      requireNodeVersion(process.versions.node);
+      if (setup.protocol !== "1")
+        throw new AdapterError("unsupported", `protocol ${setup.protocol} is not supported. Run \`tally broker install\` again`);
+      created = await create(setup, (event, data) => writeLine({ event, data }));
+      return { protocol: "1", ...created.capabilities };
+    },
+    connect: (params: Params<"connect">) => adapter().connect(params),
+    instruments: async () => ({ instruments: await adapter().instruments() }),
+    place: async (params: Params<"place">) => ({ order_id: await adapter().place(params) }),
+    cancel: (params: Params<"cancel">) => adapter().cancel(params),
+    order: async (params: Params<"order">) => ({ order: await adapter().order(params) }),
+    open_orders: async () => ({ orders: await adapter().openOrders() }),
+    fills: async (params: Params<"fills">) => ({ fills: await adapter().fills(params) }),
+    facts: async (params: Params<"facts">) => ({ facts: await adapter().facts(params) }),
+    account: () => adapter().account(),
+    history: (params: Params<"history">) => adapter().history(params),
+    check: async () => ({ checks: await adapter().check() }),
+  });
+}

@@ -1,0 +1,64 @@
+"""Tests of the bundled adapters. They run in a network namespace that has only loopback, because an SDK's default hosts are real."""
+
+import fcntl
+import json
+import os
+import socket
+import struct
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+
+from support import ROOT, main
+
+
+def skip(reason):
+    print("SKIPPED:", reason)
+    sys.exit(77)
+
+
+def bring_up_loopback():
+    set_flags, up = 0x8914, 1  # SIOCSIFFLAGS and IFF_UP
+    with socket.socket() as control:
+        fcntl.ioctl(control, set_flags, struct.pack("16sH22x", b"lo", up))
+
+
+def adapter_main(name):
+    """Installs the adapter, then runs the file's tests in the namespace. If TALLY_ADAPTERS is set, its adapter is used instead."""
+    if os.environ.get("TALLY_OUTER_NAMESPACE") not in (None, os.readlink("/proc/self/ns/net")):
+        bring_up_loopback()
+        main()
+    if subprocess.run("unshare -rn true", shell=True).returncode != 0:
+        skip("this user cannot create a network namespace")
+    with tempfile.TemporaryDirectory(prefix="tally-adapters-") as folder:
+        if "TALLY_ADAPTERS" not in os.environ:
+            os.environ["TALLY_ADAPTERS"] = folder
+            installed = subprocess.run(["sh", ROOT / "adapters/install.sh", name, folder], capture_output=True, text=True)
+            if installed.returncode != 0 and "or newer is required" in installed.stderr:
+                skip(installed.stderr)
+            if installed.returncode != 0:
+                sys.exit(installed.stdout + installed.stderr)
+        os.environ["TALLY_OUTER_NAMESPACE"] = os.readlink("/proc/self/ns/net")
+        sys.exit(subprocess.run(["unshare", "-rn", sys.executable, "-B", *sys.argv]).returncode)
+
+
+def compiled(name):
+    """The directory of the installed adapter's src, mock and test."""
+    return Path(os.environ["TALLY_ADAPTERS"]) / name / name / "dist" / name
+
+
+class MockProcess:
+    """A mock broker that ends with the test. Call it with a control method and its parameters."""
+
+    def __init__(self, test, name):
+        self.process = subprocess.Popen(["node", compiled(name) / "mock/main.js"], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                                        text=True)
+        test.addCleanup(self.process.communicate)
+
+    def __call__(self, method, **params):
+        print(json.dumps({"id": "1", "method": method, "params": params}), file=self.process.stdin, flush=True)
+        response = json.loads(self.process.stdout.readline())
+        if "error" in response:
+            raise AssertionError(f"the mock refused {method}: {response['error']}")
+        return response["result"]
