@@ -19,6 +19,8 @@ std::size_t fields_said(const M& message) {
     ++at;
     if constexpr (requires { value.begin(); }) {
       if (!value.empty() || !initial.empty()) said = at;   // what is appended and holds several begins with none
+    } else if constexpr (requires { value->begin(); }) {
+      if (value || initial) said = at;   // an optional list, whose elements need not be comparable
     } else if constexpr (requires { { value == initial } -> std::same_as<bool>; }) {
       if (!(value == initial)) said = at;
     } else {
