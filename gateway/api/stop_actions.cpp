@@ -2,6 +2,7 @@
 #include <boost/json.hpp>
 #include <thread>
 
+#include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/scopes.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "gateway/api/action.hpp"
