@@ -107,9 +107,22 @@ void HealthMonitor::probe_desk(const std::stop_token& stop) {
   has_desk_ = desk.contains("connected");
   if (!has_desk_) probe_.reset();
   const bool connected = !has_desk_ || desk.at("connected").as_bool();
-  const std::lock_guard lock(mutex_);
+  std::unique_lock lock(mutex_);
   health_.broker = connected ? "connected" : "disconnected";
   health_.broker_detail = connected ? std::string() : std::string(desk.at("why").as_string());
+  lock.unlock();
+  if (const auto* notes = desk.if_contains("notes")) raise_desk_alerts(*notes);
+}
+
+// A venue cannot send an alert to an account, so the desk's critical ones are taken from its status.
+void HealthMonitor::raise_desk_alerts(const boost::json::value& notes) {
+  for (const boost::json::value& note : notes.as_array()) {
+    const auto text = [&](const char* key) { return std::string(note.at(key).as_string()); };
+    const Time at{note.at("at").as_int64()};
+    if (text("severity") != "critical" || at <= desk_alerts_until_) continue;
+    desk_alerts_until_ = at;
+    alert(text("rule"), Severity::critical, text("subject").append(": ").append(text("text")));
+  }
 }
 
 void HealthMonitor::check_prices() {

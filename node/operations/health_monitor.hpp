@@ -42,6 +42,7 @@ class HealthMonitor {
   void run(const std::stop_token& stop);
   void check_broker(const std::stop_token& stop);
   void probe_desk(const std::stop_token& stop);
+  void raise_desk_alerts(const boost::json::value& notes);
   void check_prices();
   void refresh_traded_products();
   void alert(std::string_view rule, Severity severity, std::string text);
@@ -53,7 +54,8 @@ class HealthMonitor {
   // The rest belongs to the monitor's thread.
   Outage broker_, prices_;
   std::optional<LineSocket> probe_;
-  bool has_desk_ = true;  // false once the venue has shown that it is no broker process
+  Time desk_alerts_until_ = wall_clock() + -60 * ns_per_s;  // the desk's alerts up to this time are not raised
+  bool has_desk_ = true;                                    // false once the venue has shown that it is no broker process
   std::set<ProductId> traded_;
   std::int64_t price_age_ms_max_ = 0;
   Offset traded_as_of_ = 0;
