@@ -77,8 +77,8 @@ class PeopleImport {
   }
 
   std::string add(UserRecord made) {
-    made.id = people_digest(user_record_line(made)).substr(0, 26);
     made.node = node_;
+    made.id = people_digest(user_record_line(made)).substr(0, 26);
     return records_.emplace_back(std::move(made)).id;
   }
 

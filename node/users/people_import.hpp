@@ -9,8 +9,8 @@
 
 namespace tally {
 
-// The users, tokens, sessions and unrecorded events of the file. Ids and clocks depend only on the contents. A repeated import
-// therefore adds nothing, and a late one cannot undo a removal or revocation that another node has recorded. Throws Damaged.
+// The users, tokens, sessions and unrecorded events of the file. Ids depend only on the contents and the node, so a repeated
+// import adds nothing. Clocks are the times in the file, so a late import cannot undo a removal or revocation. Throws Damaged.
 std::vector<UserRecord> records_of_people_file(const std::filesystem::path& file, const std::string& node);
 
 }  // namespace tally
