@@ -60,27 +60,27 @@ class Charts(Account):
         self.assertEqual((last["equity"], last["net_deposits"], last["time_weighted"]), ("11000", "10000", "0.1"))
 
         self.do("investor", "deposit", "ann", 99000)
-        self.bar("2026-03-05", SPY=220, QQQ=60)
+        self.bar("2026-03-05", SPY=121, QQQ=60)
         points = self.get("ada", path + "?benchmark=QQQ")["points"]
         self.assertEqual([point["at"] for point in points], sorted({point["at"] for point in points}))
         self.assertEqual([(point["equity"], point["time_weighted"], point["benchmark"]) for point in (points[0], points[-1])],
-                         [("10000", "0", "0"), ("121000", "0.21", "0.2")])
-        self.assertEqual({point["time_weighted"] for point in points}, {"0", "0.1", "0.21"})
+                         [("10000", "0", "0"), ("111100", "0.111", "0.2")])
+        self.assertEqual({point["time_weighted"] for point in points}, {"0", "0.1", "0.111"})
         since = self.get("ada", path + "?benchmark=SPY&from=2026-03-04T00:00:00Z")["points"]
-        self.assertEqual((since[0]["time_weighted"], since[-1]["time_weighted"], since[-1]["benchmark"]), ("0", "0.1", "1"))
+        self.assertEqual((since[0]["time_weighted"], since[-1]["time_weighted"], since[-1]["benchmark"]), ("0", "0.01", "0.1"))
         self.assertEqual(self.get("ada", path + "?to=2026-03-03T00:00:00Z")["points"][-1]["equity"], "10000")
-        self.assertEqual(self.get("anna", "investors/ann/worth")["rows"][-1]["worth"], "121000")
+        self.assertEqual(self.get("anna", "investors/ann/worth")["rows"][-1]["worth"], "111100")
 
         self.do("fact", "split", "SPY", "2:1", "--date", "2026-03-06")
-        self.bar("2026-03-06", SPY=110)
+        self.bar("2026-03-06", SPY=60.5)
         last = self.get("anna", path + "?benchmark=SPY")["points"][-1]
-        self.assertEqual((last["equity"], last["benchmark"]), ("121000", "1.2"))
+        self.assertEqual((last["equity"], last["benchmark"]), ("111100", "0.21"))
 
         self.do("fee", "set", "--performance", "0.2", "--to", "manager")
-        self.bar("2026-03-07", SPY=130)
+        self.bar("2026-03-07", SPY=65)
         self.do("investor", "deposit", "ann", 50000)
         self.do("investor", "withdraw", "ann", 20000)
-        self.bar("2026-03-09", SPY=140)
+        self.bar("2026-03-09", SPY=70)
         returns = self.get("ada", "returns/all")
         own, = (row["returns"] for row in returns["investors"] if row["investor"] == "ann")
         for chart, report in ((path, own), ("charts/equity", returns["account"])):
@@ -145,7 +145,7 @@ class Charts(Account):
 
     def test_a_long_history_has_a_bounded_chart_and_every_candle_stays_reachable(self):
         self.open()
-        self.bar("2026-03-01", SPY=100)
+        self.bar("2023-03-01", SPY=100)
         self.invest("ann", 10000)
         self.play_wave(0, 10200)  # more than a series keeps
         self.serve("ada")
@@ -154,10 +154,10 @@ class Charts(Account):
             self.assertEqual([candle["closed_at"] for candle in chart["candles"][-50:]], [iso(end - 49 + i) for i in range(50)])
             self.assertEqual(chart["earlier"], end > 100)
         self.get("ada", "charts/equity")
-        self.bar("2028-03-01", SPY=150)
+        self.bar("2026-06-01", SPY=120)
         points = self.get("ada", "charts/equity")["points"]
         self.assertLess(len(points), 1100)
-        self.assertEqual((points[0]["equity"], points[-1]["time_weighted"]), ("10000", "0.5"))
+        self.assertEqual((points[0]["equity"], points[-1]["time_weighted"]), ("10000", "0.2"))
 
 
 if __name__ == "__main__":

@@ -59,7 +59,7 @@ export function ChartCanvas({
   const canvas = useRef<HTMLCanvasElement>(null);
   const chart = useRef<Chart<'line' | 'bar', Point[]>>();
   const theme = useThemeVersion();
-  // biome-ignore lint/correctness/useExhaustiveDependencies: the colours are read from the page, and change with the theme
+  // The colours are read from the page, so they change with the theme.
   useEffect(() => {
     if (!canvas.current) return;
     const style = getComputedStyle(canvas.current);
