@@ -1,0 +1,110 @@
+"""The Alpaca adapter with Alpaca's SDK against a mock: its own tests, conformance, a node, and a download.
+
+TALLY_BROKER_KILLS sets the number of random kills.
+"""
+
+import datetime
+import json
+import os
+import subprocess
+from decimal import Decimal
+
+from adapter_support import MockProcess, adapter_main, compiled
+from broker_rig import BrokerTest
+from support import ROOT
+
+
+class Alpaca(BrokerTest):
+    def setUp(self):
+        super().setUp()
+        self.mock = MockProcess(self, "alpaca")
+        started = self.mock("start", symbols=["SPY"], currency="USD", settings={})
+        self.url, self.keys = started["settings"]["mockUrl"], started["credentials"]
+        self.write("alpaca-keys.yaml", json.dumps(self.keys)).chmod(0o600)
+        text = (ROOT / "cfg/brokers/alpaca.yaml").read_text() + f"    mockUrl: {self.url}\n"
+        for old, new in {"venue: alpaca": "venue: test\ndiskReserveMb: 1", "127.0.0.1:4720": self.listen,
+                         "pollMs: 2000": "pollMs: 50"}.items():
+            text = text.replace(old, new)
+        self.write("broker.yaml", text)
+        self.bars = 0
+
+    def show_price(self, price):
+        self.bars += 1
+        opened = datetime.datetime.now(datetime.timezone.utc) - datetime.timedelta(minutes=1)
+        self.eventually(lambda: self.mock("bar", symbol="SPY", time=opened.isoformat(), close=price)["receivers"])
+
+    def begin(self):
+        self.start_broker("external")
+        self.start_account()
+        self.show_price("100")
+        self.join("ann", 60000)
+        self.join("bob", 40000)
+        self.assert_reconciled()
+
+    def assert_reconciled(self):
+        result = self.reconcile()
+        self.assertEqual((result["clean"], result["verified"], result["drifts"]), (True, True, []))
+
+    def fill_next(self):
+        order = self.eventually(lambda: [order for order in self.mock("books")["orders"] if order["status"] == "open"])[0]
+        self.mock("fill", client_id=order["client_id"], quantity=order["quantity"], price="100")
+        return order["side"], order["quantity"]
+
+    def trade(self, name, direction):
+        before = len(self.read("order list"))
+        self.signal(name, direction)
+        self.fill_next()
+        self.eventually(lambda: [order["status"] for order in self.read("order list")[before:]] == ["filled"])
+
+    def test_the_adapter_translates_orders_facts_and_bars(self):
+        tests = compiled("alpaca") / "test/adapter.test.js"
+        finished = subprocess.run(["node", tests], capture_output=True, text=True, timeout=300)
+        self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
+        self.assertRegex(finished.stdout, r"(?m)^ok 15 ")
+
+    def test_conformance(self):
+        finished = subprocess.run(
+            [os.environ["TALLY"], "broker", "conformance", "--config", "broker.yaml", "--kills",
+             os.environ.get("TALLY_BROKER_KILLS", "3"), "--mock", f"node {compiled('alpaca') / 'mock/main.js'}"],
+            cwd=self.folder, capture_output=True, text=True)
+        self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
+
+    def test_the_check_passes_and_names_wrong_keys_without_showing_them(self):
+        self.assertIn("paper account", self.tally("broker", "check", "--config", "broker.yaml"))
+        self.write("alpaca-keys.yaml", "keyId: wrongKeyId123\nsecret: wrongSecret456\n")
+        finished = self.run_tally("broker", "check", "--config", "broker.yaml")
+        self.assertNotEqual(finished.returncode, 0)
+        self.assertIn("keys of a paper account", finished.stdout)
+        self.assertNotRegex(finished.stdout + finished.stderr, "wrongKeyId|wrongSecret")
+
+    def test_a_late_fee_is_charged_to_the_seller(self):
+        self.begin()
+        self.trade("bob", "long")
+        self.trade("bob", "flat")
+        self.trade("ann", "long")
+        self.mock("fee", kind="REG", amount="0.25")
+        self.assert_reconciled()
+        self.assertEqual(self.equity(), {"ann": 60000, "bob": Decimal("39999.75")})
+
+    def test_a_reversal_is_two_orders(self):
+        self.begin()
+        self.trade("ann", "long")
+        self.signal("ann", "short")
+        self.assertEqual([self.fill_next(), self.fill_next()], [("sell", "120"), ("sell", "120")])
+        self.eventually(lambda: all(order["status"] == "filled" for order in self.read("order list")))
+        self.assert_reconciled()
+        self.assertEqual(self.mock("books")["positions"][0]["quantity"], "-120")
+        for file in self.folder.rglob("*"):
+            if file.is_file() and file.name != "alpaca-keys.yaml":
+                self.assertNotIn(self.keys["secret"].encode(), file.read_bytes(), file)
+
+    def test_downloaded_bars_can_be_backtested(self):
+        self.tally("data", "download", "SPY", "--adapter", "alpaca", "--key-file", "alpaca-keys.yaml", "--setting",
+                   f"mockUrl={self.url}", "--timeframe", "1h", "--from", "2025-01-06", "--until", "2025-04-07",
+                   "--out", "SPY.csv")
+        self.assertIn("SPY", self.tally("backtest", "--bars", "SPY=SPY.csv", "--strategy", "crossing"))
+        self.assertEqual(len((self.folder / "SPY.csv").read_text().splitlines()), 1 + 13 * 5 * 7)
+
+
+if __name__ == "__main__":
+    adapter_main("alpaca")
