@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::chrono::milliseconds outcome_timeout{2'500};  // then the response lists what is still open
 constexpr std::chrono::milliseconds outcome_poll_interval{15};
-constexpr std::chrono::milliseconds reader_timeout{100};  // the longest that a stop waits for another user's read
+constexpr std::chrono::milliseconds reader_timeout{50};  // the longest that a stop waits for another user's read
 constexpr std::chrono::milliseconds mirror_poll_interval{2};
 
 struct ScopeAsked {
