@@ -1,4 +1,4 @@
-"""Tests of the bundled adapters. They run in a network namespace that has only loopback, because an SDK's default hosts are real."""
+"""Tests of the bundled adapters. They run in a network namespace with only loopback, because default hosts are real."""
 
 import fcntl
 import json
@@ -25,7 +25,7 @@ def bring_up_loopback():
 
 
 def adapter_main(name):
-    """Installs the adapter, then runs the file's tests in the namespace. If TALLY_ADAPTERS is set, its adapter is used instead."""
+    """Installs the adapter, then runs the file's tests in the namespace. TALLY_ADAPTERS selects an installed one."""
     if os.environ.get("TALLY_OUTER_NAMESPACE") not in (None, os.readlink("/proc/self/ns/net")):
         bring_up_loopback()
         main()

@@ -87,19 +87,10 @@ export class CcxtAdapter implements Adapter {
     return this.transport.run(send, { urgent: true, deadline: Date.parse(order.deadline) });
   }
 
-  cancel(reference: OrderReference): Promise<void> {
-    const send = async () => {
-      let id = reference.order_id;
-      if (!id) {
-        const order = await this.lookUp(reference, Date.now() - 86_400_000);
-        if (!order) throw new AdapterError("rejected", `${this.exchange.id} has no order ${reference.client_id}`);
-        // Binance replaces the client id of a cancelled order, so the host must learn the order id first.
-        this.emit("order", order);
-        id = order.order_id;
-      }
-      await this.exchange.cancelOrder(id, reference.symbol);
-    };
-    return this.transport.run(send, { urgent: true });
+  /** Never by client id: Binance replaces it with the cancel's own, and the order could then not be found. */
+  async cancel({ symbol, order_id }: OrderReference): Promise<void> {
+    if (!order_id) throw new AdapterError("unavailable", "a cancel needs the exchange's order id");
+    await this.transport.run(() => this.exchange.cancelOrder(order_id, symbol), { urgent: true });
   }
 
   order(reference: OrderReference & { since: string }): Promise<Order | null> {

@@ -62,12 +62,11 @@ for (const [exchange, symbol] of markets) {
     has(await adapter.order({ symbol, client_id: "ORDER4", since: ago(hourMs) }), { status: "filled", filled_quantity: "0.04" });
   });
 
-  test(`${name}: a partly filled order is cancelled by its client id, and found afterwards`, async () => {
-    const { mock, adapter, events, place } = await connect(exchange, symbol);
+  test(`${name}: a partly filled order is cancelled, and found afterwards`, async () => {
+    const { mock, adapter, place } = await connect(exchange, symbol);
     const order = await place();
     mock.fill({ client_id: order.client_id, quantity: "0.01", price: "40000" });
-    await adapter.cancel({ symbol, client_id: order.client_id });
-    has(events[0]?.data as object, { client_id: order.client_id, order_id: order.order_id });
+    await adapter.cancel(order);
     has(await adapter.order(order), { client_id: order.client_id, status: "canceled", filled_quantity: "0.01" });
     await fails(adapter.cancel(order), "rejected");
   });

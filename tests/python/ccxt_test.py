@@ -1,0 +1,198 @@
+"""The ccxt adapter with ccxt's own classes for Binance, Bybit and Kraken, against the mocks in adapters/ccxt/mock.
+
+TALLY_KILLS sets the number of random kills in each conformance run.
+"""
+
+import json
+import os
+import subprocess
+from concurrent.futures import ThreadPoolExecutor
+from decimal import Decimal
+from pathlib import Path
+
+from accounts import AccountTest
+from adapter_support import MockProcess, adapter_main, compiled
+from support import ROOT, TALLY, free_port
+
+SPOT, PERPETUAL = "BTC/USDT", "BTC/USDT:USDT"
+MARKETS = [("binance", SPOT), ("binance", PERPETUAL), ("bybit", SPOT), ("bybit", PERPETUAL), ("kraken", SPOT)]
+
+
+class CcxtTest(AccountTest):
+    def configure(self, symbol, settings, name="broker.yaml", **external):
+        self.address = f"127.0.0.1:{free_port()}"
+        product = {"product": "BTC", "symbol": symbol, "lot": "0.001" if symbol == PERPETUAL else "0.00001", "tick": "0.1",
+                   "multiplier": 1}
+        external = {"adapter": "ccxt", "currency": "USDT", "pollMs": 50, "settings": settings, **external}
+        return self.write(name, json.dumps({"broker": "external", "venue": "paper", "account": "demo", "listen": self.address,
+                                            "dataDirectory": "broker", "diskReserveMb": 1, "products": [product],
+                                            "external": external}))
+
+    def start_mock(self, exchange, symbol):
+        self.mock = MockProcess(self, "ccxt")
+        started = self.mock("start", symbols=[symbol], currency="USDT", settings={"exchange": exchange})
+        self.keys = started["credentials"]
+        self.write("keys.yaml", json.dumps(self.keys)).chmod(0o600)
+        # The long window keeps a loaded machine from missing an order's deadline.
+        self.configure(symbol, {"exchange": exchange, **started["settings"]}, keyFile="keys.yaml", bars="1m", orderWindowMs=50000)
+        return started["settings"]["url"]
+
+    def start_host(self):
+        self.host = self.start("tally", *"broker external --config broker.yaml --live --by test --reason test".split())
+
+    def go_live(self, exchange, symbol, **sides):
+        """Each investor gets half of the mock's cash, and a subscription of their own name with this notional."""
+        self.start_mock(exchange, symbol)
+        self.start_host()
+        terms = "lot: 0.001, margin: {fraction: 0.1}" if symbol == PERPETUAL else "lot: 0.00001"
+        text = self.profile(venue=f"  address: {self.address}\n").read_text()
+        products = text[text.index("\nproducts:\n"):text.index("\nnetting:")]
+        text = text.replace(products, f"\nproducts:\n  - {{product: BTC, {terms}, tick: 0.1, multiplier: 1}}\n")
+        self.write("profile.yaml", text.replace("clock: bars", "clock: live").replace("currency: USD", "currency: USDT"))
+        self.node = self.start_node("data", "--profile", "profile.yaml")
+        for name, notional in sides.items():
+            self.do(f"investor deposit {name} 500000")
+            self.do(f"subscription add {name} --investor {name} --source {name} --product BTC --capital 500000 "
+                    f"--risk 1 --leverage 1 --notional-max {notional}")
+        self.await_clean_books()
+
+    def await_clean_books(self):
+        self.eventually(lambda: self.run_tally("reconcile", "--data", "data").returncode == 0)
+
+    def order_for(self, name, direction):
+        """Sends a signal, and returns the order that reaches the exchange."""
+        known = len(self.mock("books")["orders"])
+        self.signal(name, "BTC", direction)
+        return self.eventually(lambda: self.mock("books")["orders"][known:])[0]
+
+    def fill(self, order, price, quantity=None):
+        self.mock("fill", client_id=order["client_id"], quantity=quantity or order["quantity"], price=price)
+
+    def await_positions(self, **expected):
+        self.eventually(lambda: self.positions() == {name: Decimal(quantity) for name, quantity in expected.items()})
+
+    def assert_equity_is_the_exchanges_cash(self):
+        cash = next(row["amount"] for row in self.mock("books")["balances"] if row["currency"] == "USDT")
+        self.assertEqual(sum(self.equity().values()), Decimal(cash))
+
+    def assert_keys_are_secret(self):
+        files = [path for path in self.folder.rglob("*") if path.is_file() and path.name != "keys.yaml"]
+        self.assertIn(self.folder / "background.log", files)
+        children = [pid for file in Path(f"/proc/{self.host.pid}/task").glob("*/children") for pid in file.read_text().split()]
+        files += [Path(f"/proc/{pid}/{part}") for pid in [self.host.pid, *children] for part in ("cmdline", "environ")]
+        for path in files:
+            for key in self.keys.values():
+                self.assertNotIn(key.encode(), path.read_bytes(), path)
+
+    def test_translation(self):
+        tests = ["node", "--test", "--test-force-exit", "--test-reporter=tap", compiled("ccxt") / "test/main.js"]
+        finished = subprocess.run(tests, capture_output=True, text=True, timeout=300)
+        self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
+        self.assertRegex(finished.stdout, r"# pass [1-9]\d\d\n")
+
+    def test_conformance(self):
+        def run(market):
+            exchange, symbol = market
+            config = self.configure(symbol, {"exchange": exchange}, f"{MARKETS.index(market)}.yaml")
+            return subprocess.run([TALLY, "broker", "conformance", "--config", config, "--json", "--kills",
+                                   os.environ.get("TALLY_KILLS", "2"), "--mock", f"exec node '{compiled('ccxt')}/mock/main.js'"],
+                                  capture_output=True, text=True)
+        with ThreadPoolExecutor(len(MARKETS)) as pool:
+            for market, finished in zip(MARKETS, pool.map(run, MARKETS)):
+                with self.subTest(market):
+                    self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
+                    unpassed = [row["scenario"] for row in json.loads(finished.stdout) if row["result"] != "passed"]
+                    self.assertEqual(unpassed, ["reversal"] if market[1] == SPOT else [])
+
+    def spot_round_trip(self, exchange, held):
+        self.go_live(exchange, SPOT, ann=40000, bob=20000)
+        order = self.order_for("ann", "long")
+        self.assertEqual((order["side"], Decimal(order["quantity"])), ("buy", 1))
+        self.fill(order, "40000", "0.4")
+        self.eventually(lambda: self.positions()["ann"] > 0)
+        self.kill(self.host)
+        self.fill(order, "40010", "0.6")
+        self.start_host()
+        self.await_positions(ann=held, bob=0)
+        self.await_clean_books()
+        self.mock("fault", kind="lose_response")
+        self.fill(self.order_for("ann", "flat"), "41000")
+        self.await_positions(ann=0, bob=0)
+        self.assertEqual(len(self.mock("books")["orders"]), 2)
+        self.assertEqual(self.equity()["bob"], 500000)
+        self.assert_equity_is_the_exchanges_cash()
+        self.check_books()
+        self.assert_keys_are_secret()
+
+    def test_binance_spot_survives_a_kill_and_a_lost_response(self):
+        self.spot_round_trip("binance", held="0.999")
+
+    def test_bybit_spot_survives_a_kill_and_a_lost_response(self):
+        self.spot_round_trip("bybit", held="0.999")
+
+    def test_kraken_spot_survives_a_kill_and_a_lost_response(self):
+        self.spot_round_trip("kraken", held="1")
+
+    def funding_and_liquidation(self, exchange):
+        self.go_live(exchange, PERPETUAL, ann=120000, bob=40000)
+        entry = self.order_for("ann", "long")
+        self.fill(entry, "40000")
+        self.await_positions(ann=3, bob=0)
+        reduction = self.order_for("bob", "short")
+        self.fill(reduction, "40000")
+        self.await_positions(ann=3, bob=-1)
+        self.assertEqual((entry["reduce_only"], reduction["reduce_only"]), (False, True))
+
+        self.mock("funding", symbol=PERPETUAL, rate="0.0001")
+        self.await_clean_books()
+        self.assertEqual(self.shares(1), {"ann": -12, "bob": 4})
+        self.fill(self.order_for("bob", "flat"), "40000")
+        self.await_positions(ann=3, bob=0)
+
+        self.mock("configure", price="36500")
+        self.eventually(lambda: "MARGIN_LOW" in self.tally("broker", "status", "--data", "broker"))
+        self.mock("liquidate", symbol=PERPETUAL, price="36200")
+        self.eventually(lambda: [row for row in self.read("drift list") if row["kind"] == "position"])
+        self.run_tally("reconcile", "--data", "data")
+        for kind, price in (("position", "--price 36200"), ("cash", "")):
+            for row in self.read("drift list"):
+                if row["kind"] == kind:
+                    self.do(f"drift resolve {row['drift']} --assign ann {price} --reason liquidation")
+        self.await_positions(ann=0, bob=0)
+        self.assert_equity_is_the_exchanges_cash()
+        self.check_books()
+
+    def test_binance_perpetual_books_funding_and_a_liquidation(self):
+        self.funding_and_liquidation("binance")
+
+    def test_bybit_perpetual_books_funding_and_a_liquidation(self):
+        self.funding_and_liquidation("bybit")
+
+    def test_downloaded_bars_are_backtested(self):
+        url = self.start_mock("bybit", PERPETUAL)
+        download = ["data", "download", PERPETUAL, "--exchange", "bybit", "--setting", f"url={url}", "--timeframe", "1h",
+                    "--from", "2024-02-01", "--out", "btc.csv", "--json", "--until"]
+        self.assertEqual(json.loads(self.tally(*download, "2024-04-01"))[0]["added"], 60 * 24)
+        self.assertEqual(json.loads(self.tally(*download, "2024-04-11"))[0]["added"], 10 * 24)
+        self.assertRegex(self.tally("backtest", "--bars", "btc.csv", "--strategy", "crossing"), "1,?680")
+
+    def test_the_check_refuses_an_exchange_without_client_order_ids_by_name(self):
+        self.configure(SPOT, {"exchange": "bitflyer", "allowUntested": True})
+        finished = self.run_tally("broker", "check", "--config", "broker.yaml")
+        self.assertEqual(finished.returncode, 6, finished.stderr)
+        self.assertRegex(" ".join(finished.stdout.split()), "bitflyer cannot be traded safely.*client order ids")
+
+    def test_the_example_configuration_passes_the_check_and_a_wrong_secret_does_not(self):
+        url = self.start_mock("bybit", SPOT)
+        example = (ROOT / "cfg/brokers/ccxt.yaml").read_text().replace("ccxt-keys.yaml", "keys.yaml")
+        self.write("broker.yaml", example.replace("\nproducts:", "\ndiskReserveMb: 1\nproducts:") + f"    url: {url}\n")
+        self.assertIn("accepts the key", self.tally("broker", "check", "--config", "broker.yaml"))
+        self.write("keys.yaml", json.dumps({**self.keys, "secret": "wrong-secret"}))
+        finished = self.run_tally("broker", "check", "--config", "broker.yaml")
+        self.assertEqual(finished.returncode, 6)
+        self.assertIn("origin_string", finished.stdout)  # Bybit quotes the API key in this error
+        self.assertNotIn(self.keys["apiKey"], finished.stdout + finished.stderr)
+
+
+if __name__ == "__main__":
+    adapter_main("ccxt")
