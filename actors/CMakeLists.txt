@@ -10,7 +10,6 @@ if(BUILDS_actors)
     "*/*.cpp"
     "host/shard/*.cpp host/deterministic/*.cpp host/backtest/*.cpp"
     "host/backtest/fast_path/*.cpp")  # test_fast_path links its own build of this unit
-  target_compile_options(tally_actors PRIVATE -fno-semantic-interposition)  # lets the compiler inline rules
   target_link_libraries(tally_actors PUBLIC tally_messages tally_calendar tally_market tally_strategy)
 endif()
 

@@ -13,7 +13,6 @@ tally_library(app
   "*.cpp */*.cpp"
   EXCEPT tally.cpp tallyd.cpp huge_pages.cpp job/scenarios/stage.cpp job/scenarios/play.cpp)
 target_compile_definitions(tally_app PRIVATE TALLY_VERSION="${PROJECT_VERSION}")
-target_compile_options(tally_app PRIVATE -fno-semantic-interposition)
 target_link_libraries(tally_app PUBLIC tally_gateway tally_node tally_stage tally_fix tally_training)
 
 # Link settings for our own programs and for the benchmarks that measure them. Users of the libraries do not get these.

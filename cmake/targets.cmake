@@ -60,4 +60,6 @@ endfunction()
 function(tally_library name)
   add_library(tally_${name} STATIC)
   add_units(tally_${name} ${ARGN})
+  # Position-independent code otherwise cannot inline any function that has external linkage.
+  target_compile_options(tally_${name} PRIVATE -fno-semantic-interposition)
 endfunction()

@@ -7,5 +7,4 @@ tally_library(calendar calendar/*.cpp)
 target_link_libraries(tally_calendar PRIVATE date::date-tz)
 
 tally_library(market */*.cpp EXCEPT calendar/*.cpp)
-target_compile_options(tally_market PRIVATE -fno-semantic-interposition)
 target_link_libraries(tally_market PUBLIC tally_messages tally_calendar)

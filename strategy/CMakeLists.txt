@@ -6,5 +6,4 @@ tally_library(strategy
   "-O3 engine/columns.cpp engine/market_columns.cpp engine/mean.cpp"  # loops over columns, which -O3 vectorizes
   "engine/*.cpp"
   "*/*.cpp")
-target_compile_options(tally_strategy PRIVATE -fno-semantic-interposition)
 target_link_libraries(tally_strategy PUBLIC tally_market)
