@@ -1,6 +1,7 @@
 #include "messages/decimal.hpp"
 
 #include <algorithm>
+#include <array>
 
 namespace tally::decimal_text {
 
@@ -46,22 +47,26 @@ Int128 parse(std::string_view text, int scale) {
 std::string format(Int128 value, int scale) {
   const bool negative = value < 0;
   unsigned __int128 rest = negative ? -static_cast<unsigned __int128>(value) : static_cast<unsigned __int128>(value);
-  std::string reversed;
-  bool significant = false;  // trailing zeros after the point are dropped
-  for (int i = 0; i < scale; ++i) {
-    const char digit = static_cast<char>('0' + static_cast<int>(rest % 10));
-    rest /= 10;
-    significant |= digit != '0';
-    if (significant) reversed.push_back(digit);
+  std::array<char, 48> text{};  // filled from its end
+  char* const end = text.data() + text.size();
+  char* first = end;
+  // Eighteen digits at a time, because dividing 64 bits is much faster than dividing 128.
+  constexpr std::uint64_t group = 1'000'000'000'000'000'000;
+  for (; rest >> 64 != 0; rest /= group)
+    for (auto [low, count] = std::pair(static_cast<std::uint64_t>(rest % group), 0); count < 18; ++count, low /= 10)
+      *--first = static_cast<char>('0' + low % 10);
+  for (auto low = static_cast<std::uint64_t>(rest); low != 0 || end - first <= scale; low /= 10)
+    *--first = static_cast<char>('0' + low % 10);
+  char* const point = end - scale;
+  char* last = end;
+  while (last != point && last[-1] == '0') --last;
+  if (last != point) {
+    std::copy(first, point, first - 1);
+    --first;
+    point[-1] = '.';
   }
-  if (significant) reversed.push_back('.');
-  do {
-    reversed.push_back(static_cast<char>('0' + static_cast<int>(rest % 10)));
-    rest /= 10;
-  } while (rest != 0);
-  if (negative) reversed.push_back('-');
-  std::reverse(reversed.begin(), reversed.end());
-  return reversed;
+  if (negative) *--first = '-';
+  return {first, last};
 }
 
 }  // namespace tally::decimal_text

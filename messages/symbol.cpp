@@ -79,12 +79,10 @@ class Slots {
   std::unique_ptr<std::atomic<std::uint64_t>[]> slots_;
 };
 
-// One name, in a cache line of its own: whoever copies it may copy `length_max` characters, whatever its length.
-struct Name {
-  std::array<char, Symbol::length_max> characters;
-  std::uint8_t length;
-};
+using symbol_table::chunk_size, symbol_table::chunks, symbol_table::Name, symbol_table::text_at;
 static_assert(sizeof(Name) == 64);
+
+constinit std::array<Name, chunk_size> first_names{};
 
 // Names live in chunks that never move, and an index is handed out only after its name stands: neither reading a text
 // nor finding a known name takes a lock.
@@ -93,11 +91,6 @@ class Table {
   static Table& instance() {
     static Table& table = *new Table;  // never destroyed: threads may read names until the process is gone
     return table;
-  }
-
-  std::string_view text(std::uint32_t index) const {
-    const Name& name = chunks_[index / chunk_size].load(std::memory_order_acquire)[index % chunk_size];
-    return {name.characters.data(), name.length};
   }
 
   // Only a new name is checked: a known one has passed.
@@ -112,22 +105,18 @@ class Table {
   }
 
  private:
-  static constexpr std::size_t chunk_size = 4096;
   static constexpr std::size_t first_capacity = 4096;
 
-  Table() {
-    add_chunk(0);
-    grow(first_capacity);
-  }
+  Table() { grow(first_capacity); }
 
   std::uint32_t find(const Slots& slots, std::uint32_t hash, std::string_view wanted) const {
-    return slots.find(hash, [&](std::uint32_t index) { return text(index) == wanted; });
+    return slots.find(hash, [&](std::uint32_t index) { return text_at(index) == wanted; });
   }
 
   std::uint32_t add(std::uint32_t hash, std::string_view text) {
     if (count_ == Symbol::count_max) throw NameError("too many different names in one process");
     if (count_ % chunk_size == 0) add_chunk(count_);
-    Name& name = chunks_[count_ / chunk_size].load(std::memory_order_relaxed)[count_ % chunk_size];
+    Name& name = chunks[count_ / chunk_size].load(std::memory_order_relaxed)[count_ % chunk_size];
     std::copy(text.begin(), text.end(), name.characters.begin());
     name.length = static_cast<std::uint8_t>(text.size());
     if (2 * (count_ + 1) > tables_.back()->capacity()) grow(2 * tables_.back()->capacity());
@@ -135,17 +124,16 @@ class Table {
     return count_++;
   }
 
-  void add_chunk(std::uint32_t index) { chunks_[index / chunk_size].store(new Name[chunk_size](), std::memory_order_release); }
+  void add_chunk(std::uint32_t index) { chunks[index / chunk_size].store(new Name[chunk_size](), std::memory_order_release); }
 
   // Smaller tables stay for those who are reading them; all of them together are no larger than the largest.
   void grow(std::size_t capacity) {
     auto larger = std::make_unique<Slots>(capacity);
-    for (std::uint32_t index = 1; index < count_; ++index) larger->insert(hash_of(text(index)), index);
+    for (std::uint32_t index = 1; index < count_; ++index) larger->insert(hash_of(text_at(index)), index);
     slots_.store(larger.get(), std::memory_order_release);
     tables_.push_back(std::move(larger));
   }
 
-  std::array<std::atomic<Name*>, Symbol::count_max / chunk_size> chunks_{};
   std::atomic<const Slots*> slots_{nullptr};
   std::mutex mutex_;
   std::vector<std::unique_ptr<Slots>> tables_;
@@ -154,12 +142,12 @@ class Table {
 
 }  // namespace
 
+constinit std::array<std::atomic<Name*>, Symbol::count_max / chunk_size> symbol_table::chunks{first_names.data()};
+
 Symbol::Symbol(std::string_view text) {
   if (text.size() > length_max)
     throw NameError("the name is longer than 63 characters: '" + std::string(text.substr(0, 24)) + "…'");
   index_ = Table::instance().intern(text);
 }
-
-std::string_view Symbol::text() const { return Table::instance().text(index_); }
 
 }  // namespace tally

@@ -5,6 +5,8 @@
 // table has a bound. What is unbounded in number (order ids, execution ids) is a Token, never a Symbol.
 #pragma once
 
+#include <array>
+#include <atomic>
 #include <compare>
 #include <cstdint>
 #include <functional>
@@ -38,6 +40,26 @@ class Symbol {
  private:
   std::uint32_t index_ = 0;
 };
+
+// The part of the table that text() reads. It is here so that the call can be inlined.
+namespace symbol_table {
+
+// One name, in a cache line of its own. A reader may copy `length_max` characters, whatever the name's length.
+struct alignas(64) Name {
+  std::array<char, Symbol::length_max> characters;
+  std::uint8_t length;
+};
+inline constexpr std::size_t chunk_size = 4096;
+extern std::array<std::atomic<Name*>, Symbol::count_max / chunk_size> chunks;
+
+inline std::string_view text_at(std::uint32_t index) {
+  const Name& name = chunks[index / chunk_size].load(std::memory_order_acquire)[index % chunk_size];
+  return {name.characters.data(), name.length};
+}
+
+}  // namespace symbol_table
+
+inline std::string_view Symbol::text() const { return symbol_table::text_at(index_); }
 
 // A Symbol that knows what it names; ids of different things do not mix.
 template <class Tag>
