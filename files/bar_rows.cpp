@@ -7,22 +7,18 @@
 #include "files/tables/table_file.hpp"
 #include "files/time_text.hpp"
 #include "files/wall_time.hpp"
+#include "messages/fixed_divisor.hpp"
 
 namespace tally {
 namespace {
 
 constexpr std::array price_names = {"open", "high", "low", "close"};
 constexpr Int128 units_per_unit = 1'000'000'000;  // of 1e-18 in 1e-9
+constexpr ExactDivisor by_units_per_unit(units_per_unit);
 
 void append(std::string& list, std::string_view cell) {
   if (!list.empty()) list += ',';
   list += cell;
-}
-
-// Much faster than an assignment if the size stays the same.
-void overwrite(std::string& text, std::string_view with) {
-  if (text.size() != with.size()) text.resize(with.size());
-  with.copy(text.data(), with.size());
 }
 
 // Bars are blamed by the file's name and line, as they are wherever they come from.
@@ -265,26 +261,20 @@ bool BarRows::accept_period(BarRow& row) {
   return false;
 }
 
+std::string BarRows::stamp_of_row() const {
+  const std::string_view cell = rows_->cell(*rows_->time_column());
+  if (is_documented(cell, rows_->dated())) return std::string(cell);
+  return rows_->dated() ? iso_date(rows_->time()) : exact_iso_time(rows_->time());
+}
+
 void BarRows::read_key(BarRow& row) const {
   row.contract.clear();
-  if (const std::string_view cell = rows_->cell(keys_.front()); keys_.size() == 1 && is_documented(cell, rows_->dated())) {
-    overwrite(row.stamp, cell);
-    overwrite(row.key, cell);
-    return;
-  }
   row.key.clear();
+  if (!omits_keys_) row.stamp = stamp_of_row();
   for (const std::size_t i : keys_) {
-    const std::string_view cell = rows_->cell(i);
-    if (i == *rows_->time_column()) {
-      if (is_documented(cell, rows_->dated()))
-        row.stamp = cell;
-      else
-        row.stamp = rows_->dated() ? iso_date(row.at) : exact_iso_time(row.at);
-      append(row.key, row.stamp);
-    } else {
-      append(row.key, cell);
-      append(row.contract, cell);
-    }
+    const bool is_time = i == *rows_->time_column();
+    if (!is_time) append(row.contract, rows_->cell(i));
+    if (!omits_keys_) append(row.key, is_time ? std::string_view(row.stamp) : rows_->cell(i));
   }
 }
 
@@ -330,7 +320,7 @@ void BarRows::count_missing_prices() {
 // Exact to the last decimal that was written, of which an account knows fewer.
 void BarRows::validate(BarRow& row) {
   if (boundary::is_future(row.at, machine_))
-    rows_->fail(InputProblem::no_time, "'" + row.stamp + "' is in the future. Check the timestamp and its time zone");
+    rows_->fail(InputProblem::no_time, "'" + stamp_of_row() + "' is in the future. Check the timestamp and its time zone");
   // Dividing 128 bits is slow, and nearly every volume is far from both limits.
   const bool plausible = row.volume.value >= Money{} && row.volume.value.units() < Int128{1} << 110;
   if (!plausible && (volume_of(row.volume) < Quantity{} || volume_of(row.volume) > boundary::quantity_max))
@@ -358,6 +348,8 @@ WrittenDecimal BarRows::offered() const {
 
 Price price_of(const WrittenDecimal& written, bool middle) {
   const Int128 units = written.value.units();
+  if (std::uint64_t exact = 0; by_units_per_unit.of(units, exact) && exact <= INT64_MAX)
+    return Price::from_units(static_cast<std::int64_t>(exact));
   const Int128 rest = ((units % units_per_unit) + units_per_unit) % units_per_unit;
   if (rest != 0 && !middle) throw DecimalError(written.text() + " has more than nine decimal places. Round it to nine");
   const Int128 whole = (units - rest) / units_per_unit;
@@ -365,6 +357,9 @@ Price price_of(const WrittenDecimal& written, bool middle) {
   return Price::from_units(static_cast<std::int64_t>(whole));
 }
 
-Quantity volume_of(const WrittenDecimal& written) { return Quantity::from_units(written.value.units() / units_per_unit); }
+Quantity volume_of(const WrittenDecimal& written) {
+  if (std::uint64_t exact = 0; by_units_per_unit.of(written.value.units(), exact)) return Quantity::from_units(exact);
+  return Quantity::from_units(written.value.units() / units_per_unit);
+}
 
 }  // namespace tally

@@ -72,6 +72,9 @@ class BarRows {
   // "1d", "1w" or "1mo" if each bar covers such a period, and otherwise empty.
   std::string calendar_timeframe() const { return std::string(calendar_.timeframe()); }
 
+  // Leaves BarRow::key and BarRow::stamp empty from now on, which saves formatting each time.
+  void omit_keys() { omits_keys_ = true; }
+
   // The next row; false after the last. Throws TextFileError with file and line where a row cannot be read.
   bool next(BarRow& row);
   // Of the row read last, of quotes: the smaller one of both sizes; 0 where the file knows none.
@@ -90,6 +93,7 @@ class BarRows {
   void inspect_first_prices();
   bool read_row(BarRow& row);
   void read_key(BarRow& row) const;
+  std::string stamp_of_row() const;
   bool read_prices(BarRow& row);
   void read_quotes(BarRow& row);
   bool read_side(const PriceCells& cells, BarPrices& prices);
@@ -112,6 +116,7 @@ class BarRows {
   std::string bad_bars_;
   bool traded_ = false;  // TableOptions::product is set
   bool closes_only_ = false;
+  bool omits_keys_ = false;
   bool zero_is_missing_ = false;  // in a single price, too
   bool negative_prices_ = false;  // among the first rows
   PriceRounding rounding_;

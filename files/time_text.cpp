@@ -2,18 +2,28 @@
 
 #include <chrono>
 #include <cstdio>
-#include <ctime>
 #include <stdexcept>
 
 namespace tally {
 namespace {
 
-std::string formatted(Time time, const char* format) {
-  const std::time_t seconds = static_cast<std::time_t>(time.ns / ns_per_s - (time.ns % ns_per_s < 0 ? 1 : 0));
-  std::tm utc{};
-  gmtime_r(&seconds, &utc);
-  char text[40];
-  return {text, std::strftime(text, sizeof text, format, &utc)};
+// "2024-01-02T03:04:05". Every year of a Time has four digits.
+std::string whole_seconds_text(Time time) {
+  using namespace std::chrono;
+  const sys_seconds at = floor<seconds>(sys_time<nanoseconds>(nanoseconds(time.ns)));
+  const sys_days day = floor<days>(at);
+  const year_month_day date(day);
+  const auto second = static_cast<unsigned>((at - day).count()), year = static_cast<unsigned>(static_cast<int>(date.year()));
+  std::string text;
+  text.reserve(30);
+  text = "0000-00-00T00:00:00";
+  for (const auto& [place, value] : {std::pair{0, year / 100}, {2, year % 100}, {5, static_cast<unsigned>(date.month())},
+                                    {8, static_cast<unsigned>(date.day())}, {11, second / 3'600}, {14, second / 60 % 60},
+                                    {17, second % 60}}) {
+    text[place] = static_cast<char>('0' + value / 10);
+    text[place + 1] = static_cast<char>('0' + value % 10);
+  }
+  return text;
 }
 
 std::int64_t below_second(Time time) { return ((time.ns % ns_per_s) + ns_per_s) % ns_per_s; }
@@ -25,28 +35,28 @@ std::int64_t below_second(Time time) { return ((time.ns % ns_per_s) + ns_per_s) 
 
 }  // namespace
 
-std::string iso_date(Time time) { return formatted(time, "%Y-%m-%d"); }
+std::string iso_date(Time time) { return whole_seconds_text(time).substr(0, 10); }
 
 std::string iso_time(Time time) {
   const std::int64_t below = below_second(time) / ns_per_ms;
-  std::string text = formatted(time, "%Y-%m-%dT%H:%M:%S");
+  std::string text = whole_seconds_text(time);
   if (below != 0) {
     char fraction[8];
     std::snprintf(fraction, sizeof fraction, ".%03d", static_cast<int>(below));
     text += fraction;
   }
-  return text + 'Z';
+  return std::move(text) + 'Z';
 }
 
 std::string exact_iso_time(Time time) {
-  std::string text = formatted(time, "%Y-%m-%dT%H:%M:%S");
+  std::string text = whole_seconds_text(time);
   if (const std::int64_t below = below_second(time); below != 0) {
     char fraction[16];
     const int size = std::snprintf(fraction, sizeof fraction, ".%09lld", static_cast<long long>(below));
     const int digits = below % 1'000'000 == 0 ? 3 : below % 1'000 == 0 ? 6 : 9;
     text.append(fraction, static_cast<std::size_t>(size - 9 + digits));
   }
-  return text + 'Z';
+  return std::move(text) + 'Z';
 }
 
 Time time_of_iso(std::string_view iso) {

@@ -107,7 +107,7 @@ void schedule_file_actions(const RunAsked& asked, const strategy::Program& progr
     const auto [name, file] = pair_of(text, "--bars");
     if (std::error_code ignored; !std::filesystem::is_regular_file(file, ignored)) continue;
     BarRows rows(file, stamp.side, stamp.words);
-    if (!PriceHistory::has_action_columns(rows)) continue;
+    if (!PriceHistory::has_action_columns(rows.table())) continue;
     const PriceHistory history(rows, stamp.at_end, program.anchor_ns);
     std::vector<AccountFact> facts = history.actions();
     const PriceAdjustment adjusted = history.adjustment(facts);

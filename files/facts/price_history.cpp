@@ -62,8 +62,7 @@ bool next_valid_row(BarRows& rows, BarRow& row) try { return rows.next(row); } c
 
 }  // namespace
 
-bool PriceHistory::has_action_columns(const BarRows& rows) {
-  const TableFile& table = rows.table();
+bool PriceHistory::has_action_columns(const TableFile& table) {
   return action_column(table, adjusted_close_names) || action_column(table, dividend_names) || action_column(table, split_names);
 }
 

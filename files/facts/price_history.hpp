@@ -22,7 +22,7 @@ BOOST_DESCRIBE_ENUM(PriceAdjustment, none, splits, all)
 class PriceHistory {
  public:
   // Whether the file has a column of adjusted closes, dividends or splits.
-  static bool has_action_columns(const BarRows& rows);
+  static bool has_action_columns(const TableFile& table);
 
   // Reads the remaining rows, or those up to the first invalid one. `at_end` and `length_ns` are as in span_of().
   PriceHistory(BarRows& rows, bool at_end, std::int64_t length_ns, bool with_columns = true);

@@ -1,17 +1,45 @@
 #include "files/tables/row_cells.hpp"
 
+#include <algorithm>
 #include <bit>
-#include <cstdint>
-#include <cstring>
+
+#ifdef __SSE2__
+#include <emmintrin.h>
+#endif
 
 namespace tally {
 namespace {
 
-// The highest bit of each byte of `word` that equals `byte`.
-std::uint64_t bytes_equal_to(std::uint64_t word, char byte) {
-  constexpr std::uint64_t ones = 0x0101010101010101, low_bits = 0x7F * ones;
-  const std::uint64_t difference = word ^ (static_cast<unsigned char>(byte) * ones);
-  return ~(((difference & low_bits) + low_bits) | difference | low_bits);
+constexpr std::size_t cell_block_bytes = 16;
+
+// One bit for each byte of a block.
+struct BlockMarks {
+  unsigned separators = 0, quotes = 0;
+  unsigned blanks = 0;  // and other bytes that may be part of one: control characters, and all beyond ASCII
+};
+
+BlockMarks marks_by_byte(std::string_view block, char separator) {
+  BlockMarks marks;
+  for (std::size_t i = 0; i < block.size(); ++i) {
+    marks.separators |= unsigned{block[i] == separator} << i;
+    marks.quotes |= unsigned{block[i] == '"'} << i;
+    marks.blanks |= unsigned{static_cast<signed char>(block[i]) <= ' '} << i;
+  }
+  return marks;
+}
+
+// The block that starts at `at`, or the rest of the row.
+BlockMarks marks_at(std::string_view row, std::size_t at, char separator) {
+#ifdef __SSE2__
+  if (row.size() >= cell_block_bytes) {
+    const std::size_t from = std::min(at, row.size() - cell_block_bytes);  // the last block overlaps the one before it
+    const __m128i bytes = _mm_loadu_si128(reinterpret_cast<const __m128i*>(row.data() + from));
+    const auto bits = [&](__m128i matches) { return static_cast<unsigned>(_mm_movemask_epi8(matches)) >> (at - from); };
+    return {bits(_mm_cmpeq_epi8(bytes, _mm_set1_epi8(separator))), bits(_mm_cmpeq_epi8(bytes, _mm_set1_epi8('"'))),
+            bits(_mm_cmplt_epi8(bytes, _mm_set1_epi8(' ' + 1)))};
+  }
+#endif
+  return marks_by_byte(row.substr(at, cell_block_bytes), separator);
 }
 
 }  // namespace
@@ -34,11 +62,6 @@ std::string_view trimmed(std::string_view text) {
 }
 
 bool RowCells::split(std::string_view row) {
-  if (std::memchr(row.data(), '"', row.size())) {
-    cells_.clear();
-    unquoted_ = row;
-    return split_quoted();
-  }
   std::size_t count = 0;
   const char* begin = row.data();
   const auto end_cell = [&](const char* end) __attribute__((always_inline)) {
@@ -46,21 +69,25 @@ bool RowCells::split(std::string_view row) {
     cells_[count++] = {begin, end};
     begin = end + 1;
   };
-  // Cells are too short for one memchr each to pay off, so eight bytes are compared at a time.
-  std::size_t at = 0;
-  if constexpr (std::endian::native == std::endian::little)
-    for (std::uint64_t word = 0; at + sizeof word <= row.size(); at += sizeof word) {
-      std::memcpy(&word, row.data() + at, sizeof word);
-      for (std::uint64_t found = bytes_equal_to(word, separator_); found != 0; found &= found - 1)
-        end_cell(row.data() + at + std::countr_zero(found) / 8);
+  // Cells are too short for one memchr each to pay off.
+  unsigned after_edge = 1, after_blank = 0, padded = 0;
+  for (std::size_t at = 0; at < row.size(); at += cell_block_bytes) {
+    const BlockMarks marks = marks_at(row, at, separator_);
+    if (marks.quotes != 0) {
+      cells_.clear();
+      unquoted_ = row;
+      return split_quoted();
     }
-  for (; at < row.size(); ++at)
-    if (row[at] == separator_) end_cell(row.data() + at);
+    for (unsigned found = marks.separators; found != 0; found &= found - 1) end_cell(row.data() + at + std::countr_zero(found));
+    const unsigned blanks = marks.blanks & ~marks.separators;
+    padded |= (blanks & (marks.separators << 1 | after_edge)) | (marks.separators & (blanks << 1 | after_blank));
+    after_edge = marks.separators >> (cell_block_bytes - 1);
+    after_blank = blanks >> (cell_block_bytes - 1);
+  }
   end_cell(row.data() + row.size());
   cells_.resize(count);
-  // A char is signed: those of other alphabets, of which one is a blank, are looked at, too.
-  for (std::string_view& cell : cells_)
-    if (!cell.empty() && (cell.front() <= ' ' || cell.back() <= ' ')) cell = trimmed(cell);
+  if (padded != 0 || (!row.empty() && static_cast<signed char>(row.back()) <= ' '))
+    for (std::string_view& cell : cells_) cell = trimmed(cell);
   return true;
 }
 

@@ -25,12 +25,14 @@ bool is_later_as_text(std::string_view stamp, std::string_view before) {
 // The previous time of one series.
 class StampSequence {
  public:
-  // The fast path for a row that starts with a later time of the standard format. Returns false for any other row.
-  bool add_standard(std::string_view row) {
-    constexpr std::size_t size = 20;  // 2024-01-02T14:30:00Z
-    const auto is_standard = [](std::string_view text) { return text.size() >= size && text[10] == 'T' && text[19] == 'Z'; };
-    if (!is_standard(row) || !is_standard(date_) || std::memcmp(row.data(), date_.data(), size) <= 0) return false;
-    std::memcpy(date_.data(), row.data(), size);
+  // The fast path for a row whose first cell is a later time in the same ISO format. Returns false for any other row.
+  bool add_standard(std::string_view row, char separator) {
+    const std::size_t size = date_.size();
+    const auto is_standard = [](std::string_view text) { return text[4] == '-' && text[13] == ':' && text[16] == ':'; };
+    if (size < 19 || size > 20 || row.size() <= size || row[size] != separator) return false;
+    if (!is_standard(row) || !is_standard(date_) || !is_stamp_digit(row[18]) || row[10] != date_[10]) return false;
+    if ((size == 20 && (row[19] != 'Z' || date_[19] != 'Z')) || std::memcmp(row.data(), date_.data(), 19) <= 0) return false;
+    std::memcpy(date_.data(), row.data(), 19);
     return true;
   }
 
@@ -103,7 +105,7 @@ RowOrder RowOrderScan::overall() const {
   StampSequence stamps;
   RowCells date_cells(layout_.separator), clock_cells(layout_.separator);
   for_each_row([&, column = *layout_.time](std::string_view row) {
-    if (column == 0 && stamps.add_standard(row)) return true;
+    if (column == 0 && stamps.add_standard(row, layout_.separator)) return true;
     const std::string_view date = cell_in_row(row, column, layout_.separator, date_cells);
     const std::string_view of_day =
         layout_.time_of_day ? cell_in_row(row, *layout_.time_of_day, layout_.separator, clock_cells) : std::string_view();

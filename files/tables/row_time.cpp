@@ -6,6 +6,19 @@
 #include "files/time_text.hpp"
 
 namespace tally {
+namespace {
+
+// The nanoseconds since midnight of HH:MM or HH:MM:SS; negative if the text is neither.
+std::int64_t clock_ns(const char* text, std::size_t size) {
+  const auto two = [&](std::size_t at) {
+    const unsigned tens = static_cast<unsigned char>(text[at] - '0'), ones = static_cast<unsigned char>(text[at + 1] - '0');
+    return tens > 9 || ones > 9 ? 99 : tens * 10 + ones;
+  };
+  const std::int64_t hour = two(0), minute = two(3), second = size == 5 ? 0 : text[5] == ':' ? two(6) : 99;
+  return text[2] != ':' || hour > 23 || minute > 59 || second > 59 ? -1 : ((hour * 60 + minute) * 60 + second) * ns_per_s;
+}
+
+}  // namespace
 
 void RowTime::refuse(std::string_view cell) const {
   const bool epoch_meant = habit_.epochs && !cell.ends_with('Z');
@@ -18,8 +31,7 @@ bool RowTime::read_documented(std::string_view cell) {
   if (cell.size() < 20 || cell.size() > 30 || cell.back() != 'Z' || cell[10] != 'T' || cell[13] != ':' || cell[16] != ':')
     return false;
   const auto digit = [&](std::size_t at) { return static_cast<unsigned>(static_cast<unsigned char>(cell[at])) - unsigned{'0'}; };
-  const auto two = [&](std::size_t at) { return digit(at) > 9 || digit(at + 1) > 9 ? 99 : digit(at) * 10 + digit(at + 1); };
-  const std::int64_t hour = two(11), minute = two(14), second = two(17);
+  const std::int64_t of_day = clock_ns(&cell[11], 8);
   std::int64_t fraction = 0;
   if (cell.size() > 20) {
     if (cell[19] != '.' || cell.size() == 21) return false;
@@ -29,21 +41,45 @@ bool RowTime::read_documented(std::string_view cell) {
       fraction += digit(at) * (unit /= 10);
     }
   }
-  if (hour > 23 || minute > 59 || second > 59) return false;
+  if (of_day < 0) return false;
   if (date_.size() != 10 || std::memcmp(cell.data(), date_.data(), 10) != 0) {
     const auto date = written_time(cell.substr(0, 10));
     if (!date || !date->day || cell[4] != '-') return false;
     date_ns_ = *date->day * ns_per_day;
     date_ = cell.substr(0, 10);
   }
-  local_ns_ = last_ns_ = date_ns_ + ((hour * 60 + minute) * 60 + second) * ns_per_s + fraction;
+  local_ns_ = last_ns_ = date_ns_ + of_day + fraction;
+  model_.cell.clear();
   zoned_ = true;
   dated_ = false;
   return true;
 }
 
+bool RowTime::read_like_model(std::string_view cell) {
+  const std::string_view model = model_.cell;
+  const std::size_t at = model_.clock_at, end = at + model_.clock_size;
+  if (model.empty() || cell.size() != model.size() || std::memcmp(cell.data(), model.data(), at) != 0) return false;
+  if (end != cell.size() && cell.substr(end) != model.substr(end)) return false;
+  const std::int64_t of_day = clock_ns(&cell[at], model_.clock_size);
+  if (of_day < 0) return false;
+  local_ns_ = model_.midnight_ns + of_day;
+  last_ns_ = local_ns_ - model_.east_ns;
+  return true;
+}
+
+// For the time that was just read, if its offset from UTC holds for the whole day.
+void RowTime::remember_as_model(std::string_view cell, std::int64_t of_day_ns) {
+  const std::size_t colon = cell.find(':');
+  if (colon == std::string_view::npos || colon < 2 || colon + 3 > cell.size()) return;
+  if (cell.find_first_of("mM", colon) != std::string_view::npos) return;  // AM and PM
+  const std::size_t at = colon - 2, size = at + 8 <= cell.size() && cell[at + 5] == ':' ? 8 : 5;
+  const std::int64_t clock = clock_ns(&cell[at], size);
+  if (clock == of_day_ns - of_day_ns % ns_per_s) model_ = {std::string(cell), at, size, local_ns_ - clock, local_ns_ - last_ns_};
+}
+
 Time RowTime::at(std::string_view cell, std::string_view of_day) {
-  if (of_day.empty() && read_documented(cell)) return {last_ns_};
+  if (of_day.empty() && (read_like_model(cell) || read_documented(cell))) return {last_ns_};
+  model_.cell.clear();
   auto time = habit_.serial_dates ? serial_date(cell) : written_time(cell, habit_.dates);
   if (!time || !time->day || (zoned_ && !time->east_ns && time->zone.empty())) refuse(cell);
   day_first_ |= time->order == DateOrder::day_first;
@@ -61,7 +97,10 @@ Time RowTime::at(std::string_view cell, std::string_view of_day) {
   local_ns_ = *time->day * ns_per_day + time->of_day.value_or(0);
   if (!time->of_day) return {last_ns_ = local_ns_};
   dated_ = false;
-  return {last_ns_ = utc_of(*time, local_ns_, cell)};
+  last_ns_ = utc_of(*time, local_ns_, cell);
+  const bool fixed_offset = time->east_ns || (!habit_.zone && time->zone.empty());
+  if (of_day.empty() && fixed_offset) remember_as_model(cell, *time->of_day);
+  return {last_ns_};
 }
 
 // The hour that comes twice in autumn is told by the order of the rows.

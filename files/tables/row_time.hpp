@@ -36,6 +36,8 @@ class RowTime {
 
  private:
   bool read_documented(std::string_view cell);
+  bool read_like_model(std::string_view cell);
+  void remember_as_model(std::string_view cell, std::int64_t of_day_ns);
   std::int64_t utc_of(const WrittenTime& time, std::int64_t local_ns, std::string_view cell);
   [[noreturn]] void refuse(std::string_view cell) const;
 
@@ -46,6 +48,13 @@ class RowTime {
   bool zoned_ = false, dated_ = true, assumed_ = false;
   std::int64_t local_ns_ = 0;
   bool day_first_ = false, month_first_ = false;
+  // The last time that was parsed in full. The next ones mostly differ only in the clock, HH:MM or HH:MM:SS.
+  struct Model {
+    std::string cell;  // empty: none
+    std::size_t clock_at = 0, clock_size = 0;
+    std::int64_t midnight_ns = 0;  // local, plus any fraction of a second
+    std::int64_t east_ns = 0;
+  } model_;
 };
 
 }  // namespace tally

@@ -1,0 +1,97 @@
+// The reader's shortcuts give the same results as its general code.
+#include <ctime>
+#include <random>
+
+#include "files/bar_rows.hpp"
+#include "files/tables/row_cells.hpp"
+#include "files/tables/row_time.hpp"
+#include "files/time_text.hpp"
+#include "tests/catch.hpp"
+
+using namespace tally;
+
+namespace {
+
+std::string printed_time(std::time_t seconds, const char* format) {
+  std::tm utc{};
+  gmtime_r(&seconds, &utc);
+  std::array<char, 64> text{};
+  return {text.data(), std::strftime(text.data(), text.size(), format, &utc)};
+}
+
+// The UTC and local time of a cell; none if it is refused.
+std::optional<std::pair<Time, std::int64_t>> times_in(RowTime& reader, const std::string& cell) try {
+  const Time utc = reader.at(cell);
+  return std::pair{utc, reader.local_ns()};
+} catch (const TimeError&) {
+  return std::nullopt;
+}
+
+}  // namespace
+
+TEST_CASE("A time that resembles the previous one is read as it is on its own") {
+  std::mt19937_64 random(35);
+  RowTime::Habit habit;
+  habit.dates = DateOrder::day_first;
+  std::size_t accepted = 0, refused = 0;
+  for (const char* format :
+       {"%Y-%m-%d %H:%M:%S", "%Y-%m-%d %H:%M", "%Y-%m-%dT%H:%M:%S+05:30", "%Y-%m-%d %H:%M:%S.250", "%Y%m%d %H:%M:%S",
+        "%d.%m.%Y %H:%M:%S.000 GMT-0500", "%d/%m/%Y %I:%M:%S %p", "%Y-%m-%dT%H:%M:%SZ", "%Y-%m-%d %H:%M UTC"}) {
+    std::time_t seconds = 1'709'100'000;
+    for (int pair = 0; pair < 1'000; ++pair) {
+      const std::string previous = printed_time(seconds, format);
+      std::string cell = printed_time(seconds += static_cast<std::time_t>(random() % 20'000), format);
+      if (random() % 3 == 0) cell[random() % cell.size()] = "0123456789: x"[random() % 13];
+      RowTime warm(habit), fresh(habit);
+      REQUIRE(times_in(warm, previous));
+      const auto fast = times_in(warm, cell), general = times_in(fresh, cell);
+      CAPTURE(previous, cell);
+      if (fast) REQUIRE(fast == general);
+      if (cell == printed_time(seconds, format)) REQUIRE(fast);
+      ++(fast ? accepted : refused);
+    }
+  }
+  CHECK(accepted > 6'000);
+  CHECK(refused > 500);
+}
+
+TEST_CASE("Splitting a row in blocks finds the cells that splitting it byte by byte finds") {
+  std::mt19937_64 random(35);
+  const std::vector<std::string> pieces{"1", "23.5", "4567", ",", ",", ";", "\t", " ", "\xC2\xA0", "\xC3\xA9"};
+  for (const char separator : {',', ';', '\t'})
+    for (int round = 0; round < 5'000; ++round) {
+      std::string row;
+      const std::size_t kinds = round % 2 == 0 ? 6 : pieces.size();
+      for (std::size_t count = random() % 40; count > 0; --count) row += pieces[random() % kinds];
+      if (round % 4 == 0) row.insert(random() % (row.size() + 1), " ");
+      std::vector<std::string_view> expected;
+      for (std::size_t begin = 0, end = 0; end != std::string::npos; begin = end + 1) {
+        end = row.find(separator, begin);
+        expected.push_back(trimmed(std::string_view(row).substr(begin, end - begin)));
+      }
+      RowCells cells(separator);
+      CAPTURE(row);
+      REQUIRE(cells.split(row));
+      REQUIRE(std::vector(cells.begin(), cells.end()) == expected);
+    }
+}
+
+TEST_CASE("Converting a written price or volume equals parsing its text") {
+  std::mt19937_64 random(35);
+  for (int round = 0; round < 10'000; ++round) {
+    const Price price = Price::from_units(static_cast<std::int64_t>(random()) >> (random() % 64));
+    const auto written = WrittenDecimal::parse(price.text());
+    REQUIRE(price_of(written, false) == price);
+    REQUIRE(volume_of(written) == Quantity::parse(price.text()));
+  }
+  CHECK_THROWS_AS(price_of(WrittenDecimal::parse("9223372036.854775808"), false), DecimalError);
+}
+
+TEST_CASE("Times are printed as the C library prints them") {
+  std::mt19937_64 random(35);
+  for (int round = 0; round < 10'000; ++round) {
+    const std::time_t seconds = static_cast<std::int64_t>(random()) / ns_per_s;
+    REQUIRE(exact_iso_time({seconds * ns_per_s}) == printed_time(seconds, "%Y-%m-%dT%H:%M:%SZ"));
+  }
+  CHECK(exact_iso_time({-1}) == "1969-12-31T23:59:59.999999999Z");
+}
