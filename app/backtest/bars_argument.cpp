@@ -6,6 +6,7 @@
 #include "app/exit_code.hpp"
 #include "files/bar_rows.hpp"
 #include "market/bars/timeframe.hpp"
+#include "messages/fixed_divisor.hpp"
 #include "node/feeds/tape_bars.hpp"
 
 namespace tally::backtest {
@@ -37,20 +38,20 @@ BarsArgument parse_bars_argument(const std::string& text) {
   return bars;
 }
 
-// The decimals that a number needs, whatever zeros it is written with.
-int decimals_of(const std::string& text) {
-  const std::size_t point = text.find('.');
-  return point == std::string::npos ? 0 : static_cast<int>(text.size() - point - 1);
-}
-
 // Finds the tick that fits every price, and a lot that is small enough at the highest price.
 class ProductMeter {
  public:
   void price(Price price) {
-    for (; price.units() % tick_units_ != 0; tick_units_ /= 10) ++price_decimals_;
     highest_ = std::max(highest_, abs(price));
+    if (std::uint64_t ticks = 0; tick_.of(price.units(), ticks)) return;
+    for (; price.units() % tick_units_ != 0; tick_units_ /= 10) ++price_decimals_;
+    tick_ = ExactDivisor(tick_units_);
   }
-  void volume(Quantity volume) { volume_decimals_ = std::max(volume_decimals_, decimals_of(volume.text())); }
+  void volume(Quantity volume) {
+    if (std::uint64_t lots = 0; lot_.of(volume.units(), lots)) return;
+    for (; volume.units() % lot_units_ != 0; lot_units_ /= 10) ++volume_decimals_;
+    lot_ = ExactDivisor(lot_units_);
+  }
 
   void write_to(BarsArgument& bars) const {
     bars.price_decimals = price_decimals_;
@@ -64,11 +65,14 @@ class ProductMeter {
   int price_decimals_ = 2;  // whole prices are no reason for a spread of two currency units
   std::int64_t tick_units_ = 10'000'000;
   int volume_decimals_ = 0;
+  std::int64_t lot_units_ = 1'000'000'000;
+  ExactDivisor tick_{10'000'000}, lot_{1'000'000'000};  // the same units, tested without a division
   Price highest_;
 };
 
 void note_day(BarsArgument& bars, Time opened_at) {
-  bars.days.insert(bars.days.end(), opened_at.ns / ns_per_day - (opened_at.ns % ns_per_day < 0 ? 1 : 0));
+  const std::int64_t day = opened_at.ns / ns_per_day - (opened_at.ns % ns_per_day < 0 ? 1 : 0);
+  if (bars.days.empty() || *bars.days.rbegin() != day) bars.days.insert(bars.days.end(), day);
 }
 
 // Reads the whole file once. The tick of quotes follows from the bids and asks, because their mid has one more decimal.
@@ -76,6 +80,7 @@ void measure_file(BarsArgument& bars, TableOptions words) {
   words.say = {};  // the run prints the notes
   words.product = bars.product;
   BarRows rows(bars.file, std::nullopt, words);
+  rows.omit_keys();
   const std::string calendar(rows.calendar_timeframe());
   const std::int64_t calendar_ns = calendar.empty() ? 0 : bars::bar_length_of(calendar);
   ProductMeter meter;

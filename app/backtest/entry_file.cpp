@@ -100,6 +100,12 @@ void EntryFilesOut::finish() {
   for (const auto& [shard, file] : files_) file->finish();
 }
 
+std::vector<const LineFile*> EntryFilesOut::files() const {
+  std::vector<const LineFile*> all;
+  for (const auto& [shard, out] : files_) all.push_back(&out->file());
+  return all;
+}
+
 EntryFile::EntryFile(const fs::path& file) : name_(file.string()), in_(file, std::ios::binary) {
   std::string line;
   if (!in_ || !std::getline(in_, line) || !(line.starts_with(head) || line.starts_with(head_before)))

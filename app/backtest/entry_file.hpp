@@ -30,6 +30,7 @@ class EntryFileOut {
   void append(const Entry& entry);
   void append(const fast_path::Form& form, const fast_path::Row& row);
   void finish();  // throws std::system_error
+  const LineFile& file() const { return file_; }
 
  private:
   std::size_t number_of(const fast_path::Form& form);
@@ -50,6 +51,7 @@ class EntryFilesOut {
   explicit EntryFilesOut(std::filesystem::path directory);  // which is made
   EntryFileOut& of(Symbol shard);
   void finish();  // throws std::system_error
+  std::vector<const LineFile*> files() const;
 
  private:
   std::filesystem::path directory_;

@@ -47,6 +47,7 @@ class FileBars {
         until_(until),
         left_out_(std::move(left_out)),
         splits_(std::move(splits)) {
+    rows_->omit_keys();
     if (const auto usual = rows_->usual_length_ns(); usual && *usual > length_)
       throw TextFileError(source.file + ": its bars are " + std::to_string(*usual / ns_per_s) + " s long, but the timeframe is " +
                           std::to_string(length_ / ns_per_s) + " s. Use shorter bars or raise 'timeframe'.");
@@ -55,10 +56,10 @@ class FileBars {
   bool operator()(BarObserved& bar, std::optional<BarQuoted>& quotes) {
     do {
       if (!rows_->next(row_)) return false;
-      if (contract_.value_or(row_.contract) != row_.contract)
+      if (!contract_) contract_ = row_.contract;
+      if (*contract_ != row_.contract)
         fail(row_.contract + " follows " + *contract_ +
              ". A product's file must hold only one contract. Select one with --symbol.");
-      contract_ = row_.contract;
       if (!row_.priced) ++*left_out_;
     } while (!row_.priced);
     const Time before = bar.closed_at;

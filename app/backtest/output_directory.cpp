@@ -2,11 +2,7 @@
 
 #include <fcntl.h>
 
-#include <cerrno>
-#include <system_error>
-
 #include "app/exit_code.hpp"
-#include "persistence/open_file.hpp"
 
 namespace tally::backtest {
 
@@ -14,7 +10,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
-constexpr std::uint64_t piece = 1 << 19;  // that the disk is given at a time
+constexpr std::uint64_t piece = 1 << 20;  // that the disk is given at a time
 
 void check_free(const fs::path& directory, bool overwrite) {
   if (!fs::exists(directory)) return;
@@ -24,10 +20,6 @@ void check_free(const fs::path& directory, bool overwrite) {
   if (!fs::exists(directory / manifest_name))
     throw CommandFailed(exit_usage, name + " is not empty and does not hold a backtest. Pass another --out.");
   if (!overwrite) throw CommandFailed(exit_usage, name + " already holds a run. Pass --overwrite or another --out.");
-}
-
-[[noreturn]] void failed(const fs::path& file) {
-  throw std::system_error(errno != 0 ? errno : EIO, std::generic_category(), file.string());
 }
 
 // Checked before anything is made.
@@ -47,34 +39,41 @@ void OutputDirectory::write(const std::string& name, std::string_view content) c
   file.finish();
 }
 
-LineFile::LineFile(const fs::path& file) : file_(file), buffer_(1 << 16, '\0') {
-  out_.rdbuf()->pubsetbuf(buffer_.data(), static_cast<std::streamsize>(buffer_.size()));
-  errno = 0;
-  out_.open(file_, std::ios::binary | std::ios::trunc);
-  if (!out_) failed(file_);
-}
+LineFile::LineFile(const fs::path& file) : path_(file), file_(file, O_WRONLY | O_CREAT | O_TRUNC, 0666) {}
 
 void LineFile::line(std::string_view text) {
-  bytes(text.data(), text.size());
-  out_.put('\n');
+  filling_ += text;
+  bytes("\n", 1);
 }
 
 void LineFile::bytes(const void* data, std::size_t count) {
-  errno = 0;
-  out_.write(static_cast<const char*>(data), static_cast<std::streamsize>(count));
-  if (!out_) failed(file_);
-  size_ += count;
-  if (size_ < sent_ + piece + buffer_.size()) return;
-  const std::uint64_t end = (size_ - buffer_.size()) / piece * piece;
-  ::sync_file_range(OpenFile(file_, O_RDONLY).number(), static_cast<off_t>(sent_), static_cast<off_t>(end - sent_),
-                    SYNC_FILE_RANGE_WRITE);  // where that fails, so does commit()
-  sent_ = end;
+  filling_.append(static_cast<const char*>(data), count);
+  if (filling_.size() < piece) return;
+  take_piece();
+  writing_ = std::async(std::launch::async, [this] {
+    write_piece();
+    // If this fails, so does commit().
+    ::sync_file_range(file_.number(), static_cast<off_t>(written_ - piece_.size()), static_cast<off_t>(piece_.size()),
+                      SYNC_FILE_RANGE_WRITE);
+  });
 }
 
 void LineFile::finish() {
-  errno = 0;
-  out_.close();
-  if (!out_) failed(file_);
+  take_piece();
+  write_piece();
+  digest_ = hash_.finish();
+}
+
+void LineFile::take_piece() {
+  if (writing_.valid()) writing_.get();
+  piece_.swap(filling_);
+  filling_.clear();
+}
+
+void LineFile::write_piece() {
+  hash_.update(std::as_bytes(std::span(piece_)));
+  file_.write(piece_);
+  written_ += piece_.size();
 }
 
 }  // namespace tally::backtest

@@ -3,9 +3,12 @@
 
 #include <filesystem>
 #include <fstream>
+#include <future>
 #include <string>
 #include <string_view>
 
+#include "persistence/open_file.hpp"
+#include "persistence/sha256.hpp"
 #include "persistence/staged_directory.hpp"
 
 namespace tally::backtest {
@@ -31,6 +34,7 @@ class OutputDirectory {
 
 // Lines into a file of such a directory. What cannot be written is told as soon as it is known, by finish() at the latest:
 // std::system_error. The disk takes a long file while it grows, so that commit() has little to wait for.
+// Whole pieces are written and hashed on another thread, one at a time.
 class LineFile {
  public:
   explicit LineFile(const std::filesystem::path& file);
@@ -38,11 +42,20 @@ class LineFile {
   void bytes(const void* data, std::size_t count);
   void finish();
 
+  const std::filesystem::path& path() const { return path_; }
+  const Digest& sha256() const { return digest_; }  // after finish()
+
  private:
-  std::filesystem::path file_;
-  std::string buffer_;
-  std::ofstream out_;
-  std::uint64_t size_ = 0, sent_ = 0;  // about: bytes in all, and those that are on their way to the disk
+  void take_piece();
+  void write_piece();
+
+  std::filesystem::path path_;
+  OpenFile file_;
+  std::string filling_, piece_;
+  std::uint64_t written_ = 0;
+  Sha256 hash_;
+  Digest digest_{};
+  std::future<void> writing_;  // last, because its destructor waits for the thread that uses the other members
 };
 
 }  // namespace tally::backtest

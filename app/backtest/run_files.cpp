@@ -21,9 +21,13 @@ namespace json = boost::json;
 
 namespace {
 
-std::string csv(std::initializer_list<std::string> cells) {
+std::string csv(std::initializer_list<std::string_view> cells) {
   std::string line;
-  for (const std::string& cell : cells) line.append(csv_cell(cell)) += ',';
+  line.reserve(256);
+  for (const std::string_view cell : cells) {
+    append_csv_cell(line, cell);
+    line += ',';
+  }
   line.pop_back();
   return line;
 }
@@ -366,8 +370,13 @@ void RunFiles::write_manifest(Run& run, const Summary& summary) const {
   for (const auto& [kind, version] : reducers) versions["reducer." + kind] = version;
   std::map<std::string, std::string> files;
   const std::filesystem::path root = directory_.at("");
+  std::vector<const LineFile*> hashed = journal_ ? journal_->files() : std::vector<const LineFile*>();
+  hashed.insert(hashed.end(), {&matches_, &trades_, &trips_});
+  for (const LineFile* file : hashed) files[file->path().lexically_relative(root).generic_string()] = to_hex(file->sha256());
   for (const auto& found : std::filesystem::recursive_directory_iterator(root))
-    if (found.is_regular_file()) files[found.path().lexically_relative(root).generic_string()] = hash_of(found.path());
+    if (const std::string name = found.path().lexically_relative(root).generic_string();
+        found.is_regular_file() && !files.contains(name))
+      files[name] = hash_of(found.path());
   json::object hashes;
   for (const auto& [name, hash] : files) hashes[name] = hash;
   json::object manifest = summary_object(summary);

@@ -4,6 +4,7 @@
 
 #include "app/backtest/config_market.hpp"
 #include "app/noun_count.hpp"
+#include "files/tables/table_file.hpp"
 #include "files/facts/fact_file.hpp"
 #include "files/signals/signal_file.hpp"
 #include "files/tables/input_error.hpp"
@@ -135,18 +136,26 @@ void leave_out_adjusted(std::vector<ListedFact>& facts, const BarSource& bars, c
   bars.words.say(note + ". To override this, pass --adjusted none, splits or all");
 }
 
+// Reads only the beginning of the file.
+bool lists_actions(const std::string& file, const TableOptions& options) try {
+  return PriceHistory::has_action_columns(TableFile(file, bar_table, options));
+} catch (const std::exception&) {
+  return true;  // the reader of bars reports the error in its own terms
+}
+
 // Reads the price file once more only if it has columns of actions, or if its bars matter to the listed facts.
 std::optional<PriceHistory> price_history_of(const Config& config, const BarSource& bars, const std::vector<ListedFact>& facts) {
   if (bars.made || bars.file.empty()) return std::nullopt;
   TableOptions options = bars.words;
   options.say = {};  // the run prints the notes
   options.product = bars.product.text();
-  BarRows rows(bars.file, bars.side, options);
-  const bool columns = bars.adjusted != PriceAdjustment::all && PriceHistory::has_action_columns(rows);
+  const bool columns = bars.adjusted != PriceAdjustment::all && lists_actions(bars.file, options);
   const auto needs_bars = [&](const ListedFact& one) {
     return one.fact.kind == FactKind::split || config.timeframe_ns == ns_per_day;
   };
   if (!columns && std::ranges::none_of(facts, needs_bars)) return std::nullopt;
+  BarRows rows(bars.file, bars.side, options);
+  rows.omit_keys();
   return PriceHistory(rows, bars.stamped_at_end, config.timeframe_ns, columns);
 }
 

@@ -11,6 +11,7 @@
 #include "app/backtest/advised.hpp"
 #include "app/backtest/interrupt.hpp"
 #include "app/backtest/default_config.hpp"
+#include "app/backtest/read_ahead.hpp"
 #include "app/backtest/run_files.hpp"
 #include "app/backtest/scheduled_inputs.hpp"
 #include "app/backtest/summary_text.hpp"
@@ -213,6 +214,7 @@ int run_one(const Asked& asked, Config config) {
   load_scheduled_inputs(config);
   std::vector<StepBack> steps_back;
   if (!asked.models.empty()) steps_back = be_advised(config, asked.models, models_directory);
+  ReadAhead feed(config, asked.chunk);  // while the inputs are hashed
   const std::vector<Input> inputs = inputs_of(config);
   const std::string run_id = run_id_of(config, inputs);
   OutputDirectory directory(directory_of(asked, config, run_id), may_replace_output(asked, config));
@@ -226,18 +228,18 @@ int run_one(const Asked& asked, Config config) {
   std::vector<strategy::ProgramPtr> programs;
   for (const StrategyChoice& choice : config.strategies) programs.push_back(choice.program);
   Run run(config, std::move(programs), run_id, std::move(listeners));
-  MarketFeed feed(config);
   run.warm_up(*feed.history());
   job::Progress progress(stderr, terminal(), shown(asked) ? rows_of(config) : 0, "bars", 100);
   bool complete = true;
-  for (MarketChunk chunk; complete && feed.next(chunk, asked.chunk);) {
+  for (MarketChunk chunk; complete && feed.next(chunk);) {
     complete = run.take(chunk);
     if (shown(asked)) progress.reached(run.engine().bars());
   }
+  const std::uint64_t left_out = feed.finish();
   if (shown(asked)) progress.finish();
   if (run.engine().bars() == 0 && complete)
     throw CommandFailed(exit_failed, "no bars in the selected period. Check --from and --until.");
-  run.count_left_out(feed.left_out());
+  run.count_left_out(left_out);
   if (comparison) {
     comparison->take(run);
     directory.write("advice.json", boost::json::serialize(comparison->json()) + '\n');

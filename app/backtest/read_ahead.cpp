@@ -1,0 +1,69 @@
+#include "app/backtest/read_ahead.hpp"
+
+namespace tally::backtest {
+
+ReadAhead::ReadAhead(const Config& config, std::size_t chunk_bars)
+    : thread_([this, &config, chunk_bars] { read(config, chunk_bars); }) {}
+
+ReadAhead::~ReadAhead() { finish(); }
+
+void ReadAhead::read(const Config& config, std::size_t chunk_bars) {
+  std::exception_ptr error;
+  try {
+    MarketFeed feed(config);
+    {
+      const std::lock_guard lock(mutex_);
+      history_ = feed.history();
+    }
+    for (MarketChunk chunk; feed.next(chunk, chunk_bars) && hand_over(chunk);) {
+    }
+    left_out_ = feed.left_out();
+  } catch (...) {
+    error = std::current_exception();
+  }
+  const std::lock_guard lock(mutex_);
+  error_ = error;
+  ended_ = true;
+  changed_.notify_all();
+}
+
+// Returns false once the consumer has stopped.
+bool ReadAhead::hand_over(MarketChunk& chunk) {
+  std::unique_lock lock(mutex_);
+  bars_ready_ += chunk.bars.size();
+  ready_.push_back(std::exchange(chunk, std::exchange(spare_, {})));
+  changed_.notify_all();
+  changed_.wait(lock, [this] { return stopped_ || bars_ready_ < bars_ahead_max; });
+  return !stopped_;
+}
+
+std::shared_ptr<const std::vector<MarketChunk>> ReadAhead::history() {
+  std::unique_lock lock(mutex_);
+  changed_.wait(lock, [this] { return history_ || ended_; });
+  if (!history_) std::rethrow_exception(error_);
+  return history_;
+}
+
+bool ReadAhead::next(MarketChunk& chunk) {
+  std::unique_lock lock(mutex_);
+  changed_.wait(lock, [this] { return !ready_.empty() || ended_; });
+  if (ready_.empty() && error_) std::rethrow_exception(error_);
+  if (ready_.empty()) return false;
+  spare_ = std::exchange(chunk, std::move(ready_.front()));
+  ready_.pop_front();
+  bars_ready_ -= chunk.bars.size();
+  changed_.notify_all();
+  return true;
+}
+
+std::uint64_t ReadAhead::finish() {
+  {
+    const std::lock_guard lock(mutex_);
+    stopped_ = true;
+    changed_.notify_all();
+  }
+  if (thread_.joinable()) thread_.join();
+  return left_out_;
+}
+
+}  // namespace tally::backtest
