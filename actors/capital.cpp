@@ -13,6 +13,7 @@ Money scaled(Money amount, Ratio by, Ratio over, Rounding rounding) {
   const auto units = static_cast<Wide>(amount.units());
   const auto factor = static_cast<std::uint64_t>(by.units());
   const auto divisor = static_cast<std::uint64_t>(over.units());
+  if (factor == divisor) return amount;
 
   const Wide low = static_cast<Wide>(static_cast<std::uint64_t>(units)) * factor;
   const Wide high = (units >> 64) * factor + (low >> 64);  // < 2^63 * 2^63 + 2^63

@@ -92,10 +92,11 @@ PriceWatches& DeterministicHost::watches() {
 void DeterministicHost::watches_were_asked() { set_watches(true); }
 
 void DeterministicHost::set_watches(bool were_asked) {
+  bool same_prices = false;
   for (const EntityRef& entity : changed_) {
     AnyCell* const cell = slot(entity).get();   // none: it is stopped
     PriceWatch watch;
-    if (cell && cell->watch(watch)) watches_->set(entity, std::move(watch), were_asked);
+    if (cell && cell->watch(watch)) watches_->set(entity, std::move(watch), were_asked, std::exchange(same_prices, true));
     if (cell) cell->noted = false;
   }
   changed_.clear();

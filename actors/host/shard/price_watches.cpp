@@ -1,6 +1,8 @@
 #include "actors/host/shard/price_watches.hpp"
 
 #include <algorithm>
+#include <bit>
+#include <boost/container/flat_map.hpp>
 #include <map>
 
 #include "actors/capital.hpp"
@@ -33,6 +35,8 @@ Worth worth_with(const Watched& held, const MarkCaptured* mark) {
   return {in_account_currency(value, rate) + in_account_currency(held.foreign_cash, rate), in_account_currency(abs(value), rate)};
 }
 
+const MarkCaptured* pointer_to(const std::optional<MarkCaptured>& mark) { return mark ? &*mark : nullptr; }
+
 // Bounds that hold no price.
 constexpr PriceWatches::Quiet never_quiet{Price::from_units(INT64_MAX), Price::from_units(INT64_MIN)};
 
@@ -58,8 +62,15 @@ bool within(const PriceWatch& watch, const Worth& worth) {
 // By which part of themselves prices may change until `room` is used up, rounded down.
 Int128 fraction(Int128 room, Int128 gross) {
   if (room <= 0) return 0;
-  while (room >> 100 != 0) room >>= 1, gross = (gross >> 1) + 1;
-  return gross == 0 ? without_end : std::min((room << fraction_bits) / gross, without_end);
+  if (gross == 0) return without_end;
+  // The low bits are dropped in the safe direction, so that 64-bit division is enough.
+  const auto width = [](Int128 value) {
+    return value >> 64 != 0 ? 64 + std::bit_width(static_cast<std::uint64_t>(value >> 64))
+                            : std::bit_width(static_cast<std::uint64_t>(value));
+  };
+  const int dropped = std::max(0, static_cast<int>(width(std::max(room, gross))) - (63 - fraction_bits));
+  const auto top = static_cast<std::uint64_t>(room >> dropped) << fraction_bits;
+  return std::min<Int128>(top / static_cast<std::uint64_t>((gross >> dropped) + (dropped > 0 ? 1 : 0)), without_end);
 }
 
 // The same downwards and upwards, in the direction in which the worth moves.
@@ -104,7 +115,8 @@ void narrow(PriceWatches::Quiet& quiet, const PriceWatches::Quiet& by) {
 
 }  // namespace
 
-void PriceWatches::set(const EntityRef& entity, PriceWatch watch, bool was_asked) {
+void PriceWatches::set(const EntityRef& entity, PriceWatch&& watch, bool was_asked, bool same_prices) {
+  if (!same_prices) ++round_;
   if (!watch.splits.empty()) note_splits(std::exchange(watch.splits, {}));
   auto& kind = index_[static_cast<std::size_t>(entity.kind) % std::size(index_)];
   const auto [place, is_new] = kind.try_emplace(entity.key, static_cast<std::uint32_t>(watchers_.size()));
@@ -120,12 +132,18 @@ void PriceWatches::set(const EntityRef& entity, PriceWatch watch, bool was_asked
   }
   if (std::exchange(watcher.beyond, false)) std::erase(beyond_, index);
   watcher.told.reset();
-  leave(watcher);
+  const bool same_products = std::ranges::equal(watcher.watch.held, watch.held, {}, &Watched::product, &Watched::product);
+  if (!same_products) leave(watcher);
   if (watcher.watch.stale_most) std::erase(judges_, index);
   watcher.watch = std::move(watch);
   if (watcher.watch.stale_most) judges_.push_back(index);
   if (watcher.watch.held.empty()) return;
-  enter(index);
+  if (!same_products) enter(index);
+  for (const Place& held : watcher.places) {
+    products_[held.product].holdings[held.index].quiet = {};
+    products_[held.product].loose = true;
+  }
+  ++changes_;
   if (was_asked)
     ask_with_next(watcher);
   else
@@ -134,16 +152,18 @@ void PriceWatches::set(const EntityRef& entity, PriceWatch watch, bool was_asked
 
 // All prices of a moment first: a worth between two of them was never seen by anybody.
 void PriceWatches::see(std::span<const MarkCaptured> marks) {
+  ++round_;
   for (const MarkCaptured& mark : marks) {
-    std::optional<MarkCaptured>& known = products_[mark.product].mark;
+    std::optional<MarkCaptured>& known = products_[index_of(mark.product)].mark;
     if (known && mark.at < known->at) continue;
     known = mark;
     known->asked_by.reset();
     convert(*known);
   }
   for (const MarkCaptured& mark : marks) {
-    std::vector<Holding>& holdings = products_.at(mark.product).holdings;
-    const Price price = products_.at(mark.product).mark->price;
+    Product& product = products_[index_of(mark.product)];
+    std::vector<Holding>& holdings = product.holdings;
+    const Price price = product.mark->price;
     if (holdings.empty() || quiet(mark.product).holds(price)) continue;
     for (std::size_t i = 0; i < holdings.size(); ++i)  // who is asked stays where it is
       if (!holdings[i].quiet.holds(price)) ask(holdings[i].watcher, mark.product);
@@ -151,9 +171,9 @@ void PriceWatches::see(std::span<const MarkCaptured> marks) {
 }
 
 PriceWatches::Quiet PriceWatches::quiet(ProductId id) {
-  const auto found = products_.find(id);
-  if (found == products_.end()) return {};
-  Product& product = found->second;
+  const auto found = product_index_.find(id);
+  if (found == product_index_.end()) return {};
+  Product& product = products_[found->second];
   if (product.loose) {
     product.quiet = {};
     for (const Holding& holding : product.holdings) narrow(product.quiet, holding.quiet);
@@ -166,7 +186,7 @@ void PriceWatches::leave(Watcher& watcher) {
   if (watcher.watch.held.empty()) return;
   --holding_;
   for (std::size_t i = 0; i < watcher.places.size(); ++i) {
-    Product& product = products_.at(watcher.watch.held[i].product);
+    Product& product = products_[watcher.places[i].product];
     Holding& gone = product.holdings[watcher.places[i].index];
     gone = product.holdings.back();
     watchers_[gone.watcher].places[gone.which].index = watcher.places[i].index;
@@ -181,25 +201,32 @@ void PriceWatches::enter(std::uint32_t index) {
   Watcher& watcher = watchers_[index];
   ++holding_;
   for (std::uint32_t which = 0; which < watcher.watch.held.size(); ++which) {
-    Product& product = products_[watcher.watch.held[which].product];
-    watcher.places.push_back({static_cast<std::uint32_t>(product.holdings.size())});
-    product.holdings.push_back({index, which, {}});
+    const std::uint32_t product = index_of(watcher.watch.held[which].product);
+    std::vector<Holding>& holdings = products_[product].holdings;
+    watcher.places.push_back({product, static_cast<std::uint32_t>(holdings.size())});
+    holdings.push_back({index, which, {}});
   }
-  ++changes_;
 }
 
-void PriceWatches::renew(ProductId product) {
-  if (!newest_) return;
-  std::optional<MarkCaptured> mark = newest_(product);
+std::uint32_t PriceWatches::index_of(ProductId product) {
+  const auto [place, is_new] = product_index_.try_emplace(product, static_cast<std::uint32_t>(products_.size()));
+  if (is_new) products_.emplace_back().id = product;
+  return place->second;
+}
+
+void PriceWatches::renew(Product& product) {
+  if (!newest_ || std::exchange(product.renewed_in, round_) == round_) return;
+  std::optional<MarkCaptured> mark = newest_(product.id);
   if (!mark) return;
   convert(*mark);
-  products_[product].mark = std::move(mark);
+  product.mark = std::move(mark);
 }
 
 void PriceWatches::note_splits(const std::vector<RecentSplit>& splits) {
   for (const RecentSplit& split : splits) {
     if (std::exchange(splits_[split.product], split) == split) continue;
-    Product& product = products_[split.product];
+    ++round_;
+    Product& product = products_[index_of(split.product)];
     if (product.mark) convert(*product.mark);
     // A holder may have been set just before this, and valued at the old price.
     for (const Holding& holding : product.holdings) ask_with_next(watchers_[holding.watcher]);
@@ -220,8 +247,8 @@ void PriceWatches::convert(MidPriceCaptured& mid) const {
 }
 
 const MarkCaptured* PriceWatches::mark_of(const Watched& held) const {
-  const auto product = products_.find(held.product);
-  return product != products_.end() && product->second.mark ? &*product->second.mark : nullptr;
+  const auto product = product_index_.find(held.product);
+  return product == product_index_.end() ? nullptr : pointer_to(products_[product->second].mark);
 }
 
 // Exactly: is it beyond its bounds? If not, what is left to them is shared out.
@@ -232,9 +259,10 @@ void PriceWatches::ask(std::uint32_t index, ProductId by) {
   bool told_already = false;
   try {
     Worth worth;
-    for (const Watched& held : watcher.watch.held) {
-      renew(held.product);
-      const Worth one = worth_with(held, mark_of(held));
+    for (std::size_t i = 0; i < watcher.places.size(); ++i) {
+      Product& product = products_[watcher.places[i].product];
+      renew(product);
+      const Worth one = worth_with(watcher.watch.held[i], pointer_to(product.mark));
       worth.net += one.net;
       worth.gross += one.gross;
     }
@@ -253,10 +281,10 @@ void PriceWatches::ask(std::uint32_t index, ProductId by) {
   if (told_already) return ask_with_next(watcher);
   for (std::size_t i = 0; i < watcher.places.size(); ++i) {
     const Watched& held = watcher.watch.held[i];
-    Product& product = products_.at(held.product);
+    Product& product = products_[watcher.places[i].product];
     // A price says nothing about the exchange rate that comes with it.
     product.holdings[watcher.places[i].index].quiet =
-        held.rate != Price{} ? never_quiet : quiet_around(price_with(held, mark_of(held)), held.quantity, room);
+        held.rate != Price{} ? never_quiet : quiet_around(price_with(held, pointer_to(product.mark)), held.quantity, room);
     product.loose = true;
   }
   ++changes_;
@@ -265,7 +293,7 @@ void PriceWatches::ask(std::uint32_t index, ProductId by) {
 // No price holds it.
 void PriceWatches::ask_with_next(const Watcher& watcher) {
   for (std::size_t i = 0; i < watcher.places.size(); ++i) {
-    Product& product = products_.at(watcher.watch.held[i].product);
+    Product& product = products_[watcher.places[i].product];
     product.holdings[watcher.places[i].index].quiet = never_quiet;
     product.loose = true;
   }
@@ -338,7 +366,8 @@ void PriceWatches::add_marks(std::vector<Message>& beside) {
 }
 
 void PriceWatches::add_marks(const Watcher& judge, std::vector<Message>& beside) {
-  std::unordered_map<ProductId, const MarkCaptured*> said;
+  ++round_;
+  boost::container::small_flat_map<ProductId, const MarkCaptured*, 4> said;
   for (const Message& message : beside)
     if (const auto* mark = std::get_if<MarkCaptured>(&message)) said[mark->product] = mark;
   const auto known = [&](const Watched& held) -> const MarkCaptured* {
@@ -347,16 +376,14 @@ void PriceWatches::add_marks(const Watcher& judge, std::vector<Message>& beside)
   };
   // What it is not told yet. A price that stands beside the input may be newer than any that was looked at here.
   const auto untold = [&](const Watched& held) -> const MarkCaptured* {
-    const auto product = products_.find(held.product);
-    if (product == products_.end() || !product->second.mark) return nullptr;
-    const auto mark = said.find(held.product);
-    return mark == said.end() || mark->second->at < product->second.mark->at ? &*product->second.mark : nullptr;
+    const MarkCaptured *newest = mark_of(held), *captured = known(held);
+    return newest && (!captured || captured->at < newest->at) ? newest : nullptr;
   };
   bool near = false;
   try {
     Money believed, off;
     for (const Watched& held : judge.watch.held) {
-      renew(held.product);
+      renew(products_[index_of(held.product)]);
       const Money worth = worth_with(held, known(held)).net;
       believed += worth;
       if (const MarkCaptured* mark = untold(held)) off += worth_with(held, mark).net - worth;

@@ -13,6 +13,7 @@
 //  - No entity receives a price from before a booked split unconverted. Hosts pass prices as they were quoted.
 #pragma once
 
+#include <boost/unordered/unordered_flat_map.hpp>
 #include <functional>
 #include <span>
 #include <unordered_map>
@@ -36,8 +37,9 @@ class PriceWatches {
   explicit PriceWatches(Newest newest) : newest_(std::move(newest)) {}
 
   // What an entity says now, in place of what it said before. `was_asked`: at the present prices, elsewhere; it is asked again
-  // with the next ones.
-  void set(const EntityRef& entity, PriceWatch watch, bool was_asked = false);
+  // with the next ones. `same_prices`: `newest` would return what it did during the previous call, so it is not called again.
+  void set(const EntityRef& entity, PriceWatch&& watch, bool was_asked, bool same_prices);
+  void set(const EntityRef& entity, PriceWatch watch, bool was_asked = false) { set(entity, std::move(watch), was_asked, false); }
 
   // The newest prices, all of one moment; an older one is left out.
   void see(std::span<const MarkCaptured> marks);
@@ -61,7 +63,8 @@ class PriceWatches {
   void complete(const Message& input, std::vector<Message>& beside);
 
  private:
-  struct Place {  // of a holding among its product's
+  struct Place {                // of a holding among its product's
+    std::uint32_t product = 0;  // in products_
     std::uint32_t index = 0;
   };
   struct Watcher {
@@ -78,10 +81,12 @@ class PriceWatches {
     Quiet quiet;
   };
   struct Product {
+    ProductId id;
     std::optional<MarkCaptured> mark;
     std::vector<Holding> holdings;
     Quiet quiet;  // of all holdings; true where not `loose`
     bool loose = false;
+    std::uint64_t renewed_in = 0;  // round_
   };
 
   void leave(Watcher& watcher);
@@ -91,7 +96,8 @@ class PriceWatches {
   void tell(const EntityRef& entity, std::vector<Message>& out) const;
   void add_marks(std::vector<Message>& beside);
   void add_marks(const Watcher& judge, std::vector<Message>& beside);
-  void renew(ProductId product);
+  void renew(Product& product);
+  std::uint32_t index_of(ProductId product);  // adds it if it is new, which moves the others
   void note_splits(const std::vector<RecentSplit>& splits);
   void convert(MarkCaptured& mark) const;
   void convert(MidPriceCaptured& mid) const;
@@ -99,14 +105,16 @@ class PriceWatches {
   PriceReached reached_by(const Watcher& watcher, const Watched& held) const;
 
   std::vector<Watcher> watchers_;
-  std::unordered_map<Symbol, std::uint32_t> index_[16];  // by kind
-  std::unordered_map<ProductId, Product> products_;
+  boost::unordered_flat_map<Symbol, std::uint32_t, std::hash<Symbol>> index_[16];  // by kind
+  std::vector<Product> products_;
+  boost::unordered_flat_map<ProductId, std::uint32_t, std::hash<ProductId>> product_index_;
   std::unordered_map<ProductId, RecentSplit> splits_;
   std::vector<std::uint32_t> beyond_;
   std::vector<std::uint32_t> judges_;  // watchers with a tolerance
   std::size_t holding_ = 0;            // watchers that hold something
   Newest newest_;
   std::uint64_t changes_ = 0;
+  std::uint64_t round_ = 1;  // within one, the results of newest_ do not change
 };
 
 }  // namespace tally
