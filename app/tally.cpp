@@ -100,6 +100,7 @@ int main(int argc, char** argv) {
   add_period_commands(app, line);
   add_alert_commands(app, line);
   add_order_commands(app, line);
+  add_history_commands(app, line);
   add_risk_commands(app, line);
   add_stop_commands(app, line);
   add_reconciliation_commands(app, line);
@@ -144,7 +145,7 @@ int main(int argc, char** argv) {
   app.list_under("Strategies and market data",
                  {"data", "strategy", "features", "model", "play", "feed", "tape", "bars", "book", "resample", "indicators",
                   "resolve"});
-  app.list_under("Journal and reporting", {"table", "topic", "journal", "replay", "schema"});
+  app.list_under("Journal and reporting", {"history", "table", "topic", "journal", "replay", "schema"});
   app.list_under("File tools (no account needed)", {"split", "lots", "stats"});
   app.list_under("High availability", {"cluster", "certs", "venue", "drill"});
   try {
