@@ -47,6 +47,18 @@ export interface AccountHere {
   minimum_unit: Decimal;
 }
 
+export interface AccountStatus {
+  account: string;
+  leader: string;
+  current: boolean;
+  age_ms?: number;
+  broker: string;
+  clock: string;
+  prices_at?: Instant;
+  halted: boolean;
+  problems: StatusProblem[];
+}
+
 export interface AccountsHere {
   rows: AccountHere[];
 }
@@ -79,6 +91,27 @@ export interface AlertRow {
   severity: Severity;
   subject: string;
   text: string;
+  cursor: string;
+}
+
+export type AuditEvent = "login" | "logout" | "login_failed" | "session_used" | "user_added" | "user_removed" | "role_changed" | "password_changed" | "token_created" | "token_revoked" | "imported";
+
+export interface AuditPage {
+  rows: AuditRow[];
+  next?: string;
+}
+
+export interface AuditRow {
+  id: string;
+  at: Instant;
+  event: AuditEvent;
+  user: string;
+  by: string;
+  address: string;
+  node: string;
+  text: string;
+  applied: boolean;
+  cursor: string;
 }
 
 export interface BookingRow {
@@ -98,6 +131,25 @@ export interface BookingRow {
   cash: Decimal;
   unpaid: Decimal;
   tax: Decimal;
+  cursor: string;
+}
+
+export interface CandleChart {
+  candles: ChartCandle[];
+  indicators: string[];
+  earlier: boolean;
+  stale: boolean;
+}
+
+export interface ChartCandle {
+  opened_at: Instant;
+  closed_at: Instant;
+  open: Decimal;
+  high: Decimal;
+  low: Decimal;
+  close: Decimal;
+  volume: Decimal;
+  indicators: Record<string, string>;
 }
 
 export interface ChartSignal {
@@ -107,6 +159,11 @@ export interface ChartSignal {
   market_position?: string;
   key?: string;
   stop_loss_ratio?: string;
+}
+
+export interface ClosePositionRequest {
+  confirm: boolean;
+  reason?: string;
 }
 
 export interface ClosedPeriodRow {
@@ -131,6 +188,13 @@ export interface ClosedSeal {
   repeated: boolean;
 }
 
+export interface ClusterNodeRow {
+  name: string;
+  self: boolean;
+  reachable: boolean;
+  console: string;
+}
+
 export interface CommandTold {
   key: string;
   offset: Whole;
@@ -144,6 +208,13 @@ export interface ConfigOffered {
   name: string;
   what: string;
   text: string;
+}
+
+export interface ConsoleStatus {
+  node: string;
+  clustered: boolean;
+  nodes: ClusterNodeRow[];
+  accounts: AccountStatus[];
 }
 
 export interface CurrencyAmount {
@@ -212,6 +283,20 @@ export interface EntryTerms {
   time_in_force: TimeInForce;
 }
 
+export interface EquityChart {
+  points: EquityChartPoint[];
+  benchmarks: string[];
+  stale: boolean;
+}
+
+export interface EquityChartPoint {
+  at: Instant;
+  equity: Decimal;
+  net_deposits: Decimal;
+  time_weighted?: Decimal;
+  benchmark?: Decimal;
+}
+
 export interface EventRow {
   offset: Whole;
   number: number;
@@ -223,6 +308,7 @@ export interface EventRow {
   message: string;
   topic: string;
   body: unknown;
+  cursor: string;
 }
 
 export type FactKind = "dividend" | "withholding_tax" | "return_of_capital" | "funding" | "borrow_fee" | "interest" | "account_charge" | "broker_fee" | "cash_in_lieu" | "conversion" | "management_fee" | "performance_fee" | "provider_share" | "split" | "ticker_change" | "share_exchange" | "spin_off" | "exercise" | "assignment" | "expiry" | "cash_offer" | "delisting";
@@ -284,6 +370,7 @@ export interface FillRow {
   cash: Decimal;
   intent?: string;
   currency: string;
+  cursor: string;
 }
 
 export interface FiredRow {
@@ -349,6 +436,7 @@ export interface HistoryRow {
   message: string;
   topic: string;
   body: unknown;
+  cursor: string;
 }
 
 export interface HoldingRow {
@@ -394,6 +482,7 @@ export interface IntentRow {
   rule: string;
   why: string;
   cause: string;
+  cursor: string;
 }
 
 export type IntentState = "working" | "done" | "released";
@@ -514,6 +603,7 @@ export interface OrderRow {
   venue_order: string;
   commanded_at: Instant;
   offset: Whole;
+  cursor: string;
 }
 
 export type OrderType = "market" | "limit" | "stop" | "stop_limit";
@@ -544,6 +634,19 @@ export interface Overview {
   open_alerts: number;
   open_transfers: number;
   foreign_cash: CurrencyAmount[];
+}
+
+export type PaymentKind = "deposit" | "withdrawal" | "reversal" | "allocation" | "release";
+
+export interface PaymentRow {
+  offset: Whole;
+  number: number;
+  at: Instant;
+  investor: string;
+  kind: PaymentKind;
+  subscription: string;
+  amount: Decimal;
+  cursor: string;
 }
 
 export interface PeopleRow {
@@ -743,6 +846,20 @@ export interface SignalRow {
   price: Decimal;
   subscriptions: number;
   intents: number;
+  cursor: string;
+}
+
+export interface SourcePnlRow {
+  source: string;
+  strategy: boolean;
+  subscriptions: number;
+  open_positions: number;
+  equity: Decimal;
+  realized: Decimal;
+  unrealized: Decimal;
+  fees: Decimal;
+  income: Decimal;
+  net: Decimal;
 }
 
 export interface SpanRow {
@@ -780,6 +897,13 @@ export interface StatementRow {
   high_water_mark?: Decimal;
   pooled: Decimal;
   currency: string;
+}
+
+export interface StatusProblem {
+  code: string;
+  severity: Severity;
+  text: string;
+  since?: Instant;
 }
 
 export interface StopAsked {
@@ -852,11 +976,36 @@ export interface SubscriptionTerms {
   active: boolean;
 }
 
+export interface SupervisionRow {
+  id: string;
+  parent: string;
+  level: string;
+  name: string;
+  state: string;
+  entity: string;
+  restarts: Whole;
+  mailbox: Whole;
+  version: Whole;
+  last_input: Whole;
+  lag: Whole;
+}
+
 export interface SwitchAsked {
   running: boolean;
 }
 
 export type TimeInForce = "until_cancelled" | "day" | "immediate" | "whole_or_none";
+
+export interface TimelineRow {
+  offset: Whole;
+  number: number;
+  at: Instant;
+  entity: string;
+  message: string;
+  topic: string;
+  body: unknown;
+  cursor: string;
+}
 
 export interface TokenAsked {
   what: string;
@@ -868,6 +1017,7 @@ export interface TokenAsked {
 export interface TokenMade {
   secret: string;
   token: TokenRow;
+  pending_nodes: string[];
 }
 
 export interface TokenRow {
@@ -877,6 +1027,7 @@ export interface TokenRow {
   of: string;
   made: Instant;
   expires: Instant;
+  parent: string;
 }
 
 export interface TraceRecord {
@@ -922,6 +1073,10 @@ export interface TransferRow {
 
 export type TransferStatus = "announced" | "requested" | "approved" | "collected" | "sent" | "confirmed" | "cancelled" | "expired" | "failed" | "reversed";
 
+export interface UserChange {
+  pending_nodes: string[];
+}
+
 export interface WorthRow {
   at: Instant;
   worth: Decimal;
@@ -932,14 +1087,11 @@ export interface WorthRow {
 export interface Reads {
   "": Overview;
   "risk": RiskRow;
-  "alerts": AlertRow[];
   "alerts/open": OpenAlertRow[];
   "drifts": DriftRow[];
   "span": SpanRow;
   "investors": InvestorRow[];
   "investors/{investor}/statement": StatementRow;
-  "investors/{investor}/worth": WorthRow[];
-  "worth": WorthRow[];
   "subscriptions": HoldingRow[];
   "positions": PositionRow[];
   "prices": PriceRow[];
@@ -950,18 +1102,25 @@ export interface Reads {
   "fills": FillRow[];
   "actors": ActorRow[];
   "actors/{kind}/{key}": ActorState;
-  "actors/{kind}/{key}/history": HistoryRow[];
   "entries": EventRow[];
   "entries/{entry}": EntryStory;
   "strategies": unknown[];
   "models": unknown[];
   "strategies/{strategy}": StrategySource;
   "facts": FactListRow[];
-  "bookings": BookingRow[];
   "fees/terms": FeeTerms[];
   "fees/balances": FeeBalance[];
   "transfers": TransferRow[];
   "transfers/policy": TransferPolicy;
   "periods": ClosedPeriodRow[];
   "groups": GroupRow[];
+  "payments": PaymentRow[];
+  "bookings": BookingRow[];
+  "alerts": AlertRow[];
+  "actors/{kind}/{key}/history": HistoryRow[];
+  "investors/{investor}/timeline": TimelineRow[];
+  "investors/{investor}/worth": WorthRow[];
+  "worth": WorthRow[];
+  "sources": SourcePnlRow[];
+  "tree": SupervisionRow[];
 }
