@@ -10,6 +10,7 @@
 
 #include "app/broker/adapters.hpp"
 #include "app/commands/conformance_command.hpp"
+#include "app/commands/data_command.hpp"
 #include "app/commands/go_live_command.hpp"
 #include "app/commands/parsed.hpp"
 #include "app/stop_signal.hpp"
@@ -309,6 +310,7 @@ void add_broker_commands(Command app, CommandLine& line) {
   resolved.add_option("--by", asked->by, "Name to record as the author of the change").required();
   resolved.add_option("--reason", asked->reason, "Reason to record with the change").required();
   resolved.callback([asked, said, &line] { resolve_unknown_order(line, *asked, said->order); });
+  add_adapter_install_command(group, line);
   add_conformance_command(group, line);
   Command shown = add_command(group, "status", "Show an adapter's connection state, open orders and recent alerts", line);
   shown.example("tally broker status --data broker");
