@@ -6,9 +6,9 @@ TALLY_BROKER_KILLS sets the number of random kills.
 import json
 import os
 import random
-import re
 import shutil
 import signal
+import socket
 import sys
 import time
 from datetime import datetime, timedelta, timezone
@@ -29,7 +29,8 @@ class External(ProgramTest):
         self.addCleanup(self.broker.shutdown)
         address = self.broker.control("start", symbols=["SPY"])["settings"]["address"]
         self.broker.cash = Decimal(10000)
-        listen = f"127.0.0.1:{free_port()}"
+        self.port = free_port()
+        listen = f"127.0.0.1:{self.port}"
         shutil.copy(ROOT / "examples/adapter/adapter.py", self.folder)
         self.write("keys.yaml", f"key: {KEY}\n").chmod(0o600)
         self.write("broker.yaml", f"""
@@ -49,7 +50,7 @@ external:
   settings: {{address: "{address}"}}
 """)
         profile = (ROOT / "cfg/default.yaml").read_text().replace("clock: bars", "clock: live")
-        profile = re.sub(r"(?s)\nvenue:.*?\nproducts:", f"\nvenue: {{venue: example, address: '{listen}'}}\nproducts:", profile)
+        profile = profile.replace("  venue: paper", f"  venue: example\n  address: {listen}")
         self.write("profile.yaml", profile.replace("diskReserveMb: 512", "diskReserveMb: 1").replace("120000", "3600000"))
         self.first_bar = datetime.now(timezone.utc).replace(microsecond=0) - timedelta(seconds=20)
         self.add_bars(1)
@@ -71,6 +72,11 @@ external:
             return {}
         return json.loads(self.run_tally("broker", "status", "--data", "record", "--json").stdout or "{}")
 
+    def recorded_bars(self):
+        with socket.create_connection(("127.0.0.1", self.port)) as host, host.makefile() as responses:
+            host.sendall(b'{"op": "tape", "from": 1}\n')
+            return len(json.loads(responses.readline())["entries"])
+
     def start_host(self, live=True):
         (self.folder / "record/address").unlink(missing_ok=True)
         self.host = self.start("tally", "broker", "external", "--config", "broker.yaml",
@@ -83,11 +89,11 @@ external:
 
     def start_account(self, live=True):
         self.start_host(live)
+        self.eventually(self.recorded_bars)
         self.start_node("data", "--profile", "profile.yaml")
         self.node("investor", "deposit", "ann", 10000)
         self.node("subscription", "add", "ann", "--investor", "ann", "--source", "s", "--product", "SPY", "--capital", 10000,
                   "--risk", "0.02", "--leverage", 1)
-        self.eventually(lambda: self.events("md.bar"))
         self.await_clean_books()
 
     def node(self, *arguments):
@@ -191,7 +197,7 @@ external:
         self.assertRegex((self.folder / "background.log").read_text(), 'would send .*"reduce_only":false')
         self.assertEqual(self.broker.orders, [])
         self.add_bars(9)
-        self.eventually(lambda: len(self.events("md.bar")) == 10)
+        self.eventually(lambda: self.recorded_bars() == 10)
 
     def test_an_operator_resolves_an_order_that_the_broker_has_lost(self):
         self.start_account()
