@@ -87,13 +87,11 @@ export class MockBinance extends MockExchange {
       "GET /api/v3/account": () => ({
         accountType: "SPOT",
         updateTime: this.now(),
-        balances: this.account
-          .allBalances()
-          .map(({ currency, amount }) => ({
-            asset: currency,
-            free: subtract(amount, this.locked(currency)),
-            locked: this.locked(currency),
-          })),
+        balances: this.account.allBalances().map(({ currency, amount }) => ({
+          asset: currency,
+          free: subtract(amount, this.locked(currency)),
+          locked: this.locked(currency),
+        })),
       }),
     };
   }

@@ -132,9 +132,10 @@ export class CcxtAdapter implements Adapter {
 
   history(request: HistoryRequest) {
     return this.transport.run(async () => {
+      const timeframe = findTimeframe(this.dialect, request.interval);
       if (!this.marketsLoadedAt) await this.loadMarkets();
       this.requireMarket(request.symbol);
-      return historyPage(this.dialect, request);
+      return historyPage(this.dialect, timeframe, request);
     });
   }
 

@@ -42,8 +42,7 @@ async function closedBars(dialect: Dialect, symbol: string, timeframe: Timeframe
   }));
 }
 
-export async function historyPage(dialect: Dialect, request: HistoryRequest): Promise<HistoryPage> {
-  const timeframe = findTimeframe(dialect, request.interval);
+export async function historyPage(dialect: Dialect, timeframe: Timeframe, request: HistoryRequest): Promise<HistoryPage> {
   const listed = dialect.exchange.market(request.symbol).created ?? 0;
   const from = Math.max(Date.parse(request.from), listed - timeframe.ms, 1);
   const to = Date.parse(request.to);

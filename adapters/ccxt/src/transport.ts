@@ -17,6 +17,7 @@ interface Call {
 const paceWaitMsMax = 15_000;
 const receiveWindowMsMax = 60_000;
 const retryAfterMsDefault = 5_000;
+const nonceAttemptsMax = 4;
 const neverConnected = /\b(ECONNREFUSED|ENOTFOUND|EAI_AGAIN)\b|connect ENETUNREACH/;
 const refusals = ["InvalidOrder", "InsufficientFunds", "BadRequest", "AuthenticationError", "InvalidNonce", "OperationRejected"];
 
@@ -25,6 +26,17 @@ export function isError(error: unknown, ...names: string[]): boolean {
   for (let type = error; type instanceof Error; type = Object.getPrototypeOf(type))
     if (names.includes(type.constructor.name)) return true;
   return false;
+}
+
+/** Another process with the same key, such as `tally broker check`, can overtake a query. Orders are never repeated. */
+async function retryNonce(query: () => Promise<unknown>): Promise<unknown> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await query();
+    } catch (error) {
+      if (attempt === nonceAttemptsMax || !isError(error, "InvalidNonce")) throw error;
+    }
+  }
 }
 
 export class Transport {
@@ -42,7 +54,7 @@ export class Transport {
       if (!call.urgent) await this.pace(Number(exchange.calculateRateLimiterCost(api, method, path, params, config)));
       const request = () => this.send(call, (more) => send(path, api, method, { ...params, ...more }, config));
       if (!dialect.orderedNonces || api[0] !== "private") return request();
-      const response = this.lastSigned.then(request);
+      const response = this.lastSigned.then(call.urgent ? request : () => retryNonce(request));
       this.lastSigned = response.catch(() => {});
       return response;
     };

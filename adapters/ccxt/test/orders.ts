@@ -1,6 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setImmediate } from "node:timers/promises";
+import type { Exchange } from "ccxt";
 import type { NewOrder } from "../../kit/protocol.js";
+import { KrakenDialect } from "../src/kraken.js";
+import { Transport } from "../src/transport.js";
 import { ago, connect, fails, has, hourMs, markets, perpetual, spot } from "./rig.js";
 
 for (const [exchange, symbol] of markets) {
@@ -120,11 +124,27 @@ test("queries beyond the rate limit are refused, while orders and cancels are st
   await adapter.cancel(await place());
 });
 
-test("kraken: concurrent requests arrive in the order of their nonces", async () => {
+test("kraken: a request is signed only after the previous one has its response", async () => {
+  const steps: string[] = [];
+  const fetch2 = async (path: string) => {
+    steps.push(`sign ${path}`);
+    await setImmediate();
+    steps.push(`receive ${path}`);
+  };
+  const exchange = { fetch2, onRestResponse() {}, calculateRateLimiterCost: () => 0 } as unknown as Exchange;
+  new Transport(new KrakenDialect(exchange, false, "USD"));
+  await Promise.all(["A", "B"].map((path) => exchange.fetch2(path, ["private"])));
+  assert.deepEqual(steps, ["sign A", "receive A", "sign B", "receive B"]);
+});
+
+test("kraken: a query is repeated after an invalid nonce, and an order is not", async () => {
   const { mock, adapter, place } = await connect("kraken", spot);
-  await adapter.openOrders();
-  await Promise.all(Array.from({ length: 40 }, (_, row) => (row % 2 ? place() : adapter.account())));
-  assert.equal(mock.books().orders.length, 20);
+  const body = { error: ["EAPI:Invalid nonce"] };
+  mock.configure({ nextResponse: { path: "/OpenOrders", body } });
+  assert.deepEqual(await adapter.openOrders(), []);
+  mock.configure({ nextResponse: { path: "/AddOrder", body } });
+  await fails(place(), "rejected", /nonce/);
+  assert.deepEqual(mock.books().orders, []);
 });
 
 test("an untested exchange trades through the unified API, and never claims that an order does not exist", async () => {
