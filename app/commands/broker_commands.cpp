@@ -94,7 +94,7 @@ void run_broker(const CommandLine& line, const std::string& broker, const Broker
 }
 
 void check_broker(const CommandLine& line, const BrokerOptions& asked) {
-  const BrokerConfig config = configuration(asked);
+  BrokerConfig config = configuration(asked);
   std::vector<BrokerCheck> checks;
   try {
     checks =

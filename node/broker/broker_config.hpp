@@ -13,8 +13,9 @@
 namespace tally {
 
 struct BrokerProduct {
-  ProductDefined defined;  // as the account calls it
-  std::string symbol;      // as the broker does
+  ProductDefined defined;     // as the account calls it
+  std::string symbol;         // as the broker does
+  bool lacks_margin = false;  // the account's profile is known, and defines the product without `margin`
 };
 
 struct BrokerConfig {

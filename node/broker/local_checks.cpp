@@ -68,10 +68,11 @@ BrokerCheck check_limits(const Profile& profile) {
 }  // namespace
 
 std::vector<BrokerCheck> local_checks(const BrokerConfig& config, const std::optional<DataDirectory>& account) {
-  return local_checks(config, account, std::nullopt);
+  BrokerConfig copy = config;
+  return local_checks(copy, account, std::nullopt);
 }
 
-std::vector<BrokerCheck> local_checks(const BrokerConfig& config, const std::optional<DataDirectory>& account,
+std::vector<BrokerCheck> local_checks(BrokerConfig& config, const std::optional<DataDirectory>& account,
                                       const std::optional<std::filesystem::path>& file) {
   std::vector<BrokerCheck> checks{check_clock()};
   if (!account && !file) {
@@ -80,7 +81,11 @@ std::vector<BrokerCheck> local_checks(const BrokerConfig& config, const std::opt
   }
   const Profile profile = read_profile(file ? *file : profile_file({}, account->path, std::string(config.account.text())));
   checks.push_back(check_way(config, profile));
-  for (const BrokerProduct& product : config.products) checks.push_back(check_product(product, profile));
+  for (BrokerProduct& product : config.products) {
+    checks.push_back(check_product(product, profile));
+    const auto defined = std::ranges::find(profile.products, product.defined.product, &ProductDefined::product);
+    product.lacks_margin = defined != profile.products.end() && !defined->margin;
+  }
   if (config.broker == "external") checks.push_back(check_currency(config, profile));
   checks.push_back(check_limits(profile));
   return checks;

@@ -12,8 +12,9 @@ namespace tally {
 
 // This machine's clock and, where the data directory of the account's node is known, its profile: the way here, products, limits.
 std::vector<BrokerCheck> local_checks(const BrokerConfig& config, const std::optional<DataDirectory>& account);
-// The same for the profile in `file`, or else for that of the directory.
-std::vector<BrokerCheck> local_checks(const BrokerConfig& config, const std::optional<DataDirectory>& account,
+// The same for the profile in `file`, or else for that of the directory. Sets BrokerProduct::lacks_margin for the adapter's
+// checks.
+std::vector<BrokerCheck> local_checks(BrokerConfig& config, const std::optional<DataDirectory>& account,
                                       const std::optional<std::filesystem::path>& file);
 
 // Whether the account's earlier trades allow it to use a broker with these traits. Throws like local_checks, and Failure if the

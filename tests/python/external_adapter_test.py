@@ -295,6 +295,7 @@ external:
             ("broker.yaml", "address:", "adress:", "the only setting is `address`"),
             ("broker.yaml", "python3,", "python9,", "cannot find the program 'python9'"),
             ("adapter.py", "import json", "import absent_sdk", "No module named 'absent_sdk'"),
+            ("adapter.py", '"lot": "1"', '"margin_rate": "0.1", "lot": "1"', "margin: {fraction: 0.1}"),
             ("adapter.py", '"lot": "1"', '"lot": 1', "the field 'lot' must be a string"),
             ("adapter.py", 'length": "32"', 'length": "0"', "example adapter does not support client order ids"),
         ]:
