@@ -28,7 +28,7 @@ BOOST_DESCRIBE_STRUCT(StoredMirror, (),
 // Raise the version whenever the same journal gives other values. Entities have versions of their own.
 const std::string& stored_mirror_header() {
   static const std::string header = [] {
-    std::string layout = "mirror/1/";
+    std::string layout = "mirror/2/";
     kept_fold::add_layout<StoredMirror>(layout);
     std::string hash;
     wire::append_be(hash, state_hash(wire::bytes_of(layout)));

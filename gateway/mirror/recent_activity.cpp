@@ -6,6 +6,17 @@ class RecentActivity::Taking {
  public:
   Taking(RecentActivity& all, const Entry& entry, std::uint32_t number) : all_(all), entry_(entry), number_(number) {}
 
+  // An actor exists before it emits anything.
+  void operator()(const SubscriptionUpdated& updated) { all_.lives_[{EntityKind::subscription, updated.subscription.symbol()}]; }
+  void operator()(const ProductDefined& defined) {
+    for (const EntityKind kind : {EntityKind::signal, EntityKind::netting_book}) all_.lives_[{kind, defined.product.symbol()}];
+  }
+  void operator()(const AccountConfigured& configured) {
+    using enum EntityKind;
+    for (const EntityKind kind : {broker_session, reconciliation, risk_authority, transfers, treasury})
+      all_.lives_[{kind, configured.account.symbol()}];
+  }
+
   void operator()(const IntentCreated& intent) { all_.last_intents_[intent.intent.subscription] = intent_row(entry_, intent); }
   void operator()(const IntentReleased& released) {
     if (IntentRow* row = find(released.intent)) add_released(*row, released);
