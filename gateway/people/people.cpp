@@ -71,6 +71,7 @@ People::People(const DataDirectory& data, PeopleSettings settings)
 People::~People() {
   maintenance_ = {};
   log_people_failure("record the use of sessions", [this] { record_session_use(1); });
+  record_failed_logins();
   log_people_failure("raise the alert about failed logins", [this] { raise_alert(); });
 }
 

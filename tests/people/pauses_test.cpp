@@ -4,6 +4,7 @@
 #include <atomic>
 #include <thread>
 
+#include "gateway/people/audit_log.hpp"
 #include "gateway/people/failed_logins.hpp"
 #include "gateway/people/login_pauses.hpp"
 #include "gateway/people/peer_address.hpp"
@@ -112,10 +113,8 @@ TEST_CASE("Failed logins become few events, which count them all") {
 TEST_CASE("Who guesses is paused, whether the name is known or not, and a pause costs no look at a password") {
   TemporaryDirectory directory;
   Time now = start;
-  std::vector<AlertTriggered> told;
   PeopleSettings settings{{4, 1, 1}};
   settings.now = [&] { return now; };
-  settings.record = [&](const AlertTriggered& what) { told.push_back(what); };
   std::optional<People> people(std::in_place, DataDirectory{directory.path()}, settings);
   people->add("ada", Role::operator_, "", "correct horse", "test");
   for (const std::string name : {"ada", "zoe"}) {
@@ -131,12 +130,12 @@ TEST_CASE("Who guesses is paused, whether the name is known or not, and a pause 
   now = after(1);
   CHECK_NOTHROW(people->log_in("ada", "correct horse", "10.0.0.7"));
   now = after(601);
-  people->list();
-  people.reset();  // all is told then
-  std::vector<std::string> rules;
-  for (const AlertTriggered& one : told) rules.emplace_back(one.rule.text());
-  CHECK(rules == std::vector<std::string>{"PERSON_ADDED", "LOGIN_FAILED", "LOGIN", "LOGIN_FAILED"});
-  CHECK(told.back().text.starts_with("5 logins failed"));
+  people.emplace(DataDirectory{directory.path()}, settings);  // a console that stops records the summary that is due
+  const std::vector<AuditRow> audited = audit_page(*people->directory(), {}).rows;
+  REQUIRE(audited.size() == 4);
+  CHECK(audited[0].text.starts_with("5 logins failed"));
+  CHECK(audited[1].event == AuditEvent::login);
+  CHECK(audited[2].text == "A login failed: ada from 10.0.0.7.");
 }
 
 TEST_CASE("Who guesses many times at once has no more tries than who guesses one after the other") {

@@ -115,13 +115,15 @@ TEST_CASE("Nodes agree after random changes and partitions, and no revoked token
   std::mt19937 random(seed);
   Replicas nodes;
   nodes.skew_s = {0, -40, 40};
-  std::vector<std::string> tokens, revoked;
+  std::vector<std::string> tokens{nodes[0].make_token("ada", {"first", 30}, "test").secret}, revoked;
+  nodes.heal();
   for (int step = 0; step < 100; ++step) {
     const std::size_t at = random() % 3, action = random() % 12;
     People& node = nodes[at];
-    const std::string name(1, static_cast<char>('p' + random() % 2));
-    const std::string token =
-        tokens.empty() ? "" : tokens[tokens.size() - 1 - random() % std::min<std::size_t>(tokens.size(), 3)];
+    const std::string name = std::array{"eve", "pia", "pia"}[random() % 3];
+    std::string token;  // a random one of those that are valid at this node
+    for (const std::string& candidate : tokens)
+      if (node.by_token(candidate) && (token.empty() || random() % 2 == 0)) token = candidate;
     const auto who = node.by_token(token);
     const Role role = random() % 2 == 0 ? Role::operator_ : Role::auditor;
     try {
