@@ -41,7 +41,18 @@ void add_venue_shard(AccountTree& out, const std::string& parent, Symbol venue, 
   out.actors.insert(out.actors.end(), rows.begin(), rows.end());
 }
 
-AccountTree running_tree(const Where& where, const std::string& account) {
+// A leader counts restarts only since it started the account. The journal's count survives a failover.
+std::vector<TreeRow> with_recorded_restarts(std::vector<TreeRow> actors, const OpenedJournal& opened) {
+  if (actors.empty()) return actors;
+  std::map<std::string, std::uint64_t> restarts;
+  for (const TreeRow& row : resting_tree(*opened.journal, opened.account))
+    restarts[entity_name_of(row, opened.account.text())] = row.restarts;
+  for (TreeRow& row : actors) row.restarts = std::max(row.restarts, restarts[entity_name_of(row, opened.account.text())]);
+  return actors;
+}
+
+AccountTree running_tree(const Where& where, const OpenedJournal& opened) {
+  const std::string account(opened.account.text());
   ControlClient node = running_node(data_directory(where), "it has just stopped");
   node.about(account);
   AccountTree out;
@@ -53,7 +64,7 @@ AccountTree running_tree(const Where& where, const std::string& account) {
     out.failure = std::current_exception();
   }
   health = health_or_standalone(node, account);
-  out.tree = supervision_tree(health, account, out.actors);
+  out.tree = supervision_tree(health, account, with_recorded_restarts(out.actors, opened));
   if (const AccountHealth* status = health.find(account); status && status->leader.empty()) out.note = no_leader_text(*status);
   // Only a standalone node can have an embedded venue.
   if (const std::string venue(node.ask({{"op", "ping"}}).at("venue").as_string()); !venue.empty())
@@ -92,7 +103,7 @@ Table tree_table(const std::vector<SupervisionRow>& rows) {
 
 void print_tree(const CommandLine& line) {
   const OpenedJournal opened = open_journal(line.where);
-  const AccountTree found = opened.running ? running_tree(line.where, std::string(opened.account.text())) : tree_at_rest(opened);
+  const AccountTree found = opened.running ? running_tree(line.where, opened) : tree_at_rest(opened);
   boost::json::array rows, tree;
   for (const TreeRow& row : found.actors)
     rows.push_back(boost::json::object{{"path", row.path},

@@ -1,7 +1,7 @@
 #include "gateway/reads/tree_reads.hpp"
 
 #include <boost/json.hpp>
-#include <set>
+#include <map>
 
 #include "gateway/reads/reader_text.hpp"
 #include "messages/event_line.hpp"
@@ -13,14 +13,14 @@ Keyed<SupervisionRow> supervision_rows(QueryContext& query) {
   if (!query.health) throw Unreachable("the node is unreachable, so its actors are unknown. Check that tallyd is running");
   const std::string account(query.account.account().text());
   const Principal viewer = tree_viewer(query);
-  std::set<std::string> own;
-  if (!sees_everything(viewer))
-    for (const auto& [entity, life] : query.account.happenings().lives())
-      if (may_see_entity(viewer, query.account.states(), entity)) own.insert(text_of(entity));
+  std::map<std::string, std::uint64_t> restarts;  // of the visible actors; the journal's count survives a failover
+  for (const auto& [entity, life] : query.account.happenings().lives())
+    if (may_see_entity(viewer, query.account.states(), entity)) restarts[text_of(entity)] = life.restarts;
   if (query.release) query.release();
   std::vector<TreeRow> actors = leader_tree_rows(query.node, account).value_or(std::vector<TreeRow>());
   if (!sees_everything(viewer))
-    std::erase_if(actors, [&](const TreeRow& row) { return !own.contains(entity_name_of(row, account)); });
+    std::erase_if(actors, [&](const TreeRow& row) { return !restarts.contains(entity_name_of(row, account)); });
+  for (TreeRow& row : actors) row.restarts = std::max(row.restarts, restarts[entity_name_of(row, account)]);
   Keyed<SupervisionRow> rows;
   for (const SupervisionRow& row : supervision_tree(*query.health, account, actors)) rows.emplace_back(row.id, row);
   return rows;
