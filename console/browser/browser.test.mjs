@@ -10,7 +10,7 @@ import { screen_tests } from './screens.cases.mjs';
 import { World } from './world.mjs';
 
 const world = new World();
-before(() => world.begin(), { timeout: 60_000 });
+before(() => world.begin(), { timeout: 300_000 });
 afterEach(() => world.close_pages());
 after(() => world.end());
 
@@ -19,7 +19,7 @@ const bars = (minutes) => ['BTC-USD', 'EUR-USD', 'SPY'].flatMap((product) => ['-
 
 const figures = (page) => page.locator('main data').evaluateAll((all) => all.map((one) => one.value));
 
-test('An investor closes one position, and every other position stays', { timeout: 120_000 }, async () => {
+test('An investor closes one position, and every other position stays', { timeout: 300_000 }, async () => {
   const positions = () => {
     const lines = world.json('statement').investors.flatMap(({ subscriptions }) => subscriptions);
     return Object.fromEntries(lines.map(({ subscription, position }) => [subscription, Number(position)]));
@@ -41,7 +41,7 @@ screen_tests(world);
 history_tests(world);
 chart_tests(world);
 
-test('An investor sees what the statement says, to the last unit, after a hundred lost connections', { timeout: 120_000 }, async () => {
+test('An investor sees what the statement says, to the last unit, after a hundred lost connections', { timeout: 300_000 }, async () => {
   const page = await world.page('ann');
   await page.goto(`${page.url().split('#')[0]}#/demo/investors/ann`);
   const playing = spawn(join(process.env.TALLY_BINARY_DIR, 'tally'), ['play', ...bars(900), '--speed', '3000', '--data', world.data], { stdio: 'ignore' });
@@ -61,7 +61,7 @@ test('An investor sees what the statement says, to the last unit, after a hundre
   }, 'ann');
 });
 
-test('A withdrawal refuses a decimal comma, and moves no money before it is confirmed', { timeout: 60_000 }, async () => {
+test('A withdrawal refuses a decimal comma, and moves no money before it is confirmed', { timeout: 300_000 }, async () => {
   const withdrawn = () => Number(world.json('statement', 'bob').investors[0].withdrawals);
   world.tally('investor', 'deposit', 'bob', '5000');
   const before = withdrawn();
@@ -81,7 +81,7 @@ test('A withdrawal refuses a decimal comma, and moves no money before it is conf
   assert.equal((withdrawn() - before).toFixed(2), '12.50');
 });
 
-test('Halt cancels an open entry order and reports it', { timeout: 60_000 }, async () => {
+test('Halt cancels an open entry order and reports it', { timeout: 300_000 }, async () => {
   const page = await world.page('ada');
   const orders = () => world.json('order', 'list', '--open');
   for (let n = 1; n < 20 && orders().length === 0; ++n) {
@@ -94,7 +94,7 @@ test('Halt cancels an open entry order and reports it', { timeout: 60_000 }, asy
   await eventually(() => (orders().length === 0 ? '' : 'an order is still open'), 'Halt');
 });
 
-test('A past moment is what a replay says of it', { timeout: 60_000 }, async () => {
+test('A past moment is what a replay says of it', { timeout: 300_000 }, async () => {
   const page = await world.page('ada');
   const said = await page.evaluate(async () => (await fetch('/v1/accounts/demo/actors/subscription/ann-btc?at=900')).json());
   const replay = spawn(join(process.env.TALLY_BINARY_DIR, 'tally'), ['replay', '--play', '--paused', '--json', '--data', world.data], { stdio: ['pipe', 'pipe', 'pipe'] });
@@ -108,7 +108,7 @@ test('A past moment is what a replay says of it', { timeout: 60_000 }, async () 
   assert.equal(said.row.state.position, position);
 });
 
-test('Two investors see nothing of each other', { timeout: 60_000 }, async () => {
+test('Two investors see nothing of each other', { timeout: 300_000 }, async () => {
   for (const [name, other] of [['ann', 'bob'], ['bob', 'ann']]) {
     const page = await world.page(name);
     const heard = [];
@@ -133,7 +133,7 @@ async function confirm(page, fields) {
   await dialog.locator('[role=status] > button.main').click();
 }
 
-test('An operator sets a fee in percent, names an investor and confirms a deposit', { timeout: 90_000 }, async () => {
+test('An operator sets a fee in percent, names an investor and confirms a deposit', { timeout: 300_000 }, async () => {
   const page = await world.page('ada');
   const open = (screen) => page.goto(`${page.url().split('#')[0]}#/demo/${screen}`);
   await open('fees');

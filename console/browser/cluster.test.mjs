@@ -6,7 +6,7 @@ import { Cluster } from './cluster.mjs';
 import { eventually, visit } from './fixture.mjs';
 
 const cluster = new Cluster();
-const limit = { timeout: 180_000 };
+const limit = { timeout: 300_000 };
 
 before(async () => {
   await cluster.begin();

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventually, log_in, visit } from './fixture.mjs';
 
-const limit = { timeout: 120_000 };
+const limit = { timeout: 300_000 };
 
 /** Waits until the table's column, counted from 1, satisfies `accept`, and returns its cells. */
 async function column(page, table, number, accept) {

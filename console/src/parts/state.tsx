@@ -1,6 +1,7 @@
 // Any JSON, readable: names as words, lists of like things as tables, moments as such. Nothing is left out.
 import { grouped, is_number } from '../decimal';
 import { moment } from '../time';
+import { PlainTable } from './table';
 
 export type Json = null | boolean | number | string | Json[] | Fields;
 type Fields = { [name: string]: Json };
@@ -49,7 +50,7 @@ function Many({ of }: { of: Json[] }): JSX.Element {
     );
   const names = Object.keys(first).slice(0, 5);
   return (
-    <table>
+    <PlainTable label="State">
       <thead>
         <tr>
           {names.map((name) => (
@@ -66,7 +67,7 @@ function Many({ of }: { of: Json[] }): JSX.Element {
           </tr>
         ))}
       </tbody>
-    </table>
+    </PlainTable>
   );
 }
 

@@ -15,9 +15,9 @@ const searchable = ({ name, entity, state, restarts }: SupervisionRow): string =
 
 /** With `investor`, only that investor's actors. `search` keeps the rows that contain all of its words. */
 export function SupervisionTree({ investor, search = '' }: { investor?: string; search?: string }): JSX.Element {
-  const { query } = useRoute();
+  const { query, at } = useRoute();
   const open = query.get('actor');
-  const tree = useWatch('tree', { investor });
+  const tree = useWatch('tree', { investor }, 'now');
   const known = useLink().phase === 'open' && tree.state !== 'disconnected';
   const [toggled, set_toggled] = useState<ReadonlyMap<string, boolean>>(new Map());
   const matches = useMemo(() => {
@@ -38,6 +38,7 @@ export function SupervisionTree({ investor, search = '' }: { investor?: string; 
     <Shown watch={{ ...tree, rows: lines, row: lines[0] }} empty={matches ? 'No actor matches.' : 'No actors have started yet.'}>
       {() => (
         <div className="tree">
+          {at && <p className="muted">The tree shows the present. Select an actor to see its state at the selected time.</p>}
           <Table
             label="Supervision tree"
             rows={lines}
@@ -54,15 +55,18 @@ export function SupervisionTree({ investor, search = '' }: { investor?: string; 
 }
 
 function Branch({ line: { row, guides, children, expanded }, toggle }: { line: TreeLine; toggle: () => void }): JSX.Element {
-  const name = row.level === 'actor' ? row.name : `${row.level} ${row.name.replace(/_/g, ' ')}`;
+  const name = row.level === 'supervisor' ? row.name.replace(/_/g, ' ') : row.name;
   return (
     <span className={`branch ${row.level}`}>
       {guides.map((continues, level) => (
         // biome-ignore lint/suspicious/noArrayIndexKey: the index is the depth
         <i key={level} className={`${continues ? 'continues' : ''} ${level === guides.length - 1 ? 'own' : ''}`} />
       ))}
-      {children > 0 && <button aria-label={name} aria-expanded={expanded} onClick={toggle} />}
-      <span>{name}</span>
+      {children > 0 && <button aria-label={`${row.level} ${name}`} aria-expanded={expanded} onClick={toggle} />}
+      <span>
+        {row.level !== 'actor' && <span className="level">{row.level} </span>}
+        {name}
+      </span>
       {children > 0 && !expanded && <span className="faint figure">({children})</span>}
     </span>
   );

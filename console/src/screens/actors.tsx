@@ -1,5 +1,6 @@
 // The supervision tree of the account, or the actors of one investor with a timeline of their events.
 import { useState } from 'react';
+import { event_text } from '../event_text';
 import { sees_all, useMe } from '../me';
 import { ActorPanel, beside } from '../parts/actor';
 import { EntryLink } from '../parts/entry_link';
@@ -78,7 +79,7 @@ function Timeline({ investor }: { investor: string }): JSX.Element {
   const filters = useHistoryFilters([]);
   const events = usePaged('investors/{investor}/timeline', { investor, ...filters.named }, 50);
   return (
-    <section className="timeline">
+    <section className="timeline wrapping">
       <h2>Timeline</h2>
       {filters.form}
       <Paged of={events} empty={filters.active ? no_match : 'No events yet.'}>
@@ -98,17 +99,8 @@ function Timeline({ investor }: { investor: string }): JSX.Element {
                   </a>
                 ),
               },
-              { head: 'Event', cell: (row) => <EntryLink entry={row.offset}>{row.message}</EntryLink> },
-              {
-                head: 'Details',
-                cell: ({ body }) => (
-                  <span className="muted" title={in_short(body)}>
-                    {in_short(body)}
-                  </span>
-                ),
-                wide: true,
-                grow: true,
-              },
+              { head: 'Event', cell: (row) => <EntryLink entry={row.offset}>{row.message}</EntryLink>, wide: true },
+              { head: 'Details', cell: ({ message, body }) => event_text(message, body) ?? in_short(body), grow: true },
             ]}
           />
         )}

@@ -54,12 +54,16 @@ export function Investor({ name }: { name: string }): JSX.Element {
             name
           )}
         </h1>
-        <a className="button" href={`${to('why')}${at ? '&' : '?'}investor=${encodeURIComponent(name)}`}>
-          Trades
-        </a>
-        <a className="button" href={to('actors', name)}>
-          Actors
-        </a>
+        {sees_all(me) && (
+          <>
+            <a className="button" href={`${to('why')}${at ? '&' : '?'}investor=${encodeURIComponent(name)}`}>
+              Trades
+            </a>
+            <a className="button" href={to('actors', name)}>
+              Actors
+            </a>
+          </>
+        )}
         {operates(me) && !at && <button onClick={() => set_paying('name')}>Name…</button>}
         {me.role !== 'auditor' && !at && (
           <>

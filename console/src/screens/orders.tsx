@@ -16,7 +16,9 @@ export function Orders(): JSX.Element {
   const orders = usePaged('orders', { ...filters.named, open: which === 'open' ? 'true' : undefined });
   return (
     <>
-      <h1>Orders</h1>
+      <header className="head">
+        <h1>Orders</h1>
+      </header>
       {tabs}
       {filters.form}
       <Paged
