@@ -60,6 +60,7 @@ class Alpaca(BrokerTest):
         tests = compiled("alpaca") / "test/adapter.test.js"
         finished = subprocess.run(["node", tests], capture_output=True, text=True, timeout=300)
         self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
+        self.assertNotIn("not ok", finished.stdout)
         self.assertRegex(finished.stdout, r"(?m)^ok 15 ")
 
     def test_conformance(self):
