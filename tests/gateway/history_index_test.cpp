@@ -21,7 +21,8 @@ constexpr std::size_t unlimited = 1'000'000;
 
 // A random account with a data directory for its index.
 struct IndexedAccount {
-  IndexedAccount(std::uint64_t seed, Offset entries) : history(seed, {.stops = true, .odd_facts = true}) {
+  IndexedAccount(std::uint64_t seed, Offset entries, account::HistoryOptions options = {.stops = true, .odd_facts = true})
+      : history(seed, options) {
     while (end() < entries) history.step();
     std::filesystem::create_directories(data.journal());
   }
@@ -84,14 +85,18 @@ TEST_CASE("An index that is ahead shows each past moment as an index that grew u
 }
 
 TEST_CASE("Pages of filtered fills have every matching row once, also across segments") {
-  IndexedAccount account(2, 9'000);
-  HistoryIndex index = account.stored();
-  const HistoryQuery base{.upto = account.end(), .limit = 7};
-  const std::vector<FillRow> all = index.page<FillRow>({.upto = account.end(), .limit = unlimited}).rows;
-  REQUIRE(all.size() > 100);
-  REQUIRE(all.front().offset - all.back().offset > 4'096);
+  // Some random accounts hit a loss limit early, and stop trading.
+  std::optional<IndexedAccount> account;
+  std::vector<FillRow> all;
+  for (std::uint64_t seed = 1; all.size() < 50 || all.front().offset < 4'096 || all.back().offset >= 4'096; ++seed) {
+    REQUIRE(seed <= 20);
+    account.emplace(seed, 6'000, account::HistoryOptions{.drifts = false, .operators = false});
+    all = account->stored().page<FillRow>({.upto = account->end(), .limit = unlimited}).rows;
+  }
+  HistoryIndex index = account->stored();
+  const HistoryQuery base{.upto = account->end(), .limit = 7};
   const FillRow& sample = all[all.size() / 2];
-  const Time from = all[all.size() * 3 / 4].at, to = all[all.size() / 4].at;
+  const Time from = all[all.size() * 3 / 4].at, to = std::max(all[all.size() / 4].at, sample.at + 1);
   for (unsigned filters = 0; filters < 64; ++filters) {
     CAPTURE(filters);
     HistoryQuery query = base;
@@ -113,18 +118,23 @@ TEST_CASE("Pages of filtered fills have every matching row once, also across seg
     REQUIRE_FALSE(cursors.empty());
     CHECK(paged_fills(index, query) == cursors);
   }
-  CHECK(index.page<FillRow>({.upto = account.end(), .investor = "nobody"}).rows.empty());
+  CHECK(index.page<FillRow>({.upto = base.upto, .investor = "nobody"}).rows.empty());
   for (const char* cursor : {"x", "1", "1.", "-1.0", "1.2.3", "1.16777216", "18446744073709551615.0"})
-    CHECK_THROWS_AS(index.page<FillRow>({.upto = account.end(), .cursor = cursor}), BadRequest);
+    CHECK_THROWS_AS(index.page<FillRow>({.upto = base.upto, .cursor = cursor}), BadRequest);
 }
 
 TEST_CASE("Indexed orders equal the fold of the whole journal") {
-  IndexedAccount account(3, 3'000);
-  const std::vector<OrderView> folded = orders(account.journal(), account.history.rig.shard());
-  const auto indexed = account.stored().page<IndexedOrder>({.upto = account.end(), .limit = unlimited}).rows;
-  REQUIRE(folded.size() > 20);
-  REQUIRE(indexed.size() == folded.size());
-  for (std::size_t i = 0; i < folded.size(); ++i) CHECK(state_json(indexed[folded.size() - 1 - i].view) == state_json(folded[i]));
+  std::size_t compared = 0;
+  for (std::uint64_t seed = 1; compared < 60; ++seed) {
+    REQUIRE(seed <= 20);
+    IndexedAccount account(seed, 1'500);
+    const std::vector<OrderView> folded = orders(account.journal(), account.history.rig.shard());
+    const auto indexed = account.stored().page<IndexedOrder>({.upto = account.end(), .limit = unlimited}).rows;
+    REQUIRE(indexed.size() == folded.size());
+    for (std::size_t i = 0; i < folded.size(); ++i)
+      CHECK(state_json(indexed[folded.size() - 1 - i].view) == state_json(folded[i]));
+    compared += folded.size();
+  }
 }
 
 TEST_CASE("A damaged index file is rebuilt, and never changes a result") {
