@@ -23,7 +23,7 @@ class CcxtTest(AccountTest):
         self.address = f"127.0.0.1:{free_port()}"
         product = {"product": "BTC", "symbol": symbol, "lot": "0.001" if symbol == PERPETUAL else "0.00001", "tick": "0.1",
                    "multiplier": 1}
-        external = {"adapter": "ccxt", "currency": "USDT", "pollMs": 50, "timeoutMs": 120000, "settings": settings, **external}
+        external = {"adapter": "ccxt", "currency": "USDT", "pollMs": 100, "timeoutMs": 120000, "settings": settings, **external}
         return self.write(name, json.dumps({"broker": "external", "venue": "paper", "account": "demo", "listen": self.address,
                                             "dataDirectory": "broker", "diskReserveMb": 1, "products": [product],
                                             "external": external}))
