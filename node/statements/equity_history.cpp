@@ -109,9 +109,12 @@ void EquityHistory::add_flow(Book& book, Money amount) {
   close_flows(book);
   book.period.add_flow(now_, amount, prices_);
   book.net_deposits += amount;
-  if (book.first_flow.amount != Money{}) return;
-  book.first_flow = book.period.flows.back();
-  book.first_prices = product_prices(prices_, first_prices_max);
+  if (book.first_flow.amount == Money{}) {
+    book.first_flow = book.period.flows.back();
+    book.first_prices = product_prices(prices_, first_prices_max);
+  } else if (now_ <= std::max(book.first_flow.at, started_at_)) {
+    book.first_flow.amount += amount;  // the first point has all deposits of its moment
+  }
 }
 
 void EquityHistory::close_flows(Book& book) const {

@@ -91,9 +91,9 @@ class Charts(Account):
     def test_users_see_only_their_own_charts_and_bad_parameters_are_refused(self):
         self.open(TWO_PRODUCTS)
         self.bar("2026-03-02", SPY=100, QQQ=50)
+        self.do("investor", "deposit", "bob", 5000)
         self.invest("ann", 10000)
         self.invest("bob", 5000, "short")
-        self.do("investor", "deposit", "bob", 2000)
         self.do("subscription", "add", "copy", "--investor", "bob", "--source", "ann-1", "--product", "QQQ", "--capital", 2000,
                 "--risk", 1, "--leverage", 1)
         self.trade("ann-1", "long", "QQQ")
@@ -102,6 +102,7 @@ class Charts(Account):
 
         def pnl(user):
             return {row["source"]: (row["subscriptions"], row["net"]) for row in self.get(user, "sources")["rows"]}
+        self.assertEqual(self.get("ada", "charts/equity")["points"][0]["equity"], "15000")
         self.assertEqual(pnl("ada"), {"ann-1": (2, "1040"), "bob-2": (1, "-500")})
         self.assertEqual(pnl("anna"), {"ann-1": (1, "1000")})
         self.assertEqual(self.get("anna", "investors/ann/charts/equity")["benchmarks"], ["SPY"])

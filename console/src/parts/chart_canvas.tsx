@@ -13,7 +13,7 @@ import {
   type ChartDataset,
   type ChartOptions,
 } from 'chart.js';
-import { useEffect, useRef, useState, type ReactNode } from 'react';
+import { useEffect, useLayoutEffect, useRef, useState, type ReactNode } from 'react';
 import type { ChartData } from '../chart_data';
 import { at_ms, moment, zone_name } from '../time';
 import { tick_label, time_ticks } from '../time_axis';
@@ -60,7 +60,7 @@ export function ChartCanvas({
   const chart = useRef<Chart<'line' | 'bar', Point[]>>();
   const theme = useThemeVersion();
   // The colours are read from the page, so they change with the theme.
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (!canvas.current) return;
     const style = getComputedStyle(canvas.current);
     const colour: Colours = (name) => style.getPropertyValue(`--${name}`).trim();
