@@ -70,7 +70,8 @@ class BrokerProcess(socketserver.StreamRequestHandler):
                 elif request["op"] == "ping":
                     self.send(op="pong", number=0)
                 elif request["op"] == "standing":
-                    self.send(op="audited", audit={"connected": self.server.connected, "why": "logged out by broker.test", "notes": []})
+                    status = {"connected": self.server.connected, "why": "logged out by broker.test", "notes": []}
+                    self.send(op="audited", audit=status)
                 elif request["op"] == "send":
                     self.send(op="taken", number=request["number"], accepted=True, refusal="")
 
