@@ -95,3 +95,32 @@ TEST_CASE("Of more actors than a thread has places, woken at once, others run th
   for (const caf::actor& actor : crowd) caf::anon_send_exit(actor, caf::exit_reason::kill);
   caf::anon_send_exit(caller, caf::exit_reason::kill);
 }
+
+TEST_CASE("Each of a thousand actors that are woken at once runs exactly once") {
+  constexpr int count = 1'001;  // not a whole number of batches
+  std::vector<std::atomic<int>> runs(count);
+  std::atomic<int> left{count};
+  std::promise<void> all_ran;
+  {
+    Configuration configuration(2);
+    caf::actor_system system(configuration);
+    std::vector<caf::actor> crowd;
+    while (crowd.size() < count)
+      crowd.push_back(actor_of<caf::lazy_init>(system, [&](caf::event_based_actor*) -> caf::behavior {
+        return {[&](int number) {
+          ++runs[number];
+          if (--left == 0) all_ran.set_value();
+        }};
+      }));
+    const caf::actor caller = actor_of(system, [&crowd](caf::event_based_actor* self) -> caf::behavior {
+      return {[&crowd, self](int) {
+        for (int number = 0; number < count; ++number) self->send(crowd[number], number);
+      }};
+    });
+    caf::anon_send(caller, 1);
+    CHECK(all_ran.get_future().wait_for(patience) == std::future_status::ready);
+    for (const caf::actor& actor : crowd) caf::anon_send_exit(actor, caf::exit_reason::kill);
+    caf::anon_send_exit(caller, caf::exit_reason::kill);
+  }
+  CHECK(std::ranges::all_of(runs, [](const std::atomic<int>& times) { return times == 1; }));
+}

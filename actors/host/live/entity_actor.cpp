@@ -20,7 +20,7 @@ EntityActor::EntityActor(caf::actor_config& config, ShardContextPtr context, Ent
 
 caf::behavior EntityActor::make_behavior() {
   return {
-      [this](const RunTask& task) { return run(task); },
+      [this](const RunTask& task) { run(task); },
       [this](const RunEntries& entries) { return run(entries); },
       [this](const Passivate& passivate) {
         quit();
@@ -36,14 +36,15 @@ caf::behavior EntityActor::make_behavior() {
   };
 }
 
-TaskDone EntityActor::run(const RunTask& run) {
+void EntityActor::run(const RunTask& run) {
   done_ = 0;
   fail_if_asked(run.fault);
-  const Task& task = run.step->plan.tasks[run.task];
-  TaskDone report{run.slot, {}, 0, 0};
-  cell_->take(*run.step->entry, run.step->plan.of(task), run.step->when, report.outputs);
-  report.watch = watch_of(*cell_);
-  return report;
+  const Step& step = *run.part->step;
+  PartResults::Slot& slot = run.part->slots[run.slot];
+  cell_->take(*step.entry, step.plan.of(step.plan.tasks[run.task]), step.when, slot.outputs);
+  slot.watch = watch_of(*cell_);
+  slot.filled.store(true, std::memory_order_release);
+  if (run.part->count_down()) send(caf::actor_cast<caf::actor>(run.part->supervisor), PartRan{});
 }
 
 TaskDone EntityActor::run(const RunEntries& run) {

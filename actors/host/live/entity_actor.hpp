@@ -27,7 +27,7 @@ class EntityActor : public caf::event_based_actor {
   const char* name() const override { return "entity"; }
 
  private:
-  TaskDone run(const RunTask& task);
+  void run(const RunTask& task);
   TaskDone run(const RunEntries& entries);
   void fail_if_asked(const std::shared_ptr<const std::string>& fault) const;
 

@@ -28,6 +28,7 @@ KindSupervisor::KindSupervisor(caf::actor_config& config, ShardContextPtr contex
 void KindSupervisor::on_exit() {
   for (auto& [key, child] : children_)
     if (child.actor) anon_send_exit(child.actor, caf::exit_reason::user_shutdown);
+  by_symbol_.clear();
   children_.clear();
 }
 
@@ -35,7 +36,11 @@ caf::behavior KindSupervisor::make_behavior() {
   return {
       [this](const RunPart& part) { begin(part); },
       [this](const RunResumed& resumed) { begin(resumed); },
-      [this](TaskDone& report) { finished(report); },
+      [this](const PartRan&) { collect(); },
+      [this](TaskDone& report) {
+        finished(report);
+        close_if_done();
+      },
       [this](const Retry& again) {
         if (step_ && step_->entry->offset == again.taken) retry(again.slot);
       },
@@ -82,12 +87,16 @@ void KindSupervisor::begin(const RunPart& part) {
   slots_.clear();
   slots_.resize(part.count);
   open_ = part.count;
+  results_ = std::make_shared<PartResults>(step_, part.count, address());
+  results_->open = part.count + 1;  // this loop counts as one
+  std::uint32_t folded = 0;
   for (std::uint32_t i = 0; i < part.count; ++i) {
     slots_[i].task = part.first + i;
     slots_[i].key = step_->plan.tasks[slots_[i].task].entity.key;
-    hand_over(i);
+    if (!hand_over(i)) ++folded;
   }
-  close_if_done();
+  results_->open -= folded;
+  if (results_->count_down()) collect();
 }
 
 void KindSupervisor::begin(const RunResumed& resumed) {
@@ -105,16 +114,30 @@ void KindSupervisor::begin(const RunResumed& resumed) {
   retry(0);
 }
 
-void KindSupervisor::hand_over(std::uint32_t slot) {
+bool KindSupervisor::hand_over(std::uint32_t slot) {
   const Task& task = step_->plan.tasks[slots_[slot].task];
   Child& child = child_of(task.entity.key);
   child.changed = true;
   child.last_input = step_->entry->offset;
-  if (!task.decides && !child.actor) return fold_here(child, task, slot);
+  if (!task.decides && !child.actor) return fold_here(child, task, slot), false;
   child.slot = slot;
   ++child.outstanding;
-  send(wake(child, task.entity.key),
-       RunTask{step_, slots_[slot].task, slot, fault_for(task.entity.key, 1, step_->entry->offset)});
+  // Without a sender, because all threads would contend for its reference count.
+  wake(child, task.entity.key)
+      ->eq_impl(caf::make_message_id(), nullptr, context(),
+                RunTask{results_, slots_[slot].task, slot, fault_for(task.entity.key, 1, step_->entry->offset)});
+  return true;
+}
+
+void KindSupervisor::collect() {
+  const std::shared_ptr<PartResults> results = std::move(results_);
+  for (std::uint32_t slot = 0; slot < results->slots.size(); ++slot) {
+    PartResults::Slot& result = results->slots[slot];
+    if (!result.filled) continue;
+    TaskDone report{slot, std::move(result.outputs), 0, 0, std::move(result.watch)};
+    finished(report);
+  }
+  close_if_done();
 }
 
 void KindSupervisor::fold_here(Child& child, const Task& task, std::uint32_t slot) {
@@ -147,7 +170,6 @@ void KindSupervisor::finished(TaskDone& report) {
     send(caf::actor_cast<caf::actor>(shard_), std::move(restarted));
   }
   --open_;
-  close_if_done();
 }
 
 void KindSupervisor::failed(const caf::down_msg& down) {
@@ -160,6 +182,8 @@ void KindSupervisor::failed(const caf::down_msg& down) {
   Child& child = found->second;
   child.actor = nullptr;
   if (child.outstanding == 0) return;
+  const bool first_attempt = !slots_[child.slot].trouble;
+  if (first_attempt && results_->slots[child.slot].filled) return;
   --child.outstanding;
   std::string cause = "actor ended";
   std::uint32_t taken = 0;
@@ -168,6 +192,7 @@ void KindSupervisor::failed(const caf::down_msg& down) {
     taken = down.reason.context().get_as<std::uint32_t>(1);
   }
   slot_failed(child.slot, std::move(cause), taken);
+  if (first_attempt && results_->count_down()) collect();
 }
 
 // The entity is gone; its journal is not.
@@ -226,7 +251,7 @@ void KindSupervisor::stop(std::uint32_t index) {
 }
 
 void KindSupervisor::close_if_done() {
-  if (!step_ || open_ != 0) return;
+  if (!step_ || open_ != 0 || results_) return;
   PartDone report{step_->entry->offset, kind_, resumed_, {}, std::exchange(watches_, {})};
   std::size_t total = 0;
   for (const Slot& slot : slots_) total += slot.outputs.size();
@@ -275,7 +300,7 @@ void KindSupervisor::passivate_idle(Offset offset) {
   }
 }
 
-caf::actor KindSupervisor::wake(Child& child, Symbol key) {
+const caf::actor& KindSupervisor::wake(Child& child, Symbol key) {
   child.last_used_ms = now_ms_;
   if (!child.actor) {
     const EntityRef entity{kind_, key};
@@ -298,7 +323,12 @@ std::shared_ptr<const std::string> KindSupervisor::fault_for(Symbol key, std::ui
   return cause.empty() ? nullptr : std::make_shared<const std::string>(std::move(cause));
 }
 
-KindSupervisor::Child& KindSupervisor::child_of(Symbol key) { return children_[key]; }
+KindSupervisor::Child& KindSupervisor::child_of(Symbol key) {
+  if (key.index() >= by_symbol_.size()) by_symbol_.resize(key.index() + 1);
+  Child*& child = by_symbol_[key.index()];
+  if (!child) child = &children_[key];
+  return *child;
+}
 
 std::int64_t KindSupervisor::backoff_ms(std::uint32_t attempt) {
   const SupervisionPolicy& policy = context_->supervision;

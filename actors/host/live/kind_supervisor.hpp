@@ -63,9 +63,10 @@ class KindSupervisor : public caf::event_based_actor {
 
   void begin(const RunPart& part);
   void begin(const RunResumed& resumed);
-  void hand_over(std::uint32_t slot);
+  bool hand_over(std::uint32_t slot);  // false if the task needed no actor
   void fold_here(Child& child, const Task& task, std::uint32_t slot);
   void retry(std::uint32_t slot);
+  void collect();
   void finished(TaskDone& report);
   void failed(const caf::down_msg& down);
   void slot_failed(std::uint32_t slot, std::string cause, std::uint32_t taken);
@@ -74,7 +75,7 @@ class KindSupervisor : public caf::event_based_actor {
   void passivate_idle(Offset offset);
   void take_snapshot(const TakeSnapshot& ask);
   void answered(Offset offset);
-  caf::actor wake(Child& child, Symbol key);
+  const caf::actor& wake(Child& child, Symbol key);
   std::shared_ptr<const std::string> fault_for(Symbol key, std::uint32_t attempt, Offset entry);
   Child& child_of(Symbol key);
   std::int64_t backoff_ms(std::uint32_t attempt);
@@ -84,11 +85,13 @@ class KindSupervisor : public caf::event_based_actor {
   EntityKind kind_;
   caf::actor_addr shard_;
   std::unordered_map<Symbol, Child> children_;
+  std::vector<Child*> by_symbol_;                       // a cache of children_, by Symbol::index()
   std::unordered_map<Symbol, Fault> faults_;            // injected, still to come
 
   StepPtr step_;
   bool resumed_ = false;
   std::vector<Slot> slots_;
+  std::shared_ptr<PartResults> results_;                // of first attempts, until they are collected
   std::vector<std::pair<Symbol, PriceWatchPtr>> watches_;   // what the part's entities wait for now
   std::size_t open_ = 0;                                // slots not finished
   std::int64_t now_ms_ = 0;                             // when the part began

@@ -9,6 +9,7 @@
 //  forgotten.
 //  - What stands in a thread's places was woken there since it last took from the queue for all: it is of one chain, which would
 //    have to wait for its slowest link on any thread.
+//  - Jobs enter and leave a long queue in batches, so that a wide step does not take the lock for each actor.
 #pragma once
 
 #include <array>
@@ -18,6 +19,8 @@
 #include <condition_variable>
 #include <deque>
 #include <mutex>
+#include <utility>
+#include <vector>
 
 namespace tally::live {
 
@@ -26,6 +29,7 @@ class NextInLine : public caf::policy::unprofiled {
  public:
   static constexpr std::size_t places = 8;
   static constexpr std::size_t row_max = 256;
+  static constexpr std::size_t batch_max = 32;
 
   struct coordinator_data {
     explicit coordinator_data(caf::scheduler::abstract_coordinator*) {}
@@ -39,6 +43,8 @@ class NextInLine : public caf::policy::unprofiled {
     std::size_t taken = 0;                       // from it, ever
     std::size_t given = 0;                       // to it, ever
     std::size_t row = 0;
+    std::vector<caf::resumable*> overflow;       // woken by the running actor, and not yet in the queue for all
+    std::vector<caf::resumable*> batch;          // taken from that queue; the next one is last
 
     bool empty() const { return taken == given; }
     bool full() const { return given - taken == places; }
@@ -60,8 +66,19 @@ class NextInLine : public caf::policy::unprofiled {
   }
   template <class Worker>
   void internal_enqueue(Worker* worker, caf::resumable* job) {
-    if (d(worker).full()) central_enqueue(worker->parent(), job);
-    else d(worker).give(job);
+    if (!d(worker).full()) return d(worker).give(job);
+    d(worker).overflow.push_back(job);
+    if (d(worker).overflow.size() == batch_max) share_overflow(worker);
+  }
+  template <class Worker>
+  void share_overflow(Worker* worker) {
+    coordinator_data& all = d(worker->parent());
+    {
+      std::lock_guard lock(all.mutex);
+      all.queue.insert(all.queue.end(), d(worker).overflow.begin(), d(worker).overflow.end());
+    }
+    d(worker).overflow.clear();
+    all.arrived.notify_all();
   }
   template <class Worker>
   void resume_job_later(Worker* worker, caf::resumable* job) {
@@ -71,6 +88,12 @@ class NextInLine : public caf::policy::unprofiled {
   template <class Worker>
   caf::resumable* dequeue(Worker* worker) {
     worker_data& mine = d(worker);
+    if (!mine.overflow.empty()) share_overflow(worker);
+    if (!mine.batch.empty()) {
+      caf::resumable* job = mine.batch.back();
+      mine.batch.pop_back();
+      return job;
+    }
     if (!mine.empty() && ++mine.row <= row_max) return mine.take();
     mine.row = 0;
     coordinator_data& all = d(worker->parent());
@@ -80,6 +103,10 @@ class NextInLine : public caf::policy::unprofiled {
     all.arrived.wait(lock, [&] { return !all.queue.empty(); });
     caf::resumable* job = all.queue.front();
     all.queue.pop_front();
+    if (all.queue.size() >= 4 * batch_max) {
+      mine.batch.assign(all.queue.rend() - batch_max, all.queue.rend());
+      all.queue.erase(all.queue.begin(), all.queue.begin() + batch_max);
+    }
     const bool others = gives && !all.queue.empty();
     lock.unlock();
     if (others) all.arrived.notify_one();
@@ -90,6 +117,8 @@ class NextInLine : public caf::policy::unprofiled {
   template <class Worker, class Visit>
   void foreach_resumable(Worker* worker, Visit visit) {
     while (!d(worker).empty()) visit(d(worker).take());
+    for (auto* jobs : {&d(worker).overflow, &d(worker).batch})
+      for (caf::resumable* job : std::exchange(*jobs, {})) visit(job);
   }
   template <class Coordinator, class Visit>
   void foreach_central_resumable(Coordinator* all, Visit visit) {

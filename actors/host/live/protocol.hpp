@@ -55,9 +55,30 @@ struct Restarted {
   EntityRestarted record;
 };
 
-// kind -> entity: your task of this step. Answered by TaskDone, or by the actor's death.
+// The results of one kind's tasks in a step. Each entity fills its own slot, and only the last one notifies the supervisor, which
+// halves the messages of a wide step.
+struct PartResults {
+  struct Slot {
+    std::vector<Event> outputs;
+    PriceWatchPtr watch;
+    std::atomic<bool> filled{false};
+  };
+  PartResults(StepPtr of, std::size_t count, caf::actor_addr to) : step(std::move(of)), supervisor(std::move(to)), slots(count) {}
+
+  // Returns true for the last task that ends.
+  bool count_down() { return open.fetch_sub(1, std::memory_order_acq_rel) == 1; }
+
+  const StepPtr step;
+  const caf::actor_addr supervisor;
+  std::vector<Slot> slots;
+  std::atomic<std::uint32_t> open{0};
+};
+// entity -> kind: all slots are filled, except those of actors that died.
+struct PartRan {};
+
+// kind -> entity: your task of this step. It ends with a filled slot, or with the actor's death.
 struct RunTask {
-  StepPtr step;
+  std::shared_ptr<PartResults> part;
   std::uint32_t task = 0;         // in the step's plan
   std::uint32_t slot = 0;         // the kind's own count
   std::shared_ptr<const std::string> fault;   // thrown instead, where set
@@ -204,6 +225,7 @@ TALLY_LOCAL_MESSAGE(RunResumed)
 TALLY_LOCAL_MESSAGE(PartDone)
 TALLY_LOCAL_MESSAGE(Restarted)
 TALLY_LOCAL_MESSAGE(RunTask)
+TALLY_LOCAL_MESSAGE(PartRan)
 TALLY_LOCAL_MESSAGE(RunEntries)
 TALLY_LOCAL_MESSAGE(TaskDone)
 TALLY_LOCAL_MESSAGE(Passivate)

@@ -181,12 +181,19 @@ void ShardActor::offer(Submit input) {
 void ShardActor::pump() {
   while (!step_ && snapshot_open_ == 0 && core_.idle() &&
          core_.state().end - services_.journal->committed(core_.shard()) < uncommitted_max) {
+    set_watches();
     if (take_due_deadline() || take_reached_prices()) continue;
     auto input = inlet_.next();
     if (!input) break;
     if (!lacks_room(*input)) sequence(std::move(*input));  // the disk may have filled up while it waited
   }
   arm_timer();
+}
+
+void ShardActor::set_watches() {
+  for (PartDone& part : unset_watches_)
+    for (auto& [key, watch] : part.watches) watches_.set({part.kind, key}, std::move(*watch), false, false);
+  unset_watches_.clear();
 }
 
 bool ShardActor::take_due_deadline() {
@@ -297,7 +304,7 @@ void ShardActor::run_parts() {
 void ShardActor::part_done(PartDone& part) {
   if (!step_ || part.taken != step_->entry->offset) return;
   --parts_open_;
-  for (auto& [key, watch] : part.watches) watches_.set({part.kind, key}, std::move(*watch));
+  if (!part.watches.empty()) unset_watches_.push_back({part.taken, part.kind, part.resumed, {}, std::move(part.watches)});
   if (part.resumed) {
     std::move(part.outputs.begin(), part.outputs.end(), std::back_inserter(resumed_outputs_));
     run_parts();

@@ -76,6 +76,7 @@ class ShardActor : public caf::event_based_actor {
   void close_step();
   void cascade_ended();
   void committed(Offset offset);
+  void set_watches();
   bool take_due_deadline();
   bool take_reached_prices();
   void arm_timer();
@@ -110,6 +111,7 @@ class ShardActor : public caf::event_based_actor {
   std::map<Offset, Answer> answers_;          // by correlation
 
   PriceWatches watches_;
+  std::vector<PartDone> unset_watches_;  // only their watches, which can wait until the cascade's order is on its way
   std::deque<PricesSeen> prices_;             // not looked at yet
 
   Time timer_at_;                             // of the deadline that the timer is set for
