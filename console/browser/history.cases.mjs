@@ -57,7 +57,9 @@ export function history_tests(world) {
     await log_in(visitor, 'bob');
     const page = await world.page('ada');
     await visit(page, 'audit?user=bob');
-    await column(page, 'Audit log', 2, (cells) => ['login', 'login_failed', 'user_added'].every((one) => cells.includes(one)));
+    await column(page, 'Audit log', 2, (cells) => cells[0] === 'login' && cells.at(-1) === 'user_added');
+    await visit(page, 'audit?event=login_failed');
+    await column(page, 'Audit log', 2, (cells) => cells.join() === 'login_failed');
     await visit(page, 'alerts');
     assert.doesNotMatch((await column(page, 'Alerts', 3, () => true)).join(), /LOGIN|PERSON/);
   });

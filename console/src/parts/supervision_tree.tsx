@@ -59,7 +59,6 @@ function Branch({ line: { row, guides, children, expanded }, toggle }: { line: T
   return (
     <span className={`branch ${row.level}`}>
       {guides.map((continues, level) => (
-        // biome-ignore lint/suspicious/noArrayIndexKey: the index is the depth
         <i key={level} className={`${continues ? 'continues' : ''} ${level === guides.length - 1 ? 'own' : ''}`} />
       ))}
       {children > 0 && <button aria-label={`${row.level} ${name}`} aria-expanded={expanded} onClick={toggle} />}
