@@ -46,6 +46,7 @@ void add_fee_commands(Command app, CommandLine& line);
 void add_transfer_commands(Command app, CommandLine& line);
 void add_group_commands(Command app, CommandLine& line);
 void add_order_commands(Command app, CommandLine& line);
+void add_history_commands(Command app, CommandLine& line);
 void add_risk_commands(Command app, CommandLine& line);
 void add_stop_commands(Command app, CommandLine& line);
 void add_reconciliation_commands(Command app, CommandLine& line);
