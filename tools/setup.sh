@@ -28,6 +28,7 @@ packages_to_build=(
   "esbuild|bundles the console's page"
   "node-react|the console's page"
   "node-react-dom|the console's page"
+  "node-chart.js|the console's charts"
 )
 # Without the first three nothing is tested; tests that lack one of the others say so.
 packages_to_test=(
