@@ -40,6 +40,8 @@ void play(const CommandLine& line, const PlayAsked& asked) {
   if (profile.clock != ClockChoice::bars)
     throw CommandFailed(exit_usage, "cannot replay price bars to a node that uses the system clock. Set `clock: bars` in its "
         "profile (configuration file).");
+  if (!profile.venue_reach.address.empty())
+    throw CommandFailed(exit_usage, "the venue runs as a separate process. Send it the bars with tally venue bars");
   const Time now{node.ask({{"op", "ping"}}).at("now").to_number<std::int64_t>()};
   const auto moments = job::moments_of(profile.products, asked.bars, asked.count, asked.words);
   const auto first =
