@@ -27,7 +27,7 @@ try {
   for (const investor of ['ann', 'bob']) cluster.add_investor(investor);
   cluster.add_user('a', 'ada', 'operator');
   const page = await cluster.page('a', 'ada');
-  await photograph(page, 'actors', 'actors');
+  await photograph(page, 'actors', 'actors/ann');
   for (const node of cluster.others('a')) await cluster.crash(node);
   await photograph(page, 'no-leader', 'investors/ann', 12_000);
 } finally {
