@@ -48,6 +48,14 @@ export function history_tests(world) {
     await column(page, 'Fills', 2, matches);
   });
 
+  test('The trace of the first trade shows its fills, and leads to its signal and back', limit, async () => {
+    const page = await world.page('ada');
+    await visit(page, 'why/ann-btc%231');
+    await page.getByRole('table', { name: 'Fills and cash flow' }).waitFor();
+    await page.getByRole('link', { name: 'crossing', exact: true }).click();
+    await column(page, 'Intents', 1, (cells) => cells.includes('ann-btc#1'));
+  });
+
   test('Logins are in the audit log and not among the alerts', limit, async () => {
     const visitor = await world.blank_page(world.url);
     await visitor.locator('input[autocomplete=username]').fill('bob');

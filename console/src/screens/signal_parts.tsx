@@ -4,9 +4,13 @@ import { sign } from '../decimal';
 import { Price } from '../parts/figures';
 import { Table } from '../parts/table';
 import { When } from '../parts/when';
-import { to } from '../route';
+import { here, write } from '../route';
 
 export const says = (direction: number): string => (direction > 0 ? 'long' : direction < 0 ? 'short' : 'flat');
+
+/** A key is unique only within a product. `at` is at or soon after the signal, and locates it in the history. */
+export const signal_address = ({ source, product, at }: Pick<SignalRow, 'source' | 'product' | 'at'>, key: string): string =>
+  write({ ...here(), screen: 'why', rest: ['signal', source, key], query: new URLSearchParams({ product, time: at }) });
 
 export const SignalTable = ({ rows, all }: { rows: SignalRow[]; all: () => Promise<SignalRow[]> }): JSX.Element => (
   <Table
@@ -14,7 +18,7 @@ export const SignalTable = ({ rows, all }: { rows: SignalRow[]; all: () => Promi
     rows={rows}
     all={all}
     id={(row) => row.offset}
-    href={(row) => to('why', 'signal', row.source, row.key)}
+    href={(row) => signal_address(row, row.key)}
     columns={[
       { head: 'Time', cell: (row) => <When at={row.at} date /> },
       { head: 'Source', cell: (row) => row.source },

@@ -1,16 +1,25 @@
 // One signal, and forward: who followed, what they wished for, what was traded and what it cost.
 import { sign } from '../decimal';
 import { Price } from '../parts/figures';
-import { Paged, usePaged } from '../parts/paged';
+import { Shown } from '../parts/shown';
 import { When } from '../parts/when';
-import { to } from '../route';
+import { to, useRoute } from '../route';
+import { ms_of } from '../time';
+import { just_after, range_covering } from '../time_range';
 import { useWatch } from '../watch';
 import { says } from './signal_parts';
 import { WishTable } from './wish_parts';
 
 export function SignalStory({ source, name }: { source: string; name: string }): JSX.Element {
-  const signal = useWatch('signals', { source, key: name, limit: '1' }).row;
-  const intents = usePaged('intents', { source, signal: name });
+  const { query } = useRoute();
+  const time = query.get('time');
+  const until = time && !Number.isNaN(ms_of(time)) ? just_after(time) : undefined;
+  const signals = useWatch('signals', { source, product: query.get('product') ?? undefined, to: until, limit: '1000' });
+  const signal = signals.rows.find(({ key }) => key === name);
+  const scope = { source, product: signal?.product, limit: '1000' };
+  const immediate = useWatch(signal && 'intents', { ...scope, ...(signal && range_covering([signal.at])) });
+  const delayed = useWatch(signal && 'intents', { ...scope, from: signal && just_after(signal.at) }); // they waited for an exit
+  const rows = [...delayed.rows, ...immediate.rows].filter((row) => row.signal === name);
   return (
     <>
       <header className="head">
@@ -37,12 +46,16 @@ export function SignalStory({ source, name }: { source: string; name: string }):
           signal caused: {signal.intents}.
         </p>
       )}
-      <Paged
-        of={intents}
-        empty="The signal led to no trade. Every subscribed investor already had the signalled position or could not open it."
+      <Shown
+        watch={{ ...(signal ? immediate : signals), rows, row: rows[0] }}
+        empty={
+          signal
+            ? 'The signal led to no trade. Every subscribed investor already had the signalled position or could not open it.'
+            : 'The signal was not found. Select it from the list of signals.'
+        }
       >
-        {(page) => <WishTable {...page} />}
-      </Paged>
+        {() => <WishTable rows={rows} />}
+      </Shown>
     </>
   );
 }

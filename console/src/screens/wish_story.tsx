@@ -7,7 +7,9 @@ import { Shown } from '../parts/shown';
 import { PlainTable } from '../parts/table';
 import { When } from '../parts/when';
 import { to } from '../route';
+import { range_covering } from '../time_range';
 import { useWatch } from '../watch';
+import { signal_address } from './signal_parts';
 import { kinds, outcome, turn } from './wish_parts';
 
 /** The heading of each stage of a trace. */
@@ -24,8 +26,10 @@ const headings: Record<string, string> = {
 export function WishStory({ intent }: { intent: string }): JSX.Element {
   const [subscription = '', number = ''] = intent.split('#');
   const trace = useWatch('intents/{subscription}/{number}', { subscription, number });
-  const wish = useWatch('intents', { subscription, intent, limit: '1' }).row;
-  const fills = useWatch('fills', { subscription, intent, limit: '1000' }).rows;
+  const range = range_covering(trace.row?.stages.flatMap(({ records }) => records.map(({ at }) => at)) ?? []);
+  const during = { subscription, limit: '1000', ...range };
+  const wish = useWatch(range && 'intents', during).rows.find((row) => row.intent === intent);
+  const fills = useWatch(range && 'fills', during).rows.filter((row) => row.intent === intent);
   return (
     <>
       <header className="head">
@@ -90,7 +94,7 @@ function Beginning({ wish }: { wish: IntentRow }): JSX.Element {
             {me.role === 'investor' ? (
               wish.source
             ) : (
-              <a className="link" href={to('why', 'signal', wish.source, wish.signal)}>
+              <a className="link" href={signal_address(wish, wish.signal)}>
                 {wish.source}
               </a>
             )}
