@@ -109,7 +109,10 @@ void check_broker(const CommandLine& line, const BrokerOptions& asked) {
         {"broker data directory", BrokerCheck::Verdict::missing, "set dataDirectory in the broker's configuration file"});
   else
     for (BrokerCheck& one : adapter->check()) checks.push_back(std::move(one));
-  if (line.where.data)  // after check(), which starts an external adapter and so learns its traits
+  // An external adapter reports its traits during check(), unless it fails to start.
+  const bool traits_unknown =
+      !checks.empty() && checks.back().what == "adapter" && checks.back().verdict == BrokerCheck::Verdict::missing;
+  if (line.where.data && !traits_unknown)
     checks.insert(checks.begin() + history_row,
                   check_trade_history(config, traits_of(config, adapter->traits()), {*line.where.data}, line.where.profile));
   static constexpr const char* words[] = {"good", "warning", "MISSING"};

@@ -36,9 +36,14 @@ Money fraction_of(Money amount, Price fraction) {  // towards zero, at 1e-18
   return Money::from_units(amount.units() / one * fraction.units() + amount.units() % one * fraction.units() / one);
 }
 
+Price price_from_wide_units(Int128 units) {
+  if (units < INT64_MIN || units > INT64_MAX) decimal_text::overflow("a price");
+  return Price::from_units(static_cast<std::int64_t>(units));
+}
+
 Money amount_of(const FixFeeTerm& term, const FixReport& fill, Multiplier multiplier) {
   if (term.basis == FixFeeTerm::Basis::absolute) return term.value;
-  const Price rate = Price::from_units(term.value.units() / Quantity::whole(1).units());
+  const Price rate = price_from_wide_units(term.value.units() / Quantity::whole(1).units());
   if (term.basis == FixFeeTerm::Basis::per_unit) return notional(rate, fill.last_quantity);
   return fraction_of(abs(notional(fill.last_price, fill.last_quantity, multiplier)), rate);
 }
@@ -164,7 +169,7 @@ bool derive_fill(FixReport& report, const std::vector<ExecutionReported>& earlie
   }
   if (quantity <= Quantity{}) return false;
   report.last_quantity = quantity;
-  report.last_price = Price::from_units(cost.units() / quantity.units());
+  report.last_price = price_from_wide_units(cost.units() / quantity.units());
   // The rounding of a large order's average can outweigh a tiny last fill.
   if (report.last_price <= Price{} && *report.average_price > Price{}) report.last_price = *report.average_price;
   return true;
