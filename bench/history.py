@@ -19,17 +19,20 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Callable
 from contextlib import ExitStack
 from pathlib import Path
+from typing import Any
 
 STRATEGIES = 100
 ENTRIES_PER_BAR = 7.5
 SECONDS_GOAL = 0.5
 MEMORY_RATIO_GOAL = 1.25
 SAMPLES = 20
+Process = subprocess.Popen[bytes]
 
 
-def create_account(tally, folder, investors, entries):
+def create_account(tally: Path, folder: Path, investors: int, entries: int) -> None:
     """Backtests the investors, who follow one moving average crossover each, and imports the journal into folder/data."""
     folder.mkdir(parents=True)
     profile = (Path(__file__).parent / "backtest_profile.yaml").read_text().replace("W1", "SPY")
@@ -56,26 +59,26 @@ def create_account(tally, folder, investors, entries):
 
 
 class Console:
-    def __init__(self, tally, folder, stack):
+    def __init__(self, tally: Path, folder: Path, stack: ExitStack) -> None:
         self.tally, self.folder, self.stack = tally, folder, stack
         with socket.socket() as probe:
             probe.bind(("127.0.0.1", 0))
             self.port = probe.getsockname()[1]
 
-    def start(self, *command):
+    def start(self, *command: str | Path) -> Process:
         process = subprocess.Popen([*command, "--data", "data"], cwd=self.folder, stdout=subprocess.DEVNULL)
         self.stack.callback(process.wait)
         self.stack.callback(process.terminate)
         return process
 
-    def token(self, name, *role):
-        def user(*words):
+    def token(self, name: str, *role: str) -> str:
+        def user(*words: str) -> subprocess.CompletedProcess[str]:
             return subprocess.run([self.tally, "user", *words, "--data", "data"], cwd=self.folder, capture_output=True, text=True)
         (self.folder / "password").write_text("for this benchmark only\n")
         user("add", name, *role, "--password-file", "password")
         return next(word for word in user("token", name, "--what", "bench").stdout.split() if word.startswith("tally_"))
 
-    def get(self, path, token):
+    def get(self, path: str, token: str) -> tuple[int, float, Any]:
         """The status, the seconds until the last byte, and the body."""
         connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=600)
         began = time.monotonic()
@@ -86,7 +89,7 @@ class Console:
         connection.close()
         return response.status, seconds, json.loads(body)
 
-    def await_history(self, process, token):
+    def await_history(self, process: Process, token: str) -> Any:
         while process.poll() is None:
             try:
                 status, _, body = self.get("fills?limit=1", token)
@@ -98,14 +101,14 @@ class Console:
         sys.exit("the console has ended")
 
 
-def peak_mib(process):
+def peak_mib(process: Process) -> float:
     lines = Path(f"/proc/{process.pid}/status").read_text().splitlines()
     return next(int(line.split()[1]) for line in lines if line.startswith("VmHWM")) / 1024
 
 
-def await_idle(*processes):
+def await_idle(*processes: Process) -> None:
     """Waits until the background indexing has ended."""
-    def ticks():
+    def ticks() -> int:
         return sum(int(field) for one in processes for field in Path(f"/proc/{one.pid}/stat").read_text().split()[13:15])
     before = -100
     while (now := ticks()) - before > 30:
@@ -113,18 +116,18 @@ def await_idle(*processes):
         time.sleep(3)
 
 
-def time_requests(console, operator, investor, investors, last):
+def time_requests(console: Console, operator: str, investor: str, investors: int, last: int) -> float:
     """Prints the times of each kind of request, and returns the longest."""
     draw = random.Random(1)
     oldest = console.get("fills?investor=i0&limit=1000", operator)[2]["rows"]
 
-    def anybody():
+    def anybody() -> str:
         return f"i{draw.randrange(investors)}"
 
-    def moment():
+    def moment() -> int:
         return draw.randrange(int(oldest[-1]["offset"]), last)
 
-    requests = {
+    requests: dict[str, Callable[[], tuple[str, str]]] = {
         "fills of an investor": lambda: (f"fills?investor={anybody()}", operator),
         "fills, any page": lambda: (f"fills?cursor={moment()}.0&limit=1000", operator),
         "fills in a time range": lambda: (f"fills?investor={anybody()}&to={draw.choice(oldest[:-1])['at']}", operator),
@@ -140,7 +143,7 @@ def time_requests(console, operator, investor, investors, last):
         "jump to a time": lambda: (f"investors/i0/statement?at={draw.choice(oldest)['at']}", investor),
         "fills at a past moment": lambda: (f"fills?at={moment()}", investor),
     }
-    longest = 0
+    longest = 0.0
     for name, request in requests.items():
         times, rows = [], 0
         for _ in range(SAMPLES):
@@ -157,7 +160,7 @@ def time_requests(console, operator, investor, investors, last):
     return longest
 
 
-def measure(build, folder, investors):
+def measure(build: Path, folder: Path, investors: int) -> tuple[float, float]:
     """Returns the longest request in seconds, and the console's peak memory in MiB."""
     shutil.rmtree(folder / "data/journal/cache/history", ignore_errors=True)
     with ExitStack() as stack:
@@ -181,7 +184,7 @@ def measure(build, folder, investors):
     return longest, memory
 
 
-def main():
+def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("build", type=Path)
     parser.add_argument("--investors", type=int, default=2000)

@@ -48,7 +48,8 @@ def write_config(tally: Path, folder: Path, investors: int) -> str:
     accounts = "investors:\n" + "".join(f"  - {{investor: i{i}, deposit: {capital}}}\n" for i, capital in enumerate(capitals))
     accounts += "subscriptions:\n" + "".join(
         f"  - {{subscription: s{i}, investor: i{i}, source: crossing, product: BTC-USD, capital: {capital}, riskFraction: 0.001, "
-        "leverageMax: 1, lossMax: none, notionalMax: none, stopRequired: true, active: true}\n" for i, capital in enumerate(capitals))
+        "leverageMax: 1, lossMax: none, notionalMax: none, stopRequired: true, active: true}\n"
+        for i, capital in enumerate(capitals))
     name = f"investors-{investors}.yaml"
     (folder / name).write_text(re.sub(r"(?ms)^investors:.*?(?=^costs:)", accounts, default.read_text()))
     return name

@@ -92,7 +92,8 @@ class DownloadTest(ProgramTest):
         self.assertGreaterEqual(requests[2][1] - requests[1][1], 0.7)
 
     def test_a_missing_start_is_reported(self):
-        self.assertIn("no bars of BTC/USDT before 2024-01-01", self.download("BTC/USDT --from 2023-01-01 --until 2024-01-02").stderr)
+        finished = self.download("BTC/USDT --from 2023-01-01 --until 2024-01-02")
+        self.assertIn("no bars of BTC/USDT before 2024-01-01", finished.stderr)
 
     def test_bad_input_is_refused_and_changes_no_file(self):
         self.added("BTC/USDT --from 2024-01-01 --until 2024-01-03")
@@ -118,7 +119,8 @@ class DownloadTest(ProgramTest):
         self.write("adapters/ccxt/run", "earlier")
         self.write("npm", "#!/bin/sh\nexit 1\n").chmod(0o755)
         required = json.loads((ROOT / "adapters/ccxt/package.json").read_text())["engines"]["node"].lstrip(">=")
-        for version, text in [("18.19.0", f"Node.js 18.19.0 is too old. Version {required}"), ("99.0.0", "npm could not download")]:
+        for version, text in [("18.19.0", f"Node.js 18.19.0 is too old. Version {required}"),
+                              ("99.0.0", "npm could not download")]:
             self.write("node", f"#!/bin/sh\necho v{version}\n").chmod(0o755)
             with mock.patch.dict(os.environ, PATH=f"{self.folder}:{os.environ['PATH']}"):
                 finished = self.run_tally("broker", "install", "ccxt")
