@@ -84,11 +84,14 @@ test('A withdrawal refuses a decimal comma, and moves no money before it is conf
 test('Halt cancels an open entry order and reports it', { timeout: 300_000 }, async () => {
   const page = await world.page('ada');
   const orders = () => world.json('order', 'list', '--open');
-  for (let n = 1; n < 20 && orders().length === 0; ++n) {
-    world.tally('signal', 'send', '--source', 'crossing', '--product', 'BTC-USD', '--direction', n % 2 ? 'short' : 'long', '--stop', '0.002');
-    world.tally('play', ...bars(900 + n));
-  }
-  assert.ok(orders().length > 0, 'there is no open order to cancel');
+  // An entry stays open until the next bar, and none is played after it.
+  world.tally('play', ...bars(920));
+  world.tally('investor', 'deposit', 'hal', '10000');
+  const terms = ['--source', 'hal', '--product', 'BTC-USD', '--capital', '10000', '--risk', '0.01', '--leverage', '1'];
+  world.tally('subscription', 'add', 'hal-btc', '--investor', 'hal', ...terms);
+  for (let n = 921; n < 940 && orders().length > 0; ++n) world.tally('play', ...bars(n));
+  world.tally('signal', 'send', '--source', 'hal', '--product', 'BTC-USD', '--direction', 'long', '--stop', '0.02');
+  await eventually(() => (orders().length > 0 ? '' : 'no order is open'), 'the entry');
   await page.getByRole('button', { name: 'Halt', exact: true }).click();
   await eventually(async () => (/cancelled/.test(await page.locator('dialog, [role=dialog], [role=alert]').allInnerTexts().then((all) => all.join(' '))) ? '' : 'the dialog lists no cancelled order'), 'Halt');
   await eventually(() => (orders().length === 0 ? '' : 'an order is still open'), 'Halt');
@@ -103,7 +106,7 @@ test('A past moment is what a replay says of it', { timeout: 300_000 }, async ()
   replay.stdout.on('data', (piece) => (out += piece));
   replay.stdin.end('seek 901\nstate subscription/ann-btc\nquit\n');
   await new Promise((over) => replay.once('exit', over));
-  const position = /"position"\s*:\s*"([^"]*)"/.exec(out)?.[1] ?? /position\s+(\S+)/.exec(out)?.[1];
+  const position = /^tally: \{"investor":"ann".*?"position":"([^"]*)"/m.exec(out)?.[1];
   assert.ok(position !== undefined, out.slice(0, 400));
   assert.equal(said.row.state.position, position);
 });

@@ -151,7 +151,12 @@ std::vector<IntentTrace> full_trace(const HistoryRequest& request, const IntentR
        length *= 8) {
     const Offset to = std::min(last, intent.offset + length);
     auto found = traces(request.context.node, request.account, intent.intent, intent.offset, to);
-    if (to == last || found.empty() || is_settled(found.front())) return found;
+    if (to == last || found.empty()) return found;
+    if (!is_settled(found.front())) continue;
+    TraceRecord& summary = found.front().stages.back().records.back();  // it still holds at the last entry
+    summary.offset = last;
+    summary.at = request.context.node.read(request.account, last, 1).at(0)->at;
+    return found;
   }
 }
 
