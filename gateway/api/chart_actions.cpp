@@ -14,6 +14,7 @@ constexpr std::size_t chart_candles_default = 200, chart_candles_max = 2'000;
 struct ChartScope {
   std::optional<InvestorId> investor;  // of the path
   std::vector<ProductId> products;
+  bool stale = false;  // the node or the leader is unreachable
 
   ProductId product(const std::string& name) const {
     for (const ProductId one : products)
@@ -26,8 +27,9 @@ bool charts_everything(const RequestContext& context) { return rights_of(context
 
 ChartScope chart_scope(const RequestContext& context, Symbol account) {
   const auto name = context.named.given("investor");
+  if (context.named.given("at")) throw BadRequest("a chart has no parameter 'at'. Use 'to'");
   ChartScope scope;
-  context.mirrors.require_loaded(account);
+  scope.stale = context.mirrors.require_loaded(account) != Freshness::current;
   context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
     if (name && may_see(context.who, {Role::investor, *name}))
       for (const auto& [investor, flows] : mirror.books().flows)
@@ -65,17 +67,21 @@ HttpAnswer equity_chart_response(RequestContext& context) {
   if (const auto benchmark = context.named.given("benchmark")) query.benchmark = scope.product(*benchmark);
   EquityChart chart = context.mirrors.charts().equity(account, query);
   chart.benchmarks = scope.products;
+  chart.stale = chart.stale || scope.stale;
   return json_response(chart);
 }
 
 HttpAnswer candle_chart_response(RequestContext& context) {
   const Symbol account = account_in(context);
-  const CandleQuery query{chart_scope(context, account).product(context.named.text("product")), context.named.text("timeframe"),
+  const ChartScope scope = chart_scope(context, account);
+  const CandleQuery query{scope.product(context.named.text("product")), context.named.text("timeframe"),
                           context.named.text("strategy"), chart_time(context, "to"),
                           context.named.number("candles", chart_candles_default, chart_candles_max)};
   if (!query.strategy.empty() && !charts_everything(context))
     throw Forbidden("only operators and auditors can see a strategy's indicators. Remove the parameter 'strategy'");
-  return json_response(context.mirrors.charts().candles(account, query));
+  CandleChart chart = context.mirrors.charts().candles(account, query);
+  chart.stale = chart.stale || scope.stale;
+  return json_response(chart);
 }
 
 }  // namespace

@@ -26,13 +26,20 @@ struct ClosedSeal {
 };
 BOOST_DESCRIBE_STRUCT(ClosedSeal, (), (seal, repeated))
 
+// A report values the journal's positions at the venue's prices. Without a leader, the two would be of different moments.
+Where current_journal_of(const RequestContext& context) {
+  if (context.named.given("at")) throw BadRequest("a report has no parameter 'at'. Request a period that ends at that time");
+  const Symbol account = account_in(context);
+  if (context.mirrors.require_loaded(account) != Freshness::current)
+    throw TryAgain("this node cannot confirm that its journal is current, so it prepares no report. Use another node's console");
+  return {context.data.path, {}, std::string(account.text())};
+}
+
 // The open journal of one report. Reports may use only some of the router's workers, so that a halt always finds a free one.
 class RunningReport {
  public:
   explicit RunningReport(const RequestContext& context)
-      : where_{context.data.path, {}, std::string(account_in(context).text())},
-        opened_(open_journal(where_)),
-        source_(report_source(opened_, where_)) {}
+      : where_(current_journal_of(context)), opened_(open_journal(where_)), source_(report_source(opened_, where_)) {}
   const ReportSource& source() const { return source_; }
 
  private:

@@ -20,7 +20,8 @@ Keyed<PaymentRow> listed_payments(QueryContext& query) {
 // The numbers of facts would reveal how many concerned others.
 Keyed<BookingRow> listed_bookings(QueryContext& query) {
   HistoryRequest request(query);
-  const std::uint64_t fact = query.sees_all() ? query.named.number("fact", 0, UINT64_MAX) : 0;
+  const std::uint64_t fact = query.named.number("fact", 0, UINT64_MAX);
+  if (fact != 0 && !query.sees_all()) throw BadRequest("only operators and auditors can filter by 'fact'. Remove that parameter");
   if (fact != 0) request.filter.name = std::to_string(fact);
   Keyed<BookingRow> rows = keyed_by_event(request.rows<BookingRow>());
   if (!query.sees_all())

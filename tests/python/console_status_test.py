@@ -188,6 +188,9 @@ class StatusTest(ProgramTest):
         self.assertFalse(stream.statuses[-1]["accounts"][0]["current"])
         self.assertEqual(fetch(self.port, "/healthz")[0], 200)
         self.assertTrue(self.eventually(lambda: self.call("ann", ACCOUNT + "/investors/ann/statement")[1].get("stale")))
+        self.assertIn("cannot confirm", self.call("ann", ACCOUNT + "/investors/ann/returns/all")[1]["detail"])
+        for path in ("investors/ann/returns/all?at=1", "investors/ann/charts/equity?at=1", "bookings?fact=1"):
+            self.assertEqual(self.call("ann", f"{ACCOUNT}/{path}")[0], 400, path)
         self.assertEqual(self.call("ada", ACCOUNT + "/alerts/open")[1]["rows"][0]["rule"], "NO_LEADER")
         self.assertEqual({row["state"] for row in self.call("ada", ACCOUNT + "/actors")[1]["rows"]}, {"unknown"})
         self.assertIn("A majority", self.alerts(data=here)["NO_LEADER"]["text"])

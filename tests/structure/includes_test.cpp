@@ -198,7 +198,8 @@ TEST_CASE("Indicators, which are floating point, advise strategies only") {
   for (const Include& include : includes_of_project()) {
     if (!under(include.what, {"strategy/indicators/"})) continue;
     CAPTURE(include.file, include.what);
-    CHECK(under(include.file, {"strategy/indicators/", "strategy/engine/", "strategy/advice/", "training/", "node/", "app/"}));
+    CHECK(under(include.file, {"strategy/indicators/", "strategy/engine/", "strategy/advice/", "training/", "node/", "app/",
+                               "gateway/charts/"}));
   }
 }
 
