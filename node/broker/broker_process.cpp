@@ -1,6 +1,7 @@
 #include "node/broker/broker_process.hpp"
 
 #include <boost/json.hpp>
+#include <thread>
 
 #include "messages/json_codec.hpp"
 #include "node/broker/arrived_orders.hpp"
@@ -55,6 +56,18 @@ std::optional<BrokerStatus> standing_of_running(const DataDirectory& data) {
   }
 }
 
+// `tally broker status` opens the record of a stopped process for a moment, which must not make a start fail.
+std::shared_ptr<RocksDbJournal> open_record_when_free(const DataDirectory& data) {
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(5);
+  for (;; std::this_thread::sleep_for(std::chrono::milliseconds(10))) {
+    try {
+      return open_own_journal(data, 0);
+    } catch (const Unreachable&) {
+      if (std::chrono::steady_clock::now() > deadline) throw;
+    }
+  }
+}
+
 // The desk of nobody: for whoever looks at what a process left.
 BrokerStatus standing_left(const Journal& journal, Symbol shard) {
   BrokerRecord record;
@@ -78,7 +91,7 @@ struct BrokerProcess::Parts {
         address_file(venue_address_file(data)),
         reserve(data.path, config.disk_reserve_mb << 20),
         adapter(std::move(its_adapter)),
-        journal(open_own_journal(data, 0)),  // what the broker says is taken on a full disk, too
+        journal(open_record_when_free(data)),  // what the broker says is taken on a full disk, too
         node({config.venue, config.account, products_of(config), arrived_orders(read_venue_history(venue_history_file(data))),
               [this] { return !reserve.reached(); }, options.would_send, traits_of(config, adapter->traits())},
              journal, *adapter),
