@@ -4,6 +4,7 @@
 #include "gateway/api/action.hpp"
 #include "gateway/charts/chart_rows.hpp"
 #include "gateway/charts/charts.hpp"
+#include "gateway/reads/target.hpp"
 
 namespace tally {
 namespace {
@@ -27,7 +28,7 @@ bool charts_everything(const RequestContext& context) { return rights_of(context
 
 ChartScope chart_scope(const RequestContext& context, Symbol account) {
   const auto name = context.named.given("investor");
-  if (context.named.given("at")) throw BadRequest("a chart has no parameter 'at'. Use 'to'");
+  if (query_parameters(context.request.query).given("at")) throw BadRequest("a chart has no parameter 'at'. Use 'to'");
   ChartScope scope;
   scope.stale = context.mirrors.require_loaded(account) != Freshness::current;
   context.mirrors.with(account, {}, [&](AccountMirror& mirror) {

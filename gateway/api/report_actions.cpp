@@ -6,6 +6,7 @@
 #include <boost/json.hpp>
 
 #include "gateway/api/action.hpp"
+#include "gateway/reads/target.hpp"
 #include "node/answers/command_result.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/statements/closing.hpp"
@@ -28,7 +29,8 @@ BOOST_DESCRIBE_STRUCT(ClosedSeal, (), (seal, repeated))
 
 // A report values the journal's positions at the venue's prices. Without a leader, the two would be of different moments.
 Where current_journal_of(const RequestContext& context) {
-  if (context.named.given("at")) throw BadRequest("a report has no parameter 'at'. Request a period that ends at that time");
+  if (query_parameters(context.request.query).given("at"))
+    throw BadRequest("a report has no parameter 'at'. Request a period that ends at that time");
   const Symbol account = account_in(context);
   if (context.mirrors.require_loaded(account) != Freshness::current)
     throw TryAgain("this node cannot confirm that its journal is current, so it prepares no report. Use another node's console");
