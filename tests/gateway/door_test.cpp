@@ -51,7 +51,8 @@ json::value without_places(const json::value& value) {
   }
   json::object out;
   for (const auto& [name, one] : value.get_object())
-    if (name != "offset" && name != "number" && name != "last_input" && name != "batch" && name != "execution" && name != "cursor")
+    if (name != "offset" && name != "number" && name != "last_input" && name != "batch" && name != "execution" &&
+        name != "cursor")
       out.emplace(name, without_places(one));
   if (const json::value* level = object.if_contains("level"); level && *level == "account") out.erase("version");  // an offset
   return out;
