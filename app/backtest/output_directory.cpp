@@ -11,6 +11,7 @@ namespace fs = std::filesystem;
 namespace {
 
 constexpr std::uint64_t piece = 1 << 20;  // that the disk is given at a time
+constexpr std::uint64_t first_piece = 1 << 16;  // so that a full disk is noticed early
 
 void check_free(const fs::path& directory, bool overwrite) {
   if (!fs::exists(directory)) return;
@@ -48,7 +49,7 @@ void LineFile::line(std::string_view text) {
 
 void LineFile::bytes(const void* data, std::size_t count) {
   filling_.append(static_cast<const char*>(data), count);
-  if (filling_.size() < piece) return;
+  if (filling_.size() < (writing_.valid() ? piece : first_piece)) return;
   take_piece();
   writing_ = std::async(std::launch::async, [this] {
     write_piece();
