@@ -15,7 +15,7 @@ const world = new World();
 try {
   await world.begin('2400');
   const page = await world.page('ada');
-  const screens = { now: 'now', investor: 'investors/fay', why: 'why/fay-btc%232', risk: 'risk', prices: 'charts?source=crossing' };
+  const screens = { now: 'now', investor: 'investors/fay', why: 'why/fay-btc%232', risk: 'risk', prices: 'charts' };
   for (const [name, path] of Object.entries(screens)) await photograph(page, name, path);
 } finally {
   await world.end();
