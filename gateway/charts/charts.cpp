@@ -55,7 +55,7 @@ struct AccountEquity {
   BackgroundFold fold;
 };
 
-// What a series is computed from.
+// The inputs of a candle series.
 struct CandleRecipe {
   ProductId product;
   std::optional<bars::Timeframe> timeframe{};

@@ -3,7 +3,7 @@
 // Invariants
 //  - It is a cache. A file that is missing, corrupt, of another version or of another journal is rebuilt, with the same results.
 //  - It holds committed entries only.
-//  - Any thread and any process may use it. Whoever needs entries that it lacks adds them.
+//  - Any thread and any process may use it. A reader first adds any entries that are missing.
 //  - Its memory does not depend on the length of the journal.
 #pragma once
 
