@@ -9,7 +9,7 @@
 #include "app/commands/submit.hpp"
 #include "messages/hex.hpp"
 #include "files/time_text.hpp"
-#include "messages/catalog.hpp"
+#include "node/views/shard_statistics.hpp"
 #include "persistence/export.hpp"
 #include "persistence/new_journal.hpp"
 #include "persistence/private_directory.hpp"
@@ -68,15 +68,8 @@ void stat(const CommandLine& line) {
   json::array out;
   std::map<std::string, std::uint64_t> types;
   for (const Symbol shard : opened.journal->shards()) {
-    std::uint64_t inputs = 0, events = 0;
-    Time first, last;
-    for_each_entry(*opened.journal, shard, 1, opened.journal->committed(shard), [&](const Entry& entry) {
-      if (entry.offset == 1) first = entry.at;
-      last = entry.at;
-      inputs += entry.is_input();
-      events += entry.events.size();
-      for (const Event& event : entry.events) ++types[std::string(row_of(event.body).name)];
-    });
+    const auto [inputs, events, first, last, by_type] = shard_statistics(*opened.journal, shard);
+    for (const auto& [name, count] : by_type) types[name] += count;
     const Offset entries = opened.journal->committed(shard);
     table.row({std::string(shard.text()), std::to_string(entries), std::to_string(inputs), std::to_string(events),
                iso_time(first), iso_time(last)});

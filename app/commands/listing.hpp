@@ -9,6 +9,11 @@
 
 namespace tally {
 
+// Adds `--last N`. Without it, `count` stays 0.
+inline void add_last(Command command, std::size_t& count, const std::string& what) {
+  command.add_option("--last", count, what).within(1, INT64_MAX);
+}
+
 class Listing {
  public:
   Listing(const CommandLine& line, std::vector<Column> columns) : json_(line.json), table_(std::move(columns)) {}

@@ -9,8 +9,6 @@
 #include "files/staged_file.hpp"
 #include "files/time_text.hpp"
 #include "messages/money_text.hpp"
-#include "node/operations/entity_history.hpp"
-#include "node/views/intent_place.hpp"
 #include "node/views/orders.hpp"
 #include "node/views/trace_export.hpp"
 
@@ -83,19 +81,15 @@ void print_overview(const CommandLine& line, const std::vector<IntentTrace>& fou
   print(line, rows, table);
 }
 
-std::vector<IntentTrace> one_trace(const CommandLine& line, const OpenedJournal& opened, const IntentId& intent) {
-  const EntityRef subscription{EntityKind::subscription, intent.subscription.symbol()};
-  return trace_of(*opened.journal, opened.account, intent,
-                  newest_entries(opened, line.where, opened.account, subscription, std::size_t{1} << 32));
-}
-
 void trace(const CommandLine& line, const TraceAsked& asked) {
   if (asked.all == !asked.intent.empty()) throw CommandFailed(exit_usage, "specify either one intent id, or --all to list all "
       "intents");
   std::optional<IntentId> only;
   if (!asked.all) only = parsed<IntentId>(asked.intent, "INTENT");
   const OpenedJournal opened = open_journal(line.where);
-  const std::vector<IntentTrace> found = only ? one_trace(line, opened, *only) : traces(*opened.journal, opened.account, only);
+  const std::vector<IntentTrace> found =
+      only ? indexed_trace(*opened.journal, opened.account, *only, {data_directory(line.where).journal()})
+           : traces(*opened.journal, opened.account, only);
   if (only && found.empty())
     throw CommandFailed(exit_not_found, "there is no intent '" + asked.intent + "'. `tally trace --all` lists all intents.");
   if (!asked.file.empty()) return export_traces(found, asked.file);

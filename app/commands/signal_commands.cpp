@@ -1,39 +1,43 @@
 #include <boost/json.hpp>
 
+#include "app/commands/listing.hpp"
 #include "app/commands/signal_lines.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
+#include "node/views/signal_history.hpp"
 
 namespace tally {
 namespace {
 
 namespace json = boost::json;
 
-void list_signals(const CommandLine& line) {
+void list_signals(const CommandLine& line, std::size_t last) {
   const OpenedJournal opened = open_journal(line.where);
-  Table table({{"OFFSET", true},
-               {"TIME"},
-               {"SOURCE"},
-               {"PRODUCT"},
-               {"DIRECTION", true},
-               {"STOP RATIO", true},
-               {"MARK", true},
-               {"SUBSCRIPTIONS", true},
-               {"KEY"}});
-  json::array signals;
-  for_each_entry(*opened.journal, opened.account, 1, opened.journal->committed(opened.account), [&](const Entry& entry) {
-    for (const Event& event : entry.events)
-      if (const auto* signal = std::get_if<SignalReceived>(&event.body)) {
-        json::object row = state_json(*signal).as_object();
-        row["offset"] = entry.offset;
-        signals.push_back(std::move(row));
-        table.row({std::to_string(entry.offset), iso_time(signal->received_at), std::string(signal->source.text()),
-                   std::string(signal->product.text()), std::to_string(signal->direction.value),
-                   signal->stop_loss_ratio ? signal->stop_loss_ratio->text() : "-", signal->mark.text(),
-                   std::to_string(signal->subscriptions.size()), std::string(signal->key.text())});
-      }
-  });
-  print(line, signals, table);
+  Listing listing(line, {{"OFFSET", true},
+                         {"TIME"},
+                         {"SOURCE"},
+                         {"PRODUCT"},
+                         {"DIRECTION", true},
+                         {"STOP RATIO", true},
+                         {"MARK", true},
+                         {"SUBSCRIPTIONS", true},
+                         {"KEY"}});
+  for (const RecordedSignal& recorded :
+       signal_history(*opened.journal, data_directory(line.where).journal(), opened.account, last)) {
+    const SignalReceived& signal = recorded.signal;
+    const auto as_json = [&] {
+      json::value row = state_json(signal);
+      row.as_object()["offset"] = recorded.offset;
+      return row;
+    };
+    listing.row(as_json, [&]() -> std::vector<std::string> {
+      return {std::to_string(recorded.offset), iso_time(signal.received_at), std::string(signal.source.text()),
+              std::string(signal.product.text()), std::to_string(signal.direction.value),
+              signal.stop_loss_ratio ? signal.stop_loss_ratio->text() : "-", signal.mark.text(),
+              std::to_string(signal.subscriptions.size()), std::string(signal.key.text())};
+    });
+  }
+  listing.end();
 }
 
 }  // namespace
@@ -72,9 +76,12 @@ void add_signal_commands(Command app, CommandLine& line) {
   queue.add_option("--source", *source, "Signal source for lines that have no source field");
   queue.add_option("--by", line.by, "Name to record as the sender of the signals (default: $USER)");
   queue.callback([file, source, &line] { send_signal_lines(line, *file, *source); });
-  add_account_command(group, "list", "List received signals, oldest first", line)
-      .example("tally signal list")
-      .callback([&line] { list_signals(line); });
+
+  Command list = add_account_command(group, "list", "List received signals, oldest first", line);
+  list.example("tally signal list").example("tally signal list --last 20");
+  const auto last = std::make_shared<std::size_t>(0);
+  add_last(list, *last, "List only the newest N signals");
+  list.callback([last, &line] { list_signals(line, *last); });
 }
 
 }  // namespace tally

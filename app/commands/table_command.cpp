@@ -1,5 +1,6 @@
 #include <boost/json.hpp>
 #include <chrono>
+#include <deque>
 #include <iostream>
 #include <map>
 #include <thread>
@@ -21,6 +22,7 @@ constexpr auto poll_every = std::chrono::milliseconds(200);
 struct TableAsked {
   std::string name;
   std::string key;
+  std::size_t last = 0;
   bool follow = false;
 };
 
@@ -28,9 +30,13 @@ struct TableAsked {
 struct Wanted {
   std::size_t index = 0;   // of tables::Row's alternatives
   std::vector<std::string> key;
+  std::size_t last = 0;  // 0: all rows
 
   const tables::TableAbout& table() const { return tables::all_tables().at(index); }
-  bool takes(const std::vector<std::string>& cells) const { return std::equal(key.begin(), key.end(), cells.begin()); }
+  bool takes(const tables::Row& row) const {
+    return row.index() == index &&
+           (key.empty() || std::equal(key.begin(), key.end(), tables::cells_of(row, exact_iso_time).begin()));
+  }
 };
 
 std::vector<std::string> split(const std::string& key) {
@@ -44,7 +50,7 @@ std::vector<std::string> split(const std::string& key) {
 }
 
 Wanted wanted(const TableAsked& asked) {
-  Wanted found{0, split(asked.key)};
+  Wanted found{0, split(asked.key), asked.last};
   const auto& all = tables::all_tables();
   while (found.index < all.size() && all[found.index].about.name != asked.name) ++found.index;
   if (found.index == all.size())
@@ -53,21 +59,25 @@ Wanted wanted(const TableAsked& asked) {
   if (found.key.size() > columns)
     throw CommandFailed(exit_usage,
                         "--key has too many values: table " + asked.name + " accepts at most " + std::to_string(columns));
+  if (found.last > 0 && found.table().about.keys > 0)
+    throw CommandFailed(exit_usage,
+                        "--last needs a history table, but " + asked.name + " has only current rows. Use --key instead.");
   return found;
 }
 
 // A table as its changes make it.
 class Reading {
  public:
-  Reading(Wanted asked, const Where& where) : asked_(std::move(asked)), source_(table_source(asked_.index, where)) {}
+  Reading(Wanted asked, const Where& where)
+      : asked_(std::move(asked)),
+        source_(table_source(asked_.index, where,
+                             {asked_.last, [wanted = asked_](const tables::Row& row) { return wanted.takes(row); }})) {}
 
-  // Calls visit(change, cells) for each change that is asked for, in the entries that are committed and were not read yet.
+  // Visits each change that is asked for, in the entries that are committed and were not read yet.
   template <class Visit>
   void catch_up(const OpenedJournal& opened, Visit visit) {
     source_->catch_up(opened, [&](const Change& change) {
-      if (change.row.index() != asked_.index) return;
-      const std::vector<std::string> cells = tables::cells_of(change.row, exact_iso_time);
-      if (asked_.takes(cells)) visit(change, cells);
+      if (asked_.takes(change.row)) visit(change);
     });
   }
 
@@ -79,13 +89,15 @@ class Reading {
 };
 
 // The rows that are there now: of a history all, in order; of a latest table by key.
-std::vector<Change> rows_now(Reading& reading, const OpenedJournal& opened) {
+std::deque<Change> rows_now(Reading& reading, const OpenedJournal& opened) {
   std::map<std::vector<std::string>, Change> latest;
-  std::vector<Change> rows;
-  const std::size_t keys = reading.asked().table().about.keys;
-  reading.catch_up(opened, [&](const Change& change, const std::vector<std::string>& cells) {
+  std::deque<Change> rows;
+  const std::size_t keys = reading.asked().table().about.keys, last = reading.asked().last;
+  reading.catch_up(opened, [&](const Change& change) {
+    if (last > 0 && rows.size() == last) rows.pop_front();
     if (keys == 0) return rows.push_back(change);
-    const std::vector<std::string> key(cells.begin(), cells.begin() + static_cast<std::ptrdiff_t>(keys));
+    std::vector<std::string> key = tables::cells_of(change.row, exact_iso_time);
+    key.resize(keys);
     if (change.what == Change::What::removed) latest.erase(key);
     else latest.insert_or_assign(key, change);
   });
@@ -112,7 +124,7 @@ void follow(const CommandLine& line, Reading& reading, OpenedJournal opened) {
   while (std::cout.flush() && opened.running) {
     std::this_thread::sleep_for(poll_every);
     opened = open_journal(line.where);
-    reading.catch_up(opened, [&](const Change& change, const std::vector<std::string>&) { print_change(line, change); });
+    reading.catch_up(opened, [&](const Change& change) { print_change(line, change); });
   }
 }
 
@@ -149,10 +161,12 @@ void add_table_command(Command app, CommandLine& line) {
   Command command = add_account_command(
       app, "table", "Query tables of positions, lots, trades, P&L and signals", line);
   command.example("tally table open_positions_rollup")
+      .example("tally table price_1m_history --key BTC-USD --last 60")
       .example("tally table realized_pnl_latest --follow --json");
   const auto asked = std::make_shared<TableAsked>();
   command.add_option("NAME", asked->name, "Table to print (default: list all tables)");
   command.add_option("--key", asked->key, "Print only the rows whose first columns have these comma-separated values");
+  add_last(command, asked->last, "Print only the newest N rows of a history table");
   command.add_flag("--follow", asked->follow,
                    "Print the current rows, then print each added, changed or deleted row while the node is running");
   command.callback([asked, &line] { show(line, *asked); });

@@ -1,5 +1,7 @@
 #include "node/indicator_tables/price_table.hpp"
 
+#include "strategy/indicators/state.hpp"
+
 namespace tally {
 namespace {
 
@@ -38,6 +40,25 @@ std::vector<tables::Price1mHistory> PriceTable::advance_to(Time now) {
     if (const auto ended = merging.pass(end)) rows.push_back(merged_price_row(product, *ended));
   }
   return rows;
+}
+
+std::string PriceTable::state() const {
+  indicators::StateWriter write;
+  write(now_.ns);
+  for (const auto& [product, merging] : open_) write(std::string(product.text()), arrived_.at(product).ns, merging);
+  return write.take();
+}
+
+void PriceTable::resume(std::string_view state) {
+  indicators::StateReader read(state);
+  read(now_.ns);
+  while (timeframe_ && read.left() > 0) {
+    std::string name;
+    read(name);
+    const ProductId product(name);
+    read(arrived_[product].ns, open_.try_emplace(product, *timeframe_).first->second);
+  }
+  read.finish();
 }
 
 }  // namespace tally

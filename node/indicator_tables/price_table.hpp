@@ -26,6 +26,10 @@ class PriceTable {
   // Advances the clock, and returns the rows that have waited for the bound. Call it with a bar's arrival time before take().
   std::vector<tables::Price1mHistory> advance_to(Time now);
 
+  // The unfinished bars, for another table with the same settings. resume() throws indicators::StateError on other bytes.
+  std::string state() const;
+  void resume(std::string_view state);
+
  private:
   using Coarsener = bars::Resampler<Price, Quantity>;
 

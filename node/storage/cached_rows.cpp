@@ -119,6 +119,22 @@ bool CachedRows::read(const std::function<void(std::span<const std::byte>)>& vis
   return true;
 }
 
+bool CachedRows::read_backwards(const std::function<bool(std::span<const std::byte>)>& visit) const {
+  std::vector<Place> starts{0};
+  while (starts.back() < rows_end_) {
+    const auto size = bytes_at(in_, starts.back(), sizeof(std::uint32_t));
+    if (!size) return false;
+    starts.push_back(starts.back() + head_bytes + wire::read_be<std::uint32_t>(size->data()));
+  }
+  if (starts.back() != rows_end_) return false;
+  for (std::size_t next = starts.size() - 1; next > 0; --next) {
+    const auto piece = piece_at(starts[next - 1], starts[next]);
+    if (!piece) return false;
+    if (!visit(wire::bytes_of(*piece))) break;
+  }
+  return true;
+}
+
 bool CachedRows::begin_behind() { return begin(file_, true); }
 bool CachedRows::begin_anew() { return begin(file_.string() + ".new", false); }
 

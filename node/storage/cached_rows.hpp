@@ -26,6 +26,8 @@ class CachedRows {
   std::optional<kept_fold::Row> end(const Journal& journal);
   // Visits each chunk up to end(). Returns false at the first corrupt chunk. Propagates exceptions from `visit`.
   bool read(const std::function<void(std::span<const std::byte>)>& visit) const;
+  // The same from the last chunk to the first, for as long as `visit` returns true.
+  bool read_backwards(const std::function<bool(std::span<const std::byte>)>& visit) const;
 
   // Start a write that appends after end(), or that replaces all rows. They return false if another writer is active or the user
   // lacks permission. A write that is not finished is discarded.
@@ -50,50 +52,109 @@ class CachedRows {
 };
 using KeptRows = CachedRows;  // released name
 
-// Passes every row of a history to `visit(Row&&)`, in order, and returns the last entry covered. `fold` provides know(State),
-// known() and fold(entry, std::vector<Row>&), which appends the entry's rows.
+// Lets a reader skip old rows: it needs only the newest `count` rows that match. It may still receive more, and others.
+template <class Row>
+struct NewestRows {
+  std::size_t count = 0;  // 0: all rows
+  std::function<bool(const Row&)> matches = [](const Row&) { return true; };
+};
+
+// A fold that produces the rows of a history.
+template <class State, class Row>
+struct RowProducer {
+  using Emit = std::function<void(Row&&)>;
+
+  std::function<bool(const State&)> accepts;   // whether a cached state belongs to the fold's input
+  std::function<void(State, Offset)> resume;   // from a state cached at that entry; if it throws StoredError, it changes nothing
+  std::function<Offset(const Emit&)> advance;  // folds the remaining entries, and returns their number
+  std::function<State()> state;
+  std::size_t rows_per_chunk = 1'024;
+};
+
+// Visits the cached rows that `newest` needs, and resumes the producer after them. Returns false if it must start from the first
+// entry instead. `visited` then counts the rows that came before a corrupt chunk.
+template <class State, class Row, class Visit>
+bool resume_from_cache(CachedRows& cache, const Journal& journal, const RowProducer<State, Row>& producer,
+                       const NewestRows<Row>& newest, Visit& visit, std::uint64_t& visited) try {
+  const auto end = cache.end(journal);
+  if (!end) return false;
+  auto state = read_state<State>(end->state);
+  if (!producer.accepts(state)) return false;
+  std::vector<Row> reversed;
+  const auto visit_all = [&](std::span<const std::byte> chunk) {
+    for (Row& row : read_state<std::vector<Row>>(chunk)) visit(std::move(row)), ++visited;
+  };
+  const auto collect = [&](std::span<const std::byte> chunk) {
+    auto rows = read_state<std::vector<Row>>(chunk);
+    for (auto row = rows.rbegin(); row != rows.rend() && reversed.size() < newest.count; ++row)
+      if (newest.matches(*row)) reversed.push_back(std::move(*row));
+    return reversed.size() < newest.count;
+  };
+  if (!(newest.count == 0 ? cache.read(visit_all) : cache.read_backwards(collect))) return false;
+  producer.resume(std::move(state), end->offset);
+  visited = 0;
+  for (auto row = reversed.rbegin(); row != reversed.rend(); ++row) visit(std::move(*row));
+  return true;
+} catch (const StoredError&) {  // written by another version
+  return false;
+}
+
+// Passes the rows of a history to `visit(Row&&)`, in order: the cached ones, then the producer's, which it adds to the cache.
+// `last` is the last entry of `shard` that the producer reads.
+template <class State, class Row, class Visit>
+void read_history(const Journal& journal, const std::filesystem::path& journal_directory, Symbol shard, Offset last,
+                  std::string what, const RowProducer<State, Row>& producer, const NewestRows<Row>& newest, Visit visit) {
+  kept_fold::add_layout<std::pair<State, Row>>(what += '/');
+  CachedRows cache(journal_directory, shard, what);
+  std::uint64_t visited = 0;
+  const bool resumed = resume_from_cache(cache, journal, producer, newest, visit, visited);
+  std::optional<bool> writes;  // decided once there is enough to write
+  std::vector<Row> chunk;
+  const auto flush = [&] {
+    if (!writes) writes = resumed ? cache.begin_behind() : cache.begin_anew();
+    if (*writes && !chunk.empty()) cache.add(store_state(chunk));
+    chunk.clear();
+  };
+  const Offset folded_entries = producer.advance([&](Row&& row) {
+    if (writes.value_or(true)) chunk.push_back(row);
+    if (visited > 0)
+      --visited;
+    else
+      visit(std::move(row));
+    if (chunk.size() >= producer.rows_per_chunk) flush();
+  });
+  if (!writes && folded_entries < kept_fold::worth_keeping) return;
+  flush();
+  if (*writes) cache.finish(journal, {last, store_state<State>(producer.state())});
+}
+
+// read_history for a fold over one shard. Returns the last entry covered. `fold` provides know(State), known() and
+// fold(entry, std::vector<Row>&), which appends the entry's rows.
 template <class State, class Row, class Fold, class Visit>
 Offset tell_history(const Journal& journal, const std::filesystem::path& journal_directory, Symbol shard, std::string what,
-                    Fold& fold, Visit visit) {
-  constexpr std::size_t piece_rows = 1'024;
-  kept_fold::add_layout<std::pair<State, Row>>(what += '/');
-  CachedRows kept(journal_directory, shard, what);
-  Offset before = 0;
-  std::uint64_t told = 0;
-  if (const auto end = kept.end(journal)) try {
-      auto state = read_state<State>(end->state);
-      const bool whole = kept.read([&](std::span<const std::byte> piece) {
-        for (Row& row : read_state<std::vector<Row>>(piece)) visit(std::move(row)), ++told;
-      });
-      if (whole) {
-        fold.know(std::move(state));
-        before = end->offset;
-        told = 0;
-      }
-    } catch (const StoredError&) {  // another program's, which looked like ours
-    }
+                    Fold& fold, Visit visit, const NewestRows<Row>& newest = {}, std::size_t rows_per_chunk = 1'024) {
   const Offset last = journal.committed(shard);
-  const bool keeps = last - before >= kept_fold::worth_keeping && (before > 0 ? kept.begin_behind() : kept.begin_anew());
-  std::vector<Row> piece, brought;
-  const auto add = [&] {
-    if (keeps && !piece.empty()) kept.add(store_state(piece));
-    piece.clear();
-  };
-  for_each_entry(journal, shard, before + 1, last, [&](const Entry& entry) {
-    fold.fold(entry, brought);
-    for (Row& row : brought) {
-      if (keeps) piece.push_back(row);
-      if (told > 0)
-        --told;  // by pieces before one that was damaged
-      else
-        visit(std::move(row));
-    }
-    brought.clear();
-    if (piece.size() >= piece_rows) add();
-  });
-  add();
-  if (keeps) kept.finish(journal, {last, store_state<State>(fold.known())});
-  return last;
+  Offset before = 0;
+  const RowProducer<State, Row> producer{.accepts = [](const State&) { return true; },
+                                         .resume =
+                                             [&](State state, Offset covered) {
+                                               fold.know(std::move(state));
+                                               before = covered;
+                                             },
+                                         .advance =
+                                             [&](const auto& emit) {
+                                               std::vector<Row> rows;
+                                               for_each_entry(journal, shard, before + 1, last, [&](const Entry& entry) {
+                                                 fold.fold(entry, rows);
+                                                 for (Row& row : rows) emit(std::move(row));
+                                                 rows.clear();
+                                               });
+                                               return last - std::min(before, last);
+                                             },
+                                         .state = [&] { return fold.known(); },
+                                         .rows_per_chunk = rows_per_chunk};
+  read_history(journal, journal_directory, shard, last, std::move(what), producer, newest, visit);
+  return std::max(before, last);
 }
 
 }  // namespace tally

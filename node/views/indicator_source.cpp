@@ -3,21 +3,26 @@
 namespace tally {
 namespace {
 
-constexpr const char* indicators_kept_as = "indicators/1";
-
 struct KeptIndicators {
   BarsPlace bars;
-  std::vector<IndicatorSetting> settings;
   std::string tables;
   std::vector<tables::IndicatorLatest> rows;
 };
-BOOST_DESCRIBE_STRUCT(KeptIndicators, (), (bars, settings, tables, rows))
+BOOST_DESCRIBE_STRUCT(KeptIndicators, (), (bars, tables, rows))
 
 }  // namespace
 
 void IndicatorSource::catch_up(const OpenedJournal& opened, const Visit& visit) {
   BarTape& tape = bars_.upto_now(opened);
-  if (latest_ && next_ == 1) begin(opened, tape, visit);
+  if (next_ > 1)
+    advance(tape, visit);
+  else if (latest_)
+    begin<NoHistory>(opened, tape, "indicators/2", {}, visit);
+  else
+    begin(opened, tape, "indicator_history/1", newest_rows<tables::IndicatorHistory>(), visit);
+}
+
+Offset IndicatorSource::advance(BarTape& tape, const Visit& visit) {
   const Offset before = next_;
   std::vector<tables::Change> changes;
   next_ = read_tape(tape, next_, [&](const Entry& entry) {
@@ -31,30 +36,34 @@ void IndicatorSource::catch_up(const OpenedJournal& opened, const Visit& visit) 
       visit(change);
     }
   });
-  if (latest_ && next_ - before >= kept_fold::worth_keeping) keep(opened, tape);
+  return next_ - before;
 }
 
-void IndicatorSource::begin(const OpenedJournal& opened, BarTape& tape, const Visit& visit) {
-  const auto kept = kept_of_bars<KeptIndicators>(opened, tape, indicators_kept_as);
-  if (!kept || store_state(kept->settings) != store_state(settings_)) return;
-  try {
-    tables_.resume(kept->tables);
-  } catch (const indicators::StateError&) {  // another program's: all bars are read
-    tables_ = IndicatorTables(settings_);
-    return;
-  }
-  next_ = kept->bars.next;
-  last_ = kept->bars.last;
-  for (const tables::IndicatorLatest& row : kept->rows) {
-    newest_.emplace(std::tuple(row.symbol, row.timeframe, row.indicator), row);
-    visit({tables::Change::What::upserted, row});
-  }
-}
-
-void IndicatorSource::keep(const OpenedJournal& opened, BarTape& tape) const {
-  KeptIndicators kept{place_in(tape, next_, last_), settings_, tables_.state(), {}};
-  for (const auto& [key, row] : newest_) kept.rows.push_back(row);
-  keep_of_bars(opened, indicators_kept_as, kept);
+template <class R>
+void IndicatorSource::begin(const OpenedJournal& opened, BarTape& tape, const char* name, const NewestRows<R>& newest,
+                            const Visit& visit) {
+  const auto resume = [&](const KeptIndicators& kept) {
+    IndicatorTables resumed(settings_);
+    try {
+      resumed.resume(kept.tables);
+    } catch (const indicators::StateError& error) {
+      throw StoredError(error.what());
+    }
+    tables_ = std::move(resumed);
+    next_ = kept.bars.next;
+    last_ = kept.bars.last;
+    for (const tables::IndicatorLatest& row : kept.rows) {
+      newest_.emplace(std::tuple(row.symbol, row.timeframe, row.indicator), row);
+      visit({tables::Change::What::upserted, row});
+    }
+  };
+  const auto state = [&] {
+    KeptIndicators kept{place_in(tape, next_, last_), tables_.state(), {}};
+    for (const auto& [key, row] : newest_) kept.rows.push_back(row);
+    return kept;
+  };
+  read_bar_table<KeptIndicators>(
+      opened, bars_, tape, name, settings_, newest, visit, resume, [&](const Visit& take) { return advance(tape, take); }, state);
 }
 
 }  // namespace tally

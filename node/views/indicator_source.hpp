@@ -9,15 +9,16 @@ namespace tally {
 
 class IndicatorSource final : public TableSource {
  public:
-  // `latest`: of each value the newest alone. These go on from what was kept.
+  // With `latest`, the source may skip the rows of indicator_history.
   IndicatorSource(std::vector<IndicatorSetting> settings, VenueBars bars, bool latest)
       : settings_(std::move(settings)), latest_(latest), bars_(std::move(bars)), tables_(settings_) {}
 
   void catch_up(const OpenedJournal& opened, const Visit& visit) override;
 
  private:
-  void begin(const OpenedJournal& opened, BarTape& tape, const Visit& visit);
-  void keep(const OpenedJournal& opened, BarTape& tape) const;
+  template <class R>
+  void begin(const OpenedJournal& opened, BarTape& tape, const char* name, const NewestRows<R>& newest, const Visit& visit);
+  Offset advance(BarTape& tape, const Visit& visit);
 
   const std::vector<IndicatorSetting> settings_;
   const bool latest_;

@@ -1,5 +1,5 @@
-// One intent of many, found without reading those before it: its subscription numbers its intents in order, and an index knows in
-// which entries the subscription had a part.
+// The released way to trace one intent. It finds the intent by a binary search over its subscription's entries, and reads all
+// later entries. indexed_trace (trace.hpp) reads fewer.
 #pragma once
 
 #include <functional>

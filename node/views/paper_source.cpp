@@ -6,17 +6,15 @@ namespace tally {
 namespace {
 
 constexpr std::int64_t settled_after_ns = 10 * ns_per_s;
-constexpr const char* paper_kept_as = "paper/3";
 
 struct KeptPaper {
   BarsPlace bars;
   Offset next_of_account = 1;
-  PaperSettings settings;
   PaperBook::Known book;
   std::vector<tables::StrategyPerfLatest> results;
   std::vector<tables::StrategyWeightsLatest> weights;
 };
-BOOST_DESCRIBE_STRUCT(KeptPaper, (), (bars, next_of_account, settings, book, results, weights))
+BOOST_DESCRIBE_STRUCT(KeptPaper, (), (bars, next_of_account, book, results, weights))
 
 // Entries from a place on, one at a time; `read` gives the next piece, and through where it went.
 class EntryCursor {
@@ -79,8 +77,18 @@ void PaperSource::catch_up(const OpenedJournal& opened, const Visit& visit) {
   if (newest.ns <= settled_after_ns) return;
   newest.ns -= settled_after_ns;
   if (bars_.elsewhere()) newest = std::min(newest, end > 0 ? journal.read(opened.account, end, 1).at(0)->at : Time{});
-  if (latest_ && next_of_venue_ == 1 && next_of_account_ == 1) begin(opened, tape, visit);
   const Time until{book_.zone().day_start(newest.ns)};
+  if (next_of_venue_ > 1 || next_of_account_ > 1)
+    advance(opened, tape, until, visit);
+  else if (latest_)
+    begin<NoHistory>(opened, tape, until, "paper/4", {}, visit);
+  else
+    begin(opened, tape, until, "paper_trade_match_history/1", newest_rows<tables::PaperTradeMatchHistory>(), visit);
+}
+
+Offset PaperSource::advance(const OpenedJournal& opened, BarTape& tape, Time until, const Visit& visit) {
+  const Journal& journal = *opened.journal;
+  const Offset end = journal.committed(opened.account);
   const Offset before = next_of_venue_ + next_of_account_;
   EntryCursor venue([&](Offset from) { return tape.read(from); }, next_of_venue_, tape.end().value_or(0));
   EntryCursor account([&](Offset from) { return piece_of(journal, opened.account, from); }, next_of_account_, end);
@@ -111,7 +119,7 @@ void PaperSource::catch_up(const OpenedJournal& opened, const Visit& visit) {
   tell();
   next_of_venue_ = venue.next();
   next_of_account_ = account.next();
-  if (latest_ && next_of_venue_ + next_of_account_ - before >= kept_fold::worth_keeping) keep(opened, tape);
+  return next_of_venue_ + next_of_account_ - before;
 }
 
 void PaperSource::note(const tables::Change& change) {
@@ -119,35 +127,35 @@ void PaperSource::note(const tables::Change& change) {
   if (const auto* weight = std::get_if<tables::StrategyWeightsLatest>(&change.row)) weights_[weight->strategyId] = *weight;
 }
 
-void PaperSource::begin(const OpenedJournal& opened, BarTape& tape, const Visit& visit) {
-  auto kept = kept_of_bars<KeptPaper>(opened, tape, paper_kept_as);
-  const bool same = kept && store_state(kept->settings) == store_state(settings_) &&
-                    kept->next_of_account <= opened.journal->committed(opened.account) + 1;
-  if (!same) return;
-  PaperBook book(settings_);
-  try {
-    book.know(std::move(kept->book));
-  } catch (const StoredError&) {  // another program's: everything is read
-    return;
-  }
-  book_ = std::move(book);
-  next_of_venue_ = kept->bars.next;
-  last_of_venue_ = kept->bars.last;
-  next_of_account_ = kept->next_of_account;
-  const auto tell = [&](const auto& row) {
-    const tables::Change change{tables::Change::What::upserted, row};
-    note(change);
-    visit(change);
+template <class R>
+void PaperSource::begin(const OpenedJournal& opened, BarTape& tape, Time until, const char* name, const NewestRows<R>& newest,
+                        const Visit& visit) {
+  const auto resume = [&](KeptPaper kept) {
+    if (kept.next_of_account > opened.journal->committed(opened.account) + 1)
+      throw StoredError("the cache is ahead of the journal");
+    PaperBook book(settings_);
+    book.know(std::move(kept.book));
+    book_ = std::move(book);
+    next_of_venue_ = kept.bars.next;
+    last_of_venue_ = kept.bars.last;
+    next_of_account_ = kept.next_of_account;
+    const auto tell = [&](const auto& row) {
+      const tables::Change change{tables::Change::What::upserted, row};
+      note(change);
+      visit(change);
+    };
+    for (const auto& row : kept.results) tell(row);
+    for (const auto& row : kept.weights) tell(row);
   };
-  for (const auto& row : kept->results) tell(row);
-  for (const auto& row : kept->weights) tell(row);
-}
-
-void PaperSource::keep(const OpenedJournal& opened, BarTape& tape) {
-  KeptPaper kept{place_in(tape, next_of_venue_, last_of_venue_), next_of_account_, settings_, book_.known(), {}, {}};
-  for (const auto& [strategy, row] : results_) kept.results.push_back(row);
-  for (const auto& [strategy, row] : weights_) kept.weights.push_back(row);
-  keep_of_bars(opened, paper_kept_as, kept);
+  const auto state = [&] {
+    KeptPaper kept{place_in(tape, next_of_venue_, last_of_venue_), next_of_account_, book_.known(), {}, {}};
+    for (const auto& [strategy, row] : results_) kept.results.push_back(row);
+    for (const auto& [strategy, row] : weights_) kept.weights.push_back(row);
+    return kept;
+  };
+  read_bar_table<KeptPaper>(
+      opened, bars_, tape, name, settings_, newest, visit, resume,
+      [&](const Visit& take) { return advance(opened, tape, until, take); }, state);
 }
 
 }  // namespace tally

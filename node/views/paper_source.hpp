@@ -12,15 +12,17 @@ namespace tally {
 
 class PaperSource final : public TableSource {
  public:
-  // `latest`: what each strategy came to alone, without what it closed. It goes on from what was kept.
+  // With `latest`, the source may skip the rows of paper_trade_match_history.
   PaperSource(const PaperSettings& settings, VenueBars bars, bool latest)
       : settings_(settings), latest_(latest), bars_(std::move(bars)), book_(settings) {}
 
   void catch_up(const OpenedJournal& opened, const Visit& visit) override;
 
  private:
-  void begin(const OpenedJournal& opened, BarTape& tape, const Visit& visit);
-  void keep(const OpenedJournal& opened, BarTape& tape);
+  template <class R>
+  void begin(const OpenedJournal& opened, BarTape& tape, Time until, const char* name, const NewestRows<R>& newest,
+             const Visit& visit);
+  Offset advance(const OpenedJournal& opened, BarTape& tape, Time until, const Visit& visit);
   void note(const tables::Change& change);
 
   const PaperSettings settings_;

@@ -6,14 +6,13 @@
 #include "actors/tables/account_tables.hpp"
 #include "actors/tables/row_text.hpp"
 #include "files/wall_time.hpp"
-#include "node/indicator_tables/price_table.hpp"
 #include "node/core/failure.hpp"
-#include "node/storage/cached_rows.hpp"
 #include "node/config/profile.hpp"
 #include "node/views/indicator_source.hpp"
 #include "node/views/latest_rows.hpp"
 #include "node/views/paper_source.hpp"
 #include "node/views/present_prices.hpp"
+#include "node/views/price_source.hpp"
 
 namespace tally {
 namespace {
@@ -98,7 +97,7 @@ class AccountSource final : public TableSource {
     HistoryFold<R> fold{tables_};
     next_ = 1 + tell_history<tables::AccountTables::Known, R>(
                     *opened.journal, data_directory(where_).journal(), opened.account, std::string(R::about.name) + kept_as_, fold,
-                    [&](R&& row) { visit({tables::Change::What::appended, std::move(row)}); });
+                    [&](R&& row) { visit({tables::Change::What::appended, std::move(row)}); }, newest_rows<R>());
   }
 
   void tell_latest(const OpenedJournal& opened, const Visit& visit) {
@@ -129,34 +128,6 @@ class AccountSource final : public TableSource {
   Offset next_ = 1;
 };
 
-// The venue's bars, as they are or joined to those of a timeframe.
-class BarSource final : public TableSource {
- public:
-  BarSource(const Profile& profile, VenueBars bars)
-      : bars_(std::move(bars)), tables_(profile.prices_timeframe), live_clock_(profile.clock == ClockChoice::live) {
-    tables_.limit_staleness(profile.price_freshness_ns);
-  }
-
-  void catch_up(const OpenedJournal& opened, const Visit& visit) override {
-    const auto append = [&](const std::vector<tables::Price1mHistory>& rows) {
-      for (const tables::Price1mHistory& row : rows) visit({tables::Change::What::appended, row});
-    };
-    const Time began = wall_time();
-    next_ = read_tape(bars_.upto_now(opened), next_, [&](const Entry& entry) {
-      append(tables_.advance_to(entry.at));
-      for (const Event& event : entry.events)
-        if (const auto* bar = std::get_if<BarObserved>(&event.body)) append(tables_.take(*bar));
-    });
-    if (live_clock_) append(tables_.advance_to(began));
-  }
-
- private:
-  VenueBars bars_;
-  PriceTable tables_;
-  const bool live_clock_;
-  Offset next_ = 1;
-};
-
 // What cannot be read of a venue elsewhere is told as a command's failure.
 class Telling final : public TableSource {
  public:
@@ -175,7 +146,7 @@ class Telling final : public TableSource {
 
 }  // namespace
 
-std::unique_ptr<TableSource> table_source(std::size_t index, const Where& where) {
+std::unique_ptr<TableSource> table_source(std::size_t index, const Where& where, NewestRows<tables::Row> newest) {
   VenueBars bars(where);
   std::unique_ptr<TableSource> of_bars;
   if (index == index_of<tables::IndicatorHistory> || index == index_of<tables::IndicatorLatest>)
@@ -186,15 +157,18 @@ std::unique_ptr<TableSource> table_source(std::size_t index, const Where& where)
     of_bars = std::make_unique<PaperSource>(profile_of(where).paper, std::move(bars),
                                             index != index_of<tables::PaperTradeMatchHistory>);
   else if (index == index_of<tables::Price1mHistory>)
-    of_bars = std::make_unique<BarSource>(profile_if_any(where), std::move(bars));
+    of_bars = price_source(profile_if_any(where), std::move(bars));
   else if (is_of_positions(index) && profile_if_any(where).engine_outputs == EngineOutputs::matches_only)
     throw NotFound("this table is not available, because the profile sets engine.outputs: matches-only. Remove that setting to "
                    "get the table");
   else {
     const Lateness lateness = profile_if_any(where).lateness;
-    return std::make_unique<AccountSource>(
+    auto of_account = std::make_unique<AccountSource>(
         where, index, index == index_of<tables::UnrealizedPnlLatest> ? lateness.monitor_ns : lateness.engine_ns);
+    of_account->limit_to(std::move(newest));
+    return of_account;
   }
+  of_bars->limit_to(std::move(newest));
   return std::make_unique<Telling>(std::move(of_bars));
 }
 

@@ -6,6 +6,7 @@
 
 #include "actors/tables/rows.hpp"
 #include "node/access/node_access.hpp"
+#include "node/storage/cached_rows.hpp"
 
 namespace tally {
 
@@ -17,10 +18,22 @@ class TableSource {
 
   // The changes, of this table and of others, of what is committed and was not read yet.
   virtual void catch_up(const OpenedJournal& opened, const Visit& visit) = 0;
+
+  // Lets the first catch_up of a history skip rows that are older than these.
+  void limit_to(NewestRows<tables::Row> newest) { newest_rows_ = std::move(newest); }
+
+ protected:
+  template <class R>
+  NewestRows<R> newest_rows() const {
+    return {newest_rows_.count, [this](const R& row) { return newest_rows_.matches(row); }};
+  }
+
+ private:
+  NewestRows<tables::Row> newest_rows_;
 };
 
 // `index`: of tables::Row's alternatives. Throws ProfileError where the table needs the profile, and it cannot be read; NotFound
 // where the profile wants no such table.
-std::unique_ptr<TableSource> table_source(std::size_t index, const Where& where);
+std::unique_ptr<TableSource> table_source(std::size_t index, const Where& where, NewestRows<tables::Row> newest = {});
 
 }  // namespace tally

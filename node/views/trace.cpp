@@ -60,6 +60,35 @@ class TraceFold {
     for (const Event& event : entry.events) std::visit([&](const auto& body) { take(body); }, event.body);
   }
 
+  // Whether an event of the block can change the trace of the only intent. Each case mirrors a way in which take() finds a trace.
+  bool needs(const TraceBlock& block) const {
+    const auto named = block.subscriptions.find(only_->subscription);
+    const bool names_subscription = named != block.subscriptions.end();
+    if (traces_.empty()) return names_subscription && named->second.newest_created >= only_->number;
+    const auto alerts = [&](std::string_view subject) { return std::ranges::binary_search(block.alert_subjects, subject); };
+    const auto is_only = [&](const auto& intent) { return intent == *only_; };
+    const bool is_latest = is_only(latest_of_subscription_.at(only_->subscription));
+    if (names_subscription && (is_latest || named->second.oldest_named <= only_->number)) return true;
+    if (alerts(text_of(*only_)) || (is_latest && alerts(only_->subscription.text()))) return true;
+    if ((block.completes_reconciliation && compared_ == 0) || (block.resolves_drift && !open_drifts_.empty())) return true;
+    return std::ranges::any_of(block.oldest_batches, [&](const auto& oldest) {
+      const auto& [product, kind] = oldest.first;
+      const auto latest = latest_of_product_.find(product);
+      const auto left_short = short_of_product_.find(product);
+      return (latest != latest_of_product_.end() && is_only(latest->second)) ||
+             (left_short != short_of_product_.end() && std::ranges::any_of(left_short->second, is_only)) ||
+             batches_.lower_bound({product, kind, oldest.second}) !=
+                 batches_.upper_bound({product, kind, TraceBlock::unnumbered});
+    });
+  }
+
+  // Stands in for the entries up to `last` that were skipped.
+  void skip_to(const Entry& last, VenueId venue) {
+    offset_ = last.offset;
+    at_ = last.at;
+    venue_ = venue;
+  }
+
   std::vector<IntentTrace> result(Symbol account) && {
     for (IntentTrace& trace : traces_) {
       trace.account = AccountId(account);
@@ -129,9 +158,9 @@ class TraceFold {
   }
 
   void take(const NettingBatchFormed& formed) {
-    auto& intents = batches_[formed.batch];
     for (const BatchRow& row : formed.rows) {
-      intents.push_back(row.intent);
+      if (only_ && *only_ != row.intent) continue;
+      batches_[formed.batch].push_back(row.intent);
       if (IntentTrace* trace = find(row.intent))
         record(*trace, risk, "NettingBatchFormed",
                said("risk-checked in batch ", formed.batch, " of ", words(formed.rows.size()),
@@ -384,6 +413,20 @@ std::vector<IntentTrace> traces(const Journal& journal, Symbol account, const st
 std::vector<IntentTrace> traces(const Journal& journal, Symbol account, const std::optional<IntentId>& only, Offset from, Offset to) {
   TraceFold fold(only);
   for_each_entry(journal, account, from, to, [&](const Entry& entry) { fold.fold(entry); });
+  return std::move(fold).result(account);
+}
+
+std::vector<IntentTrace> indexed_trace(const Journal& journal, Symbol account, const IntentId& intent, const TraceIndex& index) {
+  TraceFold fold(intent);
+  Offset last = 0;
+  VenueId venue;
+  index.for_each_block(journal, account, [&](const TraceBlock& block) {
+    if (fold.needs(block))
+      for_each_entry(journal, account, block.first, block.last, [&](const Entry& entry) { fold.fold(entry); });
+    last = std::max(last, block.last);
+    venue = block.venue;
+  });
+  if (last > 0) fold.skip_to(*journal.read(account, last, 1).at(0), venue);
   return std::move(fold).result(account);
 }
 

@@ -11,6 +11,7 @@
 #pragma once
 
 #include "node/account/redactable_text.hpp"
+#include "node/views/trace_index.hpp"
 #include "persistence/journal.hpp"
 
 namespace tally {
@@ -59,5 +60,7 @@ BOOST_DESCRIBE_STRUCT(IntentTrace, (),
 std::vector<IntentTrace> traces(const Journal& journal, Symbol account, const std::optional<IntentId>& only);
 // The same of a part of the log, for whoever knows where the intent stands. The venue is named where that part names it.
 std::vector<IntentTrace> traces(const Journal& journal, Symbol account, const std::optional<IntentId>& only, Offset from, Offset to);
+// The same result for one intent, from only the blocks of the journal that concern it.
+std::vector<IntentTrace> indexed_trace(const Journal& journal, Symbol account, const IntentId& intent, const TraceIndex& index);
 
 }  // namespace tally

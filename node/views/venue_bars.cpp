@@ -13,6 +13,8 @@ VenueBars::VenueBars(Where where) : where_(std::move(where)) {}
 VenueBars::~VenueBars() = default;
 VenueBars::VenueBars(VenueBars&&) noexcept = default;
 
+std::filesystem::path VenueBars::journal_directory() const { return data_directory(where_).journal(); }
+
 BarTape& VenueBars::upto_now(const OpenedJournal& opened) {
   if (!opened.venue.empty()) {
     here_ = std::make_unique<JournalBarTape>(opened.journal, opened.venue);

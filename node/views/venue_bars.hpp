@@ -2,9 +2,9 @@
 // profile names. And what such a table came to, kept for the next reader beside the account's journal.
 #pragma once
 
-#include "node/storage/cached_fold.hpp"
-#include "node/access/node_access.hpp"
 #include "node/venue/bar_tape.hpp"
+#include "node/views/table_source.hpp"
+#include "persistence/wire.hpp"
 
 namespace tally {
 
@@ -17,6 +17,7 @@ class VenueBars {
   // As far as they go now. Throws Failure.
   BarTape& upto_now(const OpenedJournal& opened);
   bool elsewhere() const { return there_ != nullptr; }
+  std::filesystem::path journal_directory() const;
 
  private:
   Where where_;
@@ -35,8 +36,37 @@ BOOST_DESCRIBE_STRUCT(BarsPlace, (), (next, last, mark))
 BarsPlace place_in(BarTape& tape, Offset next, Offset last);
 bool is_in(BarTape& tape, const BarsPlace& place);
 
-// `State` has a BarsPlace `bars`, and is described. `what`: as of fold_on. None where it is of another journal, other bars or
-// another program.
+// The first read of a table of bars, through the cache. It visits the cached rows of type R and then every change of `advance`.
+//
+// `name` is the fold's name and version, and `settings` are those that its result depends on. `State` has a BarsPlace `bars`.
+// `resume(State)` continues from the cache, `advance(visit)` returns the number of entries that it has read, and `state()`
+// returns the state to cache. If R is NoHistory, only the state is cached.
+struct NoHistory {};
+BOOST_DESCRIBE_STRUCT(NoHistory, (), ())
+
+template <class State, class R, class Settings, class Resume, class Advance, class Now>
+void read_bar_table(const OpenedJournal& opened, const VenueBars& bars, BarTape& tape, const std::string& name,
+                    const Settings& settings, const NewestRows<R>& newest, const TableSource::Visit& visit, Resume resume,
+                    Advance advance, Now state) {
+  constexpr bool has_rows = !std::is_same_v<R, NoHistory>;
+  const RowProducer<State, R> producer{.accepts = [&](const State& cached) { return is_in(tape, cached.bars); },
+                                       .resume = [&](State cached, Offset) { resume(std::move(cached)); },
+                                       .advance =
+                                           [&]([[maybe_unused]] const auto& emit) {
+                                             return advance([&](const tables::Change& change) {
+                                               if constexpr (has_rows)
+                                                 if (const R* row = std::get_if<R>(&change.row)) return emit(R(*row));
+                                               visit(change);
+                                             });
+                                           },
+                                       .state = state};
+  read_history(*opened.journal, bars.journal_directory(), opened.account, opened.journal->committed(opened.account),
+               name + '/' + std::string(wire::text_of(store_state(settings))), producer, newest, [&]([[maybe_unused]] R&& row) {
+                 if constexpr (has_rows) visit({tables::Change::What::appended, std::move(row)});
+               });
+}
+
+// The released way to cache a small state, which read_bar_table has replaced. `State` has a BarsPlace `bars`.
 template <class State>
 std::optional<State> kept_of_bars(const OpenedJournal& opened, BarTape& tape, std::string what) {
   kept_fold::add_layout<State>(what += '/');

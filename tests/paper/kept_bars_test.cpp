@@ -25,20 +25,22 @@ void copy(const Journal& from, Journal& to, Time before) {
 
 struct Asked {
   std::map<std::string, std::string> rows;  // by key
+  std::vector<std::string> history;         // in order
   std::uint64_t read = 0;                   // entries
 };
 
-Asked ask(const std::shared_ptr<Journal>& journal, const Where& where, std::string_view table) {
+Asked ask(const std::shared_ptr<Journal>& journal, const Where& where, std::string_view table, std::size_t last = 0) {
   std::size_t index = 0;
   while (tables::all_tables()[index].about.name != table) ++index;
   const auto counted = std::make_shared<CountedReads>(journal);
   Asked asked;
-  table_source(index, where)->catch_up({counted, account, venue, false}, [&](const tables::Change& change) {
+  table_source(index, where, {.count = last})->catch_up({counted, account, venue, false}, [&](const tables::Change& change) {
     if (change.row.index() != index) return;
     const auto cells = tables::cells_of(change.row, exact_iso_time);
     std::string key, row;
     for (std::size_t i = 0; i < cells.size(); ++i) (i < tables::all_tables()[index].about.keys ? key : row) += cells[i] + ' ';
     asked.rows[key] = row;
+    asked.history.push_back(row);
   });
   asked.read = counted->entries();
   return asked;
@@ -70,6 +72,7 @@ TEST_CASE("The newest values of bars are the same from the first bar, from what 
     const Asked later = ask(journal, where, table);
     const auto fresh = std::make_shared<MemoryJournal>();
     copy(*story.journal, *fresh, Time{INT64_MAX});
+    std::filesystem::remove_all(directory.path() / "journal");
     const Asked whole = ask(fresh, where, table);
     CHECK(later.rows == whole.rows);
     CHECK(later.rows != early.rows);
@@ -99,8 +102,35 @@ TEST_CASE("What was kept of other bars, or by other settings, is not believed") 
   const auto elsewhere = std::make_shared<MemoryJournal>(), alone = std::make_shared<MemoryJournal>();
   copy(*other.journal, *elsewhere, Time{INT64_MAX});
   copy(*other.journal, *alone, Time{INT64_MAX});
-  const auto kept = journal->cache().read_prefix("fold/");
-  REQUIRE_FALSE(kept.empty());
-  elsewhere->cache().write(kept, {});
-  CHECK(ask(elsewhere, where, "strategy_perf_latest").rows == ask(alone, where, "strategy_perf_latest").rows);
+  const Asked beside_other_cache = ask(elsewhere, where, "strategy_perf_latest");
+  REQUIRE(std::filesystem::remove_all(directory.path() / "journal") > 0);
+  CHECK(beside_other_cache.rows == ask(alone, where, "strategy_perf_latest").rows);
+}
+
+TEST_CASE("A history of bars continues from its cache, also within a merged bar") {
+  const PaperStory story(3);
+  const TemporaryDirectory directory;
+  std::ofstream(directory.path() / "profile.yaml")
+      << read_file(TALLY_SOURCE_DIR "/cfg/default.yaml")
+      << "\nprices: {timeframe: 1h}\nindicators:\n  - {product: BTC-USD, bars: 1h, specs: [ema(5)]}\n";
+  const Where where{directory.path(), directory.path() / "profile.yaml"};
+  const Time middle = story.journal->read(venue, story.journal->end(venue), 1).front()->at + -(36 * 3'600 + 1'200) * ns_per_s;
+
+  for (const std::string_view table : {"price_1m_history", "indicator_history", "paper_trade_match_history"}) {
+    CAPTURE(table);
+    const auto journal = std::make_shared<MemoryJournal>();
+    copy(*story.journal, *journal, middle);
+    const Asked early = ask(journal, where, table);
+    copy(*story.journal, *journal, Time{INT64_MAX});
+    const Asked later = ask(journal, where, table);
+    const Asked newest = ask(journal, where, table, 2);
+    std::filesystem::remove_all(directory.path() / "journal");
+    const Asked whole = ask(journal, where, table);
+    REQUIRE_FALSE(early.history.empty());
+    REQUIRE(whole.history.size() > early.history.size());
+    CHECK(later.history == whole.history);
+    CHECK(later.read < whole.read);
+    CHECK(newest.history == std::vector(whole.history.end() - 2, whole.history.end()));
+    CHECK(newest.read < whole.read / 4);
+  }
 }

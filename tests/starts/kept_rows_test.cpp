@@ -104,6 +104,36 @@ TEST_CASE("Rows are told once and in order, whatever became of those that were k
   }
 }
 
+TEST_CASE("The newest matching rows are correct even if the cache is corrupt") {
+  std::mt19937_64 random(1);
+  const TemporaryDirectory directory;
+  MemoryJournal journal;
+  samples::append_up_to(journal, shard, 6'000);
+  for (int round = 0; round < 60; ++round) {
+    CAPTURE(round);
+    samples::append_up_to(journal, shard, journal.end(shard) + random() % 200);
+    const NewestRows<SumAt> newest{1 + random() % 800, [](const SumAt& row) { return row.offset % 5 == 0; }};
+    std::vector<SumAt> rows, expected = right(journal);
+    Sums fold;
+    tell_history<Sum, SumAt>(
+        journal, directory.path(), shard, "sums/1", fold, [&](SumAt&& row) { rows.push_back(row); }, newest);
+    if (round % 2 == 1) CHECK(rows.size() < expected.size() / 2);  // the cache is intact
+    for (std::vector<SumAt>* list : {&rows, &expected}) {
+      std::erase_if(*list, std::not_fn(newest.matches));
+      REQUIRE(list->size() >= newest.count);
+      list->erase(list->begin(), list->end() - static_cast<std::ptrdiff_t>(newest.count));
+    }
+    REQUIRE(rows == expected);
+    if (round % 2 == 0) {
+      told(journal, directory.path());  // repairs the older chunks too
+      continue;
+    }
+    std::string bytes = read_file(file_in(directory.path()));
+    bytes[random() % bytes.size()] ^= 4;
+    write(file_in(directory.path()), bytes);
+  }
+}
+
 TEST_CASE("Rows that were kept spare their entries") {
   const TemporaryDirectory directory;
   const auto memory = std::make_shared<MemoryJournal>();

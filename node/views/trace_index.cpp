@@ -1,0 +1,107 @@
+#include "node/views/trace_index.hpp"
+
+#include <algorithm>
+
+#include "node/storage/cached_rows.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::size_t blocks_per_chunk = 16;
+
+struct BlockFoldState {
+  TraceBlock block;                                                         // the incomplete one
+  std::map<std::pair<ProductId, BatchKind>, OrderCommanded> newest_orders;  // to find the batch of a changed order
+};
+BOOST_DESCRIBE_STRUCT(BlockFoldState, (), (block, newest_orders))
+
+class BlockFold {
+ public:
+  explicit BlockFold(Offset entries_per_block) : entries_per_block_(entries_per_block) {}
+
+  void know(BlockFoldState state) { state_ = std::move(state); }
+  const BlockFoldState& known() const { return state_; }
+
+  void fold(const Entry& entry, std::vector<TraceBlock>& complete) {
+    for (const Event& event : entry.events) std::visit([&](const auto& body) { take(body); }, event.body);
+    state_.block.last = entry.offset;
+    if (entry.offset % entries_per_block_ != 0) return;
+    complete.push_back(std::exchange(state_.block, {}));
+    state_.block.first = entry.offset + 1;
+    state_.block.venue = complete.back().venue;
+  }
+
+ private:
+  void name(const IntentId& intent) {
+    std::uint64_t& oldest = state_.block.subscriptions[intent.subscription].oldest_named;
+    oldest = std::min(oldest, intent.number);
+  }
+  void name(const BatchId& batch) {
+    std::uint64_t& oldest = state_.block.oldest_batches.try_emplace({batch.product, batch.kind}, batch.number).first->second;
+    oldest = std::min(oldest, batch.number);
+  }
+  void name(const SubscriptionId& subscription) { state_.block.subscriptions.try_emplace(subscription); }
+  void name(const ProductId& product) { name(BatchId{product, BatchKind::shared, TraceBlock::unnumbered}); }
+
+  // Finds the names by their members, so that it covers event types that a trace shows in future.
+  template <class T>
+  void name_members(const T& value) {
+    if constexpr (requires { IntentId{value.intent}; }) name(IntentId{value.intent});
+    if constexpr (requires { BatchId{value.batch}; }) name(BatchId{value.batch});
+    if constexpr (requires { IntentId{value.intents.front()}; })
+      for (const auto& intent : value.intents) name(IntentId{intent});
+    if constexpr (requires { value.rows.front(); })
+      for (const auto& row : value.rows) name_members(row);
+  }
+
+  template <class M>
+  void take(const M& event) {
+    name_members(event);
+  }
+  void take(const IntentCreated& created) {
+    name(created.intent);
+    name(created.product);
+    std::uint64_t& newest = state_.block.subscriptions[created.intent.subscription].newest_created;
+    newest = std::max(newest, created.intent.number);
+  }
+  void take(const OrderCommanded& order) {
+    name(order.batch);
+    state_.newest_orders[{order.batch.product, order.batch.kind}] = order;
+  }
+  // It names only its order. If that is not a newest one, it may be of any batch.
+  void take(const OrderChangeCommanded& change) {
+    for (const auto& [key, order] : state_.newest_orders)
+      if (order.order == change.order) return name(order.batch);
+    for (const BatchKind kind : {BatchKind::shared, BatchKind::withdrawal}) name(BatchId{change.product, kind, 0});
+  }
+  void take(const PositionsConverted& converted) {
+    for (const ConvertedRow& row : converted.rows) name(row.subscription);
+  }
+  void take(const PositionsSettled& settled) {
+    for (const SettledRow& row : settled.rows) name(row.subscription);
+  }
+  void take(const AlertTriggered& alert) {
+    const auto at = std::ranges::lower_bound(state_.block.alert_subjects, alert.subject);
+    if (at == state_.block.alert_subjects.end() || *at != alert.subject) state_.block.alert_subjects.insert(at, alert.subject);
+  }
+  void take(const DriftDetected& drift) { name(drift.product); }
+  void take(const DriftResolved& /*resolved*/) { state_.block.resolves_drift = true; }
+  void take(const ReconciliationCompleted& /*completed*/) { state_.block.completes_reconciliation = true; }
+  void take(const AccountConfigured& configured) { state_.block.venue = configured.venue; }
+
+  const Offset entries_per_block_;
+  BlockFoldState state_;
+};
+
+}  // namespace
+
+void TraceIndex::for_each_block(const Journal& journal, Symbol account,
+                                const std::function<void(const TraceBlock&)>& visit) const {
+  BlockFold fold(entries_per_block);
+  tell_history<BlockFoldState, TraceBlock>(journal, journal_directory, account,
+                                           "trace_index/1/" + std::to_string(entries_per_block), fold, visit, {},
+                                           blocks_per_chunk);
+  visit(fold.known().block);
+}
+
+}  // namespace tally
