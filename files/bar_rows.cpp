@@ -145,6 +145,11 @@ void BarRows::inspect_first_prices() {
 BarRows::~BarRows() = default;
 BarRows::BarRows(BarRows&&) noexcept = default;
 
+void BarRows::prefer_plain() {
+  omit_keys();
+  tries_plain_ = trades_ && !quotes_ && calendar_.timeframe().empty();
+}
+
 bool BarRows::daily() const { return rows_->dated(); }
 
 std::optional<std::int64_t> BarRows::usual_length_ns() const {
@@ -225,6 +230,9 @@ bool BarRows::read_row(BarRow& row) {
   if (traded_) align_late_stamp(row);
   row.period.reset();
   row.quoted = false;
+  row.priced = tries_plain_ && !boundary::is_future(row.at, machine_) && read_plain(row.plain.emplace());
+  if (row.priced) return true;
+  row.plain.reset();
   row.priced = read_prices(row);
   if (!row.priced) {
     count_missing_prices();
@@ -276,6 +284,21 @@ void BarRows::read_key(BarRow& row) const {
     if (!is_time) append(row.contract, rows_->cell(i));
     if (!omits_keys_) append(row.key, is_time ? std::string_view(row.stamp) : rows_->cell(i));
   }
+}
+
+// Accepts only rows that read_prices() and validate() would leave unchanged, without a note.
+bool BarRows::read_plain(PlainBar& bar) const {
+  Written<Price> number;
+  for (std::size_t i = 0; i < bar.prices.size(); ++i) {
+    if (!rows_->read_plain(sides_.front()[i], number)) return false;
+    bar.prices[i] = number.value;
+  }
+  Written<Quantity> volume;
+  if (volume_ && !rows_->read_plain(*volume_, volume)) return false;
+  bar.volume = volume.value;
+  const auto& [open, high, low, close] = bar.prices;
+  return Price{} < low && low <= std::min(open, close) && std::max(open, close) <= high && bar.volume >= Quantity{} &&
+         bar.volume <= boundary::quantity_max && !rounding_.has_started();
 }
 
 bool BarRows::read_prices(BarRow& row) {

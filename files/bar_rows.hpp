@@ -26,6 +26,12 @@ class TableFile;
 
 enum class QuoteSide { bid, ask, middle };
 
+// The numbers of an ordinary row, in the types that an account uses.
+struct PlainBar {
+  std::array<Price, 4> prices;  // open, high, low, close
+  Quantity volume;
+};
+
 struct BarRow {
   std::string key;       // time and contract as text, comma between
   std::string stamp;     // the time as our own files write it
@@ -37,6 +43,7 @@ struct BarRow {
   std::optional<bars::Bucket> period = {};  // the day, week or month that it covers, if BarRows::calendar_timeframe() is known
   BarPrices bid = {}, ask = {};             // if `quoted`, whichever side or trade columns `prices` came from
   bool quoted = false;
+  std::optional<PlainBar> plain = {};  // if set, it replaces `prices` and `volume`: see BarRows::prefer_plain()
 };
 
 // When a bar of `length` opens and closes. `at_end`: the user specified that its time is its end.
@@ -74,6 +81,8 @@ class BarRows {
 
   // Leaves BarRow::key and BarRow::stamp empty from now on, which saves formatting each time.
   void omit_keys() { omits_keys_ = true; }
+  // The same, and from now on a valid trade bar with plain numbers comes as BarRow::plain.
+  void prefer_plain();
 
   // The next row; false after the last. Throws TextFileError with file and line where a row cannot be read.
   bool next(BarRow& row);
@@ -94,6 +103,7 @@ class BarRows {
   bool read_row(BarRow& row);
   void read_key(BarRow& row) const;
   std::string stamp_of_row() const;
+  bool read_plain(PlainBar& bar) const;
   bool read_prices(BarRow& row);
   void read_quotes(BarRow& row);
   bool read_side(const PriceCells& cells, BarPrices& prices);
@@ -117,6 +127,7 @@ class BarRows {
   bool traded_ = false;  // TableOptions::product is set
   bool closes_only_ = false;
   bool omits_keys_ = false;
+  bool tries_plain_ = false;
   bool zero_is_missing_ = false;  // in a single price, too
   bool negative_prices_ = false;  // among the first rows
   PriceRounding rounding_;

@@ -80,7 +80,7 @@ void measure_file(BarsArgument& bars, TableOptions words) {
   words.say = {};  // the run prints the notes
   words.product = bars.product;
   BarRows rows(bars.file, std::nullopt, words);
-  rows.omit_keys();
+  rows.prefer_plain();
   const std::string calendar(rows.calendar_timeframe());
   const std::int64_t calendar_ns = calendar.empty() ? 0 : bars::bar_length_of(calendar);
   ProductMeter meter;
@@ -93,14 +93,14 @@ void measure_file(BarsArgument& bars, TableOptions words) {
     last = row.at;
     try {
       for (std::size_t i = 0; i < row.prices.size(); ++i) {
-        if (!rows.middles()) meter.price(price_of(row.prices[i], true));
+        if (!rows.middles()) meter.price(row.plain ? row.plain->prices[i] : price_of(row.prices[i], true));
         if (row.quoted) meter.price(price_of(row.bid[i], true));
         if (row.quoted) meter.price(price_of(row.ask[i], true));
       }
     } catch (const DecimalError& error) {
       throw TextFileError(rows.where() + ": " + error.what());
     }
-    meter.volume(volume_of(row.volume));
+    meter.volume(row.plain ? row.plain->volume : volume_of(row.volume));
     note_day(bars, calendar.empty() ? row.at : Time{span_of(row, false, calendar_ns).start});
   }
   if (shortest == INT64_MAX) refuse_bars(bars.file + " has fewer than two bars with a price");

@@ -1,6 +1,7 @@
 #include "app/backtest/market_feed.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 #include "market/boundary/possible.hpp"
 #include "app/backtest/split_detector.hpp"
@@ -47,7 +48,7 @@ class FileBars {
         until_(until),
         left_out_(std::move(left_out)),
         splits_(std::move(splits)) {
-    rows_->omit_keys();
+    rows_->prefer_plain();
     if (const auto usual = rows_->usual_length_ns(); usual && *usual > length_)
       throw TextFileError(source.file + ": its bars are " + std::to_string(*usual / ns_per_s) + " s long, but the timeframe is " +
                           std::to_string(length_ / ns_per_s) + " s. Use shorter bars or raise 'timeframe'.");
@@ -104,6 +105,11 @@ void set_bar(BarObserved& bar, const BarRow& row, bool middles, bool at_end, std
   const bars::Bucket span = span_of(row, at_end, length);
   bar.opened_at = {span.start};
   bar.closed_at = {span.end};
+  if (row.plain) {
+    std::tie(bar.open, bar.high, bar.low, bar.close) = std::tuple_cat(row.plain->prices);
+    bar.volume = row.plain->volume;
+    return;
+  }
   // A trade's price is what was written; of a quote it may be the middle of two.
   bar.open = price_of(row.prices[0], middles);
   bar.high = price_of(row.prices[1], middles);

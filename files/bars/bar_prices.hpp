@@ -24,6 +24,7 @@ class PriceRounding {
       return false;
     return round_all(prices);
   }
+  bool has_started() const { return long_floats_; }
 
  private:
   bool round_all(BarPrices& prices);

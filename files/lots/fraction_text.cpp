@@ -2,6 +2,8 @@
 
 #include <boost/multiprecision/cpp_int.hpp>
 #include <cmath>
+#include <limits>
+#include <optional>
 
 #include "files/shortest_text.hpp"
 #include "messages/assert.hpp"
@@ -12,6 +14,21 @@ namespace {
 // Numerators hold a Money times two Quantities at most: 127 + 2 x 63 bits, and 66 more to divide with.
 using Wide = boost::multiprecision::int512_t;
 
+// Within one unit in the last place. `value` is positive.
+long double approximation_of(const Wide& value) {
+  const int dropped = std::max(0, static_cast<int>(msb(value)) - 127);
+  if (dropped == 0) return static_cast<long double>(static_cast<unsigned __int128>(value));
+  return std::ldexp(static_cast<long double>(static_cast<unsigned __int128>(value >> dropped)), dropped);
+}
+
+// The quotient, unless it is so near the middle of two doubles that the extra bits of a long double cannot decide.
+std::optional<double> quick_quotient(const Wide& numerator, const Wide& denominator) {
+  const long double quotient = approximation_of(numerator) / approximation_of(denominator);
+  const long double error = 4 * std::numeric_limits<long double>::epsilon() * quotient;
+  const auto lower = static_cast<double>(quotient - error);
+  return lower == static_cast<double>(quotient + error) ? std::optional(lower) : std::nullopt;
+}
+
 // Half to even.
 double nearest_double(Wide numerator, Wide denominator) {
   TALLY_ASSERT(denominator != 0);
@@ -19,6 +36,7 @@ double nearest_double(Wide numerator, Wide denominator) {
   const bool negative = (numerator < 0) != (denominator < 0);
   numerator = abs(numerator);
   denominator = abs(denominator);
+  if (const auto quick = quick_quotient(numerator, denominator)) return negative ? -*quick : *quick;
   // The quotient gets 65 or 66 bits: 53 to keep, the rest, with the remainder, to round by.
   const int shift = 66 - static_cast<int>(msb(numerator)) + static_cast<int>(msb(denominator));
   if (shift > 0) numerator <<= shift;

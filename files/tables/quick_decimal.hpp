@@ -2,8 +2,11 @@
 // exact reader of any number.
 #pragma once
 
+#include <algorithm>
 #include <array>
+#include <bit>
 #include <cstdint>
+#include <cstring>
 
 #include "messages/written.hpp"
 
@@ -15,25 +18,50 @@ inline constexpr auto powers_of_ten = [] {
   return powers;
 }();
 
+inline constexpr std::uint64_t each_byte = 0x0101'0101'0101'0101;
+
+// One to eight characters as the bytes of one word, with leading zeros. A digit becomes its value, and all else more than nine.
+inline std::uint64_t digit_values(const char* text, std::size_t size) {
+  static_assert(std::endian::native == std::endian::little);
+  const auto load = [](const char* from, auto bytes) {
+    std::memcpy(&bytes, from, sizeof bytes);
+    return std::uint64_t{bytes};
+  };
+  const std::uint64_t word = size >= 4   ? load(text, std::uint32_t{}) | load(text + size - 4, std::uint32_t{}) << 8 * (size - 4)
+                             : size >= 2 ? load(text, std::uint16_t{}) | load(text + size - 2, std::uint16_t{}) << 8 * (size - 2)
+                                         : load(text, std::uint8_t{});
+  return (word ^ each_byte * '0') << 8 * (8 - size);
+}
+
+// Combines neighbouring digits, then pairs, then groups of four.
+constexpr std::int64_t number_of_digits(std::uint64_t digits) {
+  digits = (digits * 10 + (digits >> 8)) & 0x00FF'00FF'00FF'00FF;
+  digits = (digits * 100 + (digits >> 16)) & 0x0000'FFFF'0000'FFFF;
+  return static_cast<std::int64_t>((digits * 10'000 + (digits >> 32)) & 0xFFFF'FFFF);
+}
+
 // False where the text is something else, which may be a number nevertheless.
 template <class D>
 [[gnu::always_inline]] inline bool quick_decimal(std::string_view text, Written<D>& number, char decimal = '.') {
   const bool negative = text.starts_with('-');
   if (negative) text.remove_prefix(1);
   if (text.empty() || text.size() > 18) return false;
-  const char* at = text.data();
-  const char* const end = at + text.size();
   std::int64_t value = 0;
-  const auto read_digits = [&] {
-    for (; at != end && *at >= '0' && *at <= '9'; ++at) value = value * 10 + (*at - '0');
-  };
-  read_digits();
   int decimals = 0;
-  if (at != end) {
-    if (at == text.data() || *at != decimal || ++at == end) return false;
-    decimals = static_cast<int>(end - at);
-    read_digits();
-    if (at != end) return false;
+  for (std::size_t at = 0; at < text.size(); at += 8) {
+    const std::size_t size = std::min<std::size_t>(8, text.size() - at);
+    std::uint64_t digits = digit_values(text.data() + at, size);
+    const std::uint64_t others = ((digits + each_byte * 0x76) | digits) & each_byte * 0x80;
+    if (others != 0) {  // one decimal point, between two digits
+      const auto byte = static_cast<std::size_t>(std::countr_zero(others)) / 8;
+      const std::size_t point = at + size + byte - 8;
+      if (decimals != 0 || !std::has_single_bit(others) || text[point] != decimal || point == 0 || point + 1 == text.size())
+        return false;
+      decimals = static_cast<int>(text.size() - point - 1);
+      const std::uint64_t before = (std::uint64_t{1} << 8 * byte) - 1;
+      digits = (digits & ~before << 8) | (digits & before) << 8;
+    }
+    value = value * powers_of_ten[others != 0 ? size - 1 : size] + number_of_digits(digits);
   }
   if (decimals > D::scale) return false;
   const Int128 units = static_cast<Int128>(value) * powers_of_ten[static_cast<std::size_t>(D::scale - decimals)];

@@ -1,12 +1,15 @@
 // The reader's shortcuts give the same results as its general code.
 #include <ctime>
+#include <fstream>
 #include <random>
 
 #include "files/bar_rows.hpp"
+#include "files/tables/quick_decimal.hpp"
 #include "files/tables/row_cells.hpp"
 #include "files/tables/row_time.hpp"
 #include "files/time_text.hpp"
 #include "tests/catch.hpp"
+#include "tests/temporary_directory.hpp"
 
 using namespace tally;
 
@@ -27,7 +30,82 @@ std::optional<std::pair<Time, std::int64_t>> times_in(RowTime& reader, const std
   return std::nullopt;
 }
 
+// Minute bars in which some cells are odd or wrong.
+std::string random_bars_text(std::mt19937_64& random) {
+  const std::vector<std::string> odd{"",  "0",   "-1", "null", "1e2", "99", "103", "100.123456789", "100.0299987792969",
+                                     "x", "1e30"};
+  std::string text = "time,open,high,low,close,volume\n";
+  for (std::time_t minute = 0; minute < 40; ++minute) {
+    text += printed_time(1'709'100'000 + 60 * minute + (random() % 50 == 0 ? 5 : 0), "%Y-%m-%d %H:%M:%S");
+    for (const char* whole : {"100", "102", "99", "101", "5"})
+      text += ',' + (random() % 60 == 0 ? odd[random() % odd.size()] : whole + ('.' + std::to_string(random() % 10'000'000)));
+    text += '\n';
+  }
+  return text;
+}
+
+// The rows, notes and error of a file, as text. Counts the plain rows if `plain_rows` is given.
+std::string bars_read(const std::filesystem::path& file, const char* bad_bars, std::size_t* plain_rows) {
+  std::string text;
+  TableOptions options;
+  options.say = [&](const std::string& note) { text += note; };
+  options.bad_bars = bad_bars;
+  options.product = "X";
+  try {
+    BarRows rows(file, std::nullopt, options);
+    if (plain_rows != nullptr) rows.prefer_plain();
+    for (BarRow row; rows.next(row);) {
+      text += '\n' + exact_iso_time(row.at);
+      if (!row.priced) continue;
+      for (std::size_t i = 0; i < 4; ++i)
+        text += ' ' + (row.plain ? row.plain->prices[i] : price_of(row.prices[i], false)).text();
+      text += ' ' + (row.plain ? row.plain->volume : volume_of(row.volume)).text();
+      if (row.plain && plain_rows != nullptr) ++*plain_rows;
+    }
+  } catch (const std::runtime_error& error) {
+    text += error.what();
+  }
+  return text;
+}
+
 }  // namespace
+
+TEST_CASE("Reading plain bars gives the rows, notes and errors of the general reader") {
+  std::mt19937_64 random(35);
+  const TemporaryDirectory directory;
+  const std::filesystem::path file = directory.path() / "bars.csv";
+  std::size_t plain_rows = 0;
+  for (int round = 0; round < 200; ++round) {
+    const std::string text = random_bars_text(random);
+    std::ofstream(file) << text;
+    CAPTURE(text);
+    for (const char* bad_bars : {"", "skip", "repair"})
+      REQUIRE(bars_read(file, bad_bars, &plain_rows) == bars_read(file, bad_bars, nullptr));
+  }
+  CHECK(plain_rows > 10'000);
+}
+
+TEST_CASE("Reading eight digits at a time accepts exactly the plain decimals, with their values") {
+  std::mt19937_64 random(35);
+  std::size_t accepted = 0;
+  for (int round = 0; round < 50'000; ++round) {
+    std::string text;
+    for (std::size_t size = 1 + random() % 18; size > 0; --size) text += static_cast<char>('0' + random() % 10);
+    for (std::size_t changes = random() % 3; changes > 0; --changes)
+      text[random() % text.size()] = random() % 3 == 0 ? static_cast<char>(random() % 256) : '.';
+    if (text.front() == '-') continue;
+    const bool plain = text.find_first_not_of("0123456789.") == std::string::npos && std::ranges::count(text, '.') <= 1 &&
+                       text.front() != '.' && text.back() != '.';
+    WrittenDecimal number;
+    CAPTURE(text);
+    REQUIRE(quick_decimal(text, number) == plain);
+    if (!plain) continue;
+    REQUIRE(number.value == WrittenDecimal::parse(text).value);
+    REQUIRE(number.decimals == WrittenDecimal::parse(text).decimals);
+    ++accepted;
+  }
+  CHECK(accepted > 20'000);
+}
 
 TEST_CASE("A time that resembles the previous one is read as it is on its own") {
   std::mt19937_64 random(35);
