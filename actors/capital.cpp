@@ -17,11 +17,12 @@ Money scaled(Money amount, Ratio by, Ratio over, Rounding rounding) {
 
   const Wide low = static_cast<Wide>(static_cast<std::uint64_t>(units)) * factor;
   const Wide high = (units >> 64) * factor + (low >> 64);  // < 2^63 * 2^63 + 2^63
-  const Wide low_part = ((high % divisor) << 64) | static_cast<std::uint64_t>(low);
-  const Wide high_quotient = high / divisor;
+  const Wide high_quotient = high < divisor ? 0 : high / divisor;  // a division of 128 bits is slow
+  const Wide low_part = ((high - high_quotient * divisor) << 64) | static_cast<std::uint64_t>(low);
   if (high_quotient >> 63 != 0) decimal_text::overflow("a share of an amount");
-  const Wide quotient = (high_quotient << 64) + low_part / divisor;
-  const bool round_up = rounding == Rounding::up && low_part % divisor != 0;
+  const Wide low_quotient = low_part / divisor;
+  const Wide quotient = (high_quotient << 64) + low_quotient;
+  const bool round_up = rounding == Rounding::up && low_quotient * divisor != low_part;
   return Money::from_units(static_cast<Int128>(quotient)) + Money::from_units(round_up ? 1 : 0);
 }
 

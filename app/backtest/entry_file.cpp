@@ -18,6 +18,8 @@ constexpr std::byte form_mark{16}, rows_mark{17};
 constexpr std::size_t rows_size = 1 << 15;  // of a frame, about
 constexpr std::size_t frame_max = 1 << 28;
 constexpr std::size_t import_piece = 256;
+constexpr std::size_t direct_entries_max = 256;  // after a row; the next row would have to wait for the other thread
+constexpr std::size_t events_per_batch = 4'096;
 
 using Word = std::array<unsigned char, 4>;
 
@@ -45,6 +47,33 @@ EntryFileOut::EntryFileOut(const fs::path& directory, Symbol shard)
 }
 
 void EntryFileOut::append(const Entry& entry) {
+  if (++entries_since_row_ <= direct_entries_max) return write(entry);
+  EntryBatch& batch = entries_.filling();
+  batch.envelopes.push_back(
+      {entry.offset, entry.term, entry.causation, entry.correlation, entry.at, entry.recorded_at, entry.producer, {}});
+  batch.event_counts.push_back(entry.events.size());
+  batch.events.insert(batch.events.end(), entry.events.begin(), entry.events.end());
+  if (batch.events.size() >= events_per_batch) entries_.submit();
+}
+
+void EntryFileOut::write(EntryBatch& batch) {
+  std::vector<Event> events;
+  auto next = std::make_move_iterator(batch.events.begin());
+  for (std::size_t i = 0; i < batch.envelopes.size(); ++i) {
+    const auto first = std::exchange(next, next + static_cast<std::ptrdiff_t>(batch.event_counts[i]));
+    Entry& entry = batch.envelopes[i];
+    events.clear();
+    events.assign(first, next);
+    entry.events.swap(events);
+    write(entry);
+    entry.events.swap(events);
+  }
+  batch.envelopes.clear();
+  batch.event_counts.clear();
+  batch.events.clear();
+}
+
+void EntryFileOut::write(const Entry& entry) {
   end_rows();
   bytes_.clear();
   store_entry(entry, bytes_);
@@ -52,6 +81,7 @@ void EntryFileOut::append(const Entry& entry) {
 }
 
 void EntryFileOut::append(const fast_path::Form& form, const fast_path::Row& row) {
+  if (std::exchange(entries_since_row_, 0) > direct_entries_max) entries_.drain();
   const std::size_t number = number_of(form);
   std::uint8_t* const begin = rows_.data();
   if (rows_size_ == 0) begin[rows_size_++] = static_cast<std::uint8_t>(rows_mark);
@@ -60,6 +90,7 @@ void EntryFileOut::append(const fast_path::Form& form, const fast_path::Row& row
 }
 
 void EntryFileOut::finish() {
+  entries_.drain();
   end_rows();
   file_.finish();
 }

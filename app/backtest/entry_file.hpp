@@ -23,6 +23,7 @@ namespace tally::backtest {
 
 inline constexpr const char* entry_file_ending = ".entries";
 
+// A long run of entries is copied, and encoded on another thread. Errors of that thread are thrown by a later call.
 class EntryFileOut {
  public:
   // In `directory`, named after the shard.
@@ -33,6 +34,14 @@ class EntryFileOut {
   const LineFile& file() const { return file_; }
 
  private:
+  struct EntryBatch {
+    std::vector<Entry> envelopes;  // without their events
+    std::vector<std::size_t> event_counts;
+    std::vector<Event> events;
+  };
+
+  void write(const Entry& entry);
+  void write(EntryBatch& batch);
   std::size_t number_of(const fast_path::Form& form);
   void end_rows();
   void frame(std::span<const std::byte> content);
@@ -43,6 +52,8 @@ class EntryFileOut {
   std::size_t rows_size_ = 0;       // 0: none is
   std::vector<EntryRows> forms_;   // by number
   boost::unordered_flat_map<std::uint64_t, std::size_t> numbers_;  // of forms, by their fingerprint
+  std::size_t entries_since_row_ = 0;
+  DoubleBuffer<EntryBatch> entries_{[this](EntryBatch& batch) { write(batch); }};
 };
 
 // The files of a run's few shards, each begun with its first entry.

@@ -43,38 +43,30 @@ void OutputDirectory::write(const std::string& name, std::string_view content) c
 LineFile::LineFile(const fs::path& file) : path_(file), file_(file, O_WRONLY | O_CREAT | O_TRUNC, 0666) {}
 
 void LineFile::line(std::string_view text) {
-  filling_ += text;
+  pieces_.filling() += text;
   bytes("\n", 1);
 }
 
 void LineFile::bytes(const void* data, std::size_t count) {
-  filling_.append(static_cast<const char*>(data), count);
-  if (filling_.size() < (writing_.valid() ? piece : first_piece)) return;
-  take_piece();
-  writing_ = std::async(std::launch::async, [this] {
-    write_piece();
-    // If this fails, so does commit().
-    ::sync_file_range(file_.number(), static_cast<off_t>(written_ - piece_.size()), static_cast<off_t>(piece_.size()),
-                      SYNC_FILE_RANGE_WRITE);
-  });
+  std::string& text = pieces_.filling();
+  text.append(static_cast<const char*>(data), count);
+  if (text.size() < (submitted_ ? piece : first_piece)) return;
+  submitted_ = true;
+  pieces_.submit();
 }
 
 void LineFile::finish() {
-  take_piece();
-  write_piece();
+  pieces_.drain();
   digest_ = hash_.finish();
 }
 
-void LineFile::take_piece() {
-  if (writing_.valid()) writing_.get();
-  piece_.swap(filling_);
-  filling_.clear();
-}
-
-void LineFile::write_piece() {
-  hash_.update(std::as_bytes(std::span(piece_)));
-  file_.write(piece_);
-  written_ += piece_.size();
+void LineFile::write_piece(std::string& text) {
+  hash_.update(std::as_bytes(std::span(text)));
+  file_.write(text);
+  // If this fails, so does commit().
+  ::sync_file_range(file_.number(), static_cast<off_t>(written_), static_cast<off_t>(text.size()), SYNC_FILE_RANGE_WRITE);
+  written_ += text.size();
+  text.clear();
 }
 
 }  // namespace tally::backtest

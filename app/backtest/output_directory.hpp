@@ -3,10 +3,10 @@
 
 #include <filesystem>
 #include <fstream>
-#include <future>
 #include <string>
 #include <string_view>
 
+#include "app/backtest/double_buffer.hpp"
 #include "persistence/open_file.hpp"
 #include "persistence/sha256.hpp"
 #include "persistence/staged_directory.hpp"
@@ -46,16 +46,15 @@ class LineFile {
   const Digest& sha256() const { return digest_; }  // after finish()
 
  private:
-  void take_piece();
-  void write_piece();
+  void write_piece(std::string& text);
 
   std::filesystem::path path_;
   OpenFile file_;
-  std::string filling_, piece_;
+  bool submitted_ = false;
   std::uint64_t written_ = 0;
   Sha256 hash_;
   Digest digest_{};
-  std::future<void> writing_;  // last, because its destructor waits for the thread that uses the other members
+  DoubleBuffer<std::string> pieces_{[this](std::string& text) { write_piece(text); }};
 };
 
 }  // namespace tally::backtest

@@ -21,6 +21,8 @@ namespace json = boost::json;
 
 namespace {
 
+constexpr std::size_t trades_per_batch = 512;
+
 std::string csv(std::initializer_list<std::string_view> cells) {
   std::string line;
   line.reserve(256);
@@ -239,9 +241,14 @@ RunFiles::~RunFiles() = default;
 
 Run::Listeners RunFiles::listeners() {
   Run::Listeners listeners;
-  listeners.record.trade = [this](const Trade& it) { trade(it); };
-  listeners.record.segment = [this](const Trade& it, const Segment& closed) { segment(it, closed); };
-  listeners.record.trip = [this](const RoundTrip& it) { trip(it); };
+  listeners.record.trade = [this](const Trade& it) {
+    if (rows_.filling().trades.size() == trades_per_batch) rows_.submit();
+    rows_.filling().trades.push_back(it);
+  };
+  listeners.record.segment = [this](const Trade&, const Segment& closed) {  // follows its trade at once
+    rows_.filling().segments.emplace_back(rows_.filling().trades.size() - 1, closed);
+  };
+  listeners.record.trip = [this](const RoundTrip& it) { rows_.filling().trips.push_back(it); };
   if (equity_)
     listeners.record.equity = [this](Time at, Money now, Money cash, std::optional<std::int64_t> day) {
       equity(at, now, cash, day);
@@ -252,6 +259,15 @@ Run::Listeners RunFiles::listeners() {
   }
   listeners.curves = config_.mode == Mode::full;
   return listeners;
+}
+
+void RunFiles::write(TradeBatch& batch) {
+  for (const Trade& it : batch.trades) trade(it);
+  for (const auto& [index, closed] : batch.segments) segment(batch.trades[index], closed);
+  for (const RoundTrip& it : batch.trips) trip(it);
+  batch.trades.clear();
+  batch.segments.clear();
+  batch.trips.clear();
 }
 
 void RunFiles::trade(const Trade& it) {
@@ -283,6 +299,7 @@ void RunFiles::equity(Time at, Money now, Money cash, std::optional<std::int64_t
 
 Summary RunFiles::finish(Run& run, bool complete, std::vector<std::string> warnings) {
   run.finish();
+  rows_.drain();
   matches_.finish();
   trades_.finish();
   trips_.finish();

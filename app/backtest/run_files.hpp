@@ -71,6 +71,14 @@ class RunFiles {
   Summary finish(Run& run, bool complete, std::vector<std::string> warnings = {});
 
  private:
+  // Rows of the CSV files, which another thread formats.
+  struct TradeBatch {
+    std::vector<Trade> trades;
+    std::vector<std::pair<std::size_t, Segment>> segments;  // each with the index of its trade
+    std::vector<RoundTrip> trips;
+  };
+
+  void write(TradeBatch& batch);
   void trade(const Trade& trade);
   void segment(const Trade& trade, const Segment& segment);
   void trip(const RoundTrip& trip);
@@ -86,6 +94,7 @@ class RunFiles {
   LineFile matches_, trades_, trips_;
   std::unique_ptr<LineFile> equity_;
   std::unique_ptr<EntryFilesOut> journal_;
+  DoubleBuffer<TradeBatch> rows_{[this](TradeBatch& batch) { write(batch); }};
 };
 
 Summary summary_of(const Config& config, const std::string& run_id, const Run& run, bool complete);

@@ -66,7 +66,7 @@ Market market_of(const Config& config, std::size_t chunk, const MarketFeed::Hear
   MarketFeed feed(config, generated);
   Market market;
   market.history = feed.history();
-  for (MarketChunk next; feed.next(next, chunk); next = {}) {
+  for (MarketChunk next; feed.next(next, chunk);) {
     if (market.bars == 0) market.first = next.bars.front().opened_at;
     market.bars += next.bars.size();
     market.last = next.bars.back().closed_at;
@@ -74,7 +74,8 @@ Market market_of(const Config& config, std::size_t chunk, const MarketFeed::Hear
       throw CommandFailed(
           exit_failed, "a sweep can hold at most " + std::to_string(bars_max) + " bars in memory. Narrow --from and --until.");
     next.find_closes();
-    market.chunks.push_back(std::move(next));
+    market.chunks.push_back(std::exchange(next, {}));
+    next.bars.reserve(market.chunks.back().bars.size());
   }
   if (market.bars == 0) throw CommandFailed(exit_failed, "no bars in the selected period. Check --from and --until.");
   return market;
