@@ -45,8 +45,8 @@ const DeskOrder* BrokerRecord::find(ProductId product, const VenueOrderId& venue
 
 std::vector<DeskOrder> BrokerRecord::open_orders() const {
   std::vector<DeskOrder> open;
-  for (const auto& [id, one] : orders_)
-    if (!one.order.closed) open.push_back(one.order);
+  open.reserve(open_.size());
+  for (const ClientOrderId& id : open_) open.push_back(orders_.at(id).order);
   return open;
 }
 
@@ -100,11 +100,10 @@ OrderFlags BrokerRecord::flags(const OrderCommanded& order) const {
   const auto held = held_.find(product);
   Quantity left = held == held_.end() ? Quantity{} : order.side == Side::sell ? held->second : -held->second;
   Quantity unfilled = order.quantity;
-  for (const auto& [id, one] : orders_) {
-    if (id == order.order)
-      unfilled -= one.order.filled;
-    else if (!one.order.closed && one.order.command.batch.product == product && one.order.command.side == order.side)
-      left -= one.order.leaves();
+  if (const auto own = orders_.find(order.order); own != orders_.end()) unfilled -= own->second.order.filled;
+  for (const ClientOrderId& id : open_) {
+    const DeskOrder& other = orders_.at(id).order;
+    if (id != order.order && other.command.batch.product == product && other.command.side == order.side) left -= other.leaves();
   }
   const Quantity closing = std::max(std::min(left, unfilled), Quantity{});
   return {closing >= unfilled, order.side == Side::sell && closing < unfilled, closing};
@@ -217,7 +216,9 @@ void BrokerRecord::take(const Message& message, Time at) {
 
 void BrokerRecord::take(const OrderCommanded& command) {
   const auto [place, added] = orders_.try_emplace(command.order);
-  if (added) place->second.order.command = command;
+  if (!added) return;
+  place->second.order.command = command;
+  open_.insert(command.order);
 }
 
 void BrokerRecord::take(const OrderChangeCommanded& change) {
@@ -320,9 +321,9 @@ void BrokerRecord::take(const VenueStateReported& state, Time at) {
   for (const VenuePosition& position : state.positions) held_[position.product] += position.quantity;
   std::set<ClientOrderId> there;
   for (const ExecutionReported& open : state.open_orders) there.insert(id_of(std::string(open.order.text())));
-  for (auto& [id, one] : orders_)
-    if (!one.order.closed && !there.contains(id) && one.order.command.commanded_at + order_in_flight_ns < state.at)
-      close(one, at);
+  for (const DeskOrder& open : open_orders())
+    if (!there.contains(open.command.order) && open.command.commanded_at + order_in_flight_ns < state.at)
+      close(orders_.at(open.command.order), at);
 }
 
 void BrokerRecord::take(const AlertTriggered& note) {
@@ -349,6 +350,7 @@ void BrokerRecord::note_venue_order(Known& known, const VenueOrderId& venue_orde
 }
 
 void BrokerRecord::close(Known& known, Time at) {
+  open_.erase(known.order.command.order);
   if (!std::exchange(known.order.closed, true)) closed_.emplace_back(at, known.order.command.order);
 }
 

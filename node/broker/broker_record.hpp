@@ -120,6 +120,7 @@ class BrokerRecord {
   std::string owner_created_;
   Time last_order_;
   std::map<ClientOrderId, Known> orders_;
+  std::set<ClientOrderId> open_;                // so that sending or polling an order does not visit a week of closed ones
   std::map<std::string, ClientOrderId> names_;  // the other ones
   std::map<std::pair<ProductId, VenueOrderId>, ClientOrderId> venue_orders_;
   RecordCoverage coverage_;
