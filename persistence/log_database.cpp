@@ -71,9 +71,9 @@ rocksdb::ColumnFamilyOptions family_options(std::size_t write_buffer_bytes, cons
   options.write_buffer_size = write_buffer_bytes;
   options.max_write_buffer_number = 3;
   // Every table file is cold: new entries are in the WAL and in memory until a write buffer is full. Compressing all levels alike
-  // lets a compaction move files instead of rewriting them, and a small account never reaches the last level.
-  options.compression = rocksdb::kZSTD;
-  options.max_bytes_for_level_base = write_buffer_bytes;  // a flush overlaps all of this level if there are several shards
+  // lets a compaction move files instead of rewriting them, and a small account never reaches the last level. Zstandard would
+  // save another third of the space, but it halves the speed of a replay.
+  options.compression = rocksdb::kLZ4Compression;
   options.level_compaction_dynamic_level_bytes = true;
   options.paranoid_file_checks = true;
   options.memtable_insert_with_hint_prefix_extractor.reset(rocksdb::NewFixedPrefixTransform(5));  // rows ascend within a shard

@@ -25,5 +25,5 @@ TEST_CASE("The first table file of a small journal is compressed, and reads back
   for (const auto& file : std::filesystem::directory_iterator(directory.path() / "journal" / "data"))
     if (file.path().extension() == ".sst") table_bytes += file.file_size();
   CHECK(table_bytes > 0);
-  CHECK(table_bytes < entry_bytes / 3);
+  CHECK(table_bytes < entry_bytes / 2);
 }
