@@ -278,6 +278,7 @@ std::string BarRows::stamp_of_row() const {
 void BarRows::read_key(BarRow& row) const {
   row.contract.clear();
   row.key.clear();
+  if (omits_keys_ && keys_.size() == 1) return;
   if (!omits_keys_) row.stamp = stamp_of_row();
   for (const std::size_t i : keys_) {
     const bool is_time = i == *rows_->time_column();

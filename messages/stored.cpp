@@ -178,7 +178,10 @@ void read_entry(std::span<const std::byte> bytes, Entry& entry) {
   if (bytes.size() > entry_size_max) throw StoredError("entry larger than 64 MiB");
   StoreReader in(bytes);
   read_envelope(in, entry);
-  entry.events.resize(in.take_count(event_size_min));
+  const std::size_t count = in.take_count(event_size_min);
+  entry.events.reserve(count);
+  while (entry.events.size() < count) entry.events.emplace_back(EntityRef{}, 0);  // resize() would clear each whole event
+  entry.events.resize(count);
   for (Event& event : entry.events) read_event(in, event);
   in.finish();
 }

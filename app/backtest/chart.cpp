@@ -1,6 +1,7 @@
 #include "app/backtest/chart.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <cmath>
 #include <cstdio>
 
@@ -29,7 +30,9 @@ struct Scale {
 
 std::string coordinate(double value, int decimals) {
   char text[48];
-  std::snprintf(text, sizeof text, "%.*f", decimals, value);
+  const auto printed = std::to_chars(text, text + sizeof text - 1, value, std::chars_format::fixed, decimals);  // printf is slow
+  if (printed.ec == std::errc{}) *printed.ptr = '\0';
+  else std::snprintf(text, sizeof text, "%.*f", decimals, value);
   return text;
 }
 std::string point_text(double x, double y) { return coordinate(x, 1) + ',' + coordinate(y, 0) + ' '; }

@@ -14,7 +14,10 @@ namespace {
 constexpr std::int64_t calendar_hour_ns = 3'600 * ns_per_s;
 constexpr std::int64_t weekday_friday = 4, weekday_saturday = 5;
 
-std::int64_t floor_modulo(std::int64_t value, std::int64_t divisor) { return (value % divisor + divisor) % divisor; }
+std::int64_t floor_modulo(std::int64_t value, std::int64_t divisor) {
+  const std::int64_t rest = value % divisor;
+  return rest < 0 ? rest + divisor : rest;
+}
 
 std::int64_t weekday_since_monday(std::int64_t day) { return floor_modulo(day + 3, 7); }
 

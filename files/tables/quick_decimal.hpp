@@ -21,7 +21,7 @@ inline constexpr auto powers_of_ten = [] {
 inline constexpr std::uint64_t each_byte = 0x0101'0101'0101'0101;
 
 // One to eight characters as the bytes of one word, with leading zeros. A digit becomes its value, and all else more than nine.
-inline std::uint64_t digit_values(const char* text, std::size_t size) {
+[[gnu::always_inline]] inline std::uint64_t digit_values(const char* text, std::size_t size) {
   static_assert(std::endian::native == std::endian::little);
   const auto load = [](const char* from, auto bytes) {
     std::memcpy(&bytes, from, sizeof bytes);
@@ -48,27 +48,26 @@ template <class D>
   if (text.empty() || text.size() > 18) return false;
   std::int64_t value = 0;
   int decimals = 0;
-  for (std::size_t at = 0; at < text.size(); at += 8) {
-    const std::size_t size = std::min<std::size_t>(8, text.size() - at);
+  const auto read_word = [&](std::size_t at, std::size_t size) __attribute__((always_inline)) {
     std::uint64_t digits = digit_values(text.data() + at, size);
     const std::uint64_t others = ((digits + each_byte * 0x76) | digits) & each_byte * 0x80;
-    if (others != 0) {  // one decimal point, between two digits
-      const auto byte = static_cast<std::size_t>(std::countr_zero(others)) / 8;
-      const std::size_t point = at + size + byte - 8;
-      if (decimals != 0 || !std::has_single_bit(others) || text[point] != decimal || point == 0 || point + 1 == text.size())
+    if (others != 0) {  // must be the only decimal point, between two digits
+      const std::size_t point = at + size - 8 + static_cast<std::size_t>(std::countr_zero(others)) / 8;
+      if (decimals != 0 || (others & (others - 1)) != 0 || text[point] != decimal || point == 0 || point + 1 == text.size())
         return false;
       decimals = static_cast<int>(text.size() - point - 1);
-      const std::uint64_t before = (std::uint64_t{1} << 8 * byte) - 1;
-      digits = (digits & ~before << 8) | (digits & before) << 8;
+      digits = (digits & -(others << 1)) | (digits & ((others >> 7) - 1)) << 8;
     }
-    value = value * powers_of_ten[others != 0 ? size - 1 : size] + number_of_digits(digits);
-  }
+    value = (at == 0 ? 0 : value * powers_of_ten[others != 0 ? size - 1 : size]) + number_of_digits(digits);
+    return true;
+  };
+  if (!read_word(0, std::min<std::size_t>(8, text.size()))) return false;
+  for (std::size_t at = 8; at < text.size(); at += 8)
+    if (!read_word(at, std::min<std::size_t>(8, text.size() - at))) return false;
   if (decimals > D::scale) return false;
-  const Int128 units = static_cast<Int128>(value) * powers_of_ten[static_cast<std::size_t>(D::scale - decimals)];
-  using Rep = typename D::rep;
-  const auto fits = static_cast<Rep>(units);
-  if (static_cast<Int128>(fits) != units) return false;
-  number.value = D::from_units(negative ? -fits : fits);
+  typename D::rep units{};
+  if (__builtin_mul_overflow(value, powers_of_ten[static_cast<std::size_t>(D::scale - decimals)], &units)) return false;
+  number.value = D::from_units(negative ? -units : units);
   number.decimals = decimals;
   return true;
 }

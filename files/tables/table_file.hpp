@@ -69,7 +69,7 @@ class TableFile {
   }
   // The fast path for a number that is written plainly. Returns false for any other cell.
   template <class D>
-  bool read_plain(std::size_t column, Written<D>& value) const {
+  [[gnu::always_inline]] bool read_plain(std::size_t column, Written<D>& value) const {
     return layout_.scaled_columns.empty() && quick_decimal(cells_[column], value, layout_.decimal);
   }
   // A number that may be a printed binary float: decimals beyond the eighteenth are dropped.
