@@ -2,7 +2,14 @@
 
 #include <chrono>
 
+#include "actors/host/live/prefetch.hpp"
+
 namespace tally::live {
+namespace {
+
+constexpr std::size_t subscription_state_bytes = 1'280;  // about; wide steps are those of subscriptions
+
+}  // namespace
 
 EntityActor::EntityActor(caf::actor_config& config, ShardContextPtr context, EntityRef entity, std::shared_ptr<AnyCell> cell)
     : caf::event_based_actor(config), context_(std::move(context)), entity_(entity), cell_(std::move(cell)) {
@@ -41,6 +48,7 @@ void EntityActor::run(const RunTask& run) {
   fail_if_asked(run.fault);
   const Step& step = *run.part->step;
   PartResults::Slot& slot = run.part->slots[run.slot];
+  if (run.slot + 1 < run.part->slots.size()) prefetch(run.part->slots[run.slot + 1].state, subscription_state_bytes);
   cell_->take(*step.entry, step.plan.of(step.plan.tasks[run.task]), step.when, slot.outputs);
   slot.watch = watch_of(*cell_);
   slot.filled.store(true, std::memory_order_release);

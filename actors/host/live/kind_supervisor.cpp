@@ -5,8 +5,13 @@
 #include <algorithm>
 #include <chrono>
 
+#include "actors/host/live/prefetch.hpp"
+
 namespace tally::live {
 namespace {
+
+constexpr std::uint32_t slots_ahead = 4;  // for prefetching
+constexpr std::size_t mailbox_end = sizeof(caf::local_actor) + 256;  // about, from the start of an actor
 
 std::int64_t steady_ms() {
   return std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now().time_since_epoch()).count();
@@ -93,6 +98,11 @@ void KindSupervisor::begin(const RunPart& part) {
   for (std::uint32_t i = 0; i < part.count; ++i) {
     slots_[i].task = part.first + i;
     slots_[i].key = step_->plan.tasks[slots_[i].task].entity.key;
+    results_->slots[i].state = child_of(slots_[i].key).state;
+  }
+  for (std::uint32_t i = 0; i < part.count; ++i) {
+    if (i + slots_ahead < part.count)
+      prefetch(caf::actor_cast<caf::actor_control_block*>(child_of(slots_[i + slots_ahead].key).actor), mailbox_end);
     if (!hand_over(i)) ++folded;
   }
   results_->open -= folded;
@@ -134,6 +144,10 @@ void KindSupervisor::collect() {
   for (std::uint32_t slot = 0; slot < results->slots.size(); ++slot) {
     PartResults::Slot& result = results->slots[slot];
     if (!result.filled) continue;
+    if (slot + slots_ahead < results->slots.size()) {
+      prefetch(results->slots[slot + slots_ahead].outputs.data(), 1);
+      prefetch(&child_of(slots_[slot + slots_ahead].key), sizeof(Child));
+    }
     TaskDone report{slot, std::move(result.outputs), 0, 0, std::move(result.watch)};
     finished(report);
   }
@@ -259,7 +273,10 @@ void KindSupervisor::close_if_done() {
     report.outputs = std::move(slots_[0].outputs);
   } else {
     report.outputs.reserve(total);
-    for (Slot& slot : slots_) std::move(slot.outputs.begin(), slot.outputs.end(), std::back_inserter(report.outputs));
+    for (std::size_t i = 0; i < slots_.size(); ++i) {
+      if (i + slots_ahead < slots_.size()) prefetch(slots_[i + slots_ahead].outputs.data(), sizeof(Event));
+      std::ranges::move(std::exchange(slots_[i].outputs, {}), std::back_inserter(report.outputs));
+    }
   }
   step_ = nullptr;
   std::vector<Slot>().swap(slots_);  // ten thousand slots are not kept for the next step, which is most often small
@@ -288,7 +305,7 @@ void KindSupervisor::take_snapshot(const TakeSnapshot& ask) {
 }
 
 void KindSupervisor::answered(Offset offset) {
-  if (--rounds_open_ == 0) send(caf::actor_cast<caf::actor>(shard_), SnapshotTaken{offset});
+  if (--rounds_open_ == 0) send(caf::actor_cast<caf::actor>(shard_), SnapshotTaken{offset, children_.size()});
 }
 
 void KindSupervisor::passivate_idle(Offset offset) {
@@ -305,6 +322,7 @@ const caf::actor& KindSupervisor::wake(Child& child, Symbol key) {
   if (!child.actor) {
     const EntityRef entity{kind_, key};
     if (!child.cell && !child.restarting && !child.stopped) child.cell = context_->program->make_cell(entity);
+    child.state = child.cell.get();
     child.actor = spawn<EntityActor>(context_, entity, std::move(child.cell));
     child.cell = nullptr;
     monitor(child.actor);

@@ -31,6 +31,7 @@ class KindSupervisor : public caf::event_based_actor {
   struct Child {
     caf::actor actor;                  // null: passive, stopped or new
     std::shared_ptr<AnyCell> cell;     // passive only
+    const void* state = nullptr;       // the cell that the actor got; only for prefetching
     bool stopped = false;
     bool restarting = false;
     bool changed = false;              // since its last snapshot

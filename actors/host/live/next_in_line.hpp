@@ -13,6 +13,8 @@
 #pragma once
 
 #include <array>
+#include <caf/event_based_actor.hpp>
+#include <caf/logger.hpp>
 #include <caf/policy/unprofiled.hpp>
 #include <caf/resumable.hpp>
 #include <caf/scheduler/coordinator.hpp>
@@ -21,6 +23,8 @@
 #include <mutex>
 #include <utility>
 #include <vector>
+
+#include "actors/host/live/prefetch.hpp"
 
 namespace tally::live {
 
@@ -87,11 +91,16 @@ class NextInLine : public caf::policy::unprofiled {
 
   template <class Worker>
   caf::resumable* dequeue(Worker* worker) {
+    // CAF's log is off, but with a logger set, each job costs a dynamic_cast and four lookups under a lock that all threads
+    // share.
+    caf::logger::set_current_actor_system(nullptr);
     worker_data& mine = d(worker);
     if (!mine.overflow.empty()) share_overflow(worker);
     if (!mine.batch.empty()) {
       caf::resumable* job = mine.batch.back();
       mine.batch.pop_back();
+      if (!mine.batch.empty())  // the job is a base class in the middle of its actor
+        prefetch(reinterpret_cast<const char*>(mine.batch.back()) - sizeof(caf::local_actor), sizeof(caf::event_based_actor));
       return job;
     }
     if (!mine.empty() && ++mine.row <= row_max) return mine.take();

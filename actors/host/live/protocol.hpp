@@ -62,6 +62,7 @@ struct PartResults {
     std::vector<Event> outputs;
     PriceWatchPtr watch;
     std::atomic<bool> filled{false};
+    const void* state = nullptr;  // where the entity's state was last seen; only for prefetching
   };
   PartResults(StepPtr of, std::size_t count, caf::actor_addr to) : step(std::move(of)), supervisor(std::move(to)), slots(count) {}
 
@@ -119,6 +120,7 @@ struct TakeSnapshot {
 };
 struct SnapshotTaken {
   Offset offset = 0;
+  std::size_t entities = 0;  // from a kind: how many it has
 };
 
 // node -> shard, before it ends: a snapshot, where that spares the next start something.

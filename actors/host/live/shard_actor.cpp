@@ -15,6 +15,7 @@ namespace {
 
 constexpr Offset quiet_after_start = 256;   // entries before the first snapshot of a round
 constexpr Offset unsaved_at_end_max = 256;  // entries that a clean stop leaves to the next start
+constexpr std::size_t few_entities = 4'096;
 
 // What a start has folded, written by a thread of its own: nobody waits for it, the first order least of all.
 void keep_aside(caf::actor_system& system, std::shared_ptr<Journal> journal, Symbol shard,
@@ -81,7 +82,8 @@ caf::behavior ShardActor::make_behavior() {
         prices_.push_back(std::move(seen));
         pump();
       },
-      [this](const SnapshotTaken&) {
+      [this](const SnapshotTaken& taken) {
+        entities_ += taken.entities;
         if (--snapshot_open_ > 0) return;
         const Journal::SnapshotRow row{core_row(core_.shard()), core_.state().end, core_version, 0, store_state(core_.state())};
         services_.journal->put_snapshots(core_.shard(), {&row, 1});
@@ -290,6 +292,7 @@ void ShardActor::run_parts() {
     return send(kind_supervisor(run.entity.kind), std::move(run));
   }
   const auto& tasks = step_->plan.tasks;
+  tasks_since_snapshot_ += tasks.size();
   for (std::uint32_t first = 0; first < tasks.size();) {
     std::uint32_t last = first;
     while (last < tasks.size() && tasks[last].entity.kind == tasks[first].entity.kind) ++last;
@@ -386,6 +389,8 @@ TreeRow ShardActor::own_row() const {
 
 // Who is stopped has no state to be kept, and the core's row says that all have: then the last snapshot from before serves on.
 void ShardActor::snapshot_if_due() {
+  // A round visits every entity, and some states list them all. In a large account it waits until it saves as much as it costs.
+  if (entities_ > few_entities && tasks_since_snapshot_ < 2 * entities_) return;
   if (core_.state().end - snapshot_at_ >= options_.snapshot_every && !kinds_.empty() && core_.state().stopped.empty())
     snapshot_round();
 }
@@ -398,6 +403,7 @@ bool ShardActor::worth_keeping_at_end() const {
 
 void ShardActor::snapshot_round() {
   snapshot_at_ = saved_ = core_.state().end;
+  entities_ = tasks_since_snapshot_ = 0;
   while (!recovered_.empty()) kind_supervisor(recovered_.begin()->first);   // a core's row says that all others are as new
   snapshot_open_ = kinds_.size();
   snapshot_ticket_ = std::make_shared<Ticket>(services_.work, nullptr);

@@ -118,6 +118,8 @@ class ShardActor : public caf::event_based_actor {
   Offset snapshot_at_ = 0;                    // of the last round, or as if there had been one
   Offset saved_ = 0;                          // what the newest snapshot has folded
   std::size_t snapshot_open_ = 0;             // kinds that have not answered
+  std::size_t entities_ = 0;                  // at the last round
+  std::size_t tasks_since_snapshot_ = 0;
   std::shared_ptr<Ticket> snapshot_ticket_;
   std::shared_ptr<std::promise<void>> stopping_;   // of whoever ends this once all is kept
   std::shared_ptr<Ticket> starting_;          // until the journal was folded: whoever settles waits for it
