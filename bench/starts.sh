@@ -90,6 +90,14 @@ row 'tally order list' later asked order list
 row 'trade_match_history' first asked table trade_match_history
 row 'trade_match_history' later asked table trade_match_history
 row 'open_positions_rollup' later asked table open_positions_rollup
+with_profile() { asked "${@:1:$#-1}" --profile "$source/cfg/backtests/account.yaml" "${!#}"; }
+for which in first later; do
+  row 'tally trace' $which asked trace 'ann-btc#3'
+  row 'tally signal list --last 20' $which asked signal list --last 20
+  row 'tally journal stat' $which asked journal stat
+  row 'price_1m_history --last 60' $which asked table price_1m_history --last 60
+  row 'tally scoreboard' $which with_profile scoreboard
+done
 row 'start of tallyd' first start
 row 'start of tallyd' later start
 rm -rf data kept-* said
