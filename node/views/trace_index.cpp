@@ -37,11 +37,12 @@ class BlockFold {
     oldest = std::min(oldest, intent.number);
   }
   void name(const BatchId& batch) {
-    std::uint64_t& oldest = state_.block.oldest_batches.try_emplace({batch.product, batch.kind}, batch.number).first->second;
-    oldest = std::min(oldest, batch.number);
+    std::uint64_t& oldest =
+        state_.block.oldest_batches.try_emplace({batch.product, batch.kind}, TraceBlock::unnumbered).first->second;
+    if (batch.number != 0) oldest = std::min(oldest, batch.number);  // they count from 1
   }
   void name(const SubscriptionId& subscription) { state_.block.subscriptions.try_emplace(subscription); }
-  void name(const ProductId& product) { name(BatchId{product, BatchKind::shared, TraceBlock::unnumbered}); }
+  void name(const ProductId& product) { name(BatchId{product, BatchKind::shared, 0}); }
 
   // Finds the names by their members, so that it covers event types that a trace shows in future.
   template <class T>
@@ -72,7 +73,7 @@ class BlockFold {
   void take(const OrderChangeCommanded& change) {
     for (const auto& [key, order] : state_.newest_orders)
       if (order.order == change.order) return name(order.batch);
-    for (const BatchKind kind : {BatchKind::shared, BatchKind::withdrawal}) name(BatchId{change.product, kind, 0});
+    for (const BatchKind kind : {BatchKind::shared, BatchKind::withdrawal}) name(BatchId{change.product, kind, 1});
   }
   void take(const PositionsConverted& converted) {
     for (const ConvertedRow& row : converted.rows) name(row.subscription);

@@ -57,18 +57,19 @@ bool all_there(const Journal& journal, Offset entries = many) {
   return equal && next == entries + 1;
 }
 
-fs::path largest_table(const fs::path& directory) {
-  fs::path largest;
-  std::uintmax_t size = 0;
+// The oldest of the large table files, which hold the entries. Their names count up.
+fs::path oldest_table(const fs::path& directory) {
+  fs::path oldest;
   for (const auto& file : fs::directory_iterator(directory / "data"))
-    if (file.path().extension() == ".sst" && file.file_size() > size) largest = file.path(), size = file.file_size();
-  return largest;
+    if (file.path().extension() == ".sst" && file.file_size() > 50'000 && (oldest.empty() || file.path() < oldest))
+      oldest = file.path();
+  return oldest;
 }
 
 // Behind the first entry, which tells whose they are, and before the newest, which are read at each opening.
 void flip_a_bit(const fs::path& file) {
   std::string bytes = read_file(file);
-  bytes[bytes.size() / 5] ^= 4;
+  bytes[bytes.size() / 2] ^= 4;
   std::ofstream(file, std::ios::binary) << bytes;
 }
 
@@ -117,7 +118,7 @@ TEST_CASE("What is damaged in an old part is found by verify, by a running node 
   const samples::QuietLog quiet;
   const TemporaryDirectory directory;
   make(directory.path());
-  flip_a_bit(largest_table(directory.path()));
+  flip_a_bit(oldest_table(directory.path()));
 
   const VerifyReport report = verify(directory.path());
   REQUIRE_FALSE(report.sound());
