@@ -81,6 +81,24 @@ void keep(const std::string& text, const fs::path& file) {
   out.commit();
 }
 
+// The options that change the result but are not written to the configuration, each after a space.
+std::string unsaved_options(const Asked& asked) {
+  std::string text;
+  const auto add = [&](const char* name, const std::string& value) {
+    if (!value.empty()) text.append(" ").append(name).append(" ").append(value);
+  };
+  add("--from", asked.from);
+  add("--until", asked.until);
+  add("--seed", asked.seed ? std::to_string(*asked.seed) : "");
+  add("--mode", asked.mode);
+  for (const std::string& value : asked.params) add("--param", value);
+  for (const std::string& value : asked.sweep) add("--sweep", value);
+  add("--walk-forward", asked.walk_forward);
+  add("--statistic", asked.statistic);
+  for (const std::string& value : asked.models) add("--model", value);
+  return text;
+}
+
 // What was not said is made up, shown, and kept where that is asked for.
 Config config_of_strategy(const Asked& asked) {
   if (asked.config)
@@ -99,7 +117,7 @@ Config config_of_strategy(const Asked& asked) {
     keep(text, file);
     if (!asked.json)
       std::cout << "Wrote the configuration to " << file.string() << ". To run it again: tally backtest --config "
-                << file.string() << "\n\n";
+                << file.string() << unsaved_options(asked) << "\n\n";
     return read_config(file);
   }
   if (!asked.json) std::cout << text << "# To save this configuration, pass --write-config FILE.\n\n";

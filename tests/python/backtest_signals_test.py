@@ -1,4 +1,4 @@
-"""Signals from a file, and groups, in backtests."""
+"""Signals from a file, groups and saved configurations in backtests."""
 
 from decimal import Decimal
 
@@ -6,6 +6,16 @@ from backtests import FREE, TERMS, BacktestTest, weekdays
 from support import main
 
 DAYS = weekdays(60)
+
+
+class SavedConfiguration(BacktestTest):
+    def test_the_printed_command_repeats_the_run(self):
+        self.prices("x.csv", [100 + (7 * n * n) % 23 for n in range(60)])
+        self.strategy("long: close > 110, short: close <= 110, stop_loss_ratio: 0.05")
+        printed = self.tally("backtest", "--bars", "X=x.csv", "--strategy", "s.yaml", "--from", DAYS[20], "--until", DAYS[40],
+                             "--write-config", "my.yaml", "--out", "first")
+        self.tally(*printed.splitlines()[0].split("To run it again: tally ")[1].split(), "--out", "second")
+        self.assertEqual((self.folder / "second/trades.csv").read_text(), (self.folder / "first/trades.csv").read_text())
 
 
 class SignalFiles(BacktestTest):
