@@ -205,7 +205,13 @@ class Soak:
             self.record(name, "MiB", int(resident.split()[1]) / 1024)
             self.record(name, "files", len(os.listdir(process / "fd")))
 
+    def check_processes(self) -> None:
+        for name, process in self.processes.items():
+            if process.poll() is not None:
+                raise ChildProcessError(f"{name} has ended with code {process.returncode}")
+
     def kill_leader(self) -> None:
+        self.check_processes()
         victim = "bc"[self.kills % 2]
         if (leader := wait_for(self.leader, "a leader")) != "a":
             victim = leader
@@ -252,8 +258,10 @@ class Soak:
         self.ended.set()
         for thread in threads:
             thread.join()
-        self.report(began, seconds)
-        self.check_books()
+        if not self.failures:
+            self.check_processes()
+            self.report(began, seconds)
+            self.check_books()
 
 
 def main() -> int:

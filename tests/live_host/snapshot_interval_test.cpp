@@ -1,12 +1,56 @@
-// The cost of snapshots stays in proportion to the work between them.
+// When a live shard takes snapshots.
 #include <set>
+#include <thread>
 
 #include "actors/host/live/node.hpp"
 #include "actors/host/shard/replayer.hpp"
 #include "tests/catch.hpp"
 #include "tests/shard/histories.hpp"
+#include "tests/starts/counted_reads.hpp"
 
 using namespace tally;
+
+namespace {
+
+SendSignal signal_for_product(int number) {
+  SendSignal signal;
+  signal.key = IdempotencyKey("k" + std::to_string(number));
+  signal.source = SignalSourceId("trend");
+  signal.product = ProductId("P" + std::to_string(number));
+  signal.direction = {1};
+  return signal;
+}
+
+// Reports commits only when the test says so, like a leader whose followers are slow.
+struct LateCommits : CountedReads {
+  using CountedReads::CountedReads;
+  void on_commit(Symbol /*shard*/, std::function<void(Offset)> call) override {
+    if (!report) report = std::move(call);
+  }
+  std::function<void(Offset)> report;
+};
+
+}  // namespace
+
+TEST_CASE("No state is stored before its last entry is reported as committed") {
+  const Symbol account("account-1");
+  const auto journal = std::make_shared<LateCommits>(std::make_shared<MemoryJournal>());
+  Node node("n1", journal, std::make_shared<TimeAuthority>(TimeAuthority::Mode::backtest));
+  ShardOptions options;
+  options.shard = account;
+  options.program = &slice::program();
+  options.snapshot_every = 8;
+  node.start_shard(options);
+  for (int number = 0; number < 20; ++number) node.submit(account, {signal_for_product(number)}, "test", nullptr);
+  while (journal->end(account) < options.snapshot_every) std::this_thread::yield();
+  std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  CHECK(journal->snapshots(account).empty());
+  while (!journal->snapshot(account, core_row(account))) {
+    journal->report(journal->end(account));
+    std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  }
+  CHECK(journal->snapshots(account).size() > 1);
+}
 
 TEST_CASE("A shard with thousands of entities takes snapshots less often, but still takes them") {
   const Symbol account("account-1");
@@ -22,12 +66,7 @@ TEST_CASE("A shard with thousands of entities takes snapshots less often, but st
   const auto snapshots_during = [&](int first, int count) {
     std::set<Offset> offsets;
     for (int number = first; number < first + count; ++number) {
-      SendSignal signal;
-      signal.key = IdempotencyKey("k" + std::to_string(number));
-      signal.source = SignalSourceId("trend");
-      signal.product = ProductId("P" + std::to_string(number));
-      signal.direction = {1};
-      node.submit(account, {signal}, "test", nullptr);
+      node.submit(account, {signal_for_product(number)}, "test", nullptr);
       if (number % 25 != 0) continue;
       node.settle();
       if (const auto row = journal->snapshot(account, core_row(account))) offsets.insert(row->offset);

@@ -5,7 +5,7 @@
 
 namespace tally {
 
-class CountedReads final : public Journal {
+class CountedReads : public Journal {
  public:
   explicit CountedReads(std::shared_ptr<Journal> journal) : journal_(std::move(journal)) {}
 

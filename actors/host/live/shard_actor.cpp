@@ -94,7 +94,7 @@ caf::behavior ShardActor::make_behavior() {
       [this](KeepStates& ask) {
         stopping_ = std::move(ask.done);
         if (worth_keeping_at_end()) snapshot_round();
-        if (snapshot_open_ > 0) return;
+        if (snapshot_ticket_) return;
         std::exchange(stopping_, nullptr)->set_value();
       },
       [this](const InjectFault& fault) { send(kind_supervisor(fault.entity.kind), fault); },
@@ -181,7 +181,7 @@ void ShardActor::offer(Submit input) {
 
 // Takes inputs while nothing is under way.
 void ShardActor::pump() {
-  while (!step_ && snapshot_open_ == 0 && core_.idle() &&
+  while (!step_ && !snapshot_ticket_ && core_.idle() &&
          core_.state().end - services_.journal->committed(core_.shard()) < uncommitted_max) {
     set_watches();
     if (take_due_deadline() || take_reached_prices()) continue;
@@ -366,6 +366,7 @@ void ShardActor::committed(Offset offset) {
     answers_.erase(it);
     answer.ticket->answer(answer.outcome);
   }
+  snapshot_once_committed();
   pump();
 }
 
@@ -397,7 +398,7 @@ void ShardActor::snapshot_if_due() {
 
 // In a cluster somebody else goes on, and does not wait for it.
 bool ShardActor::worth_keeping_at_end() const {
-  return !options_.standby && !step_ && snapshot_open_ == 0 && core_.idle() && core_.state().stopped.empty() &&
+  return !options_.standby && !step_ && !snapshot_ticket_ && core_.idle() && core_.state().stopped.empty() &&
          core_.state().end - saved_ > unsaved_at_end_max;
 }
 
@@ -405,8 +406,16 @@ void ShardActor::snapshot_round() {
   snapshot_at_ = saved_ = core_.state().end;
   entities_ = tasks_since_snapshot_ = 0;
   while (!recovered_.empty()) kind_supervisor(recovered_.begin()->first);   // a core's row says that all others are as new
-  snapshot_open_ = kinds_.size();
+  if (kinds_.empty()) return;
   snapshot_ticket_ = std::make_shared<Ticket>(services_.work, nullptr);
+  snapshot_once_committed();
+}
+
+// Rows of an uncommitted entry would wait in memory. The core's row could then reach the disk without them, or they could be
+// stored after another leader had replaced that entry.
+void ShardActor::snapshot_once_committed() {
+  if (!snapshot_ticket_ || snapshot_open_ > 0 || reported_ < snapshot_at_) return;
+  snapshot_open_ = kinds_.size();
   for (auto& [kind, supervisor] : kinds_) send(supervisor, TakeSnapshot{snapshot_at_});
 }
 

@@ -83,6 +83,7 @@ class ShardActor : public caf::event_based_actor {
   void snapshot_if_due();
   bool worth_keeping_at_end() const;
   void snapshot_round();
+  void snapshot_once_committed();
   TreeRow own_row() const;
   caf::actor& kind_supervisor(EntityKind kind);
 
@@ -120,7 +121,7 @@ class ShardActor : public caf::event_based_actor {
   std::size_t snapshot_open_ = 0;             // kinds that have not answered
   std::size_t entities_ = 0;                  // at the last round
   std::size_t tasks_since_snapshot_ = 0;
-  std::shared_ptr<Ticket> snapshot_ticket_;
+  std::shared_ptr<Ticket> snapshot_ticket_;   // from when a round is due until its end; no input is taken meanwhile
   std::shared_ptr<std::promise<void>> stopping_;   // of whoever ends this once all is kept
   std::shared_ptr<Ticket> starting_;          // until the journal was folded: whoever settles waits for it
 };
