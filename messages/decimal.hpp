@@ -28,7 +28,7 @@ namespace decimal_text {
 // `scale` digits after the point. Throws DecimalError on anything but an exact decimal within 128 bits.
 Int128 parse(std::string_view text, int scale);
 std::string format(Int128 value, int scale);
-[[noreturn]] void overflow(const char* operation);
+[[noreturn, gnu::cold]] void overflow(const char* operation);
 }  // namespace decimal_text
 
 template <class Tag, class Rep, int Scale>
@@ -97,14 +97,21 @@ constexpr int sign(D value) {
   return value < D{} ? -1 : value > D{} ? 1 : 0;
 }
 
-// price x quantity x contract multiplier, exact. Throws DecimalError beyond 128 bits.
-constexpr Money notional(Price price, Quantity quantity, std::int64_t multiplier = 1) {
+// The general case of notional().
+[[gnu::noinline]] constexpr Money checked_notional(Price price, Quantity quantity, std::int64_t multiplier) {
   Int128 product{};
   Int128 units{};
   if (__builtin_mul_overflow(static_cast<Int128>(price.units()), quantity.units(), &product) ||
       __builtin_mul_overflow(product, static_cast<Int128>(multiplier), &units))
     decimal_text::overflow("notional");
   return Money::from_units(units);
+}
+
+// price x quantity x contract multiplier, exact. Throws DecimalError beyond 128 bits.
+constexpr Money notional(Price price, Quantity quantity, std::int64_t multiplier = 1) {
+  const auto narrow = static_cast<std::int64_t>(quantity.units());
+  if (multiplier != 1 || narrow != quantity.units()) return checked_notional(price, quantity, multiplier);
+  return Money::from_units(Int128{price.units()} * narrow);  // two factors of 64 bits cannot overflow
 }
 
 // The whole units of `unit` in `value`, towards minus infinity, and what is left: value == whole + residual and

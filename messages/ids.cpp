@@ -1,5 +1,6 @@
 #include "messages/ids.hpp"
 
+#include <algorithm>
 #include <charconv>
 
 namespace tally {
@@ -25,7 +26,11 @@ std::string text_of(const IntentId& intent) {
 }
 
 std::string text_of(const BatchId& batch) {
-  return std::string(batch.product.text()) + (batch.kind == BatchKind::withdrawal ? "#w" : "#") + std::to_string(batch.number);
+  std::array<char, Symbol::length_max + 22> text;
+  char* end = std::ranges::copy(batch.product.text(), text.data()).out;
+  *end++ = '#';
+  if (batch.kind == BatchKind::withdrawal) *end++ = 'w';
+  return {text.data(), std::to_chars(end, text.end(), batch.number).ptr};
 }
 
 IntentId intent_of(std::string_view text) {

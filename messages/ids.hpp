@@ -64,6 +64,7 @@ class Token {
 
   friend bool operator==(const Token& a, const Token& b) { return std::memcmp(a.bytes_.data(), b.bytes_.data(), Capacity) == 0; }
   friend std::strong_ordering operator<=>(const Token& a, const Token& b) {
+#pragma GCC unroll 8
     for (std::size_t at = 0; at + 8 <= Capacity + 1; at += 8)
       if (const std::uint64_t left = a.word(at), right = b.word(at); left != right)
         return __builtin_bswap64(left) <=> __builtin_bswap64(right);

@@ -47,9 +47,14 @@ constexpr Quantity underlying_quantity(Quantity quantity, Multiplier multiplier)
   return Quantity::from_units(multiplier.is_whole() ? units : units / Multiplier::ratio_one);
 }
 
-constexpr Money notional(Price price, Quantity quantity, Multiplier multiplier) {
+// The general case of notional().
+[[gnu::noinline]] constexpr Money checked_notional(Price price, Quantity quantity, Multiplier multiplier) {
   return multiplier.is_whole() ? notional(price, quantity, multiplier.whole)
                                : notional(price, underlying_quantity(quantity, multiplier));
+}
+
+constexpr Money notional(Price price, Quantity quantity, Multiplier multiplier) {
+  return multiplier == 1 ? notional(price, quantity) : checked_notional(price, quantity, multiplier);
 }
 
 // The multiplier of a message with the fields `multiplier` and `contract_size`.

@@ -150,4 +150,11 @@ Symbol::Symbol(std::string_view text) {
   index_ = Table::instance().intern(text);
 }
 
+// Names are padded with zeros, so big-endian words compare as the texts do. Different names differ before the length byte.
+std::strong_ordering Symbol::compare_different(Symbol a, Symbol b) noexcept {
+  for (const char *left = a.text().data(), *right = b.text().data();; left += 8, right += 8)
+    if (const std::uint64_t x = load<std::uint64_t>(left), y = load<std::uint64_t>(right); x != y)
+      return __builtin_bswap64(x) <=> __builtin_bswap64(y);
+}
+
 }  // namespace tally

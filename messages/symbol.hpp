@@ -34,10 +34,12 @@ class Symbol {
 
   friend constexpr bool operator==(Symbol a, Symbol b) { return a.index_ == b.index_; }
   friend std::strong_ordering operator<=>(Symbol a, Symbol b) {
-    return a.index_ == b.index_ ? std::strong_ordering::equal : a.text() <=> b.text();
+    return a.index_ == b.index_ ? std::strong_ordering::equal : compare_different(a, b);
   }
 
  private:
+  [[gnu::pure]] static std::strong_ordering compare_different(Symbol a, Symbol b) noexcept;
+
   std::uint32_t index_ = 0;
 };
 

@@ -122,6 +122,13 @@ TEST_CASE("Price times quantity is exact money, or refused beyond 128 bits") {
   CHECK_THROWS_AS(notional(huge, Quantity::from_units(std::numeric_limits<std::int64_t>::max()), 3), DecimalError);
 }
 
+TEST_CASE("A notional is exact on both sides of the quantity that fits 64 bits") {
+  const Int128 edge = Int128{1} << 63;
+  for (const Int128 units : {edge - 1, edge, edge + 1, -edge + 1, -edge, -edge - 1})
+    for (const std::int64_t price : {std::int64_t{7}, std::int64_t{-7}, std::numeric_limits<std::int64_t>::min()})
+      CHECK(notional(Price::from_units(price), Quantity::from_units(units)) == Money::from_units(units * price));
+}
+
 TEST_CASE("Whole units and their residual add up, and the residual lies in [0, unit)") {
   test::RandomValues random(3);
   for (int i = 0; i < 20'000; ++i) {

@@ -27,6 +27,16 @@ TEST_CASE("Names are ordered by their text, whichever was interned first") {
   CHECK(texts == std::vector<std::string>{"", "order-a", "order-aa", "order-m", "order-z"});
 }
 
+TEST_CASE("Names of any length compare as their texts do, wherever they first differ") {
+  std::vector<std::string> texts;
+  for (std::size_t shared = 0; shared < Symbol::length_max; ++shared)
+    for (const char* end : {"", "-", "z"}) texts.push_back(std::string(shared, 'm') + end);
+  for (const std::string& a : texts)
+    for (const std::string& b : texts)
+      if ((Symbol(a) <=> Symbol(b)) != (a <=> b)) FAIL(a << " against " << b);
+  CHECK(Symbol(texts.back()) > Symbol(texts.front()));
+}
+
 TEST_CASE("A name with a foreign character or of more than 63 characters is refused") {
   CHECK_NOTHROW(Symbol(std::string(63, 'x')));
   CHECK_THROWS_AS(Symbol(std::string(64, 'x')), NameError);
