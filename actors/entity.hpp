@@ -175,7 +175,7 @@ class Cell {
 
  private:
   void evolve_own(const std::vector<Event>& out, std::size_t from) {
-    for (std::size_t i = from; i < out.size(); ++i) evolve_event(out[i].body);
+    for (const Event& own : std::span(out).subspan(from)) evolve_event(own.body);
   }
 
   void evolve_event(const Message& body) {

@@ -56,17 +56,7 @@ void DeterministicHost::know(const HostState& state) {
   core_.restore(state.core);
 }
 
-AnyCell& DeterministicHost::cell(const EntityRef& entity) {
-  auto& held = slot(entity);
-  if (!held) held = program_.make_cell(entity);
-  return *held;
-}
-
-std::unique_ptr<AnyCell>& DeterministicHost::slot(const EntityRef& entity) {
-  auto& kind = cells_.at(static_cast<std::size_t>(entity.kind));
-  if (entity.key.index() >= kind.size()) kind.resize(entity.key.index() + 1);
-  return kind[entity.key.index()];
-}
+AnyCell& DeterministicHost::add_cell(const EntityRef& entity) { return *(slot(entity) = program_.make_cell(entity)); }
 
 void DeterministicHost::advance(Time now) {
   while (auto deadline = core_.next_deadline()) {
@@ -84,11 +74,6 @@ std::vector<Message> DeterministicHost::reached() {
   return watches().reached([this](const EntityRef& entity) { return core_.stopped(entity); });
 }
 
-PriceWatches& DeterministicHost::watches() {
-  set_watches(false);
-  return *watches_;
-}
-
 void DeterministicHost::watches_were_asked() { set_watches(true); }
 
 void DeterministicHost::set_watches(bool were_asked) {
@@ -102,8 +87,8 @@ void DeterministicHost::set_watches(bool were_asked) {
   changed_.clear();
 }
 
-void DeterministicHost::note_watch(AnyCell& cell) {
-  if (!watches_ || cell.noted || !cell.watches_prices()) return;
+inline void DeterministicHost::note_watch(AnyCell& cell) {
+  if (cell.noted || !watches_ || !cell.watches_prices()) return;
   cell.noted = true;
   changed_.push_back(cell.ref());
 }
@@ -129,32 +114,39 @@ void DeterministicHost::run_cascade() {
   }
 }
 
-void DeterministicHost::run_step() {
-  const auto resumed = core_.resumed_by(*current_);
-  routing_->plan(*current_, plan_);
-  for (const auto& [entity, waiting] : resumed) run_resumed(entity, waiting);
-  for (const Task& task : plan_.tasks) {
-    if (!core_.state().stopped.empty() && core_.stopped(task.entity)) {
-      core_.park(task.entity, current_->offset);
-    } else if (std::any_of(resumed.begin(), resumed.end(), [&](const auto& r) { return r.first == task.entity; })) {
-      continue;  // it took this entry after what waited
-    } else {
-      run_task(task);
-    }
-  }
-}
-
-void DeterministicHost::run_task(const Task& task) {
+[[gnu::always_inline]] inline void DeterministicHost::run_task(const Task& task, const When& moment) {
   const std::size_t before = next_->events.size();
   try {
     if (fault_) fail_if_asked(task.entity, current_->offset, 1);
     AnyCell& taking = cell(task.entity);
-    taking.take(*current_, plan_.of(task), when(), next_->events);
+    taking.take(*current_, plan_.of(task), moment, next_->events);
     note_watch(taking);
   } catch (const std::exception& failure) {
     if (!journal_) throw;
     next_->events.resize(before);
     retry(task.entity, {current_->offset}, 2, failure.what());
+  }
+}
+
+void DeterministicHost::run_step() {
+  if (!core_.state().stopped.empty()) return run_step_with_stopped();
+  routing_->plan(*current_, plan_);
+  const When moment = when();
+  for (const Task& task : plan_.tasks) run_task(task, moment);
+}
+
+void DeterministicHost::run_step_with_stopped() {
+  const auto resumed = core_.resumed_by(*current_);
+  routing_->plan(*current_, plan_);
+  for (const auto& [entity, waiting] : resumed) run_resumed(entity, waiting);
+  for (const Task& task : plan_.tasks) {
+    if (core_.stopped(task.entity)) {
+      core_.park(task.entity, current_->offset);
+    } else if (std::any_of(resumed.begin(), resumed.end(), [&](const auto& r) { return r.first == task.entity; })) {
+      continue;  // it took this entry after what waited
+    } else {
+      run_task(task, when());
+    }
   }
 }
 

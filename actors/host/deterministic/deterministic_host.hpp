@@ -8,6 +8,7 @@
 #include <functional>
 #include <string>
 
+#include "actors/host/shard/by_symbol.hpp"
 #include "actors/host/shard/price_watches.hpp"
 #include "actors/host/shard/replayer.hpp"
 
@@ -64,7 +65,10 @@ class DeterministicHost {
   void watch_prices(PriceWatches::Newest newest = nullptr);
   std::vector<Message> reached();
   // As of now. Wants watch_prices().
-  PriceWatches& watches();
+  PriceWatches& watches() {
+    if (!changed_.empty()) set_watches(false);
+    return *watches_;
+  }
   // Who waits for other prices now than before was asked at the present ones elsewhere: he is asked again with the next ones.
   void watches_were_asked();
 
@@ -79,7 +83,10 @@ class DeterministicHost {
 
   const ShardCore& core() const { return core_; }
 
-  AnyCell& cell(const EntityRef& entity);
+  AnyCell& cell(const EntityRef& entity) {
+    AnyCell* const held = slot(entity).get();
+    return held ? *held : add_cell(entity);
+  }
   template <class E>
   const typename E::State& state(std::string_view key) {
     return cell({E::kind, Symbol(key)}).template state_of<E>();
@@ -97,12 +104,14 @@ class DeterministicHost {
   void run_cascade();
   When when() const { return {current_->at, core_.state().resumed_at, core_.state().rules}; }
   void run_step();
-  void run_task(const Task& task);
+  void run_step_with_stopped();
+  void run_task(const Task& task, const When& moment);
   void run_resumed(const EntityRef& entity, std::vector<Offset> waiting);
   void retry(const EntityRef& entity, const std::vector<Offset>& entries, std::uint32_t attempt, std::string cause);
   void fail_if_asked(const EntityRef& entity, Offset offset, std::uint32_t attempt) const;
   void take(const EntityRef& entity, Offset offset, bool decides);
-  std::unique_ptr<AnyCell>& slot(const EntityRef& entity);
+  std::unique_ptr<AnyCell>& slot(const EntityRef& entity) { return cells_.at(static_cast<std::size_t>(entity.kind))[entity.key]; }
+  AnyCell& add_cell(const EntityRef& entity);
   void note_watch(AnyCell& cell);
   void set_watches(bool were_asked);
 
@@ -118,7 +127,7 @@ class DeterministicHost {
   std::array<Entry, 2> entries_;           // which take turns
   Entry* current_ = &entries_[0];          // being taken
   Entry* next_ = &entries_[1];             // its step's outputs
-  std::array<std::vector<std::unique_ptr<AnyCell>>, 16> cells_;  // by kind, then dense by the key's symbol
+  std::array<BySymbol<std::unique_ptr<AnyCell>>, 16> cells_;  // by kind
   std::optional<PriceWatches> watches_;    // from the first price on
   std::vector<EntityRef> changed_;         // may wait for other prices than watches_ knows
 };

@@ -26,7 +26,10 @@ class Keys {
   Keys(Symbol shard, std::vector<Address>& out) : shard_(shard), out_(out) {}
 
   Symbol shard() const { return shard_; }  // key of what there is one of in a shard
-  void operator()(Symbol key, std::uint32_t row = 0) { out_.push_back({key, {event_, row, decides_}}); }
+  [[gnu::always_inline]] void operator()(Symbol key, std::uint32_t row = 0) {
+    const Address address{key, {event_, row, decides_}};
+    out_.push_back(address);
+  }
   template <class Tag>
   void operator()(Id<Tag> id, std::uint32_t row = 0) {
     (*this)(id.symbol(), row);
@@ -71,6 +74,9 @@ struct Topology;
 template <class... Entities, class... Routes>
 struct Topology<entity_list<Entities...>, route_list<Routes...>> {
   static constexpr std::size_t entity_count = sizeof...(Entities);
+
+  static constexpr std::array<EntityKind, entity_count> kinds{Entities::kind...};
+  static constexpr std::array<bool, entity_count> concludes{Concludes<Entities>...};
 
   template <class Entity>
   static constexpr std::size_t index_of = [] {

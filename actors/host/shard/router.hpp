@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <span>
 #include <vector>
 
@@ -20,7 +21,8 @@ class Router final : public Routing {
     for (std::uint32_t i = 0; i < entry.events.size(); ++i) address(entry.events[i].body, i);
     out.tasks.clear();
     out.deliveries.clear();
-    Topology::for_each_entity([&]<class Entity>() { group<Entity>(out); });
+    for (std::uint32_t left = std::exchange(addressed_, 0); left != 0; left &= left - 1)
+      group(static_cast<std::size_t>(std::countr_zero(left)), out);
   }
 
   void deliveries_of(const Entry& entry, const EntityRef& entity, std::vector<Delivery>& out) override {
@@ -50,33 +52,37 @@ class Router final : public Routing {
   void address_by(const typename R::event& event, std::uint32_t index) {
     Keys keys(shard_, addresses_[Topology::template index_of<typename R::entity>]);
     keys.now_routing(index, R::decides);
+    addressed_ |= 1U << Topology::template index_of<typename R::entity>;
     R::keys(event, keys);
   }
 
-  template <class Entity>
-  void group(Plan& out) {
-    auto& addresses = addresses_[Topology::template index_of<Entity>];
-    if (addresses.empty()) return;
-    if (addresses.size() > 1) {
-      const auto before = [](const Address& a, const Address& b) { return a.key < b.key; };
-      const bool decides = Concludes<Entity> ||
-                           std::any_of(addresses.begin(), addresses.end(), [](const Address& a) { return a.delivery.decides; });
-      if (decides && !std::is_sorted(addresses.begin(), addresses.end(), before))
-        std::stable_sort(addresses.begin(), addresses.end(), before);
-    }
-    for (const Address& address : addresses) {
-      const auto at = static_cast<std::uint32_t>(out.deliveries.size());
-      const bool same = !out.tasks.empty() && out.tasks.back().entity == EntityRef{Entity::kind, address.key};
-      if (!same) out.tasks.push_back({{Entity::kind, address.key}, at, 0, false});
-      out.deliveries.push_back(address.delivery);
-      ++out.tasks.back().count;
-      out.tasks.back().decides |= address.delivery.decides || Concludes<Entity>;
+  void group(std::size_t place, Plan& out) {
+    std::vector<Address>& addresses = addresses_[place];
+    const bool concludes = Topology::concludes[place];
+    if (addresses.size() > 1) sort_if_deciding(addresses, concludes);
+    const Address *next = addresses.data(), *const end = next + addresses.size();
+    while (next != end) {
+      Task task{{Topology::kinds[place], next->key}, static_cast<std::uint32_t>(out.deliveries.size()), 0, concludes};
+      for (; next != end && next->key == task.entity.key; ++next, ++task.count) {
+        out.deliveries.push_back(next->delivery);
+        task.decides |= next->delivery.decides;
+      }
+      out.tasks.push_back(task);
     }
     addresses.clear();
   }
 
+  [[gnu::noinline]] static void sort_if_deciding(std::vector<Address>& addresses, bool concludes) {
+    const auto before = [](const Address& a, const Address& b) { return a.key < b.key; };
+    const bool decides = concludes || std::ranges::any_of(addresses, [](const Address& a) { return a.delivery.decides; });
+    if (decides && !std::is_sorted(addresses.begin(), addresses.end(), before))
+      std::stable_sort(addresses.begin(), addresses.end(), before);
+  }
+
   Symbol shard_;
   std::array<std::vector<Address>, Topology::entity_count> addresses_;
+  std::uint32_t addressed_ = 0;  // a bit for each of addresses_ that may not be empty
+  static_assert(Topology::entity_count <= 32);
 };
 
 }  // namespace tally
