@@ -41,6 +41,7 @@ struct RecentSplit {
 };
 BOOST_DESCRIBE_STRUCT(RecentSplit, (), (product, effective_at, new_shares, old_shares))
 
+// A new member must also be compared in same_but_for_marks() (host/shard/price_watches.cpp).
 // Bounds are of what is held: its worth is the sum of price x quantity x multiplier, its gross worth that of the sizes. Each is
 // within them where it equals one.
 struct PriceWatch {

@@ -24,3 +24,26 @@ TEST_CASE("A watch that fired at an old price fires again when a later price lea
   CHECK_FALSE(fires_at(105, 1));
   CHECK(fires_at(20, 2));
 }
+
+TEST_CASE("A watch that changes only its marks keeps its bounds, and is compared with the newest price") {
+  const ProductId coin("COIN");
+  const EntityRef investor{EntityKind::investor, Symbol("ann")};
+  std::int64_t price = 110;
+  PriceWatches watches([&](ProductId) { return MarkCaptured{coin, Price::whole(price), "feed", Time{price}, {}}; });
+  const auto set_with_mark = [&](std::int64_t mark) {
+    PriceWatch watch;
+    watch.held.push_back({coin, Quantity::whole(1), 1, Price::whole(mark)});
+    watch.worth_most = Money::whole(120);
+    watches.set(investor, watch);
+    return watches.reached([](const EntityRef&) { return false; });
+  };
+  CHECK(set_with_mark(110).empty());
+  price = 115;
+  CHECK(set_with_mark(115).empty());
+  CHECK_FALSE(watches.quiet(coin).holds(Price::whole(121)));
+
+  price = 121;  // without a call of see()
+  const std::vector<Message> input = set_with_mark(116);
+  REQUIRE(input.size() == 2);
+  CHECK(std::get<PriceReached>(input.back()).price == Price::whole(121));
+}

@@ -43,8 +43,11 @@ constexpr PriceWatches::Quiet never_quiet{Price::from_units(INT64_MAX), Price::f
 // amount x leverage, towards zero; the furthest number where that does not fit.
 Int128 carried(Int128 amount, Ratio leverage) {
   constexpr Int128 furthest = static_cast<Int128>(~static_cast<unsigned __int128>(0) >> 1);
-  const Int128 one = Ratio::whole(1).units();
+  constexpr Int128 one = Ratio::whole(1).units();
   Int128 wholes{}, sum{};
+  if (leverage.units() % Ratio::whole(1).units() == 0 &&
+      !__builtin_mul_overflow(amount, Int128{leverage.units() / Ratio::whole(1).units()}, &sum))
+    return sum;  // a whole number needs no division of 128 bits
   if (__builtin_mul_overflow(amount / one, Int128{leverage.units()}, &wholes) ||
       __builtin_add_overflow(wholes, amount % one * leverage.units() / one, &sum))
     return amount < 0 ? -furthest : furthest;
@@ -108,6 +111,16 @@ PriceWatches::Quiet quiet_around(Price price, Quantity quantity, const Room& roo
   return {Price::from_units(moved(down, -1)), Price::from_units(moved(up, 1))};
 }
 
+bool same_but_for_marks(const PriceWatch& a, const PriceWatch& b) {
+  const auto same_holding = [](const Watched& x, const Watched& y) {
+    return x.quantity == y.quantity && x.product == y.product && x.multiplier == y.multiplier && x.rate == y.rate &&
+           x.foreign_cash == y.foreign_cash;
+  };
+  return a.worth_least == b.worth_least && a.worth_most == b.worth_most && a.gross_most == b.gross_most &&
+         a.leverage_most == b.leverage_most && a.cash == b.cash && a.stale_most == b.stale_most &&
+         std::ranges::equal(a.held, b.held, same_holding);
+}
+
 void narrow(PriceWatches::Quiet& quiet, const PriceWatches::Quiet& by) {
   quiet.from = std::max(quiet.from, by.from);
   quiet.to = std::min(quiet.to, by.to);
@@ -118,17 +131,20 @@ void narrow(PriceWatches::Quiet& quiet, const PriceWatches::Quiet& by) {
 void PriceWatches::set(const EntityRef& entity, PriceWatch&& watch, bool was_asked, bool same_prices) {
   if (!same_prices) ++round_;
   if (!watch.splits.empty()) note_splits(std::exchange(watch.splits, {}));
-  auto& kind = index_[static_cast<std::size_t>(entity.kind) % std::size(index_)];
-  const auto [place, is_new] = kind.try_emplace(entity.key, static_cast<std::uint32_t>(watchers_.size()));
-  if (is_new) {
-    if (watch.held.empty()) return void(kind.erase(place));
-    watchers_.push_back({entity, {}, {}, {}, false, {}});
+  std::uint32_t& number = watcher_numbers_.at(static_cast<std::size_t>(entity.kind))[entity.key];
+  if (number == 0) {
+    if (watch.held.empty()) return;
+    watchers_.emplace_back().entity = entity;
+    number = static_cast<std::uint32_t>(watchers_.size());
   }
-  const std::uint32_t index = place->second;
+  const std::uint32_t index = number - 1;
   Watcher& watcher = watchers_[index];
-  if (watcher.watch == watch) {
-    if (watcher.told) ask(index, watcher.by);
-    return;
+  if (same_but_for_marks(watcher.watch, watch)) {
+    if (std::ranges::equal(watcher.watch.held, watch.held, {}, &Watched::mark, &Watched::mark)) {
+      if (watcher.told) ask(index, watcher.by);
+      return;
+    }
+    if (!was_asked && take_marks_if_quiet(watcher, watch)) return;
   }
   if (std::exchange(watcher.beyond, false)) std::erase(beyond_, index);
   watcher.told.reset();
@@ -148,6 +164,19 @@ void PriceWatches::set(const EntityRef& entity, PriceWatch&& watch, bool was_ask
     ask_with_next(watcher);
   else
     ask(index, watcher.watch.held.front().product);
+}
+
+// Most inputs change only the marks that an entity knows. If the present prices are still quiet, nothing needs to be computed.
+bool PriceWatches::take_marks_if_quiet(Watcher& watcher, const PriceWatch& watch) {
+  if (watcher.beyond || watcher.told) return false;
+  for (const Place& place : watcher.places) {
+    Product& product = products_[place.product];
+    renew(product);
+    const Holding& holding = product.holdings[place.index];
+    if (!product.mark || !holding.quiet.holds(product.mark->price)) return false;
+  }
+  for (std::size_t i = 0; i < watch.held.size(); ++i) watcher.watch.held[i].mark = watch.held[i].mark;
+  return true;
 }
 
 // All prices of a moment first: a worth between two of them was never seen by anybody.
@@ -171,9 +200,9 @@ void PriceWatches::see(std::span<const MarkCaptured> marks) {
 }
 
 PriceWatches::Quiet PriceWatches::quiet(ProductId id) {
-  const auto found = product_index_.find(id);
-  if (found == product_index_.end()) return {};
-  Product& product = products_[found->second];
+  const std::uint32_t number = product_numbers_.value_or_default(id.symbol());
+  if (number == 0) return {};
+  Product& product = products_[number - 1];
   if (product.loose) {
     product.quiet = {};
     for (const Holding& holding : product.holdings) narrow(product.quiet, holding.quiet);
@@ -209,16 +238,22 @@ void PriceWatches::enter(std::uint32_t index) {
 }
 
 std::uint32_t PriceWatches::index_of(ProductId product) {
-  const auto [place, is_new] = product_index_.try_emplace(product, static_cast<std::uint32_t>(products_.size()));
-  if (is_new) products_.emplace_back().id = product;
-  return place->second;
+  std::uint32_t& number = product_numbers_[product.symbol()];
+  if (number == 0) [[unlikely]] {
+    products_.emplace_back().id = product;
+    number = static_cast<std::uint32_t>(products_.size());
+  }
+  return number - 1;
 }
 
-void PriceWatches::renew(Product& product) {
-  if (!newest_ || std::exchange(product.renewed_in, round_) == round_) return;
+inline void PriceWatches::renew(Product& product) {
+  if (newest_ && std::exchange(product.renewed_in, round_) != round_) fetch_newest(product);
+}
+
+void PriceWatches::fetch_newest(Product& product) {
   std::optional<MarkCaptured> mark = newest_(product.id);
   if (!mark) return;
-  convert(*mark);
+  if (!splits_.empty()) convert(*mark);
   product.mark = std::move(mark);
 }
 
@@ -247,8 +282,8 @@ void PriceWatches::convert(MidPriceCaptured& mid) const {
 }
 
 const MarkCaptured* PriceWatches::mark_of(const Watched& held) const {
-  const auto product = product_index_.find(held.product);
-  return product == product_index_.end() ? nullptr : pointer_to(products_[product->second].mark);
+  const std::uint32_t number = product_numbers_.value_or_default(held.product.symbol());
+  return number == 0 ? nullptr : pointer_to(products_[number - 1].mark);
 }
 
 // Exactly: is it beyond its bounds? If not, what is left to them is shared out.
@@ -341,10 +376,9 @@ std::vector<Message> PriceWatches::reached(const std::function<bool(const Entity
 }
 
 void PriceWatches::tell(const EntityRef& entity, std::vector<Message>& out) const {
-  const auto& kind = index_[static_cast<std::size_t>(entity.kind) % std::size(index_)];
-  const auto place = kind.find(entity.key);
-  if (place == kind.end()) return;
-  const Watcher& watcher = watchers_[place->second];
+  const std::uint32_t number = watcher_numbers_.at(static_cast<std::size_t>(entity.kind)).value_or_default(entity.key);
+  if (number == 0) return;
+  const Watcher& watcher = watchers_[number - 1];
   for (const Watched& held : watcher.watch.held)
     if (PriceReached present = reached_by(watcher, held); present.at != Time{}) out.emplace_back(std::move(present));
 }
@@ -379,11 +413,12 @@ void PriceWatches::add_marks(const Watcher& judge, std::vector<Message>& beside)
     const MarkCaptured *newest = mark_of(held), *captured = known(held);
     return newest && (!captured || captured->at < newest->at) ? newest : nullptr;
   };
+  for (const Place& place : judge.places) renew(products_[place.product]);
+  if (std::ranges::none_of(judge.watch.held, untold)) return;
   bool near = false;
   try {
     Money believed, off;
     for (const Watched& held : judge.watch.held) {
-      renew(products_[index_of(held.product)]);
       const Money worth = worth_with(held, known(held)).net;
       believed += worth;
       if (const MarkCaptured* mark = untold(held)) off += worth_with(held, mark).net - worth;

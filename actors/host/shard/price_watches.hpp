@@ -13,12 +13,13 @@
 //  - No entity receives a price from before a booked split unconverted. Hosts pass prices as they were quoted.
 #pragma once
 
-#include <boost/unordered/unordered_flat_map.hpp>
+#include <array>
 #include <functional>
 #include <span>
 #include <unordered_map>
 #include <vector>
 
+#include "actors/host/shard/by_symbol.hpp"
 #include "actors/price_watch.hpp"
 #include "messages/message.hpp"
 
@@ -54,6 +55,7 @@ class PriceWatches {
   Quiet quiet(ProductId product);
   std::uint64_t changes() const { return changes_; }  // another number where quiet() may answer otherwise
 
+  bool any_reached() const { return !beyond_.empty(); }
   // The next input, for those who are beyond their bounds: the prices, then who is told. Empty: nobody is. Who is stopped is not
   // told; it says anew what it waits for when it goes on.
   std::vector<Message> reached(const std::function<bool(const EntityRef&)>& stopped);
@@ -89,6 +91,7 @@ class PriceWatches {
     std::uint64_t renewed_in = 0;  // round_
   };
 
+  bool take_marks_if_quiet(Watcher& watcher, const PriceWatch& watch);
   void leave(Watcher& watcher);
   void enter(std::uint32_t index);
   void ask_with_next(const Watcher& watcher);
@@ -97,6 +100,7 @@ class PriceWatches {
   void add_marks(std::vector<Message>& beside);
   void add_marks(const Watcher& judge, std::vector<Message>& beside);
   void renew(Product& product);
+  void fetch_newest(Product& product);
   std::uint32_t index_of(ProductId product);  // adds it if it is new, which moves the others
   void note_splits(const std::vector<RecentSplit>& splits);
   void convert(MarkCaptured& mark) const;
@@ -105,9 +109,9 @@ class PriceWatches {
   PriceReached reached_by(const Watcher& watcher, const Watched& held) const;
 
   std::vector<Watcher> watchers_;
-  boost::unordered_flat_map<Symbol, std::uint32_t, std::hash<Symbol>> index_[16];  // by kind
+  std::array<BySymbol<std::uint32_t>, 16> watcher_numbers_;  // by kind: the place in watchers_ plus one, or zero
   std::vector<Product> products_;
-  boost::unordered_flat_map<ProductId, std::uint32_t, std::hash<ProductId>> product_index_;
+  BySymbol<std::uint32_t> product_numbers_;  // the same for products_
   std::unordered_map<ProductId, RecentSplit> splits_;
   std::vector<std::uint32_t> beyond_;
   std::vector<std::uint32_t> judges_;  // watchers with a tolerance
