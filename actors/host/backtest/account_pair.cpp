@@ -30,10 +30,10 @@ void AccountPair::see(std::span<const BarObserved* const> bars, Time now) {
   if (way_ && !way_->tell(now, true)) by_entities();
   holds_prices_ = false;
   if (way_) return;
-  std::vector<MarkCaptured> marks;
-  for (const BarObserved* bar : bars) marks.push_back(mark_of(*bar));
-  account_.watches().see(marks);
-  if (solvency_) solvency_->watches().see(marks);
+  marks_.clear();
+  for (const BarObserved* bar : bars) marks_.push_back(mark_of(*bar));
+  account_.watches().see(marks_);
+  if (solvency_) solvency_->watches().see(marks_);
   tell_reached(now);
   deliver(now);
 }
@@ -93,7 +93,7 @@ void AccountPair::liquidate(Time at, Time now) {
 
 // As a node does it: after each cascade, before the next input.
 void AccountPair::tell_reached(Time now) {
-  if (recalls_ || holds_prices_) return;
+  if (recalls_ || holds_prices_ || !account_.watches().any_reached()) return;
   for (std::vector<Message> reached; !(reached = account_.reached()).empty();) account_.submit(reached, now, "prices");
 }
 
@@ -152,19 +152,24 @@ void AccountPair::show(Message said, Time now) {
 
 bool AccountPair::has_deadline_by(Time time) const {
   if (way_) return way_->account().next_deadline() != Time{} && way_->account().next_deadline() <= time;
-  const auto next = next_deadline();
+  const Deadline* next = first_deadline();
   return next && next->at <= time;
 }
 
 std::optional<Deadline> AccountPair::next_deadline() const {
   if (way_ && way_->account().next_deadline() == Time{}) return std::nullopt;
   if (way_) return way_->deadline_of(way_->account().next_is_day(), way_->account().next_deadline());
+  const Deadline* first = first_deadline();
+  return first ? std::optional(*first) : std::nullopt;
+}
+
+const Deadline* AccountPair::first_deadline() const {
   const std::set<Deadline>& all = account_.core().state().deadlines;
   const auto first = std::ranges::find_if(all, [this](const Deadline& deadline) { return !waits_for_bar(deadline); });
-  std::optional<Deadline> of_account = first == all.end() ? std::nullopt : std::optional(*first);
-  if (exchange_->books.empty()) return of_account;
-  auto of_venue = venue_.core().next_deadline();
-  return !of_venue || (of_account && of_account->at <= of_venue->at) ? std::move(of_account) : std::move(of_venue);
+  const Deadline* of_account = first == all.end() ? nullptr : &*first;
+  const std::set<Deadline>& of_venue = venue_.core().state().deadlines;
+  if (exchange_->books.empty() || of_venue.empty()) return of_account;
+  return of_account && of_account->at <= of_venue.begin()->at ? of_account : &*of_venue.begin();
 }
 
 // The venue learns of a bar only at its close. A timeout that was taken earlier would end the order before it could trade at all.

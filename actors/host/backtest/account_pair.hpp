@@ -128,6 +128,7 @@ class AccountPair {
   void show_last_bar(ProductId product);
   void bar_to_venue(const BarObserved& bar, const BarQuoted* quotes);
   const BarQuoted* quotes_of(const BarObserved& bar) const;
+  const Deadline* first_deadline() const;
   bool waits_for_bar(const Deadline& deadline) const;
   void liquidate(Time at, Time now);
 
@@ -143,6 +144,7 @@ class AccountPair {
   std::vector<Hop> hops_;      // of the cascade under way
   std::size_t hops_taken_ = 0;
   std::vector<Message> input_;
+  std::vector<MarkCaptured> marks_;  // reused by see()
   std::optional<Solvency> solvency_;
   const SimulatedExchangeState* exchange_ = nullptr;
 

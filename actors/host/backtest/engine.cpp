@@ -41,7 +41,8 @@ Engine::Engine(Symbol account, Symbol venue, std::vector<ProductId> products, st
                recall(bars, input, captured);
              },
              products_, hooks_.rate_of}) {
-  for (std::size_t series = 0; series < products_.size(); ++series) series_of_.try_emplace(products_[series], series);
+  for (std::uint32_t series = 0; series < products_.size(); ++series)
+    if (auto& known = series_of_[products_[series].symbol()]; !known) known = series;
   entry_.producer = "bars";
   entry_.events.emplace_back();
 }
@@ -256,15 +257,6 @@ void Engine::append(const EntityRef& stream, Time at) {
   entry_.events.front().stream = stream;
   entry_.events.front().stream_sequence = ++sequence->second;
   hooks_.sink(strategies_shard(), entry_);
-}
-
-std::size_t Engine::series_of(ProductId product) const {
-  const auto series = series_of_.find(product);
-  return series == series_of_.end() ? products_.size() : series->second;
-}
-
-const BarObserved* Engine::last_bar(std::size_t series) const {
-  return newest_.of(series);
 }
 
 }  // namespace tally::backtest

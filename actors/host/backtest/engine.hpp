@@ -15,8 +15,6 @@
 // Invariants: the chunk size changes no entry, and the same bars and settings give the same entries.
 #pragma once
 
-#include <boost/unordered/unordered_flat_map.hpp>
-
 #include "actors/host/backtest/account_pair.hpp"
 #include "actors/host/backtest/newest_bars.hpp"
 #include "actors/host/backtest/strategy_set.hpp"
@@ -88,8 +86,12 @@ class Engine {
 
   Time now() const { return now_; }                       // the last moment that was begun
   std::uint64_t bars() const { return bars_; }            // passed
-  const BarObserved* last_bar(std::size_t series) const;  // null before the first
-  std::size_t series_of(ProductId product) const;         // the number of series if it has none
+  const BarObserved* last_bar(std::size_t series) const { return newest_.of(series); }  // null before the first
+  // The number of series if it has none.
+  std::size_t series_of(ProductId product) const {
+    const auto series = series_of_.value_or_default(product.symbol());
+    return series ? *series : products_.size();
+  }
   const BarQuoted* last_quotes(ProductId product) const { return newest_.quotes_of(series_of(product)); }  // of its last bar
 
  private:
@@ -121,7 +123,7 @@ class Engine {
   NewestBars newest_;
   std::vector<char> shown_;  // by series: whether its newest bar was
   std::vector<std::uint64_t> found_;  // by series: NewestBars::changes when its newest bar was
-  boost::unordered_flat_map<ProductId, std::size_t, std::hash<ProductId>> series_of_;
+  BySymbol<std::optional<std::uint32_t>> series_of_;
   struct Awaited {
     PriceWatches::Quiet quiet;               // prices between which nobody waits
     PriceWatches::Quiet solvent;             // for highs and lows

@@ -85,8 +85,8 @@ Price Solvency::rate_of(ProductId product, const Held& held) const {
   return mark && mark->rate ? mark->rate->price : Price{};
 }
 
-PriceWatches& Solvency::watches() {
-  if (!std::exchange(changed_, false)) return watches_;
+void Solvency::set_watch() {
+  changed_ = false;
   PriceWatch watch;
   for (const auto& [product, held] : held_) {
     if (held.quantity == Quantity{} && held.foreign_cash == Money{}) continue;
@@ -98,12 +98,11 @@ PriceWatches& Solvency::watches() {
   const Int128 one = Ratio::whole(1).units();
   if (share_ > Ratio{}) watch.leverage_most = Ratio::from_units(static_cast<std::int64_t>(one * one / share_.units()));
   static const EntityRef provider{EntityKind::simulated_exchange, Symbol("provider")};
-  watches_.set(provider, std::move(watch));
-  return watches_;
+  watches_.set(provider, std::move(watch), false, false);
 }
 
 bool Solvency::lost() {
-  return !watches().reached([](const EntityRef&) { return false; }).empty();
+  return watches().any_reached() && !watches_.reached([](const EntityRef&) { return false; }).empty();
 }
 
 Price Solvency::price_at(const BarObserved& bar, Time at) const {
@@ -115,12 +114,13 @@ Price Solvency::price_at(const BarObserved& bar, Time at) const {
   return matching::price_on(matching::path_of(bar), at);
 }
 
-bool Solvency::covered_at(Time at, const LastBar& last_bar) const {
+template <class PriceOf>
+bool Solvency::covered(const LastBar& last_bar, PriceOf price_of) const {
   Money equity = cash_, gross;
   for (const auto& [product, held] : held_) {
     if (held.quantity == Quantity{} && held.foreign_cash == Money{}) continue;
     const BarObserved* bar = last_bar(product);
-    const Money value = notional(bar ? price_at(*bar, at) : held.fill_price, held.quantity, held.multiplier);
+    const Money value = notional(bar ? price_of(held, *bar) : held.fill_price, held.quantity, held.multiplier);
     const Price rate = rate_of(product, held);
     equity += held.currency.empty() ? value : in_account_currency(value + held.foreign_cash, rate);
     gross += abs(held.currency.empty() ? value : in_account_currency(value, rate));
@@ -128,8 +128,17 @@ bool Solvency::covered_at(Time at, const LastBar& last_bar) const {
   return equity >= share_of(gross, share_);
 }
 
+bool Solvency::covered_at(Time at, const LastBar& last_bar) const {
+  return covered(last_bar, [&](const Held&, const BarObserved& bar) { return price_at(bar, at); });
+}
+
 // Equity is linear between the corners of the paths, so the corners show whether it gets too low, and bisection finds when.
 std::optional<Time> Solvency::lost_within(Time now, const LastBar& last_bar) const try {
+  const auto worst_price = [this](const Held& held, const BarObserved& bar) {
+    if (held.split && bar.closed_at <= held.split->effective_at) return price_at(bar, bar.closed_at);
+    return held.quantity > Quantity{} ? bar.low : bar.high;
+  };
+  if (share_ < Ratio::whole(1) && covered(last_bar, worst_price)) return std::nullopt;
   std::vector<Time> corners;
   for (const auto& [product, held] : held_)
     if (const BarObserved* bar = held.quantity == Quantity{} ? nullptr : last_bar(product); bar && bar->closed_at == now)

@@ -22,7 +22,10 @@ class Solvency {
   // What the account appended.
   void hear(const Event& event);
   // As of what was heard.
-  PriceWatches& watches();
+  PriceWatches& watches() {
+    if (changed_) set_watch();
+    return watches_;
+  }
   // True once where prices, or a trade, took it beyond what it can pay for.
   bool lost();
 
@@ -46,7 +49,11 @@ class Solvency {
     std::optional<RecentSplit> split{};
   };
 
+  void set_watch();
   bool covered_at(Time at, const LastBar& last_bar) const;
+  // `price_of(held, bar)` gives the price of each position whose product has a bar.
+  template <class PriceOf>
+  bool covered(const LastBar& last_bar, PriceOf price_of) const;
   void trade(ProductId product, Quantity quantity, Price price, Money fee);
   void take(const CashAttributed& fact);
   void take(const PositionsConverted& fact);
