@@ -65,11 +65,10 @@ void move_cash(RiskState& state, Money amount) {
 }
 
 void trade(RiskState& state, ProductId id, Quantity quantity, Price price, Money fee) {
-  change_product(state, id, [&](ProductRisk& product) {
-    product.position += quantity;
-    if (product.mark == Price{}) product.mark = price;
+  const ProductRisk& product = change_product(state, id, [&](ProductRisk& traded) {
+    traded.position += quantity;
+    if (traded.mark == Price{}) traded.mark = price;
   });
-  const ProductRisk& product = state.products.at(id);
   add_cash(state, product.currency, -notional(price, quantity, product.multiplier) - fee);
   add_pair_cash(state, product, quantity, price);
   raise_peak_if_flat(state);
@@ -217,8 +216,8 @@ void RiskAuthority::evolve(State& state, const InstrumentReported& bounds) {
 void RiskAuthority::evolve(State& state, const MarkCaptured& captured) {
   open_day(state, state.rules >= 6 ? captured.at + -1 : captured.at);  // a close at midnight belongs to the day that it ends
   state.marked_at = std::max(state.marked_at, captured.at);
-  change_product(state, captured.product, [&](ProductRisk& product) { mark(product, captured.price, captured.at); });
-  const ProductRisk& product = state.products.at(captured.product);
+  const ProductRisk& product =
+      change_product(state, captured.product, [&](ProductRisk& marked) { mark(marked, captured.price, captured.at); });
   if (captured.rate && !product.currency.empty()) set_rate(state, product.currency, captured.rate->price, captured.rate->at);
   if (product.is_pair()) set_rate(state, product.base_currency, captured.price, captured.at);
   raise_peak_if_flat(state);

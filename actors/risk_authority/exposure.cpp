@@ -13,7 +13,7 @@ namespace {
 constexpr Money largest = Money::from_units(static_cast<Int128>((static_cast<unsigned __int128>(1) << 127) - 1));
 constexpr Int128 ratio_one = 1'000'000'000;
 
-Money at_rate(const ProductRisk& product, Money amount) {
+inline Money at_rate(const ProductRisk& product, Money amount) {
   return product.currency.empty() ? amount : in_account_currency(amount, product.rate);
 }
 
@@ -204,6 +204,8 @@ Money drawdown(const RiskState& state) { return state.peak - equity(state); }
 Money daily_loss(const RiskState& state) { return state.day_start - equity(state); }
 
 Money share_of(Money whole, Ratio ratio) {
+  if (ratio == Ratio{}) return {};
+  if (ratio == Ratio::whole(1)) return whole;
   const Int128 wholes = whole.units() / ratio_one;
   const Int128 rest = whole.units() % ratio_one * ratio.units() / ratio_one;
   Int128 units{};
@@ -225,7 +227,11 @@ bool daily_loss_exceeded(const RiskState& state) {
 
 AccountTotals contribution(const ProductRisk& product) {
   if (product.is_pair()) return {};
-  return {market_value(product, product.position), exposure(product), is_open(product), is_pending(product)};
+  const Money value = market_value(product, product.position);
+  const bool open = is_open(product);
+  // With no pending order, the exposure of a plain product is the size of its market value.
+  if (product.reservations.empty() && !product.contract && product.currency.empty()) return {value, abs(value), open, 0};
+  return {value, exposure(product), open, !open && is_pending(product)};
 }
 
 void add(AccountTotals& totals, const AccountTotals& part) {

@@ -77,9 +77,9 @@ Money scaled(Money whole, Money part, Money total);
 bool drawdown_exceeded(const RiskState& state);
 bool daily_loss_exceeded(const RiskState& state);
 
-// Changes one product and keeps the totals true.
+// Changes one product and keeps the totals true. Returns the product.
 template <class Change>
-void change_product(RiskState& state, ProductId id, Change&& change);
+const ProductRisk& change_product(RiskState& state, ProductId id, Change&& change);
 // Sums the totals by source up anew, or drops them where no rule asks by source: after a change of the limits.
 void recount_sources(RiskState& state);
 
@@ -95,15 +95,16 @@ SourceContributions contributions_by_source(const ProductRisk& product);
 void replace_sources(RiskState& state, const SourceContributions& before, const SourceContributions& after);
 
 template <class Change>
-void change_product(RiskState& state, ProductId id, Change&& change) {
-  ProductRisk& product = state.products[id];
-  const bool by_source = asks_by_source(state);
+const ProductRisk& change_product(RiskState& state, ProductId id, Change&& change) {
+  const auto known = state.products.find(id);
+  ProductRisk& product = known != state.products.end() ? known->second : state.products[id];
   subtract(state.totals, contribution(product));
-  SourceContributions before;
-  if (by_source) before = contributions_by_source(product);
+  std::optional<SourceContributions> before;
+  if (asks_by_source(state)) before = contributions_by_source(product);
   change(product);
   add(state.totals, contribution(product));
-  if (by_source) replace_sources(state, before, contributions_by_source(product));
+  if (before) replace_sources(state, *before, contributions_by_source(product));
+  return product;
 }
 
 }  // namespace tally

@@ -65,8 +65,8 @@ std::vector<Violation> violations_of(const RiskState& state) {
   // true.
   const RiskLimits& limits = state.limits;
   const bool gross =
-      limits.gross_notional_max && !said_today(state, gross_rule) && state.totals.exposed > *limits.gross_notional_max;
-  const bool leverage = limits.leverage_max && !said_today(state, leverage_rule) && state.totals.exposed > carried_by(state);
+      limits.gross_notional_max && state.totals.exposed > *limits.gross_notional_max && !said_today(state, gross_rule);
+  const bool leverage = limits.leverage_max && state.totals.exposed > carried_by(state) && !said_today(state, leverage_rule);
   if (!gross && !leverage) return all;
   const Money held = gross_notional(state);
   if (gross && held > *limits.gross_notional_max)

@@ -210,10 +210,9 @@ string position_reason(const BatchCase& asked) {
 Money exposed_after(const BatchCase& asked) {
   return asked.state.totals.exposed - exposure(asked.product) + exposure(asked.product, asked.net());
 }
-bool raises_exposure(const BatchCase& asked) { return exposed_after(asked) > asked.state.totals.exposed; }
 
 Sides gross_beyond(const BatchCase& asked) {
-  return net_side(asked, raises_exposure(asked) && exposed_after(asked) > *asked.state.limits.gross_notional_max);
+  return net_side(asked, exposed_after(asked) > std::max(asked.state.totals.exposed, *asked.state.limits.gross_notional_max));
 }
 string gross_reason(const BatchCase& asked) {
   return worded(asked.state.rules, legacy::gross_notional_exceeded,
@@ -224,7 +223,8 @@ string gross_reason(const BatchCase& asked) {
 Sides leverage_beyond(const BatchCase& asked) {
   const Money worth = carrying_equity(asked.state);
   if (worth <= Money{}) return both;  // nothing is there to carry a loss
-  return net_side(asked, raises_exposure(asked) && exposed_after(asked) > share_of(worth, *asked.state.limits.leverage_max));
+  const Money after = exposed_after(asked);
+  return net_side(asked, after > asked.state.totals.exposed && after > share_of(worth, *asked.state.limits.leverage_max));
 }
 string leverage_reason(const BatchCase& asked) {
   if (const Money equity = carrying_equity(asked.state); equity <= Money{} && uses_standard_wording(asked.state.rules))
