@@ -1,14 +1,15 @@
 if(BUILDS_actors)
+  # -O3 is for the code that runs on every signal or fill.
   tally_library(actors
-    "programs.cpp"  # instantiates the whole topology
+    "-O3 programs.cpp"  # instantiates the whole topology
     # Entities that share a unit must not both declare a private `State` or `Output`.
-    "*.cpp signal/*.cpp investor/*.cpp tables/*.cpp"
-    "subscription/*.cpp reconciliation/*.cpp"
-    "broker_session/*.cpp risk_authority/*.cpp"
-    "netting_book/*.cpp"
+    "-O3 *.cpp signal/*.cpp investor/*.cpp tables/*.cpp"
+    "-O3 subscription/*.cpp reconciliation/*.cpp"
+    "-O3 broker_session/*.cpp risk_authority/*.cpp"
+    "-O3 netting_book/*.cpp"
     "treasury/*.cpp accounting/*.cpp"
-    "*/*.cpp"
-    "host/shard/*.cpp host/deterministic/*.cpp host/backtest/*.cpp"
+    "-O3 */*.cpp"
+    "-O3 host/shard/*.cpp host/deterministic/*.cpp host/backtest/*.cpp"
     "host/backtest/fast_path/*.cpp")  # test_fast_path links its own build of this unit
   target_link_libraries(tally_actors PUBLIC tally_messages tally_calendar tally_market tally_strategy)
 endif()

@@ -43,10 +43,14 @@ class Answered {
   // The same with a window other than the default.
   template <class Forgets>
   void remember_for(std::int64_t kept_ns, const ScopedKey& key, Time at, Content content, Forgets forgets) {
-    if (!answers_.emplace(key, Answer{at, std::move(content)}).second) return;
+    // The keys of a strategy ascend, so the newest is often last and the oldest first. That saves the searches.
+    const std::size_t known = answers_.size();
+    answers_.try_emplace(answers_.end(), key, Answer{at, std::move(content)});
+    if (answers_.size() == known) return;
     order_.emplace_hint(order_.end(), next_++, key);
     for (;;) {
-      const auto oldest = answers_.find(order_.begin()->second);
+      const ScopedKey& oldest_key = order_.begin()->second;
+      const auto oldest = answers_.begin()->first == oldest_key ? answers_.begin() : answers_.find(oldest_key);
       if (order_.size() <= Bound && at - oldest->second.at <= kept_ns) return;
       forgets(oldest->first, oldest->second.content);
       answers_.erase(oldest);

@@ -127,10 +127,10 @@ void divide(Amount amount, std::span<const std::int64_t> parts, std::int64_t par
 }  // namespace
 
 std::uint64_t tie_of(std::string_view batch, std::string_view subscription) {
-  boost::container::small_vector<char, 160> text;
-  text.insert(text.end(), batch.begin(), batch.end());
-  text.push_back(' ');  // in no name, so no two pairs read alike
-  text.insert(text.end(), subscription.begin(), subscription.end());
+  boost::container::small_vector<char, 160> text(batch.size() + 1 + subscription.size(), boost::container::default_init);
+  char* const gap = std::ranges::copy(batch, text.data()).out;
+  *gap = ' ';  // in no name, so no two pairs read alike
+  std::ranges::copy(subscription, gap + 1);
   return XXH3_64bits(text.data(), text.size());
 }
 

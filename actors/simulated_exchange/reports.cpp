@@ -1,6 +1,7 @@
 #include "actors/simulated_exchange/reports.hpp"
 
-#include <boost/container/static_vector.hpp>
+#include <algorithm>
+#include <array>
 #include <string>
 
 #include "actors/simulated_exchange/draw.hpp"
@@ -12,9 +13,11 @@ namespace {
 // Parts in a row, without a string for each: there are two ids a report.
 template <class Id>
 Id joined(std::string_view first, std::string_view second, std::string_view third = {}) {
-  boost::container::static_vector<char, 128> text;
-  for (const std::string_view part : {first, second, third}) text.insert(text.end(), part.begin(), part.end());
-  return Id({text.data(), text.size()});
+  std::array<char, 128> text;
+  TALLY_ASSERT(first.size() + second.size() + third.size() <= text.size());
+  char* end = text.data();
+  for (const std::string_view part : {first, second, third}) end = std::ranges::copy(part, end).out;
+  return Id({text.data(), end});
 }
 
 }  // namespace
