@@ -30,7 +30,41 @@ struct LateCommits : CountedReads {
   std::function<void(Offset)> report;
 };
 
+// Stores no snapshot until the test allows it.
+struct StalledCache : CountedReads {
+  using CountedReads::CountedReads;
+  void put_snapshots(Symbol name, std::span<const SnapshotRow> rows) override {
+    ++writes;
+    released.wait();
+    CountedReads::put_snapshots(name, rows);
+  }
+  std::atomic<int> writes{0};
+  std::promise<void> release;
+  std::shared_future<void> released = release.get_future();
+};
+
 }  // namespace
+
+TEST_CASE("Inputs are answered while a snapshot is being stored, and the next snapshot waits for it") {
+  const Symbol account("account-1");
+  const auto journal = std::make_shared<StalledCache>(std::make_shared<MemoryJournal>());
+  {
+    Node node("n1", journal, std::make_shared<TimeAuthority>(TimeAuthority::Mode::backtest));
+    ShardOptions options;
+    options.shard = account;
+    options.program = &slice::program();
+    options.snapshot_every = 8;
+    node.start_shard(options);
+    std::future<Outcome> last;
+    for (int number = 0; number < 100; ++number) last = node.submit_for(account, signal_for_product(number), "test");
+    CHECK(last.wait_for(std::chrono::seconds(60)) == std::future_status::ready);
+    while (journal->writes == 0) std::this_thread::yield();
+    CHECK(journal->writes == 1);
+    journal->release.set_value();
+  }
+  // The stop has saved all that came since.
+  CHECK(journal->snapshot(account, core_row(account)).value().offset == journal->end(account));
+}
 
 TEST_CASE("No state is stored before its last entry is reported as committed") {
   const Symbol account("account-1");

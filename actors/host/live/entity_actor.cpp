@@ -34,10 +34,9 @@ caf::behavior EntityActor::make_behavior() {
         return Passive{entity_.key, std::move(cell_), passivate.offset};
       },
       [this](const TakeSnapshot& snapshot) {
-        const Journal::SnapshotRow row{entity_, snapshot.offset, cell_->reducer_version(), cell_->sequence(),
-                                       cell_->state_bytes()};
-        context_->journal->put_snapshots(context_->shard, {&row, 1});
-        return SnapshotTaken{snapshot.offset};
+        SnapshotTaken taken{snapshot.offset};
+        taken.rows.push_back(snapshot_row_of(*cell_, snapshot.offset));
+        return taken;
       },
       [this](const AskState& ask) { ask.answer->set_value(cell_ ? cell_->state_as_json() : boost::json::value()); },
   };

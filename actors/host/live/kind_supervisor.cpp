@@ -33,7 +33,7 @@ KindSupervisor::KindSupervisor(caf::actor_config& config, ShardContextPtr contex
 void KindSupervisor::on_exit() {
   for (auto& [key, child] : children_)
     if (child.actor) anon_send_exit(child.actor, caf::exit_reason::user_shutdown);
-  by_symbol_.clear();
+  by_symbol_ = {};
   children_.clear();
 }
 
@@ -47,7 +47,10 @@ caf::behavior KindSupervisor::make_behavior() {
         close_if_done();
       },
       [this](const Retry& again) {
-        if (step_ && step_->entry->offset == again.taken) retry(again.slot);
+        if (!step_ || step_->entry->offset != again.taken) return;
+        // The step of a wide entry runs while that entry is appended, and a rebuild reads it.
+        if (context_->journal->end(context_->shard) < again.taken) return delayed_send(this, std::chrono::milliseconds(1), again);
+        retry(again.slot);
       },
       [this](Passive& passive) {
         Child& child = child_of(passive.key);
@@ -56,7 +59,10 @@ caf::behavior KindSupervisor::make_behavior() {
         answered(passive.offset);
       },
       [this](const TakeSnapshot& ask) { take_snapshot(ask); },
-      [this](const SnapshotTaken& taken) { answered(taken.offset); },
+      [this](SnapshotTaken& taken) {
+        std::ranges::move(taken.rows, std::back_inserter(snapshot_rows_));
+        answered(taken.offset);
+      },
       [this](const InjectFault& fault) {
         faults_[fault.entity.key] = {fault.times, fault.cause};
       },
@@ -286,7 +292,6 @@ void KindSupervisor::close_if_done() {
 // Between steps, and the shard waits: nobody has a task, so every state is as of `ask.offset`.
 void KindSupervisor::take_snapshot(const TakeSnapshot& ask) {
   shard_ = caf::actor_cast<caf::actor_addr>(current_sender());
-  std::vector<Journal::SnapshotRow> rows;
   rounds_open_ = 1;  // our own part
   for (auto& [key, child] : children_) {
     if (!child.changed || child.stopped) continue;
@@ -295,17 +300,16 @@ void KindSupervisor::take_snapshot(const TakeSnapshot& ask) {
       ++rounds_open_;
       send(child.actor, ask);
     } else if (child.cell) {
-      rows.push_back(
-          {child.cell->ref(), ask.offset, child.cell->reducer_version(), child.cell->sequence(), child.cell->state_bytes()});
+      snapshot_rows_.push_back(snapshot_row_of(*child.cell, ask.offset));
     }
   }
-  if (!rows.empty()) context_->journal->put_snapshots(context_->shard, rows);
   passivate_idle(ask.offset);
   answered(ask.offset);
 }
 
 void KindSupervisor::answered(Offset offset) {
-  if (--rounds_open_ == 0) send(caf::actor_cast<caf::actor>(shard_), SnapshotTaken{offset, children_.size()});
+  if (--rounds_open_ > 0) return;
+  send(caf::actor_cast<caf::actor>(shard_), SnapshotTaken{offset, children_.size(), std::exchange(snapshot_rows_, {})});
 }
 
 void KindSupervisor::passivate_idle(Offset offset) {
@@ -342,8 +346,7 @@ std::shared_ptr<const std::string> KindSupervisor::fault_for(Symbol key, std::ui
 }
 
 KindSupervisor::Child& KindSupervisor::child_of(Symbol key) {
-  if (key.index() >= by_symbol_.size()) by_symbol_.resize(key.index() + 1);
-  Child*& child = by_symbol_[key.index()];
+  Child*& child = by_symbol_[key];
   if (!child) child = &children_[key];
   return *child;
 }

@@ -13,6 +13,7 @@
 #include <unordered_map>
 
 #include "actors/host/live/entity_actor.hpp"
+#include "actors/host/shard/by_symbol.hpp"
 
 namespace tally::live {
 
@@ -86,7 +87,7 @@ class KindSupervisor : public caf::event_based_actor {
   EntityKind kind_;
   caf::actor_addr shard_;
   std::unordered_map<Symbol, Child> children_;
-  std::vector<Child*> by_symbol_;                       // a cache of children_, by Symbol::index()
+  BySymbol<Child*> by_symbol_;                          // a cache of children_
   std::unordered_map<Symbol, Fault> faults_;            // injected, still to come
 
   StepPtr step_;
@@ -98,6 +99,7 @@ class KindSupervisor : public caf::event_based_actor {
   std::int64_t now_ms_ = 0;                             // when the part began
 
   std::size_t rounds_open_ = 0;                         // answers a snapshot round waits for
+  std::vector<Journal::SnapshotRow> snapshot_rows_;     // of that round
   std::vector<std::int64_t> restart_times_ms_;          // within the window
   std::minstd_rand jitter_;
 };

@@ -89,18 +89,29 @@ class NextInLine : public caf::policy::unprofiled {
     central_enqueue(worker->parent(), job);
   }
 
+  // Runs actors itself, and returns only other jobs. CAF's own loop spends a dynamic_cast on each job for its log, which is off.
   template <class Worker>
   caf::resumable* dequeue(Worker* worker) {
-    // CAF's log is off, but with a logger set, each job costs a dynamic_cast and four lookups under a lock that all threads
-    // share.
-    caf::logger::set_current_actor_system(nullptr);
+    caf::logger::set_current_actor_system(nullptr);  // with a logger, each job takes a lock that all threads share
+    for (;;) {
+      caf::resumable* job = next_job(worker);
+      if (job->subtype() != caf::resumable::scheduled_actor) return job;
+      if (job->resume(worker, worker->parent()->max_throughput()) == caf::resumable::resume_later) resume_job_later(worker, job);
+      else intrusive_ptr_release(job);
+    }
+  }
+
+  template <class Worker>
+  caf::resumable* next_job(Worker* worker) {
     worker_data& mine = d(worker);
     if (!mine.overflow.empty()) share_overflow(worker);
     if (!mine.batch.empty()) {
       caf::resumable* job = mine.batch.back();
       mine.batch.pop_back();
-      if (!mine.batch.empty())  // the job is a base class in the middle of its actor
-        prefetch(reinterpret_cast<const char*>(mine.batch.back()) - sizeof(caf::local_actor), sizeof(caf::event_based_actor));
+      // The job is a base class in the middle of its actor, which follows its control block.
+      constexpr std::size_t before = CAF_CACHE_LINE_SIZE + sizeof(caf::local_actor);
+      if (!mine.batch.empty())
+        prefetch(reinterpret_cast<const char*>(mine.batch.back()) - before, CAF_CACHE_LINE_SIZE + sizeof(caf::event_based_actor));
       return job;
     }
     if (!mine.empty() && ++mine.row <= row_max) return mine.take();

@@ -30,6 +30,10 @@ inline PriceWatchPtr watch_of(AnyCell& cell) {
   return cell.watch(watch) ? std::make_shared<PriceWatch>(std::move(watch)) : nullptr;
 }
 
+inline Journal::SnapshotRow snapshot_row_of(const AnyCell& cell, Offset offset) {
+  return {cell.ref(), offset, cell.reducer_version(), cell.sequence(), cell.state_bytes()};
+}
+
 // shard -> kind: run your tasks [first, first + count) of this step.
 struct RunPart {
   StepPtr step;
@@ -114,13 +118,14 @@ struct Retry {
   Offset taken = 0;
 };
 
-// shard -> kind -> entity: write snapshot rows as of `offset`; answered when they are handed to the journal.
+// shard -> kind -> entity: return snapshot rows as of `offset`.
 struct TakeSnapshot {
   Offset offset = 0;
 };
 struct SnapshotTaken {
   Offset offset = 0;
   std::size_t entities = 0;  // from a kind: how many it has
+  std::vector<Journal::SnapshotRow> rows{};
 };
 
 // node -> shard, before it ends: a snapshot, where that spares the next start something.
@@ -200,6 +205,11 @@ class Ticket {
   bool sequenced_ = false;
 };
 
+// writer -> shard: the journal has the rows of a snapshot.
+struct SnapshotStored {
+  std::shared_ptr<Ticket> ticket;
+};
+
 // outside -> shard
 struct Submit {
   Message message;                    // the first and deciding one
@@ -235,6 +245,7 @@ TALLY_LOCAL_MESSAGE(Passive)
 TALLY_LOCAL_MESSAGE(Retry)
 TALLY_LOCAL_MESSAGE(TakeSnapshot)
 TALLY_LOCAL_MESSAGE(SnapshotTaken)
+TALLY_LOCAL_MESSAGE(SnapshotStored)
 TALLY_LOCAL_MESSAGE(KeepStates)
 TALLY_LOCAL_MESSAGE(InjectFault)
 TALLY_LOCAL_MESSAGE(AskState)

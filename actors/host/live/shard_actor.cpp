@@ -6,6 +6,7 @@
 
 #include "market/boundary/possible.hpp"
 #include "actors/host/live/kind_supervisor.hpp"
+#include "actors/host/live/snapshot_writer.hpp"
 #include "actors/host/shard/standby.hpp"
 #include "messages/stored_codec.hpp"
 #include "persistence/leadership_lost.hpp"
@@ -16,15 +17,7 @@ namespace {
 constexpr Offset quiet_after_start = 256;   // entries before the first snapshot of a round
 constexpr Offset unsaved_at_end_max = 256;  // entries that a clean stop leaves to the next start
 constexpr std::size_t few_entities = 4'096;
-
-// What a start has folded, written by a thread of its own: nobody waits for it, the first order least of all.
-void keep_aside(caf::actor_system& system, std::shared_ptr<Journal> journal, Symbol shard,
-                std::vector<Journal::SnapshotRow> rows) {
-  if (rows.empty()) return;
-  const auto kept = std::make_shared<const std::vector<Journal::SnapshotRow>>(std::move(rows));
-  const auto keep = [journal = std::move(journal), kept](Symbol of) { journal->put_snapshots(of, *kept); };
-  system.spawn<caf::detached>(keep, shard);  // for a function without arguments CAF goes through a null pointer
-}
+constexpr std::size_t wide_entry_events = 256;
 
 }  // namespace
 
@@ -82,20 +75,14 @@ caf::behavior ShardActor::make_behavior() {
         prices_.push_back(std::move(seen));
         pump();
       },
-      [this](const SnapshotTaken& taken) {
-        entities_ += taken.entities;
-        if (--snapshot_open_ > 0) return;
-        const Journal::SnapshotRow row{core_row(core_.shard()), core_.state().end, core_version, 0, store_state(core_.state())};
-        services_.journal->put_snapshots(core_.shard(), {&row, 1});
-        snapshot_ticket_ = nullptr;
-        if (const auto asked = std::exchange(stopping_, nullptr)) asked->set_value();
-        pump();
+      [this](SnapshotTaken& taken) { snapshot_taken(taken); },
+      [this](const SnapshotStored&) {
+        storing_ = false;
+        if (stopping_) stop_once_saved();
       },
       [this](KeepStates& ask) {
         stopping_ = std::move(ask.done);
-        if (worth_keeping_at_end()) snapshot_round();
-        if (snapshot_ticket_) return;
-        std::exchange(stopping_, nullptr)->set_value();
+        stop_once_saved();
       },
       [this](const InjectFault& fault) { send(kind_supervisor(fault.entity.kind), fault); },
       [this](const AskState& ask) { send(kind_supervisor(ask.entity.kind), ask); },
@@ -132,7 +119,7 @@ void ShardActor::recover() {
                            ? options_.standby
                            : std::make_shared<Standby>(*options_.program, core_.shard(), *services_.journal);
   standby->follow(end);
-  keep_aside(system(), services_.journal, core_.shard(), standby->take_snapshot());
+  if (auto rows = standby->take_snapshot(); !rows.empty()) store(std::move(rows), nullptr);
   const EntryPtr open_step = standby->last();
   core_ = standby->take_core();
   const Time now = services_.time->now();
@@ -255,6 +242,11 @@ void ShardActor::append(EntryPtr entry, bool effect) {
 }
 
 void ShardActor::begin_step(EntryPtr entry) {
+  plan_step(std::move(entry));
+  run_parts();
+}
+
+void ShardActor::plan_step(EntryPtr entry) {
   step_ = std::make_shared<Step>();
   step_->entry = std::move(entry);
   step_->folds_aside_from = core_.state().folds_aside_from;
@@ -278,12 +270,10 @@ void ShardActor::begin_step(EntryPtr entry) {
         it->second.outcome.waits.push_back({task.entity, step_->entry->offset});
       return true;
     });
-  run_parts();
 }
 
 // First what was resumed, one after the other; then the plan, all kinds at once.
 void ShardActor::run_parts() {
-  parts_.clear();
   if (!resuming_.empty()) {
     RunResumed run = std::move(resuming_.front());
     resuming_.erase(resuming_.begin());
@@ -291,17 +281,23 @@ void ShardActor::run_parts() {
     parts_open_ = 1;
     return send(kind_supervisor(run.entity.kind), std::move(run));
   }
+  send_parts(context());
+  if (parts_open_ == 0) close_step();
+}
+
+// `on` is this thread, which then runs the parts next, or null for any free thread.
+void ShardActor::send_parts(caf::execution_unit* on) {
+  parts_.clear();
   const auto& tasks = step_->plan.tasks;
   tasks_since_snapshot_ += tasks.size();
   for (std::uint32_t first = 0; first < tasks.size();) {
     std::uint32_t last = first;
     while (last < tasks.size() && tasks[last].entity.kind == tasks[first].entity.kind) ++last;
     parts_.emplace_back(tasks[first].entity.kind, std::vector<Event>());
-    send(kind_supervisor(tasks[first].entity.kind), RunPart{step_, first, last - first});
+    kind_supervisor(tasks[first].entity.kind)->eq_impl(caf::make_message_id(), ctrl(), on, RunPart{step_, first, last - first});
     first = last;
   }
   parts_open_ = parts_.size();
-  if (parts_open_ == 0) close_step();
 }
 
 void ShardActor::part_done(PartDone& part) {
@@ -332,8 +328,15 @@ void ShardActor::close_step() {
   if (!core_.close_step(*taken, *entry)) return cascade_ended();
   const bool effect =
       std::any_of(entry->events.begin(), entry->events.end(), [](const Event& e) { return port_of(e) != Port::none; });
+  if (entry->events.size() < wide_entry_events || !core_.state().stopped.empty()) {
+    append(entry, effect);
+    return begin_step(entry);
+  }
+  // Encoding a wide entry takes as long as its step, so another thread runs the step meanwhile.
+  plan_step(entry);
+  send_parts(nullptr);
   append(entry, effect);
-  begin_step(entry);
+  if (parts_open_ == 0) close_step();
 }
 
 void ShardActor::cascade_ended() {
@@ -391,7 +394,7 @@ TreeRow ShardActor::own_row() const {
 // Who is stopped has no state to be kept, and the core's row says that all have: then the last snapshot from before serves on.
 void ShardActor::snapshot_if_due() {
   // A round visits every entity, and some states list them all. In a large account it waits until it saves as much as it costs.
-  if (entities_ > few_entities && tasks_since_snapshot_ < 2 * entities_) return;
+  if (storing_ || (entities_ > few_entities && tasks_since_snapshot_ < 2 * entities_)) return;
   if (core_.state().end - snapshot_at_ >= options_.snapshot_every && !kinds_.empty() && core_.state().stopped.empty())
     snapshot_round();
 }
@@ -417,6 +420,25 @@ void ShardActor::snapshot_once_committed() {
   if (!snapshot_ticket_ || snapshot_open_ > 0 || reported_ < snapshot_at_) return;
   snapshot_open_ = kinds_.size();
   for (auto& [kind, supervisor] : kinds_) send(supervisor, TakeSnapshot{snapshot_at_});
+}
+
+void ShardActor::snapshot_taken(SnapshotTaken& taken) {
+  entities_ += taken.entities;
+  std::ranges::move(taken.rows, std::back_inserter(snapshot_rows_));
+  if (--snapshot_open_ > 0) return;
+  snapshot_rows_.push_back({core_row(core_.shard()), core_.state().end, core_version, 0, store_state(core_.state())});
+  store(std::exchange(snapshot_rows_, {}), std::exchange(snapshot_ticket_, nullptr));
+  pump();
+}
+
+void ShardActor::store(std::vector<Journal::SnapshotRow> rows, std::shared_ptr<Ticket> ticket) {
+  storing_ = true;
+  store_in_background(system(), {services_.journal, core_.shard(), std::move(rows), address(), std::move(ticket)});
+}
+
+void ShardActor::stop_once_saved() {
+  if (!storing_ && worth_keeping_at_end()) snapshot_round();
+  if (!storing_ && !snapshot_ticket_) std::exchange(stopping_, nullptr)->set_value();
 }
 
 caf::actor& ShardActor::kind_supervisor(EntityKind kind) {

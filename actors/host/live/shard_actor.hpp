@@ -71,7 +71,9 @@ class ShardActor : public caf::event_based_actor {
   void stamp(Entry& entry);
   void append(EntryPtr entry, bool effect);
   void begin_step(EntryPtr entry);
+  void plan_step(EntryPtr entry);
   void run_parts();
+  void send_parts(caf::execution_unit* on);
   void part_done(PartDone& part);
   void close_step();
   void cascade_ended();
@@ -84,6 +86,9 @@ class ShardActor : public caf::event_based_actor {
   bool worth_keeping_at_end() const;
   void snapshot_round();
   void snapshot_once_committed();
+  void snapshot_taken(SnapshotTaken& taken);
+  void store(std::vector<Journal::SnapshotRow> rows, std::shared_ptr<Ticket> ticket);
+  void stop_once_saved();
   TreeRow own_row() const;
   caf::actor& kind_supervisor(EntityKind kind);
 
@@ -122,6 +127,8 @@ class ShardActor : public caf::event_based_actor {
   std::size_t entities_ = 0;                  // at the last round
   std::size_t tasks_since_snapshot_ = 0;
   std::shared_ptr<Ticket> snapshot_ticket_;   // from when a round is due until its end; no input is taken meanwhile
+  std::vector<Journal::SnapshotRow> snapshot_rows_;  // of that round
+  bool storing_ = false;                      // the rows of the last round, so no round begins
   std::shared_ptr<std::promise<void>> stopping_;   // of whoever ends this once all is kept
   std::shared_ptr<Ticket> starting_;          // until the journal was folded: whoever settles waits for it
 };

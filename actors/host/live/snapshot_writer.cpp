@@ -1,0 +1,27 @@
+#include "actors/host/live/snapshot_writer.hpp"
+
+#include <algorithm>
+
+namespace tally::live {
+namespace {
+
+constexpr std::size_t rows_per_write = 1'024;  // a write copies its rows twice
+
+void store_rows(SnapshotToStore snapshot) {
+  for (std::span<const Journal::SnapshotRow> left = snapshot.rows; !left.empty();) {
+    const auto batch = left.first(std::min(left.size(), rows_per_write));
+    snapshot.journal->put_snapshots(snapshot.shard, batch);
+    left = left.subspan(batch.size());
+  }
+  if (const auto requester = caf::actor_cast<caf::actor>(snapshot.requester))
+    caf::anon_send(requester, SnapshotStored{std::move(snapshot.ticket)});
+}
+
+}  // namespace
+
+void store_in_background(caf::actor_system& system, SnapshotToStore snapshot) {
+  const auto store = [held = std::make_shared<SnapshotToStore>(std::move(snapshot))](int) { store_rows(std::move(*held)); };
+  system.spawn<caf::detached>(store, 0);  // for a function without arguments, CAF goes through a null pointer
+}
+
+}  // namespace tally::live

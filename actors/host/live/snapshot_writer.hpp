@@ -1,0 +1,18 @@
+// Stores the rows of a snapshot on a thread of its own, so that no input waits for the cache.
+#pragma once
+
+#include "actors/host/live/protocol.hpp"
+
+namespace tally::live {
+
+struct SnapshotToStore {
+  std::shared_ptr<Journal> journal;
+  Symbol shard;
+  std::vector<Journal::SnapshotRow> rows;  // the core's row is last, because it vouches for the others
+  caf::actor_addr requester;               // receives SnapshotStored
+  std::shared_ptr<Ticket> ticket;          // may be null
+};
+
+void store_in_background(caf::actor_system& system, SnapshotToStore snapshot);
+
+}  // namespace tally::live
