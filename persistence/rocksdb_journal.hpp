@@ -49,7 +49,7 @@ struct RocksDbOptions {
   std::uint64_t disk_reserve_bytes = std::uint64_t{512} << 20;  // new commands are refused below
   std::size_t waiting_bytes_max = std::size_t{256} << 20;       // appended, not yet committed; then append throws
   std::size_t group_bytes_max = std::size_t{8} << 20;           // of one synced batch
-  std::size_t tail_bytes = std::size_t{4} << 20;                // newest committed entries kept as objects, a shard
+  std::size_t tail_bytes = std::size_t{8} << 20;                // newest committed entries kept as objects, a shard
   std::size_t write_buffer_bytes = std::size_t{64} << 20;       // of RocksDB; three at most
   std::chrono::microseconds gather_max{500};                    // the longest that Commit::soon waits
   bool accept_loss = false;  // open even where the log ends before its watermark (an operator's word); a cluster's node then

@@ -26,8 +26,9 @@ class ShardLog {
   Offset committed() const { return committed_.load(); }
   void set_committed(Offset offset) { committed_.store(offset); }
 
-  // Takes a sequenced entry of `bytes`, and lets go of committed ones beyond what is kept.
-  void extend(EntryPtr entry, std::size_t bytes) {
+  // Takes a sequenced entry of `stored_bytes`, and lets go of committed ones beyond what is kept.
+  void extend(EntryPtr entry, std::size_t stored_bytes) {
+    const std::size_t bytes = stored_bytes + sizeof(Entry) + entry->events.capacity() * sizeof(Event);  // about its memory
     std::lock_guard lock(mutex_);
     tail_.push_back({std::move(entry), bytes});
     tail_bytes_ += bytes;

@@ -59,9 +59,12 @@ std::optional<BrokerStatus> standing_of_running(const DataDirectory& data) {
 // `tally broker status` opens the record of a stopped process for a moment, which must not make a start fail.
 std::shared_ptr<RocksDbJournal> open_record_when_free(const DataDirectory& data) {
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(5);
+  RocksDbOptions options;
+  options.disk_reserve_bytes = 0;
+  options.write_buffer_bytes = std::size_t{8} << 20;  // a broker records little, so a node's buffers would take days to fill
   for (;; std::this_thread::sleep_for(std::chrono::milliseconds(10))) {
     try {
-      return open_own_journal(data, 0);
+      return open_own_journal(data, options);
     } catch (const Unreachable&) {
       if (std::chrono::steady_clock::now() > deadline) throw;
     }

@@ -40,6 +40,10 @@ bool may_write(const std::filesystem::path& directory) { return ::faccessat(AT_F
 std::shared_ptr<RocksDbJournal> open_own_journal(const DataDirectory& data, std::uint64_t disk_reserve_bytes) {
   RocksDbOptions options;
   options.disk_reserve_bytes = disk_reserve_bytes;
+  return open_own_journal(data, std::move(options));
+}
+
+std::shared_ptr<RocksDbJournal> open_own_journal(const DataDirectory& data, RocksDbOptions options) {
   const AsOwnerOf owner(data.path);
   return told(data, [&]() -> std::shared_ptr<RocksDbJournal> {
     return {new RocksDbJournal(data.journal(), options), [path = data.path](RocksDbJournal* journal) {

@@ -52,3 +52,16 @@ TEST_CASE("Entries that one round appends and drops again are not missed by the 
   CHECK(durable == 2);
   CHECK(entries.read(0) == 7);
 }
+
+TEST_CASE("The tail of a log is bounded by the memory of its events, not by their stored size") {
+  const Symbol name("acct-1");
+  constexpr std::size_t events = 1'000;
+  ShardLog shard(name, 0, 0, 0, 5 * events * sizeof(Event));
+  for (Offset offset = 1; offset <= 20; ++offset) {
+    shard.extend(shared_entry_at(name, offset, events), 100);
+    shard.set_committed(offset);
+  }
+  std::vector<EntryPtr> tail;
+  CHECK(shard.read_tail(20, 1, tail) == 17);
+  CHECK(tail.size() == 1);
+}
