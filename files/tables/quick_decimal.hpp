@@ -34,7 +34,7 @@ inline constexpr std::uint64_t each_byte = 0x0101'0101'0101'0101;
 }
 
 // Combines neighbouring digits, then pairs, then groups of four.
-constexpr std::int64_t number_of_digits(std::uint64_t digits) {
+[[gnu::always_inline]] constexpr std::int64_t number_of_digits(std::uint64_t digits) {
   digits = (digits * 10 + (digits >> 8)) & 0x00FF'00FF'00FF'00FF;
   digits = (digits * 100 + (digits >> 16)) & 0x0000'FFFF'0000'FFFF;
   return static_cast<std::int64_t>((digits * 10'000 + (digits >> 32)) & 0xFFFF'FFFF);

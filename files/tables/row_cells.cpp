@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <cstdint>
 
 #ifdef __SSE2__
 #include <emmintrin.h>
@@ -10,36 +11,45 @@
 namespace tally {
 namespace {
 
-constexpr std::size_t cell_block_bytes = 16;
+constexpr std::size_t cell_block_bytes = 64;
 
 // One bit for each byte of a block.
 struct BlockMarks {
-  unsigned separators = 0, quotes = 0;
-  unsigned blanks = 0;  // and other bytes that may be part of one: control characters, and all beyond ASCII
+  std::uint64_t separators = 0;
+  std::uint64_t blanks = 0;  // and other bytes that may be part of one: control characters, and all beyond ASCII
+  bool quotes = false;
 };
 
 BlockMarks marks_by_byte(std::string_view block, char separator) {
   BlockMarks marks;
   for (std::size_t i = 0; i < block.size(); ++i) {
-    marks.separators |= unsigned{block[i] == separator} << i;
-    marks.quotes |= unsigned{block[i] == '"'} << i;
-    marks.blanks |= unsigned{static_cast<signed char>(block[i]) <= ' '} << i;
+    marks.separators |= std::uint64_t{block[i] == separator} << i;
+    marks.blanks |= std::uint64_t{static_cast<signed char>(block[i]) <= ' '} << i;
+    marks.quotes |= block[i] == '"';
   }
   return marks;
 }
 
-// The block that starts at `at`, or the rest of the row.
-BlockMarks marks_at(std::string_view row, std::size_t at, char separator) {
+[[gnu::always_inline]] inline BlockMarks marks_of(std::string_view block, char separator) {
 #ifdef __SSE2__
-  if (row.size() >= cell_block_bytes) {
-    const std::size_t from = std::min(at, row.size() - cell_block_bytes);  // the last block overlaps the one before it
-    const __m128i bytes = _mm_loadu_si128(reinterpret_cast<const __m128i*>(row.data() + from));
-    const auto bits = [&](__m128i matches) { return static_cast<unsigned>(_mm_movemask_epi8(matches)) >> (at - from); };
-    return {bits(_mm_cmpeq_epi8(bytes, _mm_set1_epi8(separator))), bits(_mm_cmpeq_epi8(bytes, _mm_set1_epi8('"'))),
-            bits(_mm_cmplt_epi8(bytes, _mm_set1_epi8(' ' + 1)))};
+  constexpr std::size_t vector_bytes = sizeof(__m128i);
+  if (block.size() >= vector_bytes) {
+    BlockMarks marks;
+    __m128i quotes = _mm_setzero_si128();
+#pragma GCC unroll 4
+    for (std::size_t at = 0; at < cell_block_bytes; at += vector_bytes) {
+      const std::size_t from = std::min(at, block.size() - vector_bytes);  // the last vectors overlap those before them
+      const __m128i bytes = _mm_loadu_si128(reinterpret_cast<const __m128i*>(block.data() + from));
+      const auto bits = [&](__m128i matches) { return static_cast<std::uint64_t>(_mm_movemask_epi8(matches)) << from; };
+      marks.separators |= bits(_mm_cmpeq_epi8(bytes, _mm_set1_epi8(separator)));
+      marks.blanks |= bits(_mm_cmplt_epi8(bytes, _mm_set1_epi8(' ' + 1)));
+      quotes = _mm_or_si128(quotes, _mm_cmpeq_epi8(bytes, _mm_set1_epi8('"')));
+    }
+    marks.quotes = _mm_movemask_epi8(quotes) != 0;
+    return marks;
   }
 #endif
-  return marks_by_byte(row.substr(at, cell_block_bytes), separator);
+  return marks_by_byte(block, separator);
 }
 
 }  // namespace
@@ -64,36 +74,42 @@ std::string_view trimmed(std::string_view text) {
 bool RowCells::split(std::string_view row) {
   std::size_t count = 0;
   const char* begin = row.data();
-  const auto end_cell = [&](const char* end) __attribute__((always_inline)) {
-    if (count == cells_.size()) cells_.resize(count + 1);
-    cells_[count++] = {begin, end};
-    begin = end + 1;
-  };
   // Cells are too short for one memchr each to pay off.
-  unsigned after_edge = 1, after_blank = 0, padded = 0;
-  for (std::size_t at = 0; at < row.size(); at += cell_block_bytes) {
-    const BlockMarks marks = marks_at(row, at, separator_);
-    if (marks.quotes != 0) {
-      cells_.clear();
-      unquoted_ = row;
-      return split_quoted();
+  std::uint64_t after_edge = 1, after_blank = 0, padded = 0;
+  for (std::size_t at = 0; at == 0 || at < row.size(); at += cell_block_bytes) {
+    const char* const block = row.data() + at;
+    const BlockMarks marks = marks_of({block, std::min(cell_block_bytes, row.size() - at)}, separator_);
+    if (marks.quotes) return split_quoted(row);
+    if (cells_.size() <= count + cell_block_bytes) cells_.resize(count + cell_block_bytes + 1);
+    std::string_view* const cells = cells_.data();
+    for (std::uint64_t found = marks.separators; found != 0; found &= found - 1) {
+      const char* const end = block + std::countr_zero(found);
+      cells[count++] = {begin, end};
+      begin = end + 1;
     }
-    for (unsigned found = marks.separators; found != 0; found &= found - 1) end_cell(row.data() + at + std::countr_zero(found));
-    const unsigned blanks = marks.blanks & ~marks.separators;
+    const std::uint64_t blanks = marks.blanks & ~marks.separators;
     padded |= (blanks & (marks.separators << 1 | after_edge)) | (marks.separators & (blanks << 1 | after_blank));
     after_edge = marks.separators >> (cell_block_bytes - 1);
     after_blank = blanks >> (cell_block_bytes - 1);
   }
-  end_cell(row.data() + row.size());
-  cells_.resize(count);
+  cells_[count] = {begin, row.data() + row.size()};
+  size_ = count + 1;
   if (padded != 0 || (!row.empty() && static_cast<signed char>(row.back()) <= ' '))
-    for (std::string_view& cell : cells_) cell = trimmed(cell);
+    for (std::size_t i = 0; i < size_; ++i) cells_[i] = trimmed(cells_[i]);
   return true;
 }
 
+void RowCells::pad(std::size_t size) {
+  cells_.resize(size_);
+  cells_.resize(size);
+  size_ = size;
+}
+
 // Cells are unquoted where they stand in the copy: that never makes them longer.
-bool RowCells::split_quoted() {
-  std::string& text = unquoted_;
+bool RowCells::split_quoted(std::string_view row) {
+  std::string& text = unquoted_ = row;
+  cells_.clear();
+  size_ = 0;
   for (std::size_t at = 0;; ++at) {
     while (at < text.size() && text[at] == ' ') ++at;
     std::size_t begin = at, end = at;
@@ -111,6 +127,7 @@ bool RowCells::split_quoted() {
       at = end;
     }
     cells_.push_back(trimmed({text.data() + begin, end - begin}));
+    ++size_;
     if (at >= text.size()) return true;
   }
 }

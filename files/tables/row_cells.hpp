@@ -15,18 +15,19 @@ class RowCells {
   // one.
   bool split(std::string_view row);
 
-  void pad(std::size_t size) { cells_.resize(size); }  // with empty cells
+  void pad(std::size_t size);  // with empty cells
 
-  std::size_t size() const { return cells_.size(); }
+  std::size_t size() const { return size_; }
   std::string_view operator[](std::size_t i) const { return cells_[i]; }
   auto begin() const { return cells_.begin(); }
-  auto end() const { return cells_.end(); }
+  auto end() const { return cells_.begin() + static_cast<std::ptrdiff_t>(size_); }
 
  private:
-  bool split_quoted();
+  bool split_quoted(std::string_view row);
 
   char separator_;
-  std::vector<std::string_view> cells_;
+  std::vector<std::string_view> cells_;  // the first size_ are the row's
+  std::size_t size_ = 0;
   std::string unquoted_;
 };
 

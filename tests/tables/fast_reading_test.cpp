@@ -140,7 +140,7 @@ TEST_CASE("Splitting a row in blocks finds the cells that splitting it byte by b
     for (int round = 0; round < 5'000; ++round) {
       std::string row;
       const std::size_t kinds = round % 2 == 0 ? 6 : pieces.size();
-      for (std::size_t count = random() % 40; count > 0; --count) row += pieces[random() % kinds];
+      for (std::size_t count = random() % 100; count > 0; --count) row += pieces[random() % kinds];
       if (round % 4 == 0) row.insert(random() % (row.size() + 1), " ");
       std::vector<std::string_view> expected;
       for (std::size_t begin = 0, end = 0; end != std::string::npos; begin = end + 1) {
