@@ -143,6 +143,8 @@ void list_tables(const CommandLine& line) {
 }
 
 void show(const CommandLine& line, const TableAsked& asked) {
+  if (asked.name.empty() && asked.last > 0)
+    throw CommandFailed(exit_usage, "--last needs the name of a table. `tally table` lists all tables.");
   if (asked.name.empty()) return list_tables(line);
   Reading reading(wanted(asked), line.where);
   OpenedJournal opened = open_journal(line.where);
