@@ -39,20 +39,20 @@ def write_bars(file: Path) -> None:
 
 
 def write_config(tally: Path, folder: Path, investors: int) -> str:
-    """The default configuration with this many investors, whose capitals differ."""
+    """This program's default configuration, with this many investors whose capitals differ."""
     default = folder / "default.yaml"
-    if not default.exists():
-        subprocess.run([tally, "backtest", "--bars", "BTC-USD=bars.csv", "--strategy", "crossing.yaml", "--until", "2023-01-02",
-                        "--write-config", default.name], cwd=folder, check=True, capture_output=True)
+    default.unlink(missing_ok=True)
+    run_tally(tally, folder, ["--bars", "BTC-USD=bars.csv", "--strategy", "crossing.yaml", "--until", "2023-01-02",
+                              "--write-config", default.name])
     capitals = [1_000_000 + 7_919 * i for i in range(investors)]
     accounts = "investors:\n" + "".join(f"  - {{investor: i{i}, deposit: {capital}}}\n" for i, capital in enumerate(capitals))
     accounts += "subscriptions:\n" + "".join(
         f"  - {{subscription: s{i}, investor: i{i}, source: crossing, product: BTC-USD, capital: {capital}, riskFraction: 0.001, "
         "leverageMax: 1, lossMax: none, notionalMax: none, stopRequired: true, active: true}\n"
         for i, capital in enumerate(capitals))
-    name = f"investors-{investors}.yaml"
-    (folder / name).write_text(re.sub(r"(?ms)^investors:.*?(?=^costs:)", accounts, default.read_text()))
-    return name
+    with tempfile.NamedTemporaryFile("w", dir=folder, suffix=".yaml", delete=False) as config:
+        config.write(re.sub(r"(?ms)^investors:.*?(?=^costs:)", accounts, default.read_text()))
+    return config.name
 
 
 def run_tally(tally: Path, folder: Path, arguments: list[str]) -> tuple[float, int]:
@@ -101,7 +101,7 @@ def main() -> None:
         (folder / "crossing.yaml").write_text(re.sub(r"(?m)^ *exits:.*\n", "", strategy))
 
         def backtest(investors: int, program: Path = tally, more: tuple[str, ...] = ()) -> Measure:
-            return partial(run_tally, program, folder, ["--config", write_config(tally, folder, investors), *more])
+            return partial(run_tally, program, folder, ["--config", write_config(program, folder, investors), *more])
         print(f"{'':44} {'median':>10} {'ratio':>7} {'fills':>9}")
         compare("vectorbt", {
             "vectorbt": vectorbt(python, folder / "bars.csv"),
