@@ -107,6 +107,17 @@ void store_event(const Event& event, StoreWriter& out) {
       event.body);
 }
 
+// A wide entry does not fit the cache. Most messages fill only the front of an Event, and the gaps defeat the processor's own
+// prefetching.
+[[gnu::always_inline]] inline void prefetch_ahead(const std::vector<Event>& events, const Event& current) {
+  constexpr std::ptrdiff_t events_ahead = 4;
+  constexpr std::size_t line_bytes = 64, front_bytes = 6 * line_bytes;
+  if (&events.back() - &current < events_ahead) return;
+  const auto* ahead = reinterpret_cast<const char*>(&current + events_ahead);
+  for (std::size_t at = 0; at < front_bytes; at += line_bytes) __builtin_prefetch(ahead + at);
+  __builtin_prefetch(ahead + sizeof(Event) - 1);  // the variant's index
+}
+
 void read_envelope(StoreReader& in, Entry& entry) {
   const std::uint8_t shape = in.take_byte();
   if (shape & ~entry_shapes) in.refuse("unknown entry flags");
@@ -163,7 +174,10 @@ void store_entry(const Entry& entry, std::vector<std::byte>& out) {
   store_envelope(entry, writer);
   writer.reserve(varint_size_max);
   writer.put_varint(entry.events.size());
-  for (const Event& event : entry.events) store_event(event, writer);
+  for (const Event& event : entry.events) {
+    prefetch_ahead(entry.events, event);
+    store_event(event, writer);
+  }
   if (writer.size() > entry_size_max) throw StoredError("entry larger than 64 MiB");
   writer.append_to(out);
 }
@@ -182,7 +196,10 @@ void read_entry(std::span<const std::byte> bytes, Entry& entry) {
   entry.events.reserve(count);
   while (entry.events.size() < count) entry.events.emplace_back(EntityRef{}, 0);  // resize() would clear each whole event
   entry.events.resize(count);
-  for (Event& event : entry.events) read_event(in, event);
+  for (Event& event : entry.events) {
+    prefetch_ahead(entry.events, event);
+    read_event(in, event);
+  }
   in.finish();
 }
 
