@@ -281,6 +281,21 @@ class Statements(Account):
                          [("10", "1028", "28")])
 
 
+class NewestRows(Account):
+    def test_last_prints_the_end_of_a_list_or_history_table(self):
+        self.open()
+        self.bar("2026-03-02", SPY=100)
+        for investor in ("ann", "bob", "cat"):
+            self.invest(investor, 1000)
+        for command in (("signal", "list"), ("table", "exec_report_history")):
+            rows = json.loads(self.do(*command, "--json"))
+            self.assertGreater(len(rows), 2)
+            self.assertEqual(json.loads(self.do(*command, "--last", 2, "--json")), rows[-2:])
+            self.assertEqual(json.loads(self.do(*command, "--last", 100, "--json")), rows)
+        self.assertIn("needs a history table", self.refused("table", "open_positions_rollup", "--last", 1))
+        self.assertIn("needs the name of a table", self.refused("table", "--last", 1))
+
+
 class ClosedPeriods(Account):
     def verifies(self, statement, proof, root):
         command = [sys.executable, "march/verify_statement.py", statement, proof, root]
