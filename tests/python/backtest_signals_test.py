@@ -35,6 +35,13 @@ class SignalFiles(BacktestTest):
         self.assertEqual((fills(), result["equity"]), (expected_fills, expected["equity"]))
         self.assertIn("not checked for look-ahead bias", (self.folder / "out/report.html").read_text())
 
+    def test_an_exit_after_a_liquidation_is_not_retried(self):
+        self.prices("x.csv", [100] * 5 + [300] * 25)
+        self.write("signals.csv", f"date,direction\n{DAYS[1]},short\n{DAYS[10]},flat\n")
+        result = self.backtest("--bars", "X=x.csv", "--signals", "signals.csv")
+        self.assertEqual((result["happened"]["liquidations"], result["happened"]["signals"]), (1, 2))
+        self.assertLess(result["happened"]["events"], 500)
+
     def test_a_signal_fills_at_the_next_open(self):
         self.prices("x.csv", range(100, 110))
         for time, day in [("2024-01-02T00:00:00Z", 1), ("2024-01-02T15:00:00Z", 2), ("2024-01-07T12:00:00Z", 5)]:

@@ -165,7 +165,12 @@ std::optional<Deadline> AccountPair::next_deadline() const {
 
 const Deadline* AccountPair::first_deadline() const {
   const std::set<Deadline>& all = account_.core().state().deadlines;
-  const auto first = std::ranges::find_if(all, [this](const Deadline& deadline) { return !waits_for_bar(deadline); });
+  // A liquidated position is a drift that nobody resolves here, so an exit would be retried every minute until the run ends.
+  const auto is_futile = [liquidated = solvency_ && solvency_->liquidated()](const Deadline& deadline) {
+    return liquidated && deadline.target.kind == EntityKind::subscription && deadline.name.starts_with("flat:");
+  };
+  const auto first =
+      std::ranges::find_if(all, [&](const Deadline& deadline) { return !is_futile(deadline) && !waits_for_bar(deadline); });
   const Deadline* of_account = first == all.end() ? nullptr : &*first;
   const std::set<Deadline>& of_venue = venue_.core().state().deadlines;
   if (exchange_->books.empty() || of_venue.empty()) return of_account;

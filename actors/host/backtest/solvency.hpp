@@ -36,6 +36,7 @@ class Solvency {
   // The price at which the position in the bar's product is valued at that time. A position is not exposed to the part of the
   // bar that lies before its last fill.
   Price price_at(const BarObserved& bar, Time at) const;
+  bool liquidated() const { return liquidated_; }
   Time last_fill() const { return last_fill_; }
 
  private:
