@@ -1,0 +1,67 @@
+// The snapshot rounds of a live shard: when one is due, and how its rows are collected and stored.
+#include <algorithm>
+
+#include "actors/host/live/shard_actor.hpp"
+#include "actors/host/live/snapshot_writer.hpp"
+#include "actors/host/shard/replayer.hpp"
+#include "messages/stored_codec.hpp"
+
+namespace tally::live {
+namespace {
+
+constexpr Offset unsaved_at_end_max = 256;  // entries that a clean stop leaves to the next start
+constexpr std::size_t few_entities = 4'096;
+
+}  // namespace
+
+// A stopped entity has no state to save, and the core's row vouches for all entities. No round begins while one is stopped.
+void ShardActor::snapshot_if_due() {
+  // A round visits every entity, and some states list them all. In a large account it waits until it saves as much as it costs.
+  if (storing_ || (entities_ > few_entities && tasks_since_snapshot_ < 2 * entities_)) return;
+  if (core_.state().end - snapshot_at_ >= options_.snapshot_every && !kinds_.empty() && core_.state().stopped.empty())
+    snapshot_round();
+}
+
+// In a cluster, another node takes over without waiting for this snapshot.
+bool ShardActor::worth_keeping_at_end() const {
+  return !options_.standby && !step_ && !snapshot_ticket_ && core_.idle() && core_.state().stopped.empty() &&
+         core_.state().end - saved_ > unsaved_at_end_max;
+}
+
+void ShardActor::snapshot_round() {
+  snapshot_at_ = saved_ = core_.state().end;
+  entities_ = tasks_since_snapshot_ = 0;
+  while (!recovered_.empty()) kind_supervisor(recovered_.begin()->first);  // the core's row vouches for all kinds
+  if (kinds_.empty()) return;
+  snapshot_ticket_ = std::make_shared<Ticket>(services_.work, nullptr);
+  snapshot_once_committed();
+}
+
+// Rows of an uncommitted entry would wait in memory. The core's row could then reach the disk without them, or they could be
+// stored after another leader had replaced that entry.
+void ShardActor::snapshot_once_committed() {
+  if (!snapshot_ticket_ || snapshot_open_ > 0 || reported_ < snapshot_at_) return;
+  snapshot_open_ = kinds_.size();
+  for (auto& [kind, supervisor] : kinds_) send(supervisor, TakeSnapshot{snapshot_at_});
+}
+
+void ShardActor::snapshot_taken(SnapshotTaken& taken) {
+  entities_ += taken.entities;
+  std::ranges::move(taken.rows, std::back_inserter(snapshot_rows_));
+  if (--snapshot_open_ > 0) return;
+  snapshot_rows_.push_back({core_row(core_.shard()), core_.state().end, core_version, 0, store_state(core_.state())});
+  store(std::exchange(snapshot_rows_, {}), std::exchange(snapshot_ticket_, nullptr));
+  pump();
+}
+
+void ShardActor::store(std::vector<Journal::SnapshotRow> rows, std::shared_ptr<Ticket> ticket) {
+  storing_ = true;
+  store_in_background(system(), {services_.journal, core_.shard(), std::move(rows), address(), std::move(ticket)});
+}
+
+void ShardActor::stop_once_saved() {
+  if (!storing_ && worth_keeping_at_end()) snapshot_round();
+  if (!storing_ && !snapshot_ticket_) std::exchange(stopping_, nullptr)->set_value();
+}
+
+}  // namespace tally::live
