@@ -10,7 +10,7 @@ if(BUILDS_actors)
     "treasury/*.cpp accounting/*.cpp"
     "-O3 */*.cpp"
     "-O3 host/shard/*.cpp host/deterministic/*.cpp host/backtest/*.cpp"
-    "host/backtest/fast_path/*.cpp")  # test_fast_path links its own build of this unit
+    "-O3 host/backtest/fast_path/*.cpp")  # test_fast_path links its own build of this unit
   target_link_libraries(tally_actors PUBLIC tally_messages tally_calendar tally_market tally_strategy)
 endif()
 

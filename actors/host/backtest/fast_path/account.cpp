@@ -28,10 +28,18 @@ Money exposed(const TradedProduct& place, Quantity net) {
 // What that is more than it holds.
 Money more_exposed(const TradedProduct& place, Quantity net) { return exposed(place, net) - abs(place.worth(place.mark)); }
 
+// Within one unit of the last place. The exact conversion is a library call that takes ten times as long.
+double as_double(Int128 units) {
+  const auto low = static_cast<std::int64_t>(units);
+  if (low == units) return static_cast<double>(low);
+  return static_cast<double>(static_cast<std::int64_t>(units >> 64)) * 0x1p64 +
+         static_cast<double>(static_cast<std::uint64_t>(low));
+}
+
 void measure(TradedProduct& place) {
   if (!place.holds()) return;
-  place.reach = 1 / (static_cast<double>(abs(place.position).units()) * static_cast<double>(place.product.multiplier));
-  if (place.guard) place.guard_price = std::abs(static_cast<double>(place.guard->units())) * place.reach;
+  place.reach = 1 / (as_double(abs(place.position).units()) * static_cast<double>(place.product.multiplier));
+  if (place.guard) place.guard_price = std::abs(as_double(place.guard->units())) * place.reach;
 }
 
 bool is_pending(const TradedProduct& place) { return !place.holds() && place.order && place.order->opens != Quantity{}; }
@@ -351,7 +359,7 @@ void Account::share_room() {
   const bool has_margin = rules_.liquidation && *rules_.liquidation > Ratio{};
   const Int128 above_margin = (has_margin ? equity - share_of(gross, *rules_.liquidation) : equity).units() / 2 - 1;
   if (has_margin) either = std::min(either, above_margin);
-  const auto part = [this](Int128 room) { return std::max(static_cast<double>(room), 0.0) / static_cast<double>(risk_.held); };
+  const auto part = [this](Int128 room) { return std::max(as_double(room), 0.0) / static_cast<double>(risk_.held); };
   const double falls = part(std::min({(equity - risk_.least).units(), equity.units() - 1, either}));
   const double rises = part(std::min((risk_.most - equity).units(), either));
   const double swings = part(above_margin);
@@ -362,7 +370,7 @@ void Account::share_room() {
     double from = price - (bought ? falls : rises) * place.reach, to = price + (bought ? rises : falls) * place.reach;
     if (place.guard && bought) from = std::max(from, place.guard_price);
     if (place.guard && !bought) to = std::min(to, place.guard_price);
-    const double ruin = static_cast<double>(place.cash.units()) * (bought ? -place.reach : place.reach);
+    const double ruin = as_double(place.cash.units()) * (bought ? -place.reach : place.reach);
     if (bought)
       from = std::max(from, ruin);
     else
