@@ -57,6 +57,7 @@ class Account {
     options.supervision = supervision;
     options.capture = [this](const Message& input, std::vector<Message>& captured) { capture(input, captured); };
     options.effect = [this](const Entry&, const Event& event, Port) { wire.perform(node, event); };
+    options.told = [this](const Entry&) { committed_at = seconds_now(); };
     node.start_shard(options);
   }
 
@@ -118,6 +119,7 @@ class Account {
   }
 
   Wire wire;
+  double committed_at = 0;  // of the newest entry
   Node node;  // last: its destructor stops what calls the wire
 
  private:

@@ -41,8 +41,9 @@ int main(int argc, char** argv) {
       began = seconds_now();
       const Outcome outcome = account.signal(round);
       if (account.wire.arrived_at == 0) std::exit(1);
-      std::printf("signal %d: order after %.2f s, all fills split and booked after %.2f s; %.0f MiB resident\n", round + 1,
-                  account.wire.arrived_at - began, seconds_now() - began, resident_mib());
+      std::printf(
+          "signal %d: order after %.2f s, fill booked after %.2f s, any snapshot stored after %.2f s; %.0f MiB resident\n",
+          round + 1, account.wire.arrived_at - began, account.committed_at - began, seconds_now() - began, resident_mib());
     }
   }
   const double began = seconds_now();
