@@ -33,6 +33,19 @@ namespace fs = std::filesystem;
 // An unset variable in a script must not select all investors, or generate a new idempotency key on every retry.
 std::string refuse_empty(const std::string& value) { return value.empty() ? "must not be empty" : ""; }
 
+template <class T>
+constexpr bool is_integer_option = std::is_integral_v<T>;
+template <class T>
+constexpr bool is_integer_option<std::optional<T>> = std::is_integral_v<T>;
+
+// CLI11 reads 010 as octal, so `tally fact reverse 010` would reverse fact 8.
+std::string without_leading_zeros(std::string number) {
+  const std::size_t first = number.starts_with('-') || number.starts_with('+') ? 1 : 0;
+  while (number.size() > first + 1 && number[first] == '0' && std::isdigit(static_cast<unsigned char>(number[first + 1])))
+    number.erase(first, 1);
+  return number;
+}
+
 // The arguments in reverse order, as CLI11 expects. "--name=" is split, or CLI11 would take the next word as its value.
 std::vector<std::string> words_backwards(int argc, char** argv) {
   std::vector<std::string> words;
@@ -282,6 +295,7 @@ Option Command::add_option(const std::string& names, T& value, const std::string
   if (registered != names) details_->positional_names[registered] = names;
   CLI::Option* const option = app_->add_option(registered, value, what);
   if (names != "--reason") option->check(refuse_empty);  // an empty reason must never prevent a halt
+  if constexpr (is_integer_option<T>) option->transform(without_leading_zeros);
   return Option(*option);
 }
 
