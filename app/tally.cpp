@@ -32,7 +32,7 @@ namespace {
 constexpr const char* exit_status =
     "0\tSuccess. `tally signal send` exits with 0 once the signal is recorded, even if its order is denied.\n"
     "1\tThe command failed. The reason is printed on stderr.\n"
-    "2\tThe command line, the profile or an input file is invalid.\n"
+    "2\tThe command line, the profile or an input file is invalid. A bad row in a bar file gives 1.\n"
     "3\tThe command was denied, for example by a risk check.\n"
     "4\tThe command was refused and nothing was recorded. Causes include an unknown product, a full command queue, low disk "
     "space and a shutdown.\n"
