@@ -5,6 +5,7 @@
 // them.
 #pragma once
 
+#include "messages/boxed.hpp"
 #include "messages/solvency.hpp"
 
 namespace tally {
@@ -88,7 +89,7 @@ struct BookFact {
   static constexpr About about{230, 1, Layer::command, "pnl.fact", "key", 3, Speaker::person, 6};
   IdempotencyKey key;
   OperatorId by;
-  AccountFact fact;
+  Indirect<AccountFact> fact;
   std::optional<std::vector<FactHolder>> holders{};  // written by the command queue for a past time; none: the present holders
   bool from_broker = false;                          // written by the command queue. A mismatch becomes a drift, not a denial
   // Written by the command queue for funding: the holders before and after each fill within a minute of the effective time. If
@@ -102,7 +103,7 @@ struct FactReported {
   static constexpr About about{231, 1, Layer::command, "pnl.fact", "id", all_fields, Speaker::venue, 6};
   ExecutionId id;  // the broker's
   AccountId account;
-  AccountFact fact;
+  Indirect<AccountFact> fact;
 };
 BOOST_DESCRIBE_STRUCT(FactReported, (), (id, account, fact))
 
@@ -128,7 +129,7 @@ struct FactRecorded {
   OperatorId by;
   std::uint64_t number = 0;  // the n-th fact of the account
   FactStatus status = FactStatus::booked;
-  AccountFact fact;
+  Indirect<AccountFact> fact;
   Time at;
   std::uint64_t digest = 0;  // of the command, to recognize its retry; 0: the treasury acted on its own
 };

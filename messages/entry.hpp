@@ -12,6 +12,8 @@ struct Event {
   std::uint64_t stream_sequence = 0;  // 1, 2, ... within the stream; 0 for an outside input
   Message body;
 };
+// Every event takes the memory of the largest message, and a step can emit one for each subscription.
+static_assert(sizeof(Event) <= 464, "a message has grown: put its large or rare fields on the heap (messages/boxed.hpp)");
 
 struct Entry {
   Offset offset = 0;

@@ -64,6 +64,7 @@ json::value write(const T& value) {
   else if constexpr (Number<T> && std::is_signed_v<T>) return std::int64_t{value};
   else if constexpr (Number<T>) return std::uint64_t{value};
   else if constexpr (AnyOptional<T>) return value ? write(*value) : json::value(nullptr);
+  else if constexpr (AnyIndirect<T>) return write(*value);
   else if constexpr (AnyPair<T>) return json::array{write(value.first), write(value.second)};
   else if constexpr (AnyMap<T>) return write_map(value);
   else if constexpr (Container<T>) {
@@ -174,6 +175,7 @@ void read(const json::value& value, const JsonPath& path, T& out) {
     out = value.is_string() ? Multiplier::of(read_text<Ratio>(value, path)) : Multiplier(read_number<std::int64_t>(value, path));
   } else if constexpr (Number<T>) out = read_number<T>(value, path);
   else if constexpr (AnyOptional<T>) read(value, path, out.emplace());
+  else if constexpr (AnyIndirect<T>) read(value, path, *out);
   else if constexpr (Sequence<T>) {
     if (!value.is_array()) path.refuse("must be an array");
     std::size_t index = 0;

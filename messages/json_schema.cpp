@@ -81,7 +81,7 @@ json::object schema_of(json::object& definitions) {
     return {{"type", "integer"}, {"enum", json::array{-1, 0, 1}}, {"description", "-1 short, 0 flat, 1 long"}};
   else if constexpr (Number<T>) {
     return {{"type", "integer"}, {"minimum", std::numeric_limits<T>::min()}, {"maximum", std::numeric_limits<T>::max()}};
-  } else if constexpr (AnyOptional<T>) return schema_of<typename T::value_type>(definitions);
+  } else if constexpr (AnyOptional<T> || AnyIndirect<T>) return schema_of<typename T::value_type>(definitions);
   else if constexpr (Sequence<T>) return {{"type", "array"}, {"items", schema_of<typename T::value_type>(definitions)}};
   else return nested_schema<T>(definitions);
 }

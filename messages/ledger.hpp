@@ -2,6 +2,7 @@
 // a subscription's allotted cash and position.
 #pragma once
 
+#include "messages/boxed.hpp"
 #include "messages/signals.hpp"
 
 namespace tally {
@@ -147,7 +148,7 @@ struct SubscriptionUpdated {
   SubscriptionTerms terms;
   Time at{};
   std::optional<EntryTerms> entry{};       // none: market
-  std::optional<SubscriptionTerms> ceiling{};   // the most that the investor may choose; none: `terms`
+  Boxed<SubscriptionTerms> ceiling{};           // the most that the investor may choose; none: `terms`
   std::optional<LossLimit> loss_limit{};
   std::optional<ProductId> previous_product{};  // set if this update moved it to another contract
   std::uint64_t change_digest = 0;              // of a change, to recognize its retry; 0: the change stated all terms

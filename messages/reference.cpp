@@ -98,6 +98,7 @@ std::string type_text(Parts& parts) {
   else if constexpr (Number<T>)
     return (std::is_signed_v<T> ? "integer, " : "integer ≥ 0, ") + std::to_string(8 * sizeof(T)) + " bits";
   else if constexpr (AnyOptional<T>) return type_text<typename T::value_type>(parts) + ", optional";
+  else if constexpr (AnyIndirect<T>) return type_text<typename T::value_type>(parts);
   else if constexpr (Sequence<T>) return "list of " + type_text<typename T::value_type>(parts);
   else if constexpr (requires { T::about; }) return anchor(type_name<T>());
   else {

@@ -44,6 +44,11 @@ template <class T>
 inline constexpr bool is_optional<Boxed<T>> = true;
 
 template <class T>
+inline constexpr bool is_indirect = false;
+template <class T>
+inline constexpr bool is_indirect<Indirect<T>> = true;
+
+template <class T>
 inline constexpr bool is_pair = false;
 template <class A, class B>
 inline constexpr bool is_pair<std::pair<A, B>> = true;
@@ -86,6 +91,8 @@ template <class T>
 concept Name = (name_slot<T> < name_count);
 template <class T>
 concept AnyOptional = is_optional<T>;
+template <class T>
+concept AnyIndirect = is_indirect<T>;
 template <class T>
 concept AnyPair = is_pair<T>;
 template <class T>

@@ -65,7 +65,8 @@ constexpr std::size_t size_max() {
 
 template <class T>
 constexpr std::size_t size_min() {
-  if constexpr (AnyPair<T>) return size_min<typename T::first_type>() + size_min<typename T::second_type>();
+  if constexpr (AnyIndirect<T>) return size_min<typename T::value_type>();
+  else if constexpr (AnyPair<T>) return size_min<typename T::first_type>() + size_min<typename T::second_type>();
   else if constexpr (Described<T>) {
     std::size_t sum = 0;
     for_each_member<T>([&](auto member) { sum += size_min<member_type<T, decltype(member)>>(); });
@@ -125,6 +126,7 @@ inline void store(const T& value, StoreWriter& out) {
     put(value, out);
   } else if constexpr (std::same_as<T, std::string>) store_text(value, out);
   else if constexpr (Container<T>) store_elements(value, out);
+  else if constexpr (AnyIndirect<T>) store(*value, out);
   else if constexpr (AnyPair<T>) {
     store(value.first, out);
     store(value.second, out);
@@ -234,6 +236,7 @@ inline void read(StoreReader& in, T& value) {
   else if constexpr (Name<T>) value = T(in.take_name(name_slot<T>));
   else if constexpr (AnyToken<T>) read_token(in, value);
   else if constexpr (std::same_as<T, std::string>) value = in.take_text(in.take_varint());
+  else if constexpr (AnyIndirect<T>) read(in, *(value = T()));  // it may have been moved from
   else if constexpr (AnyOptional<T>) {
     // Not emplace(): clang takes a nested struct with member initializers for one that has no default constructor.
     if (read_bool(in)) read(in, value.emplace(typename T::value_type{}));

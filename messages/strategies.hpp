@@ -4,6 +4,7 @@
 
 #include <vector>
 
+#include "messages/boxed.hpp"
 #include "messages/signals.hpp"
 
 namespace tally {
@@ -133,7 +134,7 @@ struct StrategyVersionAdopted {
   std::vector<StrategyBinding> bindings;
   Time after;                           // the last anchor bar that the version before has judged
   std::optional<StrategyDamper> damper{};
-  std::optional<StrategyExtensions> extensions{};  // none if all are empty
+  Boxed<StrategyExtensions> extensions{};  // none if all are empty
 };
 BOOST_DESCRIBE_STRUCT(StrategyVersionAdopted, (),
                       (strategy, version, params_hash, definition, bindings, after, damper, extensions))

@@ -154,7 +154,7 @@ std::uint64_t same_fact(const FactRegister& facts, const AccountFact& report) {
 
 void record_fact(FactRegister& facts, const FactRecorded& recorded) {
   const std::uint64_t number = recorded.number;
-  const AccountFact& fact = recorded.fact;
+  const AccountFact& fact = *recorded.fact;
   facts.count = std::max(facts.count, number);
   FactRecord& record = facts.records.try_emplace(number, FactRecord{recorded.key, fact}).first->second;
   ProductFacts& listed = facts.by_product[fact.product];

@@ -151,7 +151,7 @@ void choose_funding_holders(const TreasuryState& state, const BookFact& command,
 // A dividend that was known only by its payment went to the holders on the pay date. Its announcement has the right ones.
 std::optional<FactRefusal> take_ex_date(const TreasuryState& state, const BookFact& command, FactRecord& record) {
   AccountFact& known = record.fact;
-  const AccountFact& report = command.fact;
+  const AccountFact& report = *command.fact;
   const bool is_announcement =
       report.kind == known.kind && report.pay_at && report.effective_at + ns_per_day <= known.effective_at;
   if (!is_announcement || !is_cash_fact(known.kind) || known.pay_at || !record.paid || !command.holders) return std::nullopt;
@@ -183,7 +183,7 @@ std::optional<FactRefusal> book_new_fact(const TreasuryState& state, const BookF
 
 std::optional<FactRefusal> book_report(const TreasuryState& state, const BookFact& command, std::uint64_t digest,
                                        TreasuryDraft& draft) {
-  AccountFact fact = command.fact;
+  AccountFact fact = *command.fact;
   if (auto refused = validate_fact(state, fact)) return refused;
   std::optional<FactAmendment> amendment;
   if (const std::uint64_t number = same_fact(state.facts, fact); number != 0)
@@ -209,7 +209,7 @@ std::optional<FactRefusal> book_report(const TreasuryState& state, const BookFac
 
 // The broker has moved the money, so its report cannot be denied.
 void reject_broker_report(const TreasuryState& state, const BookFact& command, const FactRefusal& refusal, TreasuryDraft& draft) {
-  const AccountFact& fact = command.fact;
+  const AccountFact& fact = *command.fact;
   const auto bounded = [](const std::optional<Money>& amount) {
     return std::clamp(amount.value_or(Money{}), -boundary::amount_max, boundary::amount_max);
   };
@@ -264,7 +264,7 @@ bool repeats_fact_key(const TreasuryState& state, const IdempotencyKey& key, std
 
 void Treasury::decide(const State& state, const BookFact& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
-  const std::uint64_t digest = digest_of(command.fact);
+  const std::uint64_t digest = digest_of(*command.fact);
   if (command.from_broker && state.facts.keys.find(fingerprint_of(command.key.text()))) return;
   if (repeats_fact_key(state, command.key, digest, draft) || fact_of_report(state.facts, digest)) return;
   if (command.by.empty() && !command.from_broker)
@@ -274,7 +274,7 @@ void Treasury::decide(const State& state, const BookFact& command, const Moment&
   try {
     refused = book_report(state, command, digest, draft);
   } catch (const DecimalError&) {  // from matching the report, before any event
-    refused = FactRefusal{RuleId("FACT_INVALID"), "the " + fact_title(command.fact) + " gives amounts that are out of range"};
+    refused = FactRefusal{RuleId("FACT_INVALID"), "the " + fact_title(*command.fact) + " gives amounts that are out of range"};
   }
   if (!refused) return draft.review();
   if (command.from_broker) return reject_broker_report(state, command, *refused, draft);

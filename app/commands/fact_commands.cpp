@@ -15,9 +15,9 @@ namespace {
 
 boost::json::object fact_history_json(const FactHistory& history) {
   const FactRecorded& recorded = history.newest;
-  return {{"number", recorded.number},         {"status", shape::enumerator_name(recorded.status)},
-          {"fact", state_json(recorded.fact)}, {"broker_cash", history.broker_cash.text()},
-          {"key", history.first_key.text()},   {"by", recorded.by.text()},
+  return {{"number", recorded.number},          {"status", shape::enumerator_name(recorded.status)},
+          {"fact", state_json(*recorded.fact)}, {"broker_cash", history.broker_cash.text()},
+          {"key", history.first_key.text()},    {"by", recorded.by.text()},
           {"recorded_at", recorded.at.ns}};
 }
 
@@ -26,7 +26,7 @@ std::vector<Column> fact_columns() {
 }
 
 std::vector<std::string> fact_cells(const FactHistory& history) {
-  const AccountFact& fact = history.newest.fact;
+  const AccountFact& fact = *history.newest.fact;
   return {std::to_string(history.newest.number),
           fact_time_text(fact.effective_at),
           fact_kind_text(fact.kind),
@@ -49,7 +49,7 @@ void list_facts(const CommandLine& line, const FactFilter& filter) {
   Listing listing(line, fact_columns());
   for (const auto& numbered : fact_histories(*opened.journal, opened.account)) {
     const FactHistory& history = numbered.second;
-    const AccountFact& fact = history.newest.fact;
+    const AccountFact& fact = *history.newest.fact;
     if ((kind && fact.kind != *kind) || (!filter.product.empty() && fact.product.text() != filter.product)) continue;
     if (filter.scheduled && history.newest.status != FactStatus::scheduled) continue;
     listing.row([&] { return fact_history_json(history); }, [&] { return fact_cells(history); });

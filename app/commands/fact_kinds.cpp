@@ -311,7 +311,7 @@ AccountFact fact_of_options(const CommandLine& line, const FactCommand& command,
   for_each_entry(*opened.journal, opened.account, 1, opened.journal->committed(opened.account), [&](const Entry& entry) {
     for (const Event& event : entry.events)
       if (const auto* known = std::get_if<FactRecorded>(&event.body); known && known->key.text() == options.key)
-        fact.effective_at = known->fact.effective_at;
+        fact.effective_at = known->fact->effective_at;
   });
   return fact;
 }

@@ -57,7 +57,7 @@ Time broker_time_of(const Message& event, const Entry& entry, const AccountBooks
   if (const auto* settled = std::get_if<PositionsSettled>(&event)) return settled->effective_at;
   if (const auto* cash = std::get_if<CashAttributed>(&event)) {
     const auto known = present.facts.find(cash->fact);
-    if (known != present.facts.end()) return known->second.fact.pay_at.value_or(cash->effective_at);
+    if (known != present.facts.end()) return known->second.fact->pay_at.value_or(cash->effective_at);
   }
   return entry.at;
 }
@@ -85,7 +85,7 @@ ComparedBooks books_for_period(const Journal& journal, Symbol account, const Com
   books.cash = then.foreign_cash;
   books.cash[books.currency] = then.cash;
   for (const auto& [number, recorded] : present.facts)
-    books.facts.push_back({recorded.fact, recorded.status == FactStatus::reversed, broker_cash[number]});
+    books.facts.push_back({*recorded.fact, recorded.status == FactStatus::reversed, broker_cash[number]});
   return books;
 }
 

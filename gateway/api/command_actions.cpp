@@ -127,7 +127,7 @@ HttpAnswer book_dated_fact(RequestContext& context) {
   asked.fact.get_object()["effective_at"] = 0;
   Message booking =
       command_in(json::object{{"message", "BookFact"}, {"fact", asked.fact}}, context.who.name, context.request.idempotency_key);
-  AccountFact& fact = std::get<BookFact>(booking).fact;
+  AccountFact& fact = *std::get<BookFact>(booking).fact;
   fact.effective_at = time_of_fact_date(asked.date, "date", fact.kind, zone);
   if (asked.pay_date) fact.pay_at = time_of_fact_date(*asked.pay_date, "pay_date", FactKind::dividend, zone);
   if (asked.from_date) fact.period_from = time_of_fact_date(*asked.from_date, "from_date", FactKind::dividend, zone);

@@ -77,10 +77,10 @@ Keyed<FactListRow> listed_facts(QueryContext& query) {
   Keyed<FactListRow> rows;
   const auto product = query.named.given("product"), status = query.named.given("status");
   for (const auto& [number, recorded] : std::views::reverse(query.account.books().facts)) {
-    if ((product && *product != recorded.fact.product.text()) || (status && *status != shape::enumerator_name(recorded.status)))
+    if ((product && *product != recorded.fact->product.text()) || (status && *status != shape::enumerator_name(recorded.status)))
       continue;
     rows.push_back({std::to_string(number),
-                    {number, recorded.status, recorded.fact, fact_details_text(recorded.fact), recorded.by, recorded.at}});
+                    {number, recorded.status, *recorded.fact, fact_details_text(*recorded.fact), recorded.by, recorded.at}});
   }
   return rows;
 }

@@ -37,9 +37,9 @@ std::optional<Time> holding_time_of(const AccountFact& fact) {
 void write_past_holders(BookFact& command, Time at, const PositionTrail& trail, ShardReading& reading) {
   HeldPositions positions;
   reading.for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
-    if (state.product == command.fact.product) positions[SubscriptionId(key)] = state.position;
+    if (state.product == command.fact->product) positions[SubscriptionId(key)] = state.position;
   });
-  const std::int64_t tolerance = command.fact.kind == FactKind::funding ? funding_tolerance_ns : 0;
+  const std::int64_t tolerance = command.fact->kind == FactKind::funding ? funding_tolerance_ns : 0;
   const auto note_nearby = [&] {
     if (command.nearby_holders.size() < nearby_holders_max) command.nearby_holders.push_back(fact_holders_of(positions, reading));
   };
@@ -113,7 +113,7 @@ bool is_shared_by_weight(const AccountFact& fact) {
 
 void complete_fact(BookFact& command, const Journal& journal, Symbol account, Time now, ShardReading& reading, Offset end,
                    std::span<const Entry> unrecorded) {
-  AccountFact& fact = command.fact;
+  AccountFact& fact = *command.fact;
   command.holders.reset();
   command.nearby_holders.clear();
   const bool immediate = fact.effective_at == Time{};
@@ -144,7 +144,7 @@ void complete_fact(BookFact& command, const Journal& journal, Symbol account, Ti
 
 // The present positions and the trail must end at the same entry, so the read is repeated if the journal grew meanwhile.
 void complete_fact(BookFact& command, const Journal& journal, Symbol account, Time now) {
-  if (command.fact.effective_at > now) {
+  if (command.fact->effective_at > now) {
     command.holders.reset();
     return command.nearby_holders.clear();
   }

@@ -32,7 +32,7 @@ std::string fact_share_line(const FactShare& share, const std::string& currency)
 }
 
 void add_fact_lines(const FactRecorded& recorded, const CommandAnswer& answer, AnswerLines& lines) {
-  const AccountFact& fact = recorded.fact;
+  const AccountFact& fact = *recorded.fact;
   const std::string number = std::to_string(recorded.number), details = fact_details_text(fact);
   lines.push_back("Fact " + number + " is " + std::string(shape::enumerator_name(recorded.status)) + ": " +
                   fact_kind_text(fact.kind) + (fact.product.empty() ? "" : " of " + id_text(fact.product)) + ", effective " +

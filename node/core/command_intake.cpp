@@ -35,7 +35,7 @@ std::string too_long_text_in(const Message& command) {
               if (found.empty() && (body.*member.pointer).size() > command_text_max) found = member.name;
           });
         if constexpr (std::same_as<M, BookFact>)
-          for (const std::string* text : {&body.fact.currency, &body.fact.symbol, &body.fact.reference})
+          for (const std::string* text : {&body.fact->currency, &body.fact->symbol, &body.fact->reference})
             if (text->size() > command_text_max) found = "fact";
         return found;
       },

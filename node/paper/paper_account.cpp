@@ -157,7 +157,7 @@ void PaperAccount::follow(const FactRecorded& live, Time now) {
       pair_.submit(ReverseFact{next_key(), by, known.mapped(), "reversed in the live account"}, now, paper_producer);
     return;
   }
-  AccountFact fact = live.fact;
+  AccountFact fact = *live.fact;
   if (!applies_per_share(fact) || (live.status == FactStatus::confirmed && !state_.facts.contains(live.number))) return;
   fact.broker_amount = fact.broker_tax = fact.broker_fee = std::nullopt;
   fact.broker_position.reset();

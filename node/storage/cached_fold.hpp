@@ -37,6 +37,8 @@ void add_layout(std::string& out) {
   } else if constexpr (shape::Container<T> || shape::AnyOptional<T>) {
     out += shape::AnyOptional<T> ? '?' : '*';
     add_layout<typename T::value_type>(out);
+  } else if constexpr (shape::AnyIndirect<T>) {
+    return add_layout<typename T::value_type>(out);
   } else if constexpr (shape::Described<T>) {
     out += '{';
     shape::for_each_member<T>([&](auto member) {

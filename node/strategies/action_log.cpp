@@ -6,7 +6,7 @@ void ActionLog::take(const Entry& entry, std::vector<Change>& changes) {
   read = entry.offset;
   for (const Event& event : entry.events) {
     const auto* const recorded = std::get_if<FactRecorded>(&event.body);
-    const auto action = recorded ? strategy::corporate_action_of(recorded->fact) : std::nullopt;
+    const auto action = recorded ? strategy::corporate_action_of(*recorded->fact) : std::nullopt;
     if (!action) continue;
     if (recorded->status == FactStatus::reversed) {
       const bool is_ahead = recorded->at <= action->at;

@@ -58,7 +58,8 @@ std::optional<std::string> Strategy::objection_to(const Program& program, const 
 StrategyVersionAdopted Strategy::adoption_of(const Program& program, std::vector<StrategyBinding> bindings) const {
   TALLY_ASSERT(between_moments());
   if (const auto objection = objection_to(program, bindings)) throw std::invalid_argument(*objection);
-  const auto extensions = program.extensions == StrategyExtensions{} ? std::nullopt : std::optional(program.extensions);
+  Boxed<StrategyExtensions> extensions;
+  if (program.extensions != StrategyExtensions{}) extensions = program.extensions;
   return {name_,         version_ + 1,   program.params_hash, program.definition, std::move(bindings),
           Time{moment_}, program.damper, extensions};
 }

@@ -73,7 +73,7 @@ void AccountingOracle::take(const Message& event, Time at) {
       move(row.intent.subscription, corrected->product, {}, -traded_value(corrected->product, change, row.quantity), at);
     }
   if (const auto* recorded = std::get_if<FactRecorded>(&event))
-    numbers_.try_emplace(recorded->number, recorded->fact.product, recorded->fact.effective_at);
+    numbers_.try_emplace(recorded->number, recorded->fact->product, recorded->fact->effective_at);
   if (const auto* attributed = std::get_if<CashAttributed>(&event)) take_cash(*attributed);
   if (const auto* converted = std::get_if<PositionsConverted>(&event)) take_conversion(*converted, at);
   if (const auto* settled = std::get_if<PositionsSettled>(&event)) take_settlement(*settled);

@@ -91,7 +91,7 @@ TEST_CASE("A dividend that the broker reported by its pay date moves to the hold
   FactAccount a;
   a.hold({{"ann", "100"}});
   BookFact announced{a.key(), OperatorId("ada"), a.dividend("1"), present_holders(a.treasury(), a.product)};
-  announced.fact.pay_at = a.rig.now + 7 * ns_per_day;
+  announced.fact->pay_at = a.rig.now + 7 * ns_per_day;
   a.hold({{"ann", "-100"}, {"dee", "100"}});
   a.days(8);
   a.report({.kind = FactKind::dividend, .effective_at = a.rig.now, .product = a.product, .broker_amount = money("100")});
@@ -363,7 +363,7 @@ TEST_CASE("Bad input is denied and books nothing") {
   CHECK(a.ledger_events() == 0);
   BookFact command{a.key(), OperatorId("ada"), a.dividend("1")};
   REQUIRE(a.submit(command).empty());
-  command.fact.per_unit = money("2");
+  command.fact->per_unit = money("2");
   CHECK(a.submit(command) == "KEY_REUSED");
   a.report({.kind = FactKind::dividend, .effective_at = a.rig.now, .product = ProductId("Q"), .broker_amount = money("7")});
   CHECK(a.cash_drift() == money("7"));

@@ -94,7 +94,7 @@ TEST_CASE("A fact about a symbol that is not configured becomes a cash break") {
         R"({"id":"1","kind":"funding","time":"2026-01-05T08:00:00Z","amount":"-3","symbol":")" + symbol + "\"}";
     return fact_report(from_json(read_fact, json), {}, spot_symbols()).value();
   };
-  CHECK(std::get<FactReported>(report("BTC/USDT")).fact.product == ProductId("BTC"));
+  CHECK(std::get<FactReported>(report("BTC/USDT")).fact->product == ProductId("BTC"));
   CHECK(std::get<VenueFactReported>(report("ETH/USDT")).amount == Money::whole(-3));
 }
 

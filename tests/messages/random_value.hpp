@@ -29,6 +29,7 @@ class RandomValues {
     else if constexpr (AnyToken<T>) return T(token(T::length_max));
     else if constexpr (std::same_as<T, std::string>) return text();
     else if constexpr (AnyOptional<T>) return full_ || below(2) ? T(make<typename T::value_type>()) : T();
+    else if constexpr (AnyIndirect<T>) return make<typename T::value_type>();
     else if constexpr (AnyPair<T>) {
       auto first = make<typename T::first_type>();
       return {std::move(first), make<typename T::second_type>()};
@@ -107,6 +108,7 @@ template <class T>
 bool same(const T& a, const T& b) {
   using namespace shape;
   if constexpr (AnyOptional<T>) return a.has_value() == b.has_value() && (!a || same(*a, *b));
+  else if constexpr (AnyIndirect<T>) return same(*a, *b);
   else if constexpr (AnyPair<T>) return same(a.first, b.first) && same(a.second, b.second);
   else if constexpr (Container<T>)
     return std::equal(a.begin(), a.end(), b.begin(), b.end(), [](const auto& x, const auto& y) { return same(x, y); });
