@@ -1,6 +1,7 @@
 #include "actors/host/backtest/fast_path/fast_path.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "actors/host/backtest/fast_path/coverage.hpp"
 #include "actors/risk_authority/deadlines.hpp"
@@ -118,7 +119,10 @@ Deadline FastPath::deadline_of(bool is_day, Time at) const {
 }
 
 bool FastPath::stays_solvent(Time now) const try {
-  if (account_.risk().held == 0) return true;
+  const auto is_within_bounds = [this](std::size_t i) {
+    return account_.solvent(i).holds(newest_.bars[i].low) && account_.solvent(i).holds(newest_.bars[i].high);
+  };
+  if (std::ranges::all_of(std::views::iota(std::size_t{0}, names_.size()), is_within_bounds)) return true;
   Money equity = account_.risk().cash, gross;
   for (std::size_t i = 0; i < names_.size(); ++i) {
     const TradedProduct& place = account_.places()[i];
