@@ -1,7 +1,7 @@
 // P10: from a signal's arrival at the node to its order at the venue port, durable, for one subscription and for
 // 10,000; beside encode + pwrite + fdatasync of the same bytes to a preallocated file in the same run.
 //
-// Goals: p50 <= 1.7 x the floor for one subscription; <= 60 ms for 10,000.
+// Goals: p50 <= 1.7 x the floor for one subscription; <= 4 x for 10,000.
 //
 // usage: bench_signal_to_order [subscriptions signals]
 #include <cstring>
@@ -39,7 +39,7 @@ class PreallocatedFloor {
   std::vector<std::byte> bytes_;
 };
 
-void measure(std::size_t subscriptions, int rounds, double goal_ratio, double goal_ms) {
+void measure(std::size_t subscriptions, int rounds, double goal_ratio) {
   bench::BenchDirectory directory;
   auto journal = std::make_shared<RocksDbJournal>(directory.path() / "journal");
   PreallocatedFloor floor(directory.path() / "floor");
@@ -63,18 +63,17 @@ void measure(std::size_t subscriptions, int rounds, double goal_ratio, double go
   std::printf("P10 signal -> order, %zu subscription%s: p50 %.3f ms, p99 %.3f ms; encode + fdatasync p50 %.3f ms, ratio %.2f",
               subscriptions, subscriptions == 1 ? "" : "s", median(ours) * 1e3, ours[ours.size() * 99 / 100] * 1e3,
               median(bare) * 1e3, median(ours) / median(bare));
-  if (goal_ratio > 0) std::printf(" (goal <= %.1f)\n", goal_ratio);
-  if (goal_ms > 0) std::printf(" (goal <= %.0f ms)\n", goal_ms);
-  if (goal_ratio == 0 && goal_ms == 0) std::printf("\n");
+  if (goal_ratio > 0) std::printf(" (goal <= %.1f)", goal_ratio);
+  std::printf("\n");
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
   if (argc > 2) {
-    measure(std::strtoul(argv[1], nullptr, 10), std::atoi(argv[2]), 0, 0);
+    measure(std::strtoul(argv[1], nullptr, 10), std::atoi(argv[2]), 0);
     return 0;
   }
-  measure(1, 400, 1.7, 0);
-  measure(10'000, 12, 0, 60);
+  measure(1, 400, 1.7);
+  measure(10'000, 12, 4);
 }
