@@ -57,7 +57,9 @@ class Account {
     options.supervision = supervision;
     options.capture = [this](const Message& input, std::vector<Message>& captured) { capture(input, captured); };
     options.effect = [this](const Entry&, const Event& event, Port) { wire.perform(node, event); };
-    options.told = [this](const Entry&) { committed_at = seconds_now(); };
+    options.told = [this](const Entry& entry) {
+      if (std::holds_alternative<FillSplit>(entry.events.front().body)) booked_at = seconds_now();
+    };
     node.start_shard(options);
   }
 
@@ -119,7 +121,7 @@ class Account {
   }
 
   Wire wire;
-  double committed_at = 0;  // of the newest entry
+  double booked_at = 0;  // when the newest fill's allocation was committed
   Node node;  // last: its destructor stops what calls the wire
 
  private:

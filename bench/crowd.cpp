@@ -43,7 +43,7 @@ int main(int argc, char** argv) {
       if (account.wire.arrived_at == 0) std::exit(1);
       std::printf(
           "signal %d: order after %.2f s, fill booked after %.2f s, any snapshot stored after %.2f s; %.0f MiB resident\n",
-          round + 1, account.wire.arrived_at - began, account.committed_at - began, seconds_now() - began, resident_mib());
+          round + 1, account.wire.arrived_at - began, account.booked_at - began, seconds_now() - began, resident_mib());
     }
   }
   const double began = seconds_now();
