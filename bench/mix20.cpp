@@ -362,7 +362,7 @@ bool report(const char* name, bool mix, std::size_t count, Keeper& keeper) {
   std::vector<std::vector<bench::Bar>> all;
   for (int symbol = 0; symbol < symbols; ++symbol) all.push_back(bench::generate_bars(static_cast<std::uint64_t>(symbol), count));
   auto chunks = chunks_of(all);
-  const fs::path place = fs::temp_directory_path() / ("tally-mix20-" + std::to_string(std::time(nullptr)));
+  const fs::path place = fs::temp_directory_path() / ("tally-mix20-" + std::to_string(::getpid()));
   fs::create_directories(place);
   std::ofstream(place / "profile.yaml") << profile_text();
   std::vector<backtest::Config> configs;
