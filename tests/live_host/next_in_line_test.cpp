@@ -43,8 +43,9 @@ TEST_CASE("Two actors that wake each other stay on one thread") {
   caf::actor_system system(configuration);
   std::set<std::thread::id> threads;
   std::promise<void> done;
-  const caf::actor one = system.spawn(counting, &threads, &done);
-  const caf::actor other = system.spawn(counting, &threads, &done);
+  // Lazy, or the second thread might still be initializing one of them, and would then take its message.
+  const caf::actor one = system.spawn<caf::lazy_init>(counting, &threads, &done);
+  const caf::actor other = system.spawn<caf::lazy_init>(counting, &threads, &done);
   caf::send_as(one, other, int{NextInLine::row_max} - 1);
   REQUIRE(done.get_future().wait_for(patience) == std::future_status::ready);
   CHECK(threads.size() == 1);
