@@ -17,7 +17,7 @@ constexpr auto rows = [] {
   std::array<CatalogRow, type_count> table{};
   std::size_t filled = 0;
   boost::mp11::mp_for_each<boost::mp11::mp_transform<std::type_identity, Types>>([&]<class M>(std::type_identity<M>) {
-    table[filled] = {type_name<M>(), M::about, boost::mp11::mp_find<AnyMessage, M>::value};
+    table[filled] = {type_name<M>(), M::about, alternative_of<M>};
     ++filled;
   });
   std::sort(table.begin(), table.end(), [](const CatalogRow& a, const CatalogRow& b) { return a.about.number < b.about.number; });
@@ -112,7 +112,7 @@ const CatalogRow& row_of(const Message& message) {
 }
 
 std::string idempotency_key(const Message& message) {
-  return std::visit(
+  return visit_message(
       []<class M>(const M& body) -> std::string {
         if constexpr (std::same_as<M, Opaque>)
           return "Opaque/" + std::to_string(body.number) + '/' + std::to_string(body.version);

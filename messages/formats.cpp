@@ -21,7 +21,7 @@ std::uint16_t format_of(std::uint16_t number, std::uint16_t version) {
 }
 
 std::uint16_t format_of(const Message& message) {
-  return std::visit(
+  return visit_message(
       []<class M>(const M& body) -> std::uint16_t {
         if constexpr (std::same_as<M, Opaque>) return std::numeric_limits<std::uint16_t>::max();
         else return format_of(M::about, oldest_version(body).version);

@@ -70,9 +70,9 @@ using ReadFields = Message (*)(const json::value&, const JsonPath&);
 
 template <class M>
 Message read_fields(const json::value& value, const JsonPath& path) {
-  Message message(std::in_place_type<M>);
-  json_codec::read_members(value, path, *std::get_if<M>(&message), {message_key, version_key});
-  return message;
+  M body{};
+  json_codec::read_members(value, path, body, {message_key, version_key});
+  return body;
 }
 
 // By alternative; Opaque has none of its own.
@@ -134,7 +134,7 @@ Event event_from_json(const json::value& value, const JsonPath& path) {
 json::value to_json(const Message& message) {
   json::object out;
   out.emplace(message_key, row_of(message).name);
-  std::visit(
+  visit_message(
       [&]<class M>(const M& body) {
         if constexpr (std::same_as<M, Opaque>) {
           out.emplace("number", body.number);

@@ -1,12 +1,52 @@
 #include "messages/message.hpp"
 
+#include "messages/assert.hpp"
+
 namespace tally {
+namespace {
+
+// The constructors start with an empty Opaque and replace it, because emplace() compiles far faster than variant's constructor.
+template <class M>
+[[gnu::flatten]] void move_into(AnyMessage& empty, void* body) {
+  if (empty.index() != alternative_of<Opaque>) __builtin_unreachable();  // saves the dispatch to a destructor
+  const void* held = &empty.emplace<alternative_of<M>>(std::move(*static_cast<M*>(body)));
+  TALLY_ASSERT(held == &empty);  // for Message::address(); the optimizer proves it
+}
+
+template <class M>
+void copy_into(AnyMessage& empty, const void* body) {
+  empty.emplace<alternative_of<M>>(*static_cast<const M*>(body));
+}
+
+template <class>
+struct Constructors;
+template <class... Ms>
+struct Constructors<std::variant<Ms...>> {
+  static constexpr std::array move{move_into<Ms>...};
+  static constexpr std::array copy{copy_into<Ms>...};
+};
+
+}  // namespace
 
 Message::Message() noexcept = default;
-Message::Message(const Message&) = default;
-Message::Message(Message&&) noexcept = default;
-Message& Message::operator=(const Message&) = default;
+
+// A source that an exception has left without a value gives the empty Opaque, which no journal accepts.
+Message::Message(std::size_t alternative, void* moved) noexcept {
+  if (alternative != std::variant_npos) Constructors<AnyMessage>::move[alternative](*this, moved);
+}
+Message::Message(std::size_t alternative, const void* copied) {
+  if (alternative != std::variant_npos) Constructors<AnyMessage>::copy[alternative](*this, copied);
+}
+
+Message::Message(const Message& other) : Message(other.index(), other.address()) {}
+Message::Message(Message&& other) noexcept : Message(other.index(), const_cast<void*>(other.address())) {}
 Message& Message::operator=(Message&&) noexcept = default;
 Message::~Message() = default;
+
+Message& Message::operator=(const Message& other) {
+  if (index() != other.index() || valueless_by_exception()) return *this = Message(other);
+  visit_message([&]<class M>(M& body) { body = *static_cast<const M*>(other.address()); }, *this);  // reuses the memory of `body`
+  return *this;
+}
 
 }  // namespace tally

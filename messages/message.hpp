@@ -1,6 +1,8 @@
 // The closed list of everything that can stand in a journal, as one variant.
 #pragma once
 
+#include <array>
+#include <boost/mp11/algorithm.hpp>
 #include <cstddef>
 #include <type_traits>
 #include <utility>
@@ -85,7 +87,12 @@ constexpr bool is_alternative(const std::variant<Alternatives...>*) {
   return (std::is_same_v<M, Alternatives> || ...);
 }
 
-// A variant whose copying, moving and ending are compiled once: nearly every file handles entries, few look into them.
+// The index of a message type in the variant.
+template <class M>
+inline constexpr std::size_t alternative_of = boost::mp11::mp_find<AnyMessage, M>::value;
+
+// A variant whose constructors, assignments and destructor are compiled once. The library's variant is a recursive union, so its
+// own constructor instantiates one template for each alternative that precedes the constructed one, in every source.
 struct Message : AnyMessage {
   Message() noexcept;
   Message(const Message&);
@@ -99,7 +106,46 @@ struct Message : AnyMessage {
       : AnyMessage(type, std::forward<Arguments>(arguments)...) {}
   template <class M>
   requires(is_alternative<std::remove_cvref_t<M>>(static_cast<const AnyMessage*>(nullptr))) Message(M&& message)
-      : AnyMessage(std::in_place_type<std::remove_cvref_t<M>>, std::forward<M>(message)) {}
+      : Message(alternative_of<std::remove_cvref_t<M>>,
+                static_cast<std::conditional_t<std::is_same_v<M, std::remove_cvref_t<M>>, void*, const void*>>(&message)) {}
+
+  // The address of the held message. The standard does not promise that it is the variant's own, so the constructors assert it.
+  const void* address() const { return static_cast<const AnyMessage*>(this); }
+
+ private:
+  Message(std::size_t alternative, void* moved) noexcept;
+  Message(std::size_t alternative, const void* copied);
 };
+
+namespace visiting {
+
+template <class Result, class Visitor, class M>
+Result call(Visitor& visitor, const void* body) {
+  return visitor(*static_cast<M*>(const_cast<void*>(body)));
+}
+
+// Each of `Ms` is const if the message is.
+template <class Visitor, class First, class... Ms>
+decltype(auto) dispatch(Visitor& visitor, const Message& message, boost::mp11::mp_list<First, Ms...>) {
+  using Result = std::invoke_result_t<Visitor&, First&>;
+  static constexpr std::array calls{call<Result, Visitor, First>, call<Result, Visitor, Ms>...};
+  if (message.valueless_by_exception()) throw std::bad_variant_access();
+  return calls[message.index()](visitor, message.address());
+}
+
+using Mutable = boost::mp11::mp_rename<AnyMessage, boost::mp11::mp_list>;
+using Const = boost::mp11::mp_transform<std::add_const_t, Mutable>;
+
+}  // namespace visiting
+
+// The same as std::visit, which takes several seconds longer to compile for this many alternatives.
+template <class Visitor>
+decltype(auto) visit_message(Visitor&& visitor, const Message& message) {
+  return visiting::dispatch(visitor, message, visiting::Const{});
+}
+template <class Visitor>
+decltype(auto) visit_message(Visitor&& visitor, Message& message) {
+  return visiting::dispatch(visitor, message, visiting::Mutable{});
+}
 
 }  // namespace tally

@@ -3,7 +3,7 @@
 namespace tally {
 
 bool from_venue(const Message& input) {
-  return std::visit(
+  return visit_message(
       []<class M>(const M&) {
         if constexpr (requires { M::about; })
           return M::about.speaker == Speaker::venue;

@@ -38,7 +38,7 @@ constexpr auto readers = [] {
 }();
 
 void store_body(const Message& message, StoreWriter& out) {
-  std::visit(
+  visit_message(
       [&]<class M>(const M& body) {
         if constexpr (std::same_as<M, Opaque>) {
           if (body.number == 0 || body.version == 0) throw StoredError("type number and version must be at least 1");
@@ -95,7 +95,7 @@ void store_event(const Event& event, StoreWriter& out) {
     store();
     out.close_payload(payload);
   };
-  std::visit(
+  visit_message(
       [&]<class M>(const M& body) {
         if constexpr (std::same_as<M, Opaque>) {
           put_body(body.number, body.version, [&] { store_body(event.body, out); });

@@ -39,7 +39,7 @@ const std::vector<Change>& AccountTables::fold(const Entry& entry) {
     }
     take(body);
   };
-  for (const Event& event : entry.events) std::visit(hear, event.body);
+  for (const Event& event : entry.events) visit_message(hear, event.body);
   take_waiting(at_ + -lateness_);
   return changes_;
 }

@@ -19,7 +19,7 @@ namespace {
 using Reading = std::function<std::optional<Message>()>;
 
 Time said_at(const Message& message) {
-  return std::visit(
+  return visit_message(
       []<class M>(const M& body) -> Time {
         if constexpr (requires { body.at; body.received_at; }) return body.at == Time{} ? body.received_at : body.at;
         else if constexpr (requires { body.received_at; }) return body.received_at;

@@ -72,7 +72,7 @@ void Recorder::entry(Symbol shard, const Entry& entry) {
   }
   bool denies = false;
   for (const Event& event : entry.events)
-    std::visit(
+    visit_message(
         [&]<class M>(const M& body) {
           denies |= Denials::concerns<M>;
           if constexpr (std::same_as<M, FillSplit>)

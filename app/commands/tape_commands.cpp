@@ -102,7 +102,7 @@ struct ReadAsked {
 };
 
 std::string product_of(const Message& message) {
-  return std::visit(
+  return visit_message(
       []<class M>(const M& body) -> std::string {
         if constexpr (requires { body.product.text(); }) return std::string(body.product.text());
         else if constexpr (requires { body.underlying; }) return field_text(body.underlying);

@@ -12,7 +12,7 @@ namespace fs = std::filesystem;
 
 // Of a command's own key; empty for what has none.
 std::string key_of(const Message& message) {
-  return std::visit(
+  return visit_message(
       []<class M>(const M& body) {
         if constexpr (requires { { body.key } -> std::convertible_to<IdempotencyKey>; }) return std::string(body.key.text());
         else return std::string();

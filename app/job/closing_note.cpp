@@ -22,7 +22,7 @@ class Counting {
   explicit Counting(ClosingNote& note) : note_(note) {}
 
   void read(const Entry& entry) {
-    for (const Event& event : entry.events) std::visit([this](const auto& body) { count(body); }, event.body);
+    for (const Event& event : entry.events) visit_message([this](const auto& body) { count(body); }, event.body);
     note_.denials.fold(entry);
   }
   void finish() {

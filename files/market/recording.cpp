@@ -57,7 +57,7 @@ bool holds_quotes(const fs::path& file, const TableOptions& words) {
 }  // namespace
 
 Time received_at(const Message& message) {
-  return std::visit(
+  return visit_message(
       []<class M>(const M& body) -> Time {
         if constexpr (requires { body.received_at; }) return body.received_at;
         else return {};

@@ -70,7 +70,7 @@ void RecentActivity::fold(const Entry& entry) {
       life.last_input = entry.causation;
     }
     fold_open_alerts(open_alerts_, event.body, entry.offset);
-    std::visit(Taking(*this, entry, number), event.body);
+    visit_message(Taking(*this, entry, number), event.body);
   }
 }
 

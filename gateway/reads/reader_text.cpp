@@ -104,7 +104,7 @@ Message for_reader(const Principal& who, Message message) {
   if (auto* closing = std::get_if<ClosePeriod>(&message)) closing->secret.clear();
   if (sees_everything(who)) return message;
   if (auto* updated = std::get_if<TransferUpdated>(&message)) updated->transfer = for_reader(who, std::move(updated->transfer));
-  std::visit(
+  visit_message(
       [&](auto& body) {
         [[maybe_unused]] RuleId rule;
         if constexpr (requires { requires std::is_same_v<decltype(body.rule), RuleId>; }) rule = body.rule;

@@ -65,7 +65,7 @@ std::optional<Refusal> no_price_of_now(ProductId product, Price price, Time at, 
 
 // Why a venue may not send this type of message to this account; empty where it can.
 std::string no_word_of_venue(const Message& said, const Context& context) {
-  return std::visit(
+  return visit_message(
       [&]<class M>(const M& body) -> std::string {
         if constexpr (!requires { M::about; })
           return "the message is empty or of an unknown type";

@@ -164,7 +164,7 @@ std::vector<std::string> said_by(const Message& message, const CommandAnswer& an
   Lines lines;
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events) {
-      std::string line = std::visit(Sentence{message}, event.body);
+      std::string line = visit_message(Sentence{message}, event.body);
       if (!line.empty()) lines.push_back(std::move(line));
     }
   if (lines.size() > lines_max) {

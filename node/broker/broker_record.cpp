@@ -138,7 +138,7 @@ void BrokerRecord::complete(Message& report, Time now) const {
           if (body.at == Time{}) body.at = now;
       }
   };
-  std::visit(own, report);
+  visit_message(own, report);
   if (auto* execution = std::get_if<ExecutionReported>(&report)) fill_in(*execution);
   if (auto* trade = std::get_if<TradeReported>(&report)) {
     own(trade->trade);

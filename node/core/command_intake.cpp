@@ -14,11 +14,11 @@ consteval bool commands_account() {
 }  // namespace
 
 bool is_command(const Message& message) {
-  return std::visit([]<class M>(const M&) { return commands_account<M>(); }, message);
+  return visit_message([]<class M>(const M&) { return commands_account<M>(); }, message);
 }
 
 void write_minimum_unit(Message& message, Money minimum_unit) {
-  std::visit(
+  visit_message(
       [&]<class M>(M& command) {
         if constexpr (commands_account<M>() && requires { command.minimum_unit; }) command.minimum_unit = minimum_unit;
       },
@@ -26,7 +26,7 @@ void write_minimum_unit(Message& message, Money minimum_unit) {
 }
 
 std::string too_long_text_in(const Message& command) {
-  return std::visit(
+  return visit_message(
       []<class M>(const M& body) {
         std::string found;
         if constexpr (commands_account<M>())
@@ -43,7 +43,7 @@ std::string too_long_text_in(const Message& command) {
 }
 
 IdempotencyKey key_of(const Message& message) {
-  return std::visit(
+  return visit_message(
       []<class M>(const M& command) {
         if constexpr (requires { { command.key } -> std::same_as<const IdempotencyKey&>; }) return command.key;
         else return IdempotencyKey();

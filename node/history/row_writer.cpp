@@ -22,7 +22,7 @@ class HistoryRowWriter {
     history_tables::add_entry(database_, entry);
     for (event_ = 0; event_ < entry.events.size(); ++event_) {
       shares_ = 0;
-      std::visit(*this, entry.events[event_].body);
+      visit_message(*this, entry.events[event_].body);
       add_event(entry.events[event_]);
     }
     write_orders();

@@ -14,7 +14,7 @@ namespace {
 
 // Of words on an entity that are not its own: that it stopped, goes on, or is to leave out an input.
 std::optional<EntityRef> spoken_of(const Message& message) {
-  return std::visit(
+  return visit_message(
       []<class M>(const M& body) -> std::optional<EntityRef> {
         if constexpr (requires { EntityRef(body.entity); }) return body.entity;
         else return std::nullopt;

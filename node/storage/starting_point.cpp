@@ -102,7 +102,7 @@ void StartingPoint::fold(const Entry& entry, Time machine) {
     note_investors(investors, event.body);
     if (event.stream.kind != EntityKind::none) continue;
     if (const auto source = source_in(event.body)) sources.insert(*source);
-    std::visit(
+    visit_message(
         [&]<class M>(const M& body) {
           if constexpr (std::same_as<M, AccountConfigured>) account = body;
           else if constexpr (std::same_as<M, VenueConfigured>) venue = body;

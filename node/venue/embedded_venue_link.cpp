@@ -5,7 +5,7 @@ namespace {
 
 // Whose account a message between account and venue is about.
 Symbol shard_of(const Message& message) {
-  return std::visit(
+  return visit_message(
       []<class M>(const M& body) {
         if constexpr (requires { body.account.symbol(); }) return body.account.symbol();
         else return Symbol();
@@ -69,6 +69,7 @@ void EmbeddedVenueLink::hand_over(Hop hop) {
   const std::string producer =
       shard == venue_ ? "account:" + std::string(hop.account.text()) : "venue:" + std::string(venue_.text());
   std::vector<Message> messages{hop.message};
+  const auto held = hold();
   node_.submit(shard, std::move(messages), producer,
                [this, hop = std::move(hop)](const Outcome& outcome) { taken(hop, outcome); });
 }

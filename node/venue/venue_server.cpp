@@ -55,7 +55,7 @@ namespace {
 
 // Whose it is: an order, a question, a report.
 AccountId account_of(const Message& message) {
-  return std::visit(
+  return visit_message(
       []<class M>(const M& body) -> AccountId {
         if constexpr (std::same_as<M, TradeReported>) return body.trade.account;
         else if constexpr (requires { body.account.symbol(); }) return AccountId(body.account.symbol());

@@ -173,7 +173,7 @@ void AccountBooks::fold(const Entry& entry) {
 }
 
 void AccountBooks::fold(const Message& event) {
-  std::visit([&](const auto& body) { tally::fold(*this, body); }, event);
+  visit_message([&](const auto& body) { tally::fold(*this, body); }, event);
 }
 
 void AccountBooks::see(const MarkCaptured& mark) {

@@ -175,7 +175,7 @@ void write_cash_drift(LedgerFile& file, Owners& owners, Time at, const DriftReso
 }
 
 void write_event(LedgerFile& file, Owners& owners, Time at, const Message& body) {
-  std::visit(
+  visit_message(
       [&]<class M>(const M& fact) {
         if constexpr (std::same_as<M, SubscriptionUpdated>) {
           owners.try_emplace(fact.subscription, fact.investor);

@@ -122,7 +122,7 @@ class OrderFold::Taking {
 };
 
 void OrderFold::fold(const Entry& entry) {
-  for (const Event& event : entry.events) std::visit(Taking(*this, entry.offset), event.body);
+  for (const Event& event : entry.events) visit_message(Taking(*this, entry.offset), event.body);
 }
 
 OrderFold::Known* OrderFold::find(const ClientOrderId& order) {

@@ -57,7 +57,7 @@ class TraceFold {
   void fold(const Entry& entry) {
     offset_ = entry.offset;
     at_ = entry.at;
-    for (const Event& event : entry.events) std::visit([&](const auto& body) { take(body); }, event.body);
+    for (const Event& event : entry.events) visit_message([&](const auto& body) { take(body); }, event.body);
   }
 
   // Whether an event of the block can change the trace of the only intent. Each case mirrors a way in which take() finds a trace.

@@ -23,7 +23,7 @@ class BlockFold {
   const BlockFoldState& known() const { return state_; }
 
   void fold(const Entry& entry, std::vector<TraceBlock>& complete) {
-    for (const Event& event : entry.events) std::visit([&](const auto& body) { take(body); }, event.body);
+    for (const Event& event : entry.events) visit_message([&](const auto& body) { take(body); }, event.body);
     state_.block.last = entry.offset;
     if (entry.offset % entries_per_block_ != 0) return;
     complete.push_back(std::exchange(state_.block, {}));

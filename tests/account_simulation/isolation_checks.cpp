@@ -32,7 +32,7 @@ bool same_ledger(const InvestorStatement& a, const InvestorStatement& b) {
 }  // namespace
 
 IdempotencyKey command_key(const Message& command) {
-  return std::visit(
+  return visit_message(
       []<class M>(const M& body) {
         if constexpr (
             requires { IdempotencyKey{body.key}; } && requires { requires M::about.speaker == Speaker::person; })

@@ -68,7 +68,7 @@ class Conversation {
     const std::size_t i = *rc::gen::inRange<std::size_t>(0, inbox_.size());
     const Message message = inbox_[i];
     if (*rc::gen::inRange(0, 4) != 0) inbox_.erase(inbox_.begin() + static_cast<std::ptrdiff_t>(i));
-    if (*rc::gen::inRange(0, 4) != 0) std::visit([&](const auto& body) { forward_cancels(session_.take(body)); }, message);
+    if (*rc::gen::inRange(0, 4) != 0) visit_message([&](const auto& body) { forward_cancels(session_.take(body)); }, message);
   }
 
   void restart() { session_.take(ShardStarted{"n", "b", session_.now}); }

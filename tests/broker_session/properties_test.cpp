@@ -38,7 +38,7 @@ std::vector<Message> shuffled_stream(ClientOrderId id, const std::vector<std::in
 }
 
 Said take_any(Session& session, const Message& message) {
-  return std::visit([&](const auto& body) { return session.take(body); }, message);
+  return visit_message([&](const auto& body) { return session.take(body); }, message);
 }
 
 // Any report at all about one of these orders, sensible or not.

@@ -23,7 +23,7 @@ std::string text(std::uint64_t value) { return std::to_string(value); }
 IdempotencyKey key_of(CommandNumber command) { return IdempotencyKey("c" + text(command)); }
 
 CommandNumber command_of(const Message& message) {
-  return std::visit(
+  return visit_message(
       []<class M>(const M& body) -> CommandNumber {
         if constexpr (requires { body.key.text(); }) {
           const std::string_view key = body.key.text();

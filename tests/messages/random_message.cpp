@@ -44,7 +44,7 @@ Entry random_entry(std::uint64_t seed) {
 
 bool same(const Message& a, const Message& b) {
   if (a.index() != b.index()) return false;
-  return std::visit(
+  return visit_message(
       [&]<class M>(const M& body) {
         const M& other = *std::get_if<M>(&b);
         if constexpr (std::same_as<M, Opaque>)

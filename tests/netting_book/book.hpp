@@ -143,7 +143,7 @@ class Book {
 
  private:
   std::string line_of(const Message& body) const {
-    return std::visit([&](const auto& event) { return line(event); }, body);
+    return visit_message([&](const auto& event) { return line(event); }, body);
   }
   static std::string shown(Side side) { return side == Side::buy ? "buy" : "sell"; }
 

@@ -233,7 +233,7 @@ bool World::due(std::vector<Message>& inputs) {
 
 // ---- what the book decided ----
 void World::see(const std::vector<Event>& decided) {
-  for (const Event& event : decided) std::visit([&](const auto& body) { on(body); }, event.body);
+  for (const Event& event : decided) visit_message([&](const auto& body) { on(body); }, event.body);
 }
 
 World::Subscriber& World::who(const IntentId& intent) { return subscribers_[places_.at(intent.subscription)]; }
