@@ -5,7 +5,6 @@
 #include "actors/treasury/treasury.hpp"
 #include "actors/treasury/valuation.hpp"
 #include "market/lots/conversion.hpp"
-#include "messages/formats.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/core/shard_names.hpp"
 
@@ -52,7 +51,7 @@ PaperAccount::PaperAccount(SignalSourceId strategy, const PaperSettings& setting
 PaperAccount::PaperAccount(SignalSourceId strategy, const PaperSettings& settings, const Market& market, Time now)
     : PaperAccount(strategy, settings, market.venue.venue) {
   state_.minimum_unit = market.account.minimum_unit;
-  const ShardStarted started{paper_producer, paper_producer, now, 0, newest_rules};
+  const ShardStarted started{paper_producer, paper_producer, now, 0, market.rules};
   define(market.venue_started.value_or(started), now);
   define(market.venue, now);
   if (market.venue_models) define(*market.venue_models, now);
@@ -96,6 +95,11 @@ void PaperAccount::define(const ProductDefined& product, Time now) {
   view_.define(one);
   pair_.configure_venue(one, now);
   pair_.submit(one, now, paper_producer);
+}
+
+void PaperAccount::adopt_rules(std::uint16_t rules, Time now) {
+  take_deadlines(now + 1);
+  pair_.submit(ShardStarted{paper_producer, paper_producer, now, 0, rules}, now, paper_producer);
 }
 
 void PaperAccount::take_deadlines(Time before) {

@@ -12,6 +12,7 @@
 
 #include "actors/host/backtest/account_pair.hpp"
 #include "market/lots/lots.hpp"
+#include "messages/formats.hpp"
 #include "node/core/market_view.hpp"
 #include "node/config/paper_settings.hpp"
 
@@ -25,6 +26,7 @@ class PaperAccount {
     std::optional<VenueModelsConfigured> venue_models;
     std::optional<ShardStarted> venue_started;      // by which rules it trades
     std::map<ProductId, ProductDefined> products;
+    std::uint16_t rules = newest_rules;             // of the paper account's entities
   };
 
   struct Closed {
@@ -67,6 +69,7 @@ class PaperAccount {
   void define(const VenueConfigured& venue, Time now);
   void define(const VenueModelsConfigured& models, Time now) { pair_.configure_venue(models, now); }
   void define(const ShardStarted& venue_started, Time now) { pair_.configure_venue(venue_started, now); }
+  void adopt_rules(std::uint16_t rules, Time now);
   // Deadlines up to its close, then what the venue does in it.
   void show(const BarObserved& bar);
   void signal(const SignalReceived& signal, Time now);
@@ -101,7 +104,7 @@ class PaperAccount {
   mutable backtest::AccountPair pair_;      // last: its hooks use the others
 };
 
-BOOST_DESCRIBE_STRUCT(PaperAccount::Market, (), (account, venue, venue_models, venue_started, products))
+BOOST_DESCRIBE_STRUCT(PaperAccount::Market, (), (account, venue, venue_models, venue_started, products, rules))
 BOOST_DESCRIBE_STRUCT(PaperAccount::State, (),
                       (minimum_unit, bars, products, lots, opened, closings, half_spread_ticks, paid_in, fees, fills, keys, orders,
                        facts))

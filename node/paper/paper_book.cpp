@@ -3,6 +3,10 @@
 namespace tally {
 namespace {
 
+// Paper accounts follow the rules that the live account recorded, so an upgrade changes no past result. Releases before rules 6
+// ran every paper account under rules 1, whatever the live account used.
+std::uint16_t paper_rules(const ShardStarted& live) { return live.rules >= 6 ? live.rules : 1; }
+
 tables::PaperTradeMatchHistory row_of(const PaperAccount& account, SignalSourceId strategy, const PaperAccount::Closed& closed) {
   const TradeMatch& match = closed.match;
   const bool of_long = match.quantity > Quantity{};
@@ -84,6 +88,10 @@ void PaperBook::take_venue(const Entry& entry, std::vector<tables::Change>& out)
 void PaperBook::take_account(const Entry& entry, std::vector<tables::Change>& out) {
   pass(entry.at, out);
   for (const Event& event : entry.events) {
+    if (const auto* started = std::get_if<ShardStarted>(&event.body); started && paper_rules(*started) != market_.rules) {
+      market_.rules = paper_rules(*started);
+      for (const auto& [strategy, account] : accounts_) account->adopt_rules(market_.rules, entry.at);
+    }
     if (const auto* configured = std::get_if<AccountConfigured>(&event.body)) market_.account = *configured;
     if (const auto* product = std::get_if<ProductDefined>(&event.body)) {
       market_.products[product->product] = *product;

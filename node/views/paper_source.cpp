@@ -81,9 +81,9 @@ void PaperSource::catch_up(const OpenedJournal& opened, const Visit& visit) {
   if (next_of_venue_ > 1 || next_of_account_ > 1)
     advance(opened, tape, until, visit);
   else if (latest_)
-    begin<NoHistory>(opened, tape, until, "paper/4", {}, visit);
+    begin<NoHistory>(opened, tape, until, "paper/5", {}, visit);
   else
-    begin(opened, tape, until, "paper_trade_match_history/1", newest_rows<tables::PaperTradeMatchHistory>(), visit);
+    begin(opened, tape, until, "paper_trade_match_history/2", newest_rows<tables::PaperTradeMatchHistory>(), visit);
 }
 
 Offset PaperSource::advance(const OpenedJournal& opened, BarTape& tape, Time until, const Visit& visit) {
