@@ -479,6 +479,7 @@ void AccountNode::show(std::span<const BarObserved> bars, const std::string& sou
     node_->clock_moved();
     return tape_->more();  // only now, so that strategies send their signals at the bars' close
   }
+  const auto held = link_->hold();  // an order that these bars trigger must not reach the venue before them
   see(possible, source);
   const auto taped = [tape = tape_, done = std::move(done)](const Outcome& outcome) {
     tape->more();

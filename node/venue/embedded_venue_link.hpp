@@ -34,6 +34,8 @@ class EmbeddedVenueLink final : public VenuePort {
 
   bool simulated() const override { return true; }  // it is a shard of this node
 
+  std::unique_lock<std::mutex> hold() override { return std::unique_lock(hand_over_mutex_); }
+
   // Hands over what waits, then drops what still comes.
   void stop() override;
 
@@ -52,6 +54,7 @@ class EmbeddedVenueLink final : public VenuePort {
   Node& node_;
   Symbol venue_;
   const Admit admit_;
+  std::mutex hand_over_mutex_;
   std::mutex mutex_;
   std::condition_variable wake_;
   std::deque<Hop> hops_;

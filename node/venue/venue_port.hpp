@@ -2,6 +2,8 @@
 // socket (remote_venue_link.hpp).
 #pragma once
 
+#include <mutex>
+
 #include "actors/host/shard/effect_gate.hpp"
 
 namespace tally {
@@ -27,6 +29,9 @@ class VenuePort {
 
   // Whether what is known of prices is what the venue knows now: not while it is away.
   virtual bool tells_prices() const { return true; }
+
+  // While the caller holds this lock, an embedded venue and its account receive nothing from each other.
+  virtual std::unique_lock<std::mutex> hold() { return {}; }
 
   // Drops what comes from now on. Before the node's end.
   virtual void stop() = 0;
