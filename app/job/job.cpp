@@ -76,7 +76,9 @@ std::vector<Series> series_of(const RunOptions& options, const Profile& profile)
 }
 
 // ---- the child ----
-int be_the_node(const DataDirectory& data, const fs::path& profile, const std::vector<Series>& series, std::FILE* out) {
+// Stops after the bar `kill_at` (0: never) and waits there for the kill, which therefore always hits the same moment.
+int be_the_node(const DataDirectory& data, const fs::path& profile, const std::vector<Series>& series, std::size_t kill_at,
+                std::FILE* out) {
   try {
     fs::create_directories(data.log().parent_path());
     spdlog::set_default_logger(spdlog::basic_logger_mt("job", data.log().string()));
@@ -96,6 +98,7 @@ int be_the_node(const DataDirectory& data, const fs::path& profile, const std::v
     for (bool more = true; more;) {
       more = performance.step();
       say("bar " + std::to_string(performance.bar()));
+      while (performance.bar() == kill_at) pause();
     }
     node->node().settle();
   } catch (const std::exception& error) {
@@ -115,13 +118,13 @@ struct Watched {
 };
 
 // Starts the node and reads its reports until it ends. Kills it at bar `kill_at` (0: never). This process must have one thread.
-Watched watch(const std::function<int(std::FILE*)>& node, Progress& progress, bool verbose, std::size_t kill_at) {
+Watched watch(const std::function<int(std::size_t, std::FILE*)>& node, Progress& progress, bool verbose, std::size_t kill_at) {
   int ends[2];
   if (pipe(ends) != 0) throw std::system_error(errno, std::generic_category(), "cannot start the demo's node (check the limit "
                                                "on open files)");
   ChildProcess child([&] {
     close(ends[0]);
-    return node(fdopen(ends[1], "w"));
+    return node(kill_at, fdopen(ends[1], "w"));
   });
   close(ends[1]);
   std::FILE* const reports = fdopen(ends[0], "r");
@@ -135,7 +138,7 @@ Watched watch(const std::function<int(std::FILE*)>& node, Progress& progress, bo
     if (!report.starts_with("bar ")) continue;
     const std::size_t bar = std::stoul(report.substr(4));
     progress.reached(bar);
-    if (kill_at == 0 || bar < kill_at || watched.killed_at != 0) continue;
+    if (bar != kill_at) continue;
     watched.killed_at = bar;
     child.signal(SIGKILL);
   }
@@ -159,7 +162,7 @@ void require_done(const Watched& watched) {
 void run_node(const DataDirectory& data, const fs::path& profile, const std::vector<Series>& series, bool verbose) {
   const std::size_t bars = series.front().bars.size();
   Progress progress(stderr, isatty(STDERR_FILENO), bars, "bars", verbose ? 10 : 0);
-  const auto node = [&](std::FILE* reports) { return be_the_node(data, profile, series, reports); };
+  const auto node = [&](std::size_t kill_at, std::FILE* out) { return be_the_node(data, profile, series, kill_at, out); };
   Watched watched = watch(node, progress, verbose, bars / 2);
   if (watched.killed_at != 0 && watched.code < 0) {
     if (verbose) progress.note("killed the node (SIGKILL) at bar " + std::to_string(watched.killed_at) + "; restarting it");

@@ -32,6 +32,7 @@ Performance::Performance(AccountNode& node, const std::vector<Series>& series, S
       bars_(shortest(series)) {
   for (const std::string_view name : source_names)
     for (const Series& one : series_) watches_.push_back({make_source(name), SignalSourceId(name), &one});
+  node_.node().settle();  // the reconciliation at the start
 }
 
 bool Performance::step() {
@@ -45,7 +46,6 @@ bool Performance::step() {
     const auto [first, last] = script_.equal_range(bar_);
     for (auto cue = first; cue != last; ++cue) act(cue->second);
     for (const Message& signal : signals) send(signal);
-    node_.node().settle();
   }
   return ++bar_ < bars_;
 }
@@ -72,7 +72,6 @@ void Performance::act(const Cue& cue) {
   if (const auto* message = std::get_if<Message>(&cue.act)) return send(*message);
   if (const auto* fail = std::get_if<FailEntity>(&cue.act))
     return node_.node().inject_fault(node_.account(), fail->entity, 1, "drill: fault injected by the demo");
-  node_.node().settle();
   if (std::holds_alternative<TradeByTelephone>(cue.act)) trade_by_telephone();
   if (std::holds_alternative<ResolveDrifts>(cue.act)) resolve_drifts();
   if (std::holds_alternative<Rearm>(cue.act)) rearm();
@@ -81,6 +80,7 @@ void Performance::act(const Cue& cue) {
 void Performance::send(Message message) {
   const Outcome outcome = node_.command(std::move(message), "job");
   if (!outcome.accepted) throw std::runtime_error("a demo command was refused: " + outcome.refusal);
+  node_.node().settle();  // otherwise the next command would race with the venue's response
 }
 
 // An order in our account that did not come from us.
@@ -92,6 +92,7 @@ void Performance::trade_by_telephone() {
   order.commanded_at = node_.time().now();
   order.account = AccountId(node_.account());
   node_.node().submit(node_.venue(), {order}, "venue:telephone");
+  node_.node().settle();
 }
 
 // First the trade, then its fee and the difference between its price and the mark.

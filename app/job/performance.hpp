@@ -3,6 +3,8 @@
 // Law: after each bar everything it led to is durable before the next begins. So what a killed job left behind is whole up
 // to a bar; a job that starts again passes over the bars before the journal's end without showing them, and shows the
 // last one anew, which changes nothing: the venue counts a bar once and every message comes under its old key.
+//
+// Each input waits until the account and the venue are idle, so the same bars always give the same balances.
 #pragma once
 
 #include <functional>

@@ -101,6 +101,19 @@ TEST_CASE("The default demo fits one screen, and its fees stay below 1 % of depo
   CHECK(fees < 0.01 * deposited);
 }
 
+TEST_CASE("Demos that compete for the processor end with the balances that the quick start shows") {
+  Folder folder;
+  REQUIRE(run("cd " + folder.file("") + " && for n in 1 2 3 4; do " + tally + " demo --data d$n > $n.txt & done; wait") == 0);
+  const std::string manual = text_of(TALLY_SOURCE_DIR "/docs/quick-start.md");
+  for (const char* name : {"1.txt", "2.txt", "3.txt", "4.txt"}) {
+    const std::string screen = text_of(folder.file(name));
+    const std::size_t end = screen.find("\nreplay venue/paper");
+    INFO(screen);
+    REQUIRE(end != std::string::npos);
+    CHECK(manual.find(screen.substr(0, end)) != std::string::npos);
+  }
+}
+
 TEST_CASE("A job that is started again where it ended does nothing twice") {
   Folder folder;
   const std::string first = folder.file("first.json"), second = folder.file("second.json");
