@@ -125,7 +125,7 @@ class Returns(Account):
         changes = [("01-01", 10000, "Equity"), ("06-30", 2000, "Income"), ("07-01", 48000, "Equity"), ("12-31", -6000, "Income")]
         journal = "".join(f"2025-{day}\n  Assets  {amount}.00 USD\n  {other}\n" for day, amount, other in changes)
         table = self.hledger(journal, "roi", "--inv", "Assets", "--pnl", "Income", "-b", "2025-01-01", "-e", "2026-01-01")
-        irr, twr = map(float, re.findall(r"(-?[\d.]+)%", table))
+        irr, twr, *_ = map(float, re.findall(r"(-?[\d.]+)%", table))  # hledger 1.32 adds the annualized TWR
         self.assertAlmostEqual(100 * float(returns["ann"]["money_weighted_annualized"]), irr, delta=0.01)
         self.assertAlmostEqual(100 * float(returns["ann"]["time_weighted"]), twr, delta=0.01)
 
