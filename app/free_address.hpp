@@ -5,8 +5,8 @@
 
 namespace tally {
 
-// "127.0.0.1:PORT" that nobody has at present, below the ports that the system gives to whoever connects. None is given twice:
-// who got it may not listen yet. Throws CommandFailed where none is found.
+// "127.0.0.1:PORT" that nobody has at present, below the ports that the system gives to whoever connects. It stays reserved
+// against other callers, in any process, until this process ends. Throws CommandFailed where none is found.
 std::string free_address();
 
 }  // namespace tally

@@ -76,7 +76,7 @@ add_library(test_fix_counterparty STATIC ${counterparty})
 set_target_properties(test_fix_counterparty PROPERTIES CXX_STANDARD 14)
 target_compile_options(test_fix_counterparty PRIVATE -Wno-deprecated)
 target_link_libraries(test_fix_counterparty PRIVATE tally_fix_engine ${QUICKFIX_LIBRARY})
-tally_test(fix LIBRARIES test_fix_counterparty tally_fix tally_node)
+tally_test(fix LIBRARIES test_fix_counterparty tally_app)
 
 # The node, the gateway and the programs
 foreach(folder advice app backtest backup cluster drill feeds files first_hour metrics node option_chains paper people profile

@@ -7,11 +7,11 @@ import { eventually, Fixture, log_in } from './fixture.mjs';
 
 const names = ['a', 'b', 'c'];
 
-/** Addresses below the range that the kernel assigns, so that a port stays free while its process is down. */
+/** Addresses below the ranges of the kernel and of the other tests, so that a port stays free while its process is down. */
 async function free_addresses(count) {
   const found = new Set();
   while (found.size < count) {
-    const port = 12_000 + Math.floor(Math.random() * 18_000);
+    const port = 12_000 + Math.floor(Math.random() * 8_000);
     const server = createServer().listen(port, '127.0.0.1');
     await once(server, 'listening').then(
       () => found.add(`127.0.0.1:${port}`),

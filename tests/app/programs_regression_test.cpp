@@ -7,6 +7,7 @@
 #include <boost/json.hpp>
 #include <set>
 
+#include "app/free_address.hpp"
 #include "app/exit_code.hpp"
 #include "files/yaml_document.hpp"
 #include "node/control/control_client.hpp"
@@ -195,7 +196,7 @@ TEST_CASE("A filled order can be read from the documented topics and table colum
 
 TEST_CASE("A statement uses the latest price from a venue in another process") {
   const Shell shell;
-  const std::string address = LineSocket::listen_tcp("127.0.0.1:0").local_address();
+  const std::string address = free_address();
   const std::string profile = profile_with("  venue: paper", "  address: " + address + "\n  venue: paper");
   shell.file("venue.yaml", profile);
   const Process venue(shell, "tally venue run --data venue --profile venue.yaml --listen " + address, "venue.log");

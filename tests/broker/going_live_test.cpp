@@ -1,4 +1,5 @@
 // Simulated and real trades never mix, and an adapter's directory serves one account.
+#include "app/free_address.hpp"
 #include "node/account/venue_guard.hpp"
 #include "node/storage/own_journal.hpp"
 #include "tests/broker/account_of_broker.hpp"
@@ -81,7 +82,7 @@ TEST_CASE("An account with simulated trades pays nothing while its new venue is 
   const auto journal = std::make_shared<MemoryJournal>();
   DeskWithDoor paper(desk_with(paper_traits));
   buy_at(paper, journal);
-  const std::string closed_port = LineSocket::listen_tcp("127.0.0.1:0").local_address();
+  const std::string closed_port = free_address();
   AccountOfBroker account(closed_port, journal);
   const Outcome outcome = account.node().command(WithdrawFunds{fresh_key(), InvestorId("ada"), Money::whole(1)}, "test");
   CHECK(outcome.refusal.starts_with("SIMULATED_ACCOUNT"));

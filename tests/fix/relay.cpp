@@ -8,6 +8,8 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "app/free_address.hpp"
+
 namespace tally {
 namespace {
 
@@ -37,10 +39,8 @@ int port_of(int socket) {
 }  // namespace
 
 int free_port() {
-  const int socket = listen_on(0);
-  const int port = port_of(socket);
-  ::close(socket);
-  return port;
+  const std::string address = free_address();
+  return std::stoi(address.substr(address.rfind(':') + 1));
 }
 
 Relay::Relay(int to) : to_(to), listener_(listen_on(0)), port_(port_of(listener_)), thread_([this] { work(); }) {}

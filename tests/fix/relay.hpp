@@ -7,7 +7,7 @@
 
 namespace tally {
 
-// One that is free just now.
+// The port of a free_address().
 int free_port();
 
 class Relay {

@@ -2,6 +2,7 @@
 
 import json
 import os
+import random
 import socket
 import subprocess
 import sys
@@ -17,10 +18,22 @@ sys.path.insert(0, str(ROOT / "python"))
 os.environ["PATH"] = os.path.dirname(sys.executable) + os.pathsep + os.environ["PATH"]
 
 
+port_locks = []
+
+
 def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
+    """A port below the kernel's own range. As in app/free_address.cpp, a UDP socket reserves it against other tests."""
+    for port in random.SystemRandom().sample(range(20000, 32000), 100):
+        lock = socket.socket(type=socket.SOCK_DGRAM)
+        try:
+            lock.bind(("127.0.0.1", port))
+            socket.create_server(("127.0.0.1", port)).close()
+        except OSError:
+            lock.close()
+            continue
+        port_locks.append(lock)
+        return port
+    raise OSError("no free port between 20000 and 32000")
 
 
 class ProgramTest(unittest.TestCase):

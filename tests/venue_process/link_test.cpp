@@ -2,6 +2,7 @@
 // becomes of the connection.
 #include <boost/json.hpp>
 
+#include "app/free_address.hpp"
 #include "messages/json.hpp"
 #include "node/venue/send_cap.hpp"
 #include "tests/venue_process/played_venue.hpp"
@@ -169,12 +170,7 @@ TEST_CASE("Without the right to act nothing is written, not even a login; when i
 }
 
 TEST_CASE("An order for which there is no connection waits a moment, then is refused: it never left") {
-  std::string nobody;
-  {
-    const LineSocket listener = LineSocket::listen_tcp("127.0.0.1:0");
-    nobody = listener.local_address();
-  }
-  OneOrder account(nobody);
+  OneOrder account(free_address());
   account.fund();
   const BarObserved bar = bar_of(0);
   account.node->see(std::array{MarkCaptured{bar.product, bar.close, "test", bar.closed_at, {}}}, {});

@@ -5,6 +5,7 @@
 
 #include <boost/json.hpp>
 
+#include "app/free_address.hpp"
 #include "node/account/account_node.hpp"
 #include "app/exit_code.hpp"
 #include "node/venue/bar_shower.hpp"
@@ -85,7 +86,7 @@ TEST_CASE("A venue that is killed goes on where its journal ends: accepted order
 TEST_CASE("An account goes on with its venue when that comes back after a kill") {
   TemporaryDirectory directory;
   const DataDirectory data{directory.path() / "venue"};
-  auto venue = std::make_unique<RunningVenue>(data.path, "127.0.0.1:0");
+  auto venue = std::make_unique<RunningVenue>(data.path, free_address());
   const std::string address = venue->address;
   Profile profile = venue_test_profile();
   profile.venue_reach.address = address;
