@@ -14,6 +14,7 @@ tally_library(app
   EXCEPT tally.cpp tallyd.cpp huge_pages.cpp job/scenarios/stage.cpp job/scenarios/play.cpp)
 target_compile_definitions(tally_app PRIVATE TALLY_VERSION="${PROJECT_VERSION}")
 target_link_libraries(tally_app PUBLIC tally_gateway tally_node tally_stage tally_fix tally_training)
+reuse_precompiled_header(tally_app)
 
 # Link settings for our own programs and for the benchmarks that measure them. Users of the libraries do not get these.
 add_library(tally_program INTERFACE)

@@ -63,3 +63,10 @@ function(tally_library name)
   # Position-independent code otherwise cannot inline any function that has external linkage.
   target_compile_options(tally_${name} PRIVATE -fno-semantic-interposition)
 endfunction()
+
+# reuse_precompiled_header(TARGET): in a unity build, the target's units begin with cmake/precompiled.hpp, as tally_node compiled it.
+function(reuse_precompiled_header target)
+  if(TALLY_UNITY)
+    target_precompile_headers(${target} REUSE_FROM tally_node)
+  endif()
+endfunction()

@@ -9,4 +9,7 @@ if(BUILDS_node)
     "-O1 external/*.cpp users/*.cpp"
     "*/*.cpp")
   target_link_libraries(tally_node PUBLIC tally_files tally_live tally_venues tally_cluster ${SYSTEMD_LIBRARY} SQLite::SQLite3)
+  if(TALLY_UNITY)
+    target_precompile_headers(tally_node PRIVATE <cmake/precompiled.hpp>)
+  endif()
 endif()

@@ -10,8 +10,10 @@ target_link_libraries(test_main INTERFACE ${RAPIDCHECK_LIBRARY})
 configure_file(places.hpp.in ${PROJECT_BINARY_DIR}/generated/tests/places.hpp @ONLY)
 include_directories(${PROJECT_BINARY_DIR}/generated)
 
+# -Og compiles as fast as -O0, and its programs link and run faster.
+set(test_options "$<$<CONFIG:Release>:-Og>")
+
 # The precompiled header belongs to a program, so that it gets the same flags as the test programs.
-set(test_options "$<$<CONFIG:Release>:-O1>")
 file(CONFIGURE OUTPUT headers.cpp CONTENT "int main() {}\n")
 add_executable(test_headers ${CMAKE_CURRENT_BINARY_DIR}/headers.cpp)
 target_compile_options(test_headers PRIVATE ${test_options})
