@@ -77,6 +77,11 @@ static_assert([]<class... M>(std::type_identity<boost::mp11::mp_list<M...>>) { r
 constexpr CatalogRow opaque_row{"Opaque", {0, 0, Layer::system, "system.opaque", "", 0}, 0};
 static_assert(std::same_as<std::variant_alternative_t<opaque_row.alternative, AnyMessage>, Opaque>);
 
+template <class Field>
+[[gnu::noinline]] void append_key_part(std::string& key, const Field& field) {  // shared by all messages with such a field
+  key += '/' + key_part(field);
+}
+
 template <class M>
 std::string key_of(const M& message) {
   std::string key(type_name<M>());
@@ -85,7 +90,7 @@ std::string key_of(const M& message) {
     const std::string_view word = take_word(words);
     for_each_member<M>([&](auto member) {
       if constexpr (KeyField<member_type<M, decltype(member)>>)
-        if (word == member.name) key += '/' + key_part(message.*(member.pointer));
+        if (word == member.name) append_key_part(key, message.*(member.pointer));
       if constexpr (std::same_as<member_type<M, decltype(member)>, bool>)
         if (word == member.name) key += message.*(member.pointer) ? "/true" : "/false";
     });

@@ -22,14 +22,31 @@ const std::string count_pattern = "(0|[1-9][0-9]{0,19})";
 template <class T>
 json::object schema_of(json::object& definitions);
 
+// The templates only fill tables, because they are instantiated for every message and field.
+struct FieldSchema {
+  std::string_view name;
+  json::object (*schema)(json::object& definitions);
+  bool required;
+};
+
 template <Described T>
-json::object members_schema(json::object& definitions, json::object properties, json::array required) {
+constexpr auto field_schemas = [] {
+  std::array<FieldSchema, member_count<T>> fields{};
   std::size_t position = 0;
   for_each_member<T>([&](auto member) {
     using Field = member_type<T, decltype(member)>;
-    properties.emplace(member.name, schema_of<Field>(definitions));
-    if (position++ < required_members<T>() && !is_optional<Field>) required.emplace_back(member.name);
+    fields[position] = {member.name, schema_of<Field>, position < required_members<T>() && !is_optional<Field>};
+    ++position;
   });
+  return fields;
+}();
+
+json::object members_schema(std::span<const FieldSchema> fields, json::object& definitions, json::object properties = {},
+                            json::array required = {}) {
+  for (const FieldSchema& field : fields) {
+    properties.emplace(field.name, field.schema(definitions));
+    if (field.required) required.emplace_back(field.name);
+  }
   return {{"type", "object"},
           {"properties", std::move(properties)},
           {"required", std::move(required)},
@@ -44,7 +61,7 @@ json::object nested_schema(json::object& definitions) {
   else if constexpr (requires { T::schema_name; }) name = T::schema_name;
   if (!definitions.contains(name)) {
     definitions.emplace(name, nullptr);  // taken, should it hold itself
-    definitions[name] = members_schema<T>(definitions, {}, {});
+    definitions[name] = members_schema(field_schemas<T>, definitions);
   }
   return {{"$ref", "#/$defs/" + name}};
 }
@@ -96,34 +113,42 @@ json::array words(std::string_view text) {
   return out;
 }
 
-template <class M>
-json::object message_schema(json::object& definitions) {
-  json::object envelope{{"message", {{"const", type_name<M>()}}},
-                        {"schema_version", {{"type", "integer"}, {"minimum", 1}, {"maximum", M::about.version}}}};
-  json::object schema = members_schema<M>(definitions, std::move(envelope), {"message"});
-  schema.emplace("title", type_name<M>());
-  schema.emplace("x-number", M::about.number);
-  schema.emplace("x-layer", enumerator_name(M::about.layer));
-  schema.emplace("x-topic", M::about.topic);
-  schema.emplace("x-idempotency-key", words(M::about.key));
+struct MessageSchema {
+  std::string_view name;
+  const About& about;
+  std::span<const FieldSchema> fields;
+};
+
+constexpr auto message_schemas = []<class... M>(boost::mp11::mp_list<M...>) {
+  return std::array{MessageSchema{type_name<M>(), M::about, field_schemas<M>}...};
+}(Types{});
+
+json::object message_schema(const MessageSchema& message, json::object& definitions) {
+  const About& about = message.about;
+  json::object envelope{{"message", {{"const", message.name}}},
+                        {"schema_version", {{"type", "integer"}, {"minimum", 1}, {"maximum", about.version}}}};
+  json::object schema = members_schema(message.fields, definitions, std::move(envelope), {"message"});
+  schema.emplace("title", message.name);
+  schema.emplace("x-number", about.number);
+  schema.emplace("x-layer", enumerator_name(about.layer));
+  schema.emplace("x-topic", about.topic);
+  schema.emplace("x-idempotency-key", words(about.key));
   return schema;
 }
 
-template <class... M>
-json::value schema_of_one(std::string_view name, std::type_identity<boost::mp11::mp_list<M...>>) {
+json::value schema_of_one(std::string_view name) {
+  const auto message = std::ranges::find(message_schemas, name, &MessageSchema::name);
+  if (message == message_schemas.end()) throw JsonError("$: unknown message '" + std::string(name.substr(0, 48)) + "'");
   json::object definitions;
-  json::object schema;
-  ((name == type_name<M>() ? void(schema = message_schema<M>(definitions)) : void()), ...);
-  if (schema.empty()) throw JsonError("$: unknown message '" + std::string(name.substr(0, 48)) + "'");
+  json::object schema = message_schema(*message, definitions);
   schema.emplace("$schema", dialect);
   if (!definitions.empty()) schema.emplace("$defs", std::move(definitions));
   return schema;
 }
 
-template <class... M>
-json::value schema_of_all(std::type_identity<boost::mp11::mp_list<M...>>) {
+json::value schema_of_all() {
   json::object definitions;
-  (definitions.emplace(type_name<M>(), message_schema<M>(definitions)), ...);
+  for (const MessageSchema& message : message_schemas) definitions.emplace(message.name, message_schema(message, definitions));
   json::array choice;
   for (const CatalogRow& row : catalog()) choice.push_back(json::object{{"$ref", "#/$defs/" + std::string(row.name)}});
   return {
@@ -132,9 +157,6 @@ json::value schema_of_all(std::type_identity<boost::mp11::mp_list<M...>>) {
 
 }  // namespace
 
-json::value json_schema(std::string_view name) {
-  using All = std::type_identity<Types>;
-  return name.empty() ? schema_of_all(All{}) : schema_of_one(name, All{});
-}
+json::value json_schema(std::string_view name) { return name.empty() ? schema_of_all() : schema_of_one(name); }
 
 }  // namespace tally

@@ -122,24 +122,35 @@ boost::json::object defaults_of() {
   }
 }
 
-void add_row(std::string& table, std::string_view name, const std::string& type, bool required,
-             const boost::json::object& defaults) {
-  const boost::json::value* value = required ? nullptr : defaults.if_contains(name);
-  const std::string fallback = required ? "" : value ? "`" + boost::json::serialize(*value) + "`" : "absent";
-  table += "| `" + std::string(name) + "` | " + type + " | " + fallback + " |\n";
+struct FieldText {
+  std::string_view name;
+  std::string (*type)(Parts&);
+  bool required;
+};
+
+std::string table_of(std::span<const FieldText> fields, const boost::json::object& defaults, Parts& parts) {
+  std::string table = "| Field | Type | Default |\n|---|---|---|\n";
+  for (const FieldText& field : fields) {
+    const boost::json::value* value = field.required ? nullptr : defaults.if_contains(field.name);
+    const std::string fallback = field.required ? "" : value ? "`" + boost::json::serialize(*value) + "`" : "absent";
+    table += "| `" + std::string(field.name) + "` | " + field.type(parts) + " | " + fallback + " |\n";
+  }
+  return table;
 }
 
 template <Described T>
 std::string fields_table(Parts& parts) {
-  std::string table = "| Field | Type | Default |\n|---|---|---|\n";
-  const boost::json::object defaults = defaults_of<T>();
-  std::size_t position = 0;
-  for_each_member<T>([&](auto member) {
-    using Field = member_type<T, decltype(member)>;
-    const bool required = position++ < required_members<T>() && !is_optional<Field>;
-    add_row(table, member.name, type_text<Field>(parts), required, defaults);
-  });
-  return table;
+  static constexpr auto fields = [] {
+    std::array<FieldText, member_count<T>> texts{};
+    std::size_t position = 0;
+    for_each_member<T>([&](auto member) {
+      using Field = member_type<T, decltype(member)>;
+      texts[position] = {member.name, type_text<Field>, position < required_members<T>() && !is_optional<Field>};
+      ++position;
+    });
+    return texts;
+  }();
+  return table_of(fields, defaults_of<T>(), parts);
 }
 
 std::string key_text(std::string_view key) {
@@ -155,23 +166,20 @@ std::string section(std::string_view name, const About& about, const std::string
          (marked ? ". ★\n\n" : ".\n\n") + fields;
 }
 
-template <class... M>
-std::map<std::uint16_t, std::string> sections(Parts& parts, std::type_identity<boost::mp11::mp_list<M...>>) {
-  std::map<std::uint16_t, std::string> by_number;
-  ((by_number[M::about.number] = section(type_name<M>(), M::about, fields_table<M>(parts))), ...);
-  return by_number;
-}
+// By alternative; Opaque has no table.
+constexpr auto message_tables = []<class... M>(boost::mp11::mp_list<M...>) {
+  return std::array<std::string (*)(Parts&), sizeof...(M) + 1>{nullptr, fields_table<M>...};
+}(Types{});
 
 }  // namespace
 
 std::string message_reference() {
   Parts parts;
-  const auto by_number = sections(parts, std::type_identity<Types>{});
   std::string page(opening);
   for (const LayerText& layer : layers) {
     page += "\n## " + std::string(layer.title) + "\n\n" + std::string(layer.text) + "\n";
     for (const CatalogRow& row : catalog())
-      if (row.about.layer == layer.layer) page += by_number.at(row.about.number);
+      if (row.about.layer == layer.layer) page += section(row.name, row.about, message_tables[row.alternative](parts));
   }
   page += "\n## Topics\n\nRead these with `tally topic`. See [Topics](topics.md).\n\n| Topic | Messages |\n|---|---|\n";
   for (const TopicRow& row : topics()) {
