@@ -12,6 +12,7 @@ if(BUILDS_actors)
     "-O3 host/shard/*.cpp host/deterministic/*.cpp host/backtest/*.cpp"
     "-O3 host/backtest/fast_path/*.cpp")  # test_fast_path links its own build of this unit
   target_link_libraries(tally_actors PUBLIC tally_messages tally_calendar tally_market tally_strategy)
+  precompiled_header(messages tally_actors)
 endif()
 
 if(BUILDS_node)
@@ -19,6 +20,7 @@ if(BUILDS_node)
   target_compile_definitions(tally_live PRIVATE TALLY_VERSION="${PROJECT_VERSION}")
   target_link_libraries(tally_live PUBLIC tally_actors tally_persistence ${CAF_IO_LIBRARY} ${CAF_CORE_LIBRARY}
                                           spdlog::spdlog OpenSSL::SSL Threads::Threads)
+  precompiled_header(messages tally_live)
 
   # The pure protocol between two nodes, and the CAF shell around it.
   tally_library(session host/cluster/session/*.cpp)

@@ -1,20 +1,21 @@
 # The stage on which scenarios play is pure, so tests of entities can link it too.
 tally_library(stage "job/scenarios/stage.cpp job/scenarios/play.cpp")
 target_link_libraries(tally_stage PUBLIC tally_actors tally_persistence)
+precompiled_header(messages tally_stage)
 
 tally_library(app
   "-O1 commands/command.cpp"  # the only source that includes CLI11
   "-O1 commands/[a-l]*.cpp"
   "-O1 commands/*.cpp"
+  "-O1 notify/*.cpp backtest/config*.cpp backtest/default_config.cpp"
   "backtest/*.cpp"
   "-O1 drill/*.cpp job/job.cpp"  # job.cpp has a using-directive, so it must come last in its unit
   "-O1 job/*.cpp job/scenarios/*.cpp"
-  "-O1 notify/*.cpp"
   "*.cpp */*.cpp"
   EXCEPT tally.cpp tallyd.cpp huge_pages.cpp job/scenarios/stage.cpp job/scenarios/play.cpp)
 target_compile_definitions(tally_app PRIVATE TALLY_VERSION="${PROJECT_VERSION}")
 target_link_libraries(tally_app PUBLIC tally_gateway tally_node tally_stage tally_fix tally_training)
-reuse_precompiled_header(tally_app)
+precompiled_header(node tally_app)
 
 # Link settings for our own programs and for the benchmarks that measure them. Users of the libraries do not get these.
 add_library(tally_program INTERFACE)
@@ -26,7 +27,8 @@ if(NOT TALLY_SANITIZE)  # sanitizers bring their own allocator
 endif()
 
 foreach(program tally tallyd)
-  add_executable(${program} ${program}.cpp)
+  add_executable(${program})
+  add_unit(${program} main ${program}.cpp -O1)
   target_link_libraries(${program} PRIVATE tally_program tally_app)
   set_target_properties(${program} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 endforeach()

@@ -35,6 +35,10 @@ function(add_unit target name sources options)
   if(options)
     set_property(SOURCE ${sources} APPEND PROPERTY COMPILE_OPTIONS "$<$<CONFIG:Release>:${options}>")
   endif()
+  # A precompiled header may bring the optimizer's settings with it, which must not change the hottest code.
+  if("-O3" IN_LIST options AND CMAKE_BUILD_TYPE STREQUAL "Release")
+    set_property(SOURCE ${sources} PROPERTY SKIP_PRECOMPILE_HEADERS ON)
+  endif()
 endfunction()
 
 # add_units(TARGET UNIT... [EXCEPT PATTERN...]): each UNIT is one string of patterns, and optionally a compiler option such as -O1.
@@ -64,9 +68,17 @@ function(tally_library name)
   target_compile_options(tally_${name} PRIVATE -fno-semantic-interposition)
 endfunction()
 
-# reuse_precompiled_header(TARGET): in a unity build, the target's units begin with cmake/precompiled.hpp, as tally_node compiled it.
-function(reuse_precompiled_header target)
-  if(TALLY_UNITY)
-    target_precompile_headers(${target} REUSE_FROM tally_node)
+# precompiled_header(NAME TARGET...): in a unity build, the units of these targets begin with cmake/precompiled/NAME.hpp. The library
+# tally_NAME compiles it.
+function(precompiled_header name)
+  if(NOT TALLY_UNITY)
+    return()
   endif()
+  foreach(target ${ARGN})
+    if(target STREQUAL "tally_${name}")
+      target_precompile_headers(${target} PRIVATE <cmake/precompiled/${name}.hpp>)
+    else()
+      target_precompile_headers(${target} REUSE_FROM tally_${name})
+    endif()
+  endforeach()
 endfunction()

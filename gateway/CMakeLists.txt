@@ -1,6 +1,6 @@
-tally_library(gateway console/page_files.cpp "-O1 http/*.cpp" "mirror/*.cpp reads/*.cpp stream/*.cpp metrics/*.cpp" "-O1 */*.cpp")
+tally_library(gateway console/page_files.cpp "-O1 http/*.cpp" "mirror/*.cpp reads/*.cpp stream/*.cpp" "-O1 */*.cpp")
 target_link_libraries(tally_gateway PUBLIC tally_node PRIVATE prometheus-cpp::core)
-reuse_precompiled_header(tally_gateway)
+precompiled_header(node tally_gateway)
 
 add_dependencies(tally_gateway console_page)
 set_source_files_properties(console/page_files.cpp PROPERTIES OBJECT_DEPENDS "${page_files}"

@@ -8,3 +8,4 @@ target_link_libraries(tally_calendar PRIVATE date::date-tz)
 
 tally_library(market */*.cpp EXCEPT calendar/*.cpp)
 target_link_libraries(tally_market PUBLIC tally_messages tally_calendar)
+precompiled_header(messages tally_market)

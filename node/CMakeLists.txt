@@ -1,15 +1,13 @@
 if(BUILDS_node)
   tally_library(node
-    "core/*.cpp control/*.cpp config/*.cpp models/*.cpp storage/*.cpp"
+    "core/*.cpp control/*.cpp models/*.cpp storage/*.cpp"
     "venue/*.cpp broker/*.cpp"
     "strategies/*.cpp paper/*.cpp indicator_tables/*.cpp"
     "account/*.cpp access/*.cpp views/*.cpp"
-    "cluster/*.cpp certificates/*.cpp"
+    "-O1 cluster/*.cpp certificates/*.cpp config/*.cpp"
     "history/*.cpp"
-    "-O1 external/*.cpp users/*.cpp"
+    "-O1 external/*.cpp users/*.cpp statements/*.cpp answers/*.cpp"
     "*/*.cpp")
   target_link_libraries(tally_node PUBLIC tally_files tally_live tally_venues tally_cluster ${SYSTEMD_LIBRARY} SQLite::SQLite3)
-  if(TALLY_UNITY)
-    target_precompile_headers(tally_node PRIVATE <cmake/precompiled.hpp>)
-  endif()
+  precompiled_header(node tally_node)
 endif()

@@ -14,4 +14,5 @@ if(BUILDS_persistence)
   add_unit(tally_persistence replaceable "${sources_with_defects}" "")
   target_link_libraries(tally_persistence PUBLIC tally_messages tally_consensus RocksDB::rocksdb OpenSSL::Crypto spdlog::spdlog
                                                  ${ZSTD_LIBRARY} Threads::Threads)
+  precompiled_header(messages tally_persistence)
 endif()

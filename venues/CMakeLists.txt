@@ -2,6 +2,7 @@ if(BUILDS_node)
   # The connections share one unit, so that Boost.Beast's WebSocket over TLS is instantiated once.
   tally_library(venues "-O1 */connection.cpp" "*/*.cpp" EXCEPT fix/*.cpp)
   target_link_libraries(tally_venues PUBLIC tally_market spdlog::spdlog OpenSSL::SSL Threads::Threads)
+  precompiled_header(messages tally_venues)
 endif()
 
 # QuickFIX does not compile as C++17 or later. The sources that include it form a library with plain types in its interface.
@@ -13,4 +14,5 @@ if(BUILDS_fix)
 
   tally_library(fix fix/*.cpp)
   target_link_libraries(tally_fix PUBLIC tally_messages tally_fix_engine Threads::Threads)
+  precompiled_header(messages tally_fix)
 endif()
