@@ -20,6 +20,7 @@ namespace fs = std::filesystem;
 constexpr int stop_ms = 10'000;
 constexpr int full_ms = 4'000;
 constexpr int taken_back_ms = 5'000;
+constexpr int transfer_ms = 30'000;
 
 void stop_and_wait(Scene& scene, DrillNode& node, FaultSeen& seen) {
   kill_node(node, seen);
@@ -237,9 +238,13 @@ void fill_disk(Scene& scene, FaultSeen& seen) {
     copy_kept({kept}, node.data.path);
     scene.world.start_node(node);
     scene.watch(2'500);
-    scene.world.ask(scene.leading(), {{"op", "cluster_transfer"}, {"to", node.name}}, 10);
-    scene.watch(1'500);
-    if (scene.leading().name != node.name) seen.missed = node.name + " did not become the leader before its disk was full";
+    const auto leads = [&] {  // a transfer fails while the node is still starting or catching up, so it is requested again
+      if (const auto leader = scene.world.leader(); leader && leader->node != node.name)
+        scene.world.ask(scene.leading(), {{"op", "cluster_transfer"}, {"to", node.name}}, 10);
+      scene.watch(1'500);
+      return scene.world.leader().value_or(LeaderSeen{}).node == node.name;
+    };
+    if (!watch_until(scene, transfer_ms, leads)) seen.missed = node.name + " did not become the leader before its disk was full";
     const bool full = fill(node.data.path / "ballast");
     seen.at = scene.now();
     if (!full) seen.missed = "the disk of " + node.name + " could not be filled";
