@@ -156,8 +156,10 @@ void Orders::change(const OrderChangeCommanded& change, Time now, Told& out) {
   const auto found = orders_.find(change.order);
   if (found == orders_.end()) return;
   Order& order = found->second;
-  if (order.answer && order.answer->number == change.number) out.say.emplace_back(*order.answer);
-  else if (!order.change) begin_change(order, change, now, out);  // one that differs from it is said again
+  if (order.answer && order.answer->number == change.number)
+    out.say.emplace_back(*order.answer);
+  else if (!order.change)
+    begin_change(order, change, now, out);  // one that differs from it is said again
 }
 
 void Orders::begin_change(Order& order, const OrderChangeCommanded& change, Time now, Told& out) {
