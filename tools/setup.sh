@@ -29,19 +29,20 @@ packages_to_build=(
   "node-react|the console's page"
   "node-react-dom|the console's page"
   "node-chart.js|the console's charts"
+  "dpkg-dev|builds the Debian package"
+  "file|builds the Debian package"
 )
 # Without the first three nothing is tested; tests that lack one of the others say so.
 packages_to_test=(
   "catch2|tests"
   "librapidcheck-dev|property tests"
   "libbenchmark-dev|benchmarks"
+  "mold|links the tests faster"
   "ledger|checks the exported accounting"
   "hledger|checks the exported accounting"
   "strace|tests of disk syncs"
   "stunnel4|TLS to a FIX broker"
   "dbus-daemon|tests of sleep notices"
-  "dpkg-dev|builds the Debian package"
-  "file|builds the Debian package"
   "python3|reference results in tests, and Python strategies"
   "python3-pandas|tests of the Python package"
   "python3-jsonschema|checks the adapter protocol against its schema"
@@ -115,19 +116,32 @@ install_missing() {
   "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -qq -y --no-install-recommends --no-remove install "${missing[@]}" >/dev/null
 }
 
-# Replaces Ninja's line per step by one progress line, or by a line per quarter if the output is not a terminal. Messages from the
+# time_left FINISHED TOTAL SECONDS: extrapolates from the finished steps. The first tenth is too few to tell.
+time_left() {
+  ((10 * $1 >= $2 && $1 < $2)) || return 0
+  local minutes=$((($3 * ($2 - $1) / $1 + 30) / 60))
+  case $minutes in
+    0) echo ", less than a minute left" ;;
+    1) echo ", about a minute left" ;;
+    *) echo ", about $minutes minutes left" ;;
+  esac
+}
+
+# Replaces Ninja's line per step by one progress line, or by a line per tenth if the output is not a terminal. Messages from the
 # compiler pass through.
 show_progress() {
-  local line quarter=-1 erase=""
+  local line tenth=-1 erase=""
   [[ ! -t 1 ]] || erase=$'\r\e[K'
   while IFS= read -r line; do
-    if [[ $line =~ ^\[([0-9]+)/([0-9]+)\]\  ]]; then
-      local finished=${BASH_REMATCH[1]} total=${BASH_REMATCH[2]}
+    if [[ $line =~ ^\[([0-9]+)/([0-9]+)\ ([0-9]+)[.,0-9]*\]\  ]]; then
+      local finished=${BASH_REMATCH[1]} total=${BASH_REMATCH[2]} seconds=${BASH_REMATCH[3]} text
+      ((total > 2)) || continue  # Ninja's check for new source files
+      text="Building: step $finished of $total$(time_left "$finished" "$total" "$seconds")"
       if [[ -n $erase ]]; then
-        printf '%sBuilding: step %d of %d' "$erase" "$finished" "$total"
-      elif ((total > 10 && 4 * finished / total != quarter)); then
-        quarter=$((4 * finished / total))
-        echo "Building: step $finished of $total"
+        printf '%s%s' "$erase" "$text"
+      elif ((total > 10 && 10 * finished / total != tenth)); then
+        tenth=$((10 * finished / total))
+        echo "$text"
       fi
     elif [[ $line != "ninja: no work to do." ]]; then
       printf '%s%s\n' "$erase" "$line"
@@ -136,11 +150,13 @@ show_progress() {
   printf '%s' "$erase"
 }
 
-# build PRESET [TARGET...]: configures if needed and builds with two jobs. Fails if the build fails (with pipefail).
+# build PRESET [TARGET...]: configures if needed, and builds with as many jobs as fit the machine. Fails if the build fails (with
+# pipefail).
 build() {
-  local preset=$1 targets=()
+  local preset=$1 targets=() jobs
   shift
   (($#)) && targets=(--target "$@")
+  jobs=$(tools/jobs)
   cmake --preset "$preset" --log-level=WARNING >/dev/null
-  NINJA_STATUS='[%f/%t] ' cmake --build --preset "$preset" -j 2 "${targets[@]}" | show_progress
+  NINJA_STATUS='[%f/%t %e] ' cmake --build --preset "$preset" -j "$jobs" "${targets[@]}" | show_progress
 }
