@@ -79,11 +79,12 @@ target_link_libraries(test_fix_counterparty PRIVATE tally_fix_engine ${QUICKFIX_
 tally_test(fix LIBRARIES test_fix_counterparty tally_app)
 
 # The node, the gateway and the programs
-foreach(folder advice app backtest backup cluster drill feeds files first_hour metrics node option_chains paper people profile
+foreach(folder advice app backtest backup cluster feeds files first_hour metrics node option_chains paper people profile
                recorded_bars recorded_market replay runs scenarios strategy_files strategy_runner topics training
                venue_process statements broker_statements recipes notifier)
   tally_test(${folder} PROGRAMS LIBRARIES tally_app)
 endforeach()
+tally_test(drill PROGRAMS SLOTS 3 LIBRARIES tally_app)
 tally_test(account_simulation LIBRARIES tally_gateway)
 tally_test(venues PROGRAMS LIBRARIES tally_app test_fixture_certificates)
 tally_test(job PROGRAMS NO_MESSAGES LIBRARIES tally_app)
@@ -109,6 +110,7 @@ add_subdirectory(released)
 if(TALLY_FUZZ)
   add_subdirectory(fuzz)
 endif()
+add_subdirectory(schedule)
 
 glob_sources(all_tests */*_test.cpp)
 foreach(source ${all_tests})

@@ -1,4 +1,4 @@
-# Registers each test case of a Catch2 program with ctest, whatever its title: cmake -DPROGRAM= -DPREFIX= -DLABEL= -DFILE= -P.
+# Registers each test case of a Catch2 program with ctest, whatever its title: cmake -DPROGRAM= -DPREFIX= -DLABEL= -DFILE= -DSLOTS= -P.
 # (Catch2's own script splits titles at a semicolon, and what it then asks for matches no test.)
 execute_process(COMMAND ${PROGRAM} --list-test-names-only OUTPUT_VARIABLE titles ERROR_VARIABLE complaint RESULT_VARIABLE count)
 set(unmatched "--warn NoTests")
@@ -12,6 +12,10 @@ string(REPLACE "[" "<open>" titles "${titles}")  # a bracket would hold a list t
 string(REPLACE "]" "<close>" titles "${titles}")
 string(REPLACE "\n" ";" titles "${titles}")
 set(script "")
+set(launcher "")
+if(LABEL STREQUAL "pure")
+  set(launcher nice)
+endif()
 foreach(title IN LISTS titles)
   if(title STREQUAL "")
     continue()
@@ -20,8 +24,9 @@ foreach(title IN LISTS titles)
   string(REPLACE "\"" "<backslash>\"" pattern "${pattern}")
   string(REPLACE "<open>" "<backslash><open>" pattern "${pattern}")
   string(REPLACE "<close>" "<backslash><close>" pattern "${pattern}")
-  string(APPEND script "add_test([==[${PREFIX}: ${title}]==] [==[${PROGRAM}]==] [==[${pattern}]==] ${unmatched})\n"
-                       "set_tests_properties([==[${PREFIX}: ${title}]==] PROPERTIES LABELS ${LABEL} SKIP_RETURN_CODE 77)\n")
+  string(APPEND script "add_test([==[${PREFIX}: ${title}]==] ${launcher} [==[${PROGRAM}]==] [==[${pattern}]==] ${unmatched})\n"
+                       "set_tests_properties([==[${PREFIX}: ${title}]==] PROPERTIES LABELS ${LABEL} SKIP_RETURN_CODE 77"
+                       " PROCESSORS ${SLOTS})\n")
 endforeach()
 string(REPLACE "<open>" "[" script "${script}")
 string(REPLACE "<close>" "]" script "${script}")

@@ -13,6 +13,13 @@ include_directories(${PROJECT_BINARY_DIR}/generated)
 # -Og compiles as fast as -O0, and its programs link and run faster.
 set(test_options "$<$<CONFIG:Release>:-Og>")
 
+# mold links a test program about five times as fast as the default linker.
+include(CheckLinkerFlag)
+check_linker_flag(CXX -fuse-ld=mold TALLY_HAS_MOLD)
+if(TALLY_HAS_MOLD)
+  add_link_options(-fuse-ld=mold)
+endif()
+
 # The precompiled header belongs to a program, so that it gets the same flags as the test programs.
 file(CONFIGURE OUTPUT headers.cpp CONTENT "int main() {}\n")
 add_executable(test_headers ${CMAKE_CURRENT_BINARY_DIR}/headers.cpp)
@@ -21,11 +28,11 @@ target_link_libraries(test_headers PRIVATE Boost::json)
 target_precompile_headers(test_headers PRIVATE <tests/precompiled.hpp>)
 
 # Registers each test case of a program with ctest, after the program is linked.
-function(discover_tests target prefix label)
+function(discover_tests target prefix label slots)
   set(tests ${CMAKE_CURRENT_BINARY_DIR}/${target}_tests.cmake)
   add_custom_command(TARGET ${target} POST_BUILD BYPRODUCTS ${tests} VERBATIM
                      COMMAND ${CMAKE_COMMAND} -DPROGRAM=$<TARGET_FILE:${target}> -DPREFIX=${prefix} -DLABEL=${label} -DFILE=${tests}
-                             -P ${CMAKE_CURRENT_SOURCE_DIR}/discover.cmake)
+                             -DSLOTS=${slots} -P ${CMAKE_CURRENT_SOURCE_DIR}/discover.cmake)
   file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/${target}_include.cmake
        "if(EXISTS ${tests})\n  include(${tests})\nelse()\n  add_test(${target}_NOT_BUILT ${target}_NOT_BUILT)\n"
        "  set_tests_properties(${target}_NOT_BUILT PROPERTIES LABELS ${label})\nendif()\n")
@@ -49,12 +56,13 @@ endfunction()
 #   SOURCES      more sources, as patterns relative to tests/
 #   SEPARATE     sources in FOLDER that cannot join the unit, such as a test that specializes a template
 #   DEFINITIONS  preprocessor definitions
-#   PURE         the tests need neither CAF nor the programs (ctest label `pure`)
+#   PURE         the tests need neither CAF nor the programs (ctest label `pure`). They use no real time, so they run at a low priority
+#   SLOTS        each test counts as this many in ctest's limit on parallel tests, because it runs a cluster under load
 #   PROGRAMS     the tests run tally or tallyd
 #   OPTIMIZED    the tests compute for long, so they get the product's optimization level
 #   NO_MESSAGES  the tests do not use messages/, or reuse its names, so they get no precompiled header
 function(tally_test folder)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "PURE;PROGRAMS;OPTIMIZED;NO_MESSAGES" "" "LIBRARIES;SOURCES;SEPARATE;DEFINITIONS")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "PURE;PROGRAMS;OPTIMIZED;NO_MESSAGES" SLOTS "LIBRARIES;SOURCES;SEPARATE;DEFINITIONS")
   set(target test_${folder})
   list(TRANSFORM arg_SEPARATE PREPEND ${folder}/)
   glob_sources(separate ${arg_SEPARATE})
@@ -79,9 +87,12 @@ function(tally_test folder)
   if(arg_PROGRAMS)
     add_dependencies(${target} tally tallyd)
   endif()
+  if(NOT arg_SLOTS)
+    set(arg_SLOTS 1)
+  endif()
   if(arg_PURE)
-    discover_tests(${target} ${folder} pure)
+    discover_tests(${target} ${folder} pure ${arg_SLOTS})
   else()
-    discover_tests(${target} ${folder} whole)
+    discover_tests(${target} ${folder} whole ${arg_SLOTS})
   endif()
 endfunction()
