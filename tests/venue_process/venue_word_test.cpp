@@ -167,7 +167,7 @@ TEST_CASE("No drill is put on record, and nothing made to fail, where the venue 
     });
     OneOrder account(venue.address());
     asked.get_future().wait();  // it has been welcomed
-    const auto operations = node_operations(*account.node, [] {});
+    auto operations = node_operations(*account.node, [] {});
     const auto outcome_of = [&](const char* op, const boost::json::object& request) {
       try {
         operations.at(op)(request);
@@ -180,6 +180,7 @@ TEST_CASE("No drill is put on record, and nothing made to fail, where the venue 
     CHECK(outcome_of("drill", {{"drill", "d"}, {"what", "begun"}, {"text", "t"}}) == expected);
     CHECK(outcome_of("fail", {{"entity", "signal/SPY"}, {"times", 1}, {"cause", "c"}}) == expected);
     CHECK(account.all<AlertTriggered>().size() == (says ? 1u : 0u));
+    operations.clear();  // their health monitor has a thread that uses the node
     account.node.reset();
     playing.join();
   }
