@@ -185,6 +185,9 @@ external:
         self.await_event("system.drift", "liquidation")
         self.kill(self.host)
         self.start_host()
+        # If the kill hit a request for the broker's state, the account waits 30 s for the response, and the command only 15 s.
+        result = self.eventually(lambda: self.run_tally("reconcile", "--data", "data", "--json").stdout)
+        self.assertFalse(json.loads(result)["clean"])
         self.assertEqual(self.run_tally("reconcile", "--data", "data").returncode, 6)
         self.assertEqual(Decimal(self.status()["positions"][0]["quantity"]), self.broker.stocks["SPY"])
         self.assertEqual({event["difference"] for event in self.events("system.drift") if event.get("difference", "0") != "0"},
