@@ -11,7 +11,7 @@ from decimal import Decimal
 
 from adapter_support import MockProcess, adapter_main, compiled
 from broker_rig import BrokerTest
-from support import ROOT
+from support import ROOT, contents
 
 
 class Alpaca(BrokerTest):
@@ -97,7 +97,7 @@ class Alpaca(BrokerTest):
         self.assertEqual(self.mock("books")["positions"][0]["quantity"], "-120")
         for file in self.folder.rglob("*"):
             if file.is_file() and file.name != "alpaca-keys.yaml":
-                self.assertNotIn(self.keys["secret"].encode(), file.read_bytes(), file)
+                self.assertNotIn(self.keys["secret"].encode(), contents(file), file)
 
     def test_downloaded_bars_can_be_backtested(self):
         self.tally("data", "download", "SPY", "--adapter", "alpaca", "--key-file", "alpaca-keys.yaml", "--setting",

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from accounts import AccountTest
 from adapter_support import MockProcess, adapter_main, compiled
-from support import ROOT, TALLY, free_port
+from support import ROOT, TALLY, children_of, contents, free_port
 
 SPOT, PERPETUAL = "BTC/USDT", "BTC/USDT:USDT"
 MARKETS = [("binance", SPOT), ("binance", PERPETUAL), ("bybit", SPOT), ("bybit", PERPETUAL), ("kraken", SPOT)]
@@ -78,11 +78,10 @@ class CcxtTest(AccountTest):
     def assert_keys_are_secret(self):
         files = [path for path in self.folder.rglob("*") if path.is_file() and path.name != "keys.yaml"]
         self.assertIn(self.folder / "background.log", files)
-        children = [pid for file in Path(f"/proc/{self.host.pid}/task").glob("*/children") for pid in file.read_text().split()]
-        files += [Path(f"/proc/{pid}/{part}") for pid in [self.host.pid, *children] for part in ("cmdline", "environ")]
+        files += [Path(f"/proc/{pid}/{part}") for pid in [self.host.pid, *children_of(self.host)] for part in ("cmdline", "environ")]
         for path in files:
             for key in self.keys.values():
-                self.assertNotIn(key.encode(), path.read_bytes(), path)
+                self.assertNotIn(key.encode(), contents(path), path)
 
     def test_translation(self):
         tests = ["node", "--test", "--test-force-exit", "--test-reporter=tap", compiled("ccxt") / "test/main.js"]

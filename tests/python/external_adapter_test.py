@@ -15,7 +15,7 @@ from datetime import datetime, timedelta, timezone
 from decimal import Decimal
 from pathlib import Path
 
-from support import ROOT, ProgramTest, free_port, main
+from support import ROOT, ProgramTest, children_of, contents, free_port, main
 
 sys.path.insert(0, str(ROOT / "examples/adapter"))
 from mock_broker import KEY, MockBroker, now  # noqa: E402
@@ -84,8 +84,7 @@ external:
         self.eventually(lambda: self.status().get("connected"))
 
     def adapter_pids(self):
-        tasks = Path(f"/proc/{self.host.pid}/task")
-        return [int(pid) for children in tasks.glob("*/children") for pid in children.read_text().split()]
+        return children_of(self.host)
 
     def start_account(self, live=True):
         self.start_host(live)
@@ -280,7 +279,7 @@ external:
         self.assertNotIn(b"TALLY=", Path(f"/proc/{adapter}/environ").read_bytes())
         self.assertIn("'key': '***'", (self.folder / "background.log").read_text())
         files = [self.folder / "background.log", *(self.folder / "record").rglob("*"), Path(f"/proc/{adapter}/cmdline")]
-        self.assertEqual([file for file in files if file.is_file() and secret.encode() in file.read_bytes()], [])
+        self.assertEqual([file for file in files if file.is_file() and secret.encode() in contents(file)], [])
 
     def test_a_key_file_must_be_private_and_is_never_quoted(self):
         self.write("keys.yaml", "key: [secret-0451\n")

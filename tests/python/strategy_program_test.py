@@ -7,9 +7,8 @@ import json
 import os
 import random
 import signal
-from pathlib import Path
 
-from support import ROOT, SHARED, ProgramTest, main
+from support import ROOT, SHARED, ProgramTest, children_of, contents, main
 
 RECIPE = ROOT / "cfg/strategies/ma_cross_python.yaml"
 RULES = """strategy: rules
@@ -69,10 +68,9 @@ class StrategyProgramTest(ProgramTest):
     def test_a_node_records_the_intents_of_a_backtest_although_the_program_and_the_node_are_killed(self):
         node = self.node_with(RECIPE)
         self.play(0, 300)
-        children = [pid for task in Path(f"/proc/{node.pid}/task").iterdir() for pid in (task / "children").read_text().split()
-                    if b"ma_cross.py" in Path(f"/proc/{pid}/cmdline").read_bytes()]
+        children = [pid for pid in children_of(node) if b"ma_cross.py" in contents(f"/proc/{pid}/cmdline")]
         self.assertEqual(len(children), 1)
-        os.kill(int(children[0]), signal.SIGKILL)
+        os.kill(children[0], signal.SIGKILL)
         self.play(300, 400)
         self.kill(node)
         self.start_node("data")

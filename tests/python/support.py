@@ -36,9 +36,23 @@ def free_port():
     raise OSError("no free port between 20000 and 32000")
 
 
+def contents(path):
+    """The bytes of a file, or none if it is gone. Running programs delete files, and /proc loses a thread when it ends."""
+    try:
+        return Path(path).read_bytes()
+    except (FileNotFoundError, ProcessLookupError):
+        return b""
+
+
+def children_of(process):
+    tasks = Path(f"/proc/{process.pid}/task").iterdir()
+    return [int(pid) for task in tasks for pid in contents(task / "children").split()]
+
+
 class ProgramTest(unittest.TestCase):
     def setUp(self):
-        folder = tempfile.TemporaryDirectory(prefix="tally-")
+        # The child of a killed process may still create a file while the folder is being removed.
+        folder = tempfile.TemporaryDirectory(prefix="tally-", ignore_cleanup_errors=True)
         self.addCleanup(folder.cleanup)
         self.folder = Path(folder.name)
 

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <fstream>
 #include <functional>
+#include <sstream>
 #include <thread>
 
 #include "gateway/runs/runs.hpp"
@@ -85,8 +86,9 @@ std::size_t processes_of(const fs::path& folder) {
   std::size_t count = 0;
   for (const auto& entry : fs::directory_iterator("/proc")) {
     std::ifstream in(entry.path() / "cmdline", std::ios::binary);
-    const std::string words((std::istreambuf_iterator<char>(in)), {});
-    count += words.find(folder.string()) != std::string::npos;
+    std::ostringstream words;
+    words << in.rdbuf();  // does not throw if the process ends between opening and reading
+    count += words.str().find(folder.string()) != std::string::npos;
   }
   return count;
 }
