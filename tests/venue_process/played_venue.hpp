@@ -4,6 +4,7 @@
 #include <sys/socket.h>
 
 #include <boost/json.hpp>
+#include <stdexcept>
 
 #include "messages/json.hpp"
 #include "tests/node/account_story.hpp"
@@ -79,7 +80,7 @@ struct OneOrder {
   std::unique_ptr<AccountNode> node;
 };
 
-// A venue that a test plays itself.
+// A venue that a test plays itself. It runs in a second thread, where Catch2 cannot assert, so it throws on a protocol error.
 class PlayedVenue {
  public:
   PlayedVenue() : listener_(LineSocket::listen_tcp("127.0.0.1:0")) {}
@@ -88,10 +89,10 @@ class PlayedVenue {
   // The next connection, logged in, told the time and welcomed.
   void welcome(bool simulated = true) {
     const int fd = ::accept4(listener_.fd(), nullptr, nullptr, SOCK_CLOEXEC);
-    REQUIRE(fd >= 0);
+    if (fd < 0) throw std::runtime_error("the played venue could not accept a connection");
     socket_ = LineSocket(fd);
     socket_.give_up_after(10);
-    REQUIRE(std::holds_alternative<protocol::Login>(*hear()));
+    if (!std::holds_alternative<protocol::Login>(hear().value())) throw std::runtime_error("the node did not log in first");
     say(protocol::Bars{0, {bar_of(0)}});
     say(protocol::Welcome{++sessions_, "venue/paper", 0, simulated});
   }
@@ -111,7 +112,7 @@ class PlayedVenue {
   M wait_for() {
     for (;;) {
       auto said = hear();
-      REQUIRE(said);
+      if (!said) throw std::runtime_error("the node disconnected before it sent the expected message");
       auto& send = std::get<protocol::Send>(*said);
       if (auto* wanted = std::get_if<M>(&send.message)) {
         number_ = send.number;
