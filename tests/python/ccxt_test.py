@@ -78,7 +78,8 @@ class CcxtTest(AccountTest):
     def assert_keys_are_secret(self):
         files = [path for path in self.folder.rglob("*") if path.is_file() and path.name != "keys.yaml"]
         self.assertIn(self.folder / "background.log", files)
-        files += [Path(f"/proc/{pid}/{part}") for pid in [self.host.pid, *children_of(self.host)] for part in ("cmdline", "environ")]
+        processes = [self.host.pid, *children_of(self.host)]
+        files += [Path(f"/proc/{pid}/{part}") for pid in processes for part in ("cmdline", "environ")]
         for path in files:
             for key in self.keys.values():
                 self.assertNotIn(key.encode(), contents(path), path)
