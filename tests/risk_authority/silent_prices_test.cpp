@@ -4,6 +4,7 @@
 
 #include "actors/host/shard/price_watches.hpp"
 #include "actors/risk_authority/exposure.hpp"
+#include "messages/formats.hpp"
 #include "tests/catch.hpp"
 #include "tests/risk_authority/account.hpp"
 
@@ -19,11 +20,11 @@ const EntityRef risk{EntityKind::risk_authority, Symbol("acct")};
 // An account whose host shows it prices as both hosts do: only those that it waits for are recorded.
 class WatchedAccount : public Account {
  public:
-  explicit WatchedAccount(RiskLimits limits, Money deposit = Money::whole(1'000'000)) {
+  explicit WatchedAccount(RiskLimits limits, Money deposit = Money::whole(1'000'000), std::uint16_t rules = 2) {
     set(limits);
     this->deposit(deposit);
     give(CapitalAllotted{next_key(), InvestorId("ann"), SubscriptionId("sub-1"), deposit, now});
-    give(ShardStarted{"n", "b", now, 0, 2});
+    give(ShardStarted{"n", "b", now, 0, rules});
     give(ReconciliationCompleted{1, true, 0});
   }
 
@@ -116,15 +117,16 @@ struct EveryBar {
 }  // namespace
 
 TEST_CASE("Over random prices and fills the account finds every breach that one marked at every bar finds, at the same bar") {
-  int bars = 0, recorded = 0, fell = 0, lost = 0;
+  int bars = 0, recorded = 0, fell = 0, lost = 0, lost_at_midnight = 0;
   for (std::uint64_t seed = 1; seed <= 300; ++seed) {
     CAPTURE(seed);
     std::mt19937_64 random(seed);
     const auto any = [&](std::int64_t from, std::int64_t to) {
       return from + static_cast<std::int64_t>(random() % static_cast<std::uint64_t>(to - from + 1));
     };
-    const RiskLimits limits = limits_of(any(0, 1) ? "0.1" : "0.03", any(0, 1) ? 20'000 : 60'000);
-    WatchedAccount account(limits);
+    const char* const drawdown_max = any(0, 1) ? "0.1" : "0.03";  // compilers evaluate arguments in different orders
+    const RiskLimits limits = limits_of(drawdown_max, any(0, 1) ? 20'000 : 60'000);
+    WatchedAccount account(limits, Money::whole(1'000'000), newest_rules);
     account.now = {20'000 * ns_per_day + any(0, 1'439) * 60 * ns_per_s};
     EveryBar naive;
     naive.cash = naive.peak = naive.day_start = Money::whole(1'000'000);
@@ -140,7 +142,9 @@ TEST_CASE("Over random prices and fills the account finds every breach that one 
         naive.held[product].second = price;
       }
       if (account.now.ns % ns_per_day == 0) {  // a bar closes as the day begins: it is yesterday's last price
+        const bool lost_before = naive.lost;
         naive.judge(limits);
+        lost_at_midnight += naive.lost && !lost_before;
         naive.day_start = naive.equity();
         if (account.state().day_at != Time{}) account.begin_day(prices);
       }
@@ -167,6 +171,7 @@ TEST_CASE("Over random prices and fills the account finds every breach that one 
   }
   CHECK(fell > 50);
   CHECK(lost > 50);
+  CHECK(lost_at_midnight > 0);
   CHECK(recorded < bars / 8);
 }
 
