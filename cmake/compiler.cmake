@@ -15,10 +15,10 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # Collect the compiler's garbage only above 1 GB instead of 128 MB. That saves about 7 % of its time.
   add_compile_options(--param=ggc-min-heapsize=1048576)
 endif()
-if(CMAKE_UNITY_BUILD)  # the full warnings would confuse the names of one source with those of another
-  add_compile_options(-Wshadow=local -Wno-subobject-linkage)
-else()
+if(NOT CMAKE_UNITY_BUILD)
   add_compile_options(-Wshadow)
+elseif(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")  # the full warnings would confuse the names of one source with those of another
+  add_compile_options(-Wshadow=local -Wno-subobject-linkage)
 endif()
 if(TALLY_WERROR AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
   add_compile_options(-Werror)
@@ -33,6 +33,11 @@ if(TALLY_SANITIZE STREQUAL "address")
 elseif(TALLY_SANITIZE STREQUAL "thread")
   add_compile_options(-fsanitize=thread)
   add_link_options(-fsanitize=thread)
+endif()
+if(TALLY_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  add_compile_definitions(__SANITIZE_$<UPPER_CASE:${TALLY_SANITIZE}>__)  # tests check this macro, which g++ defines itself
+  # The first is reported inside std::stable_sort of g++ 12's library. The others are matters of style.
+  add_compile_options(-Wno-deprecated-declarations -Wno-missing-braces -Wno-overloaded-shift-op-parentheses)
 endif()
 # For tools/fuzz: everything as its fuzzer wants it. With clang only.
 if(TALLY_FUZZ)

@@ -60,6 +60,12 @@ packages_of_ci=(
 )
 command -v node >/dev/null || packages_of_ci+=("nodejs|runs the page's tests")  # others than Debian's bring npm with them
 command -v npm >/dev/null || packages_of_ci+=("npm|installs the browser driver and the TypeScript linter")
+# For the presets clang-asan and clang-tsan.
+packages_to_sanitize=(
+  "clang-19|compiles the sanitizer builds"
+  "libclang-rt-19-dev|the sanitizers' runtime"
+  "llvm-19|function names in sanitizer reports"
+)
 # Look at new source files (tools/lint).
 packages_to_lint=(
   "clang-format|C++ formatting"
