@@ -6,21 +6,16 @@
 
 #include "tests/catch.hpp"
 #include "tests/ended.hpp"
-#include "tests/structure/sources.hpp"
+#include "tests/structure/pages.hpp"
 
 namespace fs = std::filesystem;
 using tally::test::files_in;
+using tally::test::pages;
 using tally::test::SourceFile;
 
 namespace {
 
 const fs::path root = TALLY_SOURCE_DIR;
-
-std::vector<SourceFile> pages() {
-  std::vector<SourceFile> all = files_in({"docs"}, {".md"});
-  all.push_back({"README.md", tally::content_of(root / "README.md")});
-  return all;
-}
 
 // The lines of a page outside its code blocks.
 std::vector<std::string> prose_of(const std::string& page) {
