@@ -145,9 +145,11 @@ class Training {
   }
 
   Written written(ModelFacts facts, const XgBoostModel& model, const Calibration& calibration) const {
-    const auto deciles = deciles_of(asked_.drift_samples);
+    const Matrix no_samples{features_->names().size(), {}};  // a model that is imported without bars still lists every feature
+    const Matrix& samples = asked_.drift_samples.rows() == 0 ? no_samples : asked_.drift_samples;
+    const auto deciles = deciles_of(samples);
     std::string bytes = advice::Model::write(facts, features_->definition(), model.begin, model.trees, calibration.steps(),
-                                             deciles, drift_limits_of(asked_.drift_samples, deciles));
+                                             deciles, drift_limits_of(samples, deciles));
     return {std::move(facts), std::move(bytes)};
   }
 

@@ -138,6 +138,8 @@ TEST_CASE("A model that was made elsewhere is judged on bars after its training,
   const Ended alone = here.tally(import);
   CHECK(alone.code == 6);
   CHECK(alone.parsed().at("why") == "Not evaluated: no out-of-sample bars were provided.");
+  const std::string hash(alone.parsed().at("model").as_string());
+  CHECK(here.tally("model show " + hash + " --models " + here.path("models").string()).code == 0);
   CHECK(here.tally(import + " --bars main=generate:SPY:6000:1").err.find("--trained-until is required") != std::string::npos);
   const Ended judged = here.tally(import + " --bars main=generate:SPY:6000:1 --trained-until 2024-01-03T00:00:00Z");
   CHECK(judged.code == 6);
