@@ -14,7 +14,7 @@
 
 namespace tally {
 
-inline constexpr std::uint16_t newest_format = 6;
+inline constexpr std::uint16_t newest_format = 7;
 
 // The rules by which entities decide, as one number. It is raised where the same inputs lead to other decisions than before, or to
 // messages of a newer format. They hold from a recorded input on: ShardStarted says which, and a host says the newest that fits the
@@ -25,8 +25,11 @@ inline constexpr std::uint16_t newest_format = 6;
 //   4  format 4: what a venue keeps as its fee, its balances and its bounds; other orders than those at the market
 //   5  format 4: what a venue tells twice, late or in part; what waits at a stop; sales for a withdrawal; shared keys
 //   6  format 6: payouts cleared by the treasury, ceilings, loss limits, missing cash, reworded reasons (actors/wording.hpp)
-inline constexpr std::uint16_t newest_rules = 6;
-constexpr std::uint16_t rules_of_format(std::uint16_t format) { return format >= 6 ? 6 : format >= 4 ? 5 : format == 3 ? 3 : 1; }
+//   7  format 7: pending entries, order deadlines, market hours, closing marks, rounded fills
+inline constexpr std::uint16_t newest_rules = 7;
+constexpr std::uint16_t rules_of_format(std::uint16_t format) {
+  return format >= 7 ? 7 : format == 6 ? 6 : format >= 4 ? 5 : format == 3 ? 3 : 1;
+}
 static_assert(rules_of_format(newest_format) == newest_rules);
 // Entities still decide by these, and by those between, where a recorded start says so.
 inline constexpr std::uint16_t oldest_rules_decided = 2;
