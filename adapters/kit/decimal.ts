@@ -36,3 +36,10 @@ export function truncate(value: string, places: number): string {
   const units = toUnits(value);
   return toText(units - (units % 10n ** BigInt(decimals - places)));
 }
+
+/** Rounds to the nearest multiple of `step`, and a half away from zero. */
+export function round(value: string, step: string): string {
+  const [units, stepUnits] = [toUnits(value), toUnits(step)];
+  const shifted = units + (units < 0n ? -stepUnits : stepUnits) / 2n;
+  return toText(shifted - (shifted % stepUnits));
+}

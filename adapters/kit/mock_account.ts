@@ -1,5 +1,5 @@
 // The books of a mock broker: orders, fills, balances and positions. A mock translates them into its broker's API.
-import { abs, add, compare, divide, multiply, negate, sign, subtract, truncate } from "./decimal.js";
+import { abs, add, compare, divide, multiply, negate, round, sign, subtract, truncate } from "./decimal.js";
 import { AdapterError, type Amount, type Fill, isoTime, type NewOrder, type Order } from "./protocol.js";
 
 export interface MockMarket {
@@ -22,6 +22,8 @@ export class MockAccount {
   fees: (order: MockOrder, terms: FillTerms) => Amount[] = () => [];
   /** Called for each fill that becomes visible, and twice for a duplicate. A mock with a stream sends it there. */
   onFill: (fill: MockFill) => void = () => {};
+  /** The unit to which the cash of each fill is rounded. */
+  cashUnit = "1e-18";
   private readonly balances = new Map<string, string>();
   private readonly positions = new Map<string, { quantity: string; entry: string }>();
 
@@ -127,7 +129,7 @@ export class MockAccount {
     const { base, perpetual } = this.market(fill.symbol);
     const change = fill.side === "buy" ? fill.quantity : negate(fill.quantity);
     for (const fee of fill.fees) this.credit(fee.currency, negate(fee.amount));
-    if (!perpetual) this.credit(this.currency, negate(multiply(change, fill.price)));
+    if (!perpetual) this.credit(this.currency, negate(round(multiply(change, fill.price), this.cashUnit)));
     if (base) {
       this.credit(base, change);
       return;

@@ -7,7 +7,7 @@ import type { Methods } from "./lines.js";
 import type { FillTerms, MockAccount } from "./mock_account.js";
 import { AdapterError } from "./protocol.js";
 
-export type Fault = "reject" | "rate_limit" | "lose_request" | "lose_response";
+export type Fault = "reject" | "rate_limit" | "lose_request" | "lose_response" | "late_arrival" | "repeated_id";
 
 export interface MockStart {
   symbols: string[];
@@ -22,6 +22,10 @@ export interface MockRequest {
   query: string;
   headers: IncomingHttpHeaders;
   body: string;
+  /** The broker's clock when a delayed order arrives. */
+  arrival?: number;
+  /** Treat a known client id as the real broker does, instead of accepting it. */
+  checksClientId?: boolean;
 }
 
 export interface MockResponse {
@@ -47,6 +51,7 @@ export interface MockBroker {
 export class MockServer<Broker extends MockBroker> {
   private started?: Broker;
   private fault?: Fault;
+  private arrival?: number;
   private down = false;
 
   constructor(private readonly create: (start: MockStart) => Broker) {}
@@ -67,7 +72,8 @@ export class MockServer<Broker extends MockBroker> {
         account.fill(order, params);
       },
       release: () => this.broker.account.release(),
-      fault: (params: { kind: Fault }) => {
+      fault: (params: { kind: Fault; time?: string }) => {
+        this.arrival = params.time ? Date.parse(params.time) : undefined;
         this.fault = params.kind;
       },
       outage: (params: { down: boolean }) => {
@@ -121,7 +127,8 @@ export class MockServer<Broker extends MockBroker> {
     if (fault) this.fault = undefined;
     if (fault === "reject" || fault === "rate_limit") return this.broker.refusal(fault);
     if (fault === "lose_request") return undefined;
-    const response = this.broker.respond(request);
+    const arrival = fault === "late_arrival" ? this.arrival : undefined;
+    const response = this.broker.respond({ ...request, arrival, checksClientId: fault === "repeated_id" });
     return fault === "lose_response" ? undefined : response;
   }
 }

@@ -17,6 +17,13 @@ export class AdapterError extends Error {
   }
 }
 
+/** A refusal that ends when the market opens. */
+export class MarketClosed extends AdapterError {
+  constructor(message: string) {
+    super("unavailable", message);
+  }
+}
+
 export interface Setup {
   protocol: string;
   purpose: "trade" | "check" | "history";
@@ -36,6 +43,12 @@ export interface Capabilities {
   order_types: OrderType[];
   time_in_force: TimeInForce[];
   splits_reversals?: boolean;
+  late_orders?: "deadline" | "unique_id";
+  clock?: boolean;
+  quotes?: boolean;
+  adjusted_history?: boolean;
+  cash_rounding?: string;
+  balance_rounding?: string;
 }
 
 export interface NewOrder {
@@ -93,7 +106,10 @@ export interface Instrument {
   tick: string;
   tradable: boolean;
   status?: string;
+  market_open?: boolean;
   next_change?: string;
+  last_open?: string;
+  last_close?: string;
   min_quantity?: string;
   max_quantity?: string;
   min_notional?: string;
@@ -138,10 +154,31 @@ export interface HistoryRequest {
   interval: string;
   from: string;
   to: string;
+  adjusted?: boolean;
 }
 
 export interface HistoryPage {
   bars: Bar[];
+  next?: string;
+}
+
+export interface Quote {
+  price: string;
+  time: string;
+  bid?: string;
+  ask?: string;
+}
+
+export interface ListQuery {
+  since: string;
+  /** The `next` of the previous page. */
+  cursor?: string;
+}
+
+export type FillQuery = ListQuery & { symbol?: string };
+
+export interface Page<Row> {
+  rows: Row[];
   next?: string;
 }
 
@@ -193,8 +230,11 @@ export interface Adapter {
   cancel(order: OrderReference): Promise<void>;
   order(order: OrderReference & { since: string }): Promise<Order | null>;
   openOrders(): Promise<Order[]>;
-  fills(params: { since: string; symbol?: string }): Promise<Fill[]>;
-  facts(params: { since: string }): Promise<Fact[]>;
+  fills(query: FillQuery): Promise<Page<Fill>>;
+  facts(query: ListQuery): Promise<Page<Fact>>;
+  /** The broker's clock. */
+  time(): Promise<string>;
+  quote(params: { symbol: string }): Promise<Quote>;
   account(): Promise<Account>;
   history(request: HistoryRequest): Promise<HistoryPage>;
   check(): Promise<Check[]>;

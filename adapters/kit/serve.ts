@@ -1,5 +1,6 @@
 // The entry point of an adapter. It must load on an old Node.js, so that it can report the version.
 import { serveLines, writeLine } from "./lines.js";
+import { allFacts, allFills } from "./pages.js";
 import { type Adapter, AdapterError, type Emit, type Setup } from "./protocol.js";
 
 const nodeVersionMin = "20.19.0";
@@ -28,7 +29,7 @@ export function serveAdapter(create: (setup: Setup, emit: Emit) => Promise<Adapt
       if (setup.protocol !== "1")
         throw new AdapterError("unsupported", `protocol ${setup.protocol} is not supported. Run \`tally broker install\` again`);
       created = await create(setup, (event, data) => writeLine({ event, data }));
-      return { protocol: "1", ...created.capabilities };
+      return { protocol: "1", paged_fills: true, ...created.capabilities };
     },
     connect: (params: Params<"connect">) => adapter().connect(params),
     instruments: async () => ({ instruments: await adapter().instruments() }),
@@ -36,8 +37,18 @@ export function serveAdapter(create: (setup: Setup, emit: Emit) => Promise<Adapt
     cancel: (params: Params<"cancel">) => adapter().cancel(params),
     order: async (params: Params<"order">) => ({ order: await adapter().order(params) }),
     open_orders: async () => ({ orders: await adapter().openOrders() }),
-    fills: async (params: Params<"fills">) => ({ fills: await adapter().fills(params) }),
-    facts: async (params: Params<"facts">) => ({ facts: await adapter().facts(params) }),
+    async fills(params: Params<"fills"> & { paged?: boolean }) {
+      if (!params.paged) return { fills: await allFills(adapter(), params) };
+      const { rows, next } = await adapter().fills(params);
+      return { fills: rows, next };
+    },
+    async facts(params: Params<"facts"> & { paged?: boolean }) {
+      if (!params.paged) return { facts: await allFacts(adapter(), params) };
+      const { rows, next } = await adapter().facts(params);
+      return { facts: rows, next };
+    },
+    time: async () => ({ time: await adapter().time() }),
+    quote: (params: Params<"quote">) => adapter().quote(params),
     account: () => adapter().account(),
     history: (params: Params<"history">) => adapter().history(params),
     check: async () => ({ checks: await adapter().check() }),

@@ -61,7 +61,7 @@ class Alpaca(BrokerTest):
         finished = subprocess.run(["node", tests], capture_output=True, text=True, timeout=300)
         self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
         self.assertNotIn("not ok", finished.stdout)
-        self.assertRegex(finished.stdout, r"(?m)^ok 15 ")
+        self.assertRegex(finished.stdout, r"(?m)^ok 21 ")
 
     def test_conformance(self):
         finished = subprocess.run(

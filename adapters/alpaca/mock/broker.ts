@@ -28,6 +28,7 @@ export class MockAlpaca implements MockBroker {
   constructor(private readonly symbols: string[]) {
     const markets = symbols.map((symbol) => ({ symbol, perpetual: false }));
     this.account = new MockAccount(markets, "USD", "100000");
+    this.account.cashUnit = "0.01";
     this.account.onFill = (fill) => {
       const order = this.account.orders.find((order) => order.order_id === fill.order_id);
       const execution = { execution_id: uuid(fill.id), qty: fill.quantity, price: fill.price };
@@ -63,6 +64,11 @@ export class MockAlpaca implements MockBroker {
     const query = new URLSearchParams(request.query);
     if (known && path.startsWith(dataHost)) return this.respondWithData(path.slice(dataHost.length), query);
     if (!known || !path.startsWith(tradingHost)) return failure(401, 40110000, "request is not authorized");
+    if (
+      request.checksClientId &&
+      this.account.orders.some((order) => order.client_id === JSON.parse(request.body).client_order_id)
+    )
+      return failure(422, 40010001, "client_order_id must be unique");
     const response = this.respondToTrading(`${method} ${path.slice(tradingHost.length)}`, query, request.body);
     return { ...response, headers: this.rateLimit(this.remaining) };
   }
@@ -74,8 +80,10 @@ export class MockAlpaca implements MockBroker {
 
   private respondWithData(path: string, query: URLSearchParams): MockResponse {
     if (path === "/v1/corporate-actions") return this.market.corporateActions(query);
-    const symbol = /^\/v2\/stocks\/([A-Z.]+)\/bars$/.exec(path)?.[1];
-    return symbol ? this.market.bars(symbol, query) : { status: 404, body: { message: "endpoint not found" } };
+    const [, symbol = "", resource] = /^\/v2\/stocks\/([A-Z.]+)\/(.*)$/.exec(path) ?? [];
+    if (resource === "trades/latest") return this.market.latestTrade(symbol);
+    if (resource === "quotes/latest") return this.market.latestQuote(symbol);
+    return resource === "bars" ? this.market.bars(symbol, query) : { status: 404, body: { message: "endpoint not found" } };
   }
 
   private respondToTrading(route: string, query: URLSearchParams, body: string): MockResponse {
@@ -164,6 +172,8 @@ export class MockAlpaca implements MockBroker {
     )
       return failure(422, 40010001, "invalid order");
     if (!isMultiple(qty, "1") && timeInForce !== "day") return failure(422, 42210000, "fractional orders must be DAY orders");
+    if (!this.market.open && ["ioc", "fok"].includes(timeInForce))
+      return failure(422, 42210000, `${timeInForce} orders are only accepted during market hours`);
     const held = this.account.position(symbol).quantity;
     const closes = sign(held) === (side === "buy" ? -1 : 1);
     const intent = `${side}_to_${closes ? "close" : "open"}`;

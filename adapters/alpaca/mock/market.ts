@@ -16,9 +16,9 @@ function datesBetween(from: number, to: number): string[] {
 const isTradingDay = (date: string): boolean => new Date(date).getUTCDay() % 6 !== 0 && !holidays.includes(date);
 
 /** The price rises by a cent each half hour, and falls back every ten days. The volume is 100 for each minute. */
-function barAt(time: number, minutes: number): marketData.StockBar {
+function barAt(time: number, minutes: number, splitRatio: number): marketData.StockBar {
   const cents = 10_000 + (Math.floor(time / (30 * minuteMs)) % 480);
-  const price = (offset: number) => (cents + offset) / 100;
+  const price = (offset: number) => (cents + offset) / 100 / splitRatio;
   return { t: new Date(time), o: price(0), h: price(5), l: price(-5), c: price(1), v: 100 * minutes, n: minutes, vw: price(0) };
 }
 
@@ -28,6 +28,7 @@ export class MockMarket {
   nextChange = Date.now() + dayMs / 4;
   /** Makes the last two days trading days without a night, so that a test of live bars can run at any time. */
   alwaysInSession = true;
+  readonly latest = { price: 100, tradeAgeMs: 0, bid: 99.99, ask: 100.03 };
   readonly actions = { cashDividends: [], forwardSplits: [], reverseSplits: [] } as Required<
     Pick<marketData.CorporateActions, "cashDividends" | "forwardSplits" | "reverseSplits">
   >;
@@ -76,10 +77,31 @@ export class MockMarket {
     }
     const page: marketData.StockBarsRespSingle = {
       symbol,
-      bars: times.slice(0, limit).map((time) => barAt(time, minutes)),
+      bars: times
+        .slice(0, limit)
+        .map((time) => barAt(time, minutes, query.get("adjustment") === "raw" ? 1 : this.splitRatio(symbol, time))),
       nextPageToken: times[limit]?.toString() ?? null,
     };
     return { body: marketData.StockBarsRespSingleToJSON(page) };
+  }
+
+  latestTrade(symbol: string): MockResponse {
+    const t = new Date(Date.now() - this.latest.tradeAgeMs);
+    const trade: marketData.StockTrade = { t, p: this.latest.price, s: 100, i: 1, c: ["@"], x: "V", z: "C" };
+    return { body: marketData.StockLatestTradesRespSingleToJSON({ symbol, trade }) };
+  }
+
+  latestQuote(symbol: string): MockResponse {
+    const { bid, ask } = this.latest;
+    const quote: marketData.StockQuote = { t: new Date(), bp: bid, ap: ask, bs: 1, as: 1, bx: "V", ax: "V", c: ["R"], z: "C" };
+    return { body: marketData.StockLatestQuotesRespSingleToJSON({ symbol, quote }) };
+  }
+
+  /** The number of today's shares for one share at that time. */
+  private splitRatio(symbol: string, time: number): number {
+    return [...this.actions.forwardSplits, ...this.actions.reverseSplits]
+      .filter((split) => split.symbol === symbol && split.exDate.getTime() > time)
+      .reduce((ratio, split) => (ratio * split.newRate) / split.oldRate, 1);
   }
 
   corporateActions(query: URLSearchParams): MockResponse {

@@ -1,6 +1,7 @@
 // The adapter for US stocks at Alpaca. See docs/reference/brokers-alpaca.md.
 import type { trading } from "@alpacahq/alpaca-trade-api";
 import { abs, negate, plain, subtract } from "../../kit/decimal.js";
+import { allPages } from "../../kit/pages.js";
 import {
   type Account,
   type Adapter,
@@ -10,12 +11,14 @@ import {
   type OrderReference,
   type Setup,
 } from "../../kit/protocol.js";
+import { marketHours } from "./calendar.js";
 import { accountBlock, check } from "./checks.js";
-import { allPages, Client, required, unlessMissing } from "./client.js";
+import { Client, required, unlessMissing } from "./client.js";
 import { Facts } from "./facts.js";
 import { history } from "./history.js";
 import { readOptions } from "./options.js";
-import { fillsBetween, toOrder, toOrderRequest } from "./orders.js";
+import { fillPage, toOrder, toOrderRequest } from "./orders.js";
+import { quote } from "./quote.js";
 import { Streams } from "./streams.js";
 
 const ordersPerPage = 500;
@@ -27,9 +30,9 @@ function assetBlock(asset: trading.Assets): string | undefined {
 
 async function instruments(client: Client, symbols: string[]): Promise<Instrument[]> {
   const account = await client.query((trading) => trading.account.getAccount());
-  const clock = await client.query((trading) => trading.clock.legacyClock());
-  const next_change = (clock.isOpen ? clock.nextClose : clock.nextOpen).toISOString();
-  const closed = clock.isOpen || client.options.queueWhileClosed ? undefined : `the market is closed until ${next_change}`;
+  const hours = await marketHours(client);
+  const closed =
+    hours.market_open || client.options.queueWhileClosed ? undefined : `the market is closed until ${hours.next_change}`;
   // A request for each of many symbols would use up the rate limit, but the list of all assets has several megabytes.
   const lookUp = (symbolOrAssetId: string) =>
     client.query((trading) => trading.assets.getV2AssetsSymbolOrAssetId({ symbolOrAssetId }).catch(unlessMissing));
@@ -41,7 +44,7 @@ async function instruments(client: Client, symbols: string[]): Promise<Instrumen
     const status = assetBlock(asset) ?? accountBlock(account) ?? closed;
     // A stock that is hard to borrow needs a locate, which this adapter does not request.
     const shortable = account.shortingEnabled === true && asset.shortable && asset.borrowStatus !== "hard_to_borrow";
-    return [{ symbol: asset.symbol, lot: "1", tick: "0.01", currency: "USD", tradable: !status, status, next_change, shortable }];
+    return [{ symbol: asset.symbol, lot: "1", tick: "0.01", currency: "USD", tradable: !status, status, ...hours, shortable }];
   });
 }
 
@@ -86,6 +89,12 @@ export function createAdapter(setup: Setup, emit: Emit): Adapter {
       order_types: ["market", "limit", "stop", "stop_limit"],
       time_in_force: ["gtc", "day", "ioc", "fok"],
       splits_reversals: true,
+      late_orders: "unique_id",
+      clock: true,
+      quotes: true,
+      adjusted_history: true,
+      cash_rounding: "0.01",
+      balance_rounding: "0.01",
     },
     async connect({ bar_interval }) {
       await client.query((trading) => trading.account.getAccount());
@@ -110,15 +119,17 @@ export function createAdapter(setup: Setup, emit: Emit): Adapter {
       const orders = await allPages(async (afterOrderId) => {
         const request = { status: "open", direction: "asc", limit: ordersPerPage, afterOrderId } as const;
         const page = await client.query((trading) => trading.orders.getAllOrders(request));
-        return [page, page.length < ordersPerPage ? undefined : page.at(-1)?.id];
+        return { rows: page, next: page.length < ordersPerPage ? undefined : page.at(-1)?.id };
       });
       return orders.filter((order) => symbols.includes(order.symbol ?? "")).map(toOrder);
     },
-    async fills({ since, symbol }) {
-      const fills = await fillsBetween(client, Date.parse(since));
-      return fills.filter((fill) => (symbol ? [symbol] : symbols).includes(fill.symbol));
+    async fills({ since, symbol, cursor }) {
+      const { rows, next } = await fillPage(client, { from: Date.parse(since) }, cursor);
+      return { rows: rows.filter((fill) => (symbol ? [symbol] : symbols).includes(fill.symbol)), next };
     },
-    facts: ({ since }) => facts.since(Date.parse(since)),
+    facts: ({ since, cursor }) => facts.page(Date.parse(since), cursor),
+    time: async () => (await client.query((trading) => trading.clock.legacyClock())).timestamp.toISOString(),
+    quote: ({ symbol }) => quote(client, symbol),
     account: () => account(client, symbols),
     history: (request) => history(client, request),
     check: () => check(client, symbols),

@@ -1,13 +1,12 @@
 // Alpaca's SDK without its retries and its request queue, and with its errors translated.
 import { Alpaca, ApiError, AuthError, errors, FetchError, NotFoundError, RateLimitError } from "@alpacahq/alpaca-trade-api";
 import { errorText } from "../../kit/lines.js";
-import { AdapterError } from "../../kit/protocol.js";
+import { AdapterError, MarketClosed } from "../../kit/protocol.js";
 import type { Options } from "./options.js";
 
 const requestTimeoutMs = 10_000;
 /** Queries leave this many of a minute's requests to orders and cancels. */
 const reservedRequests = 30;
-const pagesMax = 1000;
 const unsentCodes = ["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "ENETUNREACH", "UND_ERR_CONNECT_TIMEOUT"];
 
 function wasNeverSent(error: unknown): boolean {
@@ -29,6 +28,7 @@ function translate(error: unknown, paper: boolean): unknown {
     const [kind, other] = paper ? ["paper", "live"] : ["live", "paper"];
     return new AdapterError("rejected", `${text}. Check that the key file has the keys of a ${kind} account, not a ${other} one`);
   }
+  if ([403, 422].includes(error.status) && /market hours|market (is )?closed/i.test(error.message)) return new MarketClosed(text);
   // A repeated client id means that the order exists.
   const certain = error.status < 500 && error.status !== 408 && !/client_order_id must be unique/i.test(error.message);
   return new AdapterError(certain ? "rejected" : "unknown", text);
@@ -76,20 +76,6 @@ export class Client {
 export function unlessMissing(error: unknown): undefined {
   if (error instanceof NotFoundError && error.code !== undefined) return undefined;
   throw error;
-}
-
-/** All rows of a list. `page` returns some rows and the token of the next page, if there is one. */
-export async function allPages<Row>(page: (token?: string) => Promise<[Row[], string | null | undefined]>): Promise<Row[]> {
-  const rows: Row[] = [];
-  let token: string | undefined;
-  for (let pages = 0; pages < pagesMax; pages++) {
-    const [more, next] = await page(token);
-    rows.push(...more);
-    if (!next) return rows;
-    if (next === token) break;
-    token = next;
-  }
-  throw new AdapterError("unknown", "a list from Alpaca does not end");
 }
 
 /** The SDK declares most fields as optional. */

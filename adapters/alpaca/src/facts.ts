@@ -1,12 +1,13 @@
 // Fees, dividends, splits and the other account activities that are not trades.
 import type { marketData } from "@alpacahq/alpaca-trade-api";
 import { abs, compare, plain, sign } from "../../kit/decimal.js";
-import { type Fact, isoTime } from "../../kit/protocol.js";
+import { allPages } from "../../kit/pages.js";
+import { type Fact, isoTime, type Page } from "../../kit/protocol.js";
 import { dayMs, newYorkTime, utcDate } from "./calendar.js";
-import { allPages, type Client, required } from "./client.js";
+import { type Client, required } from "./client.js";
 import { allocateFee, feeBases } from "./fees.js";
 import { greatestDivisor } from "./history.js";
-import { type Activity, activities, activityId, fillsBetween } from "./orders.js";
+import { type Activity, activityId, activityPage, fillPage } from "./orders.js";
 
 const transfers = ["CSD", "CSW", "TRANS", "JNLC", "ACATC"];
 const dividends = ["DIV", "DIVCGL", "DIVCGS", "DIVROC", "DIVTXEX", "CGD"];
@@ -17,12 +18,17 @@ const interest = ["INT", "INTNRA", "INTTW"];
 /** An activity may be posted this long after its date, and a corporate action may be dated this far from its activity. */
 const slackMs = 7 * dayMs;
 const rememberedMax = 10_000;
+/** Translating an activity can take requests of its own. */
+const translationsPerPage = 10;
 
 const dateOf = (activity: Activity): Date => required(activity.date, "date");
 const startOf = (date: Date): string => isoTime(newYorkTime(utcDate(date)));
 const isNear = (a: Date, b: Date): boolean => Math.abs(a.getTime() - b.getTime()) <= slackMs;
 /** The description is on the wire, but not in the SDK's types. */
 const descriptionOf = (activity: Activity): string => (typeof activity.description === "string" ? activity.description : "");
+
+/** Taxes come last, because each refers to a dividend that Alpaca may list after it. */
+const rankOf = (activity: Activity): string => `${Number(taxes.includes(activity.activityType ?? ""))} ${activity.id}`;
 
 /** 1.5 for 1 becomes 3 for 2. */
 export function wholeRatio(newRate: number, oldRate: number): Pick<Fact, "new_shares" | "old_shares"> {
@@ -40,21 +46,26 @@ export class Facts {
     private readonly symbols: string[],
   ) {}
 
-  async since(time: number): Promise<Fact[]> {
+  /** The cursor is the rank of the last activity of the previous page. */
+  async page(since: number, cursor = ""): Promise<Page<Fact>> {
+    const filter = { category: "non_trade_activity", after: new Date(since - slackMs) } as const;
+    const activities = await allPages((pageToken) => activityPage(this.client, { ...filter, pageToken }));
+    const remaining = activities.filter((activity) => rankOf(activity) > cursor).sort((a, b) => (rankOf(a) < rankOf(b) ? -1 : 1));
     const facts = new Map<string, Fact>();
-    for (const activity of await activities(this.client, { category: "non_trade_activity", after: new Date(time - slackMs) })) {
+    let translations = 0;
+    for (const activity of remaining) {
       const posted = activity.createdAt?.getTime() ?? dateOf(activity).getTime() + 2 * dayMs;
       // A cancellation or correction changes only the balance here, so the reconciliation finds it.
-      if (posted < time || (activity.status ?? "executed") !== "executed") continue;
+      if (posted < since || (activity.status ?? "executed") !== "executed") continue;
       const id = activityId(activity);
-      const found = this.translated.get(id) ?? (await this.translate(activity));
+      const known = this.translated.get(id);
+      const found = known ?? (await this.translate(activity));
       if (this.translated.size >= rememberedMax) this.translated.clear();
       if (found) this.translated.set(id, found);
       for (const fact of found ?? []) facts.set(fact.id, fact);
+      if (!known && ++translations === translationsPerPage) return { rows: [...facts.values()], next: rankOf(activity) };
     }
-    // A tax or cash in lieu refers to a dividend or split that may be listed after it.
-    const isSequel = (fact: Fact) => Number(fact.kind === "withholding_tax" || fact.kind === "cash_in_lieu");
-    return [...facts.values()].sort((a, b) => isSequel(a) - isSequel(b));
+    return { rows: [...facts.values()] };
   }
 
   /** Returns nothing if the activity cannot be translated yet. */
@@ -83,7 +94,8 @@ export class Facts {
     const base = feeBases[activity.activitySubType ?? description.slice(0, 3)];
     if (!base) return [fact];
     const day = newYorkTime(/ on (\d{4}-\d\d-\d\d)/.exec(description)?.[1] ?? utcDate(dateOf(activity)));
-    const shares = allocateFee(fact.amount, await fillsBetween(this.client, day, day + dayMs), base);
+    const fills = await allPages((cursor) => fillPage(this.client, { from: day, to: day + dayMs }, cursor));
+    const shares = allocateFee(fact.amount, fills, base);
     if (shares.length === 0) return [fact];
     return shares.map(({ fill, amount }, index): Fact => {
       const share = { id: `${fact.id}:${index + 1}`, time: fill.time, amount };
@@ -135,7 +147,7 @@ export class Facts {
     return allPages<marketData.CorporateActions>(async (pageToken) => {
       const request = { symbols, types, ...range, pageToken };
       const page = await this.client.send((sdk) => sdk.marketData.corporateActions.corporateActions(request));
-      return [[page.corporateActions], page.nextPageToken];
+      return { rows: [page.corporateActions], next: page.nextPageToken ?? undefined };
     });
   }
 }

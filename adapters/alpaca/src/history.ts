@@ -1,12 +1,15 @@
 // Historical bars. Intraday bars are aligned to UTC, and a daily or weekly bar opens at midnight UTC of its date.
 import type { marketData } from "@alpacahq/alpaca-trade-api";
 import { add, plain } from "../../kit/decimal.js";
+import { allPages } from "../../kit/pages.js";
 import { AdapterError, type Bar, type HistoryPage, type HistoryRequest, isoTime } from "../../kit/protocol.js";
 import { dayMs, isRegular, minuteMs, newYorkDate, sessions } from "./calendar.js";
-import { allPages, type Client } from "./client.js";
+import type { Client } from "./client.js";
 
 const firstBar = Date.parse("2016-01-01T00:00:00Z");
 const barsPerRequest = 10_000;
+/** Alpaca completes a bar a few seconds after its end. */
+export const barDelayMs = 5000;
 
 export const greatestDivisor = (a: number, b: number): number => (b === 0 ? a : greatestDivisor(b, a % b));
 
@@ -44,14 +47,15 @@ function combine(parts: marketData.StockBar[], openOf: (time: number) => number)
 }
 
 export async function history(client: Client, request: HistoryRequest): Promise<HistoryPage> {
-  const { feed, adjustment, extendedHours, dataDelayMs } = client.options;
+  const { feed, extendedHours, dataDelayMs } = client.options;
+  const adjustment = request.adjusted ? "split" : client.options.adjustment;
   const length = intervalMs(request.interval);
   const intraday = length < dayMs;
   // Alpaca's hourly bar of 9:00 includes pre-market trades, so intraday bars are built from parts that do not span 9:30.
   const partMs = greatestDivisor(length, 30 * minuteMs);
   const timeframe = intraday ? `${partMs / minuteMs}Min` : length === dayMs ? "1Day" : "1Week";
   const grid = Math.min(length, dayMs);
-  const available = Date.now() - dataDelayMs;
+  const available = Date.now() - Math.max(dataDelayMs, barDelayMs);
   const from = Math.ceil(Math.max(Date.parse(request.from), firstBar) / grid) * grid;
   const end = Math.min(Math.ceil(Date.parse(request.to) / grid), Math.floor((available - length) / grid) + 1) * grid;
   if (from >= end) return { bars: [] };
@@ -62,7 +66,7 @@ export async function history(client: Client, request: HistoryRequest): Promise<
   const query = { symbol: request.symbol, timeframe, ...range, feed, adjustment, limit: barsPerRequest };
   let parts = await allPages(async (pageToken) => {
     const page = await client.send((sdk) => sdk.marketData.stocks.stockBarSingle({ ...query, pageToken }));
-    return [page.bars, page.nextPageToken];
+    return { rows: page.bars, next: page.nextPageToken ?? undefined };
   });
   if (intraday && !extendedHours && parts.length > 0) {
     const days = await sessions(client, from, to);

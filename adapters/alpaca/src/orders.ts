@@ -1,8 +1,8 @@
 // Orders and fills in the protocol's terms.
 import type { trading } from "@alpacahq/alpaca-trade-api";
 import { compare, plain } from "../../kit/decimal.js";
-import type { Fill, NewOrder, Order, OrderStatus } from "../../kit/protocol.js";
-import { allPages, type Client, required } from "./client.js";
+import type { Fill, NewOrder, Order, OrderStatus, Page } from "../../kit/protocol.js";
+import { type Client, required } from "./client.js";
 
 export type Activity = trading.GetAccountActivities200ResponseInner;
 
@@ -64,16 +64,19 @@ export function toFill(activity: Activity): Fill {
 }
 
 /** Oldest first. */
-export function activities(client: Client, filter: trading.GetAccountActivitiesRequest): Promise<Activity[]> {
-  return allPages(async (pageToken) => {
-    const request = { ...filter, direction: "asc", pageSize: activitiesPerPage, pageToken } as const;
-    const page = await client.query((trading) => trading.accountActivities.getAccountActivities(request));
-    return [page, page.length < activitiesPerPage ? undefined : page.at(-1)?.id];
-  });
+export async function activityPage(client: Client, filter: trading.GetAccountActivitiesRequest): Promise<Page<Activity>> {
+  const request = { ...filter, direction: "asc", pageSize: activitiesPerPage } as const;
+  const rows = await client.query((trading) => trading.accountActivities.getAccountActivities(request));
+  return { rows, next: rows.length < activitiesPerPage ? undefined : rows.at(-1)?.id };
 }
 
 /** The fills in all symbols from `from` on, and before `to`. */
-export async function fillsBetween(client: Client, from: number, to?: number): Promise<Fill[]> {
+export async function fillPage(
+  client: Client,
+  { from, to }: { from: number; to?: number },
+  pageToken?: string,
+): Promise<Page<Fill>> {
   const until = to === undefined ? undefined : new Date(to);
-  return (await activities(client, { activityTypes: ["FILL"], after: new Date(from - 1), until })).map(toFill);
+  const { rows, next } = await activityPage(client, { activityTypes: ["FILL"], after: new Date(from - 1), until, pageToken });
+  return { rows: rows.map(toFill), next };
 }

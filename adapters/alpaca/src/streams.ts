@@ -1,21 +1,17 @@
 // Order updates and live bars. A stream that fails reconnects by itself, and the host's polling covers the gap.
 import { streaming } from "@alpacahq/alpaca-trade-api";
+import { type BarSource, pollBars } from "../../kit/bar_poller.js";
 import { errorText } from "../../kit/lines.js";
 import { type Emit, isoTime } from "../../kit/protocol.js";
-import { dayMs, isRegular, minuteMs, newYorkDate, type Session, sessions } from "./calendar.js";
+import { closureMsMax, isRegular, minuteMs, sessions } from "./calendar.js";
 import type { Client } from "./client.js";
-import { history, intervalMs, toBar } from "./history.js";
+import { barDelayMs, history, intervalMs, toBar } from "./history.js";
 import { toOrder } from "./orders.js";
-
-/** Alpaca completes a bar a few seconds after its end. */
-const barDelayMs = 5000;
-const barRetryMs = 30_000;
 
 export class Streams {
   private updates?: streaming.TradingStream;
   private prices?: streaming.StockDataStream;
   private polling = false;
-  private today?: { date: string; sessions: Session[] };
 
   constructor(
     private readonly client: Client,
@@ -33,7 +29,7 @@ export class Streams {
       this.prices.connect();
     } else if (barInterval !== undefined && !this.polling) {
       this.polling = true;
-      for (const symbol of this.symbols) void this.pollBars(symbol, barInterval);
+      pollBars(this.barSource(barInterval), this.symbols, this.emit);
     }
   }
 
@@ -67,30 +63,17 @@ export class Streams {
 
   private async publish({ symbol, timestamp, open, high, low, close, volume }: streaming.StreamBar): Promise<void> {
     const time = timestamp.getTime();
-    if (!this.client.options.extendedHours) {
-      const date = newYorkDate(time);
-      if (this.today?.date !== date) this.today = { date, sessions: await sessions(this.client, time, time) };
-      if (!isRegular(this.today.sessions, time)) return;
-    }
+    if (!this.client.options.extendedHours && !isRegular(await sessions(this.client, time, time), time)) return;
     this.emit("bar", { symbol, ...toBar(time, { o: open, h: high, l: low, c: close, v: volume }) });
   }
 
   // Alpaca streams only minute bars. A longer one is fetched when it has closed, and so equals the downloaded one.
-  private async pollBars(symbol: string, interval: string): Promise<never> {
-    const length = intervalMs(interval);
-    const grid = Math.min(length, dayMs);
-    const untilNext = () => grid - ((Date.now() - barDelayMs) % grid);
-    for (let wait = untilNext(); ; ) {
-      await new Promise((resolve) => setTimeout(resolve, wait));
-      const closed = Date.now() - (Date.now() % grid);
-      try {
-        const { bars } = await history(this.client, { symbol, interval, from: isoTime(closed - length), to: isoTime(closed) });
-        for (const bar of bars) this.emit("bar", { symbol, ...bar });
-        wait = untilNext();
-      } catch (error) {
-        console.error(`cannot fetch the bar of ${symbol}: ${errorText(error)}`);
-        wait = Math.min(barRetryMs, untilNext());
-      }
-    }
+  private barSource(interval: string): BarSource {
+    const lengthMs = intervalMs(interval);
+    const recentBars = async (symbol: string, wanted: number) => {
+      const from = isoTime(Math.max(wanted, Date.now() - closureMsMax - 2 * lengthMs));
+      return (await history(this.client, { symbol, interval, from, to: isoTime(Date.now()) })).bars;
+    };
+    return { lengthMs, delayMs: barDelayMs, recentBars };
   }
 }

@@ -4,7 +4,8 @@ import { networkInterfaces } from "node:os";
 import { after, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { add } from "../../kit/decimal.js";
-import { type Adapter, type Bar, isoTime, type NewOrder, type Setup } from "../../kit/protocol.js";
+import { allFacts, allFills } from "../../kit/pages.js";
+import { type Adapter, type Bar, isoTime, MarketClosed, type NewOrder, type Setup } from "../../kit/protocol.js";
 import { createMock } from "../mock/controls.js";
 import { createAdapter } from "../src/adapter.js";
 import { dayMs, minuteMs, newYorkDate, newYorkTime } from "../src/calendar.js";
@@ -108,7 +109,7 @@ test("a short sale is a sale, and an exit cannot open a position", async () => {
   const { adapter, order, trade } = await start();
   await assert.rejects(adapter.place(order({ side: "sell", reduce_only: true })), { code: "rejected" });
   await trade({ side: "sell", short_sale: true });
-  assert.equal((await adapter.fills({ since }))[0]?.side, "sell");
+  assert.equal((await allFills(adapter, { since }))[0]?.side, "sell");
   const { positions, balances } = await adapter.account();
   assert.deepEqual(positions, [{ symbol: "AAPL", quantity: "-10" }]);
   assert.deepEqual(balances, [{ currency: "USD", amount: "101000" }]);
@@ -119,8 +120,8 @@ test("lists are followed to their last page", async () => {
   for (let i = 0; i < 520; i++) broker.account.place(order({ quantity: "300" }));
   for (let i = 0; i < 230; i++) mock.fill({ client_id: "T1", quantity: "1", price: "100" });
   assert.equal((await adapter.openOrders()).length, 520);
-  assert.equal(new Set((await adapter.fills({ since })).map((fill) => fill.id)).size, 230);
-  assert.deepEqual(await adapter.fills({ since, symbol: "MSFT" }), []);
+  assert.equal(new Set((await allFills(adapter, { since })).map((fill) => fill.id)).size, 230);
+  assert.deepEqual(await allFills(adapter, { since, symbol: "MSFT" }), []);
 });
 
 test("instruments follow the market hours and the borrow status", async () => {
@@ -136,7 +137,7 @@ test("instruments follow the market hours and the borrow status", async () => {
   const many = await start({ settings: { queueWhileClosed: "true" } }, [..."ABCDEFGHIJKLMNOPQRSTUVWXYZ"]);
   many.mock.market({ open: false });
   assert.equal((await many.adapter.instruments()).filter((instrument) => instrument.tradable).length, 26);
-  assert.equal(many.broker.requests.length, 3);
+  assert.equal(many.broker.requests.length, 4);
 });
 
 test("a day's regulatory fees go to that day's orders, and add up exactly", async () => {
@@ -148,22 +149,22 @@ test("a day's regulatory fees go to that day's orders, and add up exactly", asyn
   await trade({ side: "sell", symbol: "MSFT" }, "200", at("19:30"));
   await trade({ side: "sell" });
   for (const kind of ["REG", "TAF", "CAT"] as const) mock.fee({ kind, amount: "0.1", date });
-  const facts = await adapter.facts({ since });
+  const facts = await allFacts(adapter, { since });
   assert.deepEqual(
     facts.map((fact) => `${fact.symbol} ${fact.amount}`),
     ["AAPL -0.033333", "MSFT -0.066667", "AAPL -0.05", "MSFT -0.05", "AAPL -0.06", "AAPL -0.02", "MSFT -0.02"],
   );
   assert.equal(add(...facts.map((fact) => fact.amount ?? "0")), "-0.3");
-  assert.equal(facts[0]?.fill_id, (await adapter.fills({ since: at("11:00") }))[0]?.id);
-  assert.deepEqual(await adapter.facts({ since }), facts);
-  assert.deepEqual(await adapter.facts({ since: isoTime(Date.now() + minuteMs) }), []);
+  assert.equal(facts[0]?.fill_id, (await allFills(adapter, { since: at("11:00") }))[0]?.id);
+  assert.deepEqual(await allFacts(adapter, { since }), facts);
+  assert.deepEqual(await allFacts(adapter, { since: isoTime(Date.now() + minuteMs) }), []);
 });
 
 test("a dividend takes effect on its ex-date, and precedes its tax", async () => {
   const { adapter, mock } = await start();
   const ex_date = newYorkDate(Date.now() - 20 * dayMs);
   mock.dividend({ symbol: "AAPL", rate: "0.26", quantity: "100", ex_date, tax: "3.9" });
-  const [dividend, tax] = await adapter.facts({ since });
+  const [dividend, tax] = await allFacts(adapter, { since });
   assert.deepEqual([dividend?.kind, dividend?.amount, dividend?.per_unit], ["dividend", "26", "0.26"]);
   assert.equal(dividend?.time, isoTime(newYorkTime(ex_date)));
   assert.deepEqual([tax?.kind, tax?.amount, tax?.time], ["withholding_tax", "-3.9", dividend?.pay_time]);
@@ -173,7 +174,7 @@ test("the two rows of a split are one fact with a whole ratio", async () => {
   const { adapter, mock, trade } = await start();
   await trade({});
   mock.split({ symbol: "AAPL", new_rate: "1.5", old_rate: "1" });
-  const facts = (await adapter.facts({ since })).map((fact) => `${fact.kind} ${fact.new_shares}:${fact.old_shares}`);
+  const facts = (await allFacts(adapter, { since })).map((fact) => `${fact.kind} ${fact.new_shares}:${fact.old_shares}`);
   assert.deepEqual(facts, ["split 3:2"]);
   assert.deepEqual(wholeRatio(1, 20), { new_shares: "1", old_shares: "20" });
 });
@@ -187,7 +188,7 @@ test("transfers are left out, and an activity without a rule becomes a break", a
   mock.post({ activityType: "DIV", netAmount: "4", symbol: "OTHER" });
   mock.post({ activityType: "DIV", activitySubType: "SDIV", symbol: "AAPL", qty: "2", netAmount: "0" });
   assert.deepEqual(
-    (await adapter.facts({ since })).map(({ kind, symbol, amount, quantity }) => [kind, symbol, amount, quantity].join()),
+    (await allFacts(adapter, { since })).map(({ kind, symbol, amount, quantity }) => [kind, symbol, amount, quantity].join()),
     ["interest,,-2,", "fee,,-25,", "other,,4,", "other,AAPL,0,2"],
   );
 });
@@ -241,11 +242,71 @@ test("the streams deliver order updates and regular-hours bars, also after an ou
   });
 });
 
-test("a longer bar is fetched when it has closed", async (context) => {
-  const { adapter, events } = await start();
-  context.mock.timers.enable({ apis: ["Date"], now: Date.parse("2025-07-02T14:05:04.900Z") });
-  await adapter.connect({ bar_interval: "5m" });
-  context.mock.timers.tick(200);
-  await eventually(() => events.length >= 2);
-  assert.deepEqual(new Set(events.map(([, bar]) => (bar as Bar).time)), new Set(["2025-07-02T14:00:00.000Z"]));
+test("a client id that Alpaca knows is answered with unknown, and a closed market is temporary", async () => {
+  const { adapter, mock, order } = await start({ settings: { queueWhileClosed: "true" } });
+  await adapter.place(order({ client_id: "A" }));
+  mock.fault({ kind: "repeated_id" });
+  await assert.rejects(adapter.place(order({ client_id: "A" })), { code: "unknown" });
+  mock.market({ open: false });
+  await assert.rejects(adapter.place(order({ time_in_force: "ioc" })), MarketClosed);
+  const [instrument] = await adapter.instruments();
+  assert.deepEqual([instrument?.tradable, instrument?.market_open], [true, false]);
 });
+
+test("market hours name the last open and close, across a holiday weekend", async (context) => {
+  const { adapter, mock, broker } = await start();
+  broker.market.alwaysInSession = false;
+  context.mock.timers.enable({ apis: ["Date"], now: Date.parse("2025-07-07T13:00:00Z") });
+  mock.market({ open: false, for_ms: String(30 * minuteMs) });
+  const hours = async () => (await adapter.instruments()).map((row) => [row.market_open, row.last_close, row.last_open])[0];
+  assert.deepEqual(await hours(), [false, "2025-07-03T17:00:00.000Z", undefined]);
+  context.mock.timers.tick(30 * minuteMs);
+  assert.deepEqual(await hours(), [true, "2025-07-03T17:00:00.000Z", "2025-07-07T13:30:00.000Z"]);
+});
+
+test("a quote is the last trade, or the midpoint of a narrow spread if that trade is old", async () => {
+  const { adapter, broker } = await start();
+  const quote = async (changes: object) => {
+    Object.assign(broker.market.latest, changes);
+    const { price, time } = await adapter.quote({ symbol: "AAPL" });
+    return [price, Date.now() - Date.parse(time) < 30 * minuteMs ? "fresh" : "old"];
+  };
+  assert.deepEqual(await quote({ tradeAgeMs: -minuteMs }), ["100", "fresh"]);
+  assert.deepEqual(await quote({ tradeAgeMs: 60 * minuteMs }), ["100.01", "fresh"]);
+  assert.deepEqual(await quote({ ask: 120 }), ["100", "old"]);
+  assert.deepEqual(await quote({ bid: 0, ask: 0 }), ["100", "old"]);
+});
+
+test("history is adjusted for splits only on request", async () => {
+  const { adapter, mock } = await start();
+  mock.split({ symbol: "AAPL", new_rate: "2", old_rate: "1" });
+  const request = { symbol: "AAPL", interval: "1d", from: "2025-07-02T00:00:00Z", to: "2025-07-03T00:00:00Z" };
+  const close = async (adjusted?: boolean) => Number((await adapter.history({ ...request, adjusted })).bars[0]?.close);
+  assert.equal((await close()) / (await close(true)), 2);
+});
+
+test("facts come in pages, and no tax precedes a dividend", async () => {
+  const { adapter, mock } = await start();
+  for (let i = 0; i < 12; i++) mock.dividend({ symbol: "AAPL", rate: "1", quantity: "1", ex_date: "2025-07-02", tax: "0.1" });
+  assert.equal((await adapter.facts({ since })).rows.length, 10);
+  const kinds = (await allFacts(adapter, { since })).map((fact) => fact.kind);
+  assert.deepEqual(kinds, [...Array(12).fill("dividend"), ...Array(12).fill("withholding_tax")]);
+});
+
+for (const [interval, connected, expected] of [
+  ["5m", "2025-07-02T14:05:04.900Z", ["07-02T13:55", "07-02T14:00", "07-03T16:55"]],
+  ["1d", "2025-07-02T00:00:04.900Z", ["06-30T00:00", "07-01T00:00", "07-03T00:00"]],
+] as const)
+  test(`a ${interval} bar is emitted when it is complete, also after a sleep, and equals the historical one`, async (context) => {
+    const { adapter, broker, events } = await start({}, ["AAPL"]);
+    broker.market.alwaysInSession = false;
+    context.mock.timers.enable({ apis: ["Date"], now: Date.parse(connected) });
+    await adapter.connect({ bar_interval: interval });
+    for (const [step, advanceMs] of [0, 200, 4 * dayMs].entries()) {
+      context.mock.timers.tick(advanceMs);
+      await eventually(() => events.length > 0);
+      const newest = (await download(adapter, interval, "2025-06-30T00:00:00Z", "2025-08-01T00:00:00Z")).at(-1);
+      assert.equal(newest?.time.slice(5, 16), expected[step]);
+      assert.deepEqual(events.splice(0).at(-1), ["bar", { symbol: "AAPL", ...newest }]);
+    }
+  });

@@ -60,6 +60,7 @@ export class MockBinance extends MockExchange {
     if (endpoint === `GET ${v1}/exchangeInfo`)
       return { serverTime: this.now(), symbols: this.listings.map((row) => this.symbol(row)) };
     if (endpoint === `GET ${v1}/klines`) return this.klines(params);
+    if (endpoint === `GET ${v1}/ticker/24hr`) return this.statistics(params);
     this.authenticate(request, params);
     const common: Record<string, () => unknown> = {
       [`POST ${v1}/order`]: () => this.order(this.place(params)),
@@ -161,6 +162,12 @@ export class MockBinance extends MockExchange {
       marginAsset: quote,
     };
     return { ...common, ...precisions, ...contract, pricePrecision: 2, quantityPrecision: 3, orderTypes: ["LIMIT", "MARKET"] };
+  }
+
+  private statistics(params: Params) {
+    const { last, bid, ask } = this.ticker();
+    const spread = this.perpetual ? {} : { bidPrice: bid, bidQty: "1", askPrice: ask, askQty: "1" };
+    return { symbol: this.market(params).id, lastPrice: last, closeTime: this.now(), ...spread };
   }
 
   private klines(params: Params) {

@@ -54,6 +54,13 @@ export class MockBybit extends MockExchange {
       "GET /v5/market/instruments-info": () =>
         this.page(params.category === this.category ? this.listings.map((row) => this.instrument(row)) : [], params, 500, 1000),
       "GET /v5/market/kline": () => this.klines(params),
+      "GET /v5/market/tickers": () => {
+        const { last, bid, ask } = this.ticker();
+        return {
+          category: this.category,
+          list: [{ symbol: this.market(params).id, lastPrice: last, bid1Price: bid, ask1Price: ask }],
+        };
+      },
       "GET /v5/user/query-api": () => this.keyInformation(),
       "GET /v5/account/info": () => ({ marginMode: "REGULAR_MARGIN", unifiedMarginStatus: 5 }),
       "GET /v5/account/wallet-balance": () => this.wallet(params),

@@ -70,6 +70,9 @@ export abstract class MockExchange implements MockBroker {
     restarted: false,
   };
 
+  /** The time at which the current request arrives, if a fault has delayed it. */
+  private arrival?: number;
+
   constructor({ symbols, currency }: MockStart) {
     this.perpetual = symbols.some((symbol) => symbol.includes(":"));
     this.listings = symbols.map((symbol) => {
@@ -97,6 +100,7 @@ export abstract class MockExchange implements MockBroker {
       this.conditions.nextResponse = undefined;
       return nextResponse;
     }
+    this.arrival = request.arrival;
     try {
       return { body: this.route(request) };
     } catch (error) {
@@ -131,7 +135,12 @@ export abstract class MockExchange implements MockBroker {
   }
 
   protected now(): number {
-    return Date.now() + this.conditions.clockOffsetMs;
+    return this.arrival ?? Date.now() + this.conditions.clockOffsetMs;
+  }
+
+  protected ticker() {
+    const last = this.conditions.price;
+    return { last, bid: subtract(last, "0.1"), ask: add(last, "0.1") };
   }
 
   protected listing(symbol: string): Listing {

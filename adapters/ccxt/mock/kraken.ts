@@ -60,6 +60,10 @@ export class MockKraken extends MockExchange {
       "GET /0/public/Assets": () => this.assets(),
       "GET /0/public/AssetPairs": () => Object.fromEntries(this.listings.map((listing) => [listing.id, this.pair(listing)])),
       "GET /0/public/OHLC": () => this.candles(params),
+      "GET /0/public/Ticker": () => {
+        const { last, bid, ask } = this.ticker();
+        return { [this.market(params).id]: { a: [ask, "1", "1.000"], b: [bid, "1", "1.000"], c: [last, "0.01"] } };
+      },
       "POST /0/private/BalanceEx": () => this.balances(),
       "POST /0/private/AddOrder": () => this.place(params),
       "POST /0/private/CancelOrder": () => {

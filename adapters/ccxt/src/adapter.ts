@@ -1,5 +1,6 @@
 // The protocol's methods on a ccxt exchange.
 import type * as ccxt from "ccxt";
+import { pollBars } from "../../kit/bar_poller.js";
 import { divide, isMultiple, plain, sign, truncate } from "../../kit/decimal.js";
 import { errorText } from "../../kit/lines.js";
 import {
@@ -9,14 +10,19 @@ import {
   type Capabilities,
   type Check,
   type Emit,
+  type FillQuery,
   type HistoryRequest,
   type Instrument,
+  isoTime,
+  type ListQuery,
   type NewOrder,
   type Order,
   type OrderReference,
 } from "../../kit/protocol.js";
-import { findTimeframe, followBars, historyPage } from "./bars.js";
+import { barSource, findTimeframe, historyPage } from "./bars.js";
 import type { Dialect } from "./dialect.js";
+import { listPage } from "./paging.js";
+import { fetchQuote } from "./quote.js";
 import { optional, required, toOrder } from "./translate.js";
 import type { Transport } from "./transport.js";
 
@@ -46,6 +52,9 @@ export class CcxtAdapter implements Adapter {
       client_id_max_length: String(dialect.clientIdLengthMax),
       order_types: dialect.orderTypes(),
       time_in_force: dialect.timeInForce(),
+      ...dialect.guarantees,
+      clock: !!this.exchange.has.fetchTime,
+      quotes: !!(this.exchange.has.fetchTicker || this.exchange.has.fetchOHLCV),
     };
   }
 
@@ -57,15 +66,15 @@ export class CcxtAdapter implements Adapter {
     });
     if (!timeframe || this.followsBars) return;
     this.followsBars = true;
-    for (const symbol of this.knownSymbols()) void followBars(this.dialect, this.transport, symbol, timeframe, this.emit);
+    pollBars(barSource(this.dialect, this.transport, timeframe), this.knownSymbols(), this.emit);
   }
 
   instruments(): Promise<Instrument[]> {
     return this.transport.run(async () => {
       if (Date.now() - this.marketsLoadedAt > marketsAgeMsMax) await this.loadMarkets();
-      const instruments: Instrument[] = [];
-      for (const symbol of this.knownSymbols()) instruments.push(await this.instrument(symbol));
-      return instruments;
+      const symbols = this.knownSymbols();
+      const leverages = this.dialect.perpetual ? await this.dialect.leverages(symbols) : {};
+      return symbols.map((symbol) => this.instrument(symbol, optional(leverages[symbol]?.longLeverage)));
     });
   }
 
@@ -84,7 +93,7 @@ export class CcxtAdapter implements Adapter {
       );
       return required(placed.id, "order id");
     };
-    return this.transport.run(send, { urgent: true, deadline: Date.parse(order.deadline) });
+    return this.transport.run(send, { urgent: true, order });
   }
 
   /** Never by client id: Binance replaces it with the cancel's own, and the order could then not be found. */
@@ -101,12 +110,26 @@ export class CcxtAdapter implements Adapter {
     return this.transport.run(async () => (await this.dialect.openOrders(this.knownSymbols())).map(toOrder));
   }
 
-  fills({ since, symbol }: { since: string; symbol?: string }) {
-    return this.transport.run(() => this.dialect.fills(symbol ? [symbol] : this.knownSymbols(), Date.parse(since)));
+  async fills({ since, symbol, cursor }: FillQuery) {
+    const symbols = symbol ? [symbol] : this.knownSymbols();
+    const from = Date.parse(since);
+    const { rows, next } = await this.transport.run(() => listPage(this.dialect.fills(symbols), from, cursor));
+    return { rows: rows.filter((fill) => symbols.includes(fill.symbol) && Date.parse(fill.time) >= from), next };
   }
 
-  async facts({ since }: { since: string }) {
-    return this.dialect.perpetual ? this.transport.run(() => this.dialect.facts(this.knownSymbols(), Date.parse(since))) : [];
+  async facts({ since, cursor }: ListQuery) {
+    if (!this.dialect.perpetual) return { rows: [] };
+    const symbols = this.knownSymbols();
+    const { rows, next } = await this.transport.run(() => listPage(this.dialect.facts(symbols), Date.parse(since), cursor));
+    return { rows: rows.filter((fact) => symbols.includes(fact.symbol ?? "")), next };
+  }
+
+  time() {
+    return this.transport.run(async () => isoTime(required(await this.exchange.fetchTime(), "time")));
+  }
+
+  quote({ symbol }: { symbol: string }) {
+    return this.transport.run(() => fetchQuote(this.dialect, this.requireMarket(symbol).symbol));
   }
 
   account(): Promise<Account> {
@@ -179,11 +202,7 @@ export class CcxtAdapter implements Adapter {
   }
 
   private async hedged(): Promise<boolean | undefined> {
-    for (const symbol of this.dialect.perpetual ? this.knownSymbols() : []) {
-      const hedged = await this.dialect.hedged(symbol);
-      if (hedged !== false) return hedged;
-    }
-    return false;
+    return this.dialect.perpetual && this.dialect.hedged(this.knownSymbols());
   }
 
   private async logIn(): Promise<void> {
@@ -219,9 +238,8 @@ export class CcxtAdapter implements Adapter {
     throw new AdapterError("unsupported", `${this.exchange.id} has no market ${symbol}. ${hint}`);
   }
 
-  private async instrument(symbol: string): Promise<Instrument> {
+  private instrument(symbol: string, leverage?: string): Instrument {
     const market = this.requireMarket(symbol);
-    const leverage = market.swap ? await this.dialect.leverage(symbol) : undefined;
     const tradable = market.active !== false;
     return {
       symbol,

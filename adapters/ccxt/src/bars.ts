@@ -1,15 +1,13 @@
-// Closed bars from an exchange's candles: pages of history, and a live feed that polls after each close.
-import { setTimeout as sleep } from "node:timers/promises";
+// Closed bars from an exchange's candles: pages of history, and the source of live bars.
+import type { BarSource } from "../../kit/bar_poller.js";
 import { plain } from "../../kit/decimal.js";
-import { errorText } from "../../kit/lines.js";
-import { AdapterError, type Bar, type Emit, type HistoryPage, type HistoryRequest, isoTime } from "../../kit/protocol.js";
+import { AdapterError, type Bar, type HistoryPage, type HistoryRequest, isoTime } from "../../kit/protocol.js";
 import type { Dialect } from "./dialect.js";
 import type { Transport } from "./transport.js";
 
 /** Without a later candle as proof, a candle counts as closed this long after its end. It covers a clock that is ahead. */
 const closeDelayMs = 5000;
 const pollDelayMs = 250;
-const retryMsMax = 60_000;
 
 export interface Timeframe {
   name: string;
@@ -58,26 +56,10 @@ export async function historyPage(dialect: Dialect, timeframe: Timeframe, reques
   };
 }
 
-/** Emits the newest closed bar, and then each new one, until the process ends. The host fills any gap from history. */
-export async function followBars(dialect: Dialect, transport: Transport, symbol: string, timeframe: Timeframe, emit: Emit) {
-  let newest = 0;
-  let retryMs = 0;
-  for (;;) {
-    let waitMs: number;
-    try {
-      const from = Date.now() - 3 * timeframe.ms;
-      const bars = await transport.run(() => closedBars(dialect, symbol, timeframe, from, 5));
-      for (const bar of newest ? bars.filter((bar) => Date.parse(bar.time) > newest) : bars.slice(-1)) {
-        emit("bar", { ...bar, symbol });
-        newest = Date.parse(bar.time);
-        retryMs = 0;
-      }
-      waitMs = newest + 2 * timeframe.ms + pollDelayMs - Date.now();
-    } catch (error) {
-      if (retryMs === 0) console.error(`cannot fetch bars of ${symbol}: ${errorText(error)}`);
-      waitMs = error instanceof AdapterError ? (error.retryAfterMs ?? 0) : 0;
-    }
-    retryMs = Math.min(Math.max(2 * retryMs, pollDelayMs), retryMsMax);
-    await sleep(Math.max(waitMs, retryMs), undefined, { ref: false });
-  }
+export function barSource(dialect: Dialect, transport: Transport, timeframe: Timeframe): BarSource {
+  return {
+    lengthMs: timeframe.ms,
+    delayMs: pollDelayMs,
+    recentBars: (symbol) => transport.run(() => closedBars(dialect, symbol, timeframe, Date.now() - 4 * timeframe.ms, 5)),
+  };
 }

@@ -2,8 +2,8 @@
 import type * as ccxt from "ccxt";
 import { plain } from "../../kit/decimal.js";
 import type { Check, Fact, Fill, NewOrder, OrderType } from "../../kit/protocol.js";
-import { Dialect, eachSymbol, permissionChecks, type Wallet } from "./dialect.js";
-import { dayMs, halving, listPages, listWindows } from "./paging.js";
+import { Dialect, permissionChecks, type Wallet } from "./dialect.js";
+import { dayMs, halvedIfFull, type Listing, listAll, newestWindow, type Range, type Slice } from "./paging.js";
 import { toFill, toFunding } from "./translate.js";
 import { isError } from "./transport.js";
 
@@ -12,10 +12,16 @@ const forcedOrdersMax = 100;
 const rememberedOrdersMax = 10_000;
 
 /** USD-M keeps three months of trades and income. */
-const retained = (since: number) => Math.max(since, Date.now() - 89 * dayMs);
+const perpetualLimits = { spanMs: 7 * dayMs, retentionMs: 89 * dayMs };
+
+function toClearanceFee(fact: Fact): Fact {
+  return { ...fact, id: fact.id.replace("funding", "clearance"), kind: "other", text: "liquidation clearance fee" };
+}
 
 export class BinanceDialect extends Dialect {
   override readonly clientIdLengthMax = 36;
+  override readonly guarantees = { late_orders: "deadline", balance_rounding: "0.00000001" } as const;
+  override readonly lateErrors = /"code":\s*-(1021|5028)\b/;
   override readonly uncertainErrors = /"code":\s*-100[01678]\b|Duplicate order/;
   override readonly certainErrors = /"code":\s*-(11\d\d|20\d\d|4\d{3}|502[12])\b/;
   private readonly binance = this.exchange as ccxt.binance;
@@ -44,31 +50,22 @@ export class BinanceDialect extends Dialect {
     return this.lookUp(symbol, "", { clientOrderId });
   }
 
-  override fills(symbols: string[], since: number): Promise<Fill[]> {
-    return eachSymbol(symbols, async (symbol) => {
-      if (!this.perpetual) return (await this.spotTrades(symbol, since)).map(toFill);
-      const fills = (await this.trades(symbol, retained(since), 7 * dayMs)).map(toFill);
-      return this.markLiquidations(symbol, fills);
-    });
+  override fills(symbols: string[]): Listing<Fill> {
+    if (!this.perpetual) return { keys: symbols, fetch: (range) => this.spotTrades(range) };
+    const fetch = async (range: Range) => {
+      const { rows, rest } = await this.trades(range);
+      return { rows: await this.markLiquidations(range.key, rows), rest };
+    };
+    return { keys: symbols, ...perpetualLimits, fetch };
   }
 
-  override async facts(symbols: string[], since: number): Promise<Fact[]> {
-    const income = async (incomeType: string) => {
-      const page = (from: number, until: number) =>
-        this.exchange.fetchFundingHistory(undefined, from, rowsMax, { until, incomeType });
-      const rows = await listWindows(retained(since), 7 * dayMs, halving(rowsMax, page));
-      return rows.map(toFunding).filter((fact) => symbols.includes(fact.symbol ?? ""));
+  override facts(): Listing<Fact> {
+    const fetch = async (range: Range) => {
+      const { key: incomeType, from, to: until } = range;
+      const facts = (await this.exchange.fetchFundingHistory(undefined, from, rowsMax, { until, incomeType })).map(toFunding);
+      return halvedIfFull(range, incomeType === "FUNDING_FEE" ? facts : facts.map(toClearanceFee), rowsMax);
     };
-    const funding = await income("FUNDING_FEE");
-    const clearance = (await income("INSURANCE_CLEAR")).map(
-      (fact): Fact => ({
-        ...fact,
-        id: fact.id.replace("funding", "clearance"),
-        kind: "other",
-        text: "liquidation clearance fee",
-      }),
-    );
-    return [...funding, ...clearance];
+    return { keys: ["FUNDING_FEE", "INSURANCE_CLEAR"], ...perpetualLimits, fetch };
   }
 
   /** For perpetuals, ccxt's total is the margin balance, which includes unrealized P&L. */
@@ -105,19 +102,22 @@ export class BinanceDialect extends Dialect {
     }
   }
 
-  private trades(symbol: string, since: number, spanMs: number): Promise<ccxt.Trade[]> {
-    const page = (from: number, until: number) => this.exchange.fetchMyTrades(symbol, from, rowsMax, { until });
-    return listWindows(since, spanMs, halving(rowsMax, page));
+  private async trades(range: Range): Promise<Slice<Fill>> {
+    const trades = await this.exchange.fetchMyTrades(range.key, range.from, rowsMax, { until: range.to });
+    return halvedIfFull(range, trades.map(toFill), rowsMax);
   }
 
-  /** A request by time covers one day at most, so a long period is cheaper by trade id. */
-  private async spotTrades(symbol: string, since: number): Promise<ccxt.Trade[]> {
-    if (Date.now() - since < 30 * dayMs) return this.trades(symbol, since, dayMs);
-    const trades = await listPages(
-      (fromId: number | undefined) => this.exchange.fetchMyTrades(symbol, undefined, rowsMax, { fromId: fromId ?? 0 }),
-      (page) => (page.length < rowsMax ? undefined : Math.max(...page.map((trade) => Number(trade.id))) + 1),
-    );
-    return trades.filter((trade) => (trade.timestamp ?? 0) >= since);
+  /** A request by time covers one day at most. One without times returns the newest trades, which usually cover the range. */
+  private async spotTrades(range: Range): Promise<Slice<Fill>> {
+    const [day, ...older] = newestWindow(range, dayMs);
+    if (older.length === 0 || range.token) {
+      const { rows, rest = [] } = await this.trades(day);
+      return { rows, rest: [...rest, ...older] };
+    }
+    const trades = await this.exchange.fetchMyTrades(range.key, undefined, rowsMax);
+    const oldest = trades[0]?.timestamp ?? 0;
+    const complete = trades.length < rowsMax || oldest < range.from;
+    return { rows: trades.map(toFill), rest: complete ? [] : [{ ...range, to: oldest, token: "by day" }] };
   }
 
   private async markLiquidations(symbol: string, fills: Fill[]): Promise<Fill[]> {
@@ -125,12 +125,13 @@ export class BinanceDialect extends Dialect {
     if (this.forced.size > rememberedOrdersMax) this.forced.clear();
     const unseen = fills.filter((fill) => !this.forced.has(key(fill.order_id)));
     if (unseen.length > 0) {
-      const page = async (startTime: number, endTime: number) => {
-        const request = { symbol: this.exchange.market(symbol).id, startTime, endTime, limit: forcedOrdersMax };
-        return (await this.binance.fapiPrivateGetForceOrders(request)) as { orderId: unknown }[];
+      const fetch = async (range: Range) => {
+        const request = { symbol: this.exchange.market(symbol).id, startTime: range.from, endTime: range.to };
+        const orders = await this.binance.fapiPrivateGetForceOrders({ ...request, limit: forcedOrdersMax });
+        return halvedIfFull(range, orders as { orderId: unknown }[], forcedOrdersMax);
       };
       const oldest = unseen.reduce((time, fill) => Math.min(time, Date.parse(fill.time)), Date.now());
-      const orders = await listWindows(oldest - 60_000, 7 * dayMs, halving(forcedOrdersMax, page));
+      const orders = await listAll({ ...perpetualLimits, fetch }, oldest - 60_000);
       for (const fill of unseen) this.forced.set(key(fill.order_id), false);
       for (const order of orders) this.forced.set(key(order.orderId), true);
     }

@@ -1,6 +1,7 @@
 // Bybit spot and linear perpetuals, in a unified trading account.
 import type * as ccxt from "ccxt";
 import { add, negate, plain, subtract } from "../../kit/decimal.js";
+import { allPages } from "../../kit/pages.js";
 import {
   AdapterError,
   type Check,
@@ -11,22 +12,30 @@ import {
   type Position,
 } from "../../kit/protocol.js";
 import { Dialect, eachSymbol, permissionChecks, type Wallet } from "./dialect.js";
-import { dayMs, listPages, listWindows } from "./paging.js";
+import { continuedAt, dayMs, type Listing, listAll, type Range } from "./paging.js";
 import { optional, toFill, toFunding, toPosition } from "./translate.js";
 
-const spanMs = 7 * dayMs;
-const retained = (since: number) => Math.max(since, Date.now() - 729 * dayMs);
+const historyLimits = { spanMs: 7 * dayMs, retentionMs: 729 * dayMs };
 
 /** ccxt stores the next page's cursor in one of the page's rows. */
-function allPages<Row extends { info: { nextPageCursor?: string } }>(fetch: (params: object) => Promise<Row[]>): Promise<Row[]> {
-  return listPages(
-    (cursor: string | undefined) => fetch(cursor ? { cursor } : {}),
-    (page) => page.find((row) => row.info.nextPageCursor)?.info.nextPageCursor,
-  );
+const nextCursor = (rows: { info: { nextPageCursor?: string } }[]) =>
+  rows.find((row) => row.info.nextPageCursor)?.info.nextPageCursor;
+
+function toExecution(trade: ccxt.Trade): Fill {
+  const { execType, feeCurrency, orderLinkId } = trade.info;
+  const fill = toFill(trade);
+  return {
+    ...fill,
+    client_id: orderLinkId || undefined,
+    fees: fill.fees?.map((fee) => ({ ...fee, currency: feeCurrency || fee.currency })),
+    liquidation: ["BustTrade", "AdlTrade"].includes(execType),
+  };
 }
 
 export class BybitDialect extends Dialect {
   override readonly clientIdLengthMax = 36;
+  override readonly guarantees = { late_orders: "deadline", balance_rounding: "0.00000001" } as const;
+  override readonly lateErrors = /"retCode":\s*10002\b/;
   override readonly retryAfterMs = 1000;
   override readonly uncertainErrors = /"retCode":\s*(10000|10016|110072|170007|170141|170146|170147)\b/;
   private readonly bybit = this.exchange as ccxt.bybit;
@@ -67,34 +76,34 @@ export class BybitDialect extends Dialect {
   }
 
   override openOrders(symbols: string[]): Promise<ccxt.Order[]> {
-    return eachSymbol(symbols, (symbol) => allPages((params) => this.exchange.fetchOpenOrders(symbol, undefined, 50, params)));
+    return eachSymbol(symbols, (symbol) =>
+      allPages(async (cursor) => {
+        const rows = await this.exchange.fetchOpenOrders(symbol, undefined, 50, { cursor });
+        return { rows, next: nextCursor(rows) };
+      }),
+    );
   }
 
   /** By default ccxt requests only the execution type Trade, which omits liquidations. */
-  override async fills(symbols: string[], since: number): Promise<Fill[]> {
-    const trades = await this.executions(symbols, since, (symbol, from, params) =>
-      this.exchange.fetchMyTrades(symbol, from, 100, { ...params, execType: undefined }),
-    );
-    return trades
-      .filter(({ info }) => !["Funding", "Settle"].includes(info.execType))
-      .map((trade) => {
-        const { execType, feeCurrency, orderLinkId } = trade.info;
-        const fill = toFill(trade);
-        return {
-          ...fill,
-          client_id: orderLinkId || undefined,
-          fees: fill.fees?.map((fee) => ({ ...fee, currency: feeCurrency || fee.currency })),
-          liquidation: ["BustTrade", "AdlTrade"].includes(execType),
-        };
-      });
+  override fills(symbols: string[]): Listing<Fill> {
+    const fetch = async (range: Range) => {
+      const params = { until: range.to, cursor: range.token, execType: undefined };
+      const trades = await this.exchange.fetchMyTrades(range.key, range.from, 100, params);
+      const fills = trades.filter(({ info }) => !["Funding", "Settle"].includes(info.execType)).map(toExecution);
+      return continuedAt(range, fills, nextCursor(trades));
+    };
+    return { keys: symbols, ...historyLimits, fetch };
   }
 
   /** ccxt passes on Bybit's `execFee`, which is positive for a payment, and always names USDT as its currency. */
-  override async facts(symbols: string[], since: number): Promise<Fact[]> {
-    const payments = await this.executions(symbols, since, (symbol, from, params) =>
-      this.exchange.fetchFundingHistory(symbol, from, undefined, { ...params, limit: 100 }),
-    );
-    return payments.map((payment) => ({ ...toFunding(payment), amount: negate(plain(payment.amount)), currency: this.currency }));
+  override facts(symbols: string[]): Listing<Fact> {
+    const fetch = async (range: Range) => {
+      const params = { until: range.to, cursor: range.token, limit: 100 };
+      const payments = await this.exchange.fetchFundingHistory(range.key, range.from, undefined, params);
+      const facts = payments.map((row) => ({ ...toFunding(row), amount: negate(plain(row.amount)), currency: this.currency }));
+      return continuedAt(range, facts, nextCursor(payments));
+    };
+    return { keys: symbols, ...historyLimits, fetch };
   }
 
   override async wallet(): Promise<Wallet> {
@@ -115,8 +124,8 @@ export class BybitDialect extends Dialect {
     return positions.map((row) => ({ ...toPosition(row), entry_price: optional(row.info.sessionAvgPrice || row.entryPrice) }));
   }
 
-  override async hedged(symbol: string): Promise<boolean> {
-    return (await this.exchange.fetchPositions([symbol])).some((position) => position.hedged);
+  override async hedged(symbols: string[]): Promise<boolean> {
+    return (await eachSymbol(symbols, (symbol) => this.exchange.fetchPositions([symbol]))).some((position) => position.hedged);
   }
 
   /** Bybit returns the newest candles of a range, so the range must not be longer than a page. */
@@ -137,18 +146,9 @@ export class BybitDialect extends Dialect {
   private async lookUp(symbol: string, id: object, since: number): Promise<ccxt.Order | undefined> {
     const [recent] = await this.exchange.fetchOpenOrders(symbol, undefined, undefined, id);
     if (recent) return recent;
-    const history = (startTime: number, until: number) =>
-      this.exchange.fetchCanceledAndClosedOrders(symbol, undefined, undefined, { ...id, startTime, until });
-    return (await listWindows(retained(since), spanMs, history))[0];
-  }
-
-  private executions<Row extends { info: object }>(
-    symbols: string[],
-    since: number,
-    fetch: (symbol: string, from: number, params: object) => Promise<Row[]>,
-  ): Promise<Row[]> {
-    return eachSymbol(symbols, (symbol) =>
-      listWindows(retained(since), spanMs, (from, until) => allPages((params) => fetch(symbol, from, { ...params, until }))),
-    );
+    const fetch = async ({ from: startTime, to: until }: Range) => ({
+      rows: await this.exchange.fetchCanceledAndClosedOrders(symbol, undefined, undefined, { ...id, startTime, until }),
+    });
+    return (await listAll({ ...historyLimits, fetch }, since))[0];
   }
 }

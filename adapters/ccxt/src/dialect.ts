@@ -4,6 +4,7 @@ import type * as ccxt from "ccxt";
 import { add, plain } from "../../kit/decimal.js";
 import {
   AdapterError,
+  type Capabilities,
   type Check,
   type Fact,
   type Fill,
@@ -14,7 +15,7 @@ import {
   type Position,
   type TimeInForce,
 } from "../../kit/protocol.js";
-import { dayMs, halving, listWindows } from "./paging.js";
+import { dayMs, halvedIfFull, type Listing } from "./paging.js";
 import { optional, toFill, toFunding, toPosition } from "./translate.js";
 
 export interface Wallet {
@@ -25,8 +26,12 @@ export interface Wallet {
 
 export class Dialect {
   readonly clientIdLengthMax: number = 16;
+  /** The optional capabilities that the exchange's documentation supports. */
+  readonly guarantees: Pick<Capabilities, "late_orders" | "balance_rounding"> = {};
   /** The part of the rate limit that queries may use at once. */
   readonly burstMs: number = 2000;
+  /** The same for public requests, if they have a rate limit of their own. */
+  readonly publicBurstMs?: number;
   /** The pause after a rate limit error that does not specify one. */
   readonly retryAfterMs?: number;
   /** Signed requests must arrive in the order of their nonces. */
@@ -36,6 +41,8 @@ export class Dialect {
   readonly uncertainErrors?: RegExp;
   /** Error responses that are refusals, although ccxt has no class for them. */
   readonly certainErrors?: RegExp;
+  /** Refusals of an order that arrived after its deadline. */
+  readonly lateErrors?: RegExp;
 
   constructor(
     readonly exchange: ccxt.Exchange,
@@ -65,7 +72,8 @@ export class Dialect {
     };
   }
 
-  deadlineParams(_deadline: number): object {
+  /** Additions to an order's request, for an exchange that does not take its deadline as a receive window. */
+  deadlineFields(_deadline: number): { params?: object; headers?: object } {
     return {};
   }
 
@@ -78,8 +86,12 @@ export class Dialect {
     };
   }
 
-  async leverage(symbol: string): Promise<string | undefined> {
-    return this.exchange.has.fetchLeverage ? optional((await this.exchange.fetchLeverage(symbol)).longLeverage) : undefined;
+  /** Called for perpetuals only. */
+  async leverages(symbols: string[]): Promise<Record<string, ccxt.Leverage>> {
+    const { exchange } = this;
+    if (exchange.has.fetchLeverage === "emulated") return exchange.fetchLeverages(symbols);
+    if (!exchange.has.fetchLeverage) return {};
+    return Object.fromEntries(await eachSymbol(symbols, async (symbol) => [[symbol, await exchange.fetchLeverage(symbol)]]));
   }
 
   /** Returns nothing only if the order certainly does not exist. */
@@ -106,22 +118,30 @@ export class Dialect {
     return eachSymbol(symbols, (symbol) => this.exchange.fetchOpenOrders(symbol));
   }
 
-  async fills(symbols: string[], since: number): Promise<Fill[]> {
+  /** The listing may include other symbols and older fills. */
+  fills(symbols: string[]): Listing<Fill> {
     const { limit = 100, untilDays = 7 } = this.features("fetchMyTrades");
-    const trades = await eachSymbol(symbols, (symbol) => {
-      const page = (from: number, until: number) => this.exchange.fetchMyTrades(symbol, from, limit, { until });
-      return listWindows(since, untilDays * dayMs, halving(limit, page));
-    });
-    return trades.map(toFill);
+    return {
+      keys: symbols,
+      spanMs: untilDays * dayMs,
+      fetch: async (range) => {
+        const trades = await this.exchange.fetchMyTrades(range.key, range.from, limit, { until: range.to });
+        return halvedIfFull(range, trades.map(toFill), limit);
+      },
+    };
   }
 
-  /** Called for perpetuals only. */
-  async facts(symbols: string[], since: number): Promise<Fact[]> {
-    const payments = await eachSymbol(symbols, (symbol) => {
-      const page = (from: number, until: number) => this.exchange.fetchFundingHistory(symbol, from, 100, { until });
-      return listWindows(since, 7 * dayMs, halving(100, page));
-    });
-    return payments.map(toFunding);
+  /** Called for perpetuals only. The listing may include other symbols. */
+  facts(symbols: string[]): Listing<Fact> {
+    const limit = 100;
+    return {
+      keys: symbols,
+      spanMs: 7 * dayMs,
+      fetch: async (range) => {
+        const payments = await this.exchange.fetchFundingHistory(range.key, range.from, limit, { until: range.to });
+        return halvedIfFull(range, payments.map(toFunding), limit);
+      },
+    };
   }
 
   async wallet(): Promise<Wallet> {
@@ -140,9 +160,9 @@ export class Dialect {
   }
 
   /** Whether the account keeps separate long and short positions. Returns nothing if that is unknown. */
-  async hedged(symbol: string): Promise<boolean | undefined> {
+  async hedged(symbols: string[]): Promise<boolean | undefined> {
     if (!this.exchange.has.fetchPositionMode) return undefined;
-    return ((await this.exchange.fetchPositionMode(symbol)) as { hedged?: boolean }).hedged;
+    return ((await this.exchange.fetchPositionMode(symbols[0])) as { hedged?: boolean }).hedged;
   }
 
   /** Returns at most `limit` candles from `since` on, or from the oldest one that the exchange has. */

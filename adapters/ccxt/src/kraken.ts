@@ -2,20 +2,23 @@
 import type * as ccxt from "ccxt";
 import { type Check, type Fill, isoTime, type NewOrder, type OrderType, type TimeInForce } from "../../kit/protocol.js";
 import { Dialect } from "./dialect.js";
-import { listPages } from "./paging.js";
+import { continuedAt, type Listing, type Range } from "./paging.js";
 import { optional, toFill } from "./translate.js";
 
 const tradesPerPage = 50;
 
 export class KrakenDialect extends Dialect {
   override readonly clientIdLengthMax = 18;
+  override readonly guarantees = { late_orders: "deadline" } as const;
   /** The lowest tier's counter holds 15 calls, and frees one every three seconds. */
   override readonly burstMs = 42_000;
+  override readonly publicBurstMs = 5000;
   override readonly orderedNonces = true;
   /** Kraken refuses a deadline that is less than two seconds away. */
   override readonly receiveWindowMsMin = 2000;
   override readonly uncertainErrors = /EService:(Unavailable|Busy)|Internal error/;
-  override readonly certainErrors = /"(EOrder:|EGeneral:Invalid arguments|EService:Market in|EService:Deadline elapsed)/;
+  override readonly certainErrors = /"(EOrder:|EGeneral:Invalid arguments)/;
+  override readonly lateErrors = /EService:Deadline elapsed/;
 
   override orderTypes(): OrderType[] {
     return ["market", "limit", "stop", "stop_limit"];
@@ -30,8 +33,8 @@ export class KrakenDialect extends Dialect {
     return { ...super.orderParams(order), oflags: "fciq", ...(order.stop_price && { stopLossPrice: order.stop_price }) };
   }
 
-  override deadlineParams(deadline: number) {
-    return { deadline: isoTime(deadline) };
+  override deadlineFields(deadline: number) {
+    return { params: { deadline: isoTime(deadline) } };
   }
 
   override rules(market: ccxt.MarketInterface) {
@@ -54,13 +57,14 @@ export class KrakenDialect extends Dialect {
   }
 
   /** The list covers all pairs, newest first. A trade that arrives between two pages repeats a row, but hides none. */
-  override async fills(symbols: string[], since: number): Promise<Fill[]> {
-    const request = { start: Math.max(0, Math.floor(since / 1000) - 1), consolidate_taker: "false" };
-    const trades = await listPages(
-      (ofs: number | undefined) => this.exchange.fetchMyTrades(undefined, undefined, undefined, { ...request, ofs: ofs ?? 0 }),
-      (page, ofs = 0) => (page.length < tradesPerPage ? undefined : ofs + page.length),
-    );
-    return trades.filter((trade) => symbols.includes(trade.symbol ?? "") && (trade.timestamp ?? 0) >= since).map(toFill);
+  override fills(): Listing<Fill> {
+    const fetch = async (range: Range) => {
+      const ofs = Number(range.token ?? 0);
+      const request = { start: Math.max(0, Math.floor(range.from / 1000) - 1), consolidate_taker: "false", ofs };
+      const trades = await this.exchange.fetchMyTrades(undefined, undefined, undefined, request);
+      return continuedAt(range, trades.map(toFill), trades.length < tradesPerPage ? undefined : String(ofs + trades.length));
+    };
+    return { fetch };
   }
 
   override async checks(): Promise<Check[]> {

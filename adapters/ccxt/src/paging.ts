@@ -1,52 +1,72 @@
-// Complete lists from endpoints that limit the time span and the rows of a request. Times are milliseconds, and ranges include
-// both ends.
-import { AdapterError } from "../../kit/protocol.js";
+// Long lists, one request at a time. A cursor holds the ranges that are still to be fetched, so the adapter stores nothing.
+// Times are milliseconds, and ranges include both ends.
+import { allPages } from "../../kit/pages.js";
+import { AdapterError, type Page } from "../../kit/protocol.js";
 
 export const dayMs = 86_400_000;
 
 /** Covers an exchange's clock that is ahead of ours. */
 const clockMarginMs = 60_000;
-const pagesMax = 1000;
 
-type FetchRange<Row> = (from: number, to: number) => Promise<Row[]>;
-
-const tooLong = () => new AdapterError("unknown", `a list of the exchange has more than ${pagesMax} pages`);
-
-/** Lists everything from `since` until now, in windows of at most `spanMs`. */
-export async function listWindows<Row>(since: number, spanMs: number, fetch: FetchRange<Row>): Promise<Row[]> {
-  const end = Date.now() + clockMarginMs;
-  if (end - since > pagesMax * spanMs) throw tooLong();
-  const pages: Row[][] = [];
-  // Only the first window is short, so none begins in the future.
-  for (let to = end; to >= since; to -= spanMs) pages.unshift(await fetch(Math.max(since, to - spanMs + 1), to));
-  return pages.flat();
+export interface Range {
+  /** One of the listing's keys. */
+  key: string;
+  from: number;
+  to: number;
+  /** The exchange's own cursor within this range. */
+  token?: string;
 }
 
-/** Halves a range whose page is full. This works whether the exchange keeps the oldest or the newest rows. */
-export function halving<Row>(limit: number, fetch: FetchRange<Row>): FetchRange<Row> {
-  let pages = 0;
-  const list: FetchRange<Row> = async (from, to) => {
-    const rows = await fetch(from, to);
-    if (rows.length < limit) return rows;
-    if (from === to || ++pages > pagesMax) throw tooLong();
-    const middle = Math.floor((from + to) / 2);
-    return (await list(from, middle)).concat(await list(middle + 1, to));
-  };
-  return list;
+/** The result of one request: its rows, and the parts of its range that it did not cover. */
+export interface Slice<Row> {
+  rows: Row[];
+  rest?: Range[];
 }
 
-/** Follows a cursor until `next` returns nothing. */
-export async function listPages<Row, Cursor>(
-  fetch: (cursor: Cursor | undefined) => Promise<Row[]>,
-  next: (page: Row[], cursor: Cursor | undefined) => Cursor | undefined,
-): Promise<Row[]> {
-  const pages: Row[][] = [];
-  let cursor: Cursor | undefined;
-  do {
-    if (pages.length === pagesMax) throw tooLong();
-    const page = await fetch(cursor);
-    pages.push(page);
-    cursor = next(page, cursor);
-  } while (cursor !== undefined);
-  return pages.flat();
+export interface Listing<Row> {
+  /** The lists that need separate requests, such as one for each symbol. There is one list by default. */
+  keys?: string[];
+  /** The longest range that a request may have. */
+  spanMs?: number;
+  /** The age of the oldest rows that the exchange keeps. */
+  retentionMs?: number;
+  fetch(range: Range): Promise<Slice<Row>>;
 }
+
+/** Cuts off the end of a range that is too long. Only the oldest window is short, so none begins in the future. */
+export function newestWindow(range: Range, spanMs: number): [Range, ...Range[]] {
+  const from = range.to - spanMs + 1;
+  if (from <= range.from) return [range];
+  return [
+    { ...range, from },
+    { ...range, to: from - 1 },
+  ];
+}
+
+/** One page of everything from `since` until the time of the first page. */
+export async function listPage<Row>(listing: Listing<Row>, since: number, cursor?: string): Promise<Page<Row>> {
+  const { keys = [""], spanMs = Infinity, retentionMs = Infinity } = listing;
+  const whole = { from: Math.max(since, Date.now() - retentionMs), to: Date.now() + clockMarginMs };
+  const [first, ...others]: Range[] = cursor ? JSON.parse(cursor) : keys.map((key) => ({ key, ...whole }));
+  if (!first || first.from > first.to) return { rows: [] };
+  const [window, ...older] = newestWindow(first, spanMs);
+  const { rows, rest = [] } = await listing.fetch(window);
+  const remaining = [...rest, ...older, ...others];
+  return { rows, next: remaining.length > 0 ? JSON.stringify(remaining) : undefined };
+}
+
+export const listAll = <Row>(listing: Listing<Row>, since: number) => allPages((cursor) => listPage(listing, since, cursor));
+
+/** For an endpoint without a cursor. Halving works whether a full response has the oldest or the newest rows. */
+export function halvedIfFull<Row>(range: Range, rows: Row[], limit: number): Slice<Row> {
+  if (rows.length < limit) return { rows };
+  if (range.from === range.to)
+    throw new AdapterError("unknown", `the exchange lists at most ${limit} rows, and has that many in one millisecond`);
+  return { rows: [], rest: newestWindow(range, Math.ceil((range.to - range.from) / 2)) };
+}
+
+/** For an endpoint with a cursor. */
+export const continuedAt = <Row>(range: Range, rows: Row[], token: string | undefined): Slice<Row> => ({
+  rows,
+  rest: token ? [{ ...range, token }] : [],
+});

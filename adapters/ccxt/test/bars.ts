@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Adapter, Bar } from "../../kit/protocol.js";
-import { ago, fails, has, hourMs, markets, spot, start } from "./rig.js";
+import { ago, connect, fails, has, hourMs, markets, spot, start } from "./rig.js";
 
 const forHistory = { purpose: "history", credentials: {}, currency: "" } as const;
 
@@ -29,6 +29,16 @@ for (const [exchange, symbol] of markets) {
     assert.ok((times.at(-1) ?? 0) + hourMs <= Date.now());
   });
 
+  test(`${exchange} ${symbol}: the quote is current, and the time is the exchange's`, async () => {
+    const { mock, adapter } = await connect(exchange, symbol);
+    mock.configure({ price: "41234.5", clockOffsetMs: hourMs });
+    const before = ago(0);
+    const quote = await adapter.quote({ symbol });
+    assert.equal(quote.price, "41234.5");
+    assert.ok(before <= quote.time && quote.time <= ago(0));
+    assert.equal(Math.round((Date.parse(await adapter.time()) - Date.now()) / hourMs), 1);
+  });
+
   test(`${exchange} ${symbol}: connecting emits the newest closed bar`, { timeout: 60_000 }, async () => {
     const { adapter, events } = await start(exchange, symbol);
     await adapter.connect({ bar_interval: "1m" });
@@ -45,6 +55,18 @@ for (const [exchange, symbol] of markets.filter(([exchange]) => exchange !== "kr
     const times = await download(adapter, symbol, "2023-06-01T00:00:00Z", "2024-01-03T00:00:00Z");
     assert.deepEqual([times[0], times.length], [Date.parse("2024-01-01T00:00:00Z"), 48]);
   });
+
+test("a quote lies within the spread, and comes from the candles if the ticker has no price", async () => {
+  const { mock, adapter } = await connect("binance", spot);
+  for (const [body, price] of [
+    [{ lastPrice: "5", bidPrice: "7", askPrice: "8" }, "7"],
+    [{ lastPrice: "9", bidPrice: "7", askPrice: "8" }, "8"],
+    [{ lastPrice: "0" }, "40000"],
+  ] as const) {
+    mock.configure({ nextResponse: { path: "/24hr", body } });
+    has(await adapter.quote({ symbol: spot }), { price });
+  }
+});
 
 test("live bars continue after an outage", { timeout: 60_000 }, async () => {
   const { mock, adapter, events } = await start("binance", spot);

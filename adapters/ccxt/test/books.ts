@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { allFacts, allFills } from "../../kit/pages.js";
 import { ago, connect, has, hourMs, markets, perpetual, spot } from "./rig.js";
 
 const dayMs = 24 * hourMs;
@@ -18,7 +19,7 @@ for (const [exchange, symbol, fee, cash, position] of [
     await place({ type: "limit", limit_price: "30000" });
     await place({ side: "sell", type: "limit", quantity: "0.01", limit_price: "50000" });
     mock.configure({ price: "41000" });
-    const [fill] = await adapter.fills({ since: ago(hourMs) });
+    const [fill] = await allFills(adapter, { since: ago(hourMs) });
     has(fill, { id: "5001", order_id: "1001", symbol, side: "buy", quantity: "0.04", price: "40000", fees: [fee] });
     assert.ok(!fill?.liquidation);
     const account = await adapter.account();
@@ -30,7 +31,7 @@ test("binance: a fee in BNB is reported in BNB", async () => {
   const { mock, adapter, trade } = await connect("binance", spot);
   mock.configure({ feesInBnb: true });
   await trade();
-  has((await adapter.fills({ since: ago(hourMs) }))[0], { fees: [{ amount: "0.002", currency: "BNB" }] });
+  has((await allFills(adapter, { since: ago(hourMs) }))[0], { fees: [{ amount: "0.002", currency: "BNB" }] });
 });
 
 test("kraken: a sale pays the fee that its trade states, in a pair with legacy asset names", async () => {
@@ -38,7 +39,7 @@ test("kraken: a sale pays the fee that its trade states, in a pair with legacy a
   mock.credit({ currency: "BTC", amount: "1" });
   mock.credit({ currency: "USD.F", amount: "10" });
   await trade({ side: "sell" });
-  has((await adapter.fills({ since: ago(hourMs) }))[0], { symbol: "BTC/USD", fees: [{ amount: "4", currency: "USD" }] });
+  has((await allFills(adapter, { since: ago(hourMs) }))[0], { symbol: "BTC/USD", fees: [{ amount: "4", currency: "USD" }] });
   has(await adapter.account(), {
     balances: [{ currency: "USD", amount: "1001606" }],
     positions: [{ symbol: "BTC/USD", quantity: "0.96" }],
@@ -58,7 +59,7 @@ for (const [exchange, symbol] of markets) {
       if (row % 10 === 0) trade(other, Math.ceil(row / 20) * 1000);
     }
     const count = async (days: number, symbol?: string) =>
-      new Set((await adapter.fills({ since: ago(days * dayMs), symbol })).map((fill) => fill.id)).size;
+      new Set((await allFills(adapter, { since: ago(days * dayMs), symbol })).map((fill) => fill.id)).size;
     assert.equal(await count(10, symbol), recent + 2);
     assert.equal(await count(40), recent + 3 + recent / 10);
   });
@@ -86,11 +87,11 @@ for (const exchange of ["binance", "bybit"]) {
     mock.funding({ symbol: perpetual, rate: "0.0001" });
     await trade({ side: "sell", quantity: "0.1" });
     mock.funding({ symbol: perpetual, rate: "0.0001" });
-    const facts = (await adapter.facts({ since: ago(20 * dayMs) })).sort((a, b) => a.id.localeCompare(b.id));
+    const facts = (await allFacts(adapter, { since: ago(20 * dayMs) })).sort((a, b) => a.id.localeCompare(b.id));
     assert.equal(facts.length, 2);
     has(facts[0], { kind: "funding", symbol: perpetual, currency: "USDT", amount: "-0.16" });
     has(facts[1], { amount: "0.24" });
-    assert.equal((await adapter.fills({ since: ago(hourMs) })).length, 2);
+    assert.equal((await allFills(adapter, { since: ago(hourMs) })).length, 2);
   });
 
   test(`${exchange}: a short is reported with its margin, and its liquidation as such`, async () => {
@@ -104,15 +105,15 @@ for (const exchange of ["binance", "bybit"]) {
       ],
       margin: { equity: "999879.2", available: "999707.2", maintenance: "8.6" },
     });
-    await adapter.fills({ since: ago(hourMs) });
+    await allFills(adapter, { since: ago(hourMs) });
     mock.liquidate({ symbol: perpetual, price: "43800" });
-    const fills = await adapter.fills({ since: ago(hourMs) });
+    const fills = await allFills(adapter, { since: ago(hourMs) });
     assert.deepEqual(
       fills.filter((fill) => fill.liquidation).map(({ side, quantity, price }) => [side, quantity, price]),
       [["buy", "0.04", "43800"]],
     );
     assert.deepEqual((await adapter.account()).positions, []);
-    const fees = (await adapter.facts({ since: ago(hourMs) })).map(({ kind, amount }) => [kind, amount]);
+    const fees = (await allFacts(adapter, { since: ago(hourMs) })).map(({ kind, amount }) => [kind, amount]);
     assert.deepEqual(fees, exchange === "binance" ? [["other", "-21.9"]] : []);
   });
 }

@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import type { Exchange } from "ccxt";
-import type { NewOrder } from "../../kit/protocol.js";
+import { allFills } from "../../kit/pages.js";
+import { isoTime, type NewOrder } from "../../kit/protocol.js";
 import { KrakenDialect } from "../src/kraken.js";
 import { Transport } from "../src/transport.js";
 import { ago, connect, fails, has, hourMs, markets, perpetual, spot } from "./rig.js";
@@ -41,10 +42,11 @@ for (const [exchange, symbol] of markets) {
 
   test(`${name}: the exchange refuses an order that arrives after its deadline`, async () => {
     const { mock, place } = await connect(exchange, symbol);
-    mock.configure({ clockOffsetMs: 55_000 });
-    await fails(place(), "rejected", /recvWindow|time window|Deadline/);
-    mock.configure({ clockOffsetMs: 20_000 });
-    await place();
+    const deadline = Date.now() + 50_000;
+    mock.fault({ kind: "late_arrival", time: isoTime(deadline + 1) });
+    await fails(place({ deadline: isoTime(deadline) }), "unavailable", /recvWindow|time window|Deadline|expTime/);
+    mock.fault({ kind: "late_arrival", time: isoTime(deadline - 30_000) });
+    await place({ deadline: isoTime(deadline) });
   });
 
   test(`${name}: only a certain refusal is reported as one`, async () => {
@@ -112,10 +114,11 @@ for (const exchange of ["binance", "bybit"])
     has(cash.mock.books().orders[1], { reduce_only: false });
   });
 
-test("a rate limit error carries the exchange's Retry-After", async () => {
+test("a rate limit error carries the exchange's Retry-After, and pauses the other queries", async () => {
   const { mock, adapter } = await connect("binance", spot);
   mock.configure({ nextResponse: { path: "/account", status: 418, headers: { "retry-after": "120" }, body: { code: -1003 } } });
   await assert.rejects(adapter.account(), { code: "rate_limited", retryAfterMs: 120_000 });
+  await fails(adapter.openOrders(), "rate_limited", /has reported/);
 });
 
 test("queries beyond the rate limit are refused, while orders and cancels are still sent", async () => {
@@ -152,7 +155,7 @@ test("an untested exchange trades through the unified API, and never claims that
   const order = await place();
   mock.fill({ client_id: order.client_id, quantity: "0.01", price: "40000" });
   has(await adapter.order({ ...order, order_id: undefined }), { order_id: order.order_id, filled_quantity: "0.01" });
-  has((await adapter.fills(order))[0], { order_id: order.order_id, quantity: "0.01" });
+  has((await allFills(adapter, order))[0], { order_id: order.order_id, quantity: "0.01" });
   await fails(adapter.order({ symbol: spot, client_id: "ABSENT", since: order.since }), "unknown", /tally broker resolve/);
   has((await adapter.check()).at(-1), { name: "exchange", result: "warning" });
 });

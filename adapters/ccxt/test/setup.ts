@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { add, divide, isMultiple, plain, truncate } from "../../kit/decimal.js";
+import { allPages } from "../../kit/pages.js";
 import type { Adapter, Setup } from "../../kit/protocol.js";
 import { requireNodeVersion } from "../../kit/serve.js";
 import { credentials } from "../mock/exchange.js";
 import { createAdapter } from "../src/create.js";
-import { halving, listPages } from "../src/paging.js";
+import { halvedIfFull, listAll } from "../src/paging.js";
 import { connect, fails, has, markets, perpetual, setupOf, spot, start } from "./rig.js";
 
 const create = (changes: Partial<Setup>) => createAdapter(setupOf(changes), () => {});
@@ -101,10 +102,15 @@ test("decimals are exact and plain", () => {
 });
 
 test("a list without an end is an error, and not a partial result", async () => {
-  const fullPage = async () => [1, 2];
-  await fails(halving(2, fullPage)(0, 1000), "unknown");
+  await fails(listAll({ fetch: async (range) => halvedIfFull(range, [1, 2], 2) }, 0), "unknown", /one millisecond/);
   await fails(
-    listPages(fullPage, () => "more"),
+    allPages(async () => ({ rows: [1], next: "same" })),
     "unknown",
+    /does not end/,
+  );
+  await fails(
+    allPages(async (cursor = "0") => ({ rows: [], next: add(cursor, "1") })),
+    "unknown",
+    /does not end/,
   );
 });

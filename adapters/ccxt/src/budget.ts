@@ -1,0 +1,29 @@
+// One rate limit of an exchange, as a token bucket. A request's cost is the time in which the exchange restores it.
+import { AdapterError } from "../../kit/protocol.js";
+
+/** Half of the host's default timeout. */
+const waitMsMax = 15_000;
+
+export class RequestBudget {
+  private spentUntil = 0;
+  private pausedUntil = 0;
+
+  constructor(private readonly burstMs: number) {}
+
+  /** Waits until the request may be sent. Throws `rate_limited` instead of waiting long. */
+  async spend(costMs: number): Promise<void> {
+    const now = Date.now();
+    if (this.pausedUntil > now)
+      throw new AdapterError("rate_limited", "the exchange has reported that its rate limit is exceeded", this.pausedUntil - now);
+    const spentUntil = Math.max(this.spentUntil, now - this.burstMs) + costMs;
+    const waitMs = spentUntil - now;
+    if (waitMs > waitMsMax && this.spentUntil > now)
+      throw new AdapterError("rate_limited", "queries exceed the exchange's rate limit. Increase external.pollMs", waitMs);
+    this.spentUntil = spentUntil;
+    if (waitMs > 0) await new Promise((resolve) => setTimeout(resolve, waitMs));
+  }
+
+  pause(durationMs: number): void {
+    this.pausedUntil = Math.max(this.pausedUntil, Date.now() + durationMs);
+  }
+}

@@ -1,0 +1,20 @@
+// Complete lists from pages.
+import { type Adapter, AdapterError, type FillQuery, type ListQuery, type Page } from "./protocol.js";
+
+const pagesMax = 10_000;
+
+/** Follows a cursor to the last page. A list that does not end is an error, and never a partial result. */
+export async function allPages<Row>(fetch: (cursor?: string) => Promise<Page<Row>>): Promise<Row[]> {
+  const pages: Row[][] = [];
+  for (let cursor: string | undefined; pages.length < pagesMax; ) {
+    const { rows, next } = await fetch(cursor);
+    pages.push(rows);
+    if (!next) return pages.flat();
+    if (next === cursor) break;
+    cursor = next;
+  }
+  throw new AdapterError("unknown", "a list from the broker does not end");
+}
+
+export const allFills = (adapter: Adapter, query: FillQuery) => allPages((cursor) => adapter.fills({ ...query, cursor }));
+export const allFacts = (adapter: Adapter, query: ListQuery) => allPages((cursor) => adapter.facts({ ...query, cursor }));
