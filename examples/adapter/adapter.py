@@ -58,6 +58,10 @@ class Adapter:
             connection.close()
         if response.status == 429:
             raise ProtocolError("rate_limited", body["error"], retry_after_ms=body["wait_ms"])
+        if response.status == 408:  # the order arrived after its deadline
+            raise ProtocolError("unavailable", body["error"])
+        if response.status == 409:
+            raise ProtocolError("unavailable", body["error"], reason="market_closed")
         if response.status != 200:
             raise ProtocolError("rejected" if response.status < 500 else "unknown", body["error"])
         return body
@@ -70,7 +74,8 @@ class Adapter:
         self.symbols: list[str] = params["symbols"]
         return {"protocol": "1", "name": "example adapter", "simulated": True, "allows_short": True, "allows_credit": True,
                 "client_id_max_length": "32", "order_types": ["market", "limit"], "time_in_force": ["gtc"],
-                "splits_reversals": True}
+                "splits_reversals": True, "late_orders": "deadline", "clock": True, "quotes": True, "paged_fills": True,
+                "cash_rounding": "0.01", "balance_rounding": "0.01"}
 
     def on_connect(self, params: Json) -> Json:
         self.request("GET", "/account")
@@ -97,6 +102,7 @@ class Adapter:
 
     def on_instruments(self, params: Json) -> Json:
         return {"instruments": [{"symbol": row["symbol"], "lot": "1", "tick": "0.01", "tradable": row["open"],
+                                 "market_open": row["open"],
                                  "status": "open" if row["open"] else "the market is closed", "shortable": row["borrowable"]}
                                 for row in self.request("GET", "/stocks") if row["symbol"] in self.symbols]}
 
@@ -104,7 +110,7 @@ class Adapter:
         if datetime.now(timezone.utc) > datetime.fromisoformat(params["deadline"]):
             raise ProtocolError("unavailable", "the order's deadline has passed")
         order = self.request("POST", "/order", tag=params["client_id"], symbol=params["symbol"], side=params["side"],
-                             size=params["quantity"], limit=params.get("limit_price"))
+                             size=params["quantity"], limit=params.get("limit_price"), expires=params["deadline"])
         return {"order_id": order["id"]}
 
     def on_cancel(self, params: Json) -> Json:
@@ -120,7 +126,14 @@ class Adapter:
         return {"orders": [to_order(row) for row in self.request("GET", "/orders", state="working")]}
 
     def on_fills(self, params: Json) -> Json:
-        return {"fills": [to_fill(row) for row in self.request("GET", "/trades", since=params["since"])]}
+        fills: list[Json] = []
+        cursor = params.get("cursor")
+        while True:
+            page = self.request("GET", "/trades", since=params["since"], after=cursor)
+            fills += map(to_fill, page["trades"])
+            cursor = page["more_after"]
+            if params.get("paged") or not cursor:
+                return {"fills": fills, "next": cursor}
 
     def on_facts(self, params: Json) -> Json:
         return {"facts": self.request("GET", "/activities", since=params["since"])}
@@ -129,6 +142,13 @@ class Adapter:
         account = self.request("GET", "/account")
         return {"balances": [{"currency": "USD", "amount": account["cash"]}], "margin": account["margin"],
                 "positions": [{"symbol": symbol, "quantity": size} for symbol, size in account["stocks"].items()]}
+
+    def on_time(self, params: Json) -> Json:
+        return {"time": self.request("GET", "/account")["time"]}
+
+    def on_quote(self, params: Json) -> Json:
+        trade = self.request("GET", "/last_trade", symbol=params["symbol"])
+        return {"price": trade["price"], "time": trade["time"]}
 
     def on_history(self, params: Json) -> Json:
         page = self.request("GET", "/bars", symbol=params["symbol"], interval=params["interval"], start=params["from"],

@@ -5,7 +5,7 @@ import json
 import sys
 import threading
 from datetime import datetime, timezone
-from decimal import Decimal
+from decimal import ROUND_HALF_UP, Decimal
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 from urllib.parse import parse_qsl, urlsplit
@@ -14,7 +14,9 @@ from adapter import Json, ProtocolError, to_fill, to_order, write
 
 KEY = "mock-key-7f3a91"
 COMMISSION = Decimal("0.01")  # per share
+CENT = Decimal("0.01")
 BARS_PER_PAGE = 3
+TRADES_PER_PAGE = 100
 Response = tuple[int, Any] | None  # None closes the connection
 
 
@@ -62,7 +64,7 @@ class MockBroker(ThreadingHTTPServer):
         self.bars: list[Json] = []
         self.market_open = self.borrowable = True
         self.down = False
-        self.fault = ""
+        self.fault = self.late_arrival = ""
 
     def handle_error(self, request: Any, client_address: Any) -> None:
         if not isinstance(sys.exc_info()[1], ConnectionError):  # a killed adapter is no error
@@ -78,8 +80,10 @@ class MockBroker(ThreadingHTTPServer):
         if path == "/orders":
             return 200, [order for order in self.orders if query.items() <= order.items()]
         if path == "/trades":
-            listed = [trade for trade in self.trades if not trade["late"] and not is_before(trade["time"], query["since"])]
-            return 200, listed + [trade for trade in listed if trade["duplicate"]]
+            return 200, self.trade_page(query["since"], int(query.get("after", 0)))
+        if path == "/last_trade":
+            trades = [trade for trade in self.trades if trade["symbol"] == query["symbol"]]
+            return (200, trades[-1]) if trades else (404, {"error": "the stock has not traded yet"})
         if path == "/activities":
             return 200, self.activities
         if path == "/stocks":
@@ -93,6 +97,12 @@ class MockBroker(ThreadingHTTPServer):
         return 200, {"time": now(), "cash": f"{self.cash:f}", "margin": self.margin,
                      "stocks": {symbol: str(size) for symbol, size in self.stocks.items()}}
 
+    def trade_page(self, since: str, after: int) -> Json:
+        listed = [trade for trade in self.trades[after:] if not trade["late"] and not is_before(trade["time"], since)]
+        page = listed[:TRADES_PER_PAGE]
+        return {"trades": page + [trade for trade in page if trade["duplicate"]],
+                "more_after": page[-1]["id"] if len(listed) > len(page) else None}
+
     def place(self, order: Json) -> Response:
         fault, self.fault = self.fault, ""
         if fault == "lose_request":
@@ -101,6 +111,10 @@ class MockBroker(ThreadingHTTPServer):
             return 429, {"error": "too many requests", "wait_ms": "200"}
         if fault == "reject":
             return 400, {"error": "insufficient buying power"}
+        if "expires" in order and is_before(order["expires"], self.late_arrival if fault == "late_arrival" else now()):
+            return 408, {"error": "the order expired before it arrived"}
+        if not self.market_open:
+            return 409, {"error": "the market is closed"}
         held = self.stocks[order["symbol"]] * (1 if order["side"] == "sell" else -1)
         if 0 < held < Decimal(order["size"]):
             return 400, {"error": "an order cannot reverse a position"}
@@ -130,7 +144,7 @@ class MockBroker(ThreadingHTTPServer):
             order["state"] = "done"
         change = size if order["side"] == "buy" else -size
         self.stocks[order["symbol"]] += change
-        self.cash -= change * Decimal(price) + size * COMMISSION
+        self.cash -= (change * Decimal(price)).quantize(CENT, ROUND_HALF_UP) + size * COMMISSION
         self.trades.append({"id": str(len(self.trades) + 1), "order": order["id"], "symbol": order["symbol"],
                             "side": order["side"], "size": quantity, "price": price, "commission": str(size * COMMISSION),
                             "time": now(), "forced": order.get("forced", False), "duplicate": duplicate, "late": late})
@@ -141,8 +155,8 @@ class MockBroker(ThreadingHTTPServer):
             trade["late"] = False
         return {}
 
-    def on_fault(self, kind: str) -> Json:
-        self.fault = kind
+    def on_fault(self, kind: str, time: str = "") -> Json:
+        self.fault, self.late_arrival = kind, time
         return {}
 
     def on_outage(self, down: bool) -> Json:
