@@ -12,6 +12,7 @@
 #include <new>
 #include <optional>
 
+#include "actors/host/live/shifted_clock.hpp"
 #include "actors/host/live/time_authority.hpp"
 #include "app/commands/command.hpp"
 #include "app/console_process.hpp"
@@ -20,6 +21,7 @@
 #include "node/cluster/cluster_node.hpp"
 #include "node/cluster/sleep_notice.hpp"
 #include "node/config/public_origin.hpp"
+#include "node/config/rehearsal_guard.hpp"
 #include "node/control/control_client.hpp"
 #include "app/exit_code.hpp"
 #include "node/feeds/feed_view.hpp"
@@ -148,6 +150,7 @@ int run(const Where& where, const std::optional<std::string>& metrics_address, c
   std::optional<DirectoryLock> turn(data);
   await_end_of_node(data);
   if (auto cluster = read_cluster_settings(data)) {
+    if (clock_is_shifted()) throw CommandFailed(exit_usage, shifted_clock_refusal("this node belongs to a cluster"));
     if (where.profile)
       throw CommandFailed(exit_usage,
                           "--profile cannot be used on a cluster node. Add the account with `tally cluster account add`.");

@@ -6,8 +6,10 @@
 #include <chrono>
 #include <thread>
 
+#include "actors/host/live/shifted_clock.hpp"
 #include "messages/json.hpp"
 #include "node/access/stale_reads.hpp"
+#include "node/config/rehearsal_guard.hpp"
 #include "node/core/account_choice.hpp"
 #include "node/account/account_node.hpp"
 #include "node/config/cluster_settings.hpp"
@@ -208,6 +210,7 @@ namespace {
 
 std::unique_ptr<NodeAccess> open(const Where& where, bool may_found) {
   const DataDirectory data = data_directory(where);
+  if (clock_is_shifted()) bind_to_clock(data);  // a command may carry this process's time to a running node
   return patiently([&]() -> std::unique_ptr<NodeAccess> {
     if (auto client = ControlClient::connect(data.socket()))
       return std::make_unique<RunningNode>(std::move(*client), data.socket(), where.account);

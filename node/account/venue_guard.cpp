@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/host/live/shifted_clock.hpp"
+#include "node/config/rehearsal_guard.hpp"
 #include "node/core/shard_names.hpp"
 
 namespace tally {
@@ -51,7 +53,11 @@ std::string VenueGuard::objection(const VenueTraits& traits) {
   std::lock_guard lock(mutex_);
   const std::string venue = "'" + std::string(venue_.text()) + "'";
   objection_.clear();
-  if (!traits.simulated && has_simulated_trades() && !has_broker_trades())
+  if (!traits.simulated && clock_is_shifted())
+    objection_ = shifted_clock_refusal("the broker " + venue + " is not simulated");
+  else if (origins_.real && clock_is_shifted())
+    objection_ = shifted_clock_refusal("this account has real trades");
+  else if (!traits.simulated && has_simulated_trades() && !has_broker_trades())
     objection_ = "this account has simulated trades, so it cannot use the real broker " + venue +
                  ". Restore its simulated venue in the profile, and create a live account with `tally broker go-live`";
   else if (traits.simulated && has_real_trades_for(traits) && !origins_.newest_is_simulated)

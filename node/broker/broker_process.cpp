@@ -3,9 +3,11 @@
 #include <boost/json.hpp>
 #include <thread>
 
+#include "actors/host/live/shifted_clock.hpp"
 #include "messages/json_codec.hpp"
 #include "node/broker/arrived_orders.hpp"
 #include "node/broker/broker_node.hpp"
+#include "node/config/rehearsal_guard.hpp"
 #include "node/core/failure.hpp"
 #include "node/storage/own_journal.hpp"
 #include "node/core/shard_names.hpp"
@@ -129,6 +131,9 @@ struct BrokerProcess::Parts {
 BrokerProcess::BrokerProcess(const DataDirectory& data, const BrokerConfig& config, std::unique_ptr<BrokerAdapter> adapter,
                              const Options& options) {
   try {
+    // `simulated: true` in the configuration is not enough, because nothing verifies it at a FIX broker.
+    if (clock_is_shifted() && !adapter->traits().simulated)
+      throw Denied(shifted_clock_refusal("the adapter does not report a simulated account"));
     make_directory(data);
     parts_ = std::make_unique<Parts>(data, config, std::move(adapter), options);
   } catch (const ProfileError& error) {

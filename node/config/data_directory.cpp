@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "node/config/rehearsal_guard.hpp"
 #include "node/core/account_choice.hpp"
 #include "node/core/checksummed_file.hpp"
 #include "node/config/profile.hpp"
@@ -79,6 +80,7 @@ fs::path profile_file(const std::optional<fs::path>& named, const std::optional<
 
 // One that was made by hand is closed to others, too, unless it holds something else.
 void make_directory(const DataDirectory& data) {
+  bind_to_clock(data);
   const bool ours = !fs::exists(data.path) || data.has_journal() || fs::exists(data.profile()) ||
                     std::all_of(fs::directory_iterator(data.path), fs::directory_iterator(),
                                 [](const fs::directory_entry& entry) { return entry.path().filename() == "lost+found"; });

@@ -9,6 +9,7 @@
 #include <cstring>
 #include <system_error>
 
+#include "actors/host/live/time_authority.hpp"
 #include "messages/json_codec.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/fatal.hpp"
@@ -58,7 +59,7 @@ VenueHistory::~VenueHistory() {
 }
 
 void VenueHistory::add(VenueHistoryLine line) {
-  line.at_ns = clock_ns(CLOCK_REALTIME);
+  line.at_ns = wall_clock().ns;
   line.monotonic_ns = clock_ns(CLOCK_MONOTONIC);
   const std::string text = json::serialize(json_codec::write(line)) + '\n';
   std::lock_guard lock(mutex_);

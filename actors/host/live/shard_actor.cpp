@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "actors/host/live/shifted_clock.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/host/live/kind_supervisor.hpp"
 #include "actors/host/shard/standby.hpp"
@@ -372,9 +373,11 @@ void ShardActor::committed(Offset offset) {
 void ShardActor::arm_timer() {
   if (services_.time->mode() != TimeAuthority::Mode::live || step_) return;
   const auto deadline = core_.next_deadline();
-  if (!deadline || deadline->at == timer_at_) return;
-  timer_at_ = deadline->at;
-  const std::int64_t pause = std::max<std::int64_t>(0, deadline->at - services_.time->now());
+  if (!deadline || (timer_at_ != Time{} && timer_at_ <= deadline->at)) return;
+  // A distant deadline is approached in short waits, so that it fires on time after a wake from sleep.
+  const Time now = services_.time->now();
+  const std::int64_t pause = std::clamp<std::int64_t>(deadline->at - now, 0, clock_check_interval().count());
+  timer_at_ = std::min(deadline->at, now + pause);
   delayed_send(this, std::chrono::nanoseconds(pause), LookAtClock{timer_at_});
 }
 

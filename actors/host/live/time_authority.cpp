@@ -2,6 +2,8 @@
 
 #include <ctime>
 
+#include "actors/host/live/shifted_clock.hpp"
+
 namespace tally {
 namespace {
 
@@ -13,9 +15,13 @@ std::int64_t read_ns(clockid_t clock) {
 
 }  // namespace
 
-ClockReadings read_clocks() { return {read_ns(CLOCK_REALTIME), read_ns(CLOCK_BOOTTIME), read_ns(CLOCK_MONOTONIC)}; }
+ClockReadings read_clocks() {
+  const std::int64_t now = wall_clock().ns;
+  if (clock_is_shifted()) return {now, now, now};  // a jump is time that has passed, not a correction to slew towards
+  return {now, read_ns(CLOCK_BOOTTIME), read_ns(CLOCK_MONOTONIC)};
+}
 
-Time wall_clock() { return {read_ns(CLOCK_REALTIME)}; }
+Time wall_clock() { return shifted_time({read_ns(CLOCK_REALTIME)}); }
 
 TimeAuthority::TimeAuthority(Mode mode, Clocks clocks)
     : mode_(mode), clocks_(clocks ? clocks : read_clocks), discipline_(clocks_()) {}
