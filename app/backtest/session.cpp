@@ -313,6 +313,8 @@ int run_trials(const Asked& asked, Config config) {
 
 }  // namespace
 
+Config resolved_config(const Asked& asked) { return config_of(asked); }
+
 int run_backtest(const Asked& asked) {
   try {
     const Config config = config_of(asked);

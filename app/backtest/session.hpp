@@ -40,6 +40,10 @@ struct Asked {
   bool progress = false;  // print progress even if stderr is not a terminal
 };
 
+// The configuration that the options select. Throws CommandFailed and TextFileError.
+struct Config;
+Config resolved_config(const Asked& asked);
+
 // Returns an exit code. Throws CommandFailed.
 int run_backtest(const Asked& asked);
 

@@ -11,6 +11,17 @@ void add_default_settings(Command command, backtest::DefaultSettings& settings) 
   command.add_option(
       "--signals", settings.signals,
       "Test the signals in this file instead of a strategy. Columns: ts_utc, product, direction, stop_loss_ratio.");
+  add_market_settings(command, settings);
+  command.add_option("--management-fee", settings.management_fee,
+                     "Show results net of this yearly fraction of equity, e.g. 0.02");
+  command.add_option("--performance-fee", settings.performance_fee,
+                     "Show results net of this fraction of the gain above the high-water mark, e.g. 0.2");
+  command.add_option("--margin", settings.margin, "Margin of the products in --bars, as a fraction of the notional, e.g. 0.1");
+}
+
+}  // namespace
+
+void add_market_settings(Command command, backtest::DefaultSettings& settings) {
   command.add_option("--facts", settings.facts,
                      "File of dividends, splits, funding and other facts. See docs/reference/facts-file.md. Repeatable.");
   command
@@ -25,16 +36,9 @@ void add_default_settings(Command command, backtest::DefaultSettings& settings) 
   command.add_option("--commission-min", settings.commission_min, "Minimum commission per order, e.g. 1");
   command.add_option("--commission-max", settings.commission_max,
                      "Maximum commission as a fraction of an order's value, e.g. 0.01");
-  command.add_option("--management-fee", settings.management_fee,
-                     "Show results net of this yearly fraction of equity, e.g. 0.02");
-  command.add_option("--performance-fee", settings.performance_fee,
-                     "Show results net of this fraction of the gain above the high-water mark, e.g. 0.2");
   command.add_option("--tick", settings.tick, "Tick size of the products in --bars (default: the largest that fits every price)");
   command.add_option("--multiplier", settings.multiplier, "Contract multiplier of the products in --bars, e.g. 50 or 0.01");
-  command.add_option("--margin", settings.margin, "Margin of the products in --bars, as a fraction of the notional, e.g. 0.1");
 }
-
-}  // namespace
 
 void add_backtest_command(Command app, CommandLine& line) {
   Command command = app.add_subcommand(

@@ -5,6 +5,7 @@
 #include <iostream>
 #include <map>
 
+#include "app/commands/rehearse_command.hpp"
 #include "app/drill/run.hpp"
 #include "files/yaml_section.hpp"
 #include "node/config/data_directory.hpp"
@@ -101,7 +102,7 @@ void report(CommandLine& line) {
 
 void add_drill_commands(Command app, CommandLine& line) {
   Command group =
-      add_group(app, "drill", "Inject faults into a test cluster under load and check its safety invariants");
+      add_group(app, "drill", "Rehearse a strategy against a mock broker, or inject faults into a test cluster");
   group.example("tally drill run leader-killed --nodes 3");
   const auto asked = std::make_shared<DrillAsked>();
   asked->settings.nodes = 1;
@@ -122,6 +123,8 @@ void add_drill_commands(Command app, CommandLine& line) {
   held.add_option("--old-tallyd", asked->settings.means.old_tallyd, "Path of an older tallyd, for the mixed-versions drill");
   held.add_option("--seed", asked->settings.seed, "Random seed for the bars and for the timing of the fault").shows_default();
   held.callback([asked, &line] { run(line, *asked); });
+
+  add_rehearse_command(group, line);
 
   add_command(group, "report", "Print the report of the last drill in a directory", line)
       .example("tally drill report --data drill")

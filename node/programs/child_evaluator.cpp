@@ -19,13 +19,6 @@ constexpr std::chrono::seconds program_start_timeout{60};
 // The Python package ends a step that takes 10 s, and prints where it hung. These deadlines cover every other program.
 constexpr std::chrono::milliseconds program_request_timeout{12'000}, program_timeout_per_step{250};
 
-// The Python package that belongs to this build or installation, so that it works without pip.
-std::filesystem::path bundled_python_path() {
-  for (const char* folder : {"python", "../share/tallystick/python"})
-    if (std::filesystem::exists(program_directory() / folder / "tallystick")) return program_directory() / folder;
-  return {};
-}
-
 std::vector<std::string> program_environment() {
   const char* const path = std::getenv("PATH");
   return {"PATH=" + std::string(path ? path : "/usr/local/bin:/usr/bin:/bin"),
@@ -125,6 +118,12 @@ class ChildEvaluator final : public strategy::Evaluator {
 };
 
 }  // namespace
+
+std::filesystem::path bundled_python_path() {
+  for (const char* folder : {"python", "../share/tallystick/python"})
+    if (std::filesystem::exists(program_directory() / folder / "tallystick")) return program_directory() / folder;
+  return {};
+}
 
 std::string hash_of_program_files(const std::filesystem::path& directory, const std::vector<std::string>& files) {
   Sha256 hash;

@@ -10,6 +10,9 @@
 
 namespace tally {
 
+// The Python package that belongs to this build or installation, so that it works without pip.
+std::filesystem::path bundled_python_path();
+
 // The value of StrategyProgram::hash for the files as they are now. Throws std::runtime_error if one cannot be read.
 std::string hash_of_program_files(const std::filesystem::path& directory, const std::vector<std::string>& files);
 

@@ -1,0 +1,121 @@
+#include "app/drill/rehearsal_plan.hpp"
+
+#include <yaml-cpp/yaml.h>
+
+#include <boost/json.hpp>
+#include <iostream>
+#include <set>
+#include <sstream>
+
+#include "app/backtest/market_feed.hpp"
+#include "app/backtest/scheduled_inputs.hpp"
+#include "app/exit_code.hpp"
+#include "files/time_text.hpp"
+#include "files/yaml_document.hpp"
+#include "messages/json.hpp"
+#include "persistence/atomic_file.hpp"
+
+namespace tally::drill {
+namespace {
+
+constexpr std::ptrdiff_t default_rehearsal_steps = 22;  // a month of daily bars
+constexpr std::size_t rehearsal_bars_max = 1'000'000;
+
+// Every scalar becomes a string, so that decimals stay exact.
+boost::json::value json_of_yaml(const YAML::Node& node) {
+  if (node.IsScalar()) return boost::json::string(node.Scalar());
+  if (node.IsSequence()) {
+    boost::json::array items;
+    for (const YAML::Node& item : node) items.push_back(json_of_yaml(item));
+    return items;
+  }
+  if (!node.IsMap()) return nullptr;
+  boost::json::object entries;
+  for (const auto& entry : node) entries[entry.first.Scalar()] = json_of_yaml(entry.second);
+  return entries;
+}
+
+boost::json::value json_of_yaml_file(const std::filesystem::path& file) {
+  return json_of_yaml(yaml_root(yaml_text_of(file), file.string()));
+}
+
+void refuse_unrehearsable(const backtest::Config& config) {
+  for (const auto& [used, feature] : {std::pair{!config.signal_files.empty(), "signal files"},
+                                      {!config.contracts.empty(), "chains of futures or options"},
+                                      {!config.books.empty(), "order books"},
+                                      {!config.rates.empty(), "foreign currencies"},
+                                      {!config.profile.fees.empty(), "management or performance fees"},
+                                      {!config.sweep.empty() || config.walk_forward, "sweeps or walk-forward tests"},
+                                      {config.timeframe_ns > ns_per_day, "bars longer than a day"},
+                                      {config.timeframe_ns < 60 * ns_per_s, "bars shorter than a minute"}})
+    if (used)
+      throw CommandFailed(exit_usage, std::string("a rehearsal does not support ") + feature +
+                                          ". Rehearse without them. See docs/reference/rehearsal.md#limits");
+}
+
+std::vector<BarObserved> bars_with_warm_up(backtest::Config config) {
+  config.from.reset();
+  backtest::MarketFeed feed(config);
+  backtest::MarketChunk all;
+  if (!feed.next(all, rehearsal_bars_max + 1))
+    throw CommandFailed(exit_failed, "no bars in the selected period. Check --from and --until.");
+  if (all.bars.size() > rehearsal_bars_max)
+    throw CommandFailed(exit_usage, "a rehearsal reads at most 1,000,000 bars. Use shorter files, or pass --until.");
+  return std::move(all.bars);
+}
+
+Time default_rehearsal_start(const std::vector<BarObserved>& bars) {
+  std::set<Time> opens;
+  for (const BarObserved& bar : bars) opens.insert(bar.opened_at);
+  return *std::prev(opens.end(), std::min(default_rehearsal_steps, std::ssize(opens)));
+}
+
+boost::json::object rehearsal_plan(const backtest::Config& config, const std::vector<BarObserved>& bars) {
+  boost::json::array rows, facts, strategies, commands;
+  for (const BarObserved& bar : bars)
+    rows.push_back(boost::json::array{bar.product.text(), bar.opened_at.ns, bar.open.text(), bar.high.text(), bar.low.text(),
+                                      bar.close.text(), bar.volume.text()});
+  for (const backtest::ScheduledFact& scheduled : config.facts)
+    facts.push_back(to_json(BookFact{{}, {}, scheduled.fact}).at("fact"));
+  for (const backtest::StrategyChoice& choice : config.strategies)
+    strategies.push_back(boost::json::object{{"file", std::filesystem::absolute(choice.file).string()},
+                                             {"document", json_of_yaml_file(choice.file)}});
+  for (const AddSubscription& add : config.subscriptions) commands.push_back(to_json(add));
+  for (const AddGroup& add : config.groups) commands.push_back(to_json(add));
+  return {{"start", config.from->ns},  {"bar_length", config.timeframe_ns},   {"bars", std::move(rows)},
+          {"facts", std::move(facts)}, {"strategies", std::move(strategies)}, {"commands", std::move(commands)}};
+}
+
+// Keeps the backtest's summary out of the drill's report.
+class DiscardedOutput {
+ public:
+  DiscardedOutput() : original_(std::cout.rdbuf(&discarded_)) {}
+  ~DiscardedOutput() { std::cout.rdbuf(original_); }
+
+ private:
+  std::stringbuf discarded_;
+  std::streambuf* original_;
+};
+
+}  // namespace
+
+void prepare_rehearsal(backtest::Asked options, const std::filesystem::path& profile, const std::filesystem::path& directory) {
+  const DiscardedOutput discarded;
+  options.mode = "full";
+  options.out = directory / "backtest";
+  backtest::Config config = backtest::resolved_config(options);
+  refuse_unrehearsable(config);
+  backtest::load_scheduled_inputs(config);
+  const std::vector<BarObserved> bars = bars_with_warm_up(config);
+  if (!config.from) {
+    config.from = default_rehearsal_start(bars);
+    options.from = exact_iso_time(*config.from);
+  }
+  boost::json::object plan = rehearsal_plan(config, bars);
+  plan["profile"] = json_of_yaml_file(profile);
+  options.words.say = [](const std::string&) {};  // the readers' notes have been printed
+  if (backtest::run_backtest(options) != exit_done) throw CommandFailed(exit_interrupted, "the backtest was interrupted");
+  write_file_atomically(directory / "plan.json", boost::json::serialize(plan));
+}
+
+}  // namespace tally::drill

@@ -1,0 +1,14 @@
+// The input of a rehearsal (python/tallystick/rehearsal): a backtest's results, and everything that the backtest has read.
+#pragma once
+
+#include <filesystem>
+
+#include "app/backtest/session.hpp"
+
+namespace tally::drill {
+
+// Runs the backtest into `directory`/backtest, and writes plan.json beside it. Without a start time, the period is the last 22
+// time steps. The live account gets the limits of `profile`. Throws CommandFailed.
+void prepare_rehearsal(backtest::Asked options, const std::filesystem::path& profile, const std::filesystem::path& directory);
+
+}  // namespace tally::drill
