@@ -42,7 +42,7 @@ using AnyMessage = std::variant<
     // signals and intents
     SendSignal, SignalReceived, SignalForcedFlatHandled, IntentCreated, IntentReleased, IntentCancelRequested,
     // strategies
-    StrategyVersionAdopted, StrategySwitched, StrategyIntent, ModelAdopted, ModelSwitched, AdviceGiven,
+    StrategyVersionAdopted, StrategySwitched, StrategyIntent, StrategyCheckpointed, ModelAdopted, ModelSwitched, AdviceGiven,
     // ledger
     DepositFunds, WithdrawFunds, AddSubscription, ChangeSubscription, AllotCapital, ReleaseCapital, SubscriptionUpdated,
     InvestorLedgerUpdated, PositionUpdated, PnlUpdated, BufferAdjusted, CapitalAllotted, CapitalReleased, WithdrawalRequested,

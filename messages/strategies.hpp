@@ -186,4 +186,38 @@ BOOST_DESCRIBE_STRUCT(StrategyIntent, (),
                       (strategy, version, params_hash, role, product, anchor_closed_at, direction, rule, evidence,
                        stop_loss_ratio, size_hint, confidence, run_id, tape))
 
+// A role's position as its strategy signalled it. The prices are closes, and are zero if the strategy has no use for them.
+struct StrategyPosition {
+  std::string role{};
+  Direction direction{};
+  Direction blocked{};  // the side that an exit closed, until its entry condition has been false
+  Time changed_at{};    // the bar of the entry or exit
+  Time seen_at{};       // the role's last bar
+  Price close{};
+  Price entry{};
+  Price highest{};
+  Price lowest{};
+  std::int64_t bars_held = 0;
+  std::vector<std::int64_t> levels{};  // stop, take and trail in units of 1e-9, and bars; 0 if that exit is not set
+  bool levels_are_current = false;     // false if they are those of an earlier version
+  bool operator==(const StrategyPosition&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(StrategyPosition, (),
+                      (role, direction, blocked, changed_at, seen_at, close, entry, highest, lowest, bars_held, levels,
+                       levels_are_current))
+
+// The state from which any node can continue a live strategy. All intents up to `through` precede it in the journal.
+struct StrategyCheckpointed {
+  static constexpr About about{330, 1, Layer::system, "strategy.version", "strategy version through", all_fields,
+                               Speaker::shard, 7};
+  SignalSourceId strategy{};
+  std::uint64_t version = 0;
+  Time through{};                             // the last time step that was evaluated
+  Time actions_until{};                       // splits and dividends up to this time are reflected in it
+  std::string actions{};                      // their digest; the checkpoint is void if the journal later has other ones
+  std::vector<StrategyPosition> positions{};  // of the roles that are not flat, or blocked
+  std::string state{};                        // indicators, program and models, compressed; empty between full checkpoints
+};
+BOOST_DESCRIBE_STRUCT(StrategyCheckpointed, (), (strategy, version, through, actions_until, actions, positions, state))
+
 }  // namespace tally

@@ -314,6 +314,19 @@ StrategySetting read_strategy_setting(YamlSection section, const std::vector<Pro
     YamlSection parameters = section.section("parameters");
     for (const std::string& name : parameters.keys()) setting.parameters[name] = parameters.value<ParameterValue>(name);
   }
+  if (section.has("entryExpiryBars")) {
+    const auto bars = section.value<std::int64_t>("entryExpiryBars");
+    if (bars < 1 || bars > 1'000) section.refuse("entryExpiryBars", "must be between 1 and 1000");
+    setting.entry_expiry_bars = static_cast<std::uint32_t>(bars);
+  }
+  if (section.has("history")) {
+    YamlSection history = section.section("history");
+    for (const std::string& role : history.keys()) {
+      const auto bound = std::ranges::find(setting.bind, role, &StrategyBinding::role);
+      if (bound == setting.bind.end()) history.refuse(role, "unknown role '" + role + "'. Use a role that is listed under bind");
+      setting.history[bound->product] = history.value<std::string>(role);
+    }
+  }
   section.finish();
   return setting;
 }

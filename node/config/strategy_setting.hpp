@@ -15,6 +15,8 @@ struct StrategySetting {
   std::vector<StrategyBinding> bind;                 // every role of its universe
   std::map<std::string, ParameterValue> parameters;  // instead of the file's defaults
   std::vector<ContractBinding> contracts{};          // of roles that trade contracts: `bind` has their underlying
+  std::map<ProductId, std::string> history{};        // price files for the warm-up
+  std::uint32_t entry_expiry_bars = 2;               // a pending entry expires this many bars after its own
 };
 
 }  // namespace tally
