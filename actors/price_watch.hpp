@@ -53,6 +53,7 @@ struct PriceWatch {
   Money cash;
   std::optional<Money> stale_most;    // it judges others by this worth: so far its marks may be off when it does
   std::vector<RecentSplit> splits{};  // only the risk authority lists them
+  std::optional<Time> newest_at{};    // any later price of the first product is beyond the bounds
   bool operator==(const PriceWatch&) const = default;
 };
 

@@ -17,6 +17,7 @@
 #include "messages/groups.hpp"
 #include "messages/holdings.hpp"
 #include "messages/instruments.hpp"
+#include "messages/pending_entries.hpp"
 #include "messages/periods.hpp"
 #include "messages/solvency.hpp"
 #include "messages/supervision.hpp"
@@ -77,6 +78,8 @@ using AnyMessage = std::variant<
     // transfers and approvals
     SetTransferPolicy, AnnounceDeposit, AdvanceTransfer, CancelTransfer, ApprovalRequested, CommandApproved,
     ApprovedWithdrawalDenied, TransferUpdated, TransferPolicyApplied,
+    // pending entries
+    EntryDeferred, EntriesUnblocked, EntriesDue, EntriesCancelled, EntryExpired, EnterLate, LateEntryRequested, LateEntryGranted,
     // groups
     AddGroup, ChangeGroup, GroupUpdated, SlotUpdated, SlotAssigned,
     // venues

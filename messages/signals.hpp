@@ -14,20 +14,29 @@ struct Direction {
   auto operator<=>(const Direction&) const = default;
 };
 
+// The time during which a signal's entry may be pending (messages/pending_entries.hpp).
+struct EntryWindow {
+  Time from;   // when the source decided: the end of its bar. A group's four days count from here
+  Time until;
+  bool operator==(const EntryWindow&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(EntryWindow, (), (from, until))
+
 // A provider's signal. It can carry no size; its time is the moment it is received.
 struct SendSignal {
-  static constexpr About about{20, 2, Layer::command, "strategy.signal", "source key", 4, Speaker::person, 6, {{{1, 5}}}};
+  static constexpr About about{20, 3, Layer::command, "strategy.signal", "source key", 4, Speaker::person, 7, {{{1, 5}, {6, 6}}}};
   IdempotencyKey key;
   SignalSourceId source;
   ProductId product;
   Direction direction;
   std::optional<Ratio> stop_loss_ratio;  // only sizes the position, and places no stop order; 0 < ratio <= 1
   bool roll = false;  // part of a futures or options roll: it moves open positions to the next contract and opens no others
+  std::optional<EntryWindow> window{};  // written by the node; none: a denial is final, except in a group
 };
-BOOST_DESCRIBE_STRUCT(SendSignal, (), (key, source, product, direction, stop_loss_ratio, roll))
+BOOST_DESCRIBE_STRUCT(SendSignal, (), (key, source, product, direction, stop_loss_ratio, roll, window))
 
 struct SignalReceived {
-  static constexpr About about{21, 2, Layer::intent, "strategy.signal", "source key", 12, Speaker::shard, 6, {{{1, 12}}}};
+  static constexpr About about{21, 3, Layer::intent, "strategy.signal", "source key", 12, Speaker::shard, 7, {{{1, 12}, {6, 15}}}};
   IdempotencyKey key;
   SignalSourceId source;
   ProductId product;
@@ -43,10 +52,11 @@ struct SignalReceived {
   bool roll = false;  // part of a futures or options roll: it moves open positions to the next contract and opens no others
   Ratio contract_size{};
   std::optional<ExchangeRate> rate{};  // recorded with the mark
+  std::optional<EntryWindow> window{};
 };
 BOOST_DESCRIBE_STRUCT(SignalReceived, (),
                       (key, source, product, direction, stop_loss_ratio, received_at, mark, mark_source, mark_at, lot, multiplier,
-                       subscriptions, roll, contract_size, rate))
+                       subscriptions, roll, contract_size, rate, window))
 
 // direction=0 was honoured by a subscription: closed, or already flat. Always a success.
 struct SignalForcedFlatHandled {

@@ -110,6 +110,7 @@ struct Profile {
   Lateness lateness;
   std::string prices_timeframe;             // of the bars in price_1m_history; empty: as the venue was shown them
   std::int64_t price_freshness_ns = 0;      // fluss.freshness.price; 0: not set
+  std::int64_t entry_expiry_ns = 0;         // signals.entryExpiry: how long an outside signal's entry may be pending; 0: off
   std::vector<FeeTerms> fees{};
   std::optional<TransferPolicy> transfers{};  // none: the policy stays as it is
 };

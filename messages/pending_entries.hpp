@@ -1,0 +1,102 @@
+// Pending entries: entries that met a temporary obstacle and wait for another attempt, and entries that an operator makes late.
+//
+//   subscription --EntryDeferred--> signal --deadline--> signal --EntriesDue--> subscriptions --IntentCreated--> netting book
+//
+// The product's signal entity keeps the one timer, so the waiting subscriptions retry in one batch and at one price.
+#pragma once
+
+#include "messages/signals.hpp"
+
+namespace tally {
+
+inline constexpr std::int64_t late_entry_wait_ms_default = 3'600'000;
+inline constexpr std::int64_t entry_wait_ms_max = 30 * (ns_per_day / ns_per_ms);
+
+// An entry waits for another attempt.
+struct EntryDeferred {
+  static constexpr About about{360, 1, Layer::intent, "strategy.intent", "subscription number", all_fields, Speaker::shard, 7};
+  SubscriptionId subscription;
+  std::uint64_t number = 0;  // the n-th of the subscription
+  ProductId product;
+  IdempotencyKey signal;
+  RuleId obstacle;
+  Quantity target;  // the position that the failed attempt would have left; zero: it was not sized
+  Time retry_at;    // the retry is earlier if the obstacle goes away
+  Time expires_at;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(EntryDeferred, (), (subscription, number, product, signal, obstacle, target, retry_at, expires_at, at))
+
+// An obstacle to the product's pending entries may have gone.
+struct EntriesUnblocked {
+  static constexpr About about{361, 1, Layer::risk, "strategy.intent", "product number", all_fields, Speaker::shard, 7};
+  ProductId product;
+  std::uint64_t number = 0;  // the n-th of the account
+};
+BOOST_DESCRIBE_STRUCT(EntriesUnblocked, (), (product, number))
+
+// The pending entries of a product are tried again, at this price.
+struct EntriesDue {
+  static constexpr About about{362, 1, Layer::intent, "strategy.intent", "product number", all_fields, Speaker::shard, 7};
+  ProductId product;
+  std::uint64_t number = 0;  // the n-th of the product
+  Price mark;                // zero: none is known
+  std::string mark_source;
+  Time mark_at;
+  std::optional<ExchangeRate> rate;
+  Quantity lot;
+  std::vector<SubscriptionId> subscriptions;  // ascending
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(EntriesDue, (), (product, number, mark, mark_source, mark_at, rate, lot, subscriptions, at))
+
+// No earlier signal causes an entry of these subscriptions any more.
+struct EntriesCancelled {
+  static constexpr About about{363, 1, Layer::risk, "risk.halt", "key rule", all_fields, Speaker::shard, 7};
+  IdempotencyKey key;  // of the halt or the withdrawal
+  RuleId rule;
+  std::vector<SubscriptionId> subscriptions;  // ascending
+};
+BOOST_DESCRIBE_STRUCT(EntriesCancelled, (), (key, rule, subscriptions))
+
+struct EntryExpired {
+  static constexpr About about{364, 1, Layer::intent, "strategy.intent", "subscription signal", all_fields, Speaker::shard, 7};
+  SubscriptionId subscription;
+  ProductId product;
+  IdempotencyKey signal;
+  RuleId obstacle;  // the last one; empty: the signal arrived too late
+};
+BOOST_DESCRIBE_STRUCT(EntryExpired, (), (subscription, product, signal, obstacle))
+
+// Makes a subscription enter in its source's current direction. The entry is sized at the current price and checked as usual.
+struct EnterLate {
+  static constexpr About about{365, 1, Layer::command, "system.subscription", "subscription key", 3, Speaker::person, 7};
+  IdempotencyKey key;
+  OperatorId by;
+  SubscriptionId subscription;
+  std::int64_t wait_ms = late_entry_wait_ms_default;  // how long the entry may be pending
+};
+BOOST_DESCRIBE_STRUCT(EnterLate, (), (key, by, subscription, wait_ms))
+
+// The subscription requests its source's last signal.
+struct LateEntryRequested {
+  static constexpr About about{366, 1, Layer::intent, "strategy.intent", "subscription key", all_fields, Speaker::shard, 7};
+  IdempotencyKey key;
+  SubscriptionId subscription;
+  SignalSourceId source;
+  ProductId product;
+  Direction holds;  // once its open intent is filled
+  Time expires_at;
+};
+BOOST_DESCRIBE_STRUCT(LateEntryRequested, (), (key, subscription, source, product, holds, expires_at))
+
+// The source's last signal, repeated for one subscription with the command's key and the current price.
+struct LateEntryGranted {
+  static constexpr About about{367, 1, Layer::intent, "strategy.intent", "subscription key", all_fields, Speaker::shard, 7};
+  IdempotencyKey key;
+  SubscriptionId subscription;
+  SignalReceived signal;
+};
+BOOST_DESCRIBE_STRUCT(LateEntryGranted, (), (key, subscription, signal))
+
+}  // namespace tally
