@@ -117,6 +117,7 @@ class AccountNode {
   std::string refusal_of_withdrawal(Message& command) const;
   void take_committed(const Entry& entry);
   void see(std::span<const BarObserved> bars, const std::string& source);
+  void see_venue_bars(std::span<const BarObserved> told);
   void tell_marks(std::vector<MarkCaptured> marks);
   boundary::Context ground() const;
   template <class Said>
