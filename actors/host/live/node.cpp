@@ -235,8 +235,24 @@ void Node::see_prices(Symbol shard, std::vector<MarkCaptured> marks) {
   caf::anon_send(body_->shard(shard), PricesSeen{std::move(marks), std::make_shared<Ticket>(body_->work, nullptr)});
 }
 
+void Node::hold_prices(Symbol shard) {
+  caf::anon_send(body_->shard(shard), PricesSeen{{}, std::make_shared<Ticket>(body_->work, nullptr), true});
+}
+
+std::vector<Deadline> Node::deadlines(Symbol shard) {
+  AskDeadlines ask{std::make_shared<std::promise<std::vector<Deadline>>>()};
+  auto answer = ask.answer->get_future();
+  caf::anon_send(body_->shard(shard), std::move(ask));
+  try {
+    return answer.get();
+  } catch (const std::future_error&) {
+    return {};
+  }
+}
+
 void Node::clock_moved() { caf::anon_send(body_->supervisor, LookAtClock{}); }
 void Node::settle() { body_->work->settle(); }
+bool Node::settle_within(std::chrono::milliseconds limit) { return body_->work->settle_within(limit); }
 void Node::port_work_begun() { body_->work->begun(); }
 void Node::port_work_finished() { body_->work->finished(); }
 
@@ -250,7 +266,7 @@ std::vector<TreeRow> Node::tree(Symbol shard) {
 boost::json::value Node::state_of(Symbol shard, const EntityRef& entity) {
   AskState ask{entity, std::make_shared<std::promise<boost::json::value>>()};
   auto answer = ask.answer->get_future();
-  caf::anon_send(body_->shard(shard), ask);
+  caf::anon_send(body_->shard(shard), std::move(ask));
   return answer.get();
 }
 

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <boost/json/value.hpp>
+#include <chrono>
 #include <functional>
 #include <future>
 #include <memory>
@@ -23,6 +24,7 @@
 namespace tally {
 
 class Standby;
+struct Deadline;
 
 // When and how often what fails is started again.
 struct SupervisionPolicy {
@@ -52,6 +54,8 @@ struct ShardOptions {
   std::function<std::string(const EntityRef&, Offset, std::uint32_t attempt)> fault;
   // The venue is another process and may outlive this journal, so client order ids include the journal's generation.
   bool external_venue = false;
+  // Whether a deadline that is due must still wait. It is checked again with the next input or prices. Not for a live clock.
+  std::function<bool(const Deadline&)> postpones{};
 };
 
 class Node {
@@ -71,11 +75,17 @@ class Node {
   // Prices of one moment, of which entities of the shard are told that wait for them. In the order in which they come, after the
   // deadlines that are due by then.
   void see_prices(Symbol shard, std::vector<MarkCaptured> marks);
+  // Until the next see_prices(), no entity is notified of a price. Deadlines that are due are taken, and settle() waits for them.
+  void hold_prices(Symbol shard);
+  // The deadlines that are set, earliest first. Empty if the shard is not running.
+  std::vector<Deadline> deadlines(Symbol shard);
 
   // A driven time authority was moved: deadlines that are due are taken.
   void clock_moved();
   // Blocks until nothing is under way in any shard, ports included.
   void settle();
+  // The same for at most `limit`. Returns false if something is still under way.
+  bool settle_within(std::chrono::milliseconds limit);
   // An effect's answer is on its way; settle() waits for it. Call finished once for each begun.
   void port_work_begun();
   void port_work_finished();

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "actors/host/live/node.hpp"
+#include "actors/host/shard/shard_core.hpp"
 
 namespace tally::live {
 
@@ -173,6 +174,10 @@ class Work {
     std::unique_lock lock(mutex_);
     settled_.wait(lock, [&] { return open_.load() == 0; });
   }
+  bool settle_within(std::chrono::milliseconds limit) {
+    std::unique_lock lock(mutex_);
+    return settled_.wait_for(lock, limit, [&] { return open_.load() == 0; });
+  }
 
  private:
   std::atomic<std::int64_t> open_{0};
@@ -227,6 +232,10 @@ struct LookAtClock {
 struct PricesSeen {
   std::vector<MarkCaptured> marks;
   std::shared_ptr<Ticket> ticket;     // until they were looked at
+  bool holds = false;                 // Node::hold_prices
+};
+struct AskDeadlines {
+  std::shared_ptr<std::promise<std::vector<Deadline>>> answer;
 };
 
 }  // namespace tally::live
@@ -254,4 +263,5 @@ TALLY_LOCAL_MESSAGE(Submit)
 TALLY_LOCAL_MESSAGE(Committed)
 TALLY_LOCAL_MESSAGE(LookAtClock)
 TALLY_LOCAL_MESSAGE(PricesSeen)
+TALLY_LOCAL_MESSAGE(AskDeadlines)
 #undef TALLY_LOCAL_MESSAGE

@@ -72,6 +72,9 @@ caf::behavior ShardActor::make_behavior() {
         prices_.push_back(std::move(seen));
         pump();
       },
+      [this](const AskDeadlines& ask) {
+        ask.answer->set_value(std::vector<Deadline>(core_.state().deadlines.begin(), core_.state().deadlines.end()));
+      },
       [this](SnapshotTaken& taken) { snapshot_taken(taken); },
       [this](const SnapshotStored&) {
         storing_ = false;
@@ -183,10 +186,13 @@ void ShardActor::set_watches() {
 }
 
 bool ShardActor::take_due_deadline() {
-  const auto deadline = core_.next_deadline();
-  if (!deadline || deadline->at > services_.time->now()) return false;
-  sequence(own_input(DeadlineReached{deadline->target, deadline->name, deadline->at}, "timer"));
-  return true;
+  for (const Deadline& deadline : core_.state().deadlines) {
+    if (deadline.at > services_.time->now()) break;
+    if (options_.postpones && options_.postpones(deadline)) continue;
+    sequence(own_input(DeadlineReached{deadline.target, deadline.name, deadline.at}, "timer"));
+    return true;
+  }
+  return false;
 }
 
 // Whoever waits for a price is told at the first one that it waited for, however many came since. An older program would not know
@@ -194,7 +200,8 @@ bool ShardActor::take_due_deadline() {
 bool ShardActor::take_reached_prices() {
   if (options_.rules < rules_of_reached_prices) return prices_.clear(), false;
   for (PricesSeen seen;;) {   // whoever settles waits for them until they were looked at
-    std::vector<Message> reached = watches_.reached([this](const EntityRef& entity) { return core_.stopped(entity); });
+    std::vector<Message> reached;
+    if (!holds_prices_) reached = watches_.reached([this](const EntityRef& entity) { return core_.stopped(entity); });
     if (!reached.empty()) {
       Submit input = own_input(std::move(reached.front()), "prices");
       input.more.assign(std::make_move_iterator(reached.begin() + 1), std::make_move_iterator(reached.end()));
@@ -204,6 +211,7 @@ bool ShardActor::take_reached_prices() {
     if (prices_.empty()) return false;
     seen = std::move(prices_.front());
     prices_.pop_front();
+    holds_prices_ = seen.holds;
     watches_.see(seen.marks);
   }
 }

@@ -119,6 +119,7 @@ class ShardActor : public caf::event_based_actor {
   PriceWatches watches_;
   std::vector<PartDone> unset_watches_;  // only their watches, which can wait until the cascade's order is on its way
   std::deque<PricesSeen> prices_;             // not looked at yet
+  bool holds_prices_ = false;
 
   Time timer_at_;                             // of the deadline that the timer is set for
   Offset snapshot_at_ = 0;                    // of the last round, or as if there had been one
