@@ -307,7 +307,7 @@ using AccountTopology = Topology<
         decides<PositionsSettled, Reconciliation, keys::of_account>,
         // deliveries, currencies and groups
         decides<LotsTransferred, Investor, keys::to_deliverer>,
-        folds<LotsReceived, Subscription, keys::of_subscription>,
+        decides<LotsReceived, Subscription, keys::of_subscription>,
         folds<ProductTermsApplied, Subscription, keys::rows_to_holders>,
         folds<ProductTermsApplied, Investor, keys::rows_to_investors>,
         decides<ConvertCash, Subscription, keys::of_subscription>,
@@ -364,6 +364,7 @@ using VenueTopology =
                         folds<ProductDefined, SimulatedExchange, keys::of_account>,
                         folds<ShardStarted, SimulatedExchange, keys::of_account>,
                         folds<BarQuoted, SimulatedExchange, keys::of_account>,
+                        decides<BarOpened, SimulatedExchange, keys::of_account>,
                         decides<BarObserved, SimulatedExchange, keys::of_account>,
                         decides<DepthSnapshot, SimulatedExchange, keys::of_account>,
                         decides<DepthUpdate, SimulatedExchange, keys::of_account>,

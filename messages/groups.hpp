@@ -25,7 +25,7 @@ BOOST_DESCRIBE_STRUCT(GroupTiming, (), (window_ms, exit_wait_ms))
 
 // ---- commands ----
 struct AddGroup {
-  static constexpr About about{264, 1, Layer::command, "system.subscription", "investor key", 8, Speaker::person, 6};
+  static constexpr About about{264, 2, Layer::command, "system.subscription", "investor key", 8, Speaker::person, 7, {{{6, 14}}}};
   IdempotencyKey key;
   GroupId group;
   InvestorId investor;
@@ -40,14 +40,15 @@ struct AddGroup {
   Money minimum_unit = one_cent;
   bool by_investor = false;  // as in AddSubscription
   bool name_taken = false;   // written by the command queue: another investor has a subscription with a member's name
+  bool same_open = false;    // on simulated bars, an entry that waits for an exit trades at the same open as that exit
 };
 BOOST_DESCRIBE_STRUCT(AddGroup, (),
                       (key, group, investor, source, products, capital, slots, terms, entry, auto_convert, timing, minimum_unit,
-                       by_investor, name_taken))
+                       by_investor, name_taken, same_open))
 
 // Open positions are not resized or closed.
 struct ChangeGroup {
-  static constexpr About about{265, 1, Layer::command, "system.subscription", "investor key", 3, Speaker::person, 6};
+  static constexpr About about{265, 2, Layer::command, "system.subscription", "investor key", 3, Speaker::person, 7, {{{6, 10}}}};
   IdempotencyKey key;
   GroupId group;
   InvestorId investor;
@@ -58,13 +59,14 @@ struct ChangeGroup {
   Money minimum_unit = one_cent;
   bool by_investor = false;
   bool name_taken = false;
+  std::optional<bool> same_open{};
 };
 BOOST_DESCRIBE_STRUCT(ChangeGroup, (),
-                      (key, group, investor, capital, slots, active, products, minimum_unit, by_investor, name_taken))
+                      (key, group, investor, capital, slots, active, products, minimum_unit, by_investor, name_taken, same_open))
 
 // ---- events ----
 struct GroupUpdated {
-  static constexpr About about{266, 1, Layer::ledger, "system.subscription", "investor key", all_fields, Speaker::shard, 6};
+  static constexpr About about{266, 2, Layer::ledger, "system.subscription", "investor key", 10, Speaker::shard, 7, {{{6, 10}}}};
   IdempotencyKey key;
   GroupId group;
   InvestorId investor;
@@ -75,8 +77,10 @@ struct GroupUpdated {
   Money minimum_unit = one_cent;
   std::uint64_t digest = 0;  // of the command, to recognize its retry
   Time at;
+  bool same_open = false;
 };
-BOOST_DESCRIBE_STRUCT(GroupUpdated, (), (key, group, investor, source, slots, timing, capital, minimum_unit, digest, at))
+BOOST_DESCRIBE_STRUCT(GroupUpdated, (),
+                      (key, group, investor, source, slots, timing, capital, minimum_unit, digest, at, same_open))
 
 // A slot is in use while its member is `held` or `exiting`.
 enum class SlotStatus : std::uint8_t { free, requested, held, exiting };

@@ -83,7 +83,7 @@ using AnyMessage = std::variant<
     // groups
     AddGroup, ChangeGroup, GroupUpdated, SlotUpdated, SlotAssigned,
     // venues
-    VenueConnected, BarQuoted>;
+    VenueConnected, BarQuoted, BarOpened>;
 
 template <class M, class... Alternatives>
 constexpr bool is_alternative(const std::variant<Alternatives...>*) {

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "messages/configuration.hpp"
+#include "messages/market.hpp"
 
 namespace tally {
 
@@ -87,5 +88,17 @@ struct VenueModelsConfigured {
 BOOST_DESCRIBE_STRUCT(VenueModelsConfigured, (),
                       (venue, impact, impact_coefficient, impact_share_max, latency, latency_spread_ms, latencies_ns, halts,
                        queue, queue_power, books))
+
+// A bar that has begun. Until its BarObserved, the simulated venue fills market orders as they arrive instead of at the bar's end.
+// Only the venue receives it, so no strategy and no account learns the later prices early.
+struct BarOpened {
+  static constexpr About about{380, 1, Layer::market, "system.venue", "product closed_at", all_fields, Speaker::shard, 7};
+  ProductId product;
+  QuoteBar prices;
+  Quantity volume;
+  Time opened_at;
+  Time closed_at;
+};
+BOOST_DESCRIBE_STRUCT(BarOpened, (), (product, prices, volume, opened_at, closed_at))
 
 }  // namespace tally

@@ -36,7 +36,7 @@ namespace tally {
 
 struct Investor {
   static constexpr EntityKind kind = EntityKind::investor;
-  static constexpr int reducer_version = 6;
+  static constexpr int reducer_version = 7;
   using Inputs = inputs<DepositFunds, WithdrawFunds, AddSubscription, ChangeSubscription, AllotCapital, CapitalReleased,
                         MarkCaptured, FillSplit, InternalNettingSettled, FillCorrected, DriftResolved, SetInvestorCeiling,
                         CancelWithdrawal, PayoutCleared, PayoutHeld, ShortfallUpdated, LossLimitReached, LossLimitClosed,
@@ -44,7 +44,7 @@ struct Investor {
                         ChangeGroup, SlotUpdated, DeadlineReached, CommandApproved, TransferPolicyApplied>;
   using Events = events<InvestorLedgerUpdated, SubscriptionUpdated, CapitalAllotted, WithdrawalRequested, WithdrawalSettled,
                         BufferAdjusted, CommandDenied, InvestorCeilingSet, WithdrawalCancelled, PayoutRequested, LotsReceived,
-                        GroupUpdated, SlotAssigned, DeadlineSet, ApprovalRequested, ApprovedWithdrawalDenied>;
+                        GroupUpdated, SlotAssigned, DeadlineSet, ApprovalRequested, ApprovedWithdrawalDenied, AlertTriggered>;
 
   // What comes in at once, and lies unallotted: so sums over a hundred thousand investors, and what they may hold with leverage,
   // fit a Money.
@@ -90,6 +90,9 @@ struct Investor {
     bool auto_convert = false;
     std::optional<GroupId> group{};
     SlotStatus slot = SlotStatus::free;
+
+    // Shares from a merger belong to the group until they are sold, but their subscription is no member and uses no slot.
+    bool is_member_of(GroupId name) const { return group == name && source != delivery_source(); }
   };
 
   struct SlotRequest {
@@ -97,7 +100,7 @@ struct Investor {
     std::uint64_t number = 0;
   };
 
-  // Its members are the holdings that name it.
+  // Its holdings are those that name it.
   struct Group {
     SignalSourceId source;
     std::int64_t slots = 1;
@@ -106,6 +109,8 @@ struct Investor {
     Money pool;                         // the part of `unallotted` that is reserved for it; >= 0
     std::vector<SlotRequest> requests;  // oldest first; at most one per member
     std::optional<Time> window_end;     // of the waiting requests
+    std::optional<Time> wait_end{};     // set while they wait for exits
+    bool same_open = false;
   };
 
   struct Withdrawal {
@@ -136,6 +141,7 @@ struct Investor {
     Money payable;
     boost::container::flat_map<GroupId, Group> groups;
     TransferControl transfer_control = TransferControl::off;
+    boost::container::flat_map<ProductId, Time> priced_at{};  // of the captured marks; kept only if there are groups
   };
 
   // The prices at which equity crosses zero, if it can. The treasury decides on them.
@@ -194,6 +200,7 @@ struct Investor {
   static void evolve(State&, const DeadlineSet&);
   static void evolve(State&, const ApprovalRequested&) {}
   static void evolve(State&, const ApprovedWithdrawalDenied&) {}
+  static void evolve(State&, const AlertTriggered&) {}
 
   static State shown(State state);   // for people: as it is, without each old key
 };
@@ -203,12 +210,12 @@ BOOST_DESCRIBE_STRUCT(Investor::Holding, (),
                       (source, product, terms, version, allotted, buffer, stake, ceiling, entry, loss_limit, currency,
                        currency_differs, auto_convert, group, slot))
 BOOST_DESCRIBE_STRUCT(Investor::SlotRequest, (), (subscription, number))
-BOOST_DESCRIBE_STRUCT(Investor::Group, (), (source, slots, timing, minimum_unit, pool, requests, window_end))
+BOOST_DESCRIBE_STRUCT(Investor::Group, (), (source, slots, timing, minimum_unit, pool, requests, window_end, wait_end, same_open))
 BOOST_DESCRIBE_STRUCT(Investor::Withdrawal, (),
                       (key, asked, minimum_unit, awaited, exhausted, requests, immediate, clearing, waited))
 BOOST_DESCRIBE_STRUCT(Investor::State, (),
                       (unallotted, buffer, holdings, withdrawal, marks, answered, released, leverage_ceiling, risk_ceiling,
-                       queued, insolvent, receivable, payable, groups, transfer_control))
+                       queued, insolvent, receivable, payable, groups, transfer_control, priced_at))
 
 // Content::digest of a new subscription, and of a ceiling.
 std::uint64_t digest_of_loss_limit(const std::optional<Money>& level);

@@ -90,7 +90,8 @@ void SimulatedExchange::evolve(State& state, const BarObserved& bar) {
   market.bar_is_new = !market.bar || bar.closed_at > market.bar->closed_at;
   if (!market.bar_is_new) return;
   const std::optional<BarObserved> previous = std::exchange(market.bar, bar);
-  market.taken = {};
+  if (!market.open_bar || market.open_bar->closed_at != bar.closed_at) market.taken = {};
+  market.open_bar.reset();
   for (const ClientOrderId& id : market.working) {
     VenueOrder& order = state.orders.at(id);
     // A day order that arrived while the market was closed is valid for the next session.
@@ -109,6 +110,16 @@ void SimulatedExchange::evolve(State& state, const BarObserved& bar) {
 void SimulatedExchange::evolve(State& state, const BarQuoted& quotes) {
   const auto it = state.markets.find(quotes.product);
   if (it != state.markets.end() && (!it->second.bar || it->second.bar->closed_at < quotes.closed_at)) it->second.quotes = quotes;
+}
+
+void SimulatedExchange::evolve(State& state, const BarOpened& bar) {
+  const auto it = state.markets.find(bar.product);
+  if (it == state.markets.end()) return;
+  VenueMarket& market = it->second;
+  if (const auto& newest = market.open_bar ? market.open_bar : market.bar; newest && newest->closed_at >= bar.closed_at) return;
+  const auto& [open, high, low, close_price] = bar.prices;
+  market.open_bar = BarObserved{bar.product, open, high, low, close_price, bar.volume, bar.opened_at, bar.closed_at};
+  market.taken = {};
 }
 
 // A known id keeps its first order.

@@ -117,14 +117,34 @@ void trade_in_bar(const State& state, const VenueMarket& market, const VenueOrde
          out);
 }
 
+// Only a market order that trades on arrival is matched before the close. Any other report would reveal the bar's later prices.
+void trade_in_open_bar(const State& state, const VenueMarket& market, const VenueOrder& order, Quantity& taken, Out<Events>& out) {
+  BarObserved bar = *market.open_bar;
+  const FillModel fills = state.settings->fills;
+  if (fills != FillModel::next_open && fills != FillModel::high_low_path) return;
+  if (order.command.type != OrderType::market || order.cancel_at || is_of_an_earlier_day(order, bar)) return;
+  if (halts::at(state.models_or_null(), bar.product, bar.opened_at)) return;
+  // Bars may have no night between them, in which a group's window, the netting windows and the latency could pass.
+  const std::int64_t open_holds_ns = std::min((bar.closed_at - bar.opened_at) / 12, 60 * ns_per_s);
+  if (order.arrives_at - bar.opened_at <= open_holds_ns) bar.opened_at = std::max(bar.opened_at, order.arrives_at);
+  trade_in_bar(state, market, order, bar, taken, out);
+}
+
 }  // namespace
 
 void SimulatedExchange::decide(const State& state, const BarObserved& bar, const Moment&, Out<Events>& out) {
   const VenueMarket* market = state.market(bar.product);
   if (!market || !market->bar_is_new || bar.closed_at != market->bar->closed_at || !state.settings) return;
   if (state.book(bar.product)) return;
-  Quantity taken;
+  Quantity taken = market->taken;
   for (const ClientOrderId& id : market->working) trade_in_bar(state, *market, state.orders.at(id), bar, taken, out);
+}
+
+void SimulatedExchange::decide(const State& state, const BarOpened& bar, const Moment&, Out<Events>& out) {
+  const VenueMarket* market = state.market(bar.product);
+  if (!market || !market->open_bar || !state.settings || state.book(bar.product)) return;
+  Quantity taken = market->taken;
+  for (const ClientOrderId& id : market->working) trade_in_open_bar(state, *market, state.orders.at(id), taken, out);
 }
 
 void SimulatedExchange::decide(const State& state, const OrderCommanded& command, const Moment& moment, Out<Events>& out) {
@@ -144,6 +164,7 @@ void SimulatedExchange::decide(const State& state, const OrderCommanded& command
   Quantity taken = market.taken;
   if (state.settings->fills == FillModel::same_close && market.bar)  // the bar that closed at this very moment
     trade_in_bar(state, market, order, *market.bar, taken, out);
+  if (market.open_bar) trade_in_open_bar(state, market, order, taken, out);
 }
 
 void SimulatedExchange::decide(const State& state, const OrderCancelCommanded& command, const Moment& moment, Out<Events>& out) {

@@ -11,6 +11,7 @@
 //  - A bar counts once: one that closes no later than the newest seen is ignored, so bars may be fed again after a
 //    restart. An entry brings at most one bar of a product.
 //  - In a bar that follows its BarQuoted, buys trade at the asks and sells at the bids (quoted_bar.hpp).
+//  - After BarOpened, market orders fill as they arrive. The opening price holds for a twelfth of that bar, at most a minute.
 //  - Per bar all orders of a product together fill at most the participation in the bar's volume, in whole lots, at least one.
 //  - A stop order is none before the market has come to its price, on the way that a bar is taken to have gone (bar_path.hpp). An
 //    order that does not wait ends with the first bar in which it could trade. In recorded books there are neither.
@@ -35,18 +36,19 @@ namespace tally {
 
 struct SimulatedExchange {
   static constexpr EntityKind kind = EntityKind::simulated_exchange;
-  static constexpr int reducer_version = 7;
+  static constexpr int reducer_version = 8;
 
   static constexpr std::int64_t memory_ns = teller_knows_ns;
   static constexpr std::size_t closed_orders_max = 32'768;
 
   using Inputs = inputs<VenueConfigured, VenueModelsConfigured, ProductDefined, ShardStarted, BarObserved, DepthSnapshot,
                         DepthUpdate, TradeTick, QuoteTick, OrderCommanded, OrderCancelCommanded, VenueStateRequested,
-                        VenueFactReported, DeadlineReached, OrderChangeCommanded, BarQuoted>;
+                        VenueFactReported, DeadlineReached, OrderChangeCommanded, BarQuoted, BarOpened>;
   using Events = events<ExecutionReported, VenueStateReported, DeadlineSet, OrderChangeReported>;
   using State = SimulatedExchangeState;
 
   static void decide(const State&, const BarObserved&, const Moment&, Out<Events>&);
+  static void decide(const State&, const BarOpened&, const Moment&, Out<Events>&);
   static void decide(const State&, const OrderCommanded&, const Moment&, Out<Events>&);
   static void decide(const State&, const OrderCancelCommanded&, const Moment&, Out<Events>&);
   static void decide(const State&, const OrderChangeCommanded&, const Moment&, Out<Events>&);
@@ -67,6 +69,7 @@ struct SimulatedExchange {
   static void evolve(State&, const ShardStarted&);
   static void evolve(State&, const BarObserved&);
   static void evolve(State&, const BarQuoted&);
+  static void evolve(State&, const BarOpened&);
   static void evolve(State&, const DepthSnapshot&);
   static void evolve(State&, const DepthUpdate&);
   static void evolve(State&, const TradeTick&);

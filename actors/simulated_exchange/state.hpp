@@ -48,12 +48,13 @@ struct VenueMarket {
   Quantity taken;                      // of the newest bar's volume, by all orders
   std::vector<ClientOrderId> working;  // in order of arrival
   std::optional<BarQuoted> quotes{};   // the newest bids and asks
+  std::optional<BarObserved> open_bar{};  // from its BarOpened until its close
 
   const BarQuoted* quotes_of(const BarObserved& of) const {
     return quotes && quotes->closed_at == of.closed_at ? &*quotes : nullptr;
   }
 };
-BOOST_DESCRIBE_STRUCT(VenueMarket, (), (product, bar, bar_is_new, taken, working, quotes))
+BOOST_DESCRIBE_STRUCT(VenueMarket, (), (product, bar, bar_is_new, taken, working, quotes, open_bar))
 
 // What stands at a price of a recorded book, and what our orders have had of it since it was last seen to change.
 struct BookLevel {

@@ -120,6 +120,15 @@ void Subscription::evolve(State& state, const LotsReceived& received) {
   state.buffer += add_cash(state, delivery.currency, delivery.cash, delivery.residual);
   state.fees += delivery.fee;
   if (delivery.price != Price{}) wishes::see_price(state, delivery.price, "delivery", delivery.at);
+  if (!state.slot) return;
+  const IdempotencyKey key("delivery-" + std::to_string(delivery.sequence));
+  state.heard = Heard{key, Direction{}, std::nullopt, state.price, state.price_source, state.price_at, {}};
+}
+
+// A group sells the shares that a merger delivers, so that their value returns to its pool.
+void Subscription::decide(const State& state, const LotsReceived&, const Moment& moment, Out<Events>& out) {
+  if (state.slot && !wishes::works(state) && wishes::closable(state, held(state)))
+    wishes::close_position(state, IntentReason::forced_flat, moment, out);
 }
 
 void Subscription::decide(const State& state, const PositionsConverted&, const Moment& moment, Out<Events>& out) {

@@ -202,6 +202,7 @@ struct Subscription {
   static void decide(const State&, const FlattenPositions&, const Moment&, Out<Events>&);
   static void decide(const State&, const CashAttributed&, const Moment&, Out<Events>&) {}  // follow_up passes the cash on
   static void decide(const State&, const PositionsConverted&, const Moment&, Out<Events>&);
+  static void decide(const State&, const LotsReceived&, const Moment&, Out<Events>&);
   static void decide(const State&, const PositionsSettled&, const Moment&, Out<Events>&);
   static void decide(const State&, const ConvertCash&, const Moment&, Out<Events>&);
   static void decide(const State&, const SlotAssigned&, const Moment&, Out<Events>&);
