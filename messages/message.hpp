@@ -19,6 +19,7 @@
 #include "messages/instruments.hpp"
 #include "messages/pending_entries.hpp"
 #include "messages/periods.hpp"
+#include "messages/placements.hpp"
 #include "messages/solvency.hpp"
 #include "messages/supervision.hpp"
 #include "messages/transfers.hpp"
@@ -59,6 +60,7 @@ using AnyMessage = std::variant<
     InstrumentReported, VenueFactReported, OrderSubmitted, OrderAccepted, OrderRejected, OrderFilled, OrderCanceled, OrderCancelRejected,
     OrderInDoubt, ReportMismatched, RequestReconciliation, VenueStateRequested, VenueStateReported, VenueStateFolded,
     DriftDetected, ResolveDrift, DriftResolved, ReconciliationCompleted,
+    BrokerTermsReported, PlacementRequested, PlacementDecided, JournalExtracted,
     // market data and instruments
     TradeTick, QuoteTick, DepthUpdate, DepthSnapshot, MarketBar, OptionTick, OptionChainSnapshot, FeedReported,
     InstrumentResolved, InstrumentRejected, IndicatorUpdated,

@@ -53,6 +53,11 @@ void see_to(const ClientOrderId& id, const Order& order, const Moment& moment, O
       moment.now});
 }
 
+Placement new_placement(const BrokerSessionState& state, std::string_view client_id, Time now) {
+  const std::int64_t window_ns = state.order_window_ms > 0 ? state.order_window_ms * ns_per_ms : order_in_flight_ns;
+  return {std::string(client_id), now + window_ns, state.sender};
+}
+
 }  // namespace
 
 const Order* BrokerSessionState::find(const ClientOrderId& order) const {
@@ -93,6 +98,20 @@ void BrokerSession::decide(const State& state, const NetOrderRequested& ask, con
   command.commanded_at = moment.now;
   command.account = AccountId(moment.self);
   out(std::move(command));
+  if (state.order_window_ms > 0) out(PlacementDecided{id, 1, new_placement(state, id.text(), moment.now), AccountId(moment.self)});
+}
+
+// A repeated request gets the first decision again, so nobody can extend a deadline.
+void BrokerSession::decide(const State& state, const PlacementRequested& request, const Moment& moment, Out<Events>& out) {
+  const auto respond = [&](Placement placement) {
+    out(PlacementDecided{request.order, request.number, std::move(placement), AccountId(moment.self)});
+  };
+  if (request.number < 2) return;
+  const Order* order = state.find(request.order);
+  if (order && request.number <= order->placements.size()) return respond(order->placements[request.number - 1]);
+  const bool wanted = order && !order->closed() && !order->cancel_wanted;
+  const bool granted = wanted && request.number == order->placements.size() + 1 && request.number <= placements_max;
+  respond(granted ? new_placement(state, request.client_id, moment.now) : Placement{request.client_id, {}, state.sender});
 }
 
 void BrokerSession::decide(const State& state, const CancelRequested& request, const Moment& moment, Out<Events>& out) {

@@ -5,6 +5,8 @@
 //    side, before the approval expires. Anything else is OrderRejected NOT_APPROVED.
 //  - Nothing is ever sent twice: an order whose fate is unknown stays in doubt until the venue was asked after the doubt
 //    arose. Absence proves something only in a complete report to such a question, never in an older one.
+//  - If a broker process has declared an order window, each placement gets its id, deadline and sender here, once. An order that
+//    has ended, or is to be cancelled, gets no further placement.
 //  - Ledgers move by OrderFilled only, and every execution moves them once: an execution id counts once per order, however
 //    often, late or out of order it is reported. The cumulative quantity is the sum of the unique executions. Told again with
 //    another quantity, price or fee it is a ReportMismatched: the books keep what was told first.
@@ -93,30 +95,34 @@ struct BrokerSessionState {
   std::set<Look> looks;                     // at open orders: Order::look_at
   Time watch_at;                            // when the session wakes to see to them; ns 0: not set
   std::int64_t closed_kept_ns = dedupe_window_ns;  // dedupe.ttlDays, but at least the time in which a broker repeats trades
+  std::string sender{};              // these two as in the newest BrokerTermsReported
+  std::int64_t order_window_ms = 0;
 
   // nullptr where it is unknown, or forgotten.
   const Order* find(const ClientOrderId& order) const;
 };
 BOOST_DESCRIBE_STRUCT(BrokerSessionState, (),
                       (venue, approvals, open, closed, closed_in_order, forgotten_to, disputes, disputes_in_order, last_question,
-                       generation, rules, lots, looks, watch_at, closed_kept_ns))
+                       generation, rules, lots, looks, watch_at, closed_kept_ns, sender, order_window_ms))
 
 struct BrokerSession {
   static constexpr EntityKind kind = EntityKind::broker_session;
-  static constexpr int reducer_version = 9;
+  static constexpr int reducer_version = 10;
 
   static constexpr std::int64_t dedupe_window_ns = tally::dedupe_window_ns;
   static constexpr std::size_t closed_orders_max = 16'384;
   static constexpr std::size_t disputes_max = 16'384;
+  static constexpr std::size_t placements_max = 1'000;        // of one order
   static constexpr std::uint64_t approvals_kept = 16;         // per product and kind of batch
 
   using Inputs = inputs<AccountConfigured, ProductDefined, RiskApproved, NetOrderRequested, CancelRequested, OrderChangeRequested,
                         OrderSendReported, ExecutionReported, TradeReported, OrderChangeReported, VenueStateRequested,
-                        VenueStateReported, ShardStarted, DeadlineReached, HaltTrading, FillCorrected>;
+                        VenueStateReported, ShardStarted, DeadlineReached, HaltTrading, FillCorrected, BrokerTermsReported,
+                        PlacementRequested>;
   using Events =
       events<OrderCommanded, OrderCancelCommanded, OrderSubmitted, OrderAccepted, OrderRejected, OrderFilled, OrderCanceled,
              OrderCancelRejected, OrderInDoubt, ReportMismatched, VenueStateFolded, AlertTriggered, DeadlineSet, OrderChangeCommanded,
-             OrderChanged>;
+             OrderChanged, PlacementDecided>;
   using State = BrokerSessionState;
 
   static void decide(const State&, const NetOrderRequested&, const Moment&, Out<Events>&);
@@ -130,6 +136,7 @@ struct BrokerSession {
   static void decide(const State&, const VenueStateReported&, const Moment&, Out<Events>&);
   static void decide(const State&, const ShardStarted&, const Moment&, Out<Events>&);
   static void decide(const State&, const DeadlineReached&, const Moment&, Out<Events>&);
+  static void decide(const State&, const PlacementRequested&, const Moment&, Out<Events>&);
   static void conclude(const State&, const Moment&, Out<Events>&);
 
   // Inputs.
@@ -146,6 +153,7 @@ struct BrokerSession {
   static void evolve(State&, const VenueStateRequested&);
   static void evolve(State&, const ShardStarted&);  // cancels that were under way may not have left; ids may be of another log
   static void evolve(State&, const DeadlineReached&);
+  static void evolve(State&, const BrokerTermsReported&);
 
   // Its own events.
   static void evolve(State&, const OrderCommanded&);
@@ -163,6 +171,7 @@ struct BrokerSession {
   static void evolve(State&, const DeadlineSet&);
   static void evolve(State&, const OrderChangeCommanded&);
   static void evolve(State&, const OrderChanged&);
+  static void evolve(State&, const PlacementDecided&);
 };
 
 }  // namespace tally

@@ -130,6 +130,13 @@ void BrokerSession::evolve(State& state, const VenueStateReported& report) {
   if (!report.complete) return;
   for (const ExecutionReported& execution : report.executions | std::views::reverse)  // of two with one id the first is judged
     note_trade(state, execution);
+  for (const ExecutionReported& listed : report.open_orders)
+    if (const auto order = state.open.find(listed.order); order != state.open.end()) order->second.listed_at = report.at;
+}
+
+void BrokerSession::evolve(State& state, const BrokerTermsReported& terms) {
+  state.sender = terms.sender;
+  state.order_window_ms = std::clamp<std::int64_t>(terms.order_window_ms, 0, ns_per_day / ns_per_ms);
 }
 
 void BrokerSession::evolve(State& state, const FillCorrected& corrected) {
@@ -187,6 +194,12 @@ void BrokerSession::evolve(State& state, const OrderCancelRejected& event) { not
 void BrokerSession::evolve(State& state, const OrderInDoubt& event) { note(state, event); }
 void BrokerSession::evolve(State& state, const OrderChangeCommanded& event) { note(state, event); }
 void BrokerSession::evolve(State& state, const OrderChanged& event) { note(state, event); }
+
+void BrokerSession::evolve(State& state, const PlacementDecided& decided) {
+  Order* order = find(state, decided.order);
+  if (order && decided.number == order->placements.size() + 1 && decided.number <= placements_max)
+    order->placements.push_back(decided.placement);
+}
 
 void BrokerSession::evolve(State& state, const ReportMismatched& event) {
   if (Order* order = find(state, event.order)) record(*order, event);

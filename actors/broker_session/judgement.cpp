@@ -6,6 +6,7 @@
 
 #include "actors/broker_session/legacy_wording.hpp"
 #include "actors/broker_session/rules.hpp"
+#include "actors/order_obstacle.hpp"
 
 namespace tally {
 namespace {
@@ -359,18 +360,26 @@ void judge_absence(const ClientOrderId& id, const Order& order, const VenueState
   const auto reject = [&](std::string reason) {
     draft(OrderRejected{id, order.batch, order.leaves(), rule::not_at_venue, std::move(reason)});
   };
+  if (draft.rules() >= 7 && std::max(order.commanded_at, order.listed_at) < report.since)
+    return draft(AlertTriggered{rule::still_in_doubt, Severity::critical, std::string(id.text()),
+                                "The broker's records do not show how this order ended, so further orders in " +
+                                    std::string(order.batch.product.text()) +
+                                    " wait. See docs/reference/brokers.md#an-order-that-stays-unknown",
+                                draft.moment().now});
   const OrderStatus status = order.standing.status;
   const bool ended = (order.answered && status == OrderStatus::pending_cancel) || (order.lacks_fills() && draft.rules() >= 5);
   if (order.cumulative > Quantity{} || ended)
     return draft(OrderCanceled{id, order.batch, order.cumulative, order.leaves(), false, "no longer open at the venue"});
   if (order.answered)
-    return reject(worded(draft.rules(), legacy::accepted_order_missing, "the broker accepted the order but no longer lists it"));
+    return reject(worded(draft.rules(), legacy::accepted_order_missing, order_obstacle::accepted_order_missing));
   if (order.commanded_at < report.since)
     return draft(AlertTriggered{rule::still_in_doubt, Severity::critical, std::string(id.text()),
                                 worded(draft.rules(), legacy::history_too_short,
                                        "the broker's order history does not go back far enough to include this order"),
                                 draft.moment().now});
   if (draft.moment().now - order.commanded_at < order_in_flight_ns) return;  // it may still be on its way
+  const auto may_still_leave = [&](const Placement& placement) { return draft.moment().now < placement.deadline; };
+  if (std::ranges::any_of(order.placements, may_still_leave)) return;
   if (status == OrderStatus::unknown)
     return reject(worded(draft.rules(), legacy::doubtful_order_missing,
                          "the order's state was unknown, and the broker has no record of it"));

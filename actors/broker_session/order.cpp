@@ -44,6 +44,9 @@ Order commanded(const OrderCommanded& command) {
   order.type = command.type;
   order.quantity = command.quantity;
   order.commanded_at = command.commanded_at;
+  order.limit = command.limit;
+  order.stop = command.stop;
+  order.time_in_force = command.time_in_force;
   move_on(order, OrderChange::command);
   return order;
 }
@@ -110,7 +113,10 @@ void record(Order& order, const OrderChangeCommanded& event) {
 
 // A cancel that came after the change has the last word.
 void record(Order& order, const OrderChanged& event) {
-  if (event.changed) order.type = order.change->type;
+  if (event.changed) {
+    order.type = order.change->type;
+    order.limit = order.change->limit;
+  }
   order.change.reset();
   if (order.standing.status != OrderStatus::pending_update) return;
   move_on(order, event.changed ? OrderChange::update : OrderChange::refuse_update);

@@ -7,7 +7,7 @@
 
 #include "actors/broker_session/order_status.hpp"
 #include "messages/netting.hpp"
-#include "messages/orders.hpp"
+#include "messages/placements.hpp"
 
 namespace tally {
 
@@ -66,6 +66,11 @@ struct Order {
   boost::container::flat_map<ExecutionId, ToldTrade> executions;  // no more of them than smallest units of quantity
   std::uint32_t changes = 0;        // of its terms, so far
   std::optional<WantedChange> change;
+  Price limit{};
+  Price stop{};
+  TimeInForce time_in_force = TimeInForce::until_cancelled;
+  Time listed_at{};                     // of the newest report that lists it as open
+  std::vector<Placement> placements{};  // empty unless a broker process has declared an order window
 
   Quantity leaves() const { return quantity - cumulative; }
   bool closed() const { return is_closed(standing.status); }
@@ -85,7 +90,8 @@ struct Order {
 };
 BOOST_DESCRIBE_STRUCT(Order, (),
                       (batch, side, type, quantity, lot, multiplier, odd, cumulative, standing, opens, submitted, answered, told, cancel_wanted,
-                       cancel_sent, cancels, cancel_at, ended_with, asked, commanded_at, look_at, venue_order, executions, changes, change))
+                       cancel_sent, cancels, cancel_at, ended_with, asked, commanded_at, look_at, venue_order, executions, changes, change,
+                       limit, stop, time_in_force, listed_at, placements))
 
 // A cancel that changed nothing is said again after a pause that doubles, until the order has ended.
 inline constexpr std::int64_t cancel_pause_min_ns = ns_per_s;

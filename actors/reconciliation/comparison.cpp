@@ -77,7 +77,7 @@ void compare_foreign_balances(const ReconciliationState& state, std::uint64_t& n
     const std::optional<Money> known = balance.reported ? expected_balance(state, currency, balance.ours) : std::nullopt;
     if (!known) continue;
     const Money found = *balance.reported - *known;
-    if (abs(found) < balance.minimum_unit) continue;
+    if (abs(found) < std::max(balance.minimum_unit, state.balance_rounding)) continue;
     take_cash(state, {}, found, currency, "the venue's balance is " + balance.reported->text() + " " + currency,
               {{}, {}, {}, found}, numbered_up, now, out);
     if (found < Money{})
@@ -97,13 +97,19 @@ std::optional<CashCheck> compare_balance(const ReconciliationState& state, std::
   if (!known) return std::nullopt;
   const NumberedDrift* open = cash_drift_of(state, {}, {});
   const Money unbooked = *state.balance - *known;
-  const Money found = unbooked - state.open_transfers.explained(unbooked + (open ? unexplained_in(open->second) : Money{}));
+  const Money before = open ? unexplained_in(open->second) : Money{};
+  Money found = unbooked - state.open_transfers.explained(unbooked + before);
+  if (abs(found + before) < state.balance_rounding)
+    found = -before;
+  else if (abs(found) < state.balance_rounding)
+    found = {};
   take_cash(state, {}, found, {}, "the venue's balance is " + state.balance->text(), {{}, {}, {}, found}, numbered_up, now, out);
   if (state.rules < 6) return std::nullopt;
 
   const bool agrees = open && open->second.amount + found == Money{};
-  const Money unexplained = agrees ? Money{} : found + (open ? unexplained_in(open->second) : Money{});
-  CashCheck check = check_cash(state.transit, unexplained, state.minimum_unit, state.transit_ms, now);
+  const Money unexplained = agrees ? Money{} : found + before;
+  const Money tolerance = std::max(state.minimum_unit, state.balance_rounding);
+  CashCheck check = check_cash(state.transit, unexplained, tolerance, state.transit_ms, now);
   if (check.missing > state.transit.missing)
     out(AlertTriggered{RuleId("CASH_MISSING"), Severity::critical, state.currency,
                        "The broker's cash balance is " + recorded_money_text(check.missing) +

@@ -80,6 +80,13 @@ void note_balances(ReconciliationState& state, const VenueStateFolded& report) {
       held->second.reference = reference.price;
 }
 
+// On a spot market a position is a balance, and a fee in the asset can give it more decimals than the broker shows.
+void undo_rounding(ComparedPosition& position, Money rounding) {
+  const Int128 unit = rounding.units() / Multiplier::ratio_one;
+  if (unit > 0 && position.reported.units() % unit == 0 && abs(position.reported - position.ours).units() < unit)
+    position.reported = position.ours;
+}
+
 bool awaits(const ReconciliationState& state, const VenueStateFolded& report) {
   return report.complete && state.request && state.request->asked && state.request->number == report.request;
 }
@@ -124,7 +131,7 @@ void Reconciliation::evolve(State& state, const ShardStarted& started) {
   state.rules = started.rules;
   if (!boundary::is_future(state.asked_at, started.at)) return;
   state.asked_at = started.at;  // a time that had not come was believed once
-  state.folded_to = {};
+  state.folded_to = state.clean_to = {};
   if (state.schedule_at != Time{}) state.schedule_at = boundary::woken_instead(started.at);
 }
 
@@ -139,7 +146,13 @@ void Reconciliation::evolve(State& state, const VenueStateFolded& report) {
   if (!report.unverified) state.sends_booked = false;
   for (auto& [product, position] : state.positions) position.reported = {};
   for (const VenuePosition& position : report.positions) state.positions[position.product].reported += position.quantity;
+  for (auto& [product, position] : state.positions) undo_rounding(position, state.balance_rounding);
   note_balances(state, report);
+}
+
+void Reconciliation::evolve(State& state, const BrokerTermsReported& terms) {
+  state.balance_rounding = terms.balance_rounding;
+  if (state.record_began == Time{}) state.record_began = terms.record_began;
 }
 
 void Reconciliation::evolve(State& state, const OrderCommanded& order) {
@@ -276,6 +289,7 @@ void Reconciliation::evolve(State& state, const DriftResolved& resolved) {
 void Reconciliation::evolve(State& state, const ReconciliationCompleted& completed) {
   state.request.reset();
   state.clean = completed.clean;
+  if (completed.clean) state.clean_to = state.folded_to;
   if (completed.cash) note_check(state.transit, *completed.cash);
 }
 

@@ -10,6 +10,7 @@
 //    drift is open.
 //    This holds for each currency. The broker debits no notional for a margined position, so its value at the broker's reference
 //    price counts as cash. Without that price the balance is not compared.
+//  - A balance agrees if it differs by less than the unit in which the broker shows it. That tolerance never accumulates.
 //  - A split, a delivery or a settlement changes our position, and the venue is asked whether it agrees.
 //  - Cash that is missing from that balance, beyond deposits in transit (cash_transit.hpp), fails the reconciliation.
 //  - At every comparison, over the union of both sides' products: our position + open position drift = the venue's.
@@ -127,16 +128,19 @@ struct ReconciliationState {
   TransfersInTransit open_transfers;
   bool second_approval = false;                                      // a second person must approve the assignment of a drift
   bool sends_booked = false;                                         // the broker reports no positions, so requests list ours
+  Money balance_rounding{};                                          // as in the newest BrokerTermsReported
+  Time record_began{};                                               // as in the first one
+  Time clean_to{};                                                   // `folded_to` of the last clean comparison
 };
 BOOST_DESCRIBE_STRUCT(ReconciliationState, (),
                       (every_ms, overlap_ms, schedule_at, request_count, request, clean, asked_at, folded_to, drift_count,
                        positions, drifts, orders, subscriptions, investors, currency, minimum_unit, facts, rules,
                        answered, cash, balance, transit, transit_ms, foreign, open_transfers, second_approval,
-                       sends_booked))
+                       sends_booked, balance_rounding, record_began, clean_to))
 
 struct Reconciliation {
   static constexpr EntityKind kind = EntityKind::reconciliation;
-  static constexpr int reducer_version = 8;
+  static constexpr int reducer_version = 9;
 
   static constexpr std::uint32_t attempts_max = 6;
   static constexpr std::int64_t answer_wait_ms = 30'000;
@@ -147,7 +151,8 @@ struct Reconciliation {
                         RequestReconciliation, ResolveDrift, DeadlineReached, OrderCommanded, OrderInDoubt, OrderAccepted,
                         OrderCancelCommanded, OrderCancelRejected, OrderFilled, OrderRejected, OrderCanceled, FillCorrected,
                         ReportMismatched, VenueFactReported, VenueStateFolded, PayoutHeld, CashAttributed, PositionsConverted,
-                        PositionsSettled, FactMismatched, TransferUpdated, TransferPolicyApplied, CommandApproved>;
+                        PositionsSettled, FactMismatched, TransferUpdated, TransferPolicyApplied, CommandApproved,
+                        BrokerTermsReported>;
   using Events = events<VenueStateRequested, DriftDetected, DriftResolved, ReconciliationCompleted, CommandDenied, AlertTriggered,
                         DeadlineSet, ApprovalRequested>;
   using State = ReconciliationState;
@@ -197,6 +202,7 @@ struct Reconciliation {
   static void evolve(State&, const FactMismatched&);
   static void evolve(State&, const TransferUpdated&);
   static void evolve(State&, const TransferPolicyApplied&);
+  static void evolve(State&, const BrokerTermsReported&);
 
   static void evolve(State&, const VenueStateRequested&);
   static void evolve(State&, const DriftDetected&);

@@ -1,0 +1,92 @@
+// The messages that make the account's journal the authority on what a broker process may send, and on what it has sent.
+//
+// A placement is one request that creates an order at the broker. An order has several if it is a reversal in two parts, if it is
+// replaced, or if it is sent again under the same id.
+#pragma once
+
+#include "messages/orders.hpp"
+
+namespace tally {
+
+// The terms of the broker process to which the account has logged in.
+struct BrokerTermsReported {
+  static constexpr About about{350, 1, Layer::command, "system.venue", "sender at", all_fields, Speaker::venue, 7};
+  std::string sender{};              // its machine and address, which two running processes cannot share
+  std::int64_t order_window_ms = 0;  // from a placement's decision to its deadline; 0: the journal fixes no deadlines
+  Money balance_rounding{};          // the unit in which the broker shows balances; 0: they are exact
+  Time record_began{};               // when its data directory was created
+  Time at{};
+};
+BOOST_DESCRIBE_STRUCT(BrokerTermsReported, (), (sender, order_window_ms, balance_rounding, record_began, at))
+
+struct Placement {
+  std::string client_id{};
+  Time deadline{};       // it must not leave later; ns 0: it was denied
+  std::string sender{};  // the only broker process that may send it
+  bool operator==(const Placement&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(Placement, (), (client_id, deadline, sender))
+
+// The broker process needs another placement for an order.
+struct PlacementRequested {
+  static constexpr About about{351, 1, Layer::command, "order.report", "order number", all_fields, Speaker::venue, 7};
+  ClientOrderId order{};
+  std::uint32_t number = 2;
+  std::string client_id{};
+  AccountId account{};
+};
+BOOST_DESCRIBE_STRUCT(PlacementRequested, (), (order, number, client_id, account))
+
+// The n-th placement of an order. The first one is in the entry of its OrderCommanded.
+struct PlacementDecided {
+  static constexpr About about{352, 1, Layer::execution, "order.placement", "order number", all_fields, Speaker::shard, 7};
+  ClientOrderId order{};
+  std::uint32_t number = 1;
+  Placement placement{};
+  AccountId account{};
+};
+BOOST_DESCRIBE_STRUCT(PlacementDecided, (), (order, number, placement, account))
+
+struct ExtractedFill {
+  ExecutionId execution{};
+  Quantity quantity{};  // > 0
+  Price price{};
+  Money fee{};
+};
+BOOST_DESCRIBE_STRUCT(ExtractedFill, (), (execution, quantity, price, fee))
+
+// An order with many fills is listed several times, each time with some of them.
+struct ExtractedOrder {
+  ClientOrderId order{};
+  BatchId batch{};
+  Side side = Side::buy;
+  OrderType type = OrderType::market;
+  Quantity quantity{};
+  Price limit{};
+  Price stop{};
+  TimeInForce time_in_force = TimeInForce::until_cancelled;
+  Time commanded_at{};
+  VenueOrderId venue_order{};
+  std::uint32_t changes = 0;
+  bool closed = false;
+  std::vector<Placement> placements{};
+  std::vector<ExtractedFill> fills{};
+};
+BOOST_DESCRIBE_STRUCT(ExtractedOrder, (),
+                      (order, batch, side, type, quantity, limit, stop, time_in_force, commanded_at, venue_order, changes, closed,
+                       placements, fills))
+
+// One page of the account's open and recent orders, from which a broker process completes its record. Only that record stores it.
+struct JournalExtracted {
+  static constexpr About about{353, 1, Layer::system, "system.venue", "account at", all_fields, Speaker::shard, 7};
+  AccountId account{};
+  Time at{};
+  std::vector<ExtractedOrder> orders{};
+  bool last = true;      // the fields below are set on the last page
+  Time reconciled_at{};  // later fills and facts may be missing from the books; ns 0: the account has never reconciled
+  Time began{};          // earlier fills and facts are part of the opening balance
+  std::optional<std::vector<VenuePosition>> positions{};  // booked, with open drifts; only after a login
+};
+BOOST_DESCRIBE_STRUCT(JournalExtracted, (), (account, at, orders, last, reconciled_at, began, positions))
+
+}  // namespace tally
