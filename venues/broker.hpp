@@ -3,6 +3,7 @@
 //
 // Laws of an adapter
 //  - An order is sent at most once under its id. What became of one that may have left is asked, never tried.
+//  - Nothing leaves after the deadline of its placement, and each further placement needs a PlacementRequested.
 //  - place() says no only where it is certain that the order did not leave, and never will.
 //  - What the broker says is handed to the desk in its order, each thing as often as it comes.
 //  - No call of the desk comes back into a lock of the adapter's.
@@ -26,9 +27,46 @@ struct DeskOrder {
   std::uint32_t changes = 0;       // that were asked for
   Quantity filled;                 // the sum of its executions
   bool closed = false;
+  std::vector<Placement> placements{};  // empty if the account's journal fixes none, as with a node of an earlier release
+  bool restored = false;                // it is known from the account's journal, and did not pass through this record
+  bool sent_elsewhere = false;          // its newest client id may still be sent by a process on another machine
 
   Quantity leaves() const { return command.quantity - filled; }
+
+  // No placement so far may leave later. ns 0 if there are none.
+  Time deadline() const { return placements.empty() ? Time{} : std::ranges::max(placements, {}, &Placement::deadline).deadline; }
+
+  PlacementRequested next_placement(std::string client_id) const {
+    return {command.order, static_cast<std::uint32_t>(placements.size() + 1), std::move(client_id), command.account};
+  }
 };
+
+// The order id with which `name` starts; empty if it has another form. The account may know an order that the record lacks.
+inline ClientOrderId own_order_id_in(std::string_view name) {
+  constexpr std::size_t length = 25;
+  const std::string_view id = name.substr(0, length);
+  const bool is_own = id.size() == length && id.front() == 'T' &&
+                      std::ranges::all_of(id, [](char c) { return (c >= 'A' && c <= 'Z') || (c >= '2' && c <= '7'); });
+  return is_own ? ClientOrderId(id) : ClientOrderId();
+}
+
+// Lets a complete state omit an unacknowledged order without proving its absence.
+inline void leave_in_doubt(VenueStateReported& state, const OrderCommanded& order) {
+  state.since = std::max(state.since, order.commanded_at + 1);
+}
+
+// An adapter's part of BrokerTermsReported.
+struct AdapterTerms {
+  std::int64_t order_window_ms = order_in_flight_ns / ns_per_ms;
+  Money balance_rounding{};
+};
+
+struct CatchUpStep {
+  std::string step{};  // "orders" or "reconciliation"; empty once the adapter has caught up
+  std::int64_t done = 0;
+  std::int64_t total = 0;
+};
+BOOST_DESCRIBE_STRUCT(CatchUpStep, (), (step, done, total))
 
 // The positions to report if the broker does not list its own: the desk's sums of trades, plus the splits, deliveries and
 // settlements that the account has booked.
@@ -95,6 +133,7 @@ class BrokerDesk {
   virtual RecordCoverage coverage() const { return {}; }
   virtual std::vector<BarObserved> newest_bars() const { return {}; }  // one for each product
   virtual void request_reconciliation() {}                             // after positions changed without an order
+  virtual void report_catch_up(const CatchUpStep&) {}
 };
 
 // One line of `tally broker check`.
@@ -131,6 +170,13 @@ class BrokerAdapter {
 
   // Whether the money is real, and whether shorts and credit exist. Constant, and known without a connection.
   virtual VenueTraits traits() const { return {}; }
+  virtual AdapterTerms terms() const { return {}; }  // constant after start()
+
+  // The desk has taken the last page of an extract, and may now have orders and names that the adapter has not seen. They must be
+  // looked up before the next complete state. The same holds for fills and facts since `reconciled_at`.
+  virtual void restore(const JournalExtracted&) {}
+  // The desk has recorded the response to a PlacementRequested. The deadline is ns 0 unless this process may send it.
+  virtual void proceed(const PlacementDecided&) {}
 };
 
 }  // namespace tally

@@ -4,9 +4,11 @@ namespace tally {
 
 std::vector<StandingOrder> standing_orders(const std::vector<DeskOrder>& open) {
   std::vector<StandingOrder> orders;
-  for (const auto& [command, venue_order, names, changes, filled, closed] : open)
-    orders.push_back({command.order, venue_order, command.batch.product, command.side, command.type, command.limit,
-                      command.quantity, filled, command.commanded_at});
+  for (const DeskOrder& order : open) {
+    const OrderCommanded& command = order.command;
+    orders.push_back({command.order, order.venue_order, command.batch.product, command.side, command.type, command.limit,
+                      command.quantity, order.filled, command.commanded_at});
+  }
   return orders;
 }
 

@@ -47,9 +47,10 @@ class ServedVenue {
   virtual const Journal& journal() const = 0;
   virtual Symbol shard() const = 0;
   virtual Time now() const = 0;
-  virtual bool simulated() const = 0;                    // nobody's money is there
-  virtual std::string standing() const { return "{}"; }  // how it is, as JSON, for an operator
-  virtual void settle() = 0;                             // returns when all that was taken is answered
+  virtual std::optional<BrokerTermsReported> terms() const { return std::nullopt; }  // of a broker process
+  virtual bool simulated() const = 0;                                                // nobody's money is there
+  virtual std::string standing() const { return "{}"; }                              // how it is, as JSON, for an operator
+  virtual void settle() = 0;  // returns when all that was taken is answered
   // Registers the listener; an empty one removes it. Overrides store it, so it is passed by value.
   virtual void ring(VenueListener) {}  // NOLINT(performance-unnecessary-value-param)
 

@@ -106,10 +106,18 @@ Login login_in(const json::object& line) {
 
 Send send_in(const json::object& line) {
   Send send{number_in(line, "number"), message_from_json(field(line, "message"))};
+  if (std::holds_alternative<PlacementDecided>(send.message) || std::holds_alternative<JournalExtracted>(send.message)) return send;
   if (!std::holds_alternative<OrderCommanded>(send.message) && !std::holds_alternative<OrderCancelCommanded>(send.message) &&
       !std::holds_alternative<OrderChangeCommanded>(send.message) && !std::holds_alternative<VenueStateRequested>(send.message))
     throw BadLine("a venue accepts only orders, order changes, cancels and state requests");
   return send;
+}
+
+std::optional<BrokerTermsReported> terms_in(const json::object& line) {
+  if (!line.contains("terms")) return std::nullopt;
+  const Message message = message_from_json(field(line, "terms"));
+  if (const auto* terms = std::get_if<BrokerTermsReported>(&message)) return *terms;
+  throw BadLine("terms must be a BrokerTermsReported message");
 }
 
 struct ObjectOf {
@@ -136,6 +144,7 @@ struct ObjectOf {
                       {"simulated", welcome.simulated}};
     if (!welcome.allows_short) line["allows_short"] = false;
     if (!welcome.allows_credit) line["allows_credit"] = false;
+    if (welcome.terms) line["terms"] = to_json(Message(*welcome.terms));
     return line;
   }
   json::object operator()(const Taken& taken) const {
@@ -182,7 +191,8 @@ FromVenue from_venue_of(const json::object& line) {
   const std::string op = text_in(line, "op");
   if (op == "welcome")
     return Welcome{number_in(line, "session"), text_in(line, "venue"), number_in(line, "end"),
-                   flag_in(line, "simulated", false), flag_in(line, "allows_short", true), flag_in(line, "allows_credit", true)};
+                   flag_in(line, "simulated", false), flag_in(line, "allows_short", true), flag_in(line, "allows_credit", true),
+                   terms_in(line)};
   if (op == "taken") {
     const std::string refusal = text_in(line, "refusal");
     return Taken{number_in(line, "number"), flag_in(line, "accepted"), refusal, refusal_code_in(line, refusal)};

@@ -66,6 +66,7 @@ struct Welcome {
   bool simulated = false;            // nobody's money is here: what it does not say it is not
   bool allows_short = true;          // these two are sent only if they are false
   bool allows_credit = true;
+  std::optional<BrokerTermsReported> terms{};  // only from a process that accepts PlacementDecided and JournalExtracted
 };
 // A line of the session was taken; every report that it led to at once came before.
 struct Taken {

@@ -262,7 +262,10 @@ void VenueServer::take(const SessionPtr& session, protocol::Send send) {
     throw protocol::BadLine("too many requests are in flight. Wait for responses before you send more");
   VenueHistoryLine arrival = of_session(arrival_of(send.message), session->number, session->login);
   arrival.fenced = session->fenced;
-  history_.add(std::move(arrival));
+  const bool is_request =
+      !std::holds_alternative<PlacementDecided>(send.message) && !std::holds_alternative<JournalExtracted>(send.message);
+  if (is_request) history_.add(std::move(arrival));
+  else if (!node_.terms()) throw protocol::BadLine("only a broker process accepts placements and journal extracts");
   if (session->fenced) return;
   ++session->in_flight;
   const std::string producer = "account:" + std::string(session->login.account.text());
@@ -303,7 +306,7 @@ void VenueServer::write_all(const SessionPtr& session) {
     const auto welcome = [&](Offset end) {
       const VenueTraits traits = node_.traits();
       session->socket.write_line(said(protocol::Welcome{session->number, std::string(node_.shard().text()), end, traits.simulated,
-                                                        traits.allows_short, traits.allows_credit}));
+                                                        traits.allows_short, traits.allows_credit, node_.terms()}));
     };
     welcome(session->end_at_login);
     for (;;) {
