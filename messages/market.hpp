@@ -4,6 +4,7 @@
 #include <boost/describe.hpp>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "messages/about.hpp"
 #include "messages/decimal.hpp"
@@ -83,5 +84,53 @@ struct BarQuoted {
   Time closed_at;
 };
 BOOST_DESCRIBE_STRUCT(BarQuoted, (), (product, bid, ask, closed_at))
+
+// A period in which a product's market is closed: the present one, or the last one if the market is open.
+struct MarketClosure {
+  Time closed_at;
+  Time opens_at;
+  bool operator==(const MarketClosure&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(MarketClosure, (), (closed_at, opens_at))
+
+// The broker's market hours, recorded once for each closure. A price does not age while its market is closed.
+struct MarketHoursReported {
+  static constexpr About about{370, 1, Layer::market, "system.product", "product at", all_fields, Speaker::shard, 7};
+  ProductId product;
+  MarketClosure closure;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(MarketHoursReported, (), (product, closure, at))
+
+// The close of a product's last bar up to the end of a day. It is not adjusted for splits.
+struct ClosingMark {
+  ProductId product;
+  Price price;
+  Time at;
+  std::optional<ExchangeRate> rate{};  // of the product's currency
+};
+BOOST_DESCRIBE_STRUCT(ClosingMark, (), (product, price, at, rate))
+
+// Recorded with the treasury's deadline for the end of a day. That day's interest and fees wait for ClosingMarksRecorded.
+struct ClosingMarksAwaited {
+  static constexpr About about{372, 1, Layer::market, "md.bar", "day_end", all_fields, Speaker::shard, 7};
+  Time day_end;
+};
+BOOST_DESCRIBE_STRUCT(ClosingMarksAwaited, (), (day_end))
+
+// The prices at the end of a day in the account's time zone. If a bar arrives later, the day is recorded again.
+struct ClosingMarksRecorded {
+  static constexpr About about{373, 1, Layer::market, "md.bar", "day_end", all_fields, Speaker::shard, 7};
+  Time day_end;
+  std::vector<ClosingMark> marks;  // ascending by product
+};
+BOOST_DESCRIBE_STRUCT(ClosingMarksRecorded, (), (day_end, marks))
+
+// The treasury has accrued the interest and fees of a day that waited for its closing marks.
+struct DayAccrued {
+  static constexpr About about{374, 1, Layer::ledger, "pnl.period", "day_end", all_fields, Speaker::shard, 7};
+  Time day_end;
+};
+BOOST_DESCRIBE_STRUCT(DayAccrued, (), (day_end))
 
 }  // namespace tally

@@ -41,6 +41,8 @@ using AnyMessage = std::variant<
     // market and configuration
     MarkCaptured, MidPriceCaptured, BarObserved, AccountConfigured, ProductDefined, VenueConfigured, VenueModelsConfigured,
     CommandDenied, AlertTriggered, AlertAcknowledged,
+    // market hours and closing marks
+    MarketHoursReported, ClosingMarksAwaited, ClosingMarksRecorded, DayAccrued,
     // signals and intents
     SendSignal, SignalReceived, SignalForcedFlatHandled, IntentCreated, IntentReleased, IntentCancelRequested,
     // strategies
