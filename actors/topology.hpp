@@ -147,6 +147,8 @@ using AccountTopology = Topology<
         folds<ProductDefined, Reconciliation, keys::of_account>,
         folds<InstrumentReported, NettingBook, keys::of_product>,
         folds<InstrumentReported, RiskAuthority, keys::of_account>,
+        folds<MarketHoursReported, NettingBook, keys::of_product>,
+        folds<MarketHoursReported, RiskAuthority, keys::of_account>,
         // prices
         folds<MarkCaptured, Signal, keys::of_product>,
         folds<MarkCaptured, NettingBook, keys::of_product>,
@@ -273,6 +275,9 @@ using AccountTopology = Topology<
         decides<AccountConfigured, Treasury, keys::of_account>,
         decides<ProductDefined, Treasury, keys::of_account>,
         folds<MarkCaptured, Treasury, keys::of_account>,
+        folds<MarketHoursReported, Treasury, keys::of_account>,
+        folds<ClosingMarksAwaited, Treasury, keys::of_account>,
+        decides<ClosingMarksRecorded, Treasury, keys::of_account>,
         folds<ReportMismatched, Treasury, keys::of_account>,
         folds<DriftDetected, Treasury, keys::of_account>,
         folds<VenueStateRequested, Treasury, keys::of_account>,

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "market/boundary/possible.hpp"
+#include "market/calendar/market_hours.hpp"
 #include "actors/given_back.hpp"
 #include "actors/netting_book/entry.hpp"
 #include "actors/netting_book/legacy_wording.hpp"
@@ -73,7 +74,7 @@ bool all_want_it_cancelled(const Batch& batch, Side side, const std::vector<Spli
 
 bool mid_usable(const State& state, Time now) {
   return state.mid && state.mid->state == BookState::two_sided && boundary::may_trade_at(state.mid->mid, state.negative_prices) &&
-         now - state.mid->at <= state.mid_age_ms_max * ns_per_ms;
+         open_time_between(state.mid->at, now, state.closure) <= state.mid_age_ms_max * ns_per_ms;
 }
 
 std::pair<RuleId, std::string> why_held_back(const State& state, std::uint16_t rules) {

@@ -58,14 +58,14 @@ namespace tally {
 
 struct NettingBook {
   static constexpr EntityKind kind = EntityKind::netting_book;
-  static constexpr int reducer_version = 8;
+  static constexpr int reducer_version = 9;
   // Only folded: ProductDefined, InstrumentReported, MarkCaptured, MidPriceCaptured, IntentCreated, RiskRejected, OrderChanged,
   // DriftDetected, DriftResolved. A
   // route may call any of them deciding: conclude() looks at what they changed.
   using Inputs = inputs<ProductDefined, MarkCaptured, MidPriceCaptured, IntentCreated, IntentCancelRequested, DeadlineReached,
                         RiskApproved, RiskRejected, OpeningsCancelRequested, OrderFilled, OrderRejected, OrderCanceled,
                         DriftDetected, DriftResolved, CorrectFill, InstrumentReported, OrderChanged, SubscriptionUpdated,
-                        PositionsConverted, PositionsSettled>;
+                        PositionsConverted, PositionsSettled, MarketHoursReported>;
   using Events = events<NettingBatchFormed, InternalNettingSettled, NetOrderRequested, CancelRequested, FillSplit, FillCorrected,
                         IntentsReturned, CommandDenied, DeadlineSet, AlertTriggered, OrderChangeRequested, ReportMismatched>;
 
@@ -100,6 +100,7 @@ struct NettingBook {
     Price mark;
     Time mark_at;
     std::optional<MidPriceCaptured> mid;
+    MarketClosure closure{};  // in which the mid does not age
 
     Lane shared;
     Lane withdrawals;
@@ -139,6 +140,7 @@ struct NettingBook {
   static void evolve(State&, const ProductDefined&);
   static void evolve(State&, const MarkCaptured&);
   static void evolve(State&, const MidPriceCaptured&);
+  static void evolve(State& state, const MarketHoursReported& hours) { state.closure = hours.closure; }
   static void evolve(State&, const IntentCreated&);
   static void evolve(State&, const IntentCancelRequested&);
   static void evolve(State&, const DeadlineReached&);
@@ -173,7 +175,8 @@ BOOST_DESCRIBE_STRUCT(NettingBook::Window, (), (number, over))
 BOOST_DESCRIBE_STRUCT(NettingBook::Lane, (), (waiting, formed, returns))
 BOOST_DESCRIBE_STRUCT(NettingBook::State, (),
                       (lot, multiplier, negative_prices, minimum_unit, netting_window_ms, mid_wait_ms, mid_age_ms_max, mark,
-                       mark_at, mid, shared, withdrawals, window, windows, open, ended, undivided, position, drift, corrections,
+                       mark_at, mid, closure,
+                       shared, withdrawals, window, windows, open, ended, undivided, position, drift, corrections,
                        correction_count, tick, bounds, entries, departed, busts_as_drift, currency, base_currency, converted_at,
                        product_ended))
 

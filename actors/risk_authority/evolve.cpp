@@ -213,6 +213,10 @@ void RiskAuthority::evolve(State& state, const InstrumentReported& bounds) {
   });
 }
 
+void RiskAuthority::evolve(State& state, const MarketHoursReported& hours) {
+  state.products[hours.product].closure = hours.closure;
+}
+
 void RiskAuthority::evolve(State& state, const MarkCaptured& captured) {
   open_day(state, state.rules >= 6 ? captured.at + -1 : captured.at);  // a close at midnight belongs to the day that it ends
   state.marked_at = std::max(state.marked_at, captured.at);

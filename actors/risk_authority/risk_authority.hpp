@@ -41,9 +41,10 @@ namespace tally {
 
 struct RiskAuthority {
   static constexpr EntityKind kind = EntityKind::risk_authority;
-  static constexpr int reducer_version = 8;
+  static constexpr int reducer_version = 9;
 
   using Inputs = inputs<ProductDefined, MarkCaptured, ChangeLimits, ChangeBudgets, HaltTrading, RequestRearm, ConfirmRearm,
+                        MarketHoursReported,
                         NettingBatchFormed, FillSplit, InternalNettingSettled, InvestorLedgerUpdated, OrderCommanded, OrderFilled,
                         OrderRejected, OrderCanceled, IntentsReturned, DriftDetected, DriftResolved, FillCorrected, ShardStarted,
                         ReconciliationCompleted, EntityStopped, InputQuarantined, DeadlineReached, PriceReached, CapitalAllotted,
@@ -79,6 +80,7 @@ struct RiskAuthority {
   static void evolve(State&, const ProductDefined&);
   static void evolve(State&, const MarkCaptured&);
   static void evolve(State&, const InstrumentReported&);
+  static void evolve(State&, const MarketHoursReported&);
   static void evolve(State&, const NettingBatchFormed&);
   static void evolve(State&, const FillSplit&);
   static void evolve(State&, const InternalNettingSettled&);

@@ -5,6 +5,7 @@
 #include <boost/mp11/algorithm.hpp>
 
 #include "actors/risk_authority/legacy_wording.hpp"
+#include "market/calendar/market_hours.hpp"
 
 namespace tally {
 
@@ -99,7 +100,9 @@ string mark_missing_reason(const BatchCase& asked) {
                 "No mark price is available for {}, so the risk limits cannot be checked.", named(asked));
 }
 
-std::int64_t mark_age_ms(const BatchCase& asked) { return (asked.now - asked.product.mark_at) / ns_per_ms; }
+std::int64_t mark_age_ms(const BatchCase& asked) {
+  return open_time_between(asked.product.mark_at, asked.now, asked.product.closure) / ns_per_ms;
+}
 Sides mark_stale(const BatchCase& asked) { return if_so(mark_age_ms(asked) > asked.state.limits.mark_age_ms_max); }
 string mark_stale_reason(const BatchCase& asked) {
   return worded(asked.state.rules, legacy::mark_stale, "The mark price of {} is {} ms old. The limit is {} ms.", named(asked),
@@ -356,7 +359,8 @@ constexpr auto table = std::to_array<OpeningRule>({
      drifting_reason},
     {"LIMIT_MISSING", "A risk limit is not set. The reason names the limit.", limit_missing, limit_missing_reason},
     {"MARK_MISSING", "No mark price is available for the product.", mark_missing, mark_missing_reason},
-    {"MARK_STALE", "The mark price is older than `mark_age_ms_max`.", mark_stale, mark_stale_reason},
+    {"MARK_STALE", "The mark price is older than `mark_age_ms_max`. Hours in which the market is closed do not count.",
+     mark_stale, mark_stale_reason},
     {"RATE_MISSING", "The product is in a foreign currency, and no exchange rate is available.", rate_missing,
      rate_missing_reason},
     {"RATE_STALE", "The exchange rate of the product's currency is older than `rate_age_ms_max`.", rate_stale, rate_stale_reason},

@@ -8,6 +8,7 @@
 
 #include "actors/key_fingerprints.hpp"
 #include "actors/price_watch.hpp"
+#include "messages/market.hpp"
 #include "messages/orders.hpp"
 
 namespace tally {
@@ -50,6 +51,7 @@ struct ProductRisk {
   Price rate{};                                      // a copy of that currency's, so that a product can be valued alone
   std::string base_currency{};                       // of a currency pair, whose position counts as cash in this currency
   std::optional<ContractTerms> contract{};
+  MarketClosure closure{};
 
   bool is_pair() const { return !base_currency.empty(); }
   bool is_position(Quantity quantity) const {
@@ -59,7 +61,7 @@ struct ProductRisk {
 };
 BOOST_DESCRIBE_STRUCT(ProductRisk, (),
                       (position, drift, mark, mark_at, multiplier, sources, assigned, reservations, judged_shared,
-                       judged_withdrawal, least, least_worth, currency, rate, base_currency, contract))
+                       judged_withdrawal, least, least_worth, currency, rate, base_currency, contract, closure))
 
 // The account's cash in a foreign currency, including receivables and payables.
 struct CurrencyRisk {

@@ -46,6 +46,15 @@ void book_subscription_cash(TreasuryState& state, SubscriptionIndex subscription
   book_cash(state, book.investor, {});
 }
 
+void book_unpaid(TreasuryState& state, SubscriptionIndex subscription, const std::string& currency, Money receivable,
+                 Money payable) {
+  SubscriptionBook& book = state.subscriptions[subscription];
+  InvestorAccount& account = state.accounts[book.investor];
+  (currency.empty() ? book.receivable : book.foreign.receivable) += receivable;
+  (currency.empty() ? book.payable : book.foreign.payable) += payable;
+  (currency.empty() ? account.unpaid : account.foreign[currency]) += receivable - payable;
+}
+
 bool is_price_jump(Price from, Price to, Ratio factor) {
   if (from <= Price{} || to <= Price{}) return false;
   const Int128 low = std::min(from, to).units(), high = std::max(from, to).units();
@@ -65,6 +74,8 @@ void HolderLedger::book(SubscriptionId subscription, InvestorId investor, Quanti
   next_ = holders.index_of(holder) + 1;
   if (quantity != Quantity{}) move_position(holder->second, quantity);
   book_subscription_cash(state_, holder->second.book, currency_, cash, residual);
+  if (!state_.waiting.ends.empty())
+    state_.waiting.note({effective_at_, investor, subscription, product_, currency_, quantity, cash + residual});
 }
 
 void HolderLedger::move_position(ProductHolder& holder, Quantity quantity) {

@@ -15,6 +15,9 @@ void book_cash(TreasuryState& state, InvestorIndex investor, Money amount);
 void book_subscription_cash(TreasuryState& state, SubscriptionIndex subscription, const std::string& currency, Money cash,
                             Money residual);
 
+void book_unpaid(TreasuryState& state, SubscriptionIndex subscription, const std::string& currency, Money receivable,
+                 Money payable);
+
 bool is_price_jump(Price from, Price to, Ratio factor);
 
 // Books rows of one product. Rows and holders both ascend by subscription, so the next holder is usually the right one.
@@ -25,6 +28,7 @@ class HolderLedger {
       : state_(state),
         product_(product),
         market_(state.markets[product]),
+        effective_at_(at),
         at_(std::max(at, market_.marked_at)),
         currency_(currency) {}
 
@@ -36,6 +40,7 @@ class HolderLedger {
   TreasuryState& state_;
   ProductId product_;
   HeldMarket& market_;
+  Time effective_at_;
   Time at_;
   const std::string& currency_;
   std::size_t next_ = 0;

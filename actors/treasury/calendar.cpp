@@ -1,6 +1,7 @@
 // The treasury's deadlines: the end of each day, ex-dates and pay dates, and the expiry of contracts.
 //
-// Days that a node missed are accrued one by one when it starts, each with the prices that the host records for that day.
+// Days that a node missed are accrued one by one when it starts. On the live clock, each waits for its closing marks
+// (waiting_days.hpp).
 #include "actors/treasury/calendar.hpp"
 
 #include <algorithm>
@@ -84,18 +85,32 @@ void post_accruals(const TreasuryState& state, Time month_end, TreasuryDraft& dr
   }
 }
 
+void accrue_day(Time at, const ClosingMarksRecorded* close, TreasuryDraft& draft) {
+  const TreasuryState& state = draft.state();
+  const bool waited = state.waiting.ends.contains(at), has_fees = !state.fees.terms.empty();
+  if (end_of_day(state, at + -1) == at) {  // otherwise the clock was reset, or the time zone has changed
+    const bool ends_month = month_number(state, at) != month_number(state, at + -1);
+    if (close)
+      accrue_holding_costs(books_at_close(state, *close), at, draft);
+    else
+      accrue_holding_costs(state, at, draft);
+    if (ends_month) post_accruals(draft.state(), at, draft);
+    if (has_fees) assess_fees_at_day_end(at, draft, close);
+  }
+  if (waited) draft(DayAccrued{at});
+}
+
 void end_day(const TreasuryState& state, Time at, TreasuryDraft& draft) {
   // A clock of bars is at zero until the first bar. The days before that bar do not count.
   if (at.ns <= 2 * ns_per_day && draft.now().ns > 365 * ns_per_day)
     return draft.set_deadline(std::string(treasury_deadline::day_end), end_of_day(state, draft.now()));
-  const Time next = end_of_day(state, at);
-  if (end_of_day(state, at + -1) == at) {  // otherwise the clock was reset, or the time zone has changed
-    const bool ends_month = month_number(state, at) != month_number(state, at + -1);
-    accrue_holding_costs(state, at, draft);
-    if (ends_month) post_accruals(draft.state(), at, draft);
-    if (!state.fees.terms.empty()) assess_fees_at_day_end(at, draft);
+  if (!state.waiting.ends.contains(at)) {
+    accrue_waiting_days(at, draft);
+    accrue_day(at, nullptr, draft);
+  } else if (state.waiting.ends.size() > waiting_days_max) {
+    accrue_waiting_days(*state.waiting.ends.begin(), draft);
   }
-  draft.set_deadline(std::string(treasury_deadline::day_end), next);
+  draft.set_deadline(std::string(treasury_deadline::day_end), end_of_day(state, at));
 }
 
 // A scheduled fact that can no longer be booked is cancelled.
@@ -188,6 +203,19 @@ std::int64_t month_number(const TreasuryState& state, Time at) {
 
 void start_daily_accruals(const TreasuryState& state, TreasuryDraft& draft) {
   if (!state.day_end) draft.set_deadline(std::string(treasury_deadline::day_end), end_of_day(state, draft.now()));
+}
+
+void accrue_waiting_days(Time until, TreasuryDraft& draft) {
+  const std::set<Time>& ends = draft.state().waiting.ends;
+  for (const Time day_end : std::vector(ends.begin(), ends.upper_bound(until))) accrue_day(day_end, nullptr, draft);
+}
+
+void Treasury::decide(const State& state, const ClosingMarksRecorded& close, const Moment& moment, Out<Events>& out) {
+  if (!state.waiting.ends.contains(close.day_end)) return;
+  TreasuryDraft draft(state, moment, out);
+  accrue_waiting_days(close.day_end + -1, draft);
+  accrue_day(close.day_end, state.waiting.overflowed() ? nullptr : &close, draft);
+  draft.review();
 }
 
 void Treasury::decide(const State& state, const AccountConfigured& account, const Moment& moment, Out<Events>& out) {

@@ -11,4 +11,7 @@ std::int64_t month_number(const TreasuryState& state, Time at);
 // Sets the deadline for the end of the day, unless it is set. From then on each day's end sets the next.
 void start_daily_accruals(const TreasuryState& state, TreasuryDraft& draft);
 
+// Ends the wait of the days up to `until`, and accrues them at current marks. They end no fee period.
+void accrue_waiting_days(Time until, TreasuryDraft& draft);
+
 }  // namespace tally

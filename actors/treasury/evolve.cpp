@@ -70,6 +70,7 @@ void book_trade(TreasuryState& state, const Trade& trade, Price price, Time at, 
 void move_capital(TreasuryState& state, InvestorId investor, SubscriptionId subscription, Money amount) {
   SubscriptionBook& book = state.subscriptions[open_subscription(state, subscription, investor)];
   book.cash += amount;
+  if (amount < Money{} && !book.in_group) state.waiting.note_revalued(investor);
   record_fee_flow(state.fees, {investor, FactKind::provider_share, book.source}, amount, book.in_group);
 }
 
@@ -133,6 +134,8 @@ void Treasury::evolve(State& state, const ShardStarted& started) {
 
 void Treasury::evolve(State& state, const MarkCaptured& mark) { take_mark(state, mark.product, mark.price, mark.at, mark.rate); }
 
+void Treasury::evolve(State& state, const MarketHoursReported& hours) { state.markets[hours.product].closure = hours.closure; }
+
 void Treasury::evolve(State& state, const PriceReached& reached) {
   take_mark(state, reached.product, reached.price, reached.at, reached.rate);
 }
@@ -141,6 +144,7 @@ void Treasury::evolve(State& state, const SubscriptionUpdated& updated) {
   SubscriptionBook& book = state.subscriptions[open_subscription(state, updated.subscription, updated.investor)];
   if (state.accounts[book.investor].investor != updated.investor) return;
   if (!book.is_receiver) book.source = updated.source;
+  if (updated.previous_product) state.waiting.note_revalued(updated.investor);
   book.product = updated.product;
   book.leverage_max = updated.terms.leverage_max;
   book.in_group = updated.group.has_value();
@@ -150,6 +154,10 @@ void Treasury::evolve(State& state, const InvestorLedgerUpdated& moved) {
   const InvestorIndex investor = open_account(state, moved.investor);
   book_cash(state, investor, moved.amount);
   if (!state.insolvent.empty()) state.flows[investor] += moved.amount;
+  if (moved.reason != LedgerReason::deposit)
+    state.waiting.note_revalued(moved.investor);
+  else if (!state.waiting.ends.empty())
+    state.waiting.note({.at = *state.waiting.ends.rbegin(), .investor = moved.investor, .cash = moved.amount});
   record_fee_flow(state.fees, {moved.investor, FactKind::performance_fee, {}}, moved.amount,
                   moved.reason == LedgerReason::deposit);
 }

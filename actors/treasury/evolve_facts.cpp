@@ -5,14 +5,6 @@
 namespace tally {
 namespace {
 
-void book_unpaid(TreasuryState& state, SubscriptionIndex subscription, const std::string& currency, const CashRow& row) {
-  SubscriptionBook& book = state.subscriptions[subscription];
-  InvestorAccount& account = state.accounts[book.investor];
-  (currency.empty() ? book.receivable : book.foreign.receivable) += row.receivable;
-  (currency.empty() ? book.payable : book.foreign.payable) += row.payable;
-  (currency.empty() ? account.unpaid : account.foreign[currency]) += row.receivable - row.payable;
-}
-
 // A mark from before the event must not come back.
 void set_price(HeldMarket& market, Price price, Time effective_at) {
   market.price = price;
@@ -72,7 +64,16 @@ void Treasury::evolve(State& state, const CashAttributed& cash) {
       continue;
     }
     const SubscriptionIndex subscription = open_subscription(state, row.subscription, row.investor);
-    book_unpaid(state, subscription, cash.currency, row);
+    book_unpaid(state, subscription, cash.currency, row.receivable, row.payable);
+    if (cash.fact != 0 && !cash.product.empty())
+      state.waiting.note({cash.effective_at,
+                          row.investor,
+                          row.subscription,
+                          {},
+                          cash.currency,
+                          {},
+                          row.cash + row.residual,
+                          row.receivable - row.payable});
     book_subscription_cash(state, subscription, cash.currency, row.cash, row.residual);
   }
   if (is_fee(cash.kind))

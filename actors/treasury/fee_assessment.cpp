@@ -27,15 +27,21 @@ Money at_least_zero(Money amount) { return std::max(amount, Money{}); }
 class InvestorAssessment {
  public:
   InvestorAssessment(const TreasuryState& state, const FeeRequest& request, InvestorId investor, FeeAssessment::Rows& rows)
-      : state_(state), request_(request), investor_(investor), rows_(rows), unit_(state.minimum_unit) {
+      : state_(state),
+        valued_(request.at_close && !state.waiting.revalued.contains(investor) ? *request.at_close : state),
+        request_(request),
+        investor_(investor),
+        rows_(rows),
+        unit_(state.minimum_unit) {
     if (const auto known = state.fees.balances.find(investor); known != state.fees.balances.end()) fees_ = known->second;
+    if (&valued_ != &state) later_deposits_ = deposits_since(state.waiting, investor, request.effective_at);
     before_ = fees_.lines;
     list_sources();
   }
 
   std::vector<FeeBalance> run() {
     open_lines();
-    Money equity = equity_of(state_, state_.account_index.at(investor_));
+    Money equity = equity_of(valued_, state_.account_index.at(investor_)) + later_deposits_;
     for (FeeLine& line : fees_.lines) {
       equity += payable_of(line.balance);
       line.balance.charged = {};
@@ -69,7 +75,9 @@ class InvestorAssessment {
       stake.payable -= placed_on(subscription);
       const Price mark = mark_of(state_, book);
       const Money free = std::min(book.cash, free_cash(stake, abs(stake.position), mark, book.leverage_max));
-      sources_.push_back({subscription, book.source, equity(stake, mark), whole(at_least_zero(free))});
+      Stake measured = &valued_ == &state_ ? stake : stake_of(valued_, valued_.book_of(subscription));
+      measured.payable = stake.payable;
+      sources_.push_back({subscription, book.source, equity(measured, mark_of(valued_, book)), whole(at_least_zero(free))});
     }
   }
 
@@ -167,7 +175,7 @@ class InvestorAssessment {
     adopt_terms(balance, measured, index >= before_.size());
     const bool period_ends = leaves || (request_.charges && request_.charges(balance));
     if (balance.kind == FactKind::management_fee)
-      assess_management(balance, equity, period_ends);
+      assess_management(balance, equity - later_deposits_, period_ends);
     else
       assess_gain(line, measured, period_ends);
     return payable_of(balance);
@@ -246,10 +254,12 @@ class InvestorAssessment {
   }
 
   const TreasuryState& state_;
+  const TreasuryState& valued_;  // gives the equity. Payments come from the cash that is free in `state_`
   const FeeRequest& request_;
   InvestorId investor_;
   FeeAssessment::Rows& rows_;
   Money unit_;
+  Money later_deposits_;  // they have raised the high-water mark already, but bear no management fee yet
   InvestorFees fees_;
   std::vector<FeeLine> before_;
   std::vector<FeeSource> sources_;  // in the order in which they pay

@@ -19,6 +19,7 @@ struct FeeRequest {
   // Pays charged fees from free cash. It must be false if the investor may spend that cash in the same step.
   bool collects = false;
   std::function<bool(const FeeBalance&)> charges{};  // whether a fee's period ends; empty: none does
+  const TreasuryState* at_close = nullptr;           // the books whose equity is measured, if `effective_at` has passed
 };
 
 class FeeAssessment {
@@ -45,7 +46,8 @@ class FeeAssessment {
 };
 
 // fees.cpp
-void assess_fees_at_day_end(Time day_end, TreasuryDraft& draft);
+// `close` is null if the day did not wait for its closing marks, or did not get them.
+void assess_fees_at_day_end(Time day_end, TreasuryDraft& draft, const ClosingMarksRecorded* close = nullptr);
 void assess_fees_after_flow(InvestorId investor, bool collects, TreasuryDraft& draft);
 
 }  // namespace tally

@@ -110,10 +110,12 @@ void set_fee_terms(const TreasuryState& state, const SetFeeTerms& command, bool 
   if (repeats_fee_key(state, command.key, fee_terms_digest(command.terms), draft)) return;
   if (const auto refused = check_fee_command(state, command, draft.now()))
     return draft(CommandDenied{command.key, refused->rule, refused->reason});
-  FeeAssessment closing(state, {FeeOccasion::terms, draft.now(), true,
-                                [&](const FeeBalance& balance) { return replacement_for(state, command, balance) != nullptr; }});
+  accrue_waiting_days(draft.now(), draft);
+  FeeAssessment closing(draft.state(), {FeeOccasion::terms, draft.now(), true, [&](const FeeBalance& balance) {
+                                          return replacement_for(state, command, balance) != nullptr;
+                                        }});
   add_investors(state, command.terms, closing);
-  if (const auto refused = check_recipients(state, command, closing))
+  if (const auto refused = check_recipients(draft.state(), command, closing))
     return draft(CommandDenied{command.key, refused->rule, refused->reason});
   if (state.second_approval && !approved && raises_a_fee(state, command))
     return draft(ApprovalRequested{command.key, command.by, {.fees = command}, draft.now()});
@@ -140,17 +142,22 @@ void assess_capital_move(const TreasuryState& state, InvestorId investor, Subscr
 
 }  // namespace
 
-void assess_fees_at_day_end(Time day_end, TreasuryDraft& draft) {
+void assess_fees_at_day_end(Time day_end, TreasuryDraft& draft, const ClosingMarksRecorded* close) {
   const TreasuryState& state = draft.state();
+  const auto at_close = close ? std::optional(books_at_close(state, *close)) : std::nullopt;
   const bool is_first_day = state.fees.charged_until.ns < ns_per_day;  // the terms were set before a clock of bars began
   const std::int64_t month = month_number(state, day_end);
   const std::int64_t charged_month = month_number(state, is_first_day ? day_end + -1 : state.fees.charged_until);
-  const std::optional<FactRefusal> doubt = month > charged_month ? valuation_doubt(state, day_end) : std::nullopt;
+  std::optional<FactRefusal> doubt;
+  if (month > charged_month && !close && state.waiting.ends.contains(day_end))
+    doubt = FactRefusal{RuleId("MARK_STALE"), "the day's closing marks are missing"};
+  else if (month > charged_month)
+    doubt = valuation_doubt(at_close ? *at_close : state, day_end);
   const auto period_ends = [&](const FeeBalance& balance) {
     const std::int64_t months = fee_terms_of(state.fees, {balance.investor, balance.kind, balance.source})->period_months;
     return !doubt && months > 0 && month / months > charged_month / months;
   };
-  FeeAssessment assessment(state, {FeeOccasion::day_end, day_end, true, period_ends});
+  FeeAssessment assessment(state, {FeeOccasion::day_end, day_end, true, period_ends, at_close ? &*at_close : nullptr});
   for (const auto& [investor, index] : state.account_index) assessment.add(investor);
   FeesAssessed assessed;
   assessed.deferred = doubt.has_value();
@@ -186,7 +193,8 @@ void Treasury::decide(const State& state, const ChargeFees& command, const Momen
   if (const auto refused = is_unknown ? unknown_fee_payer(command.investor) : valuation_doubt(state, moment.now))
     return out(CommandDenied{command.key, refused->rule, refused->reason});
 
-  FeeAssessment assessment(state, {FeeOccasion::command, moment.now, true, [](const FeeBalance&) { return true; }});
+  accrue_waiting_days(moment.now, draft);
+  FeeAssessment assessment(draft.state(), {FeeOccasion::command, moment.now, true, [](const FeeBalance&) { return true; }});
   for (const auto& [investor, index] : state.account_index)
     if (command.investor.empty() || command.investor == investor) assessment.add(investor);
   FeesAssessed assessed;

@@ -64,6 +64,11 @@ void Treasury::decide(const State& state, const ClosePeriod& command, const Mome
   if (!periods.last_period.empty() && seal.from != periods.closed_until)
     return deny(command.key, "PERIOD_OUT_OF_ORDER",
                 "the last closed period is " + periods.last_period + ". Only the period that follows it can be closed", out);
+  if (!state.waiting.ends.empty() && *state.waiting.ends.begin() <= seal.to)
+    return deny(command.key, "CLOSING_MARKS_PENDING",
+                "the period's last interest and fees wait for their closing marks. Retry when the node has caught up with the "
+                "broker (see `tally status`)",
+                out);
   const auto is_position = [](const auto& drift) { return drift.second.kind == DriftKind::position; };
   if (const auto drift = std::ranges::find_if(state.drifts, is_position); drift != state.drifts.end())
     return deny(command.key, "DRIFT_OPEN",

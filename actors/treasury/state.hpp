@@ -9,6 +9,7 @@
 #include "actors/treasury/fact_register.hpp"
 #include "actors/treasury/fee_register.hpp"
 #include "actors/treasury/periods.hpp"
+#include "actors/treasury/waiting_days.hpp"
 #include "messages/orders.hpp"
 #include "messages/solvency.hpp"
 #include "messages/supervision.hpp"
@@ -80,10 +81,11 @@ struct HeldMarket {
   std::optional<PriceJump> last_jump{};
   std::optional<Time> expiry_deadline{};
   bool ended = false;  // it has expired, or was delisted or taken over
+  MarketClosure closure{};
 };
 BOOST_DESCRIBE_STRUCT(HeldMarket, (),
                       (price, marked_at, multiplier, open, holders, terms, priced_at, confirmed_at, last_jump, expiry_deadline,
-                       ended))
+                       ended, closure))
 
 // Something that only a reconciliation requested afterwards can settle.
 struct BrokerDoubt {
@@ -156,6 +158,7 @@ struct TreasuryState {
   std::uint64_t sequence = 0;    // of the last ledger event
   std::optional<Time> day_end;   // the next one; none: nothing accrues daily
   bool second_approval = false;  // a higher fee needs a second operator
+  WaitingDays waiting{};
 
   const SubscriptionBook& book_of(SubscriptionId subscription) const {
     return subscriptions[subscription_index.at(subscription)];
@@ -166,6 +169,6 @@ BOOST_DESCRIBE_STRUCT(TreasuryState, (),
                        interest, awaits_postings, charges_to, accounts, account_index, subscriptions, subscription_index, markets,
                        rates, drifts, replaced, jumps, unverified, stopped, balance_reported, cash_check, flat_debtors, insolvent,
                        flows, payouts, allows_short, allows_credit, permissions_applied, confirmed, facts, fees, periods,
-                       sequence, day_end, second_approval))
+                       sequence, day_end, second_approval, waiting))
 
 }  // namespace tally

@@ -22,18 +22,19 @@ namespace tally {
 
 struct Treasury {
   static constexpr EntityKind kind = EntityKind::treasury;
-  static constexpr int reducer_version = 2;
+  static constexpr int reducer_version = 3;
 
-  using Inputs = inputs<AccountConfigured, ProductDefined, ShardStarted, MarkCaptured, PriceReached, SubscriptionUpdated,
-                        InvestorLedgerUpdated, FillSplit, InternalNettingSettled, FillCorrected, ReportMismatched, DriftDetected,
-                        DriftResolved, VenueStateRequested, ReconciliationCompleted, EntityStopped, EntityResumed,
-                        PayoutRequested, WithdrawalSettled, ConfirmPrice, VenuePermissionsReported, CapitalAllotted,
-                        CapitalReleased, BufferAdjusted, DeadlineReached, BookFact, ReverseFact, SetFeeTerms, ChargeFees,
-                        ClosePeriod, NameInvestor, TransferPolicyApplied, CommandApproved>;
+  using Inputs =
+      inputs<AccountConfigured, ProductDefined, ShardStarted, MarkCaptured, PriceReached, SubscriptionUpdated,
+             InvestorLedgerUpdated, FillSplit, InternalNettingSettled, FillCorrected, ReportMismatched, DriftDetected,
+             DriftResolved, VenueStateRequested, ReconciliationCompleted, EntityStopped, EntityResumed, PayoutRequested,
+             WithdrawalSettled, ConfirmPrice, VenuePermissionsReported, CapitalAllotted, CapitalReleased, BufferAdjusted,
+             DeadlineReached, BookFact, ReverseFact, SetFeeTerms, ChargeFees, ClosePeriod, NameInvestor, TransferPolicyApplied,
+             CommandApproved, MarketHoursReported, ClosingMarksAwaited, ClosingMarksRecorded>;
   using Events =
       events<PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed, VenuePermissionsApplied, CommandDenied, AlertTriggered,
              DeadlineSet, FactRecorded, FactAllocated, FactMismatched, CashAttributed, PositionsConverted, PositionsSettled,
-             FeeTermsSet, FeesAssessed, PeriodClosed, InvestorNamed, ApprovalRequested>;
+             FeeTermsSet, FeesAssessed, PeriodClosed, InvestorNamed, ApprovalRequested, DayAccrued>;
   using State = TreasuryState;
 
   // While a payout is open, every price of a held product.
@@ -59,6 +60,7 @@ struct Treasury {
   static void decide(const State&, const AccountConfigured&, const Moment&, Out<Events>&);
   static void decide(const State&, const ProductDefined&, const Moment&, Out<Events>&);
   static void decide(const State&, const DeadlineReached&, const Moment&, Out<Events>&);
+  static void decide(const State&, const ClosingMarksRecorded&, const Moment&, Out<Events>&);
   // fees.cpp
   static void decide(const State&, const SetFeeTerms&, const Moment&, Out<Events>&);
   static void decide(const State&, const CommandApproved&, const Moment&, Out<Events>&);
@@ -92,6 +94,8 @@ struct Treasury {
   static void evolve(State&, const CapitalReleased&);
   static void evolve(State&, const BufferAdjusted&);
   static void evolve(State&, const TransferPolicyApplied&);
+  static void evolve(State&, const MarketHoursReported&);
+  static void evolve(State&, const ClosingMarksAwaited&);
 
   static void evolve(State&, const PayoutCleared&);
   static void evolve(State&, const PayoutHeld&);
@@ -109,6 +113,7 @@ struct Treasury {
   static void evolve(State&, const FeesAssessed&);
   static void evolve(State&, const PeriodClosed&);
   static void evolve(State&, const InvestorNamed&);
+  static void evolve(State&, const DayAccrued&);
   static void evolve(State&, const ApprovalRequested&) {}
   static void evolve(State&, const CommandDenied&) {}
   static void evolve(State&, const AlertTriggered&) {}

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "actors/treasury/price_doubt.hpp"
+#include "market/calendar/market_hours.hpp"
 
 namespace tally {
 namespace {
@@ -129,8 +130,9 @@ std::optional<std::string> stale_currency(const TreasuryState& state, InvestorIn
 
 bool is_mark_stale(const TreasuryState& state, ProductId product, Time now) {
   const auto market = state.markets.find(product);
-  return market != state.markets.end() && market->second.open > 0 &&
-         is_older_than(std::max(market->second.priced_at, market->second.confirmed_at), state.mark_age_ms_max, now);
+  if (market == state.markets.end() || market->second.open == 0) return false;
+  const HeldMarket& held = market->second;
+  return open_time_between(std::max(held.priced_at, held.confirmed_at), now, held.closure) / ns_per_ms > state.mark_age_ms_max;
 }
 
 bool may_have_split(const TreasuryState& state, ProductId product, Time now) {

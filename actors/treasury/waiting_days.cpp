@@ -1,0 +1,77 @@
+#include "actors/treasury/waiting_days.hpp"
+
+#include "actors/treasury/books.hpp"
+#include "actors/treasury/treasury.hpp"
+
+namespace tally {
+namespace {
+
+void take_out(TreasuryState& books, const LaterChange& change) {
+  if (change.subscription.empty()) return book_cash(books, books.account_index.at(change.investor), -change.cash);
+  if (!change.product.empty())
+    return HolderLedger(books, change.product, change.at, change.currency)
+        .book(change.subscription, change.investor, -change.quantity, -change.cash);
+  const SubscriptionIndex subscription = books.subscription_index.at(change.subscription);
+  book_unpaid(books, subscription, change.currency, -change.unpaid, {});
+  book_subscription_cash(books, subscription, change.currency, -change.cash, {});
+}
+
+// The price per share after the booked splits that took effect before `until`.
+Price split_until(const TreasuryState& books, const ClosingMark& mark, Time until) {
+  Price price = mark.price;
+  const auto listed = books.facts.by_product.find(mark.product);
+  if (listed == books.facts.by_product.end()) return price;
+  for (const std::uint64_t number : listed->second.numbers) {
+    const FactRecord& record = books.facts.records.at(number);
+    const AccountFact& fact = record.fact;
+    const bool booked = record.status != FactStatus::scheduled && record.status != FactStatus::reversed;
+    if (booked && fact.kind == FactKind::split && mark.at <= fact.effective_at && fact.effective_at < until)
+      price = price_after_split(price, fact.new_shares, fact.old_shares);
+  }
+  return price;
+}
+
+void take_closing_mark(TreasuryState& books, const ClosingMark& mark, Time day_end) {
+  const auto found = books.markets.find(mark.product);
+  if (found == books.markets.end()) return;
+  HeldMarket& market = found->second;
+  const auto is_closer = [day_end](Time known, Time closing) { return closing < known && known <= day_end; };
+  if (mark.rate && !market.terms.currency.empty())
+    if (ExchangeRate& rate = books.rates[market.terms.currency]; !is_closer(rate.at, mark.rate->at)) rate = *mark.rate;
+  if (is_closer(market.priced_at, mark.at)) return;
+  const Price today = split_until(books, mark, Time{INT64_MAX});
+  const bool can_split = market.price && !market.terms.contract && market.confirmed_at < mark.at;
+  if (can_split && is_price_jump(*market.price, today, books.price_jump_factor))
+    market.last_jump = PriceJump{*market.price, today, mark.at};
+  market.price = split_until(books, mark, day_end);
+  market.priced_at = mark.at;
+}
+
+}  // namespace
+
+TreasuryState books_at_close(const TreasuryState& state, const ClosingMarksRecorded& close) {
+  TreasuryState books = state;
+  books.waiting = {};
+  for (const LaterChange& change : state.waiting.changes)
+    if (change.at >= close.day_end) take_out(books, change);
+  for (const ClosingMark& mark : close.marks) take_closing_mark(books, mark, close.day_end);
+  for (auto& [product, market] : books.markets)
+    if (market.priced_at > close.day_end) market.priced_at = {};  // it has no closing mark, so no fee is charged on its price
+  return books;
+}
+
+Money deposits_since(const WaitingDays& waiting, InvestorId investor, Time day_end) {
+  Money sum;
+  for (const LaterChange& change : waiting.changes)
+    if (change.subscription.empty() && change.investor == investor && change.at >= day_end) sum += change.cash;
+  return sum;
+}
+
+void Treasury::evolve(State& state, const ClosingMarksAwaited& awaited) { state.waiting.ends.insert(awaited.day_end); }
+
+void Treasury::evolve(State& state, const DayAccrued& accrued) {
+  state.waiting.ends.erase(accrued.day_end);
+  if (state.waiting.ends.empty()) state.waiting = {};
+}
+
+}  // namespace tally

@@ -1,0 +1,53 @@
+// Days that have ended, but whose interest and fees wait for their closing marks.
+//
+// A day's last bar arrives after midnight, or days later after an outage. Trading does not wait for it, so the changes since the
+// day's end are kept and taken out of that day's valuation.
+#pragma once
+
+#include <set>
+
+#include "messages/accounting.hpp"
+#include "messages/market.hpp"
+
+namespace tally {
+
+struct TreasuryState;
+
+// Beyond these bounds, a day is valued with the current books and marks.
+inline constexpr std::size_t waiting_days_max = 400;
+inline constexpr std::size_t later_changes_max = 200'000;
+
+struct LaterChange {
+  Time at{};
+  InvestorId investor{};
+  SubscriptionId subscription{};  // empty: a deposit
+  ProductId product{};            // empty if no position changed
+  std::string currency{};
+  Quantity quantity{};
+  Money cash{};
+  Money unpaid{};  // receivables less payables
+};
+BOOST_DESCRIBE_STRUCT(LaterChange, (), (at, investor, subscription, product, currency, quantity, cash, unpaid))
+
+struct WaitingDays {
+  std::set<Time> ends{};
+  std::vector<LaterChange> changes{};
+  // Investors who have since withdrawn capital or rolled a contract. That cannot be taken out, so their fees use current marks.
+  std::set<InvestorId> revalued{};
+
+  bool overflowed() const { return changes.size() >= later_changes_max; }
+  void note(LaterChange change) {
+    if (!ends.empty() && change.at >= *ends.begin() && !overflowed()) changes.push_back(std::move(change));
+  }
+  void note_revalued(InvestorId investor) {
+    if (!ends.empty()) revalued.insert(investor);
+  }
+};
+BOOST_DESCRIBE_STRUCT(WaitingDays, (), (ends, changes, revalued))
+
+// The books as they were at the end of a waiting day, at its closing marks.
+TreasuryState books_at_close(const TreasuryState& state, const ClosingMarksRecorded& close);
+
+Money deposits_since(const WaitingDays& waiting, InvestorId investor, Time day_end);
+
+}  // namespace tally
