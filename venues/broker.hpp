@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "messages/message.hpp"
+#include "venues/market_queries.hpp"
 #include "venues/venue_traits.hpp"
 
 namespace tally {
@@ -123,6 +124,7 @@ class BrokerDesk {
   virtual void note(std::string_view rule, Severity severity, std::string subject, std::string text) = 0;
 
   virtual void show(std::vector<BarObserved> bars) = 0;  // closed ones
+  virtual void report_bars(const BarProgress&) {}        // covers the bars shown so far
 
   virtual Time now() const = 0;
   virtual AccountId account() const = 0;
@@ -164,6 +166,10 @@ class BrokerAdapter {
   // Answers with VenueStateReported of the same request, once; what it found missing is said before. complete = false where the
   // broker could not be asked for all of it.
   virtual void ask(const VenueStateRequested& question) = 0;
+
+  // Any thread may call these two, and they may wait for the broker.
+  virtual HistoryReply history(const BarQuery&) { return {}; }
+  virtual QuoteReply quote(ProductId) { return {}; }
 
   // Connects by itself, looks, and leaves nothing behind. Before start() only.
   virtual std::vector<BrokerCheck> check() = 0;

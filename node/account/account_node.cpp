@@ -229,6 +229,7 @@ std::unique_ptr<RemoteVenueLink> AccountNode::remote_link(const ActingRight& rig
     node_->submit(account(), {std::move(alert)}, name_);
   };
   options.show = [this](std::span<const BarObserved> bars) { see_venue_bars(bars); };
+  options.tape = tape;
   options.told = [tape](Offset end) { tape->told(end); };
   options.welcomed = [tape = std::move(tape)](Offset end) { tape->welcomed(end); };
   options.created = [this] { return creation_time_of(*journal_, account()); };

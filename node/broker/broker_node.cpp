@@ -53,6 +53,7 @@ BrokerNode::BrokerNode(Options options, std::shared_ptr<Journal> journal, Broker
       broker_("broker:" + std::string(options_.venue.text())),
       journal_(std::move(journal)),
       adapter_(adapter) {
+  bars_end_ = journal_->committed(shard_);
   recover();
   since_ = now();
   server_ = std::thread([this] { serve_account(); });
@@ -455,7 +456,22 @@ void BrokerNode::show(std::vector<BarObserved> bars) {
     return why.has_value();
   });
   std::lock_guard lock(mutex_);
-  record({bars.begin(), bars.end()}, broker_ + ":bar-close");
+  if (!bars.empty()) bars_end_ = record({bars.begin(), bars.end()}, broker_ + ":bar-close");
+}
+
+void BrokerNode::report_bars(const BarProgress& progress) {
+  {
+    std::lock_guard lock(mutex_);
+    bar_progress_ = progress;
+    bar_progress_.offset = bars_end_;
+  }
+  std::lock_guard lock(bell_mutex_);
+  if (bell_.recorded) bell_.recorded();
+}
+
+BarProgress BrokerNode::bar_progress() const {
+  std::lock_guard lock(mutex_);
+  return bar_progress_;
 }
 
 }  // namespace tally

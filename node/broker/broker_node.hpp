@@ -70,6 +70,9 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   std::string standing() const override;
   void settle() override;
   void ring(VenueListener bell) override;
+  HistoryReply history(const BarQuery& query) override { return adapter_.history(query); }
+  QuoteReply quote(ProductId product) override { return adapter_.quote(product); }
+  BarProgress bar_progress() const override;
 
   // ---- the adapter's side ----
   void say(std::vector<Message> reports) override;
@@ -81,6 +84,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   void connected(bool yes, const std::string& why) override;
   void note(std::string_view rule, Severity severity, std::string subject, std::string text) override;
   void show(std::vector<BarObserved> bars) override;
+  void report_bars(const BarProgress& progress) override;
   OrderFlags flags(const OrderCommanded& order) const override;
   std::optional<DeskOrder> find_by_venue_order(ProductId product, const VenueOrderId& venue_order) const override;
   RecordCoverage coverage() const override;
@@ -119,13 +123,15 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   std::atomic<bool> live_{false};
   std::atomic<Time> session_created_{};  // of the account that logged in last
 
-  mutable std::mutex mutex_;  // of the record, and of the five below; never held while the adapter or the door is called
+  mutable std::mutex mutex_;  // of the record, and of the members below; never held while the adapter or the door is called
   BrokerRecord record_;
   std::uint64_t term_ = 0;
   Time recorded_at_;
   bool connected_ = false;
   std::string why_ = "no connection has been made yet";
   Time since_;
+  BarProgress bar_progress_;
+  Offset bars_end_ = 0;  // the adapter has shown no bar after this entry
 
   std::mutex bell_mutex_;
   VenueListener bell_;

@@ -19,6 +19,30 @@ bool belongs(const Event& event, Time recorded_at) {
 
 }  // namespace
 
+bool BarTape::is_caught_up(Offset read) {
+  if (backlogs_ > 0) return false;
+  const BarProgress now = progress();
+  const auto last = end();
+  return now.phase == BarPhase::live && last && read >= std::max<Offset>(*last, now.offset);
+}
+
+Time BarTape::closed_through(ProductId product, Offset read) const {
+  const BarProgress venue = progress();
+  const Time by_venue = venue.offset > 0 && read >= venue.offset ? venue.closed_through : Time{INT64_MIN};
+  std::lock_guard lock(closed_mutex_);
+  const auto step = closed_.find(product);
+  return step != closed_.end() && read >= step->second.offset ? std::max(by_venue, step->second.time) : by_venue;
+}
+
+void BarTape::close_step(std::span<const ProductId> products, Time time) {
+  const ClosedStep step{time, end().value_or(0)};
+  {
+    std::lock_guard lock(closed_mutex_);
+    for (const ProductId product : products) closed_[product] = step;
+  }
+  more();
+}
+
 EntryPtr taped_part_of(const EntryPtr& entry) {
   const auto is_taped = [at = entry->recorded_at](const Event& event) { return belongs(event, at); };
   const auto taped = std::count_if(entry->events.begin(), entry->events.end(), is_taped);

@@ -26,9 +26,6 @@ struct RemoteBarTape::Answer {
 
 std::optional<Offset> RemoteBarTape::end() {
   const std::int64_t end = end_.load();
-  if (const std::int64_t left = lost_.load(); left >= 0)
-    throw TapeUnavailable("the venue at " + address_ + " has journal entries only up to " + std::to_string(left) +
-                          ", but earlier reported " + std::to_string(end));
   return end < 0 ? std::nullopt : std::optional<Offset>(static_cast<Offset>(end));
 }
 
@@ -39,13 +36,56 @@ void RemoteBarTape::told(Offset end) {
   more();
 }
 
-void RemoteBarTape::welcomed(Offset end) {
-  const auto has = static_cast<std::int64_t>(end);
-  lost_ = has < end_.load() ? has : -1;
+void RemoteBarTape::take_end(Offset end) {
+  const bool is_shorter = static_cast<std::int64_t>(end) < end_.load();
+  if (is_shorter) end_ = -1;  // nobody may pair the old end with the new generation
+  if (unverifiable_.exchange(false) || is_shorter) ++generation_;
   told(end);
 }
 
+void RemoteBarTape::welcomed(Offset end) {
+  take_progress({});  // an older venue reports none
+  take_end(end);
+}
+
+BarProgress RemoteBarTape::progress() const {
+  std::lock_guard lock(progress_mutex_);
+  BarProgress progress = progress_;
+  if (facts_after_ && std::chrono::steady_clock::now() < facts_deadline_) progress.phase = BarPhase::awaiting_facts;
+  return progress;
+}
+
+void RemoteBarTape::take_progress(BarProgress progress) {
+  {
+    std::lock_guard lock(progress_mutex_);
+    progress_ = std::move(progress);
+  }
+  more();
+}
+
+// Repeated requests do not extend a wait, so that they cannot keep the strategies from their exits.
+void RemoteBarTape::await_facts(Offset end) {
+  const auto now = std::chrono::steady_clock::now();
+  std::lock_guard lock(progress_mutex_);
+  if (!facts_after_ || now > facts_deadline_ + facts_timeout) facts_deadline_ = now + facts_timeout;
+  facts_after_ = end;
+}
+
+bool RemoteBarTape::awaits_state(Offset report) const {
+  std::lock_guard lock(progress_mutex_);
+  return facts_after_ && report > *facts_after_;
+}
+
+void RemoteBarTape::state_recorded() {
+  {
+    std::lock_guard lock(progress_mutex_);
+    facts_after_.reset();
+  }
+  more();
+}
+
 void RemoteBarTape::stop() {
+  queries_.stop();
   std::lock_guard lock(socket_mutex_);
   stopped_ = true;
   if (connected_) socket_.shut_down();
@@ -98,23 +138,26 @@ RemoteBarTape::Answer RemoteBarTape::ask_again(const std::string& line) {
 }
 
 void RemoteBarTape::check_last() {
+  if (last_generation_ != generation_) last_ = nullptr;
   if (!last_) return;
   const Answer answer = ask(protocol::text_of(protocol::ToVenue(protocol::ReadTape{last_->offset})));
   const auto* taped = std::get_if<protocol::Taped>(&answer.said);
-  if (taped && !taped->entries.empty() && same_entry(*taped->entries.front(), *last_)) return;
-  std::lock_guard lock(socket_mutex_);
-  connected_ = false;
-  socket_.close();
-  throw TapeUnavailable("the venue at " + address_ + " returned different content than before for journal entry " +
-                        std::to_string(last_->offset) + ". Reading from it has stopped");
+  if (!taped) throw protocol::BadLine("expected a page of bars");
+  if (!taped->entries.empty() && same_entry(*taped->entries.front(), *last_)) return;
+  last_ = nullptr;
+  if (static_cast<std::int64_t>(taped->end) < end_.load()) end_ = static_cast<std::int64_t>(taped->end);
+  ++generation_;
+  more();
 }
 
 BarTape::Piece RemoteBarTape::read(Offset from) {
   std::lock_guard lock(reading_);
+  const std::uint64_t generation = generation_;
   const Offset end = this->end().value_or(0);
   Piece piece{{}, from - 1};
   if (from > end) return piece;
   const Answer answer = ask_again(protocol::text_of(protocol::ToVenue(protocol::ReadTape{from})));
+  if (generation != generation_) throw TapeUnavailable("the venue at " + address_ + " has a new journal. Try again");
   if (const auto* failed = std::get_if<protocol::Failed>(&answer.said))
     throw TapeUnavailable("the venue at " + address_ + ": " + failed->error);
   const auto* taped = std::get_if<protocol::Taped>(&answer.said);
@@ -131,7 +174,9 @@ BarTape::Piece RemoteBarTape::read(Offset from) {
   if (piece.through < from)
     throw TapeUnavailable("the venue at " + address_ + " has journal entries only up to " + std::to_string(taped->end) +
                           ", but earlier reported " + std::to_string(end));
-  if (!piece.entries.empty()) last_ = piece.entries.back();
+  if (std::exchange(last_generation_, generation) != generation) last_ = nullptr;
+  if (!piece.entries.empty() && (!last_ || last_->offset < piece.entries.back()->offset)) last_ = piece.entries.back();
+  unverifiable_ = !last_;
   return piece;
 }
 
@@ -141,7 +186,7 @@ void RemoteBarTape::ask_end() {
   const auto* pong = std::get_if<protocol::Pong>(&answer.said);
   if (!pong) throw TapeUnavailable("the venue at " + address_ + " sent an unexpected response. Check that it runs the same "
       "version of Tallystick");
-  told(pong->number);
+  take_end(pong->number);
 }
 
 }  // namespace tally

@@ -7,6 +7,7 @@
 
 #include "node/core/fresh_key.hpp"
 #include "node/control/line_socket.hpp"
+#include "node/venue/remote_bar_tape.hpp"
 #include "node/venue/venue_protocol.hpp"
 
 namespace tally {
@@ -204,6 +205,7 @@ void RemoteVenueLink::log_in(Connection& connection) {
   }
   login.account = options_.account;
   login.node = options_.node;
+  login.bar_progress = options_.tape != nullptr;
   login.term = options_.term ? options_.term() : 0;
   login.cancel_on_disconnect = options_.cancel_on_disconnect;
   if (options_.created) login.created = options_.created().value_or(Time{});
@@ -349,11 +351,18 @@ void RemoteVenueLink::take_line(Connection& connection, const std::string& line)
   protocol::FromVenue said = protocol::read_from_venue(line);
   if (auto* report = std::get_if<protocol::Report>(&said)) {
     const bool revision = std::holds_alternative<TradeRevisionReported>(report->message);
-    if (revision || std::holds_alternative<FactReported>(report->message)) await_delivery();  // both look up earlier fills
+    const bool fact = std::holds_alternative<FactReported>(report->message);
+    const bool ends_gap =
+        std::holds_alternative<VenueStateReported>(report->message) && options_.tape && options_.tape->awaits_state(report->number);
+    if (revision || fact) await_delivery();  // both look up earlier fills
     if (!options_.admit || options_.admit(report->message)) deliver(std::move(report->message), report->number);
     if (revision) compare_revised();
+    if (fact || ends_gap) await_delivery();  // strategies must find a split in the journal before they see the next bar
+    if (ends_gap) options_.tape->state_recorded();
     return;
   }
+  if (const auto* progress = std::get_if<BarProgress>(&said); progress && options_.tape)
+    return options_.tape->take_progress(*progress);
   if (const auto* taken = std::get_if<protocol::Taken>(&said))
     return answered(connection, taken->number, taken->accepted, taken->refusal);
   if (const auto* bars = std::get_if<protocol::Bars>(&said)) {
@@ -389,6 +398,7 @@ void RemoteVenueLink::welcomed(Connection& connection, Offset end, const VenueTr
   }
   simulated_ = traits.simulated;
   connected_ = true;
+  if (options_.tape) options_.tape->await_facts(end);
   if (!again && options_.welcomed) options_.welcomed(end);  // the newest bars came before
   spdlog::info("logged in to the venue at {} as node {} for account {}", options_.address, options_.node,
                options_.account.text());

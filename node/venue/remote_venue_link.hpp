@@ -39,6 +39,8 @@
 
 namespace tally {
 
+class RemoteBarTape;
+
 struct RemoteVenueOptions {
   std::string address;                                   // HOST:PORT
   bool unencrypted = false;                              // it may be on another machine, though nobody encrypts what is said
@@ -60,6 +62,7 @@ struct RemoteVenueOptions {
   std::function<std::string(const VenueTraits&)> objection{};  // why the account must not use this venue; empty: it may
   std::function<void(const VenueTraits&)> accepted{};    // a session began; called before any of its numbered reports
   std::function<void(const std::string& why)> refused{};  // the venue refused the login, or the account objected
+  std::shared_ptr<RemoteBarTape> tape{};                 // receives the progress of the bars and of the facts before them
 };
 
 class RemoteVenueLink final : public VenuePort {

@@ -12,6 +12,7 @@
 
 #include "actors/host/live/outcome.hpp"
 #include "persistence/journal.hpp"
+#include "venues/market_queries.hpp"
 #include "venues/venue_traits.hpp"
 
 namespace tally {
@@ -58,6 +59,11 @@ class ServedVenue {
   // for refusing the login, or an empty string.
   virtual std::string log_in(AccountId account, Time /*created*/) { return refusal(account); }
   virtual VenueTraits traits() const { return {simulated()}; }
+
+  // These two may wait for the broker.
+  virtual HistoryReply history(const BarQuery&) { return {}; }
+  virtual QuoteReply quote(ProductId) { return {}; }
+  virtual BarProgress bar_progress() const { return {}; }  // VenueListener::recorded announces a change
 };
 
 }  // namespace tally

@@ -5,6 +5,7 @@
 
 #include "messages/hex.hpp"
 #include "messages/json.hpp"
+#include "messages/json_codec.hpp"
 #include "messages/json_text.hpp"
 #include "messages/stored.hpp"
 #include "node/core/failure.hpp"
@@ -90,6 +91,24 @@ std::vector<std::shared_ptr<const Entry>> entries_in(const json::object& line) {
   return entries;
 }
 
+template <class Fields>
+json::object line_with(const char* op, const Fields& fields) {
+  json::object line{{"op", op}};
+  json_codec::write_members(fields, line);
+  return line;
+}
+
+// Unknown fields are ignored, so that a later version can add some.
+template <class Fields>
+Fields fields_in(const json::object& line) {
+  json::object known;
+  for (const std::string_view name : json_codec::field_names<Fields>)
+    if (const json::value* value = line.if_contains(name)) known[name] = *value;
+  Fields fields;
+  json_codec::read(json::value(std::move(known)), JsonPath{}, fields);
+  return fields;
+}
+
 Login login_in(const json::object& line) {
   if (number_in(line, "protocol") != version)
     throw BadLine("this venue supports only protocol version " + std::to_string(version));
@@ -101,6 +120,7 @@ Login login_in(const json::object& line) {
   if (line.if_contains("after")) login.after = number_in(line, "after");
   login.cancel_on_disconnect = flag_in(line, "cancel_on_disconnect");
   if (line.if_contains("created")) login.created.ns = static_cast<std::int64_t>(number_in(line, "created"));
+  login.bar_progress = flag_in(line, "bar_progress", false);
   return login;
 }
 
@@ -126,18 +146,23 @@ struct ObjectOf {
                      {"term", login.term}, {"cancel_on_disconnect", login.cancel_on_disconnect}};
     if (login.after) out["after"] = *login.after;
     if (login.created.ns > 0) out["created"] = login.created.ns;
+    if (login.bar_progress) out["bar_progress"] = true;
     return out;
   }
   json::object operator()(const Send& send) const {
     return {{"op", "send"}, {"number", send.number}, {"message", to_json(send.message)}};
   }
   json::object operator()(const Show& show) const {
-    return {{"op", "show"}, {"number", show.number}, {"source", show.source}, {"bars", bars_out(show.bars)}};
+    json::object line{{"op", "show"}, {"number", show.number}, {"source", show.source}, {"bars", bars_out(show.bars)}};
+    if (show.closes_step) line["closes_step"] = true;
+    return line;
   }
   json::object operator()(const ReadTape& read) const { return {{"op", "tape"}, {"from", read.from}}; }
   json::object operator()(const AskAudit&) const { return {{"op", "audit"}}; }
   json::object operator()(const AskStanding&) const { return {{"op", "standing"}}; }
   json::object operator()(const Ping&) const { return {{"op", "ping"}}; }
+  json::object operator()(const BarQuery& query) const { return line_with("history", query); }
+  json::object operator()(const QuoteQuery& query) const { return {{"op", "quote"}, {"product", query.product.text()}}; }
 
   json::object operator()(const Welcome& welcome) const {
     json::object line{{"op", "welcome"}, {"session", welcome.session}, {"venue", welcome.venue}, {"end", welcome.end},
@@ -173,17 +198,23 @@ struct ObjectOf {
     return line;
   }
   json::object operator()(const Audited& audited) const { return {{"op", "audited"}, {"audit", json::parse(audited.json)}}; }
+  json::object operator()(const HistoryReply& reply) const { return line_with("history", reply); }
+  json::object operator()(const QuoteReply& reply) const { return line_with("quote", reply); }
+  json::object operator()(const BarProgress& progress) const { return line_with("bar_progress", progress); }
 };
 
 ToVenue to_venue_of(const json::object& line) {
   const std::string op = text_in(line, "op");
   if (op == "login") return login_in(line);
   if (op == "send") return send_in(line);
-  if (op == "show") return Show{number_in(line, "number"), text_in(line, "source"), bars_in(line)};
+  if (op == "show")
+    return Show{number_in(line, "number"), text_in(line, "source"), bars_in(line), flag_in(line, "closes_step", false)};
   if (op == "tape") return ReadTape{number_in(line, "from")};
   if (op == "audit") return AskAudit{};
   if (op == "standing") return AskStanding{};
   if (op == "ping") return Ping{};
+  if (op == "history") return fields_in<BarQuery>(line);
+  if (op == "quote") return QuoteQuery{ProductId(text_in(line, "product"))};
   throw BadLine("unknown op '" + op + "'");
 }
 
@@ -205,6 +236,9 @@ FromVenue from_venue_of(const json::object& line) {
   if (op == "pong") return Pong{number_in(line, "number")};
   if (op == "failed") return Failed{text_in(line, "error"), flag_in(line, "login_refused", false)};
   if (op == "audited") return Audited{json::serialize(field(line, "audit"))};
+  if (op == "history") return fields_in<HistoryReply>(line);
+  if (op == "quote") return fields_in<QuoteReply>(line);
+  if (op == "bar_progress") return fields_in<BarProgress>(line);
   throw BadLine("unknown op '" + op + "'");
 }
 

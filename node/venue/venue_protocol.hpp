@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "messages/entry.hpp"
+#include "venues/market_queries.hpp"
 
 namespace tally::venue_protocol {
 
@@ -39,6 +40,7 @@ struct Login {
   std::optional<Offset> after;       // reports from this number on, its own included; none: those that come from now on
   bool cancel_on_disconnect = false;
   Time created{};                    // when the account's first journal entry was recorded; ns 0: not stated
+  bool bar_progress = false;         // the node can read BarProgress lines
 };
 // An OrderCommanded, OrderChangeCommanded, OrderCancelCommanded or VenueStateRequested of the session's account.
 struct Send {
@@ -49,6 +51,7 @@ struct Show {
   std::uint64_t number = 0;
   std::string source;
   std::vector<BarObserved> bars;     // that closed at one time, at most one a product
+  bool closes_step = false;          // the other products have no bar of this time
 };
 struct ReadTape {
   Offset from = 1;                   // the venue's bars from this number on, a piece of them
@@ -56,7 +59,10 @@ struct ReadTape {
 struct AskAudit {};
 struct AskStanding {};               // of a broker: connected since when, what is open; answered as an audit is
 struct Ping {};
-using ToVenue = std::variant<Login, Send, Show, ReadTape, AskAudit, AskStanding, Ping>;
+struct QuoteQuery {
+  ProductId product;
+};
+using ToVenue = std::variant<Login, Send, Show, ReadTape, AskAudit, AskStanding, Ping, BarQuery, QuoteQuery>;
 
 // ---- from the venue ----
 struct Welcome {
@@ -102,7 +108,8 @@ struct Failed {
 struct Audited {
   std::string json;                  // of an audit: see venue_audit.hpp
 };
-using FromVenue = std::variant<Welcome, Taken, Report, Bars, Taped, Kicked, Pong, Failed, Audited>;
+using FromVenue =
+    std::variant<Welcome, Taken, Report, Bars, Taped, Kicked, Pong, Failed, Audited, HistoryReply, QuoteReply, BarProgress>;
 
 // Without the newline.
 std::string text_of(const ToVenue& said);

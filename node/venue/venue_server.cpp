@@ -37,6 +37,8 @@ struct VenueServer::Session {
   Offset end_at_login = 0;
   Offset cursor = 0;            // written up to here; the writer's own
   bool caught_up = false;
+  bool woken = false;           // the journal or the progress may have changed
+  BarProgress progress;         // as last written; the writer's own
 
   void answer(const protocol::FromVenue& said, Offset after) {
     std::lock_guard lock(mutex);
@@ -158,6 +160,8 @@ void VenueServer::serve_visitor(LineSocket& socket, protocol::ToVenue asked) {
     else if (std::holds_alternative<protocol::AskAudit>(asked)) socket.write_line(said(protocol::Audited{audit_()}));
     else if (std::holds_alternative<protocol::AskStanding>(asked)) socket.write_line(said(protocol::Audited{node_.standing()}));
     else if (std::holds_alternative<protocol::Ping>(asked)) socket.write_line(said(protocol::Pong{node_.end()}));
+    else if (const auto* query = std::get_if<BarQuery>(&asked)) socket.write_line(said(node_.history(*query)));
+    else if (const auto* quote = std::get_if<protocol::QuoteQuery>(&asked)) socket.write_line(said(node_.quote(quote->product)));
     else throw protocol::BadLine("this request requires a login on a separate connection. Open a new connection and log in "
         "first");
     const auto line = socket.read_line(protocol::request_bytes_max);
@@ -170,6 +174,11 @@ protocol::Taken VenueServer::shown(const protocol::Show& show) {
   std::promise<Outcome> promise;
   node_.show(show.bars, show.source, [&](const Outcome& outcome) { promise.set_value(outcome); });
   const Outcome outcome = promise.get_future().get();
+  if (show.closes_step && outcome.accepted) {
+    std::lock_guard lock(mutex_);
+    shown_.closed_through = show.bars.front().closed_at;
+    shown_.offset = outcome.offset;
+  }
   wake_all();
   return {show.number, outcome.accepted, outcome.refusal, outcome.code};
 }
@@ -283,6 +292,7 @@ void VenueServer::wake_all() {
   std::lock_guard lock(mutex_);
   for (const auto& [account, session] : sessions_) {
     std::lock_guard its(session->mutex);
+    session->woken = true;
     session->wake.notify_one();
   }
 }
@@ -311,6 +321,7 @@ void VenueServer::write_all(const SessionPtr& session) {
     welcome(session->end_at_login);
     for (;;) {
       follow_journal(*session);
+      write_progress(*session);
       std::unique_lock lock(session->mutex);
       if (session->fenced) {
         lock.unlock();
@@ -330,9 +341,10 @@ void VenueServer::write_all(const SessionPtr& session) {
         continue;
       }
       session->wake.wait_for(lock, std::chrono::seconds(1), [&] {
-        return session->fenced || session->ended || session->welcome_again || node_.end() > session->cursor ||
+        return session->fenced || session->ended || session->welcome_again || session->woken || node_.end() > session->cursor ||
                (!session->answers.empty() && session->answers.front().after <= session->cursor);
       });
+      session->woken = false;
     }
   } catch (const SocketError& error) {
     record(VenueSight::cut_off, *session, error.what());
@@ -348,6 +360,7 @@ void VenueServer::follow_journal(Session& session) {
   for (Offset end = node_.end(); session.cursor < end; end = node_.end()) {
     if (session.caught_up && end - session.cursor > limits_.lag_max)
       throw SocketError("the client fell " + std::to_string(limits_.lag_max) + " journal entries behind");
+    write_progress(session);  // a backlog is announced before its bars
     for (const EntryPtr& entry : node_.journal().read(node_.shard(), session.cursor + 1, 256)) {
       if (entry->offset > end) break;
       lines.clear();
@@ -359,6 +372,22 @@ void VenueServer::follow_journal(Session& session) {
     }
   }
   session.caught_up = true;
+}
+
+void VenueServer::write_progress(Session& session) {
+  if (!session.login.bar_progress) return;
+  BarProgress progress = node_.bar_progress();
+  if (progress.interval.empty()) {
+    std::lock_guard lock(mutex_);
+    progress = shown_;
+  }
+  if (progress == session.progress) return;
+  if (progress.phase == BarPhase::live && session.progress.phase != BarPhase::live) {
+    std::lock_guard lock(session.mutex);
+    if (session.welcome_again) return;  // the reconciliation after a gap must begin before the backlog ends
+  }
+  session.progress = progress;
+  session.socket.write_line(said(std::move(progress)));
 }
 
 void VenueServer::bad_line(const SessionPtr& session, const std::string& why) {

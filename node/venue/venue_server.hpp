@@ -53,6 +53,7 @@ class VenueServer {
   venue_protocol::Taped tape_from(Offset from) const;
   void write_all(const SessionPtr& session);
   void follow_journal(Session& session);
+  void write_progress(Session& session);
   void wake_all();
   void welcome_all_again();
   void bad_line(const SessionPtr& session, const std::string& why);
@@ -66,6 +67,7 @@ class VenueServer {
   std::mutex mutex_;
   std::map<AccountId, SessionPtr> sessions_;
   std::uint64_t next_session_ = 1;
+  BarProgress shown_;                   // the last time step that a client closed
   std::unique_ptr<LineServer> server_;  // last: its threads use all the others
 };
 

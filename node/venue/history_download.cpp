@@ -1,0 +1,92 @@
+#include "node/venue/history_download.hpp"
+
+#include <algorithm>
+#include <deque>
+
+#include "actors/host/live/time_authority.hpp"
+#include "market/bars/step_assembler.hpp"
+
+namespace tally {
+
+struct HistoryDownload::Turn {
+  std::size_t index = 0;
+  int pages = 0;
+  int failures = 0;  // since the last page
+  Time failing_since{};
+  Time due{};
+};
+
+HistoryDownload::HistoryDownload(std::shared_ptr<BarTape> tape, std::vector<BarQuery> queries,
+                                 std::chrono::milliseconds timeout)
+    : tape_(std::move(tape)), timeout_(timeout), queries_(std::move(queries)), replies_(queries_.size()), thread_([this] {
+        run();
+      }) {}
+
+HistoryDownload::~HistoryDownload() {
+  {
+    std::lock_guard lock(mutex_);
+    stopping_ = true;
+  }
+  wake_.notify_all();
+  thread_.join();
+}
+
+void HistoryDownload::run() {
+  std::deque<Turn> turns;
+  for (std::size_t index = 0; index < queries_.size(); ++index) turns.push_back({.index = index});
+  while (!turns.empty()) {
+    Turn turn = turns.front();
+    turns.pop_front();
+    {
+      std::unique_lock lock(mutex_);
+      const std::chrono::milliseconds pause((turn.due - wall_clock()) / ns_per_ms + 1);
+      if (pause.count() > 0) wake_.wait_for(lock, pause, [this] { return stopping_; });
+      if (stopping_) return;
+    }
+    if (!fetch_page(turn))
+      ++finished_;
+    else if (replies_[turn.index].retry_after_ms > 0)
+      turns.push_front(turn);  // a rate limit applies to all products
+    else
+      turns.insert(std::ranges::upper_bound(turns, turn.due, {}, &Turn::due), turn);
+  }
+  tape_->more();
+}
+
+// Returns whether the query needs another turn.
+bool HistoryDownload::fetch_page(Turn& turn) {
+  constexpr int attempts_min = 3, pages_max = 100'000;
+  BarQuery& query = queries_[turn.index];
+  HistoryReply& whole = replies_[turn.index];
+  const HistoryReply page = tape_->history(query);
+  const Time now = wall_clock();
+  whole.status = page.status;
+  whole.error = page.error;
+  whole.retry_after_ms = page.retry_after_ms;
+  if (page.status == QueryStatus::unsupported) return false;
+  if (page.status == QueryStatus::try_again) {
+    if (turn.failures++ == 0) turn.failing_since = now;
+    turn.due = now + std::max(page.retry_after_ms, std::int64_t{125} << std::min(turn.failures, 5)) * ns_per_ms;
+    return turn.failures < attempts_min || now - turn.failing_since < timeout_.count() * ns_per_ms;
+  }
+  turn.failures = 0;
+  turn.due = {};
+  whole.adjusted = page.adjusted;
+  whole.bars.insert(whole.bars.end(), page.bars.begin(), page.bars.end());
+  if (const std::size_t share = bars_max / queries_.size(); whole.bars.size() > share)
+    whole.bars.erase(whole.bars.begin(), whole.bars.end() - static_cast<std::ptrdiff_t>(share));
+  if (!page.next) return false;
+  query.from = *page.next;
+  if (++turn.pages < pages_max) return true;
+  whole.status = QueryStatus::unsupported;
+  whole.error = "the history has more than " + std::to_string(pages_max) + " pages";
+  return false;
+}
+
+std::vector<std::vector<BarObserved>> HistoryDownload::steps() const {
+  std::vector<BarObserved> all;
+  for (const HistoryReply& reply : replies_) all.insert(all.end(), reply.bars.begin(), reply.bars.end());
+  return bars::time_steps_of(std::move(all));
+}
+
+}  // namespace tally

@@ -1,0 +1,55 @@
+#include "node/venue/venue_queries.hpp"
+
+#include "node/venue/venue_protocol.hpp"
+
+namespace tally {
+
+std::optional<std::string> VenueQueries::exchange(const std::string& line) {
+  auto socket = LineSocket::connect_tcp(address_, venue_protocol::connect_seconds);
+  if (!socket) return std::nullopt;
+  socket->give_up_after(timeout_seconds);
+  {
+    std::lock_guard lock(mutex_);
+    if (stopped_) return std::nullopt;
+    waiting_.insert(&*socket);
+  }
+  const auto unregister = [this](LineSocket* finished) {
+    std::lock_guard lock(mutex_);
+    waiting_.erase(finished);
+  };
+  const std::unique_ptr<LineSocket, decltype(unregister)> registered(&*socket, unregister);
+  socket->write_line(line);
+  return socket->read_line(LineSocket::line_max);
+}
+
+template <class Reply>
+Reply VenueQueries::request(const std::string& line) {
+  const std::string venue = "the venue at " + address_;
+  try {
+    const auto text = exchange(line);
+    if (!text) return {QueryStatus::try_again, venue + " did not respond"};
+    venue_protocol::FromVenue response = venue_protocol::read_from_venue(*text);
+    if (auto* reply = std::get_if<Reply>(&response)) return std::move(*reply);
+    const auto* failed = std::get_if<venue_protocol::Failed>(&response);
+    if (failed && !failed->error.starts_with("unknown op")) return {QueryStatus::try_again, venue + ": " + failed->error};
+    return {QueryStatus::unsupported, venue + " runs an older version of Tallystick. Upgrade it"};
+  } catch (const std::runtime_error& error) {
+    return {QueryStatus::try_again, venue + ": " + error.what()};
+  }
+}
+
+HistoryReply VenueQueries::history(const BarQuery& query) {
+  return request<HistoryReply>(venue_protocol::text_of(venue_protocol::ToVenue(query)));
+}
+
+QuoteReply VenueQueries::quote(ProductId product) {
+  return request<QuoteReply>(venue_protocol::text_of(venue_protocol::ToVenue(venue_protocol::QuoteQuery{product})));
+}
+
+void VenueQueries::stop() {
+  std::lock_guard lock(mutex_);
+  stopped_ = true;
+  for (LineSocket* socket : waiting_) socket->shut_down();
+}
+
+}  // namespace tally

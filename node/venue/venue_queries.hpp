@@ -1,0 +1,34 @@
+// Requests for history and quotes to a venue process. Any thread may call, and each request has a connection of its own.
+// A failure is a reply's status, never an exception.
+#pragma once
+
+#include <mutex>
+#include <set>
+
+#include "node/control/line_socket.hpp"
+#include "venues/market_queries.hpp"
+
+namespace tally {
+
+class VenueQueries {
+ public:
+  static constexpr int timeout_seconds = 60;
+
+  explicit VenueQueries(std::string address) : address_(std::move(address)) {}
+
+  HistoryReply history(const BarQuery& query);
+  QuoteReply quote(ProductId product);
+  void stop();  // fails the current requests and all later ones
+
+ private:
+  template <class Reply>
+  Reply request(const std::string& line);
+  std::optional<std::string> exchange(const std::string& line);
+
+  const std::string address_;
+  std::mutex mutex_;  // of the two below
+  std::set<LineSocket*> waiting_;
+  bool stopped_ = false;
+};
+
+}  // namespace tally

@@ -1,0 +1,77 @@
+// Market data that an account requests from its venue, and the venue's report on its live bars.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "messages/market.hpp"
+
+namespace tally {
+
+enum class QueryStatus : std::uint8_t {
+  ok,
+  try_again,    // disconnected, rate-limited or timed out
+  unsupported,  // the venue cannot serve this request, now or later
+};
+BOOST_DESCRIBE_ENUM(QueryStatus, ok, try_again, unsupported)
+
+// The closed bars of a product that open in [from, to).
+struct BarQuery {
+  ProductId product{};
+  std::string interval{};  // such as 1m, 4h or 1d; empty: that of the venue's live bars
+  Time from{};
+  Time to{};
+  bool adjusted = false;  // for the splits up to now, if the broker can do that
+};
+BOOST_DESCRIBE_STRUCT(BarQuery, (), (product, interval, from, to, adjusted))
+
+// One page of history.
+struct HistoryReply {
+  QueryStatus status = QueryStatus::unsupported;
+  std::string error = "the venue has no price history";
+  std::int64_t retry_after_ms = 0;  // set if the broker's rate limit was reached
+  std::vector<BarObserved> bars{};  // ascending
+  std::optional<Time> next{};       // the `from` of the next page
+  bool adjusted = false;
+};
+BOOST_DESCRIBE_STRUCT(HistoryReply, (), (status, error, retry_after_ms, bars, next, adjusted))
+
+struct QuoteReply {
+  QueryStatus status = QueryStatus::unsupported;
+  std::string error = "the venue has no quotes";
+  std::int64_t retry_after_ms = 0;
+  Price price{};
+  Time at{};
+  std::optional<Price> bid{};
+  std::optional<Price> ask{};
+};
+BOOST_DESCRIBE_STRUCT(QuoteReply, (), (status, error, retry_after_ms, price, at, bid, ask))
+
+// A product whose missing bars cannot be fetched. Time steps go on without it.
+struct StuckProduct {
+  ProductId product{};
+  std::string reason{};
+  bool operator==(const StuckProduct&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(StuckProduct, (), (product, reason))
+
+enum class BarPhase : std::uint8_t {
+  live,
+  awaiting_facts,  // missed bars wait for the fills, splits and dividends of the same period
+  fetching,        // missed bars are being fetched
+};
+BOOST_DESCRIBE_ENUM(BarPhase, live, awaiting_facts, fetching)
+
+struct BarProgress {
+  BarPhase phase = BarPhase::live;
+  std::string interval{};  // of the live bars; empty if the venue does not fetch bars itself
+  std::uint32_t products = 0;
+  std::uint32_t products_done = 0;  // those that have no bars left to fetch
+  Time closed_through{};            // every time step up to this one is complete
+  std::uint64_t offset = 0;         // the venue's journal holds those steps once it has reached this offset
+  std::vector<StuckProduct> stuck{};
+  bool operator==(const BarProgress&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(BarProgress, (), (phase, interval, products, products_done, closed_through, offset, stuck))
+
+}  // namespace tally
