@@ -1,0 +1,141 @@
+"""The faults. Each is a generator that breaks something, yields how long it stays broken, and then repairs it."""
+
+from __future__ import annotations
+
+import shutil
+from random import Random
+from typing import Callable, Iterator, NamedTuple
+
+from .clock import MINUTE, SECOND
+from .stack import Stack
+
+Durations = Iterator[int]
+
+
+def short_or_long(stack: Stack, random: Random) -> int:
+    return random.choice([3 * SECOND, 20 * SECOND, 3 * MINUTE, stack.broker.plan.bar_length])
+
+
+def settle_held_order(stack: Stack, random: Random) -> None:
+    stack.broker.release_order(lost=random.random() < 0.5)
+
+
+def kill_node(stack: Stack, random: Random) -> Durations:
+    stack.node.kill()
+    settle_held_order(stack, random)
+    yield short_or_long(stack, random)
+    stack.start()
+
+
+def kill_broker_process(stack: Stack, random: Random) -> Durations:
+    stack.broker_process.kill()
+    settle_held_order(stack, random)
+    yield short_or_long(stack, random)
+    stack.start()
+
+
+def kill_adapter_and_strategy_programs(stack: Stack, random: Random) -> Durations:
+    stack.broker_process.kill_children()
+    stack.node.kill_children()
+    settle_held_order(stack, random)
+    yield SECOND
+
+
+def stay_off_for_one_bar(stack: Stack, random: Random, bars: int = 1) -> Durations:
+    stack.kill()
+    settle_held_order(stack, random)
+    yield int((bars + random.uniform(-0.5, 0.5)) * stack.broker.plan.bar_length)
+    stack.start()
+
+
+def stay_off_for_five_bars(stack: Stack, random: Random) -> Durations:
+    return stay_off_for_one_bar(stack, random, 5)
+
+
+def sleep(stack: Stack, random: Random) -> Durations:
+    """A request that was on its way arrives after the wake."""
+    stack.node.freeze(True)
+    stack.broker_process.freeze(True)
+    stack.broker.failure = "outage"  # a suspended machine misses the streams
+    yield int(random.uniform(0.05, 3) * stack.broker.plan.bar_length)
+    stack.broker.failure = ""
+    stack.broker.release_order(lost=False)
+    stack.node.freeze(False)
+    stack.broker_process.freeze(False)
+
+
+def delete_broker_directory(stack: Stack, random: Random) -> Durations:
+    if random.random() < 0.5:
+        stack.node.kill()
+    stack.broker_process.kill()
+    shutil.rmtree(stack.broker_directory)
+    settle_held_order(stack, random)
+    yield short_or_long(stack, random)
+    stack.start()
+
+
+def restore_old_broker_directory(stack: Stack, random: Random) -> Durations:
+    stack.broker_process.kill()
+    copy = shutil.copytree(stack.broker_directory, stack.directory / "broker-copy")
+    settle_held_order(stack, random)
+    stack.start()
+    yield int(random.uniform(0.5, 3) * stack.broker.plan.bar_length)
+    stack.broker_process.kill()
+    shutil.rmtree(stack.broker_directory)
+    shutil.move(copy, stack.broker_directory)
+    stack.start()
+
+
+def move_to_another_machine(stack: Stack, random: Random) -> Durations:
+    """The old machine's request arrives minutes later. If the broker has no defence against that, it arrives at once."""
+    stack.kill()
+    shutil.rmtree(stack.broker_directory)
+    if not stack.broker.rules.late_orders:
+        stack.broker.release_order(lost=False)
+    stack.configure()
+    yield 3 * SECOND
+    stack.start()
+    yield 3 * MINUTE
+    stack.broker.release_order(lost=False)
+
+
+def lose_message(stack: Stack, random: Random) -> Durations:
+    stack.broker.release_order(lost=True)
+    yield SECOND
+
+
+def return_429(stack: Stack, random: Random, failure: str = "rate_limited") -> Durations:
+    stack.broker.failure = failure
+    settle_held_order(stack, random)
+    yield short_or_long(stack, random)
+    stack.broker.failure = ""
+
+
+def return_503(stack: Stack, random: Random) -> Durations:
+    return return_429(stack, random, "outage")
+
+
+class Fault(NamedTuple):
+    inject: Callable[[Stack, Random], Durations]
+    time: int
+    trigger: str  # it strikes while the next order's "request" or "response" is on its way; empty: at `time`
+
+    def __str__(self) -> str:
+        return self.inject.__name__.replace("_", " ") + (f", during an order's {self.trigger}" if self.trigger else "")
+
+
+KINDS: list[Callable[[Stack, Random], Durations]] = [
+    kill_node, kill_broker_process, kill_adapter_and_strategy_programs, stay_off_for_one_bar, stay_off_for_five_bars, sleep,
+    delete_broker_directory, delete_broker_directory, restore_old_broker_directory, move_to_another_machine, lose_message,
+    return_429, return_503]
+
+
+def draw_faults(random: Random, count: int, closes: list[int], signals: list[int]) -> list[Fault]:
+    """Most faults begin within seconds of a signal, because they matter most there."""
+    faults = []
+    for _ in range(count if closes else 0):
+        inject = random.choice(KINDS)
+        close = random.choice(signals if signals and random.random() < 0.8 else closes)
+        trigger = random.choice(["request", "response"]) if inject is lose_message or random.random() < 0.4 else ""
+        faults.append(Fault(inject, close + (-1 if trigger else random.choice([-10, -1, -1, 1, 8])) * SECOND, trigger))
+    return sorted(faults, key=lambda fault: fault.time)

@@ -1,0 +1,120 @@
+"""The invariants that hold with and without faults. The mock broker and the backtest are the oracles."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from dataclasses import dataclass, field
+from decimal import Decimal
+from typing import Iterator
+
+from .broker import MockBroker
+from .plan import Json, plain
+from .record import AccountRecord
+from .stack import ACCOUNT, Stack
+
+DIRECTIONS = {1: "long", 0: "flat", -1: "short"}
+
+
+@dataclass(frozen=True)
+class Violation:
+    invariant: str
+    text: str
+    detail: str = field(default="", compare=False)  # may change while the violation lasts
+
+
+class Observation:
+    """The running account as an operator would see it."""
+
+    def __init__(self, stack: Stack) -> None:
+        self.time = stack.broker.clock.now()
+        self.problems: list[Json] = stack.request("health")["accounts"][0]["hosted"]["problems"]
+        self.strategies: list[Json] = stack.request("strategies")["strategies"]
+        self.mismatches: dict[str, Json] = {row["subscription"]: row for row in stack.request("mismatches")["mismatches"]}
+        self.positions = {name: Decimal(stack.request("state", shard=ACCOUNT, entity=f"subscription/{name}")["state"]["position"])
+                          for name in stack.broker.plan.subscriptions}
+
+    @property
+    def has_caught_up(self) -> bool:
+        """A strategy that lacks history is warming up in the backtest too."""
+        return all(problem["code"] == "STRATEGY_WARMING_UP" for problem in self.problems)
+
+
+def check_running_account(seen: Observation, stack: Stack, backtest: AccountRecord, overdue: bool) -> Iterator[Violation]:
+    """The account may lag only while its status says so. `overdue`: it has had enough time to recover from the last fault."""
+    broker = stack.broker
+    if not seen.problems and (broker.failure or not stack.broker_process.running):
+        yield Violation("green status", "the status is green although no order can reach the broker")
+        return
+    if not seen.has_caught_up:
+        if not overdue:
+            return
+        for problem in seen.problems:
+            yield Violation("recovery", f"the status shows {problem['code']}", problem["text"])
+    if broker.failure or not stack.broker_process.running:
+        return
+    yield from check_strategies(seen, broker, backtest)
+    yield from check_positions(seen, broker, backtest)
+    for product, held in broker.positions.items():
+        booked = sum((seen.positions[name] for name, row in broker.plan.subscriptions.items() if row.product == product),
+                     Decimal(0))
+        if booked != held:
+            yield Violation("books", f"the subscriptions hold {plain(booked)} {product}, but the broker has {plain(held)}")
+
+
+def check_strategies(seen: Observation, broker: MockBroker, backtest: AccountRecord) -> Iterator[Violation]:
+    for strategy in seen.strategies:
+        name = strategy["strategy"]
+        due = min(broker.published_until[role["product"]] for role in strategy["roles"])
+        if due > max(broker.plan.start, strategy.get("moment", 0)):
+            yield Violation("recovery" if seen.problems else "green status",
+                            f"{name} has not evaluated its newest bar, so no stop-loss would fire")
+            continue
+        for role in strategy["roles"]:
+            signal = backtest.latest_signal(name, role["product"], strategy.get("moment", 0))
+            if role["direction"] != (direction := signal.direction if signal else 0):
+                yield Violation("strategy", f"{name} is {DIRECTIONS[role['direction']]} in {role['product']}, but "
+                                            f"{DIRECTIONS[direction]} in the backtest")
+
+
+def check_positions(seen: Observation, broker: MockBroker, backtest: AccountRecord) -> Iterator[Violation]:
+    evaluated = {strategy["strategy"]: strategy.get("moment", 0) for strategy in seen.strategies}
+    for name, (_, source, product) in broker.plan.subscriptions.items():
+        signal, position = backtest.latest_signal(source, product, evaluated[source]), seen.positions[name]
+        direction = signal.direction if signal else 0
+        if position.compare(0) == direction:
+            continue
+        text = f"{name} holds {plain(position)} {product}, but {source} is {DIRECTIONS[direction]}"
+        if position and broker.markets[product].trading_bar(seen.time):
+            yield Violation("lost exit", f"{text}, and the market is open")
+        elif not seen.mismatches.get(name, {}).get("reason"):
+            yield Violation("position", f"{text}, and it is not listed with a reason")
+        elif seen.mismatches[name]["status"] == "working" and broker.markets[product].trading_bar(seen.time):
+            if not broker.open_orders():
+                yield Violation("position", f"{text}, and it is listed as working without an order at the broker")
+
+
+def check_final_books(live: AccountRecord, broker: MockBroker) -> Iterator[Violation]:
+    for client_id, count in Counter(order.client_id for order in broker.orders).items():
+        if count > 1:
+            yield Violation("doubled order", f"the broker accepted order {client_id} {count} times")
+    traded: defaultdict[str, Decimal] = defaultdict(Decimal)
+    for trade in live.trades:
+        traded[trade.intent] += trade.quantity
+    for intent, quantity in traded.items():
+        wanted = Decimal(live.intents[intent]["close"]) + Decimal(live.intents[intent]["open"])
+        if abs(quantity) > abs(wanted):
+            yield Violation("doubled order", f"intent {intent} asked for {plain(wanted)}, but traded {plain(quantity)}")
+    executed = Counter((fill.order.product, fill.order.quantity, fill.price) for fill in broker.fills)
+    booked = Counter((body["batch"].rpartition("#")[0], Decimal(body["quantity"]), Decimal(body["price"]))
+                     for _, body in live.events("FillSplit"))
+    for fills, text in ((executed - booked, "belongs to no investor"), (booked - executed, "did not happen at the broker")):
+        for product, quantity, price in fills:
+            yield Violation("books", f"the fill of {plain(quantity)} {product} at {plain(price)} {text}")
+    totals = live.statement["conservation"]
+    if not totals["holds"]:
+        yield Violation("books", f"the investors' books differ from the account's by {totals['difference']}")
+    if Decimal(totals["account_cash"]) != broker.cash:
+        yield Violation("books", f"the account has {totals['account_cash']} in cash, but the broker has {plain(broker.cash)}")
+    for drift in live.statement["drifts"]:
+        yield Violation("books", f"reconciliation break {drift['drift']} is open",
+                        f"{drift['kind']} {drift['product']}".strip())

@@ -1,0 +1,89 @@
+"""The inputs of a rehearsal, as app/drill/rehearsal_plan.cpp and the backtest wrote them."""
+
+from __future__ import annotations
+
+import json
+from decimal import Decimal
+from pathlib import Path
+from typing import Any, NamedTuple
+
+Json = dict[str, Any]
+
+
+class RehearsalError(Exception):
+    """The rehearsal cannot start or continue."""
+
+
+class Bar(NamedTuple):
+    time: int  # of its open
+    open: Decimal
+    high: Decimal
+    low: Decimal
+    close: Decimal
+    volume: Decimal
+
+
+class Product(NamedTuple):
+    lot: Decimal
+    tick: Decimal
+    multiplier: Decimal
+
+
+class Subscription(NamedTuple):
+    investor: str
+    source: str
+    product: str
+
+
+def plain(number: Decimal) -> str:
+    return f"{number.normalize() + 0:f}"
+
+
+class Plan:
+    def __init__(self, directory: Path) -> None:
+        plan = json.loads((directory / "plan.json").read_bytes())
+        self.directory = directory.resolve()
+        self.backtest: Json = json.loads((directory / "backtest/configuration.json").read_bytes())
+        self.profile: Json = plan["profile"]
+        self.start: int = plan["start"]
+        self.bar_length: int = plan["bar_length"]
+        self.timeframe: str = self.backtest["timeframe"]
+        self.currency: str = self.backtest["account"]["currency"]
+        self.facts: list[Json] = plan["facts"]
+        self.commands: list[Json] = plan["commands"]
+        self.strategies: list[Json] = [{**used, **file} for used, file in zip(self.backtest["strategies"], plan["strategies"])]
+        self.deposits = {row["investor"]: Decimal(row["deposit"]) for row in self.backtest["investors"]}
+        self.bars: dict[str, list[Bar]] = {}
+        for product, time, *numbers in plan["bars"]:
+            self.bars.setdefault(product, []).append(Bar(time, *map(Decimal, numbers)))
+        self.steps = sorted({bar.time for bars in self.bars.values() for bar in bars if bar.time >= self.start})
+        self.end = self.steps[-1] + self.bar_length
+        self.product_terms: list[Json] = [row for row in self.backtest["products"] if row["product"] in self.bars]
+        self.products = {
+            row["product"]: Product(Decimal(row["lot"]), Decimal(row["tick"]),
+                                    Decimal(row["contract_size"]) or Decimal(row["multiplier"]))
+            for row in self.product_terms}
+        self.subscriptions: dict[str, Subscription] = {}
+        for command in self.commands:
+            for product in command.get("products") or [command["product"]]:
+                name = command.get("subscription") or f"{command['group']}.{product}"
+                if command["terms"]["active"]:
+                    self.subscriptions[name] = Subscription(command["investor"], command["source"], product)
+        self._refuse_unsupported()
+
+    def _refuse_unsupported(self) -> None:
+        venue = self.backtest["venue"]
+        features = {
+            "limit or stop entries": any(command.get("entry", {}).get("type", "market") != "market" for command in self.commands),
+            "facts other than splits and dividends": any(
+                fact["kind"] not in ("split", "dividend") and self.start < fact["effective_at"] < self.end
+                for fact in self.facts),
+            "interest": bool(self.backtest["account"]["interest"]),
+            "margin, borrow fees or expiry": any({"margin", "borrow_rate", "contract"} & set(row) for row in self.product_terms),
+            "fill models other than complete fills at the next open": venue["fills"] != "next_open" or any(
+                Decimal(venue[key]) for key in ("latency_ms", "participation", "reject_probability")),
+        }
+        for feature, used in features.items():
+            if used:
+                raise RehearsalError(f"the mock broker does not support {feature}. Change the configuration for the rehearsal. "
+                                     "See docs/reference/rehearsal.md#limits")

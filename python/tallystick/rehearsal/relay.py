@@ -1,0 +1,25 @@
+"""The adapter process of a rehearsal: copies its standard streams to and from the socket of adapter.py."""
+
+import os
+import select
+import socket
+import sys
+
+
+def relay(path: str) -> None:
+    with socket.socket(socket.AF_UNIX) as server:
+        server.connect(path)
+        while True:
+            for source in select.select([0, server.fileno()], [], [])[0]:
+                data = os.read(source, 1 << 16)
+                if not data:
+                    return
+                if source == 0:
+                    server.sendall(data)
+                else:
+                    sys.stdout.buffer.write(data)
+                    sys.stdout.buffer.flush()
+
+
+if __name__ == "__main__":
+    relay(sys.argv[1])

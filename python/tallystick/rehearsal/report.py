@@ -1,0 +1,53 @@
+"""The result of one run, as text and as JSON."""
+
+from __future__ import annotations
+
+from dataclasses import asdict, astuple, dataclass, field
+from pathlib import Path
+
+from .clock import to_iso
+from .comparison import Difference, Outage
+from .invariants import Violation
+from .plan import Json
+
+
+@dataclass
+class Report:
+    seed: int
+    directory: Path
+    steps: int
+    signals: int = 0
+    fills: int = 0
+    outages: list[Outage] = field(default_factory=list)
+    violations: dict[Violation, int] = field(default_factory=dict)  # with the time at which each began
+    differences: list[Difference] = field(default_factory=list)
+
+    def add(self, time: int, violation: Violation) -> None:
+        self.violations.setdefault(violation, time)
+
+    @property
+    def passed(self) -> bool:
+        return not self.violations and all(difference.follows_fault for difference in self.differences)
+
+    def summary(self) -> str:
+        return (f"seed {self.seed}: {'passed' if self.passed else 'FAILED'} (bars {self.steps}, signals {self.signals}, "
+                f"fills {self.fills}, faults {len(self.outages)}, differences {len(self.differences)}, "
+                f"violations {len(self.violations)})")
+
+    def text(self, repeat: str) -> str:
+        rows = [(outage.began, "fault", f"{outage.fault}, until {to_iso(outage.ended, 'seconds')}") for outage in self.outages]
+        rows += [(time, "VIOLATION", ": ".join(filter(None, astuple(violation)))) for violation, time in self.violations.items()]
+        rows += [(row.time, "difference", f"{row.subject}: backtest {row.backtest}; live {row.live}\n{'':36}cause: {row.cause}")
+                 for row in self.differences]
+        rows.sort(key=lambda row: row[0])
+        lines = [self.summary(), *(f"  {to_iso(time, 'seconds')}  {kind:10}  {text}" for time, kind, text in rows)]
+        if not self.passed:
+            lines += [f"  Journals and logs: {self.directory}", f"  To repeat: {repeat}"]
+        return "\n".join(lines)
+
+    def json(self, repeat: str) -> Json:
+        return {"seed": self.seed, "passed": self.passed, "bars": self.steps, "signals": self.signals, "fills": self.fills,
+                "faults": [outage._asdict() for outage in self.outages],
+                "violations": [{"time": time, **asdict(violation)} for violation, time in self.violations.items()],
+                "differences": [difference._asdict() for difference in self.differences],
+                "directory": str(self.directory), "repeat": repeat}

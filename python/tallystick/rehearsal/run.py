@@ -1,0 +1,171 @@
+"""One seeded run: moves the clock from one market event to the next, injects the faults, and checks the account after each."""
+
+from __future__ import annotations
+
+import heapq
+import itertools
+from contextlib import ExitStack
+from functools import partial
+from pathlib import Path
+from random import Random
+from typing import Callable
+
+from .adapter import Adapter
+from .broker import MockBroker
+from .clock import MILLISECOND, MINUTE, SECOND, ShiftedClock
+from .comparison import Comparison, Outage
+from .faults import Durations, Fault, draw_faults
+from .invariants import Observation, Violation, check_final_books, check_running_account
+from .plan import RehearsalError, plain
+from .record import AccountRecord, BacktestRecord
+from .report import Report
+from .stack import Stack
+
+BAR_DELAYS = (200 * MILLISECOND, 2 * SECOND)
+# After an event the clock advances by these steps, until the account is at rest.
+TICKS = [int(seconds * SECOND) for seconds in [1.2] * 6 + [3] * 4 + [6] * 6 + [15] * 4 + [60] * 10]
+REACTION_TIME = 40 * SECOND  # a violation counts if it lasts this long
+RECOVERY_TIME = 5 * MINUTE  # after the end of a fault
+FAULT_FREE_STEPS = 4  # at the end, so that the account can catch up
+
+
+def rehearse(programs: Path, backtest: BacktestRecord, adapter: Adapter, seed: int, faults: int) -> Report:
+    plan = backtest.plan
+    report = Report(seed, plan.directory / f"seed-{seed}", len(plan.steps))
+    report.directory.mkdir()
+    broker = MockBroker(plan, ShiftedClock(report.directory / "clock", plan.start + 10 * SECOND), adapter.rules)
+    with ExitStack() as cleanup:
+        cleanup.callback(broker.release_order, lost=True)
+        stack = Stack(programs, report.directory, broker, adapter, cleanup)
+        open_account(stack)
+        try:
+            Run(stack, backtest, report, faults).play()
+            live = AccountRecord(programs, stack.node_directory, stack.environment)
+        except RehearsalError as error:
+            report.add(broker.clock.now(), Violation("process", str(error)))
+            return report
+    for violation in check_final_books(live, broker):
+        report.add(plan.end, violation)
+    report.signals, report.fills = len(live.signals), len(broker.fills)
+    report.differences = Comparison(backtest, live, broker, report.outages).differences()
+    return report
+
+
+def open_account(stack: Stack) -> None:
+    stack.start()
+    deposits = [{"message": "DepositFunds", "key": f"deposit-{number}", "investor": investor, "amount": plain(amount)}
+                for number, (investor, amount) in enumerate(stack.broker.plan.deposits.items())]
+    for command in deposits + stack.broker.plan.commands:
+        for entry in stack.request("submit", producer="rehearsal", message=command)["cascade"]:
+            for event in entry["events"]:
+                if event["body"]["message"] == "CommandDenied":
+                    raise RehearsalError(f"the account denied {command['message']}: {event['body']['reason']}")
+
+
+class Run:
+    def __init__(self, stack: Stack, backtest: BacktestRecord, report: Report, faults: int) -> None:
+        self.stack, self.broker, self.backtest, self.report = stack, stack.broker, backtest, report
+        self.plan, self.now, self.random = backtest.plan, stack.broker.clock.now, Random(report.seed)
+        self._agenda: list[tuple[int, int, Callable[[], None] | None]] = []
+        self._sequence = itertools.count()
+        self._schedule_market()
+        closes = [step + self.plan.bar_length for step in self.plan.steps[:-FAULT_FREE_STEPS]]
+        self._faults_end = max(closes, default=0) + self.plan.bar_length // 2
+        self._faults = draw_faults(self.random, faults, closes,
+                                   [signal.time for signal in backtest.signals if signal.time < self._faults_end])
+        self._armed: Fault | None = None
+        self._recovered_by: int | None = 0  # None while a fault lasts
+        self._schedule_next_fault()
+
+    def play(self) -> None:
+        self._watch()
+        while self._agenda:
+            moment = self._agenda[0][0]
+            self.broker.advance_to(moment)
+            while self._agenda and self._agenda[0][0] <= moment:
+                if action := heapq.heappop(self._agenda)[2]:
+                    action()
+            if not self._agenda:
+                self._recovered_by = 0
+            self._watch()
+
+    def _schedule(self, moment: int, action: Callable[[], None] | None = None) -> None:
+        heapq.heappush(self._agenda, (moment, next(self._sequence), action))
+
+    def _schedule_market(self) -> None:
+        bars = [(product, bar) for product, market in self.broker.markets.items()
+                for bar in market.bars_between(self.plan.start, self.plan.end)]
+        self.random.shuffle(bars)
+        for product, bar in bars:
+            arrival = bar.time + self.plan.bar_length + self.random.choice(BAR_DELAYS)
+            self._schedule(arrival, partial(self.broker.publish, product))
+            for moment in self.broker.markets[product].hours_of(bar.time):
+                self._schedule(moment + BAR_DELAYS[0])
+        for fact in self.plan.facts:
+            if self.plan.steps[0] < fact["effective_at"] < self.plan.end:
+                self._schedule(self.broker.posting_time(fact))
+                if fact.get("pay_at", self.plan.end) < self.plan.end:
+                    self._schedule(fact["pay_at"])
+
+    def _schedule_next_fault(self) -> None:
+        """Faults do not overlap, but one may strike during the recovery from another."""
+        if self._faults and self.now() < self._faults_end:
+            fault = self._faults.pop(0)
+            self._schedule(max(fault.time, self.now() + SECOND), partial(self._arm if fault.trigger else self._inject, fault))
+
+    def _arm(self, fault: Fault) -> None:
+        self._armed, self.broker.hold_next_order = fault, fault.trigger
+        self._schedule(self._faults_end, self._disarm)
+
+    def _disarm(self) -> None:
+        self.broker.hold_next_order = ""
+
+    def _inject(self, fault: Fault) -> None:
+        self._armed = self._recovered_by = None
+        self.report.outages.append(Outage(str(fault), self.now(), self.now()))
+        self._continue(fault.inject(self.stack, self.random))
+
+    def _continue(self, durations: Durations) -> None:
+        duration = next(durations, None)
+        self.report.outages[-1] = self.report.outages[-1]._replace(ended=self.now())
+        if duration is None:
+            self._recovered_by = self.now() + RECOVERY_TIME
+            self._schedule_next_fault()
+        else:
+            self._schedule(min(self.now() + duration, self._faults_end), partial(self._continue, durations))
+
+    def _settle(self) -> None:
+        self.stack.settle()
+        if self._armed and self.broker.holds_order:
+            self._inject(self._armed)
+            self.stack.settle()
+
+    def _watch(self) -> None:
+        """Lets time pass in small steps until the account is at rest, or the next event is due."""
+        self._settle()
+        first_seen: dict[Violation, int] = {}
+        for tick in TICKS:
+            if not self.stack.node.running or (self._agenda and self.now() + tick >= self._agenda[0][0]):
+                return
+            journal_end = self.stack.journal_end()
+            self.broker.advance_to(self.now() + tick)
+            self._settle()
+            if not self.stack.node.running:
+                return
+            seen = Observation(self.stack)
+            overdue = self._recovered_by is not None and seen.time > self._recovered_by
+            with self.broker.lock:
+                first_seen = {violation: first_seen.get(violation, seen.time)
+                              for violation in check_running_account(seen, self.stack, self.backtest, overdue)
+                              if violation not in self.report.violations}
+            for violation, since in first_seen.items():
+                if seen.time - since >= REACTION_TIME:
+                    self.report.add(since, violation)
+            recovering = self._recovered_by is not None and not overdue and not seen.has_caught_up
+            if not first_seen and not recovering and not self._awaits_entry(seen) and journal_end == self.stack.journal_end():
+                return
+
+    def _awaits_entry(self, seen: Observation) -> bool:
+        return self._recovered_by is not None and any(
+            row["status"] != "missed" and self.broker.markets[row["product"]].trading_bar(seen.time)
+            for row in seen.mismatches.values())
