@@ -1,0 +1,144 @@
+"""Seeded scenarios for the rehearsal: a shipped strategy, prices that make it trade, three investors and a kind of broker."""
+
+import json
+import math
+from datetime import datetime, timedelta
+from random import Random
+from typing import NamedTuple
+
+from support import ROOT
+from tallystick.rehearsal.adapter import FEATURES, MockAdapter
+from tallystick.rehearsal.broker import BrokerRules
+
+PRODUCTS = ["AAA", "BBB", "CCC"]
+STEPS = 22
+FIRST_DAY, HOLIDAY = datetime(2024, 1, 25), datetime(2024, 2, 19)
+FIRST_MINUTE = datetime(2024, 2, 16, 20, 48)  # twelve minutes before the weekend with the holiday
+
+
+class Recipe(NamedTuple):
+    roles: list
+    daily: bool
+    history: int  # bars
+    parameters: dict
+    long_only: bool = False
+
+
+# Short periods give several trades in 22 bars.
+RECIPES = {
+    "breakout": Recipe(["main"], True, 30, {"channel": 5, "trail": 0.03}, True),
+    "rotation": Recipe(["spy", "qqq", "eem"], True, 60, {"days": 20, "stop": 0.1}, True),
+    "crossing": Recipe(["main"], False, 30, {"fast": 2, "slow": 5}),
+    "pairs": Recipe(["a", "b"], True, 40, {"window": 10, "enter": 1, "days": 5}),
+    "ma_cross_python": Recipe(["main"], True, 40, {"fast": 2, "slow": 5}),
+    "rsi_reversion": Recipe(["main"], True, 60, {"oversold": 45, "stop": 0.03, "take": 0.03, "days": 4}, True),
+    "leader": Recipe(["follower", "leader"], False, 300, {"channel": 10}),
+    "pullback": Recipe(["main"], False, 500, {"trend": 5, "low": 45, "high": 55, "ranges": 1}, True),
+}
+
+
+class Scenario:
+    """Consecutive seeds take the strategies in turn. Every third seed has no faults."""
+
+    def __init__(self, seed, facade=None):
+        self.random = random = Random(seed)
+        names = [name for name, recipe in RECIPES.items()
+                 if not facade or (recipe.daily and (facade == "alpaca" or recipe.long_only))]
+        self.strategy = names[seed % len(names)]
+        self.recipe = RECIPES[self.strategy]
+        self.faults = 0 if (seed // len(names) + seed % len(names)) % 3 == 0 else random.randint(2, 5)
+        self.always_open = facade == "ccxt" or (not facade and random.random() < 0.25)
+        self.has_facts = facade != "ccxt" and (self.recipe.daily or not self.always_open)
+        self.currency = "USDT" if facade == "ccxt" else "USD"
+        self.is_plain = not facade and random.random() < 0.25  # an adapter that has nothing optional
+        features = frozenset(name for name in sorted(FEATURES) if not self.is_plain and random.random() < 0.75)
+        rules = BrokerRules(queues_while_closed="market_hours" in features and random.random() < 0.6,
+                            refuses_reversals=random.random() < 0.5, rounds_to_cents=not self.is_plain,
+                            late_orders="" if self.is_plain else random.choice(["deadline", "unique_id", ""]))
+        self.adapter = MockAdapter(rules, features)
+        self.decimals = 3 if rules.rounds_to_cents and not facade else 2
+        self.products = PRODUCTS[:max(2, len(self.recipe.roles))]
+        self.times = self.bar_times()
+
+    def __str__(self):
+        return f"{self.strategy}, {'always open' if self.always_open else 'exchange hours'}"
+
+    def trades_at(self, time):
+        in_session = self.recipe.daily or (14, 30) <= (time.hour, time.minute) < (21, 0)
+        return self.always_open or (in_session and time.weekday() < 5 and time.date() != HOLIDAY.date())
+
+    def bar_times(self):
+        first, length = (FIRST_DAY, timedelta(days=1)) if self.recipe.daily else (FIRST_MINUTE, timedelta(minutes=1))
+        steps = STEPS
+        if self.strategy == "rotation":  # it chooses once a month, and must do so twice
+            first, steps = datetime(2024, 1, 31), 36 if self.always_open else 27
+        times = [first]
+        for direction, count in ((-1, self.recipe.history + 1), (1, self.recipe.history + steps)):
+            time = first
+            while len(times) < count:
+                time += direction * length
+                if self.trades_at(time):
+                    times.append(time)
+        return sorted(times)
+
+    def draw_facts(self):
+        """Returns (time, product, kind, value) for a split and a dividend."""
+        if not self.has_facts:
+            return []
+        played = self.times[self.recipe.history + 2:-1]
+        days = sorted({time.replace(hour=0, minute=0) for time in played})[1:]
+        return [(self.random.choice(days), self.random.choice(self.products), kind, self.random.choice(values))
+                for kind, values in (("split", [(2, 1), (3, 1), (3, 2), (1, 2)]), ("dividend", ["0.25", "0.4375"]))]
+
+    def draw_prices(self, product, facts):
+        """Swings with noise and gaps. A crash near the end makes the stop-losses fire after the last fault."""
+        random, rows = self.random, ["ts_utc,open,high,low,close,volume"]
+        volatility = 0.012 if self.recipe.daily else 0.002
+        price, period, phase, drift = random.uniform(40, 200), random.uniform(6, 12), random.uniform(0, 7), random.uniform(0, 0.1)
+        for index, time in enumerate(self.times):
+            opening = price * math.exp(random.gauss(0, volatility / 4))
+            price = opening * math.exp(volatility * random.gauss(drift + 1.5 * math.sin(phase + math.tau * index / period), 1))
+            if index == len(self.times) - 3:
+                price *= 1 - 12 * volatility
+            ratio = math.prod(value[0] / value[1] for day, of, kind, value in facts
+                              if (of, kind) == (product, "split") and day <= time)
+            prices = (opening, max(opening, price) * (1 + volatility / 4), min(opening, price) * (1 - volatility / 4), price)
+            rows.append(f"{time.isoformat()}Z," + ",".join(f"{one / ratio:.{self.decimals}f}" for one in prices) + ",1000000")
+        return "\n".join(rows) + "\n"
+
+    def write(self, directory):
+        """Writes a backtest's configuration and returns its path. Each call draws new prices."""
+        facts = self.draw_facts()
+        for product in self.products:
+            (directory / f"{product}.csv").write_text(self.draw_prices(product, facts))
+        (directory / "facts.csv").write_text("date,product,kind,new,old,amount\n" + "".join(
+            f"{day.date()},{product},{kind}," + (f"{value[0]},{value[1]},\n" if kind == "split" else f",,{value}\n")
+            for day, product, kind, value in facts))
+        timeframe, roles = "1d" if self.recipe.daily else "1m", self.recipe.roles
+        bindings = ({f"{self.strategy}-{product}": {roles[0]: product} for product in self.products} if len(roles) == 1 else
+                    {self.strategy: dict(zip(roles, self.products))})
+        config = {
+            "backtest": "scenario", "timeframe": timeframe, "from": self.times[self.recipe.history].isoformat() + "Z",
+            "account": {"currency": self.currency},
+            "products": [{"product": product, "lot": 1, "tick": 10**-self.decimals} for product in self.products],
+            "bars": [{"product": product, "file": f"{product}.csv", "adjusted": "none"} for product in self.products],
+            **({"facts": [{"file": "facts.csv"}]} if facts else {}),
+            "strategies": [{"file": str(ROOT / f"cfg/strategies/{self.strategy}.yaml"), "name": name, "anchor": timeframe,
+                            "bind": bind, "parameters": self.recipe.parameters} for name, bind in bindings.items()],
+            "costs": {"takerFee": 0, "makerFee": 0, "perUnit": 0.01, "halfSpreadTicks": 1},
+            **self.followers(bindings)}
+        (directory / "scenario.yaml").write_text(json.dumps(config, indent=1))
+        return directory / "scenario.yaml"
+
+    def followers(self, bindings):
+        deposits = {"ann": 100000, "bob": 37000, "cy": 8500}
+        investors = [{"investor": name, "deposit": amount} for name, amount in deposits.items()]
+        terms = {"leverageMax": 0.9, "lossMax": "none", "notionalMax": "none", "stopRequired": True, "active": True}
+        if self.strategy == "rotation":
+            return {"investors": investors, "groups": [
+                {"group": name, "investor": name, "source": self.strategy, "capital": amount, "slots": 2, "sameOpen": True,
+                 "riskFraction": 1, **terms} for name, amount in deposits.items()]}
+        return {"investors": investors, "subscriptions": [
+            {"subscription": f"{name}-{product}", "investor": name, "source": source, "product": product, "capital": amount // 2,
+             "riskFraction": self.random.choice([0.005, 0.01, 0.02]), **terms}
+            for name, amount in deposits.items() for source, bind in bindings.items() for product in bind.values()]}

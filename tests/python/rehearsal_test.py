@@ -1,0 +1,92 @@
+"""The rehearsal of the whole stack: a seed for each shipped strategy, the user's command, and checks that are able to fail."""
+
+import json
+import shlex
+from datetime import date, timedelta
+from unittest import mock
+
+from rehearsal_scenarios import RECIPES
+from rehearse import run_seed
+from support import ROOT, TALLY, ProgramTest, main
+from tallystick.rehearsal.adapter import MockAdapter
+from tallystick.rehearsal.broker import MockBroker
+from tallystick.rehearsal.plan import Plan
+from tallystick.rehearsal.record import BacktestRecord
+from tallystick.rehearsal.run import rehearse
+from tallystick.rehearsal.stack import Stack
+
+
+class SeedsTest(ProgramTest):
+    def test_every_shipped_strategy_has_a_scenario(self):
+        self.assertEqual(set(RECIPES), {file.stem for file in (ROOT / "cfg/strategies").glob("*.yaml")})
+
+    def test_the_account_follows_its_backtest_and_survives_faults(self):
+        for seed in range(1, len(RECIPES) + 1):
+            with self.subTest(seed=seed):
+                self.assertTrue(*run_seed(seed))
+
+
+class DrillTest(ProgramTest):
+    """A breakout at 104, and a fall through the trailing stop two days later."""
+
+    def setUp(self):
+        super().setUp()
+        closes = [100] * 8 + [104, 105, 90, 91]
+        self.write("prices.csv", "date,open,high,low,close,volume\n" + "".join(
+            f"{date(2024, 1, 1) + timedelta(day)},{close}.25,{close + 1},{close - 1},{close},1000\n"
+            for day, close in enumerate(closes)))
+        self.command = ["drill", "rehearse", "--bars", "ABC=prices.csv", "--strategy", "breakout", "--param", "channel=5",
+                        "--from", "2024-01-09"]
+
+    def violated(self):
+        self.tally(*self.command, "--prepare-only", "--out", "out")
+        programs = TALLY.resolve().parent
+        report = rehearse(programs, BacktestRecord(programs, Plan(self.folder / "out")), MockAdapter(), 1, 0)
+        self.assertFalse(report.passed)
+        return {violation.invariant for violation in report.violations}
+
+    def test_a_strategy_and_a_price_file_are_enough(self):
+        self.assertIn("passed (bars 4, signals 2, fills 2, faults 0, differences 0, violations 0)", self.tally(*self.command))
+
+    def test_a_difference_names_its_cause_and_the_command_that_repeats_it(self):
+        self.write("tight.yaml", (ROOT / "cfg/default.yaml").read_text().replace("positionMax: 1000000", "positionMax: 5"))
+        command = [*self.command, "--profile", "tight.yaml", "--json"]
+        finished = self.run_tally(*command, "--seed=7", "--out", "out")
+        self.assertEqual(finished.returncode, 6, finished.stderr)
+        report = json.loads(finished.stdout)
+        first = report["differences"][0]
+        self.assertEqual((first["backtest"], first["live"], report["violations"]), ("buy 120 at 105.26", "none", []))
+        self.assertIn("POSITION", first["cause"])
+        self.assertEqual(report["differences"][-1]["subject"], "equity of me")
+        self.assertEqual(shlex.split(report["repeat"]), [str(TALLY), *command, "--seed", "7"])
+
+    def test_bad_input_is_refused_with_its_cause(self):
+        self.write("facts.csv", "date,product,kind,rate\n2024-01-11,ABC,funding,0.001\n")
+        for options, cause in ((["--out", "."], "is not empty"), (["--profile", "missing.yaml"], "missing.yaml"),
+                               (["--prepare-only"], "requires --out"), (["--facts", "facts.csv"], "does not support facts")):
+            finished = self.run_tally(*self.command, *options)
+            self.assertNotEqual(finished.returncode, 0)
+            self.assertIn(cause, finished.stderr)
+
+    def test_a_doubled_order_is_noticed(self):
+        place = MockBroker.place
+        with mock.patch.object(MockBroker, "place", lambda *arguments: [place(*arguments), place(*arguments)][0]):
+            self.assertLessEqual({"doubled order", "books"}, self.violated())
+
+    def test_a_lost_exit_is_noticed(self):
+        match = MockBroker._match
+        with mock.patch.object(MockBroker, "_match", lambda broker, order: order.quantity > 0 and match(broker, order)):
+            self.assertIn("lost exit", self.violated())
+
+    def test_a_green_status_without_bars_is_noticed(self):
+        request = Stack.request
+
+        def always_green(stack, operation, **fields):
+            return {"accounts": [{"hosted": {"problems": []}}]} if operation == "health" else request(stack, operation, **fields)
+        with mock.patch.object(Stack, "request", always_green), mock.patch.object(MockBroker, "_emit"), \
+                mock.patch.object(MockBroker, "history", return_value=[]):
+            self.assertIn("green status", self.violated())
+
+
+if __name__ == "__main__":
+    main()
