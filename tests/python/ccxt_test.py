@@ -1,4 +1,4 @@
-"""The ccxt adapter with ccxt's own classes for Binance, Bybit and Kraken, against the mocks in adapters/ccxt/mock.
+"""The ccxt adapter with ccxt's own classes for Binance, Bybit, Kraken, OKX and Coinbase, against the mocks in adapters/ccxt/mock.
 
 TALLY_KILLS sets the number of random kills in each conformance run.
 """
@@ -15,7 +15,8 @@ from adapter_support import MockProcess, adapter_main, compiled
 from support import ROOT, TALLY, children_of, contents, free_port
 
 SPOT, PERPETUAL = "BTC/USDT", "BTC/USDT:USDT"
-MARKETS = [("binance", SPOT), ("binance", PERPETUAL), ("bybit", SPOT), ("bybit", PERPETUAL), ("kraken", SPOT)]
+MARKETS = [("binance", SPOT), ("binance", PERPETUAL), ("bybit", SPOT), ("bybit", PERPETUAL), ("kraken", SPOT), ("okx", SPOT),
+           ("coinbase", SPOT)]
 
 
 class CcxtTest(AccountTest):
@@ -132,6 +133,12 @@ class CcxtTest(AccountTest):
 
     def test_kraken_spot_survives_a_kill_and_a_lost_response(self):
         self.spot_round_trip("kraken", held="1")
+
+    def test_okx_spot_survives_a_kill_and_a_lost_response(self):
+        self.spot_round_trip("okx", held="0.999")
+
+    def test_coinbase_spot_survives_a_kill_and_a_lost_response(self):
+        self.spot_round_trip("coinbase", held="1")
 
     def funding_and_liquidation(self, exchange):
         self.go_live(exchange, PERPETUAL, ann=120000, bob=40000)

@@ -2,6 +2,7 @@
 import { abs, add, compare, divide, multiply, negate, sign, subtract, truncate } from "../../kit/decimal.js";
 import { MockAccount, type MockOrder, type MockOrderTerms } from "../../kit/mock_account.js";
 import type { MockBroker, MockRequest, MockResponse, MockStart } from "../../kit/mock_server.js";
+import { RateLimits } from "./rate_limits.js";
 
 export interface Listing {
   symbol: string;
@@ -28,10 +29,13 @@ export interface Conditions {
   withdrawals: boolean;
   halted: boolean;
   clockOffsetMs: number;
+  rateLimits: boolean;
   /** Binance takes its fees in BNB. */
   feesInBnb: boolean;
   /** Bybit has restarted, and its real-time list has lost the closed orders. */
   restarted: boolean;
+  /** OKX has issued the key for demo trading. */
+  demoKey: boolean;
   /** The next request to a path that ends with `path` gets this response. */
   nextResponse?: MockResponse & { path: string };
 }
@@ -39,6 +43,7 @@ export interface Conditions {
 export const credentials = {
   apiKey: "mock-key-0a1b2c3d4e5f",
   secret: Buffer.from("mock-secret-9f8e7d6c5b4a").toString("base64"),
+  password: "mock-passphrase-3c2b1a",
 };
 export const dayMs = 86_400_000;
 export const listedAt = Date.parse("2024-01-01T00:00:00Z");
@@ -66,12 +71,15 @@ export abstract class MockExchange implements MockBroker {
     withdrawals: false,
     halted: false,
     clockOffsetMs: 0,
+    rateLimits: false,
     feesInBnb: false,
     restarted: false,
+    demoKey: false,
   };
 
   /** The time at which the current request arrives, if a fault has delayed it. */
   private arrival?: number;
+  private readonly limits = new RateLimits();
 
   constructor({ symbols, currency }: MockStart) {
     this.perpetual = symbols.some((symbol) => symbol.includes(":"));
@@ -90,7 +98,7 @@ export abstract class MockExchange implements MockBroker {
   /** Returns the body of a successful response, or throws a Refusal. */
   protected abstract route(request: MockRequest): unknown;
 
-  describe(url: string) {
+  describe(url: string): ReturnType<MockBroker["describe"]> {
     return { settings: { url, rateLimitMs: "0" }, credentials, price: this.conditions.price, quantity: "0.04" };
   }
 
@@ -101,6 +109,7 @@ export abstract class MockExchange implements MockBroker {
       return nextResponse;
     }
     this.arrival = request.arrival;
+    if (this.conditions.rateLimits && !this.limits.admits(request.path, this.now())) return this.refusal("rate_limit");
     try {
       return { body: this.route(request) };
     } catch (error) {

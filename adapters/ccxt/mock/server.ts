@@ -3,18 +3,36 @@ import { MockServer } from "../../kit/mock_server.js";
 import { AdapterError, type Side } from "../../kit/protocol.js";
 import { MockBinance } from "./binance.js";
 import { MockBybit } from "./bybit.js";
+import { MockCoinbase } from "./coinbase.js";
 import type { Conditions, MockExchange } from "./exchange.js";
 import { MockKraken } from "./kraken.js";
+import { MockOkx } from "./okx.js";
 
-const mocks = { binance: MockBinance, binanceusdm: MockBinance, binanceus: MockBinance, bybit: MockBybit, kraken: MockKraken };
+const mocks = {
+  binance: MockBinance,
+  binanceusdm: MockBinance,
+  binanceus: MockBinance,
+  bybit: MockBybit,
+  coinbase: MockCoinbase,
+  kraken: MockKraken,
+  okx: MockOkx,
+};
+
+/** An order that somebody placed on the exchange's website. */
+type ManualTerms = { symbol: string; side: Side; quantity: string };
 
 export function createMock() {
   const server = new MockServer<MockExchange>((start) => {
     const Mock = Object.entries(mocks).find(([id]) => id === start.settings.exchange)?.[1];
     if (!Mock)
-      throw new AdapterError("unsupported", `there is no mock of ${start.settings.exchange}. Use binance, bybit or kraken`);
+      throw new AdapterError(
+        "unsupported",
+        `there is no mock of ${start.settings.exchange}. Use ${Object.keys(mocks).join(", ")}`,
+      );
     return new Mock(start);
   });
+  const placeManually = (terms: ManualTerms) =>
+    server.broker.account.place({ ...terms, client_id: "", type: "market", time_in_force: "gtc", reduce_only: false });
   return {
     ...server.controls(),
     configure(conditions: Partial<Conditions>) {
@@ -23,11 +41,9 @@ export function createMock() {
     credit: (params: { currency: string; amount: string }) => server.broker.account.credit(params.currency, params.amount),
     funding: (params: { symbol: string; rate: string }) => server.broker.payFunding(params.symbol, params.rate),
     liquidate: (params: { symbol: string; price: string }) => server.broker.liquidate(params.symbol, params.price),
-    /** A trade that somebody made on the exchange's website. */
-    manual_trade({ time, price, ...terms }: { symbol: string; side: Side; quantity: string; price: string; time?: string }) {
-      const { account } = server.broker;
-      const order = account.place({ ...terms, client_id: "", type: "market", time_in_force: "gtc", reduce_only: false });
-      account.fill(order, { quantity: terms.quantity, price, time });
+    manual_order: (terms: ManualTerms) => void placeManually(terms),
+    manual_trade({ time, price, ...terms }: ManualTerms & { price: string; time?: string }) {
+      server.broker.account.fill(placeManually(terms), { quantity: terms.quantity, price, time });
     },
   };
 }

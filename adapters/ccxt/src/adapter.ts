@@ -1,7 +1,7 @@
 // The protocol's methods on a ccxt exchange.
 import type * as ccxt from "ccxt";
 import { pollBars } from "../../kit/bar_poller.js";
-import { divide, isMultiple, plain, sign, truncate } from "../../kit/decimal.js";
+import { divide, isMultiple, multiply, plain, round, sign, truncate } from "../../kit/decimal.js";
 import { errorText } from "../../kit/lines.js";
 import {
   type Account,
@@ -29,6 +29,8 @@ import type { Transport } from "./transport.js";
 const marketsAgeMsMax = 60_000;
 /** Binance and Bybit refuse a request whose timestamp is more than a second ahead. */
 const clockOffsetMsMax = 1000;
+/** The limit of a buy that stands in for a market order, relative to the ask. */
+const marketableLimitRatio = "1.01";
 const hedgeModeText = "the account is in hedge mode. Switch it to one-way mode at the exchange";
 
 export class CcxtAdapter implements Adapter {
@@ -81,17 +83,8 @@ export class CcxtAdapter implements Adapter {
   place(order: NewOrder): Promise<string> {
     const send = async () => {
       this.validate(order);
-      const type = order.limit_price ? "limit" : "market";
-      const [quantity, limit] = [order.quantity, order.limit_price] as unknown as [number, number | undefined];
-      const placed = await this.exchange.createOrder(
-        order.symbol,
-        type,
-        order.side,
-        quantity,
-        limit,
-        this.dialect.orderParams(order),
-      );
-      return required(placed.id, "order id");
+      const atLimit = this.dialect.form.buysAtLimit && order.type === "market" && order.side === "buy";
+      return required(await this.dialect.createOrder(atLimit ? await this.marketableLimit(order) : order), "order id");
     };
     return this.transport.run(send, { urgent: true, order });
   }
@@ -107,7 +100,11 @@ export class CcxtAdapter implements Adapter {
   }
 
   openOrders() {
-    return this.transport.run(async () => (await this.dialect.openOrders(this.knownSymbols())).map(toOrder));
+    return this.transport.run(async () => {
+      const symbols = this.knownSymbols();
+      const orders = (await this.dialect.openOrders(symbols)).filter((order) => symbols.includes(order.symbol ?? ""));
+      return orders.map((order) => toOrder(order, this.dialect.clientIdOf(order)));
+    });
   }
 
   async fills({ since, symbol, cursor }: FillQuery) {
@@ -275,12 +272,22 @@ export class CcxtAdapter implements Adapter {
       if (price && !isMultiple(price, tick)) refuse(`price ${price} is not a multiple of the tick size, ${tick}`);
   }
 
+  /** An amount of money could buy more than the order's quantity. This order never does. */
+  private async marketableLimit(order: NewOrder): Promise<NewOrder> {
+    const { ask, price } = await fetchQuote(this.dialect, order.symbol);
+    const { tick } = this.dialect.rules(this.requireMarket(order.symbol));
+    return {
+      ...order,
+      type: "limit",
+      time_in_force: "ioc",
+      limit_price: round(multiply(ask ?? price, marketableLimitRatio), tick),
+    };
+  }
+
   private async lookUp({ symbol, client_id, order_id }: OrderReference, since: number): Promise<Order | null> {
     const found = order_id
       ? await this.dialect.orderById(symbol, order_id, since)
       : await this.dialect.orderByClientId(symbol, required(client_id, "client id"), since);
-    if (!found) return null;
-    const order = toOrder(found);
-    return { ...order, client_id: client_id ?? order.client_id };
+    return found ? toOrder(found, client_id ?? this.dialect.clientIdOf(found)) : null;
   }
 }

@@ -2,10 +2,9 @@
 import type * as ccxt from "ccxt";
 import { plain } from "../../kit/decimal.js";
 import type { Check, Fact, Fill, NewOrder, OrderType } from "../../kit/protocol.js";
-import { Dialect, permissionChecks, type Wallet } from "./dialect.js";
+import { Dialect, permissionChecks, unlessNotFound, type Wallet } from "./dialect.js";
 import { dayMs, halvedIfFull, type Listing, listAll, newestWindow, type Range, type Slice } from "./paging.js";
 import { toFill, toFunding } from "./translate.js";
-import { isError } from "./transport.js";
 
 const rowsMax = 1000;
 const forcedOrdersMax = 100;
@@ -43,11 +42,11 @@ export class BinanceDialect extends Dialect {
   }
 
   override orderById(symbol: string, id: string) {
-    return this.lookUp(symbol, id, {});
+    return this.exchange.fetchOrder(id, symbol).catch(unlessNotFound);
   }
 
   override orderByClientId(symbol: string, clientOrderId: string) {
-    return this.lookUp(symbol, "", { clientOrderId });
+    return this.exchange.fetchOrder("", symbol, { clientOrderId }).catch(unlessNotFound);
   }
 
   override fills(symbols: string[]): Listing<Fill> {
@@ -91,15 +90,6 @@ export class BinanceDialect extends Dialect {
       key[this.perpetual ? "enableFutures" : "enableSpotAndMarginTrading"] === true,
       !!key.enableWithdrawals,
     );
-  }
-
-  private async lookUp(symbol: string, id: string, params: object): Promise<ccxt.Order | undefined> {
-    try {
-      return await this.exchange.fetchOrder(id, symbol, params);
-    } catch (error) {
-      if (isError(error, "OrderNotFound")) return undefined;
-      throw error;
-    }
   }
 
   private async trades(range: Range): Promise<Slice<Fill>> {

@@ -10,6 +10,10 @@ export class RequestBudget {
 
   constructor(private readonly burstMs: number) {}
 
+  static sleep(durationMs: number): Promise<void> {
+    return new Promise((resolve) => setTimeout(resolve, durationMs));
+  }
+
   /** Waits until the request may be sent. Throws `rate_limited` instead of waiting long. */
   async spend(costMs: number): Promise<void> {
     const now = Date.now();
@@ -20,7 +24,7 @@ export class RequestBudget {
     if (waitMs > waitMsMax && this.spentUntil > now)
       throw new AdapterError("rate_limited", "queries exceed the exchange's rate limit. Increase external.pollMs", waitMs);
     this.spentUntil = spentUntil;
-    if (waitMs > 0) await new Promise((resolve) => setTimeout(resolve, waitMs));
+    if (waitMs > 0) await RequestBudget.sleep(waitMs);
   }
 
   pause(durationMs: number): void {

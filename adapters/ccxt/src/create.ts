@@ -1,21 +1,30 @@
 // Builds the adapter from its settings, without using the network.
 import { existsSync, readFileSync } from "node:fs";
 import type { Exchange } from "ccxt";
+import { errorText } from "../../kit/lines.js";
 import { type Adapter, AdapterError, type Emit, type Setup } from "../../kit/protocol.js";
 import { Settings } from "../../kit/settings.js";
 import { CcxtAdapter } from "./adapter.js";
 import { BinanceDialect } from "./binance.js";
 import { BybitDialect } from "./bybit.js";
-import { Dialect } from "./dialect.js";
+import { CoinbaseDialect } from "./coinbase.js";
+import { Dialect, type OrderForm } from "./dialect.js";
 import { KrakenDialect } from "./kraken.js";
+import { OkxDialect } from "./okx.js";
+import { probeOrders } from "./order_probe.js";
 import { missingFeatures } from "./safety.js";
 import { Transport } from "./transport.js";
 
-const testedDialects = new Map<string, typeof Dialect>([
+const perpetualDialects = new Map<string, typeof Dialect>([
   ["binance", BinanceDialect],
   ["binanceusdm", BinanceDialect],
   ["bybit", BybitDialect],
+]);
+const spotDialects = new Map<string, typeof Dialect>([
+  ...perpetualDialects,
+  ["coinbase", CoinbaseDialect],
   ["kraken", KrakenDialect],
+  ["okx", OkxDialect],
 ]);
 
 const ccxtEntry = import.meta.resolve("ccxt");
@@ -26,8 +35,8 @@ async function loadExchange(settings: Settings): Promise<Exchange> {
   const module = new URL(`src/${id}.js`, ccxtEntry);
   if (!/^[a-z0-9]+$/.test(id) || !existsSync(module))
     settings.refuse("exchange", `"${id}" is not an exchange of ccxt. Use its lowercase id, such as binance, bybit or kraken`);
-  // `number: String` keeps prices and quantities as the exchange wrote them.
-  return new (await import(module.href)).default({ number: String });
+  // `number: String` keeps prices and quantities as the exchange wrote them. `milliseconds` makes ccxt follow a test's clock.
+  return new (await import(module.href)).default({ number: String, milliseconds: () => Date.now() });
 }
 
 function redirect(urls: unknown, origin: string): unknown {
@@ -36,13 +45,11 @@ function redirect(urls: unknown, origin: string): unknown {
 }
 
 /** Points the exchange at the configured host. Returns whether the money is simulated. */
-function selectHost(exchange: Exchange, settings: Settings, setup: Setup): boolean {
+function selectHost(dialect: Dialect, settings: Settings, setup: Setup): boolean {
+  const { exchange } = dialect;
   const environment = settings.choice("environment", ["live", "testnet", "demo"]);
   const mock = settings.loopbackUrl("url");
-  const before = JSON.stringify(exchange.urls.api);
-  if (environment === "testnet" && exchange.urls.test) exchange.setSandboxMode(true);
-  if (environment === "demo") exchange.enableDemoTrading(true);
-  if (environment !== "live" && (!exchange.urls.api || JSON.stringify(exchange.urls.api) === before))
+  if (environment !== "live" && !dialect.selectEnvironment(environment))
     settings.refuse("environment", `cannot be ${environment}: ccxt knows no separate ${environment} host for ${exchange.id}`);
   if (mock) exchange.urls.api = redirect(exchange.urls.api, mock) as typeof exchange.urls.api;
   if (setup.simulated && environment === "live" && !mock && setup.purpose !== "history")
@@ -83,6 +90,19 @@ function arePerpetuals({ symbols, currency }: Setup): boolean {
   return perpetuals.length > 0;
 }
 
+/** Refuses an untested exchange that cannot be traded safely. The dialect is unusable afterwards. */
+async function vet(disposable: Dialect): Promise<OrderForm> {
+  const { exchange, perpetual } = disposable;
+  const refuse = (missing: string): never => {
+    throw new AdapterError(
+      "unsupported",
+      `${exchange.id} cannot be traded safely, because in ccxt it lacks ${missing}. Use another exchange`,
+    );
+  };
+  const missing = missingFeatures(exchange, perpetual);
+  return missing.length > 0 ? refuse(missing.join(", ")) : probeOrders(disposable).catch((error) => refuse(errorText(error)));
+}
+
 export async function createAdapter(setup: Setup, emit: Emit): Promise<Adapter> {
   const settings = new Settings(setup.settings, ["exchange", "environment", "allowUntested", "rateLimitMs", "url"]);
   const exchange = await loadExchange(settings);
@@ -91,26 +111,20 @@ export async function createAdapter(setup: Setup, emit: Emit): Promise<Adapter> 
   if (!(perpetual ? exchange.has.swap : exchange.has.spot))
     settings.refuse("exchange", `${exchange.id} has no ${perpetual ? "perpetuals" : "spot markets"} in ccxt. Check the symbols`);
   const allowUntested = settings.flag("allowUntested");
-  const Tested = testedDialects.get(exchange.id);
+  const Tested = (perpetual ? perpetualDialects : spotDialects).get(exchange.id);
+  const form = trades && !Tested ? await vet(new Dialect(await loadExchange(settings), perpetual, setup.currency)) : undefined;
+  const dialect = new (Tested ?? Dialect)(exchange, perpetual, setup.currency, form);
+  dialect.configure();
   if (trades) {
-    const missing = missingFeatures(exchange, perpetual);
-    if (missing.length > 0)
-      throw new AdapterError(
-        "unsupported",
-        `${exchange.id} cannot be traded safely, because in ccxt it lacks ${missing.join(", ")}`,
-      );
     if (!Tested && !allowUntested)
       settings.refuse(
         "exchange",
-        `${exchange.id} has not been tested with Tallystick. Read docs/reference/brokers-ccxt.md, then set allowUntested: true`,
+        `${exchange.id} has not been tested with ${perpetual ? "perpetuals" : "spot markets"}. Read docs/reference/brokers-ccxt.md, then set allowUntested: true`,
       );
     applyCredentials(exchange, setup);
   }
-  const simulated = selectHost(exchange, settings, setup);
-  exchange.options.defaultType = perpetual ? "swap" : "spot";
+  const simulated = selectHost(dialect, settings, setup);
   exchange.rateLimit = settings.count("rateLimitMs") ?? exchange.rateLimit;
-  const dialect = new (Tested ?? Dialect)(exchange, perpetual, setup.currency);
-  dialect.configure();
   const { version } = JSON.parse(readFileSync(new URL("../package.json", ccxtEntry), "utf8"));
   const identity = { name: `ccxt ${version} (${exchange.id})`, simulated };
   return new CcxtAdapter(dialect, new Transport(dialect), setup.symbols, identity, emit);

@@ -17,11 +17,26 @@ import {
 } from "../../kit/protocol.js";
 import { dayMs, halvedIfFull, type Listing } from "./paging.js";
 import { optional, toFill, toFunding, toPosition } from "./translate.js";
+import { isError } from "./transport.js";
 
 export interface Wallet {
   /** By asset, without unrealized P&L. */
   totals: Record<string, string>;
   margin?: Margin;
+}
+
+export interface OrderForm {
+  /** The exchange's class puts this before each client id. */
+  clientIdPrefix: string;
+  /** A market buy would be sized in money, so an IOC limit order takes its place. */
+  buysAtLimit: boolean;
+}
+
+interface Features {
+  limit?: number;
+  untilDays?: number;
+  timeInForce?: Record<string, boolean>;
+  marketBuyRequiresPrice?: boolean;
 }
 
 export class Dialect {
@@ -48,9 +63,21 @@ export class Dialect {
     readonly exchange: ccxt.Exchange,
     readonly perpetual: boolean,
     readonly currency: string,
-  ) {}
+    readonly form: OrderForm = { clientIdPrefix: "", buysAtLimit: false },
+  ) {
+    exchange.options.defaultType = perpetual ? "swap" : "spot";
+  }
 
   configure(): void {}
+
+  /** Returns false if the exchange has no such environment. */
+  selectEnvironment(environment: "testnet" | "demo"): boolean {
+    const { exchange } = this;
+    const before = JSON.stringify(exchange.urls.api);
+    if (environment === "testnet" && exchange.urls.test) exchange.setSandboxMode(true);
+    if (environment === "demo") exchange.enableDemoTrading(true);
+    return !!exchange.urls.api && JSON.stringify(exchange.urls.api) !== before;
+  }
 
   /** Makes the requests that ccxt would otherwise make before the first order. */
   async prepare(): Promise<void> {}
@@ -62,6 +89,24 @@ export class Dialect {
   timeInForce(): TimeInForce[] {
     const supported = this.features("createOrder").timeInForce ?? {};
     return ["gtc", ...(["ioc", "fok"] as const).filter((name) => supported[name.toUpperCase()])];
+  }
+
+  /** The request alone may not show it: Bitget reads the same field as a quantity in a sell, and as money in a buy. */
+  marketBuyTakesCost(): boolean {
+    return !this.perpetual && this.features("createOrder").marketBuyRequiresPrice === true;
+  }
+
+  /** Returns the exchange's order id. */
+  async createOrder(order: NewOrder): Promise<string | undefined> {
+    const [quantity, limit] = [order.quantity, order.limit_price] as unknown as [number, number | undefined];
+    const type = limit ? "limit" : "market";
+    return (await this.exchange.createOrder(order.symbol, type, order.side, quantity, limit, this.orderParams(order))).id;
+  }
+
+  /** The client id as the host wrote it. */
+  clientIdOf({ clientOrderId }: ccxt.Order): string | undefined {
+    const prefix = this.form.clientIdPrefix;
+    return (clientOrderId?.startsWith(prefix) ? clientOrderId.slice(prefix.length) : clientOrderId) || undefined;
   }
 
   orderParams(order: NewOrder): Record<string, unknown> {
@@ -104,7 +149,7 @@ export class Dialect {
     const { exchange } = this;
     const lists = ["fetchOpenOrders", "fetchClosedOrders", "fetchCanceledOrders", "fetchOrders"] as const;
     for (const list of lists.filter((name) => exchange.has[name])) {
-      const order = (await exchange[list](symbol, since)).find((order) => order.clientOrderId === clientId);
+      const order = (await exchange[list](symbol, since)).find((order) => this.clientIdOf(order) === clientId);
       if (order) return order;
     }
     // These lists may be incomplete, so absence from them proves nothing.
@@ -114,6 +159,7 @@ export class Dialect {
     );
   }
 
+  /** The list may include other symbols. */
   async openOrders(symbols: string[]): Promise<ccxt.Order[]> {
     return eachSymbol(symbols, (symbol) => this.exchange.fetchOpenOrders(symbol));
   }
@@ -184,7 +230,7 @@ export class Dialect {
     return code;
   }
 
-  private features(method: string): { limit?: number; untilDays?: number; timeInForce?: Record<string, boolean> } {
+  private features(method: string): Features {
     const { spot, swap } = this.exchange.features ?? {};
     return (this.perpetual ? swap?.linear : spot)?.[method] ?? {};
   }
@@ -194,6 +240,11 @@ export async function eachSymbol<Row>(symbols: string[], list: (symbol: string) 
   const lists: Row[][] = [];
   for (const symbol of symbols) lists.push(await list(symbol));
   return lists.flat();
+}
+
+export function unlessNotFound(error: unknown): undefined {
+  if (isError(error, "OrderNotFound")) return undefined;
+  throw error;
 }
 
 export function permissionChecks(trades: boolean, withdraws: boolean): Check[] {

@@ -52,8 +52,8 @@ export class KrakenDialect extends Dialect {
     return undefined;
   }
 
-  override async openOrders(symbols: string[]): Promise<ccxt.Order[]> {
-    return (await this.exchange.fetchOpenOrders()).filter((order) => symbols.includes(order.symbol ?? ""));
+  override openOrders(): Promise<ccxt.Order[]> {
+    return this.exchange.fetchOpenOrders();
   }
 
   /** The list covers all pairs, newest first. A trade that arrives between two pages repeats a row, but hides none. */

@@ -22,12 +22,13 @@ function statusOf(order: ccxt.Order, complete: boolean): OrderStatus {
   return status === "canceled" || status === "expired" || status === "rejected" ? status : "open";
 }
 
-export function toOrder(order: ccxt.Order): Order {
-  const quantity = plain(order.amount);
+export function toOrder(order: ccxt.Order, client_id: string | undefined): Order {
+  // An order that somebody placed for an amount of money has no quantity.
+  const quantity = plain(order.amount ?? order.filled);
   const filled_quantity = plain(order.filled);
   return {
     order_id: required(order.id, "order id"),
-    client_id: order.clientOrderId || undefined,
+    client_id,
     symbol: required(order.symbol, "symbol"),
     side: sideOf(order.side),
     quantity,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { allFacts, allFills } from "../../kit/pages.js";
-import { ago, connect, has, hourMs, markets, perpetual, spot } from "./rig.js";
+import { ago, connect, fails, has, hourMs, markets, perpetual, spot } from "./rig.js";
 
 const dayMs = 24 * hourMs;
 
@@ -9,6 +9,8 @@ for (const [exchange, symbol, fee, cash, position] of [
   ["binance", spot, { amount: "0.00004", currency: "BTC" }, "998400", "0.03996"],
   ["bybit", spot, { amount: "0.00004", currency: "BTC" }, "998400", "0.03996"],
   ["kraken", spot, { amount: "4", currency: "USDT" }, "998396", "0.04"],
+  ["okx", spot, { amount: "0.00004", currency: "BTC" }, "998400", "0.03996"],
+  ["coinbase", spot, { amount: "9.6", currency: "USDT" }, "998390.4", "0.04"],
   ["binance", perpetual, { amount: "0.8", currency: "USDT" }, "999999.2", "0.04"],
   ["binanceusdm", perpetual, { amount: "0.8", currency: "USDT" }, "999999.2", "0.04"],
   ["bybit", perpetual, { amount: "0.8", currency: "USDT" }, "999999.2", "0.04"],
@@ -66,18 +68,36 @@ for (const [exchange, symbol] of markets) {
 
   test(`${exchange} ${symbol}: the instrument has the exchange's rules`, async () => {
     const [instrument] = await (await connect(exchange, symbol)).adapter.instruments();
-    const lots = { binance: "0.00001", bybit: "0.000001", kraken: "0.00000001" };
-    has(instrument, { symbol, tick: "0.1", tradable: true, min_notional: "5", currency: "USDT" });
+    const lots = { binance: "0.00001", bybit: "0.000001", kraken: "0.00000001", okx: "0.00000001", coinbase: "0.00000001" };
+    has(instrument, {
+      symbol,
+      tick: "0.1",
+      tradable: true,
+      min_notional: exchange === "okx" ? undefined : "5",
+      currency: "USDT",
+    });
     has(instrument, { max_quantity: exchange === "kraken" ? undefined : "120" });
     if (symbol === spot) has(instrument, { lot: lots[exchange], base: "BTC", shortable: false, margin_rate: undefined });
     else has(instrument, { lot: "0.001", base: undefined, shortable: true, margin_rate: "0.1", multiplier: "1" });
   });
 }
 
-test("bybit: open orders are listed beyond the first page", async () => {
-  const { adapter, place } = await connect("bybit", spot);
-  for (let row = 0; row < 53; row++) await place();
-  assert.equal((await adapter.openOrders()).length, 53);
+for (const exchange of ["bybit", "okx", "coinbase"])
+  test(`${exchange}: orders are listed and found beyond the first page`, async () => {
+    const { mock, adapter, place } = await connect(exchange, spot);
+    const first = await place();
+    for (let row = 0; row < 102; row++) mock.manual_order({ symbol: spot, side: "buy", quantity: "0.01" });
+    assert.equal((await adapter.openOrders()).length, 103);
+    has(await adapter.order({ ...first, order_id: undefined }), { order_id: first.order_id });
+  });
+
+test("coinbase: a list that is withheld is an error, and not an empty one", async () => {
+  const { mock, adapter } = await connect("coinbase", spot);
+  const body = { orders: [], fills: [], proof_token_required: true };
+  mock.configure({ nextResponse: { path: "/batch", body } });
+  await fails(adapter.order({ symbol: spot, client_id: "ORDER1", since: ago(hourMs) }), "unknown", /two-factor/);
+  mock.configure({ nextResponse: { path: "/fills", body } });
+  await fails(adapter.fills({ since: ago(hourMs) }), "unknown", /two-factor/);
 });
 
 for (const exchange of ["binance", "bybit"]) {

@@ -3,3 +3,5 @@ import "./bars.js";
 import "./books.js";
 import "./orders.js";
 import "./setup.js";
+import "./untested.js";
+import "./catch_up.js";

@@ -3,7 +3,8 @@ import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import type { Exchange } from "ccxt";
 import { allFills } from "../../kit/pages.js";
-import { isoTime, type NewOrder } from "../../kit/protocol.js";
+import { isoTime, MarketClosed, type NewOrder } from "../../kit/protocol.js";
+import { RequestBudget } from "../src/budget.js";
 import { KrakenDialect } from "../src/kraken.js";
 import { Transport } from "../src/transport.js";
 import { ago, connect, fails, has, hourMs, markets, perpetual, spot } from "./rig.js";
@@ -40,13 +41,20 @@ for (const [exchange, symbol] of markets) {
     assert.deepEqual(mock.books().orders, []);
   });
 
-  test(`${name}: the exchange refuses an order that arrives after its deadline`, async () => {
-    const { mock, place } = await connect(exchange, symbol);
-    const deadline = Date.now() + 50_000;
-    mock.fault({ kind: "late_arrival", time: isoTime(deadline + 1) });
-    await fails(place({ deadline: isoTime(deadline) }), "unavailable", /recvWindow|time window|Deadline|expTime/);
-    mock.fault({ kind: "late_arrival", time: isoTime(deadline - 30_000) });
-    await place({ deadline: isoTime(deadline) });
+  test(`${name}: a late order is harmless in the way that the adapter declares`, async () => {
+    const { mock, adapter, place } = await connect(exchange, symbol);
+    const deadline = ago(-25_000);
+    mock.fault({ kind: "late_arrival", time: deadline });
+    const first = await place({ deadline });
+    if (adapter.capabilities.late_orders === "unique_id") {
+      mock.fault({ kind: "repeated_id" });
+      has(await place({ client_id: first.client_id }), { order_id: first.order_id });
+    } else {
+      assert.equal(adapter.capabilities.late_orders, "deadline");
+      mock.fault({ kind: "late_arrival", time: isoTime(Date.parse(deadline) + 1) });
+      await fails(place({ deadline }), "unavailable", /recvWindow|time window|Deadline|expTime/);
+    }
+    assert.equal(mock.books().orders.length, 1);
   });
 
   test(`${name}: only a certain refusal is reported as one`, async () => {
@@ -89,6 +97,11 @@ const uncertainResponses = [
   ["bybit", "/create", 200, { retCode: 999999, retMsg: "An error that nobody knows yet" }],
   ["kraken", "/AddOrder", 200, { error: ["EService:Unavailable"] }],
   ["kraken", "/AddOrder", 200, { error: ["EGeneral:Internal error"] }],
+  ["okx", "/batch-orders", 400, { code: "50004", msg: "API endpoint request timeout" }],
+  ["okx", "/batch-orders", 200, { code: "1", data: [{ sCode: "51149", sMsg: "Order timed out" }] }],
+  ["okx", "/batch-orders", 200, { code: "1", data: [{ sCode: "51016", sMsg: "Client order ID already exists" }] }],
+  ["coinbase", "/orders", 200, { success: false, error_response: { error: "UNKNOWN_FAILURE_REASON" } }],
+  ["coinbase", "/orders", 200, { success: false, error_response: { error: "DUPLICATE_CLIENT_ORDER_ID" } }],
 ] as const;
 
 for (const [exchange, path, status, body] of uncertainResponses)
@@ -114,6 +127,17 @@ for (const exchange of ["binance", "bybit"])
     has(cash.mock.books().orders[1], { reduce_only: false });
   });
 
+test("a closed market is a temporary refusal", async () => {
+  for (const [exchange, nextResponse] of [
+    ["binance", { path: "/order", status: 400, body: { code: -1013, msg: "Market is closed." } }],
+    ["kraken", { path: "/AddOrder", body: { error: ["EService:Market in cancel_only mode"] } }],
+  ] as const) {
+    const { mock, place } = await connect(exchange, spot);
+    mock.configure({ nextResponse });
+    await assert.rejects(place(), MarketClosed);
+  }
+});
+
 test("a rate limit error carries the exchange's Retry-After, and pauses the other queries", async () => {
   const { mock, adapter } = await connect("binance", spot);
   mock.configure({ nextResponse: { path: "/account", status: 418, headers: { "retry-after": "120" }, body: { code: -1003 } } });
@@ -121,7 +145,8 @@ test("a rate limit error carries the exchange's Retry-After, and pauses the othe
   await fails(adapter.openOrders(), "rate_limited", /has reported/);
 });
 
-test("queries beyond the rate limit are refused, while orders and cancels are still sent", async () => {
+test("queries beyond the rate limit are refused, while orders and cancels are still sent", async (context) => {
+  context.mock.method(RequestBudget, "sleep", async () => {});
   const { adapter, place } = await connect("kraken", spot, { settings: { rateLimitMs: "4000" } });
   await fails(Promise.all(Array.from({ length: 30 }, () => adapter.account())), "rate_limited", /pollMs/);
   await adapter.cancel(await place());
@@ -134,7 +159,7 @@ test("kraken: a request is signed only after the previous one has its response",
     await setImmediate();
     steps.push(`receive ${path}`);
   };
-  const exchange = { fetch2, onRestResponse() {}, calculateRateLimiterCost: () => 0 } as unknown as Exchange;
+  const exchange = { options: {}, fetch2, onRestResponse() {}, calculateRateLimiterCost: () => 0 } as unknown as Exchange;
   new Transport(new KrakenDialect(exchange, false, "USD"));
   await Promise.all(["A", "B"].map((path) => exchange.fetch2(path, ["private"])));
   assert.deepEqual(steps, ["sign A", "receive A", "sign B", "receive B"]);

@@ -19,6 +19,8 @@ export const markets = [
   ["bybit", spot],
   ["bybit", perpetual],
   ["kraken", spot],
+  ["okx", spot],
+  ["coinbase", spot],
 ] as const;
 
 export function setupOf(changes: Partial<Setup>): Setup {
@@ -34,28 +36,25 @@ export function setupOf(changes: Partial<Setup>): Setup {
   };
 }
 
+export function newOrder(terms: Partial<NewOrder> & Pick<NewOrder, "client_id" | "symbol">): NewOrder {
+  const flags = { reduce_only: false, short_sale: false };
+  return { side: "buy", type: "market", quantity: "0.04", time_in_force: "gtc", deadline: ago(-50_000), ...flags, ...terms };
+}
+
 export async function start(exchange: string, symbol: string, changes: Partial<Setup> = {}) {
   const mock = createMock();
   const setup = setupOf({ symbols: [symbol], ...changes });
   const started = await mock.start({ symbols: setup.symbols, currency: setup.currency, settings: { exchange } });
   const events: { event: string; data: unknown }[] = [];
   const settings = { exchange, ...started.settings, ...changes.settings };
-  const adapter = await createAdapter({ ...setup, settings }, (event, data) => events.push({ event, data }));
+  const adapter = await createAdapter(
+    { ...setup, settings, credentials: changes.credentials ?? started.credentials },
+    (event, data) => events.push({ event, data }),
+  );
   let orders = 0;
   const place = async (terms: Partial<NewOrder> = {}) => {
     const client_id = `ORDER${++orders}`;
-    const order_id = await adapter.place({
-      client_id,
-      symbol,
-      side: "buy",
-      type: "market",
-      quantity: "0.04",
-      time_in_force: "gtc",
-      reduce_only: false,
-      short_sale: false,
-      deadline: ago(-50_000),
-      ...terms,
-    });
+    const order_id = await adapter.place(newOrder({ client_id, symbol, ...terms }));
     return { symbol, client_id, order_id, since: ago(hourMs) };
   };
   const trade = async (terms: Partial<NewOrder> = {}) => {
@@ -82,5 +81,6 @@ export function fails(work: Promise<unknown>, code: ErrorCode, text = /./): Prom
 
 /** Asserts that an object has at least these fields. */
 export function has<Value extends object>(actual: Value | null | undefined, expected: Partial<Value>): void {
-  assert.deepEqual(actual, { ...actual, ...expected });
+  assert.ok(actual);
+  assert.deepEqual(Object.fromEntries(Object.keys(expected).map((name) => [name, actual[name as keyof Value]])), expected);
 }

@@ -24,9 +24,8 @@ const refusedSetups: [Partial<Setup>, RegExp][] = [
   [{ settings: { exchange: "kraken", environment: "testnet" } }, /no separate testnet host for kraken/],
   [{ settings: { exchange: "kraken", environment: "demo" } }, /no separate demo host for kraken/],
   [{ settings: { exchange: "kraken" }, symbols: [perpetual] }, /kraken has no perpetuals/],
-  [{ settings: { exchange: "bitflyer", allowUntested: "true" } }, /bitflyer cannot be traded safely.*client order ids/],
-  [{ settings: { exchange: "okx" } }, /okx has not been tested.*allowUntested/],
-  [{ settings: { exchange: "okx", allowUntested: "true" } }, /okx needs password in the key file/],
+  [{ settings: { exchange: "okx" }, symbols: [perpetual] }, /okx has not been tested with perpetuals.*allowUntested/],
+  [{ settings: { exchange: "okx" }, credentials: { ...credentials, password: "" } }, /okx needs password in the key file/],
   [{ settings: bybit, simulated: true }, /is live, but the configuration has simulated: true/],
   [{ settings: bybit, symbols: ["BTCUSDT"] }, /not a ccxt symbol/],
   [{ settings: bybit, symbols: ["BTC/USDT:USDT-260327"] }, /not a ccxt symbol/],
@@ -65,6 +64,16 @@ for (const [exchange, symbol] of markets)
     assert.ok((await missing(adapter)).includes("clock"));
     assert.deepEqual(mock.books().orders, []);
   });
+
+test("okx: demo trading is selected by a header, and a margin account is refused", async () => {
+  const { mock, adapter, place } = await start("okx", spot, { settings: { environment: "demo" } });
+  has(adapter.capabilities, { simulated: true });
+  await fails(adapter.connect({}), "rejected", /50101/);
+  mock.configure({ demoKey: true, nextResponse: { path: "/config", body: { code: "0", data: [{ acctLv: "3" }] } } });
+  await fails(adapter.connect({}), "unsupported", /margin mode/);
+  await adapter.connect({});
+  await place();
+});
 
 test("connecting succeeds after a failed attempt, and reports a halted market", async () => {
   for (const [exchange, symbol] of markets) {
@@ -109,7 +118,7 @@ test("a list without an end is an error, and not a partial result", async () => 
     /does not end/,
   );
   await fails(
-    allPages(async (cursor = "0") => ({ rows: [], next: add(cursor, "1") })),
+    allPages(async (cursor = "0") => ({ rows: [], next: String(Number(cursor) + 1) })),
     "unknown",
     /does not end/,
   );

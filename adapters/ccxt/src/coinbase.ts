@@ -1,0 +1,105 @@
+// Coinbase spot, through the Advanced Trade API.
+import type * as ccxt from "ccxt";
+import { allPages } from "../../kit/pages.js";
+import { AdapterError, type Check, type Fill, isoTime, type NewOrder, type TimeInForce } from "../../kit/protocol.js";
+import { Dialect, permissionChecks } from "./dialect.js";
+import { continuedAt, type Listing, type Range } from "./paging.js";
+import { toFill } from "./translate.js";
+
+const limit = 100;
+/** Covers an exchange's clock that is behind ours. */
+const clockMarginMs = 120_000;
+const limitConfigurations: Partial<Record<TimeInForce, string>> = {
+  gtc: "limit_limit_gtc",
+  ioc: "sor_limit_ioc",
+  fok: "limit_limit_fok",
+};
+
+/** A list that Coinbase withholds must not be taken for an empty one. */
+function requireComplete(response: { proof_token_required?: boolean }): void {
+  if (response.proof_token_required)
+    throw new AdapterError(
+      "unknown",
+      "Coinbase demands two-factor authentication for this account's history, which the adapter cannot provide. Contact Coinbase",
+    );
+}
+
+export class CoinbaseDialect extends Dialect {
+  override readonly guarantees = { late_orders: "unique_id" } as const;
+  override readonly burstMs = 200;
+  override readonly retryAfterMs = 1000;
+  override readonly uncertainErrors = /DUPLICATE_CLIENT_ORDER_ID|"success":\s*true/;
+  override readonly certainErrors = /"(PREVIEW_)?(INSUFFICIENT_|INVALID_|UNSUPPORTED_|INELIGIBLE_|UNTRADABLE_|PERMISSION_DENIED)/;
+  private readonly coinbase = this.exchange as ccxt.coinbase;
+
+  /** By default ccxt reads balances from the retail API, which does not follow the key's portfolio. */
+  override configure(): void {
+    this.exchange.has.fetchCurrencies = false;
+    Object.assign(this.exchange.options, {
+      fetchBalance: "v3PrivateGetBrokerageAccounts",
+      fetchTime: "v3PublicGetBrokerageTime",
+    });
+  }
+
+  /** ccxt replaces the client id with a random one, and sizes a market buy in money, although Coinbase takes a quantity. */
+  override async createOrder(order: NewOrder): Promise<string | undefined> {
+    const kind = order.limit_price ? limitConfigurations[order.time_in_force] : "market_market_ioc";
+    const response = await this.coinbase.v3PrivatePostBrokerageOrders({
+      client_order_id: order.client_id,
+      product_id: this.exchange.market(order.symbol).id,
+      side: order.side.toUpperCase(),
+      order_configuration: { [String(kind)]: { base_size: order.quantity, limit_price: order.limit_price } },
+    });
+    return response.success ? response.success_response?.order_id : undefined;
+  }
+
+  override async orderById(_symbol: string, order_id: string): Promise<ccxt.Order> {
+    return this.parseOrder((await this.coinbase.v3PrivateGetBrokerageOrdersHistoricalOrderId({ order_id })).order);
+  }
+
+  /** No query takes a client id, but one list has the orders of every status. */
+  override async orderByClientId(symbol: string, clientId: string, since: number): Promise<ccxt.Order | undefined> {
+    const orders = await this.orders({
+      product_ids: [this.exchange.market(symbol).id],
+      start_date: isoTime(since - clockMarginMs),
+    });
+    return orders.find((order) => order.clientOrderId === clientId);
+  }
+
+  override openOrders(): Promise<ccxt.Order[]> {
+    return this.orders({ order_status: ["OPEN"], product_type: "SPOT" });
+  }
+
+  /** One list covers all pairs. A reversal or correction changes only the balance here, so the reconciliation finds it. */
+  override fills(): Listing<Fill> {
+    const fetch = async (range: Range) => {
+      const request = { start_sequence_timestamp: isoTime(range.from - 1), limit, cursor: range.token };
+      const response = await this.coinbase.v3PrivateGetBrokerageOrdersHistoricalFills(request);
+      requireComplete(response);
+      const trades = this.exchange.parseTrades(response.fills);
+      const fills = trades.filter(({ info }) => (info.trade_type ?? "FILL") === "FILL").map(toFill);
+      return continuedAt(range, fills, trades.length > 0 ? response.cursor : undefined);
+    };
+    return { fetch };
+  }
+
+  override async checks(): Promise<Check[]> {
+    const key = await this.coinbase.v3PrivateGetBrokerageKeyPermissions();
+    return permissionChecks(key.can_trade === true, key.can_transfer === true);
+  }
+
+  private orders(filter: object): Promise<ccxt.Order[]> {
+    return allPages(async (cursor) => {
+      const response = await this.coinbase.v3PrivateGetBrokerageOrdersHistoricalBatch({ ...filter, limit, cursor });
+      requireComplete(response);
+      return { rows: response.orders.map(this.parseOrder, this), next: response.has_next ? response.cursor : undefined };
+    });
+  }
+
+  /** ccxt misses the quantity of a FOK order, and reports a failed order as cancelled. */
+  private parseOrder(row: { status: string; order_configuration: Record<string, { base_size?: number }> }): ccxt.Order {
+    const order = this.exchange.parseOrder(row);
+    const amount = Object.values(row.order_configuration)[0]?.base_size;
+    return { ...order, amount, status: row.status === "FAILED" ? "rejected" : order.status };
+  }
+}

@@ -1,0 +1,94 @@
+// OKX spot, without margin.
+import type * as ccxt from "ccxt";
+import { plain } from "../../kit/decimal.js";
+import { allPages } from "../../kit/pages.js";
+import { AdapterError, type Check, type Fill, type NewOrder } from "../../kit/protocol.js";
+import { Dialect, permissionChecks, unlessNotFound, type Wallet } from "./dialect.js";
+import { continuedAt, dayMs, type Listing, type Range } from "./paging.js";
+import { toFill } from "./translate.js";
+
+const limit = 100;
+/** Spot mode and futures mode. The two margin modes take no cash orders, and may borrow. */
+const cashAccountModes = ["1", "2"];
+
+export class OkxDialect extends Dialect {
+  override readonly guarantees = { late_orders: "deadline" } as const;
+  /** OKX counts requests in windows of two seconds, and ccxt's pace leaves a tenth of each unused. */
+  override readonly burstMs = 200;
+  override readonly retryAfterMs = 2000;
+  override readonly uncertainErrors = /"(code|sCode)":\s*"(50004|50013|50026|51016|51149)"/;
+  override readonly certainErrors = /"sCode":\s*"51\d{3}"/;
+  override readonly lateErrors = /"(code|sCode)":\s*"(50036|50102)"/;
+  private readonly okx = this.exchange as ccxt.okx;
+
+  override configure(): void {
+    this.exchange.has.fetchCurrencies = false;
+    this.exchange.options.fetchMarkets = { types: ["spot"] };
+  }
+
+  /** Demo trading has the live host, and is selected by a header. */
+  override selectEnvironment(environment: "testnet" | "demo"): boolean {
+    if (environment === "demo") this.exchange.setSandboxMode(true);
+    return environment === "demo";
+  }
+
+  override async prepare(): Promise<void> {
+    const { acctLv } = await this.accountConfiguration();
+    if (acctLv && !cashAccountModes.includes(acctLv))
+      throw new AdapterError("unsupported", "this OKX account is in a margin mode. Switch it to spot mode at the exchange");
+  }
+
+  /** Without `banAmend`, OKX shrinks a market order that the balance does not cover. */
+  override orderParams(order: NewOrder) {
+    return { ...super.orderParams(order), ...(order.type === "market" && { banAmend: true }) };
+  }
+
+  override deadlineFields(deadline: number) {
+    return { headers: { expTime: String(deadline) } };
+  }
+
+  override orderById(symbol: string, id: string) {
+    return this.exchange.fetchOrder(id, symbol).catch(unlessNotFound);
+  }
+
+  override orderByClientId(symbol: string, clientOrderId: string) {
+    return this.exchange.fetchOrder("", symbol, { clientOrderId }).catch(unlessNotFound);
+  }
+
+  override openOrders(): Promise<ccxt.Order[]> {
+    return allPages(async (after) => {
+      const { data } = await this.okx.privateGetTradeOrdersPending({ instType: "SPOT", limit, after });
+      return { rows: this.exchange.parseOrders(data), next: data[limit - 1]?.ordId };
+    });
+  }
+
+  /** One list covers all pairs, newest first. A block trade has no order id. */
+  override fills(): Listing<Fill> {
+    const fetch = async (range: Range) => {
+      const request = { instType: "SPOT", begin: range.from - 1, limit, after: range.token };
+      const { data } = await this.okx.privateGetTradeFillsHistory(request);
+      const fills = this.exchange.parseTrades(data).map((trade) => ({
+        ...toFill({ ...trade, order: trade.order ?? `bill-${trade.info.billId}` }),
+        client_id: trade.info.clOrdId || undefined,
+      }));
+      return continuedAt(range, fills, data[limit - 1]?.billId);
+    };
+    return { retentionMs: 89 * dayMs, fetch };
+  }
+
+  /** ccxt's total is the equity, which includes the P&L of derivatives and the funds of OKX's trading bots. */
+  override async wallet(): Promise<Wallet> {
+    const { data } = (await this.okx.privateGetAccountBalance()) as { data: { details: Record<string, string>[] }[] };
+    const rows = data.flatMap((account) => account.details);
+    return { totals: Object.fromEntries(rows.map((row) => [this.exchange.safeCurrencyCode(row.ccy), plain(row.cashBal)])) };
+  }
+
+  override async checks(): Promise<Check[]> {
+    const permissions = (await this.accountConfiguration()).perm?.split(",") ?? [];
+    return permissionChecks(permissions.includes("trade"), permissions.includes("withdraw"));
+  }
+
+  private async accountConfiguration(): Promise<{ acctLv?: string; perm?: string }> {
+    return (await this.okx.privateGetAccountConfig()).data[0] ?? {};
+  }
+}

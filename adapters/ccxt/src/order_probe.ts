@@ -1,0 +1,123 @@
+// Learns how an exchange's ccxt class writes an order, by building a buy and a sell that are never sent.
+//
+// The probe takes over an exchange object of its own. That object has placeholder keys, and neither signs nor connects.
+import type { Exchange } from "ccxt";
+import { errorText } from "../../kit/lines.js";
+import { isoTime, type NewOrder } from "../../kit/protocol.js";
+import type { Dialect, OrderForm } from "./dialect.js";
+import { Transport } from "./transport.js";
+
+const clientId = "LTPROBEORDER0001";
+const quantity = "7319";
+const price = "4283";
+
+/** A request's path and its scalar parameters, at any depth. */
+type Fields = [name: string, value: string][];
+
+function flatten(value: unknown, name: string): Fields {
+  if (typeof value !== "object" || value === null) return [[name, String(value)]];
+  return Object.entries(value).flatMap(([key, item]) => flatten(item, key));
+}
+
+/** Some exchanges mark a sale by a negative quantity. */
+const fieldWith = (fields: Fields, number: string) => fields.find(([, value]) => Math.abs(Number(value)) === Number(number))?.[0];
+
+function sampleMarket(perpetual: boolean) {
+  const contract = { linear: true, inverse: false, settle: "USDT", settleId: "USDT", contractSize: "1" };
+  return {
+    id: "BTCUSDT",
+    symbol: perpetual ? "BTC/USDT:USDT" : "BTC/USDT",
+    base: "BTC",
+    baseId: "BTC",
+    quote: "USDT",
+    quoteId: "USDT",
+    type: perpetual ? "swap" : "spot",
+    spot: !perpetual,
+    swap: perpetual,
+    contract: perpetual,
+    future: false,
+    option: false,
+    ...(perpetual && contract),
+    active: true,
+    precision: { amount: "1", price: "1" },
+    // Phemex's class needs the scales, and Binance's the order types.
+    valueScale: 0,
+    priceScale: 0,
+    info: { orderTypes: ["MARKET", "LIMIT"] },
+  };
+}
+
+/** Returns a function that builds an order's request, or throws ccxt's reason for not building it. */
+function requestBuilder(dialect: Dialect): (terms: Partial<NewOrder>) => Promise<Fields> {
+  const { exchange } = dialect;
+  const market = sampleMarket(dialect.perpetual);
+  let built: Fields | undefined;
+  for (const [name, needed] of Object.entries(exchange.requiredCredentials))
+    if (needed) Object.assign(exchange, { [name]: "1".repeat(name === "walletAddress" ? 40 : 64) });
+  exchange.marketsLoading = Promise.resolve(exchange.setMarkets([market]));
+  exchange.accounts = [{ id: "1", type: market.type, code: undefined, info: {} }];
+  // A class may first query the account's mode. It gets an empty response.
+  exchange.fetch = async () => ({});
+  exchange.sign = (path, _api, _method, params) => {
+    const fields = flatten({ path, params }, "");
+    if (fieldWith(fields, quantity) || fields.some(([, value]) => value.includes(clientId)))
+      built ??= fields.filter((field) => isUnderstood(exchange, field));
+    return { url: "", method: "", headers: {}, body: "" };
+  };
+  const transport = new Transport(dialect);
+  return async (terms) => {
+    const order: NewOrder = {
+      client_id: clientId,
+      symbol: market.symbol,
+      side: "buy",
+      type: "market",
+      quantity,
+      time_in_force: "gtc",
+      reduce_only: false,
+      short_sale: false,
+      deadline: isoTime(Date.now() + 60_000),
+      ...terms,
+    };
+    built = undefined;
+    const outcome = await transport
+      .run(() => dialect.createOrder(order), { urgent: true, order })
+      .then(() => "no request has the quantity", errorText);
+    if (!built) throw new Error(`a ${order.type} ${order.side} that can be built without a connection (${outcome})`);
+    return built;
+  };
+}
+
+/** ccxt passes on any parameter that a class ignores. So a field with ccxt's own name counts only if the class also reads it. */
+function isUnderstood(exchange: Exchange, [name, value]: Fields[number]): boolean {
+  if (name !== "clientOrderId" && name !== "timeInForce") return true;
+  try {
+    return exchange.parseOrder({ [name]: value }, Object.values(exchange.markets ?? {})[0])[name] !== undefined;
+  } catch {
+    return false;
+  }
+}
+
+function clientIdPrefix(request: Fields): string {
+  const field = request.find(([, value]) => value.endsWith(clientId));
+  if (!field) throw new Error("client order ids");
+  return field[1].slice(0, -clientId.length);
+}
+
+/** Throws an error whose message names the feature that the class lacks. */
+export async function probeOrders(dialect: Dialect): Promise<OrderForm> {
+  const build = requestBuilder(dialect);
+  const sell = await build({ side: "sell" });
+  const prefix = clientIdPrefix(sell);
+  const quantityField = fieldWith(sell, quantity);
+  if (!quantityField) throw new Error("a market sell for an exact quantity");
+  // In any other field, the number would be an amount of money.
+  const isExact = (buy: Fields) => fieldWith(buy, quantity) === quantityField && clientIdPrefix(buy) === prefix;
+  if (!dialect.marketBuyTakesCost() && (await build({}).then(isExact, () => false)))
+    return { clientIdPrefix: prefix, buysAtLimit: false };
+  if (dialect.timeInForce().includes("ioc")) {
+    const buy = await build({ type: "limit", limit_price: price, time_in_force: "ioc" });
+    if (isExact(buy) && fieldWith(buy, price) && buy.some(([, value]) => /ioc|immediate/i.test(value)))
+      return { clientIdPrefix: prefix, buysAtLimit: true };
+  }
+  throw new Error("a market or IOC buy for an exact quantity");
+}
