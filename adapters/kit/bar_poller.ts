@@ -20,8 +20,8 @@ interface Subscription {
 
 const dayMs = 86_400_000;
 const retryMsMax = 60_000;
-/** Timers stand still while a laptop sleeps, so a long one would end hours late. */
-const clockCheckMs = 250;
+/** Timers stand still while a laptop sleeps, so a long one would end hours late. A rehearsal shortens this interval. */
+export const clockCheck = { intervalMs: 250 };
 /** More would queue up in the rate limit ahead of the host's queries. */
 const parallelRequests = 4;
 /** The host fills a longer gap from history. */
@@ -68,6 +68,6 @@ export function pollBars(source: BarSource, symbols: string[], emit: Emit): void
       });
     }
   };
-  setInterval(dispatch, clockCheckMs).unref();
+  setInterval(dispatch, clockCheck.intervalMs).unref();
   dispatch();
 }

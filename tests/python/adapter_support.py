@@ -24,23 +24,33 @@ def bring_up_loopback():
         fcntl.ioctl(control, set_flags, struct.pack("16sH22x", b"lo", up))
 
 
-def adapter_main(name):
-    """Installs the adapter, then runs the file's tests in the namespace. TALLY_ADAPTERS selects an installed one."""
+def install(name, folder):
+    installed = subprocess.run(["sh", ROOT / "adapters/install.sh", name, folder], capture_output=True, text=True)
+    if installed.returncode != 0 and "or newer is required" in installed.stderr:
+        skip(installed.stderr)
+    if installed.returncode != 0:
+        sys.exit(installed.stdout + installed.stderr)
+
+
+def isolate_with(*names):
+    """Installs the adapters, and restarts the program in the namespace, where this returns. TALLY_ADAPTERS has installed ones."""
     if os.environ.get("TALLY_OUTER_NAMESPACE") not in (None, os.readlink("/proc/self/ns/net")):
         bring_up_loopback()
-        main()
+        return
     if subprocess.run("unshare -rn true", shell=True).returncode != 0:
         skip("this user cannot create a network namespace")
     with tempfile.TemporaryDirectory(prefix="tally-adapters-") as folder:
         if "TALLY_ADAPTERS" not in os.environ:
             os.environ["TALLY_ADAPTERS"] = folder
-            installed = subprocess.run(["sh", ROOT / "adapters/install.sh", name, folder], capture_output=True, text=True)
-            if installed.returncode != 0 and "or newer is required" in installed.stderr:
-                skip(installed.stderr)
-            if installed.returncode != 0:
-                sys.exit(installed.stdout + installed.stderr)
+            for name in names:
+                install(name, folder)
         os.environ["TALLY_OUTER_NAMESPACE"] = os.readlink("/proc/self/ns/net")
         sys.exit(subprocess.run(["unshare", "-rn", sys.executable, "-B", *sys.argv]).returncode)
+
+
+def adapter_main(name):
+    isolate_with(name)
+    main()
 
 
 def compiled(name):
