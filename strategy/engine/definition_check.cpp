@@ -110,6 +110,9 @@ class Check {
   }
 
   void indicators() {
+    constexpr std::size_t indicators_max = 10'000;
+    if (definition_.indicators.size() > indicators_max)
+      return wrong("indicators", "a strategy can have at most " + std::to_string(indicators_max) + " indicators");
     for (const StrategyIndicator& indicator : definition_.indicators) bare_name("indicators." + indicator.name, indicator.name);
   }
 

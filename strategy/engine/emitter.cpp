@@ -31,7 +31,19 @@ void Emitter::load(const Expression& of, Instruction from) {
   if (std::ranges::find(reads, written(of), &Read::name) == reads.end()) reads.push_back({std::string(written(of)), from});
 }
 
+// Bounds the memory and the time of a compilation, because "*" and rank() multiply an expression by the number of roles.
+void Emitter::count_term() {
+  constexpr std::size_t terms_max = 1'000'000, series_max = 100'000;
+  if (++terms_ <= terms_max && program_.slots.size() + program_.advices.size() <= series_max) return;
+  throw Mistakes({{"rules",
+                   0,
+                   "the rules have more than " + std::to_string(terms_max) + " terms or " + std::to_string(series_max) +
+                       " series over all roles. Use fewer roles or shorter rules",
+                   {}}});
+}
+
 ValueType Emitter::emit(const Expression& of) {
+  count_term();
   switch (of.kind) {
     case Expression::Kind::number:
       return push({Code::constant, 0, 0, of.number}), ValueType::number;
@@ -53,8 +65,10 @@ ValueType Emitter::emit(const Expression& of) {
   __builtin_unreachable();
 }
 
-void Emitter::emit_as(const Expression& of, ValueType wanted, std::string_view who) {
-  if (emit(of) == wanted) return;
+void Emitter::emit_as(const Expression& of, ValueType wanted, std::string_view who) { require_type(of, emit(of), wanted, who); }
+
+void Emitter::require_type(const Expression& of, ValueType found, ValueType wanted, std::string_view who) const {
+  if (found == wanted) return;
   const bool of_numbers = wanted == ValueType::number;
   throw ExpressionError(of.at, quoted(who) + (of_numbers ? " takes numbers, but " : " takes conditions, but ") +
                                    quoted(written(of)) + (of_numbers ? " is a condition" : " is a number"));
@@ -81,11 +95,16 @@ ValueType Emitter::emit_binary(const Expression& of) {
       {Operator::and_, "and", ValueType::condition, ValueType::condition, Code::and_},
       {Operator::or_, "or", ValueType::condition, ValueType::condition, Code::or_},
   };
-  const Row& row = *std::find_if(std::begin(rows), std::end(rows), [&](const Row& r) { return r.op == of.op; });
-  emit_as(of.operands[0], row.takes, row.written);
-  emit_as(of.operands[1], row.takes, row.written);
-  push({row.code == Code::divide && context_.in_branch ? Code::divide_in_branch : row.code});
-  return row.gives;
+  const std::vector<const Expression*> chain = chain_of(of);
+  ValueType type = emit(chain.front()->operands[0]);
+  for (const Expression* link : chain) {
+    const Row& row = *std::ranges::find(rows, link->op, &Row::op);
+    require_type(link->operands[0], type, row.takes, row.written);
+    emit_as(link->operands[1], row.takes, row.written);
+    push({row.code == Code::divide && context_.in_branch ? Code::divide_in_branch : row.code});
+    type = row.gives;
+  }
+  return type;
 }
 
 ValueType Emitter::emit_reference(const Expression& of) {

@@ -59,6 +59,8 @@ class Emitter {
   void emit_whole(const Expression& of, ValueType wanted);
   ValueType emit(const Expression& of);
   void emit_as(const Expression& of, ValueType wanted, std::string_view who);
+  void require_type(const Expression& of, ValueType found, ValueType wanted, std::string_view who) const;
+  void count_term();
   ValueType emit_binary(const Expression& of);
   ValueType emit_reference(const Expression& of);
   ValueType emit_function(const Expression& of);
@@ -81,6 +83,7 @@ class Emitter {
   Names names_;
   Layout layout_;
   Context context_;
+  std::size_t terms_ = 0;
   std::map<std::tuple<std::string, std::uint32_t, std::string>, Series> series_;  // by text, role and timeframe
   std::map<std::pair<std::string, std::string>, std::uint32_t> ranks_;            // the first stream, by text and timeframe
 };

@@ -39,8 +39,13 @@ struct Expression {
   std::vector<Expression> bars_back;   // one or none
 };
 
-// Reads `text` as one expression. Throws ExpressionError. Bound: nested no deeper than depth_max.
+// The binary operators of a chain such as a + b - c, from left to right. The first one's left operand starts the chain. A long
+// chain is a deep tree, so use this instead of recursion.
+std::vector<const Expression*> chain_of(const Expression& last);
+
+// Reads `text` as one expression. Throws ExpressionError, also if it exceeds one of these bounds.
 inline constexpr std::size_t depth_max = 40;
+inline constexpr std::size_t operators_max = 10'000;
 Expression parse_expression(std::string_view text);
 
 }  // namespace tally::strategy

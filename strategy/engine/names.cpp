@@ -26,7 +26,10 @@ std::optional<Field> plain_field_of(const Expression& of) {
 }
 
 bool reads_series(const Expression& of) {
-  return of.kind == Expression::Kind::reference || std::ranges::any_of(of.operands, reads_series);
+  const std::vector<const Expression*> chain = chain_of(of);
+  if (chain.empty()) return of.kind == Expression::Kind::reference || std::ranges::any_of(of.operands, reads_series);
+  return reads_series(chain.front()->operands[0]) ||
+         std::ranges::any_of(chain, [](const Expression* link) { return reads_series(link->operands[1]); });
 }
 
 [[noreturn]] void no_such_function(const Word& head) {
@@ -161,11 +164,16 @@ double Names::constant(const Expression& of) const {
   if (of.kind == Expression::Kind::number) return of.number;
   if (of.kind == Expression::Kind::parameter) return parameter(of);
   if (of.kind == Expression::Kind::unary && of.op == Operator::negate) return -constant(of.operands[0]);
-  if (of.kind == Expression::Kind::binary && of.op <= Operator::divide) {
-    const double left = constant(of.operands[0]), right = constant(of.operands[1]);
-    if (of.op == Operator::add) return left + right;
-    if (of.op == Operator::subtract) return left - right;
-    return of.op == Operator::multiply ? left * right : left / right;
+  const std::vector<const Expression*> chain = chain_of(of);
+  if (!chain.empty() && std::ranges::all_of(chain, [](const Expression* link) { return link->op <= Operator::divide; })) {
+    double value = constant(chain.front()->operands[0]);
+    for (const Expression* link : chain) {
+      const double right = constant(link->operands[1]);
+      if (link->op == Operator::add) value += right;
+      else if (link->op == Operator::subtract) value -= right;
+      else value = link->op == Operator::multiply ? value * right : value / right;
+    }
+    return value;
   }
   throw ExpressionError(of.at, "expected a number or a parameter, not " + quoted(written(of)));
 }

@@ -1,5 +1,6 @@
 // A Pratt parser: each binary operator has a binding power, and an operand takes what binds tighter. The table below is the
 // precedence table of docs/reference/strategy-language.md.
+#include <algorithm>
 #include <utility>
 
 #include "strategy/engine/expression.hpp"
@@ -91,6 +92,9 @@ class Parser {
     bool compared = false;
     for (const Binary* binary; (binary = binary_of(now())) && binary->power > power;) {
       const Token& op = take();
+      if (++operators_ > operators_max)
+        throw ExpressionError(op.at, "the expression has more than " + std::to_string(operators_max) +
+                                         " operators. Shorten it, or write the strategy as a program");
       if (binary->power == comparison_power && std::exchange(compared, true))
         throw ExpressionError(op.at, "comparisons cannot be chained. Write 'a < b and b < c'");
       Expression both;
@@ -170,9 +174,17 @@ class Parser {
   std::vector<Token> tokens_;
   std::size_t next_ = 0;
   std::size_t depth_ = 0;
+  std::size_t operators_ = 0;
 };
 
 }  // namespace
+
+std::vector<const Expression*> chain_of(const Expression& last) {
+  std::vector<const Expression*> chain;
+  for (const Expression* link = &last; link->kind == Expression::Kind::binary; link = &link->operands[0]) chain.push_back(link);
+  std::ranges::reverse(chain);
+  return chain;
+}
 
 Expression parse_expression(std::string_view text) { return Parser(text).whole(); }
 
