@@ -17,7 +17,7 @@ std::int64_t Strategy::last_step() const {
 }
 
 bool Strategy::schedule(const strategy::CorporateAction& action) {
-  if (action.new_shares <= 0 || action.old_shares <= 0) throw std::invalid_argument("the ratio of a split must be positive");
+  if (action.new_shares < 0 || action.old_shares <= 0) throw std::invalid_argument("the ratio of a split must be positive");
   const auto same_time = std::ranges::equal_range(actions_, action.at, {}, &strategy::CorporateAction::at);
   if (std::ranges::find(same_time, action) != same_time.end()) return true;
   const bool in_time = unschedule(action);
@@ -33,7 +33,7 @@ bool Strategy::unschedule(const strategy::CorporateAction& action) {
   if (known != same_time.end()) actions_.erase(known);
   seek_actions();
   const bool matters = std::ranges::any_of(roles_, [&](const Role& role) { return role.product == action.product; });
-  return !matters || !(action.is_split() || run_) || last_step() <= due_after(action);
+  return !matters || action.ends_product() || !(action.is_split() || run_) || last_step() <= due_after(action);
 }
 
 void Strategy::seek_actions() {
@@ -49,7 +49,7 @@ void Strategy::apply_actions(std::int64_t closed_at) {
   next_action_due_ = INT64_MAX;
   for (; next_action_ < actions_.size(); ++next_action_) {
     const strategy::CorporateAction& action = actions_[next_action_];
-    if (!run_ && !action.is_split()) continue;
+    if (run_ ? action.ends_product() : !action.is_split()) continue;
     for (std::uint32_t role = 0; role < roles_.size(); ++role) {
       if (roles_[role].product != action.product) continue;
       if (closed_at <= due_after(action)) {
@@ -58,6 +58,10 @@ void Strategy::apply_actions(std::int64_t closed_at) {
       }
       if (run_) {
         run_->add({role, action});
+        continue;
+      }
+      if (action.ends_product()) {
+        memory_->end_prices(role);
         continue;
       }
       memory_->split(role, {action.old_shares, action.new_shares});

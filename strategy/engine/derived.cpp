@@ -11,7 +11,7 @@ void Memory::end_step() {
   const auto got_value = [&](std::uint32_t stream) { return pushed_at_[stream] == step_; };
   for (std::size_t i = 0; i < program_->derived.size(); ++i) {
     const Derived& derived = program_->derived[i];
-    if (!std::ranges::all_of(derived.triggers, got_value)) continue;
+    if (!derived.reads_rank && !std::ranges::all_of(derived.triggers, got_value)) continue;
     switch (derived.kind) {
       case Derived::Kind::expression:
         push_value(derived.stream, input_of(derived.inputs.front(), derived.stream, 0));
@@ -50,14 +50,14 @@ void Memory::push_value(std::uint32_t stream, double value) {
     for (const OutputCells& to : work.outputs) cells_[to.base + (position & to.mask)] = unknown;
 }
 
-// The anchor stream of a role has the role's index.
+// The anchor stream of a role has the role's index. Roles whose prices have ended rank last.
 void Memory::push_ranks(const Derived& rank) {
   ranking_.clear();
   for (std::uint32_t role = 0; role < rank.inputs.size(); ++role) {
-    if (pushed_at_[role] != step_) continue;
+    if (pushed_at_[role] == INT64_MIN) continue;
     const double value = input_of(rank.inputs[role], rank.stream, 0);
     if (std::isfinite(value))
-      ranking_.emplace_back(-value, role);
+      ranking_.emplace_back(has_ended(role) ? std::numeric_limits<double>::infinity() : -value, role);
     else
       push_value(rank.stream + role, unknown);
   }

@@ -27,13 +27,13 @@ void Strategy::judge_with_positions() {
   if (program_->reads_positions)
     for (std::uint32_t role = 0; role < positions_.size(); ++role) memory_->show_position(role, positions_[role]);
   for (const strategy::RoleProgram& rules : program_->roles)
-    if (rules.judged && roles_[rules.role].last_bar == moment_) judge_with_position(rules);
+    if (rules.judged && (roles_[rules.role].last_bar == moment_ || bridges_missing_bars(rules))) judge_with_position(rules);
 }
 
 // The exits need only the role's own bar, so they work while its rules cannot be evaluated.
 void Strategy::judge_with_position(const strategy::RoleProgram& rules) {
   strategy::Position& position = positions_[rules.role];
-  const bool evaluated = has_bars_for(rules);
+  const bool evaluated = has_bars_for(rules) || bridges_missing_bars(rules);
   const std::optional<int> holding = evaluated ? holding_of(rules) : std::nullopt;
   const bool is_new_bar = position.seen_at <= moment_;  // and not the warm-up of a new version
   if (is_new_bar)

@@ -67,7 +67,31 @@ void Layout::keep_history(Derived& derived) {
   }
 }
 
+// Notes the expressions and roles that depend on a rank or on a calendar condition.
+void Layout::find_rotations() {
+  std::vector<const Derived*> derived_of(program_.streams.size());
+  const auto for_each_derived = [&](const Routine& routine, const auto& visit) {
+    for (const Read& read : routine.reads)
+      if (read.from.code == Code::slot)
+        if (const Derived* source = derived_of[program_.slots[read.from.index].stream]) visit(*source);
+  };
+  for (Derived& derived : program_.derived) {
+    derived.reads_rank = derived.kind == Derived::Kind::rank;
+    std::fill_n(derived_of.begin() + derived.stream, derived.reads_rank ? derived.inputs.size() : 1, &derived);
+    if (derived.kind == Derived::Kind::expression && program_.streams[derived.stream].timeframe == program_.definition.anchor)
+      for_each_derived(derived.inputs.front(),
+                       [&](const Derived& source) { derived.reads_rank = derived.reads_rank || source.reads_rank; });
+  }
+  for (RoleProgram& role : program_.roles)
+    for (const Routine* rule : {&role.long_when, &role.short_when, &role.exit_when, &role.flat_when})
+      for_each_derived(*rule, [&](const Derived& source) {
+        role.reads_rank = role.reads_rank || source.reads_rank;
+        if (source.kind == Derived::Kind::clock && is_condition(source.clock)) role.schedule.push_back(source.clock);
+      });
+}
+
 void Layout::finish() {
+  find_rotations();
   for (auto derived = program_.derived.rbegin(); derived != program_.derived.rend(); ++derived)
     if (derived->kind == Derived::Kind::expression) keep_history(*derived);
   std::uint64_t cells = 0;

@@ -66,6 +66,7 @@ class Layout {
   static constexpr std::uint64_t cells_max = 50'000'000;
 
   std::uint32_t derived_stream(std::uint32_t role, const std::string& timeframe);
+  void find_rotations();
   void keep_history(Derived& derived);
 
   template <class Items>

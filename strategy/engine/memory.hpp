@@ -29,6 +29,11 @@ class Memory {
   // Converts everything that depends on the role's earlier bars. Call it between two time steps.
   void split(std::uint32_t role, indicators::Scale prices);
 
+  // These need a rank or a clock value in the program, except end_prices() (missing_bars.cpp).
+  bool has_ended(std::uint32_t role) const;  // its last bar is older than a holiday lasts
+  void end_prices(std::uint32_t role);       // it has ended, until its next bar
+  bool is_true(ClockField condition);
+
   // Sets the role's position variables for the next evaluations. They are not part of the state.
   void show_position(std::uint32_t role, const Position& position);
 

@@ -91,6 +91,7 @@ struct Derived {
   std::vector<std::uint32_t> roles{};     // whose bars an expression reads
   ClockField clock = ClockField::minute_of_day;
   std::uint32_t history = 0;              // values of an expression that are recomputed after a split
+  bool reads_rank = false;                // then it gets a value in every step, like the rank
 };
 
 struct Advice {
@@ -107,6 +108,9 @@ struct RoleProgram {
   std::vector<std::uint32_t> others_read;  // roles whose bars its rules need in a time step, besides its own
   Routine long_when, short_when, exit_when, flat_when, stop_loss_ratio, size_hint, confidence;
   std::array<Routine, exit_names.size()> exits;  // indexed by Exit
+  // These make its rules apply in time steps with missing bars (missing_bars.cpp).
+  bool reads_rank = false;
+  std::vector<ClockField> schedule{};  // the conditions such as first_of_month that it reads
 };
 
 struct Program {

@@ -139,7 +139,7 @@ std::uint32_t Emitter::series_of(const Expression& of, std::uint32_t role, const
   return known->second.stream;
 }
 
-// A role that has no bar is left out of the ranking, so the rule does not wait for the other roles.
+// A role that has no bar is ranked by its last one, so the rule does not wait for the other roles.
 ValueType Emitter::emit_rank(const Expression& of) {
   const std::string timeframe = names_.timeframe_of(of);
   const std::pair key(std::string(written(of.operands[0])), timeframe);

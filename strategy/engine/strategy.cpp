@@ -215,7 +215,7 @@ void Strategy::judge_moment() {
 
 void Strategy::judge_rules() {
   for (const RoleProgram& rules : program_->roles)
-    if (rules.judged && roles_[rules.role].last_bar == moment_ && has_bars_for(rules))
+    if (rules.judged && ((roles_[rules.role].last_bar == moment_ && has_bars_for(rules)) || bridges_missing_bars(rules)))
       if (const auto holding = holding_of(rules); holding && (*holding != 0 || damping_)) decide(rules, holding, std::nullopt);
 }
 
@@ -234,7 +234,7 @@ std::optional<int> Strategy::holding_of(const RoleProgram& rules) {
   };
   const int holding = holds(rules.long_when, strategy::long_holds) + holds(rules.short_when, strategy::short_holds) +
                       holds(rules.exit_when, strategy::exit_holds) + holds(rules.flat_when, strategy::flat_holds);
-  return known ? std::optional(holding) : std::nullopt;
+  return known ? std::optional(without_blind_entries(rules, holding)) : std::nullopt;
 }
 
 std::optional<Strategy::Wish> Strategy::wish_of(const RoleProgram& rules, int holding) const {

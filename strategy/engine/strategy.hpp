@@ -20,7 +20,7 @@
 //                   closing half is said. What was withheld is lost, not said later. So does a version's damper (damping.hpp)
 //
 // A moment is the time at which anchor bars close. It is judged when all roles have their bar of it, or a later bar comes; a role
-// is judged in moments in which every role that its rules read has a bar.
+// is judged in moments in which every role that its rules read has a bar. Rotations are an exception (missing_bars.cpp).
 //
 // A strategy program replaces the rules (evaluator.hpp). Its signals pass the same checks, and are emitted only as changes.
 #pragma once
@@ -191,6 +191,10 @@ class Strategy {
   std::optional<strategy::ExitLevels> exit_levels(const strategy::RoleProgram& rules, Place column);
   bool positions_are_current() const;
   std::size_t next_decision(std::uint32_t role, const std::int64_t* closes, std::size_t from, std::size_t moments);
+
+  // missing_bars.cpp
+  bool bridges_missing_bars(const strategy::RoleProgram& rules);
+  int without_blind_entries(const strategy::RoleProgram& rules, int holding) const;
 
   // actions.cpp
   std::int64_t due_after(const strategy::CorporateAction& action) const;

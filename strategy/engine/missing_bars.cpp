@@ -1,0 +1,45 @@
+// The evaluation of rules in a time step that lacks some of their bars.
+//
+// Most rules skip such a step. A rotation cannot: its exits and entries belong together, and its day comes once a month. So a
+// rule is evaluated on the last bars if it reads a rank, or a calendar condition that is true. If it needs a product whose prices
+// have ended, it can only exit.
+#include <algorithm>
+
+#include "strategy/engine/strategy.hpp"
+
+namespace tally {
+namespace strategy {
+
+bool Memory::has_ended(std::uint32_t role) const {
+  const std::int64_t holiday_ns = std::max(7 * ns_per_day, program_->anchor_ns + program_->anchor_ns / 2);
+  return pushed_at_[role] < step_ - holiday_ns;
+}
+
+void Memory::end_prices(std::uint32_t role) {
+  end_step();
+  if (!pushed_at_.empty()) pushed_at_[role] = std::min(pushed_at_[role], INT64_MIN + 1);  // INT64_MIN means no bar so far
+}
+
+bool Memory::is_true(ClockField condition) {
+  end_step();
+  return clock_->value_of(condition) != 0;
+}
+
+}  // namespace strategy
+
+bool Strategy::bridges_missing_bars(const strategy::RoleProgram& rules) {
+  if (roles_[rules.role].last_bar == INT64_MIN) return false;
+  return rules.reads_rank ||
+         std::ranges::any_of(rules.schedule, [&](strategy::ClockField field) { return memory_->is_true(field); });
+}
+
+int Strategy::without_blind_entries(const strategy::RoleProgram& rules, int holding) const {
+  if (!rules.reads_rank && rules.schedule.empty()) return holding;
+  const auto has_ended = [&](std::uint32_t role) { return memory_->has_ended(role); };
+  if (!has_ended(rules.role) && std::ranges::none_of(rules.others_read, has_ended)) return holding;
+  if (roles_[rules.role].direction <= 0) holding &= ~strategy::long_holds;
+  if (roles_[rules.role].direction >= 0) holding &= ~strategy::short_holds;
+  return holding;
+}
+
+}  // namespace tally
