@@ -50,7 +50,10 @@ void see_mark(State& state, ProductId product, Price price, Price rate) {
 
 }  // namespace
 
-void Investor::evolve(State& state, const MarkCaptured& mark) { see_mark(state, mark.product, mark.price, rate_or_zero(mark.rate)); }
+void Investor::evolve(State& state, const MarkCaptured& mark) {
+  see_mark(state, mark.product, mark.price, rate_or_zero(mark.rate));
+  if (!state.groups.empty()) state.priced_at[mark.product] = mark.at;
+}
 
 void Investor::evolve(State& state, const FillSplit& split, Row row) {
   settle(state, split, split.rows.at(row.index), split.price);

@@ -29,13 +29,15 @@ std::uint64_t group_digest(const AddGroup& command) {
   std::string text = content.text();
   for (const std::int64_t number : {command.slots, command.timing.window_ms, command.timing.exit_wait_ms})
     text += ' ' + std::to_string(number);
+  if (command.same_open) text += " same-open";
   return group_digest(std::move(text), command.group, command.products);
 }
 
 std::uint64_t group_digest(const ChangeGroup& command) {
   const std::string slots = command.slots ? std::to_string(*command.slots) : "-";
   const std::string active = command.active ? std::to_string(static_cast<int>(*command.active)) : "-";
-  return group_digest(command.capital.text() + ' ' + slots + ' ' + active, command.group, command.products);
+  const std::string same_open = command.same_open ? " same-open=" + std::to_string(static_cast<int>(*command.same_open)) : "";
+  return group_digest(command.capital.text() + ' ' + slots + ' ' + active + same_open, command.group, command.products);
 }
 
 Denial group_out_of_range(std::string reason) { return {"GROUP_OUT_OF_RANGE", std::move(reason)}; }
@@ -43,7 +45,7 @@ Denial group_out_of_range(std::string reason) { return {"GROUP_OUT_OF_RANGE", st
 Denial judge_new_members(const Investor::State& state, GroupId group, const std::vector<ProductId>& products, bool name_taken) {
   std::set<ProductId> seen;
   for (const auto& [subscription, holding] : state.holdings)
-    if (holding.group == group) seen.insert(holding.product);
+    if (holding.is_member_of(group)) seen.insert(holding.product);
   if (seen.size() + products.size() > group_products_max)
     return group_out_of_range("a group has at most " + std::to_string(group_products_max) + " products");
   for (const ProductId product : products) {
@@ -94,12 +96,12 @@ Denial judge_new_group(const Investor::State& state, const AddGroup& command, co
 Denial judge_group_change(const Investor::State& state, const ChangeGroup& command, const Moment& moment) {
   const auto group = state.groups.find(command.group);
   if (group == state.groups.end()) return {"UNKNOWN_GROUP", "this investor has no group of this name"};
-  if (command.capital == Money{} && !command.slots && !command.active && command.products.empty())
+  if (command.capital == Money{} && !command.slots && !command.active && command.products.empty() && !command.same_open)
     return group_out_of_range("specify the capital, the slots, the activity or products to add");
   if (Denial denial = judge_new_members(state, command.group, command.products, command.name_taken)) return denial;
   if (Denial denial = judge_slots(command.slots.value_or(group->second.slots))) return denial;
   for (const auto& [subscription, holding] : state.holdings)
-    if (holding.group == command.group && command.by_investor && command.active == true && !holding.ceiling.active)
+    if (holding.is_member_of(command.group) && command.by_investor && command.active == true && !holding.ceiling.active)
       return {"OPERATOR_REQUIRED", "an operator deactivated this group, so only an operator can activate it"};
   return judge_pool_change(state, command.capital, group->second.pool, command.minimum_unit, moment);
 }
@@ -138,7 +140,7 @@ void Investor::decide(const State& state, const AddGroup& command, const Moment&
   if (deny_unapproved_leverage(state, command.key, command.terms.leverage_max, {}, out)) return;
 
   out(GroupUpdated{command.key, command.group, command.investor, command.source, command.slots, command.timing, command.capital,
-                   command.minimum_unit, digest, moment.now});
+                   command.minimum_unit, digest, moment.now, command.same_open});
   Holding model;
   model.source = command.source;
   model.terms = command.terms;
@@ -157,10 +159,10 @@ void Investor::decide(const State& state, const ChangeGroup& command, const Mome
 
   const Group& group = state.groups.at(command.group);
   out(GroupUpdated{command.key, command.group, command.investor, group.source, command.slots.value_or(group.slots), group.timing,
-                   command.capital, group.minimum_unit, digest, moment.now});
+                   command.capital, group.minimum_unit, digest, moment.now, command.same_open.value_or(group.same_open)});
   bool first = true;
   for (const auto& [subscription, holding] : state.holdings) {
-    if (holding.group != command.group) continue;
+    if (!holding.is_member_of(command.group)) continue;
     const Holding changed = with_activity(holding, command);
     if (std::exchange(first, false)) add_members(command.key, changed, command.products, moment, out);
     if (changed.terms != holding.terms || changed.ceiling != holding.ceiling)
@@ -173,6 +175,7 @@ void Investor::evolve(State& state, const GroupUpdated& updated) {
   group.source = updated.source;
   group.slots = updated.slots;
   group.timing = updated.timing;
+  group.same_open = updated.same_open;
   group.minimum_unit = updated.minimum_unit;
   group.pool += updated.capital;
   state.answered.remember({{}, updated.key}, updated.at, group_content(updated.digest));

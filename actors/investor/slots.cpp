@@ -3,6 +3,8 @@
 // Requests are collected for the group's window. They then wait for the members that are exiting, unless the free slots and the
 // cash already suffice. Each entry gets the smaller of group equity / slots and free cash / entries. Capital is allotted only at
 // a deadline, because its input carries the current prices of all products.
+//
+// A holiday extends the wait. An exit in a product whose prices have ended keeps its slot, but delays no entry.
 #include <algorithm>
 
 #include "actors/investor/checks.hpp"
@@ -14,8 +16,8 @@ namespace {
 
 constexpr std::string_view group_deadline_prefix = "group:";
 
-DeadlineSet group_deadline(GroupId group, Time at, const Moment& moment) {
-  return {{Investor::kind, moment.self}, std::string(group_deadline_prefix) + std::string(group.text()), at};
+DeadlineSet group_deadline(GroupId group, Time at, const Moment& moment, std::string_view prefix = group_deadline_prefix) {
+  return {{Investor::kind, moment.self}, std::string(prefix) + std::string(group.text()), at};
 }
 
 std::optional<GroupId> group_of_deadline(std::string_view name) {
@@ -25,7 +27,7 @@ std::optional<GroupId> group_of_deadline(std::string_view name) {
 
 struct GroupSurvey {
   std::int64_t slots_in_use = 0;
-  bool exiting = false;
+  std::vector<ProductId> exiting;
   Money usable;  // the part of the pool that may be allotted
 };
 
@@ -37,8 +39,9 @@ GroupSurvey survey_group(const Investor::State& state, GroupId name) {
   for (const auto& [subscription, holding] : state.holdings) {
     unclaimed -= investor_checks::debt_of(state, holding) + investor_checks::unfunded_delivery(state, holding);
     if (holding.group != name) continue;
-    survey.slots_in_use += holding.slot == SlotStatus::held || holding.slot == SlotStatus::exiting ? 1 : 0;
-    survey.exiting = survey.exiting || holding.slot == SlotStatus::exiting;
+    const bool in_use = holding.slot == SlotStatus::held || holding.slot == SlotStatus::exiting;
+    survey.slots_in_use += in_use && holding.is_member_of(name) ? 1 : 0;
+    if (holding.slot == SlotStatus::exiting) survey.exiting.push_back(holding.product);
     const Stake& stake = holding.stake;
     const bool may_borrow = stake.position != Quantity{} && holding.terms.leverage_max > Ratio::whole(1);
     if (!may_borrow) pool += std::min(stake.cash + (stake.foreign ? converted(stake, stake.foreign->cash) : Money{}), Money{});
@@ -84,12 +87,42 @@ void assign_slots(const Investor::State& state, GroupId name, std::int64_t entri
   }
 }
 
+// The time until which the group's requests wait for the exit in this product.
+Time exit_wait_end(const Investor::State& state, const Investor::Group& group, ProductId product, const Moment& moment) {
+  const Time timeout = *group.window_end + group.timing.exit_wait_ms * ns_per_ms;
+  if (moment.rules < 7 || group.timing.exit_wait_ms < GroupTiming{}.exit_wait_ms) return timeout;
+  const auto priced = state.priced_at.find(product);
+  if (priced == state.priced_at.end()) return moment.now;
+  const Time reopens_by = priced->second + closed_market_wait_ns;
+  if (reopens_by <= *group.window_end) return moment.now;
+  const Time current = group.wait_end.value_or(timeout);
+  return moment.now >= current && priced->second <= *group.window_end ? reopens_by : current;
+}
+
+AlertTriggered unfilled_exit_alert(GroupId name, ProductId product, const Moment& moment) {
+  return {RuleId("GROUP_EXIT_UNFILLED"), Severity::critical, std::string(moment.self.text()),
+          "the exit from " + std::string(product.text()) + " is not filled, so the entries of group " + std::string(name.text()) +
+              " go on without its slot and cash. If the product no longer trades, book its merger or delisting with `tally fact`",
+          moment.now};
+}
+
 void forget_request(Investor::Group& group, SubscriptionId member) {
   std::erase_if(group.requests, [&](const Investor::SlotRequest& request) { return request.subscription == member; });
-  if (group.requests.empty()) group.window_end.reset();
+  if (!group.requests.empty()) return;
+  group.window_end.reset();
+  group.wait_end.reset();
 }
 
 }  // namespace
+
+bool awaits_open(const Investor::State& state) {
+  return std::ranges::any_of(state.holdings, [&](const auto& entry) {
+    const Investor::Holding& holding = entry.second;
+    if (!holding.group) return false;
+    const Investor::Group& group = state.groups.at(*holding.group);
+    return group.same_open && (group.wait_end || (holding.slot == SlotStatus::held && holding.stake.position == Quantity{}));
+  });
+}
 
 void Investor::decide(const State& state, const SlotUpdated& updated, const Moment& moment, Out<Events>& out) {
   const auto& name = state.holdings.at(updated.subscription).group;
@@ -111,8 +144,13 @@ void Investor::decide(const State& state, const DeadlineReached& deadline, const
   const std::int64_t entries = std::clamp<std::int64_t>(group.slots - survey.slots_in_use, 0, requests);
   const bool suffices = entries == requests && equal_share(survey.usable, requests, group.minimum_unit) >=
                                                    equal_share(group_equity(state, *name), group.slots, group.minimum_unit);
-  const Time timeout = *group.window_end + group.timing.exit_wait_ms * ns_per_ms;
-  if (survey.exiting && !suffices && moment.now < timeout) return out(group_deadline(*name, timeout, moment));
+  if (group.same_open) out(group_deadline(*name, *group.window_end + closed_market_wait_ns, moment, same_open_deadline_prefix));
+  if (!suffices && !survey.exiting.empty()) {
+    Time wait_end = moment.now;
+    for (const ProductId product : survey.exiting) wait_end = std::max(wait_end, exit_wait_end(state, group, product, moment));
+    if (moment.now < wait_end) return out(group_deadline(*name, wait_end, moment));
+    if (moment.rules >= 7 && group.timing.exit_wait_ms > 0) out(unfilled_exit_alert(*name, survey.exiting.front(), moment));
+  }
   assign_slots(state, *name, entries, survey.usable, moment, out);
 }
 
@@ -137,7 +175,10 @@ void Investor::evolve(State& state, const DeadlineSet& set) {
   const std::optional<GroupId> name = group_of_deadline(set.name);
   if (!name) return;
   Group& group = state.groups.at(*name);
-  if (!group.window_end) group.window_end = set.at;
+  if (!group.window_end)
+    group.window_end = set.at;
+  else if (set.at >= group.wait_end.value_or(*group.window_end + group.timing.exit_wait_ms * ns_per_ms))
+    group.wait_end = set.at;
 }
 
 }  // namespace tally

@@ -164,7 +164,7 @@ void SimulatedExchange::decide(const State& state, const OrderCommanded& command
   Quantity taken = market.taken;
   if (state.settings->fills == FillModel::same_close && market.bar)  // the bar that closed at this very moment
     trade_in_bar(state, market, order, *market.bar, taken, out);
-  if (market.open_bar) trade_in_open_bar(state, market, order, taken, out);
+  if (market.open_bar && order.arrives_at < market.open_bar->closed_at) trade_in_open_bar(state, market, order, taken, out);
 }
 
 void SimulatedExchange::decide(const State& state, const OrderCancelCommanded& command, const Moment& moment, Out<Events>& out) {

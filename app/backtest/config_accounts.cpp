@@ -40,6 +40,7 @@ class AccountsReader {
     AddGroup add;
     add.group = section.value<GroupId>("group");
     add.slots = section.value<std::int64_t>("slots");
+    add.same_open = section.has("sameOpen") && section.value<bool>("sameOpen");
     const bool listed = section.has("products");
     if (listed) add.products = section.value<std::vector<ProductId>>("products");
     read_common(section, add, false);

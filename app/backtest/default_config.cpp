@@ -178,12 +178,14 @@ std::string terms_text(bool stops, const std::optional<EntryTerms>& entry) {
          "\n    active: true\n" + (entry ? "    entry: " + entry_terms_text(*entry) + '\n' : "");
 }
 
-std::string subscriptions_text(const std::vector<Assignment>& runs, const std::string& terms, const std::string& slots) {
+std::string subscriptions_text(const std::vector<Assignment>& runs, const std::string& terms, const DefaultSettings& settings) {
+  const std::string& slots = settings.slots;
+  if (settings.same_open && slots.empty()) refuse("--same-open applies to a group. Add --slots.");
   std::string text = "investors:\n  - {investor: me, deposit: " + std::to_string(default_deposit) + "}\n";
   if (!slots.empty())
     return text + "groups:                       # all products share one pool of capital\n  - group: me\n    investor: me\n" +
            "    source: " + quoted(runs.front().name) + "\n    capital: " + std::to_string(default_deposit) +
-           "\n    slots: " + number_option("--slots", slots) + '\n' + terms;
+           "\n    slots: " + number_option("--slots", slots) + (settings.same_open ? "\n    sameOpen: true\n" : "\n") + terms;
   std::size_t count = 0, number = 0;
   for (const Assignment& run : runs) count += run.bind.size();
   text += "subscriptions:\n";
@@ -312,7 +314,7 @@ const char* DefaultSettings::first_option_of_defaults() const {
                                       {"--multiplier", &multiplier},
                                       {"--margin", &margin}})
     if (!value->empty()) return option;
-  return nullptr;
+  return same_open ? "--same-open" : nullptr;
 }
 
 std::string made_up_config(const std::vector<std::string>& asked, const std::string& strategy, const TableOptions& words,
@@ -335,7 +337,7 @@ std::string made_up_config(const std::vector<std::string>& asked, const std::str
          quoted(source.name) + "\ntimeframe: " + timeframe +
          "                 # the shortest interval between two bars in the data\n" + products_text(bars, settings) +
          bars_text(bars, folder, words, settings.adjusted) + facts_text(settings.facts, folder, words) + source.text +
-         subscriptions_text(source.runs, terms_text(source.stops && settings.slots.empty(), entry), settings.slots) +
+         subscriptions_text(source.runs, terms_text(source.stops && settings.slots.empty(), entry), settings) +
          costs_text(settings) + fees_text(settings) + "statistics: {zone: UTC, " + periods_text(bars) + ", riskFree: 0}\n" +
          "liquidation: 0                # positions are closed if equity falls below this fraction of their value\n" +
          default_limits_text();

@@ -24,6 +24,7 @@ struct DefaultSettings {
   std::string fee_rate, commission, commission_min, commission_max;
   std::string management_fee, performance_fee;
   std::string tick, multiplier, margin;
+  bool same_open = false;  // of the group
 
   // The name of an option that is set and cannot amend a configuration file; null if there is none.
   const char* first_option_of_defaults() const;

@@ -56,8 +56,9 @@ void Run::finish() {
 }
 
 std::vector<std::string> Run::warnings() const {
-  std::vector<std::string> all =
-      stranded_contract_warnings(config_, record_, [this](ProductId product) { return last_bar(product); }, engine_.now());
+  const Recorder::BarOf bar_of = [this](ProductId product) { return last_bar(product); };
+  std::vector<std::string> all = stranded_contract_warnings(config_, record_, bar_of, engine_.now());
+  std::ranges::move(stranded_member_warnings(config_, record_, bar_of, engine_.now()), std::back_inserter(all));
   all.insert(all.end(), price_warnings_.begin(), price_warnings_.end());
   for (std::string& warning : signal_file_warnings(config_, began_.value_or(Time{}), engine_.now()))
     all.push_back(std::move(warning));

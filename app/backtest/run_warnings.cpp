@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "actors/investor/groups.hpp"
 #include "app/noun_count.hpp"
 #include "files/time_text.hpp"
 #include "strategy/engine/contract_role.hpp"
@@ -60,6 +61,23 @@ std::vector<std::string> stranded_contract_warnings(const Config& config, const 
     warnings.push_back("The position in " + name + " could not be closed, because its bars end at " + iso_time(bar->closed_at) +
                        ". It stays valued at " + bar->close.text() +
                        ", so the later results are wrong. Add the missing bars, or roll earlier.");
+  }
+  return warnings;
+}
+
+std::vector<std::string> stranded_member_warnings(const Config& config, const Recorder& record, const Recorder::BarOf& last_bar,
+                                                  Time end) {
+  std::vector<std::string> warnings;
+  if (config.groups.empty()) return warnings;
+  std::set<ProductId> held;
+  for (const OpenLot& lot : record.open_lots()) held.emplace(lot.key.symbol);
+  for (const ProductId product : held) {
+    const BarObserved* bar = last_bar(product);
+    const auto lists = [&](const AddGroup& group) { return std::ranges::count(group.products, product) != 0; };
+    if (!bar || end - bar->closed_at <= closed_market_wait_ns || std::ranges::none_of(config.groups, lists)) continue;
+    warnings.push_back("The position in " + std::string(product.text()) + " cannot be closed, because its bars end at " +
+                       iso_time(bar->closed_at) + ". It keeps its slot and stays valued at " + bar->close.text() +
+                       ". Add the missing bars, or pass its merger, cash offer or delisting with --facts.");
   }
   return warnings;
 }

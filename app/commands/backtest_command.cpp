@@ -30,6 +30,8 @@ void add_market_settings(Command command, backtest::DefaultSettings& settings) {
                   "inferred from the prices).")
       .one_of({"none", "splits", "all"});
   command.add_option("--slots", settings.slots, "Share one pool of capital among all products, with at most this many positions");
+  command.add_flag("--same-open", settings.same_open,
+                   "With --slots, buy at the same open as the sale that frees the slot, as a live account does");
   command.add_option("--fee-rate", settings.fee_rate,
                      "Trading fee as a fraction of the notional (default: 0.0004, or 0 with a commission)");
   command.add_option("--commission", settings.commission, "Commission per share or contract, e.g. 0.005");

@@ -12,12 +12,15 @@
 namespace tally {
 namespace {
 
+constexpr const char* same_open_help =
+    "On replayed bars, buy at the same open as the sale that frees the slot. With a broker, a group always does.";
+
 struct GroupOptions {
   std::string group, investor, source, capital, risk = "1", leverage = "1", stop_required = "false", active, key;
   std::vector<std::string> products;
   std::optional<std::int64_t> slots;
   std::int64_t window_ms = GroupTiming{}.window_ms;
-  bool auto_convert = false;
+  bool auto_convert = false, same_open = false, no_same_open = false;
   EntryOptions entry;
 };
 
@@ -44,13 +47,16 @@ void create_group(const CommandLine& line, const GroupOptions& options) {
   command.terms.stop_required = options.stop_required == "true";
   command.entry = changed({}, options.entry);
   command.auto_convert = options.auto_convert;
+  command.same_open = options.same_open;
   command.timing.window_ms = options.window_ms;
   submit_and_print(line, command);
 }
 
 void change_group(const CommandLine& line, const GroupOptions& options) {
-  if (options.capital.empty() && !options.slots && options.active.empty() && options.products.empty())
-    throw CommandFailed(exit_usage, "pass --capital, --slots, --active or --products.");
+  if (options.same_open && options.no_same_open) throw CommandFailed(exit_usage, "pass either --same-open or --no-same-open.");
+  const bool sets_same_open = options.same_open || options.no_same_open;
+  if (!sets_same_open && options.capital.empty() && !options.slots && options.active.empty() && options.products.empty())
+    throw CommandFailed(exit_usage, "pass --capital, --slots, --active, --products, --same-open or --no-same-open.");
   const auto node = open_account(line.where);
   ChangeGroup command{key_or_fresh(options.key), parsed<GroupId>(options.group, "NAME"), {}};
   ShardReading(*node->journal(), node->account()).for_each<Investor>([&](Symbol key, const Investor::State& state) {
@@ -63,6 +69,7 @@ void change_group(const CommandLine& line, const GroupOptions& options) {
     throw CommandFailed(exit_not_found, "there is no group '" + options.group + "'. `tally group list` lists them.");
   command.capital = parsed_if<Money>(options.capital, "--capital").value_or(Money{});
   command.slots = options.slots;
+  if (sets_same_open) command.same_open = options.same_open;
   if (!options.active.empty()) command.active = options.active == "true";
   command.products = group_products(options.products);
   submit_and_print(line, *node, command);
@@ -74,7 +81,7 @@ void list_group(Listing& listing, Symbol investor, const Investor::State& state,
   std::string held_text;
   for (const auto& [subscription, holding] : state.holdings) {
     if (holding.group != name) continue;
-    products.emplace_back(holding.product.text());
+    if (holding.is_member_of(name)) products.emplace_back(holding.product.text());
     if (holding.stake.position == Quantity{}) continue;
     held.emplace_back(holding.product.text());
     held_text += (held_text.empty() ? "" : ", ") + holding.stake.position.text() + ' ' + std::string(holding.product.text());
@@ -82,7 +89,7 @@ void list_group(Listing& listing, Symbol investor, const Investor::State& state,
   const auto as_json = [&] {
     return boost::json::object{{"group", name.text()}, {"investor", investor.text()}, {"source", group.source.text()},
                                {"slots", group.slots}, {"pool", group.pool.text()},   {"products", products},
-                               {"held", held}};
+                               {"held", held},         {"same_open", group.same_open}};
   };
   listing.row(as_json, [&]() -> std::vector<std::string> {
     return {std::string(name.text()),
@@ -129,6 +136,7 @@ void add_group_creation(Command parent, CommandLine& line) {
       .shows_default();
   command.add_flag("--auto-convert", options->auto_convert,
                    "Buy a foreign product's currency before an entry, and sell it after the exit");
+  command.add_flag("--same-open", options->same_open, same_open_help);
   command.add_option("--window-ms", options->window_ms, "Signals within this time of the first entry count as one rebalancing")
       .shows_default();
   add_entry_options(command, options->entry);
@@ -157,6 +165,8 @@ void add_group_commands(Command app, CommandLine& line) {
   change.add_option("--active", options->active, "Whether to follow entry signals. Exit signals are always followed.")
       .one_of({"true", "false"});
   change.add_option("--products", options->products, "Products to add, separated by commas");
+  change.add_flag("--same-open", options->same_open, same_open_help);
+  change.add_flag("--no-same-open", options->no_same_open, "On replayed bars, buy one bar after the sale");
   add_key(change, line, options->key);
   change.callback([options, &line] { change_group(line, *options); });
 

@@ -64,8 +64,9 @@ struct GroupRow {
   Money pool;  // its part of the investor's free cash
   std::vector<ProductId> products;
   std::vector<ProductId> held;
+  bool same_open = false;
 };
-BOOST_DESCRIBE_STRUCT(GroupRow, (), (group, investor, source, slots, pool, products, held))
+BOOST_DESCRIBE_STRUCT(GroupRow, (), (group, investor, source, slots, pool, products, held, same_open))
 
 bool passes(const std::optional<std::string>& filter, InvestorId investor) { return !filter || *filter == investor.text(); }
 
@@ -181,10 +182,10 @@ Keyed<ClosedPeriodRow> listed_periods(QueryContext& query) {
 
 GroupRow group_row_of(InvestorId investor, const Investor::State& state, GroupId name) {
   const Investor::Group& group = state.groups.at(name);
-  GroupRow row{name, investor, group.source, group.slots, group.pool, {}, {}};
+  GroupRow row{name, investor, group.source, group.slots, group.pool, {}, {}, group.same_open};
   for (const auto& [subscription, holding] : state.holdings) {
     if (holding.group != name) continue;
-    row.products.push_back(holding.product);
+    if (holding.is_member_of(name)) row.products.push_back(holding.product);
     if (holding.stake.position != Quantity{}) row.held.push_back(holding.product);
   }
   return row;

@@ -1,9 +1,9 @@
 #include "actors/host/backtest/account_pair.hpp"
 
 #include <algorithm>
-#include <array>
 
 #include "actors/host/backtest/fast_path/coverage.hpp"
+#include "actors/host/backtest/time_step.hpp"
 #include "actors/host/shard/effect_gate.hpp"
 #include "actors/programs.hpp"
 #include "actors/simulated_exchange/liquidation.hpp"
@@ -64,7 +64,7 @@ std::uint64_t AccountPair::quiet_changes() {
 }
 
 void AccountPair::call_in(Time now) {
-  if (!way_ && solvency_ && solvency_->lost()) liquidate(now, now);
+  if (!way_ && !holds_prices_ && solvency_ && solvency_->lost()) liquidate(now, now);
 }
 
 void AccountPair::call_in_within_bars(Time now) {
@@ -133,8 +133,21 @@ void AccountPair::show(const BarObserved& bar) {
 
 void AccountPair::bar_to_venue(const BarObserved& bar, const BarQuoted* quotes) {
   if (!quotes) return void(venue_.submit(Message(bar), bar.closed_at));
-  std::array<Message, 2> both{*quotes, bar};
-  venue_.submit(std::span<Message>(both), bar.closed_at, "");
+  std::vector<Message> input;
+  append_venue_input(bar, {quotes, 1}, BarEdge::closed, input);
+  venue_.submit(std::span<Message>(input), bar.closed_at, "");
+}
+
+bool AccountPair::wants_opening() {
+  const auto state_of = [this](Symbol key) -> const Investor::State& { return account_.state<Investor>(key.text()); };
+  return !way_ && !holds_prices_ && backtest::wants_opening(account_.core().state().deadlines, state_of);
+}
+
+void AccountPair::open(const BarObserved& bar, const BarQuoted* quotes, Time now) {
+  std::vector<Message> input;
+  append_venue_input(bar, {quotes, quotes ? 1U : 0U}, BarEdge::opened, input);
+  venue_.submit(std::span<Message>(input), now, "");
+  deliver(now);
 }
 
 const BarQuoted* AccountPair::quotes_of(const BarObserved& bar) const {
@@ -177,9 +190,8 @@ const Deadline* AccountPair::first_deadline() const {
   return of_account && of_account->at <= of_venue.begin()->at ? of_account : &*of_venue.begin();
 }
 
-// The venue learns of a bar only at its close. A timeout that was taken earlier would end the order before it could trade at all.
 bool AccountPair::waits_for_bar(const Deadline& deadline) const {
-  if (deadline.target.kind != EntityKind::netting_book || !deadline.name.starts_with("patience:")) return false;
+  if (!is_entry_timeout(deadline)) return false;
   const ProductId product(deadline.target.key);
   if (!needs_bars(product)) return false;
   const std::optional<BarObserved>& bar = exchange_->market(product)->bar;

@@ -59,6 +59,9 @@ class AccountPair {
   // A bar, for the venue to trade in.
   void show(const BarObserved& bar);
   void show(const BarObserved& bar, std::size_t series);
+  // The opening of a bar (time_step.hpp). Prices are to be held from then until its close.
+  bool wants_opening();
+  void open(const BarObserved& bar, const BarQuoted* quotes, Time now);
   // What was said in the real market of a product that trades in a recorded book.
   void show(Message said, Time now);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/host/backtest/time_step.hpp"
 #include "messages/shape.hpp"
 
 namespace tally::backtest {
@@ -90,7 +91,7 @@ bool Engine::run_to(const MarketChunk& chunk, Time to) {
     pair_.call_in(now_);
     if (hooks_.contracts.go_on) hooks_.contracts.go_on(now_);
     Time stop = to;
-    const bool trades = bars_left() && pair_.needs_bars();
+    const bool trades = bars_left() && (opened_ || pair_.needs_bars());
     if (trades) stop = chunk.bars[at_].closed_at;
     if (to_sample_ || bars_left())
       if (sample_every_ != 0 && next_sample_ < stop) stop = next_sample_;
@@ -99,6 +100,7 @@ bool Engine::run_to(const MarketChunk& chunk, Time to) {
     if (reached) stop = *reached;
     const std::optional<Timed> timed = next_timed(stop);
     const Time at = timed ? timed->at : stop;
+    if (pair_.wants_opening() && open_bars(chunk, at)) continue;
     const std::size_t before = at_;
     pass(chunk, at);
     if (at_ > before && now_ == at) {
@@ -140,10 +142,25 @@ void Engine::take(const Timed& timed) {
   }
 }
 
+// Opens the next bars, and returns false if that is not due before this time.
+bool Engine::open_bars(const MarketChunk& chunk, Time before) {
+  if (at_ == chunk.bars.size()) return false;
+  const std::size_t end = first_after(chunk.bars, at_, chunk.bars[at_].closed_at);
+  const std::optional<Time> at = opening_time(std::span(chunk.bars).subspan(at_, end - at_), now_);
+  if (!at || *at >= before) return false;
+  now_ = *at;
+  opened_ = true;
+  pair_.hold_prices();
+  for (std::size_t i = at_; i < end; ++i) hooks_.show(opening_price(chunk.bars[i], now_));
+  for (std::size_t i = at_; i < end; ++i) pair_.open(chunk.bars[i], chunk.quotes_of(i), now_);
+  return true;
+}
+
 // Steps 1 to 4 of engine.hpp, for the bars that were passed last.
 void Engine::close_bars(const MarketChunk& chunk, bool trades) {
   std::size_t first = at_;
   while (first > 0 && chunk.bars[first - 1].closed_at == now_) --first;
+  opened_ = false;
   pair_.hold_prices();
   if (trades && pair_.fills_at_next_close()) pair_.call_in_within_bars(now_);
   closing_.clear();

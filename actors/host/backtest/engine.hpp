@@ -9,6 +9,7 @@
 //   5. the strategies are evaluated in their order, and each intent becomes a signal that is fully processed
 //   6. roles that trade contracts take their next steps
 //   7. scheduled inputs of this very time are taken, such as dividends, splits and signals from a file
+// For a same-open group, step 1 begins at the bars' open (time_step.hpp).
 // Bars that nothing waits for are skipped: the venue sees only bars of products with open orders, and the account only prices
 // that leave its entities' bounds. That changes no event of any entity, only which bars the venue's journal holds.
 //
@@ -106,6 +107,7 @@ class Engine {
   bool run_to(const MarketChunk& chunk, Time to);
   std::optional<Timed> next_timed(Time to) const;
   void take(const Timed& timed);
+  bool open_bars(const MarketChunk& chunk, Time before);
   void close_bars(const MarketChunk& chunk, bool trades);
   void pass(const MarketChunk& chunk, Time to);  // bars that closed no later
   std::optional<Time> next_reached(const MarketChunk& chunk, Time to);
@@ -137,6 +139,7 @@ class Engine {
   std::size_t at_ = 0;  // bars of the chunk that are past
   std::uint64_t bars_ = 0;
   Time now_;
+  bool opened_ = false;  // the next bars are open
   Time next_sample_;
   bool to_sample_ = false;                                      // a bar came since the last sample
   Offset offset_ = 0;                                           // of the strategies' shard
