@@ -1,10 +1,12 @@
 #include "files/yaml_load.hpp"
 
+#include <yaml-cpp/depthguard.h>
 #include <yaml-cpp/yaml.h>
 
 #include <cctype>
 #include <optional>
 #include <string_view>
+#include <vector>
 
 namespace tally {
 namespace {
@@ -59,13 +61,38 @@ std::size_t indenting_tab(std::string_view line) {
   return line.substr(0, line.find_first_not_of(" \t-")).find('\t');
 }
 
+// Readers copy the value of each alias, so a small file could otherwise exhaust the memory.
+void check_expanded_size(const YAML::Node& root, std::size_t text_bytes) {
+  constexpr std::size_t node_bytes = 16, added_bytes_max = std::size_t{4} << 20U;
+  std::size_t bytes = 0;
+  for (std::vector<YAML::Node> open{root}; !open.empty();) {
+    const YAML::Node node = open.back();
+    open.pop_back();
+    bytes += node.IsScalar() ? node.Scalar().size() : node_bytes * node.size();
+    if (bytes > node_bytes * text_bytes + added_bytes_max)
+      throw YAML::ParserException(node.Mark(), "aliases (*name) repeat this value too often, or refer to themselves. Use fewer");
+    for (const auto& child : node) {
+      if (node.IsSequence()) {
+        open.push_back(child);
+      } else {
+        open.push_back(child.first);
+        open.push_back(child.second);
+      }
+    }
+  }
+}
+
 }  // namespace
 
 YAML::Node load_yaml(const std::string& text) {
   if (const auto mark = find_in_yaml_lines(text, misplaced_no_break_space))
     throw YAML::ParserException(*mark, "this line contains a no-break space (U+00A0). Replace it with an ordinary space");
   try {
-    return YAML::Load(text);
+    const YAML::Node root = YAML::Load(text);
+    if (text.find('&') != std::string::npos) check_expanded_size(root, text.size());
+    return root;
+  } catch (const YAML::DeepRecursion& error) {
+    throw YAML::ParserException(error.mark, "lists or mappings are nested too deeply. Check the brackets and the indentation");
   } catch (const YAML::ParserException& error) {
     const auto mark = find_in_yaml_lines(text, indenting_tab);
     if (!mark || mark->line > error.mark.line) throw;

@@ -1,4 +1,5 @@
 // YAML::Load with a diagnosis of the two invisible characters that editors and web pages put into a file.
+// It also bounds the nesting and the expansion of aliases.
 #pragma once
 
 #include <string>

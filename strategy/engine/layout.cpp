@@ -99,7 +99,10 @@ void Layout::finish() {
     slot.base = static_cast<std::uint32_t>(cells);
     cells += slot.mask + 1;
   }
-  if (cells > cells_max)
+  double windows = 0;
+  for (const Computed& computed : program_.computed)
+    windows = std::accumulate(computed.spec.parameters().begin(), computed.spec.parameters().end(), windows);
+  if (cells > cells_max || windows > static_cast<double>(cells_max))
     throw Mistakes({{"rules", 0, "the rules need too much history. Use fewer roles, shorter periods or shorter lookbacks", {}}});
   program_.cells = static_cast<std::uint32_t>(cells);
 }
