@@ -19,6 +19,7 @@
 #include "node/account/fact_holders.hpp"
 #include "node/account/profile_commands.hpp"
 #include "node/account/recorded_fill.hpp"
+#include "node/account/step_follower.hpp"
 #include "node/storage/shard_configuration.hpp"
 #include "node/strategies/left_behind.hpp"
 #include "node/strategies/strategy_runner.hpp"
@@ -102,15 +103,18 @@ AccountNode::AccountNode(Profile profile, std::shared_ptr<Journal> journal, std:
   time_ = std::make_shared<TimeAuthority>(live ? TimeAuthority::Mode::live : TimeAuthority::Mode::backtest);
   node_ = std::make_unique<Node>(name, journal_, time_);
   name_ = std::move(name);
+  make_time_steps();
   const StartingPoint point = starting_point(*journal_, account());
   start_shards(right, point);
   start_strategies(!may_act_);
   const auto running = strategies_ ? strategies_->names() : std::vector<SignalSourceId>();
   for (const std::string& line : left_behind(*journal_, account(), point.strategies, running)) spdlog::warn("{}", line);
+  if (venue_is_remote()) step_follower_->start();
 }
 
 // Effects that are still released have nowhere to go; whether they left is for reconciliation to find out.
 AccountNode::~AccountNode() {
+  step_follower_->stop();
   strategies_.reset();
   link_->stop();
 }
@@ -170,6 +174,7 @@ void AccountNode::start_shards(const ActingRight& right, const StartingPoint& ac
   investors_.know(account_point.investors);
   options.told = [this](const Entry& entry) { take_committed(entry); };
   options.standby = right.standby;
+  if (profile_.clock != ClockChoice::live) options.postpones = [this](const Deadline& due) { return steps_->postpones(due); };
   options.external_venue = venue_is_remote();
   node_->start_shard(options);
   if (remote) remote->start();
@@ -229,6 +234,7 @@ std::unique_ptr<RemoteVenueLink> AccountNode::remote_link(const ActingRight& rig
     node_->submit(account(), {std::move(alert)}, name_);
   };
   options.show = [this](std::span<const BarObserved> bars) { see_venue_bars(bars); };
+  options.step = std::bind_front(&StepFollower::take, step_follower_.get());
   options.tape = tape;
   options.told = [tape](Offset end) { tape->told(end); };
   options.welcomed = [tape = std::move(tape)](Offset end) { tape->welcomed(end); };
@@ -253,6 +259,7 @@ void AccountNode::start_strategies(bool files_at_start) {
   if (profile_.strategies.empty()) return;
   StrategyRunner::Ports ports{journal_, account(), tape_, {}, [this] { return time_->now(); }, files_at_start};
   ports.record = [this](std::vector<Message> messages, const std::string& producer) {
+    steps_->await_close();
     const auto answer = std::make_shared<std::promise<Outcome>>();
     for (Message& message : messages) fit_to_format(message);
     if (!std::ranges::all_of(messages, [this](const Message& message) { return can_say(message); })) {

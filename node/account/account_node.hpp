@@ -33,7 +33,9 @@ namespace tally {
 class BarTape;
 class RemoteBarTape;
 class RemoteVenueLink;
+class StepFollower;
 class StrategyRunner;
+class TimeSteps;
 class VenueGuard;
 struct StartingPoint;
 struct VenueTraits;
@@ -63,13 +65,14 @@ class AccountNode {
   // The same without waiting; `done` comes from an actor's thread.
   void command(Message message, const std::string& producer, Node::Done done);
 
-  // Bars that closed at the same time, as a feed brings them: first they are what prices are and, on a clock of bars, what
-  // time it is; then the venue trades on them, and deadlines that are due are taken. Returns when they are handed in, not when
-  // they are digested; `done` is called for each bar, from an actor's thread, once its entry is durable or refused. One that
-  // cannot be (market/boundary/possible.hpp) is refused at once, and on record; the others go on. Throws std::logic_error where the
-  // venue is remote: it is shown bars itself, and passes them on. If a fact or a day end is due by the bars' close, it waits until
-  // everything before that deadline is done.
-  void show(std::span<const BarObserved> bars, const std::string& source, Node::Done done = nullptr);
+  // Runs one time step as a backtest does (time_steps.hpp): bars that closed together, and the bids and asks of any of them.
+  // Returns when their fills are booked; strategies may still be running. `done` is called once for each bar, from any thread.
+  // An invalid bar (market/boundary/possible.hpp) is refused with an alert, and the others go on. Throws std::logic_error if the
+  // venue is a separate process.
+  void play(std::span<const BarObserved> bars, std::span<const BarQuoted> quotes, const std::string& source,
+            const Node::Done& done = nullptr);
+  // The same, but a clock of bars jumps to the close. It stops only for facts and day ends before the open.
+  void show(std::span<const BarObserved> bars, const std::string& source, const Node::Done& done = nullptr);
   // What the boundary refused on its way here is on record.
   void refuse(const boundary::Refusal& refusal);
 
@@ -86,6 +89,7 @@ class AccountNode {
 
   Node& node() { return *node_; }
   const MarketView& market() const { return market_; }
+  TimeSteps& time_steps() { return *steps_; }
   TimeAuthority& time() { return *time_; }
   const Profile& profile() const { return profile_; }
   StrategyRunner* strategies() { return strategies_.get(); }   // null where the profile names none
@@ -117,6 +121,9 @@ class AccountNode {
   std::string refusal_of_withdrawal(Message& command) const;
   void take_committed(const Entry& entry);
   void see(std::span<const BarObserved> bars, const std::string& source);
+  void make_time_steps();
+  std::vector<BarObserved> valid_bars(std::span<const BarObserved> bars, const Node::Done& done);
+  void match(std::span<const BarObserved> bars, std::span<const BarQuoted> quotes, const std::string& source, const Node::Done& done);
   void see_venue_bars(std::span<const BarObserved> told);
   void tell_marks(std::vector<MarkCaptured> marks);
   boundary::Context ground() const;
@@ -141,6 +148,9 @@ class AccountNode {
   std::mutex outlook_mutex_;
   AccountingOutlook outlook_;
   std::unique_ptr<VenueGuard> venue_guard_;
+  std::mutex step_mutex_;  // one time step at a time
+  std::unique_ptr<TimeSteps> steps_;
+  std::unique_ptr<StepFollower> step_follower_;
   std::shared_ptr<BarTape> tape_;
   std::unique_ptr<VenuePort> link_;
   std::unique_ptr<Node> node_;  // its destructor stops the actors that call the others

@@ -1,5 +1,8 @@
 // The part of AccountNode that receives bars and prices.
+#include "actors/host/backtest/time_step.hpp"
 #include "node/account/account_node.hpp"
+#include "node/account/step_follower.hpp"
+#include "node/strategies/strategy_runner.hpp"
 #include "node/venue/bar_tape.hpp"
 
 namespace tally {
@@ -14,13 +17,13 @@ bool AccountNode::admits(const Said& said) {
 void AccountNode::see_venue_bars(std::span<const BarObserved> told) {
   std::vector<BarObserved> bars(told.begin(), told.end());
   std::erase_if(bars, [this](const BarObserved& bar) { return !admits(bar); });
-  node_->port_work_begun();  // who sees the price and then settles has the deadlines that it brought behind them
+  node_->port_work_begun();  // so that settle() also waits for the deadlines that the new time makes due
   see(bars, "venue:bar-close");
   node_->clock_moved();
   node_->port_work_finished();
 }
 
-// What prices are and, on a clock of bars, what time it is.
+// Sets the prices and, on a clock of bars, the time.
 void AccountNode::see(std::span<const BarObserved> bars, const std::string& source) {
   std::vector<MarkCaptured> marks;
   for (const BarObserved& bar : bars) {
@@ -44,41 +47,65 @@ void AccountNode::see(std::span<const MarkCaptured> marks, std::span<const MidPr
   tell_marks(std::move(possible));
 }
 
-// Entities that wait for a price are told in the order in which prices come.
 void AccountNode::tell_marks(std::vector<MarkCaptured> marks) {
   market_.attach_rates(marks);
-  if (!marks.empty()) node_->see_prices(account(), std::move(marks));
+  if (!marks.empty()) steps_->publish(std::move(marks));
 }
 
-void AccountNode::show(std::span<const BarObserved> bars, const std::string& source, Node::Done done) {
+void AccountNode::make_time_steps() {
+  TimeSteps::Ports ports;
+  ports.settle_strategies = [this] {
+    if (strategies_) strategies_->settle();
+  };
+  ports.set_price = [this](const BarObserved& bar) { market_.show(bar, half_spread_of(bar.product), "venue:bar-open"); };
+  steps_ = std::make_unique<TimeSteps>(*node_, account(), std::move(ports));
+  step_follower_ = std::make_unique<StepFollower>(*steps_);
+}
+
+void AccountNode::play(std::span<const BarObserved> bars, std::span<const BarQuoted> quotes, const std::string& source,
+                       const Node::Done& done) {
+  const std::lock_guard lock(step_mutex_);
+  const std::vector<BarObserved> valid = valid_bars(bars, done);
+  while (steps_->approach(valid)) {
+    for (const BarObserved& bar : valid)
+      node_->submit(venue(), backtest::venue_input({&bar, 1}, quotes, backtest::BarEdge::opened), "bars:bar-open");
+  }
+  match(valid, quotes, source, done);
+}
+
+void AccountNode::show(std::span<const BarObserved> bars, const std::string& source, const Node::Done& done) {
+  const std::lock_guard lock(step_mutex_);
+  const std::vector<BarObserved> valid = valid_bars(bars, done);
+  while (const auto due = valid.empty() ? std::nullopt : deadline_by(EntityKind::treasury, valid.front().opened_at))
+    advance_to(*due);
+  match(valid, {}, source, done);
+}
+
+std::vector<BarObserved> AccountNode::valid_bars(std::span<const BarObserved> bars, const Node::Done& done) {
   if (venue_is_remote()) throw std::logic_error("the venue runs as a separate process. Send it the bars with tally venue bars");
-  std::vector<BarObserved> possible;
+  std::vector<BarObserved> valid;
   for (const BarObserved& bar : bars) {
     const auto why = boundary::refusal(bar, ground());
     if (why) refuse(*why);
     if (why && done) done(refused_with(why->rule.text(), why->text()));
-    if (!why) possible.push_back(bar);
+    if (!why) valid.push_back(bar);
   }
-  // A split before the bars must cancel open orders before they trade, and a later one must wait for the bars' fills.
-  while (const auto due = possible.empty() ? std::nullopt : deadline_by(EntityKind::treasury, possible.front().opened_at))
-    advance_to(*due);
-  if (const auto due = possible.empty() ? std::nullopt : deadline_by(EntityKind::treasury, possible.front().closed_at)) {
-    advance_to(*due + -1);
-    for (const BarObserved& bar : possible) market_.show(bar, half_spread_of(bar.product), source);
-    for (const BarObserved& bar : possible) node_->submit(venue(), {bar}, source, done);
-    node_->settle();
-    see(possible, source);
-    node_->clock_moved();
-    return tape_->more();  // only now, so that strategies send their signals at the bars' close
+  return valid;
+}
+
+void AccountNode::match(std::span<const BarObserved> bars, std::span<const BarQuoted> quotes, const std::string& source,
+                        const Node::Done& done) {
+  if (bars.empty()) return;
+  steps_->hold(bars);
+  {
+    const auto held = link_->hold();  // an order that these bars trigger must not reach the venue before them
+    see(bars, source);
+    for (const BarObserved& bar : bars)
+      node_->submit(venue(), backtest::venue_input({&bar, 1}, quotes, backtest::BarEdge::closed), source, done);
   }
-  const auto held = link_->hold();  // an order that these bars trigger must not reach the venue before them
-  see(possible, source);
-  const auto taped = [tape = tape_, done = std::move(done)](const Outcome& outcome) {
-    tape->more();
-    if (done) done(outcome);
-  };
-  for (const BarObserved& bar : possible) node_->submit(venue(), {bar}, source, taped);
   node_->clock_moved();
+  steps_->close();
+  tape_->more();
 }
 
 void AccountNode::advance_to(Time time) {

@@ -10,9 +10,8 @@ namespace tally {
 
 class AccountNode;
 
-// Moves the node's clock to the end of each netting window, and each window of a group, that ends before `next_close`, and
-// waits for the resulting orders.
-// Call it before showing the bars that close then. It does nothing on a live clock.
+// Takes each deadline before `next_close` at its own time, and waits for the resulting orders. It does nothing on a live clock.
+// Call it before AccountNode::show(). AccountNode::play() includes it.
 void end_netting_windows(AccountNode& node, Time next_close);
 
 }  // namespace tally

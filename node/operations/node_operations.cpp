@@ -8,7 +8,6 @@
 #include <mutex>
 
 #include "messages/json.hpp"
-#include "node/account/netting_clock.hpp"
 #include "node/core/account_choice.hpp"
 #include "node/core/failure.hpp"
 #include "node/operations/health_monitor.hpp"
@@ -195,10 +194,18 @@ json::object show(AccountNode& node, const json::object& request) {
     if (!bar) throw BadRequest("the request's field 'bars' must contain only price bars (BarObserved messages)");
     bars.push_back(*bar);
   }
-  if (!bars.empty()) end_netting_windows(node, bars.front().closed_at);
+  std::vector<BarQuoted> quotes;
+  if (const json::value* quoted = request.if_contains("quotes")) {
+    if (!quoted->is_array()) throw BadRequest("the request's field 'quotes' must be an array");
+    for (const json::value& value : quoted->get_array()) {
+      const Message message = message_from_json(value);
+      if (!std::holds_alternative<BarQuoted>(message)) throw BadRequest("the request's field 'quotes' must contain only BarQuoted");
+      quotes.push_back(std::get<BarQuoted>(message));
+    }
+  }
   std::mutex mutex;
   std::optional<Outcome> refused;
-  node.show(bars, text_at(request, "source"), [&](const Outcome& outcome) {
+  node.play(bars, quotes, text_at(request, "source"), [&](const Outcome& outcome) {
     std::lock_guard lock(mutex);
     if (!outcome.accepted) refused = outcome;
   });

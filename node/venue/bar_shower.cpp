@@ -33,9 +33,18 @@ protocol::FromVenue BarShower::ask(const protocol::ToVenue& line) {
 }
 
 void BarShower::show(std::span<const BarObserved> bars, const std::string& source) {
+  send({++number_, source, {bars.begin(), bars.end()}});
+}
+
+void BarShower::play(std::span<const BarObserved> bars, std::span<const BarQuoted> quotes, const std::string& source,
+                     bool closes_step) {
+  send({++number_, source, {bars.begin(), bars.end()}, closes_step, true, {quotes.begin(), quotes.end()}});
+}
+
+void BarShower::send(const protocol::Show& request) {
   const protocol::FromVenue said = [&] {
     try {
-      return ask(protocol::Show{++number_, source, {bars.begin(), bars.end()}});
+      return ask(request);
     } catch (const Unreachable& gone) {
       throw OutcomeUnknown(std::string(gone.what()) + ". It is safe to send the same bars again");
     }

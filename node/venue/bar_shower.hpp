@@ -17,11 +17,14 @@ class BarShower {
   // Bars that closed at one time; returns when the venue has recorded and traded on them. Throws Refused, or OutcomeUnknown where
   // the venue went away: the same bars again change nothing.
   void show(std::span<const BarObserved> bars, const std::string& source);
+  // The same in lock step with the venue's accounts (lock_step.hpp). `closes_step`: no other product has a bar of this time.
+  void play(std::span<const BarObserved> bars, std::span<const BarQuoted> quotes, const std::string& source, bool closes_step);
 
   // Of the venue's records, those of the bars shown so far included. Throws Failure.
   Offset end();
 
  private:
+  void send(const venue_protocol::Show& request);
   venue_protocol::FromVenue ask(const venue_protocol::ToVenue& line);
 
   LineSocket socket_;

@@ -25,6 +25,7 @@ struct RemoteVenueLink::Connection {
   std::map<std::uint64_t, Written> in_flight;  // written, not answered; under the link's mutex, as all below
   bool welcome = false;
   bool over = false;
+  std::optional<protocol::Ready> ready{};  // to be written
   Clock::time_point since = Clock::now();
   End how = End::lost;
   std::string why = "the connection ended";
@@ -74,6 +75,12 @@ void RemoteVenueLink::await_first_login() {
 void RemoteVenueLink::note_first_login() {
   std::lock_guard lock(mutex_);
   login_tried_ = true;
+  wake_.notify_all();
+}
+
+void RemoteVenueLink::respond(const protocol::Ready& ready) {
+  std::lock_guard lock(mutex_);
+  if (connection_) connection_->ready = ready;
   wake_.notify_all();
 }
 
@@ -205,6 +212,7 @@ void RemoteVenueLink::log_in(Connection& connection) {
   }
   login.account = options_.account;
   login.node = options_.node;
+  login.lock_step = options_.step && !on_trial_;
   login.bar_progress = options_.tape != nullptr;
   login.term = options_.term ? options_.term() : 0;
   login.cancel_on_disconnect = options_.cancel_on_disconnect;
@@ -268,15 +276,16 @@ bool RemoteVenueLink::next_hop(Connection& connection, Hop& hop) {
   for (;;) {
     doubt_unanswered(connection, lock);
     const auto ready = [&] {
-      return stopping_ || connection.over ||
+      return stopping_ || connection.over || connection.ready ||
              (connection.welcome && !waiting_.empty() && connection.in_flight.size() < protocol::in_flight_max);
     };
     const bool woken = wake_.wait_for(lock, std::chrono::seconds(protocol::ping_seconds), ready);
     if (stopping_ || connection.over) return false;
-    if (woken) break;
+    const auto response = std::exchange(connection.ready, std::nullopt);
+    if (woken && !response) break;
     expire(lock);
     lock.unlock();
-    connection.socket.write_line(protocol::text_of(protocol::ToVenue(protocol::Ping{})));
+    connection.socket.write_line(protocol::text_of(response ? protocol::ToVenue(*response) : protocol::Ping{}));
     lock.lock();
   }
   hop = std::move(waiting_.front());
@@ -365,6 +374,8 @@ void RemoteVenueLink::take_line(Connection& connection, const std::string& line)
     return options_.tape->take_progress(*progress);
   if (const auto* taken = std::get_if<protocol::Taken>(&said))
     return answered(connection, taken->number, taken->accepted, taken->refusal);
+  if (auto* step = std::get_if<protocol::Step>(&said); step && options_.step)
+    return options_.step(std::move(*step), [this](const protocol::Ready& ready) { respond(ready); });
   if (const auto* bars = std::get_if<protocol::Bars>(&said)) {
     if (options_.show) options_.show(bars->bars);
     if (options_.told && connected_) options_.told(bars->number);

@@ -35,6 +35,7 @@
 #include "actors/host/live/node.hpp"
 #include "node/venue/send_cap.hpp"
 #include "node/venue/venue_port.hpp"
+#include "node/venue/venue_protocol.hpp"
 #include "venues/venue_traits.hpp"
 
 namespace tally {
@@ -62,6 +63,8 @@ struct RemoteVenueOptions {
   std::function<std::string(const VenueTraits&)> objection{};  // why the account must not use this venue; empty: it may
   std::function<void(const VenueTraits&)> accepted{};    // a session began; called before any of its numbered reports
   std::function<void(const std::string& why)> refused{};  // the venue refused the login, or the account objected
+  // A simulated venue's time step, and the function that responds to it from any thread. Must not block.
+  std::function<void(venue_protocol::Step, std::function<void(const venue_protocol::Ready&)>)> step{};
   std::shared_ptr<RemoteBarTape> tape{};                 // receives the progress of the bars and of the facts before them
 };
 
@@ -114,6 +117,7 @@ class RemoteVenueLink final : public VenuePort {
   void check_venue(const VenueTraits& traits) const;
   void welcomed(Connection& connection, Offset end, const VenueTraits& traits);
   void note_first_login();
+  void respond(const venue_protocol::Ready& ready);
   void answered(Connection& connection, std::uint64_t number, bool accepted, const std::string& refusal);
   void expire(std::unique_lock<std::mutex>& lock);
   void doubt_unanswered(Connection& connection, std::unique_lock<std::mutex>& lock);

@@ -2,6 +2,7 @@
 
 #include <boost/json.hpp>
 
+#include "actors/host/backtest/time_step.hpp"
 #include "actors/programs.hpp"
 #include "actors/simulated_exchange/simulated_exchange.hpp"
 #include "messages/json_codec.hpp"
@@ -36,6 +37,12 @@ VenueNode::VenueNode(const Profile& profile, std::shared_ptr<Journal> journal)
 }
 
 void VenueNode::take(Message message, const std::string& producer, Done done) {
+  const auto follow = [this](const auto* command) {
+    if (command && command->commanded_at.ns < next_close_ns_) time_->set(command->commanded_at);
+  };
+  follow(std::get_if<OrderCommanded>(&message));
+  follow(std::get_if<OrderCancelCommanded>(&message));
+  follow(std::get_if<OrderChangeCommanded>(&message));
   std::vector<Message> messages;
   messages.push_back(std::move(message));
   node_->submit(shard_, std::move(messages), producer, std::move(done));
@@ -60,12 +67,32 @@ boundary::Context VenueNode::ground() const {
 }
 
 void VenueNode::show(std::span<const BarObserved> bars, const std::string& source, Done done) {
+  match(bars, {}, source, std::move(done));
+}
+
+bool VenueNode::expect(std::span<const BarObserved> bars) {
+  if (std::ranges::any_of(bars, [this](const BarObserved& bar) { return boundary::refusal(bar, ground()).has_value(); })) return false;
+  next_close_ns_ = bars.front().closed_at.ns;
+  std::lock_guard lock(mutex_);
+  return std::ranges::any_of(bars, [this](const BarObserved& bar) {
+    const auto known = newest_.find(bar.product);
+    return known == newest_.end() || known->second.closed_at < bar.closed_at;
+  });
+}
+
+void VenueNode::open(std::span<const BarObserved> bars, std::span<const BarQuoted> quotes, Time at) {
+  time_->set(std::min(at, bars.front().closed_at));
+  node_->submit(shard_, backtest::venue_input(bars, quotes, backtest::BarEdge::opened), "bars:bar-open");
+  node_->settle();
+}
+
+void VenueNode::match(std::span<const BarObserved> bars, std::span<const BarQuoted> quotes, const std::string& source, Done done) {
   for (const BarObserved& bar : bars)
     if (const auto why = boundary::refusal(bar, ground())) return done(refused_with(why->rule.text(), why->text()));
   if (time_->mode() != TimeAuthority::Mode::live)
     for (const BarObserved& bar : bars) time_->set(bar.closed_at);
   remember(bars);
-  node_->submit(shard_, std::vector<Message>(bars.begin(), bars.end()), source, std::move(done));
+  node_->submit(shard_, backtest::venue_input(bars, quotes, backtest::BarEdge::closed), source, std::move(done));
   node_->clock_moved();
 }
 

@@ -1,6 +1,7 @@
 // The shard of a simulated venue in a process of its own: what an AccountNode has embedded, without the account.
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -28,6 +29,13 @@ class VenueNode final : public ServedVenue {
   // one cannot be (market/boundary/possible.hpp) all are refused.
   void show(std::span<const BarObserved> bars, const std::string& source, Done done) override;
 
+  // The parts of a time step (lock_step.hpp). expect() returns whether the bars are valid, and one of them is new. Until their
+  // close, a clock of bars then follows the times of the accounts' orders.
+  bool expect(std::span<const BarObserved> bars);
+  void open(std::span<const BarObserved> bars, std::span<const BarQuoted> quotes, Time at);
+  void match(std::span<const BarObserved> bars, std::span<const BarQuoted> quotes, const std::string& source, Done done);
+  bool has_live_clock() const { return time_->mode() == TimeAuthority::Mode::live; }
+
   // The newest bar of each product.
   std::vector<BarObserved> newest_bars() const override;
   // Orders of the account that the venue works, as of its last step.
@@ -54,6 +62,7 @@ class VenueNode final : public ServedVenue {
   std::shared_ptr<TimeAuthority> time_;
   mutable std::mutex mutex_;
   std::map<ProductId, BarObserved> newest_;
+  std::atomic<std::int64_t> next_close_ns_{0};
   std::unique_ptr<Node> node_;  // last: its destructor stops the actors that call the others
 };
 

@@ -121,6 +121,7 @@ Login login_in(const json::object& line) {
   login.cancel_on_disconnect = flag_in(line, "cancel_on_disconnect");
   if (line.if_contains("created")) login.created.ns = static_cast<std::int64_t>(number_in(line, "created"));
   login.bar_progress = flag_in(line, "bar_progress", false);
+  login.lock_step = flag_in(line, "lock_step", false);
   return login;
 }
 
@@ -140,13 +141,37 @@ std::optional<BrokerTermsReported> terms_in(const json::object& line) {
   throw BadLine("terms must be a BrokerTermsReported message");
 }
 
+Show show_in(const json::object& line) {
+  Show show{number_in(line, "number"), text_in(line, "source"), bars_in(line), flag_in(line, "closes_step", false),
+            flag_in(line, "lock_step", false)};
+  if (const json::value* quotes = line.if_contains("quotes")) json_codec::read(*quotes, JsonPath(), show.quotes);
+  return show;
+}
+
+Ready ready_in(const json::object& line) {
+  Ready ready{number_in(line, "number")};
+  if (line.contains("open_at")) ready.open_at = Time{static_cast<std::int64_t>(number_in(line, "open_at"))};
+  return ready;
+}
+
 struct ObjectOf {
+  json::object operator()(const Step& step) const {
+    json::object line{{"op", "step"}, {"number", step.number}};
+    if (!step.bars.empty()) line["bars"] = bars_out(step.bars);
+    return line;
+  }
+  json::object operator()(const Ready& ready) const {
+    json::object line{{"op", "ready"}, {"number", ready.number}};
+    if (ready.open_at) line["open_at"] = ready.open_at->ns;
+    return line;
+  }
   json::object operator()(const Login& login) const {
     json::object out{{"op", "login"}, {"protocol", version}, {"account", login.account.text()}, {"node", login.node},
                      {"term", login.term}, {"cancel_on_disconnect", login.cancel_on_disconnect}};
     if (login.after) out["after"] = *login.after;
     if (login.created.ns > 0) out["created"] = login.created.ns;
     if (login.bar_progress) out["bar_progress"] = true;
+    if (login.lock_step) out["lock_step"] = true;
     return out;
   }
   json::object operator()(const Send& send) const {
@@ -155,6 +180,8 @@ struct ObjectOf {
   json::object operator()(const Show& show) const {
     json::object line{{"op", "show"}, {"number", show.number}, {"source", show.source}, {"bars", bars_out(show.bars)}};
     if (show.closes_step) line["closes_step"] = true;
+    if (show.lock_step) line["lock_step"] = true;
+    if (!show.quotes.empty()) line["quotes"] = json_codec::write(show.quotes);
     return line;
   }
   json::object operator()(const ReadTape& read) const { return {{"op", "tape"}, {"from", read.from}}; }
@@ -207,8 +234,8 @@ ToVenue to_venue_of(const json::object& line) {
   const std::string op = text_in(line, "op");
   if (op == "login") return login_in(line);
   if (op == "send") return send_in(line);
-  if (op == "show")
-    return Show{number_in(line, "number"), text_in(line, "source"), bars_in(line), flag_in(line, "closes_step", false)};
+  if (op == "show") return show_in(line);
+  if (op == "ready") return ready_in(line);
   if (op == "tape") return ReadTape{number_in(line, "from")};
   if (op == "audit") return AskAudit{};
   if (op == "standing") return AskStanding{};
@@ -232,6 +259,7 @@ FromVenue from_venue_of(const json::object& line) {
   if (op == "bars") return Bars{number_in(line, "number"), bars_in(line)};
   if (op == "taped")
     return Taped{text_in(line, "venue"), entries_in(line), number_in(line, "through"), number_in(line, "end")};
+  if (op == "step") return Step{number_in(line, "number"), line.contains("bars") ? bars_in(line) : std::vector<BarObserved>()};
   if (op == "kicked") return Kicked{text_in(line, "by")};
   if (op == "pong") return Pong{number_in(line, "number")};
   if (op == "failed") return Failed{text_in(line, "error"), flag_in(line, "login_refused", false)};

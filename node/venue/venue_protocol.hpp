@@ -41,6 +41,7 @@ struct Login {
   bool cancel_on_disconnect = false;
   Time created{};                    // when the account's first journal entry was recorded; ns 0: not stated
   bool bar_progress = false;         // the node can read BarProgress lines
+  bool lock_step = false;            // the node responds to Step lines
 };
 // An OrderCommanded, OrderChangeCommanded, OrderCancelCommanded or VenueStateRequested of the session's account.
 struct Send {
@@ -52,6 +53,13 @@ struct Show {
   std::string source;
   std::vector<BarObserved> bars;     // that closed at one time, at most one a product
   bool closes_step = false;          // the other products have no bar of this time
+  bool lock_step = false;            // see lock_step.hpp
+  std::vector<BarQuoted> quotes{};   // of some of the bars; used only in lock step
+};
+// The response to a Step.
+struct Ready {
+  std::uint64_t number = 0;
+  std::optional<Time> open_at{};     // the account wants the bars opened first
 };
 struct ReadTape {
   Offset from = 1;                   // the venue's bars from this number on, a piece of them
@@ -62,7 +70,7 @@ struct Ping {};
 struct QuoteQuery {
   ProductId product;
 };
-using ToVenue = std::variant<Login, Send, Show, ReadTape, AskAudit, AskStanding, Ping, BarQuery, QuoteQuery>;
+using ToVenue = std::variant<Login, Send, Show, ReadTape, AskAudit, AskStanding, Ping, BarQuery, QuoteQuery, Ready>;
 
 // ---- from the venue ----
 struct Welcome {
@@ -89,6 +97,11 @@ struct Bars {
   Offset number = 0;
   std::vector<BarObserved> bars;
 };
+// A simulated venue is about to match these bars. Without bars: it has reported all their fills.
+struct Step {
+  std::uint64_t number = 0;
+  std::vector<BarObserved> bars{};
+};
 struct Taped {
   std::string venue;
   std::vector<std::shared_ptr<const Entry>> entries;   // of its journal: bars and the venue's settings, nothing else; ascending
@@ -109,7 +122,7 @@ struct Audited {
   std::string json;                  // of an audit: see venue_audit.hpp
 };
 using FromVenue =
-    std::variant<Welcome, Taken, Report, Bars, Taped, Kicked, Pong, Failed, Audited, HistoryReply, QuoteReply, BarProgress>;
+    std::variant<Welcome, Taken, Report, Bars, Taped, Kicked, Pong, Failed, Audited, HistoryReply, QuoteReply, BarProgress, Step>;
 
 // Without the newline.
 std::string text_of(const ToVenue& said);

@@ -4,7 +4,6 @@
 
 #include <condition_variable>
 #include <deque>
-#include <future>
 
 #include "node/venue/bar_tape.hpp"
 
@@ -171,9 +170,7 @@ void VenueServer::serve_visitor(LineSocket& socket, protocol::ToVenue asked) {
 }
 
 protocol::Taken VenueServer::shown(const protocol::Show& show) {
-  std::promise<Outcome> promise;
-  node_.show(show.bars, show.source, [&](const Outcome& outcome) { promise.set_value(outcome); });
-  const Outcome outcome = promise.get_future().get();
+  const Outcome outcome = lock_step_.show(node_, show);
   if (show.closes_step && outcome.accepted) {
     std::lock_guard lock(mutex_);
     shown_.closed_through = show.bars.front().closed_at;
@@ -192,6 +189,8 @@ protocol::Taped VenueServer::tape_from(Offset from) const {
 
 void VenueServer::serve_session(LineSocket& socket, const protocol::Login& login) {
   const SessionPtr session = admit(socket, login);
+  if (login.lock_step)
+    lock_step_.join(session->number, [this, session](const protocol::Step& step) { session->answer(step, node_.end()); });
   std::thread writer;
   try {
     writer = std::thread([this, session] { write_all(session); });
@@ -235,6 +234,7 @@ VenueServer::SessionPtr VenueServer::admit(LineSocket& socket, const protocol::L
 }
 
 void VenueServer::leave(const SessionPtr& session) {
+  lock_step_.leave(session->number);
   {
     std::lock_guard lock(mutex_);
     record(VenueSight::logout, *session);
@@ -255,6 +255,7 @@ void VenueServer::leave(const SessionPtr& session) {
 
 void VenueServer::take_line(const SessionPtr& session, protocol::ToVenue line) {
   if (auto* send = std::get_if<protocol::Send>(&line)) return take(session, std::move(*send));
+  if (const auto* ready = std::get_if<protocol::Ready>(&line)) return lock_step_.take(session->number, *ready);
   if (std::holds_alternative<protocol::Ping>(line)) {
     const Offset end = node_.end();
     return session->answer(protocol::Pong{end}, end);
@@ -337,6 +338,7 @@ void VenueServer::write_all(const SessionPtr& session) {
         const std::string line = std::move(session->answers.front().line);
         session->answers.pop_front();
         lock.unlock();
+        write_progress(*session);  // the end of a time step precedes the next Step
         session->socket.write_line(line);
         continue;
       }

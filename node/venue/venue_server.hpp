@@ -15,6 +15,7 @@
 #include <mutex>
 
 #include "node/control/line_server.hpp"
+#include "node/venue/lock_step.hpp"
 #include "node/venue/venue_history.hpp"
 #include "node/venue/served_venue.hpp"
 #include "node/venue/venue_protocol.hpp"
@@ -63,6 +64,7 @@ class VenueServer {
   VenueHistory& history_;
   std::function<std::string()> audit_;
   Limits limits_;
+  LockStep lock_step_;
   std::atomic<bool> stopping_{false};
   std::mutex mutex_;
   std::map<AccountId, SessionPtr> sessions_;

@@ -6,7 +6,6 @@
 #include "strategy/engine/intent.hpp"
 #include "messages/json.hpp"
 #include "node/account/account_node.hpp"
-#include "node/account/netting_clock.hpp"
 #include "tests/backtest/stage.hpp"
 #include "tests/recorded_bars/program.hpp"
 
@@ -50,9 +49,7 @@ class LiveRun {
 
   // The bars of one moment.
   void show(const MarketChunk& moment) {
-    end_netting_windows(node_, moment.bars.front().closed_at);
-    node_.show(moment.bars, "backtest:bars");
-    node_.node().settle();
+    node_.play(moment.bars, {}, "backtest:bars");
     node_.time().set(moment.bars.back().closed_at + late_ns_);
     for (std::size_t i = 0; i < strategies_.size(); ++i) {
       std::vector<AnchorBar> bars;
@@ -87,11 +84,6 @@ class LiveRun {
   std::vector<Strategy> strategies_;
 };
 
-// In a live node a deadline that falls on a bar and a fill in that bar race: none falls due here.
-void without_deadlines(const Place& place) {
-  place.change("cfg/backtests/account.yaml", "reservationTtlMs: 300000 ", "reservationTtlMs: 999000000 ");
-}
-
 void compare(const Config& config, std::uint64_t fills_least) {
   Kept kept(config);
   kept.over(config);
@@ -115,7 +107,6 @@ void compare(const Config& config, std::uint64_t fills_least) {
 // The example over 1,500 generated minutes.
 struct Shortened : Place {
   Shortened() {
-    without_deadlines(*this);
     change("cfg/backtests/crossing.yaml", "generate: {count: 43200}      # thirty days", "generate: {count: 1500}");
     change("cfg/backtests/crossing.yaml", "generate: {count: 43200}", "generate: {count: 1500}");
     change("cfg/backtests/crossing.yaml", "{fast: 45, slow: 240, stop: 0.02}", "{fast: 5, slow: 20, stop: 0.02}");
@@ -212,7 +203,6 @@ TEST_CASE("A live node over the same bars decides the same events, entity by ent
 TEST_CASE("A live node over recorded bars decides the same events, entity by entity") {
   if (recordings_are_missing("bars_1m")) return;
   const Place place;
-  without_deadlines(place);
   place.change("cfg/backtests/crossing.yaml", "generate: {count: 43200}      # thirty days",
                "file: " + (recorded / "bars_1m/crypto/BTCUSD_coinbase_trade.csv.gz").string());
   place.change("cfg/backtests/crossing.yaml", "generate: {count: 43200}", "generate: {count: 1}");

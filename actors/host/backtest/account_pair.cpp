@@ -133,8 +133,7 @@ void AccountPair::show(const BarObserved& bar) {
 
 void AccountPair::bar_to_venue(const BarObserved& bar, const BarQuoted* quotes) {
   if (!quotes) return void(venue_.submit(Message(bar), bar.closed_at));
-  std::vector<Message> input;
-  append_venue_input(bar, {quotes, 1}, BarEdge::closed, input);
+  std::vector<Message> input = venue_input({&bar, 1}, {quotes, 1}, BarEdge::closed);
   venue_.submit(std::span<Message>(input), bar.closed_at, "");
 }
 
@@ -144,8 +143,7 @@ bool AccountPair::wants_opening() {
 }
 
 void AccountPair::open(const BarObserved& bar, const BarQuoted* quotes, Time now) {
-  std::vector<Message> input;
-  append_venue_input(bar, {quotes, quotes ? 1U : 0U}, BarEdge::opened, input);
+  std::vector<Message> input = venue_input({&bar, 1}, {quotes, quotes ? 1U : 0U}, BarEdge::opened);
   venue_.submit(std::span<Message>(input), now, "");
   deliver(now);
 }

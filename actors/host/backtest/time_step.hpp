@@ -40,16 +40,19 @@ inline BarObserved opening_price(const BarObserved& bar, Time now) {
 
 enum class BarEdge : std::uint8_t { opened, closed };
 
-// Appends the venue's input for a bar: its bids and asks if `quotes` has them, then the bar.
-inline void append_venue_input(const BarObserved& bar, std::span<const BarQuoted> quotes, BarEdge edge,
-                               std::vector<Message>& input) {
-  const auto quoted = std::ranges::find(quotes, bar.product, &BarQuoted::product);
-  if (quoted != quotes.end() && quoted->closed_at == bar.closed_at) input.emplace_back(*quoted);
-  if (edge == BarEdge::closed)
-    input.emplace_back(bar);
-  else
-    input.emplace_back(
-        BarOpened{bar.product, {bar.open, bar.high, bar.low, bar.close}, bar.volume, bar.opened_at, bar.closed_at});
+// The venue's input for these bars. Each is preceded by its bids and asks, if `quotes` has them.
+inline std::vector<Message> venue_input(std::span<const BarObserved> bars, std::span<const BarQuoted> quotes, BarEdge edge) {
+  std::vector<Message> input;
+  for (const BarObserved& bar : bars) {
+    const auto quoted = std::ranges::find(quotes, bar.product, &BarQuoted::product);
+    if (quoted != quotes.end() && quoted->closed_at == bar.closed_at) input.emplace_back(*quoted);
+    const QuoteBar prices{bar.open, bar.high, bar.low, bar.close};
+    if (edge == BarEdge::closed)
+      input.emplace_back(bar);
+    else
+      input.emplace_back(BarOpened{bar.product, prices, bar.volume, bar.opened_at, bar.closed_at});
+  }
+  return input;
 }
 
 }  // namespace tally::backtest

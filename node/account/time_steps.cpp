@@ -1,0 +1,146 @@
+#include "node/account/time_steps.hpp"
+
+#include <boost/json.hpp>
+
+#include "actors/host/backtest/time_step.hpp"
+#include "messages/json_codec.hpp"
+
+namespace tally {
+namespace {
+
+// Retries can be due every minute of a daily bar, and each stop costs a disk sync. Further ones are taken at the close.
+constexpr int retry_stops_max = 128;
+
+// The timers that supervise the venue decide no trade, so they are taken whenever the clock passes them.
+bool stops_clock(const Deadline& deadline, int stops) {
+  const EntityKind kind = deadline.target.kind;
+  if (kind == EntityKind::reconciliation || kind == EntityKind::broker_session) return false;
+  return stops < retry_stops_max || kind == EntityKind::netting_book || kind == EntityKind::investor ||
+         kind == EntityKind::treasury;
+}
+
+// The part of a running investor's state that awaits_open() reads.
+Investor::State slots_of_investor(Node& node, Symbol account, Symbol investor) {
+  Investor::State state;
+  boost::json::value shown;
+  try {
+    shown = node.state_of(account, {Investor::kind, investor});
+  } catch (const std::future_error&) {  // the shard is restarting
+    return state;
+  }
+  if (!shown.is_object()) return state;
+  for (const auto& [name, group] : shown.at("groups").as_object())
+    json_codec::read(group, JsonPath(), state.groups[GroupId(std::string_view(name))]);
+  for (const auto& [name, holding] : shown.at("holdings").as_object())
+    json_codec::read(holding, JsonPath(), state.holdings[SubscriptionId(std::string_view(name))]);
+  return state;
+}
+
+}  // namespace
+
+std::optional<Time> TimeSteps::approach(std::span<const BarObserved> bars) {
+  if (bars.empty() || phase_ == Phase::matching) return std::nullopt;
+  const std::optional<Time> opening = take_deadlines(bars.front().closed_at, phase_ == Phase::idle ? bars : bars.first(0));
+  if (!opening) return std::nullopt;
+  enter(Phase::opening);
+  node_.hold_prices(account_);
+  node_.time().set(*opening);
+  for (const BarObserved& bar : bars) ports_.set_price(backtest::opening_price(bar, *opening));
+  settle();
+  return opening;
+}
+
+void TimeSteps::approach(Time close_time) { take_deadlines(close_time, {}); }
+
+// Stops early, and returns the time, if these bars are to be opened next.
+std::optional<Time> TimeSteps::take_deadlines(Time close_time, std::span<const BarObserved> to_open) {
+  TimeAuthority& time = node_.time();
+  const bool had_bars = time.now().ns >= ns_per_day;  // otherwise the clock jumps to the first one
+  if (time.mode() == TimeAuthority::Mode::live || !had_bars || close_time <= time.now()) return std::nullopt;
+  moves_clock_ = true;
+  settle();
+  if (phase_ == Phase::idle)
+    ports_.settle_strategies();
+  else
+    enter(Phase::open);
+  const auto state_of = [this](Symbol investor) { return slots_of_investor(node_, account_, investor); };
+  for (int stops = 0; !stopping_; ++stops) {
+    take_due_deadlines();
+    const Time now = time.now();
+    const std::vector<Deadline> deadlines = node_.deadlines(account_);
+    const auto next = std::ranges::find_if(deadlines, [&](const Deadline& deadline) {
+      return deadline.at > now && stops_clock(deadline, stops) && !postpones(deadline);
+    });
+    const Time stop = next == deadlines.end() ? close_time : next->at;
+    const std::optional<Time> opening = backtest::opening_time(to_open, now);
+    if (opening && *opening < stop && backtest::wants_opening(deadlines, state_of)) return opening;
+    if (stop >= close_time) break;
+    time.set(stop);
+  }
+  return std::nullopt;
+}
+
+void TimeSteps::hold(std::span<const BarObserved> bars) {
+  node_.hold_prices(account_);
+  settle();
+  enter(Phase::matching);
+  const std::lock_guard lock(mutex_);
+  for (const BarObserved& bar : bars) matched_through_[bar.product] = std::max(matched_through_[bar.product], bar.closed_at);
+}
+
+void TimeSteps::close() {
+  if (phase_ == Phase::idle) return;
+  settle();
+  {
+    const std::lock_guard lock(mutex_);
+    std::vector<MarkCaptured> marks;
+    for (auto& [product, mark] : std::exchange(held_marks_, {})) marks.push_back(std::move(mark));
+    phase_ = Phase::closing;
+    node_.see_prices(account_, std::move(marks));
+  }
+  settle();
+  enter(Phase::idle);
+}
+
+void TimeSteps::publish(std::vector<MarkCaptured> marks) {
+  const std::lock_guard lock(mutex_);
+  if (phase_ == Phase::idle || phase_ == Phase::closing) return node_.see_prices(account_, std::move(marks));
+  for (const MarkCaptured& mark : marks) held_marks_[mark.product] = mark;
+}
+
+bool TimeSteps::postpones(const Deadline& deadline) const {
+  if (phase_ == Phase::opening || phase_ == Phase::matching) return true;
+  if (!moves_clock_ || !backtest::is_entry_timeout(deadline)) return false;
+  const std::lock_guard lock(mutex_);
+  const auto matched = matched_through_.find(ProductId(deadline.target.key));
+  return matched == matched_through_.end() || matched->second < deadline.at;
+}
+
+void TimeSteps::await_close() {
+  std::unique_lock lock(mutex_);
+  closed_.wait_for(lock, std::chrono::seconds(10), [this] { return phase_ == Phase::idle; });
+}
+
+void TimeSteps::enter(Phase phase) {
+  const std::lock_guard lock(mutex_);
+  phase_ = phase;
+  closed_.notify_all();
+}
+
+// Unlike Node::clock_moved(), settle() waits for either message and for the deadlines before it.
+void TimeSteps::take_due_deadlines() {
+  if (phase_ == Phase::idle)
+    node_.see_prices(account_, {});
+  else
+    node_.hold_prices(account_);
+  settle();
+}
+
+// A node that has lost its leadership, or that is flooded with commands, may never settle.
+void TimeSteps::settle() {
+  constexpr int tries_max = 600;
+  for (int tries = 0; tries < tries_max && !stopping_; ++tries)
+    if (node_.settle_within(std::chrono::milliseconds(100))) return;
+}
+
+}  // namespace tally
