@@ -1,5 +1,5 @@
 # Holds the two ETFs that rose most in six months, and chooses again on the first trading day of each month.
-# Follow it with a group that has as many slots. This is an example, not investment advice.
+# Follow it with a group that has as many slots: --slots 2 --same-open. This is an example, not investment advice.
 strategy: rotation
 universe: [spy, qqq, eem]
 
