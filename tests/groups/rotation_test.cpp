@@ -115,9 +115,24 @@ TEST_CASE("A rejected exit keeps its slot, so the waiting entry is released at t
   account.wait_seconds(60);
   CHECK(account.of("g.C").slot->status == SlotStatus::free);
   CHECK(std::ranges::count(account.rig.all<IntentReleased>(), RuleId("NO_FREE_SLOT"), &IntentReleased::rule) == 1);
+  CHECK(account.alerts("GROUP_EXIT_UNFILLED") == 1);
 
   account.rejected.clear();
   account.wait_seconds(64);
+  CHECK(account.positions() == "A 272");
+  CHECK(account.pool() == "15040");
+}
+
+TEST_CASE("A halt during the wait for an exit cancels the entry, although trading resumes before the exit fills") {
+  Rotation account;
+  account.step("A1 B1");
+  account.unfilled = {"B"};
+  account.step("B0 C1");
+  REQUIRE(account.submit(HaltTrading{account.key(), OperatorId("ada"), "test"}) == "");
+  REQUIRE(account.submit(RequestRearm{account.key(), OperatorId("ada"), "test"}) == "");
+  REQUIRE(account.submit(ConfirmRearm{account.key(), OperatorId("eve"), 1}) == "");
+  account.unfilled.clear();
+  account.wait_seconds(2);
   CHECK(account.positions() == "A 272");
   CHECK(account.pool() == "15040");
 }

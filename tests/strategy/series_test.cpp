@@ -99,7 +99,7 @@ TEST_CASE("A week or month is readable at its last trading day with a calendar, 
   CHECK(values("volume@1mo", bars, daily, stock_hours()) == "- - 3 3");
 }
 
-TEST_CASE("One rule ranks 500 roles, leaves out those without a bar, and exits before it enters") {
+TEST_CASE("One rule ranks 500 roles, does not wait for a missing bar, and exits before it enters") {
   StrategyDefinition definition = sample();
   definition.roles.clear();
   for (int i = 0; i < 500; ++i) definition.roles.push_back("r" + std::to_string(i));
