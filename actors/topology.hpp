@@ -89,6 +89,9 @@ template <class E>
 void to_listed_subscriptions(const E& event, Keys& out) {
   for (const SubscriptionId subscription : event.subscriptions) out(subscription);
 }
+inline void if_entry_may_wait(const SignalReceived& signal, Keys& out) {
+  if (signal.window) out(out.shard());
+}
 inline void to_both_contracts(const SubscriptionUpdated& moved, Keys& out) {
   if (!moved.previous_product) return;
   out(*moved.previous_product, NettingBook::row_of_left_contract);
@@ -184,6 +187,24 @@ using AccountTopology = Topology<
         decides<IntentCancelRequested, NettingBook, keys::of_product>,
         decides<IntentsReturned, Subscription, keys::rows_to_subscriptions>,
         folds<IntentsReturned, RiskAuthority, keys::of_account>,
+        // pending and late entries
+        folds<SignalReceived, RiskAuthority, keys::if_entry_may_wait>,
+        folds<EntryDeferred, RiskAuthority, keys::of_account>,
+        decides<EntryDeferred, Signal, keys::of_product>,
+        decides<EntryExpired, Signal, keys::of_product>,
+        decides<EntriesUnblocked, Signal, keys::of_product>,
+        decides<MarketHoursReported, Signal, keys::of_product>,
+        decides<InstrumentReported, Signal, keys::of_product>,
+        decides<PriceReached, Signal, keys::of_target<EntityKind::signal>>,
+        decides<DeadlineReached, Signal, keys::of_target<EntityKind::signal>>,
+        decides<EntriesDue, Subscription, keys::to_listed_subscriptions>,
+        folds<PayoutRequested, RiskAuthority, keys::of_account>,
+        decides<PayoutCleared, RiskAuthority, keys::of_account>,
+        decides<PayoutHeld, RiskAuthority, keys::of_account>,
+        decides<EntriesCancelled, Subscription, keys::to_listed_subscriptions>,
+        decides<EnterLate, Subscription, keys::of_subscription>,
+        decides<LateEntryRequested, Signal, keys::of_product>,
+        decides<LateEntryGranted, Subscription, keys::of_subscription>,
         // risk
         decides<ChangeLimits, RiskAuthority, keys::of_account>,
         decides<ChangeBudgets, RiskAuthority, keys::of_account>,
@@ -254,7 +275,7 @@ using AccountTopology = Topology<
         folds<FillCorrected, RiskAuthority, keys::of_account>,
         folds<FillCorrected, BrokerSession, keys::of_account>,
         decides<FillCorrected, Reconciliation, keys::of_account>,
-        folds<ReconciliationCompleted, RiskAuthority, keys::of_account>,
+        decides<ReconciliationCompleted, RiskAuthority, keys::of_account>,
         // solvency
         decides<SetInvestorCeiling, Investor, keys::of_investor>,
         decides<CancelWithdrawal, Investor, keys::of_investor>,

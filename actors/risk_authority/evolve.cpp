@@ -6,6 +6,7 @@
 #include "actors/risk_authority/balances.hpp"
 #include "actors/risk_authority/deadlines.hpp"
 #include "actors/risk_authority/exposure.hpp"
+#include "actors/risk_authority/pending_entries.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/scopes.hpp"
 
@@ -289,7 +290,7 @@ void RiskAuthority::evolve(State& state, const OrderFilled& fill) {
 
 void RiskAuthority::evolve(State& state, const OrderRejected& rejected) {
   release(state, rejected.batch);
-  count_rejection(state);
+  if (!is_retried(state, rejected.batch.product, rejected.rule, rejected.reason)) count_rejection(state);
 }
 
 void RiskAuthority::evolve(State& state, const OrderCanceled& canceled) { release(state, canceled.batch); }
@@ -380,7 +381,8 @@ void RiskAuthority::evolve(State& state, const RiskApproved& approved) {
 }
 
 void RiskAuthority::evolve(State& state, const RiskRejected& rejected) {
-  if (record_verdict(state.products[rejected.batch.product], rejected.batch)) count_rejection(state);  // once a batch
+  const bool first = record_verdict(state.products[rejected.batch.product], rejected.batch);  // a batch counts once
+  if (first && !is_retried(state, rejected.batch.product, rejected.rule)) count_rejection(state);
 }
 
 void RiskAuthority::evolve(State& state, const ReservationReleased& released) { release(state, released.batch); }

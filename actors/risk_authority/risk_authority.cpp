@@ -10,6 +10,7 @@
 #include "actors/risk_authority/legacy_wording.hpp"
 #include "actors/risk_authority/limit_watch.hpp"
 #include "actors/risk_authority/partial_limits.hpp"
+#include "actors/risk_authority/pending_entries.hpp"
 #include "actors/risk_authority/rules.hpp"
 #include "actors/risk_authority/scopes.hpp"
 #include "messages/shape.hpp"
@@ -39,7 +40,10 @@ class Denials {
  public:
   explicit Denials(const BatchCase& asked) : asked_(asked), by_source_(std::max<std::size_t>(asked.sources.size(), 1)) {}
 
-  bool any() const { return !all_.empty(); }
+  // Whether the batch counts toward the REJECT_RATE alert.
+  bool counts() const {
+    return !all_.empty() && !is_retried(asked_.state, asked_.batch.batch.product, RuleId(all_.front().rule->id));
+  }
 
   void note(const Breach& breach) {
     if (breach.of_sources.empty()) {
@@ -139,6 +143,7 @@ void cancel_openings(const RiskState& state, const IdempotencyKey& key, const Tr
     return;
   }
   for (const auto& [product, risk] : state.products) out(OpeningsCancelRequested{key, product, scope});
+  cancel_pending_entries(state, key, RuleId("OPENINGS_STOPPED"), scope, out);
 }
 
 void halt_for(const RiskState& state, std::string_view rule, std::string reason, std::uint64_t count, const Moment& moment,
@@ -196,7 +201,10 @@ bool is_known(const RiskState& state, const IdempotencyKey& key) { return state.
 
 void change_limits(const RiskState& state, LimitsChanged changed, Output& out) {
   const bool last = is_last_change(state, changed.key);
-  if (!last && !is_known(state, changed.key)) return out(std::move(changed));
+  if (!last && !is_known(state, changed.key)) {
+    out(std::move(changed));
+    return unblock_entries_without_price(state, out);
+  }
   if (!last || !stands(state, changed))
     deny(changed.key, "KEY_REUSED",
          worded(state.rules, legacy::limits_key_reused,
@@ -237,7 +245,7 @@ void RiskAuthority::decide(const State& state, const NettingBatchFormed& batch, 
   denials.write(out);
   if (asked.openings().any()) approve(asked, ApprovalScope::whole, moment, out);
   else if (asked.asked.buy() > Quantity{} || asked.asked.sell() > Quantity{}) approve(asked, ApprovalScope::closing, moment, out);
-  if (denials.any() || stopped) watch_rejections(state, 1, moment, out);
+  if (denials.counts() || stopped) watch_rejections(state, 1, moment, out);
 }
 
 void RiskAuthority::decide(const State& state, const MarkCaptured&, const Moment& moment, Out<Events>& out) {

@@ -44,14 +44,15 @@ struct RiskAuthority {
   static constexpr int reducer_version = 9;
 
   using Inputs = inputs<ProductDefined, MarkCaptured, ChangeLimits, ChangeBudgets, HaltTrading, RequestRearm, ConfirmRearm,
-                        MarketHoursReported,
+                        MarketHoursReported, SignalReceived, EntryDeferred, PayoutRequested, PayoutCleared, PayoutHeld,
                         NettingBatchFormed, FillSplit, InternalNettingSettled, InvestorLedgerUpdated, OrderCommanded, OrderFilled,
                         OrderRejected, OrderCanceled, IntentsReturned, DriftDetected, DriftResolved, FillCorrected, ShardStarted,
                         ReconciliationCompleted, EntityStopped, InputQuarantined, DeadlineReached, PriceReached, CapitalAllotted,
                         CapitalReleased, SubscriptionUpdated, StrategySwitched, FlattenPositions, InstrumentReported,
                         AccountConfigured, CashAttributed, PositionsConverted, PositionsSettled>;
   using Events = events<RiskApproved, RiskRejected, ReservationReleased, LimitsChanged, TradingHalted, RearmRequested,
-                        TradingRearmed, AlertTriggered, CommandDenied, DeadlineSet, LimitViolated, OpeningsCancelRequested>;
+                        TradingRearmed, AlertTriggered, CommandDenied, DeadlineSet, LimitViolated, OpeningsCancelRequested,
+                        EntriesUnblocked, EntriesCancelled>;
   using State = RiskState;
   static State shown(State state);  // for people: as it is, without each old key
 
@@ -120,6 +121,16 @@ struct RiskAuthority {
   static void evolve(State&, const DeadlineSet&);
   static void evolve(State&, const LimitViolated&);
   static void evolve(State&, const OpeningsCancelRequested&) {}
+
+  // pending_entries.cpp
+  static void decide(const State&, const ReconciliationCompleted&, const Moment&, Out<Events>&);
+  static void decide(const State&, const PayoutCleared&, const Moment&, Out<Events>&);
+  static void decide(const State&, const PayoutHeld&, const Moment&, Out<Events>&);
+  static void evolve(State&, const SignalReceived&);
+  static void evolve(State&, const EntryDeferred&);
+  static void evolve(State&, const PayoutRequested&);
+  static void evolve(State&, const EntriesUnblocked&);
+  static void evolve(State&, const EntriesCancelled&);
 };
 
 // Whether a FlattenPositions with this key and scope was recorded. A retry must not close positions that were opened since.

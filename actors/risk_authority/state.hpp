@@ -104,6 +104,14 @@ struct Subscriber {
 };
 BOOST_DESCRIBE_STRUCT(Subscriber, (), (investor, source, product))
 
+// A product whose entries may be pending (pending_entries.hpp).
+struct RetriedProduct {
+  Time until;
+  bool awaits_reconciliation = false;
+  bool awaits_price = false;
+};
+BOOST_DESCRIBE_STRUCT(RetriedProduct, (), (until, awaits_reconciliation, awaits_price))
+
 struct RiskState {
   RiskLimits limits;
   std::uint64_t limits_version = 0;  // 0: never set
@@ -151,13 +159,17 @@ struct RiskState {
   std::int64_t rate_age_ms_max = default_rate_age_ms_max;
   std::vector<RecentSplit> splits;   // at most one per product
   std::uint64_t conversions = 0;     // how often positions changed without a trade
+
+  boost::container::flat_map<ProductId, RetriedProduct> retried{};
+  std::uint64_t unblocked = 0;       // the number of the last EntriesUnblocked
+  std::map<InvestorId, IdempotencyKey> withdrawing{};  // immediate withdrawals that the treasury has not accepted yet
 };
 BOOST_DESCRIBE_STRUCT(RiskState, (),
                       (limits, limits_version, limits_key, picker_key, budgets_on, budgets, armed, halts, halt_count, rearm_count,
                        rearm_pending, rearm_key, rearm_scope, keys, scoped_halts, switched_off, back_on, subscribers, cash, peak, day, day_start,
                        seen_at, rules, idle, marked_at, day_at, violated, products, totals, sources, unattributed, sweep_at,
                        rejections, reject_alert_at, flatten_is_retry, currencies, foreign_value, rate_age_ms_max, splits,
-                       conversions))
+                       conversions, retried, unblocked, withdrawing))
 
 // Whether a rule asks by source, or may soon: budgets that are not on yet are watched already.
 inline bool asks_by_source(const RiskState& state) {

@@ -1,5 +1,6 @@
 #include "actors/signal/signal.hpp"
 
+#include "actors/denial.hpp"
 #include "actors/signal/legacy_wording.hpp"
 
 namespace tally {
@@ -19,6 +20,25 @@ ProductTermsApplied next_terms(const Signal::State& state, ProductId product) {
   set_multiplier(terms, state.multiplier);
   terms.rate = state.rate;
   return terms;
+}
+
+SignalReceived priced_signal(const Signal::State& state, const SendSignal& ask, const Moment& moment) {
+  SignalReceived received;
+  received.key = ask.key;
+  received.source = ask.source;
+  received.product = ask.product;
+  received.direction = ask.direction;
+  received.stop_loss_ratio = ask.stop_loss_ratio;
+  received.received_at = moment.since;  // who sizes must know that it waited
+  received.mark = state.mark;
+  received.mark_source = state.mark_source;
+  received.mark_at = state.mark_at;
+  received.lot = state.lot;
+  set_multiplier(received, state.multiplier);
+  received.rate = state.rate;
+  received.roll = ask.roll;
+  received.window = ask.window;
+  return received;
 }
 
 }  // namespace
@@ -55,23 +75,28 @@ void Signal::decide(const State& state, const SendSignal& ask, const Moment& mom
     return deny("STOP_LOSS_RATIO_OUT_OF_RANGE",
                 worded(moment.rules, legacy::stop_loss_ratio_range, "stop_loss_ratio must be above 0 and at most 1"));
 
-  SignalReceived received;
-  received.key = ask.key;
-  received.source = ask.source;
-  received.product = ask.product;
-  received.direction = ask.direction;
-  received.stop_loss_ratio = ask.stop_loss_ratio;
-  received.received_at = moment.since;  // who sizes must know that it waited
-  received.mark = state.mark;
-  received.mark_source = state.mark_source;
-  received.mark_at = state.mark_at;
-  received.lot = state.lot;
-  set_multiplier(received, state.multiplier);
-  received.rate = state.rate;
-  received.roll = ask.roll;
+  SignalReceived received = priced_signal(state, ask, moment);
   if (auto it = state.subscribers.find(ask.source); it != state.subscribers.end())
     received.subscriptions.assign(it->second.begin(), it->second.end());
   out(std::move(received));
+}
+
+void Signal::decide(const State& state, const LateEntryRequested& request, const Moment& moment, Out<Events>& out) {
+  const std::string source(request.source.text());
+  const auto last = state.directions.find(request.source);
+  if (moment.since < moment.now)
+    return deny(request.key, "STALE", "the command waited for a stopped entity. Send it again if you still want the entry", out);
+  if (last == state.directions.end())
+    return deny(request.key, "SOURCE_FLAT",
+                source + " is flat in " + std::string(request.product.text()) + ". The subscription enters with its next signal", out);
+  const auto& [direction, stop_loss_ratio] = last->second;
+  if (direction == request.holds)
+    return deny(request.key, "ALREADY_ENTERED",
+                "the subscription already has a position or an open order in the direction of " + source, out);
+
+  const SendSignal repeated{
+      request.key, request.source, request.product, direction, stop_loss_ratio, false, EntryWindow{moment.now, request.expires_at}};
+  out(LateEntryGranted{request.key, request.subscription, priced_signal(state, repeated, moment)});
 }
 
 // Whether and when an investor asks for a value must change nothing later.
@@ -111,6 +136,10 @@ void Signal::evolve(State& state, const SubscriptionUpdated& subscription) {
 void Signal::evolve(State& state, const SignalReceived& signal) {
   state.answered.remember_for(state.keys_kept_ns, key_of(signal.source, signal.key), signal.received_at,
                               {signal.direction, signal.stop_loss_ratio}, [](const ScopedKey&, const Said&) {});
+  const bool known = state.directions.erase(signal.source) != 0;
+  if (signal.direction.value != 0 && (known || !signal.subscriptions.empty() || state.directions.size() < directions_max))
+    state.directions.emplace(signal.source, Said{signal.direction, signal.stop_loss_ratio});
+  if (state.retries.waiting.empty()) state.retries.early = 0;
 }
 
 }  // namespace tally

@@ -4,6 +4,7 @@
 // that was ever added to the signal's source hears it, inactive ones too, for closings are honoured always. A
 // signal carries the last mark known when it came; sizing happens with that one and no other. A product's currency, margin and
 // contract terms are passed to each subscription when it arrives, and to all of them when the product is defined again.
+// It also times the retries of the product's pending entries (retries.cpp), and repeats a signal for a late entry.
 #pragma once
 
 #include <boost/container/flat_map.hpp>
@@ -11,6 +12,7 @@
 
 #include "actors/answered.hpp"
 #include "actors/entity.hpp"
+#include "actors/price_watch.hpp"
 #include "messages/accounting.hpp"
 #include "messages/holdings.hpp"
 
@@ -18,14 +20,32 @@ namespace tally {
 
 struct Signal {
   static constexpr EntityKind kind = EntityKind::signal;
-  static constexpr int reducer_version = 3;
-  using Inputs = inputs<SendSignal, MarkCaptured, ProductDefined, SubscriptionUpdated, PositionsConverted>;
-  using Events = events<SignalReceived, CommandDenied, ProductTermsApplied>;
+  static constexpr int reducer_version = 4;
+  using Inputs = inputs<SendSignal, MarkCaptured, ProductDefined, SubscriptionUpdated, PositionsConverted, EntryDeferred,
+                        EntryExpired, EntriesUnblocked, MarketHoursReported, InstrumentReported, PriceReached,
+                        DeadlineReached, LateEntryRequested>;
+  using Events = events<SignalReceived, CommandDenied, ProductTermsApplied, DeadlineSet, EntriesDue, AlertTriggered,
+                        LateEntryGranted>;
+
+  static constexpr std::size_t directions_max = 1'024;  // beyond this, only sources with a subscription are added
 
   struct Said {
     Direction direction;
     std::optional<Ratio> stop_loss_ratio;
     bool operator==(const Said&) const = default;
+  };
+
+  struct Retries {
+    boost::container::flat_set<SubscriptionId> waiting{};
+    Time due_at{};  // of the first of them
+    Time deferred_at{};
+    std::optional<Time> timer_at{};
+    std::optional<Time> opens_at{};  // the end of the market's last known closure
+    ProductId awaits_price_of{};     // empty: a new price would not help
+    Time failed_mark_at{};
+    std::uint64_t rounds = 0;
+    std::uint32_t early = 0;                // rounds in a row that began before they were due
+    std::vector<SubscriptionId> expired{};  // and not yet in an alert
   };
 
   struct State {
@@ -42,11 +62,24 @@ struct Signal {
     std::optional<ProductTermsApplied> terms;      // without rows; none: the product has never had special terms
     std::uint64_t terms_applied = 0;
     bool is_pair = false;
+    boost::container::flat_map<SignalSourceId, Said> directions{};  // the last signal of each source that is not flat
+    Retries retries{};
   };
+
+  static void watches(const State& state, PriceWatch& out);
 
   static void decide(const State& state, const SendSignal& ask, const Moment& moment, Out<Events>& out);
   static void decide(const State& state, const ProductDefined& product, const Moment& moment, Out<Events>& out);
   static void decide(const State& state, const SubscriptionUpdated& subscription, const Moment& moment, Out<Events>& out);
+  static void decide(const State&, const LateEntryRequested&, const Moment&, Out<Events>&);
+  static void decide(const State&, const EntriesUnblocked&, const Moment&, Out<Events>&);
+  static void decide(const State&, const MarketHoursReported&, const Moment&, Out<Events>&);
+  static void decide(const State&, const InstrumentReported&, const Moment&, Out<Events>&);
+  static void decide(const State&, const PriceReached&, const Moment&, Out<Events>&);
+  static void decide(const State&, const DeadlineReached&, const Moment&, Out<Events>&);
+  static void decide(const State&, const EntryDeferred&, const Moment&, Out<Events>&) {}  // follow_up sets one timer for all
+  static void decide(const State&, const EntryExpired&, const Moment&, Out<Events>&) {}   // and raises one alert
+  static void follow_up(const State&, const Moment&, Out<Events>&);
 
   static void evolve(State& state, const MarkCaptured& mark);
   static void evolve(State& state, const ProductDefined& product);
@@ -55,10 +88,20 @@ struct Signal {
   static void evolve(State& state, const PositionsConverted& converted);
   static void evolve(State& state, const ProductTermsApplied& applied) { state.terms_applied = applied.number; }
   static void evolve(State&, const CommandDenied&) {}
+  static void evolve(State&, const LateEntryGranted&) {}
+  static void evolve(State& state, const EntryDeferred& deferred);
+  static void evolve(State& state, const EntriesDue& due);
+  static void evolve(State& state, const EntryExpired& expired) { state.retries.expired.push_back(expired.subscription); }
+  static void evolve(State& state, const AlertTriggered&) { state.retries.expired.clear(); }
+  static void evolve(State& state, const MarketHoursReported& hours) { state.retries.opens_at = hours.closure.opens_at; }
+  static void evolve(State& state, const PriceReached&) { state.retries.awaits_price_of = {}; }
+  static void evolve(State& state, const DeadlineSet& set) { state.retries.timer_at = set.at; }
 };
+BOOST_DESCRIBE_STRUCT(Signal::Retries, (),
+                      (waiting, due_at, deferred_at, timer_at, opens_at, awaits_price_of, failed_mark_at, rounds, early, expired))
 BOOST_DESCRIBE_STRUCT(Signal::Said, (), (direction, stop_loss_ratio))
 BOOST_DESCRIBE_STRUCT(Signal::State, (),
                       (lot, multiplier, mark, mark_source, mark_at, subscribers, owners, answered, keys_kept_ns, rate, terms,
-                       terms_applied, is_pair))
+                       terms_applied, is_pair, directions, retries))
 
 }  // namespace tally

@@ -58,12 +58,14 @@ void convert(const State& state, Quantity quantity, const IdempotencyKey& cause,
   out(std::move(intent));
 }
 
-// A conversion is not retried. The alert leaves that to a person.
+// A conversion is retried only as the first step of a pending entry. Otherwise the alert leaves that to a person.
 void after_conversion(const State& state, const IntentsReturned& returned, Quantity unfilled, const Moment& moment, Outlet& out) {
   const bool failed = unfilled != Quantity{};
   if (failed) {
     out(IntentReleased{intent_id(moment, state.conversion->number), returned.batch.product, unfilled, returned.rule,
                        returned.reason});
+    const bool for_entry = state.stage == Subscription::Stage::converted && !works(state) && !state.withdrawal;
+    if (for_entry && defer_entry(state, returned.rule, returned.reason, {}, moment, out)) return;
     out(AlertTriggered{rules::conversion_failed, Severity::warning, std::string(moment.self.text()),
                        "a conversion of " + abs(unfilled).text() + ' ' + state.currency + " was not filled: " + returned.reason,
                        moment.now});
@@ -75,7 +77,7 @@ void after_conversion(const State& state, const IntentsReturned& returned, Quant
   if (state.withdrawal && !failed) continue_withdrawal(state, moment, out);
   if (failed && state.stage == Subscription::Stage::converted)
     emit_entry(state, next_intent(state, moment, IntentReason::signal, state.heard->key),
-               {{}, rules::conversion_failed, "the currency for the entry could not be bought"}, out);
+               {{}, rules::conversion_failed, "the currency for the entry could not be bought"}, moment, out);
 }
 
 }  // namespace wishes

@@ -58,6 +58,7 @@ Sized entry_refusal(const State& state, Price price, bool late, const Moment& mo
   if (state.terms.stop_required && !signal.stop_loss_ratio)
     return refused_entry(rules::stop_required, worded(moment.rules, legacy::stop_required,
                                                       "the subscription requires a stop_loss_ratio for every entry"));
+  if (signal.arrived_expired) return refused_entry(rules::entry_expired, "the signal arrived after its entry had expired");
   if (price == Price{})
     return refused_entry(rules::mark_missing,
                          worded(moment.rules, legacy::no_price_for_sizing, "no mark price was available to size the position"));
@@ -90,9 +91,9 @@ Sized size_entry(const State& state, Price price, Money capital, bool late, cons
   }
 }
 
-void emit_entry(const State& state, IntentCreated intent, const Sized& sized, Outlet& out) {
+void emit_entry(const State& state, IntentCreated intent, const Sized& sized, const Moment& moment, Outlet& out) {
   intent.open = sized.quantity;
-  intent.target = sized.quantity;
+  intent.target += sized.quantity;
   if (sized.rule.empty()) {
     intent.stop_loss_ratio = state.heard->stop_loss_ratio.value_or(Ratio::whole(1));
     intent.entry = state.entry;
@@ -100,7 +101,10 @@ void emit_entry(const State& state, IntentCreated intent, const Sized& sized, Ou
   const IntentId id = intent.intent;
   out(std::move(intent));
   // A refused entry is recorded with its reason. The book ignores an intent of zero.
-  if (!sized.rule.empty()) out(IntentReleased{id, state.product, {}, sized.rule, sized.reason});
+  if (sized.rule.empty()) return;
+  out(IntentReleased{id, state.product, {}, sized.rule, sized.reason});
+  if (sized.rule == rules::entry_expired) return expire_entry(state, {}, moment, out);
+  defer_entry(state, sized.rule, sized.reason, state.pending ? state.pending->target : Quantity{}, moment, out);
 }
 
 Quantity affordable_part(const State& state, Quantity entry, Quantity keeps, Money equity) {

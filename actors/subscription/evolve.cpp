@@ -41,6 +41,8 @@ void trade(State& state, const LotFill& fill, std::optional<Ratio> stop_loss_rat
   state.multiplier = fill.multiplier;
   state.flat_retries = 0;
   wishes::note_position(state, before, stop_loss_ratio);
+  if (state.pending && sign(held(state)) == state.heard->direction.value && abs(state.position) >= abs(state.pending->target))
+    state.pending.reset();  // a late fill completed it
 }
 
 void settle_conversion(State& state, const SplitRow& row) {
@@ -55,6 +57,14 @@ bool needs_entry(const State& state, Direction direction) {
   if (outstanding(state) == Quantity{}) return sign(held(state)) != direction.value;
   if (state.intent->cancelling && held(state) == Quantity{}) return true;
   return sign(state.position + outstanding(state)) != direction.value;
+}
+
+// The time until which the signal's entry may be pending.
+std::optional<Time> entry_expiry(const State& state, const SignalReceived& signal) {
+  if (signal.direction.value == 0) return std::nullopt;
+  if (signal.roll && state.rolled_expiry) return state.rolled_expiry;
+  if (state.slot) return (signal.window ? signal.window->from : signal.received_at) + GroupTiming{}.exit_wait_ms * ns_per_ms;
+  return signal.window ? std::optional(signal.window->until) : std::nullopt;
 }
 
 // Its cause tells the four kinds apart: a withdrawal, an entry, the end of a position (no key) and a command.
@@ -72,6 +82,7 @@ void begin_conversion(State& state, const IntentCreated& created) {
 }
 
 void leave_contract(State& state) {
+  if (state.pending) wishes::end_pending_entry(state, RuleId("CONTRACT_LEFT"), "it was moved to another product");
   forget_terms(state);
   state.ended = false;
   state.currency_differs = !state.currency.empty();  // until the terms of the new one arrive
@@ -92,7 +103,9 @@ void settle(State& state, const SplitRow& row, const std::string& currency, cons
 }
 
 // Holds it flat as a signal would, but on a person's instruction.
-void hold_flat(State& state, const IdempotencyKey& key) {
+void hold_flat(State& state, const IdempotencyKey& key, Subscription::MissedEntry why) {
+  wishes::end_pending_entry(state, why.rule, {});
+  state.missed = std::move(why);
   state.heard = Subscription::Heard{key, Direction{}, std::nullopt, state.price, state.price_source, state.price_at, {}, true};
   state.flat_retries = 0;
   state.rolling = false;
@@ -106,6 +119,7 @@ void Subscription::evolve(State& state, const SubscriptionUpdated& updated) {
   if (!state.investor.empty() && updated.investor != state.investor) return;
   if (!state.investor.empty() && updated.product != state.product) leave_contract(state);
   if (updated.group && !state.slot) state.slot = Slot{*updated.group};
+  if (!updated.terms.active) wishes::end_pending_entry(state, rules::inactive, "a deactivation cancelled the entry");
   state.auto_convert = updated.auto_convert;
   state.investor = updated.investor;
   state.source = updated.source;
@@ -137,18 +151,27 @@ void Subscription::evolve(State& state, const SignalReceived& signal) {
   if (state.loss_exit) return;  // no signal interrupts the exit
   const bool exits = signal.direction.value == 0;
   if (signal.roll && !exits && !state.rolling) return;  // the roll has nothing to move
-  const bool invested = held(state) != Quantity{} || outstanding(state) != Quantity{} || state.stage != Stage::none;
+  const bool invested = held(state) != Quantity{} || outstanding(state) != Quantity{} || state.stage != Stage::none || state.pending;
+  const std::optional<Time> expires_at = entry_expiry(state, signal);
   state.rolling = signal.roll && exits && ((!held_flat(state) && invested) || (state.ended && state.rolling));
   state.stage = wishes::stages_entries(state) && needs_entry(state, signal.direction) ? Stage::due : Stage::none;
+  if (state.rolling) wishes::roll_pending_entry(state);
+  else state.rolled_expiry.reset();
+  if (state.pending && (!expires_at || signal.direction != state.heard->direction || state.stage != Stage::none))
+    state.pending.reset();
+  if (!signal.roll) state.missed.reset();
+  state.failures.clear();
   state.heard = Heard{signal.key,         signal.direction, signal.stop_loss_ratio, signal.mark,
                       signal.mark_source, signal.mark_at,   signal.received_at};
   state.heard->while_inactive = !state.terms.active;
+  state.heard->expires_at = expires_at;
+  state.heard->arrived_expired = expires_at && signal.received_at > *expires_at;
   state.flat_retries = 0;
   if (outstanding(state) != Quantity{}) state.intent->newer_signal = true;
 }
 
 void Subscription::evolve(State& state, const FlattenPositions& command) {
-  if (!state.investor.empty()) hold_flat(state, command.key);
+  if (!state.investor.empty()) hold_flat(state, command.key, {RuleId("FLATTENED"), "an operator flattened it"});
 }
 
 void Subscription::evolve(State& state, const VenuePermissionsApplied& venue) {
@@ -178,6 +201,8 @@ void Subscription::evolve(State& state, const WithdrawalRequested& request, Row 
   TALLY_ASSERT(!state.withdrawal);
   const WithdrawalRow& mine = request.rows.at(row.index);
   state.withdrawal = Withdrawal{request.key, mine.amount, {}, request.minimum_unit, 0};
+  wishes::end_pending_entry(state, rules::withdrawal, rules::withdrawal_text);
+  if (held(state) != Quantity{}) state.missed = MissedEntry{rules::withdrawal, rules::withdrawal_text};
   see_price(state, mine.mark, "withdrawal", request.at);
   if (row.index < request.rates.size()) see_rate(state, request.rates[row.index]);
 }
@@ -192,6 +217,10 @@ void Subscription::evolve(State& state, const DriftResolved& drift) {
   if (drift.kind != DriftKind::position) return;
   add_cash(state, drift.cash_currency, -notional(drift.price, drift.quantity, multiplier_of(drift)));
   if (!drift.base_currency.empty()) return add_pair_quantity(state, drift.quantity);
+  if (state.heard && sign(drift.quantity) == -state.heard->direction.value) {  // a person or the broker closed it
+    wishes::end_pending_entry(state, rules::drift_assigned, {});
+    state.missed = MissedEntry{rules::drift_assigned, "an operator assigned a drift to it"};
+  }
   trade(state, {drift.quantity, drift.price, multiplier_of(drift), ExecutionId("drift:" + std::to_string(drift.drift)), drift.at},
         std::nullopt);
   see_price(state, drift.price, "drift", drift.at);
@@ -237,6 +266,7 @@ void Subscription::evolve(State& state, const IntentCreated& created) {
     state.stage = Stage::none;
     if (state.slot) state.slot->granted = false;
   }
+  if (created.open != Quantity{}) state.pending.reset();
   state.intent = Intent{};
   state.intent->number = created.intent.number;
   state.intent->reason = created.reason;
@@ -248,6 +278,10 @@ void Subscription::evolve(State& state, const IntentCreated& created) {
 
 void Subscription::evolve(State& state, const IntentReleased& released) {
   if (wishes::is_conversion(state, released.intent)) return;
+  const bool unsized = released.quantity == Quantity{};
+  if (unsized) state.pending.reset();
+  if (unsized || (wishes::opens(*state.intent) && state.heard && sign(state.intent->open) == state.heard->direction.value))
+    state.missed = MissedEntry{released.rule, unsized ? released.reason : "", released.intent.number};
   state.intent->released += released.quantity;
   if (state.stage != Stage::none && !needs_entry(state, state.heard->direction)) state.stage = Stage::none;
   if (!given_back::is_dust(released.rule) || state.intent->close == Quantity{}) return;
@@ -280,7 +314,7 @@ void Subscription::evolve(State& state, const LossLimitReached& reached) {
   state.terms.active = false;
   state.loss_limit.reset();
   state.loss_exit = LossExit{reached.key, reached.limit.minimum_unit};
-  hold_flat(state, reached.key);
+  hold_flat(state, reached.key, {rules::loss_limit_reached, "its loss limit was reached"});
 }
 
 void Subscription::evolve(State& state, const LossLimitClosed&) { state.loss_exit.reset(); }

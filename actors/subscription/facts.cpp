@@ -12,7 +12,8 @@ bool corrects_trading_pnl(FactKind kind) {
 
 // A contract's end is the exit of a roll, so the roll's entry signal reopens the position in the next contract.
 void end_product(State& state) {
-  const bool invested = held(state) != Quantity{} || works(state) || state.stage != Subscription::Stage::none;
+  const bool invested = held(state) != Quantity{} || works(state) || state.stage != Subscription::Stage::none || state.pending;
+  roll_pending_entry(state);
   state.rolling = state.rolling || (invested && !held_flat(state));
   state.ended = true;
   state.stage = Subscription::Stage::none;
@@ -81,6 +82,8 @@ void Subscription::evolve(State& state, const PositionsConverted& event, Row row
   if (event.ended) wishes::end_product(state);
   if (wishes::works(state)) wishes::note_conversion(*state.intent, event);
   wishes::convert_prices(state, event);
+  if (state.pending && event.kind == FactKind::split)
+    state.pending->target = Quantity::from_units(state.pending->target.units() * event.new_shares / event.old_shares);
   const LotConversion conversion = convert_lots(state.lots, event, mine, state.multiplier);
   if (state.dust == state.position) state.dust = state.dust == Quantity{} ? Quantity{} : mine.after;
   state.position = mine.after;

@@ -24,13 +24,20 @@ inline const RuleId pair_missing{"PAIR_MISSING"};  // also denies a conversion
 inline const RuleId margin_insufficient{"MARGIN_INSUFFICIENT"};
 inline const RuleId no_free_slot{"NO_FREE_SLOT"};
 inline const RuleId conversion_failed{"CONVERSION_FAILED"};  // also an alert
+inline const RuleId entry_expired{"ENTRY_EXPIRED"};
 inline bool leaves_unsized(RuleId rule) {
   for (const RuleId known :
        {inactive, stale, stop_required, mark_missing, vc_exhausted, below_min_lot, size_out_of_range, short_not_allowed,
-        product_ended, currency_differs, rate_missing, pair_missing, margin_insufficient, no_free_slot, conversion_failed})
+        product_ended, currency_differs, rate_missing, pair_missing, margin_insufficient, no_free_slot, conversion_failed,
+        entry_expired})
     if (rule == known) return true;
   return false;
 }
+
+// A pending entry that was ended.
+inline const RuleId withdrawal{"WITHDRAWAL"};
+inline constexpr const char* withdrawal_text = "an immediate withdrawal cancelled the entry or closed the position";
+inline const RuleId drift_assigned{"DRIFT_ASSIGNED"};
 
 // A command that was denied.
 inline const RuleId key_reused{"KEY_REUSED"};

@@ -68,16 +68,6 @@ void keep_flat(const State& state, const Moment& moment, Outlet& out) {
   close_position(state, IntentReason::late_fill, moment, out);
 }
 
-// The unfilled part of an intent that a fact has cancelled, in new shares.
-Quantity rest_after_conversion(const State& state) {
-  const Subscription::Intent& over = *state.intent;
-  const Quantity rest = outstanding(state);
-  const Quantity entry = abs(rest) < abs(over.open) ? rest : over.open;
-  const Int128 lots = entry.units() * over.new_shares / over.old_shares / state.lot.units();
-  const Quantity exit = sign(state.position) == -sign(over.close) ? -state.position : Quantity{};
-  return exit + Quantity::from_units(lots * state.lot.units());
-}
-
 // Wants again what an order would have brought that was cancelled for others, as far as its terms still allow.
 // `released` left the cash in this decision.
 void ask_again(const State& state, Money released, const Moment& moment, Outlet& out) {
@@ -100,6 +90,15 @@ void ask_again(const State& state, Money released, const Moment& moment, Outlet&
 }
 
 }  // namespace
+
+Quantity rest_after_conversion(const State& state) {
+  const Subscription::Intent& over = *state.intent;
+  const Quantity rest = outstanding(state);
+  const Quantity entry = abs(rest) < abs(over.open) ? rest : over.open;
+  const Int128 lots = entry.units() * over.new_shares / over.old_shares / state.lot.units();
+  const Quantity exit = sign(state.position) == -sign(over.close) ? -state.position : Quantity{};
+  return exit + Quantity::from_units(lots * state.lot.units());
+}
 
 IntentCreated next_intent(const State& state, const Moment& moment, IntentReason reason, const IdempotencyKey& cause) {
   IntentCreated intent;
@@ -139,7 +138,7 @@ void open_position(const State& state, Money released, bool late, const Moment& 
   intent.virtual_capital = virtual_capital(state, intent.price) - released;
   const Sized sized = size_entry(state, signal.price, intent.virtual_capital, late, moment);
   intent.close = -held(state);
-  emit_entry(state, std::move(intent), sized, out);
+  emit_entry(state, std::move(intent), sized, moment, out);
 }
 
 void close_position(const State& state, IntentReason reason, const Moment& moment, Outlet& out) {
@@ -182,6 +181,9 @@ void after_intent(const State& state, const RuleId& why, const Moment& moment, O
   if (again && !over.cancelling) ask_again(state, step.released, moment, out);  // a signal in between only repeated it
   else if (over.newer_signal)
     open_position(state, step.released, why == given_back::not_judged || is_stale(*state.heard, moment), moment, out);
+  else if (moment.rules >= 7 && !unsellable && (!state.withdrawal || step.finished) && unwanted(state) &&
+           closable(state, held(state)))
+    close_position(state, IntentReason::signal, moment, out);  // the signal's entry is cancelled or pending, but not its exit
 }
 
 }  // namespace wishes
@@ -195,7 +197,8 @@ void Subscription::decide(const State& state, const SignalReceived& signal, cons
   if (signal.direction.value == 0) return go_flat(state, signal.key, IntentReason::forced_flat, moment, out);
   const bool valued = signal.mark != Price{} || state.position == Quantity{};
   if (state.loss_exit || (valued && enforce_loss_limit(state, moment, out))) return;
-  if (works(state) && sign(state.intent->open) == signal.direction.value) return;
+  // If only the exit of a reversal is left, a signal that may wait enters after it.
+  if (works(state) && sign(state.intent->open) == signal.direction.value && (opens(*state.intent) || !signal.window)) return;
   if (works(state)) return supersede_intent(state, moment, out);
   open_position(state, {}, is_late(signal, moment), moment, out);
 }
@@ -205,6 +208,7 @@ void Subscription::decide(const State& state, const RiskRejected& rejected, Row 
   if (!works(state) || id.number != state.intent->number || !opens(*state.intent)) return;
   const Quantity denied = state.intent->open - state.intent->released;
   out(IntentReleased{id, state.product, denied, rejected.rule, rejected.reason});
+  defer_released_entry(state, rejected.rule, rejected.reason, moment, out);
   if (outstanding(state) == denied) after_intent(state, rejected.rule, moment, out);
 }
 
@@ -229,7 +233,10 @@ void Subscription::decide(const State& state, const IntentsReturned& returned, R
   // A late fill of what comes back may stand in the same entry, and is folded already.
   const Quantity unfilled = abs(back.unfilled) < abs(working) ? back.unfilled : working;
   TALLY_ASSERT(unfilled == Quantity{} || sign(back.unfilled) == sign(working));
-  if (unfilled != Quantity{}) out(IntentReleased{back.intent, state.product, unfilled, returned.rule, returned.reason});
+  if (unfilled != Quantity{}) {
+    out(IntentReleased{back.intent, state.product, unfilled, returned.rule, returned.reason});
+    defer_released_entry(state, returned.rule, returned.reason, moment, out);
+  }
   if (unfilled == working) after_intent(state, returned.rule, moment, out);
 }
 

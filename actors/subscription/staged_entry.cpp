@@ -15,7 +15,7 @@ namespace {
 using Stage = Subscription::Stage;
 
 void emit_staged_entry(const State& state, const Sized& sized, const Moment& moment, Outlet& out) {
-  emit_entry(state, next_intent(state, moment, IntentReason::signal, state.heard->key), sized, out);
+  emit_entry(state, next_intent(state, moment, IntentReason::signal, state.heard->key), sized, moment, out);
 }
 
 // The foreign cash to buy so that the entry borrows none. Shorts and margined products pay no notional.
@@ -66,7 +66,7 @@ SlotStatus slot_status(const State& state) {
     return stays ? SlotStatus::held : SlotStatus::exiting;
   }
   if (closable(state, held(state))) return unwanted(state) ? SlotStatus::exiting : SlotStatus::held;
-  if (state.slot->granted && state.stage != Stage::none) return SlotStatus::held;
+  if (state.slot->granted && (state.stage != Stage::none || state.pending)) return SlotStatus::held;
   const bool in_use = state.slot->status == SlotStatus::held || state.slot->status == SlotStatus::exiting;
   if (converting(state) && in_use) return SlotStatus::exiting;
   return state.stage == Stage::none ? SlotStatus::free : SlotStatus::requested;
@@ -84,8 +84,9 @@ void report_slot(const State& state, const Moment& moment, Outlet& out) {
 
 void Subscription::follow_up(const State& state, const Moment& moment, Out<Events>& out) {
   using namespace wishes;
+  if (state.pending && resume_after_exit(state, moment, out)) return;
   if (state.stage == Stage::none && !stages_entries(state)) return;
-  if (!works(state) && !converting(state) && !state.withdrawal) {
+  if (!works(state) && !converting(state) && !state.withdrawal && !state.pending) {
     const bool flat = !closable(state, held(state));
     if (flat && (state.stage == Stage::none ? convert_back(state, moment, out) : advance_entry(state, moment, out))) return;
     if (return_surplus(state, moment, out)) return;

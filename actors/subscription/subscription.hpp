@@ -22,6 +22,8 @@
 //   facts        dividends, splits and settlements change it by their rows. An intent that a split cancels is renewed in new shares
 //   staged       a group's member, or one that converts its cash, exits first. Its entry follows when it has a slot and the
 //                currency, and is sized at the newest price (staged_entry.cpp)
+//   pending      an entry that meets a temporary obstacle is retried as a new intent until its signal expires. Another direction, a
+//                halt, a flatten, a loss limit, an immediate withdrawal or a deactivation ends it for good (pending_entry.cpp)
 //   no rounding  virtual capital is exact; sizing rounds down to lots, releases to whole minimum units, nothing else does
 //
 //              opening signal                    fills, returns                   direction 0
@@ -31,6 +33,8 @@
 //       ^                                                            v                               v
 //       '--------------------------------------------------------- working                      held flat
 #pragma once
+
+#include <boost/container/flat_map.hpp>
 
 #include "actors/capital.hpp"
 #include "actors/permanent_dedupe_index.hpp"
@@ -45,17 +49,17 @@ namespace tally {
 
 struct Subscription {
   static constexpr EntityKind kind = EntityKind::subscription;
-  static constexpr int reducer_version = 6;
+  static constexpr int reducer_version = 7;
   // Only folded: BufferAdjusted, FillSplit, InternalNettingSettled, VenuePermissionsApplied, ShortfallUpdated, ProductTermsApplied,
   // LotsReceived.
   using Inputs = inputs<SubscriptionUpdated, CapitalAllotted, BufferAdjusted, SignalReceived, FillSplit, InternalNettingSettled,
                         RiskRejected, IntentsReturned, ReleaseCapital, WithdrawalRequested, DriftResolved, FillCorrected,
                         DeadlineReached, PriceReached, FlattenPositions, VenuePermissionsApplied, ShortfallUpdated,
                         ProductTermsApplied, CashAttributed, PositionsConverted, PositionsSettled, LotsReceived, ConvertCash,
-                        SlotAssigned>;
+                        SlotAssigned, EntriesDue, EntriesCancelled, EnterLate, LateEntryGranted>;
   using Events = events<IntentCreated, IntentReleased, IntentCancelRequested, SignalForcedFlatHandled, CapitalReleased,
                         CommandDenied, AlertTriggered, DeadlineSet, LossLimitReached, LossLimitClosed, LotsTransferred,
-                        SlotUpdated>;
+                        SlotUpdated, EntryDeferred, EntryExpired, LateEntryRequested>;
 
   static constexpr std::uint32_t withdrawal_rounds_max = 3;  // of reductions that were traded whole; the last one closes everything
   static constexpr std::uint32_t reduction_retries_max = 7;  // of one of which nothing is traded: about two minutes
@@ -76,6 +80,22 @@ struct Subscription {
     Time at;  // when it came in; ns 0: an operator's word, which is never late
     bool by_operator = false;
     bool while_inactive = false;
+    std::optional<Time> expires_at{};  // of its entry; none: a denial is final
+    bool arrived_expired = false;
+  };
+
+  // The latest signal's entry, between two attempts. `heard->expires_at` is set.
+  struct PendingEntry {
+    RuleId obstacle;
+    Quantity target;  // the position that the last attempt would have left; zero: it was not sized
+    Time retry_at;
+  };
+
+  // The reason why the latest signal's entry was not filled, for people.
+  struct MissedEntry {
+    RuleId rule;
+    std::string reason;  // empty if another entity refused: its text may show the account's totals, and investors see this state
+    std::uint64_t intent = 0;
   };
 
   // The latest intent. It works while close + open is not filled + released.
@@ -133,8 +153,17 @@ struct Subscription {
     Money minimum_unit;
   };
 
+  // The part of the state that pending_entry.cpp maintains.
+  struct EntryAttempts {
+    std::optional<PendingEntry> pending{};
+    boost::container::flat_map<RuleId, std::uint32_t> failures{};  // of the latest signal's entry, by obstacle
+    std::uint64_t deferrals = 0;
+    std::optional<Time> rolled_expiry{};   // of a pending entry that a roll is moving to the next contract
+    std::optional<MissedEntry> missed{};
+  };
+
   // Stake has the cash, which may be negative while leveraged, and the position, which is the sum of the lots.
-  struct State : Stake {
+  struct State : Stake, EntryAttempts {
     InvestorId investor;                   // empty: not added yet
     SignalSourceId source;
     ProductId product;
@@ -206,6 +235,10 @@ struct Subscription {
   static void decide(const State&, const PositionsSettled&, const Moment&, Out<Events>&);
   static void decide(const State&, const ConvertCash&, const Moment&, Out<Events>&);
   static void decide(const State&, const SlotAssigned&, const Moment&, Out<Events>&);
+  static void decide(const State&, const EntriesDue&, const Moment&, Out<Events>&);
+  static void decide(const State&, const EnterLate&, const Moment&, Out<Events>&);
+  static void decide(const State&, const LateEntryGranted&, const Moment&, Out<Events>&);
+  static void decide(const State&, const EntriesCancelled&, const Moment&, Out<Events>&) {}  // follow_up frees the slot
   static void follow_up(const State&, const Moment&, Out<Events>&);
 
   static void evolve(State&, const SubscriptionUpdated&);
@@ -229,6 +262,9 @@ struct Subscription {
   static void evolve(State&, const LotsReceived&);
   static void evolve(State&, const ConvertCash&);
   static void evolve(State&, const SlotAssigned&);
+  static void evolve(State&, const EntriesDue&);
+  static void evolve(State&, const EntriesCancelled&);
+  static void evolve(State&, const LateEntryGranted&);
 
   static void evolve(State&, const IntentCreated&);
   static void evolve(State&, const IntentReleased&);
@@ -242,11 +278,17 @@ struct Subscription {
   static void evolve(State&, const LossLimitClosed&);
   static void evolve(State&, const LotsTransferred&);
   static void evolve(State&, const SlotUpdated&);
+  static void evolve(State&, const EntryDeferred&);
+  static void evolve(State&, const EntryExpired&);
+  static void evolve(State&, const LateEntryRequested&) {}
 
   static State shown(State state);   // for people: as it is, without each old key
 };
 BOOST_DESCRIBE_STRUCT(Subscription::Heard, (),
-                      (key, direction, stop_loss_ratio, price, price_source, price_at, at, by_operator, while_inactive))
+                      (key, direction, stop_loss_ratio, price, price_source, price_at, at, by_operator, while_inactive,
+                       expires_at, arrived_expired))
+BOOST_DESCRIBE_STRUCT(Subscription::PendingEntry, (), (obstacle, target, retry_at))
+BOOST_DESCRIBE_STRUCT(Subscription::MissedEntry, (), (rule, reason, intent))
 BOOST_DESCRIBE_STRUCT(Subscription::Intent, (),
                       (number, reason, close, open, filled, released, stop_loss_ratio, cancelling, newer_signal, new_shares,
                        old_shares))
@@ -256,7 +298,9 @@ BOOST_DESCRIBE_STRUCT(Subscription::Conversion, (), (number, open))
 BOOST_DESCRIBE_STRUCT(Subscription::Slot, (), (group, status, number, granted, minimum_unit))
 BOOST_DESCRIBE_ENUM(Subscription::Stage, none, due, converted)
 BOOST_DESCRIBE_STRUCT(Subscription::LossExit, (), (key, minimum_unit))
-BOOST_DESCRIBE_STRUCT(Subscription::State, (),
+BOOST_DESCRIBE_STRUCT(Subscription::EntryAttempts, (), (pending, failures, deferrals, rolled_expiry, missed))
+// The macro takes no more fields than these.
+BOOST_DESCRIBE_STRUCT(Subscription::State, (Subscription::EntryAttempts),
                       (investor, source, product, terms, version, cash, buffer, position, lots, realized, fees, stop_loss_ratio,
                        stop_alerted, price, price_source, price_at, lot, multiplier, heard, intent, intents, flat_retries,
                        withdrawal, answered, taken, entry, pays_in_kind, dust, rolling, loss_limit, loss_exit, allows_short,

@@ -51,10 +51,22 @@ struct Sized {
 Sized entry_refusal(const State& state, Price price, bool late, const Moment& moment);
 // Sizes the latest signal's entry. With `will_convert`, the foreign cash that it holds now is no limit.
 Sized size_entry(const State& state, Price price, Money capital, bool late, const Moment& moment, bool will_convert = false);
-// Emits `intent` with this entry, and its release if it is refused.
-void emit_entry(const State& state, IntentCreated intent, const Sized& sized, Outlet& out);
+// Emits `intent` with this entry, and its release if it is refused. `intent.target` is the position without the entry.
+void emit_entry(const State& state, IntentCreated intent, const Sized& sized, const Moment& moment, Outlet& out);
 // As much of an entry as its leverage and margin allow, at the last price and beside the position that it `keeps`.
 Quantity affordable_part(const State& state, Quantity entry, Quantity keeps, Money equity);
+
+// ---- pending entries (pending_entry.cpp) ----
+// Lets the latest signal's entry wait if this refusal is temporary and the signal allows it. Returns whether it waits.
+bool defer_entry(const State& state, const RuleId& rule, std::string_view reason, Quantity target, const Moment& moment, Outlet& out);
+// The same for the open intent, whose entry is released in this decision.
+void defer_released_entry(const State& state, const RuleId& rule, std::string_view reason, const Moment& moment, Outlet& out);
+void expire_entry(const State& state, const RuleId& obstacle, const Moment& moment, Outlet& out);
+// Requests a retry at once if the pending entry waited for an exit that is over. Returns whether it did.
+bool resume_after_exit(const State& state, const Moment& moment, Outlet& out);
+// Folds. After end_pending_entry(), an attempt that is under way is not repeated either.
+void end_pending_entry(State& state, const RuleId& rule, std::string reason);
+void roll_pending_entry(State& state);
 
 // ---- conversions (conversion.cpp) ----
 inline ScopedKey conversion_key(const IdempotencyKey& key) { return {Symbol("convert"), key}; }
@@ -65,6 +77,9 @@ void after_conversion(const State& state, const IntentsReturned& returned, Quant
 
 // The next intent, with everything filled in but its legs' sizes and what they were sized with.
 IntentCreated next_intent(const State& state, const Moment& moment, IntentReason reason, const IdempotencyKey& cause);
+
+// The unfilled part of an intent that a fact has cancelled, in new shares.
+Quantity rest_after_conversion(const State& state);
 
 // Something newer waits for the working intent: the book is to give it back, or to say when it is over. (Of a withdrawal's
 // intent it says so unasked.)

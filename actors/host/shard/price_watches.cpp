@@ -117,7 +117,7 @@ bool same_but_for_marks(const PriceWatch& a, const PriceWatch& b) {
            x.foreign_cash == y.foreign_cash;
   };
   return a.worth_least == b.worth_least && a.worth_most == b.worth_most && a.gross_most == b.gross_most &&
-         a.leverage_most == b.leverage_most && a.cash == b.cash && a.stale_most == b.stale_most &&
+         a.leverage_most == b.leverage_most && a.cash == b.cash && a.stale_most == b.stale_most && a.newest_at == b.newest_at &&
          std::ranges::equal(a.held, b.held, same_holding);
 }
 
@@ -290,6 +290,13 @@ const MarkCaptured* PriceWatches::mark_of(const Watched& held) const {
 void PriceWatches::ask(std::uint32_t index, ProductId by) {
   Watcher& watcher = watchers_[index];
   if (watcher.beyond) return;
+  if (watcher.watch.newest_at) {
+    Product& product = products_[watcher.places.front().product];
+    renew(product);
+    if (!product.mark || product.mark->at <= *watcher.watch.newest_at) return ask_with_next(watcher);
+    watcher.beyond = true;
+    return beyond_.push_back(index);
+  }
   Room room;
   bool told_already = false;
   try {

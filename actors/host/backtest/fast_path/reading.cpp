@@ -104,7 +104,7 @@ class StateReader {
 
   // The product has had at most one subscription.
   bool take(ProductId, const Signal::State& state) {
-    return sets_only<"lot multiplier mark mark_source mark_at subscribers owners answered keys_kept_ns">(state) &&
+    return sets_only<"lot multiplier mark mark_source mark_at subscribers owners answered keys_kept_ns directions">(state) &&
            state.owners.size() <= 1;
   }
 
@@ -120,7 +120,7 @@ class StateReader {
     const bool covered =
         sets_only<
             "investor source product terms version cash buffer position lots realized fees stop_loss_ratio stop_alerted price "
-            "price_source price_at lot multiplier heard intent intents flat_retries answered taken">(state) &&
+            "price_source price_at lot multiplier heard intent intents flat_retries answered taken missed">(state) &&
         covers_terms(state.terms) && !state.investor.empty() && place && place->subscription.empty() &&
         outstanding(state) == Quantity{} && state.lots.size() == (state.position == Quantity{} ? 0 : 1) &&
         (state.position != Quantity{} || state.cash + state.buffer >= Money{});
@@ -160,7 +160,7 @@ class StateReader {
     return sets_only<
                "limits limits_version limits_key armed halt_count rearm_count rearm_pending rearm_key rearm_scope keys back_on "
                "subscribers cash peak day day_start seen_at rules idle marked_at day_at products totals sources unattributed "
-               "sweep_at rejections reject_alert_at">(state) &&
+               "sweep_at rejections reject_alert_at withdrawing">(state) &&
            covers_limits(state.limits) && state.armed && state.rules == covered_rules_version && state.peak > Money{} &&
            std::ranges::all_of(state.products, [this](const auto& known) { return take(known.first, known.second); });
   }

@@ -1,0 +1,36 @@
+#include "actors/entry_obstacles.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "actors/order_obstacle.hpp"
+
+namespace tally {
+
+std::int64_t EntryObstacle::delay_ns(std::uint32_t failures) const {
+  return std::min(std::int64_t{1} << std::min(failures, 30U), delay_max_s) * ns_per_s;
+}
+
+const EntryObstacle* temporary_obstacle(const RuleId& rule, std::string_view reason) {
+  using enum EntryObstacle::Awaits;
+  // The longest delay is short if the obstacle can end without an event.
+  static constexpr auto obstacles = std::to_array<EntryObstacle>({
+      {"NOT_RECONCILED", reconciliation, 3'600, "there has been no clean reconciliation since startup"},
+      {"MARK_MISSING", price, 3'600, "no price is available"},
+      {"MARK_STALE", price, 3'600, "the price is stale"},
+      {"MID_UNAVAILABLE", price, 3'600, "no mid price is available for an internal cross"},
+      {"RATE_MISSING", price, 900, "no exchange rate is available"},
+      {"RATE_STALE", price, 900, "the exchange rate is stale"},
+      {order_obstacle::market_closed, nothing, 900, "the market is closed"},
+      {order_obstacle::broker_unavailable, reconciliation, 300, "the broker is unavailable"},
+      {order_obstacle::not_at_venue, nothing, 300, "the order did not reach the broker"},
+      {order_obstacle::rate_limited, nothing, 60, "the broker's rate limit is reached"},
+      {exit_open_code, nothing, 3'600, "an exit, a conversion or a withdrawal is under way"},
+  });
+  const RuleId of_order = order_obstacle::of(rule, reason);
+  if (of_order.empty() && rule.text() == order_obstacle::not_at_venue) return nullptr;  // the broker had accepted it
+  const auto found = std::ranges::find(obstacles, (of_order.empty() ? rule : of_order).text(), &EntryObstacle::code);
+  return found == obstacles.end() ? nullptr : &*found;
+}
+
+}  // namespace tally

@@ -1,0 +1,88 @@
+#include "actors/risk_authority/pending_entries.hpp"
+
+#include <algorithm>
+
+#include "actors/entry_obstacles.hpp"
+#include "actors/risk_authority/scopes.hpp"
+
+namespace tally {
+namespace {
+
+void unblock_entries(const RiskState& state, bool RetriedProduct::*awaits, Out<RiskAuthority::Events>& out) {
+  std::uint64_t number = state.unblocked;
+  for (const auto& [product, retried] : state.retried)
+    if (retried.*awaits) out(EntriesUnblocked{product, ++number});
+}
+
+RetriedProduct& note_retries(RiskState& state, ProductId product, Time until) {
+  RetriedProduct& retried = state.retried.try_emplace(product, RetriedProduct{until}).first->second;
+  retried.until = std::max(retried.until, until);
+  return retried;
+}
+
+constexpr std::string_view withdrawal_rule = "WITHDRAWAL";
+
+// An immediate withdrawal cancels entries once, when the treasury accepts it. It may then be held for long.
+void cancel_for_withdrawal(const RiskState& state, InvestorId investor, Out<RiskAuthority::Events>& out) {
+  if (const auto found = state.withdrawing.find(investor); found != state.withdrawing.end())
+    cancel_pending_entries(state, found->second, RuleId(withdrawal_rule), {ScopeKind::investor, investor.symbol()}, out);
+}
+
+}  // namespace
+
+void cancel_pending_entries(const RiskState& state, const IdempotencyKey& key, const RuleId& rule, const TradingScope& scope,
+                            Out<RiskAuthority::Events>& out) {
+  if (state.rules < 7) return;
+  if (auto subscriptions = subscriptions_in(state, scope); !subscriptions.empty())
+    out(EntriesCancelled{key, rule, std::move(subscriptions)});
+}
+
+void unblock_entries_without_price(const RiskState& state, Out<RiskAuthority::Events>& out) {
+  unblock_entries(state, &RetriedProduct::awaits_price, out);
+}
+
+bool is_retried(const RiskState& state, ProductId product, const RuleId& rule, std::string_view reason) {
+  const auto retried = state.retried.find(product);
+  return retried != state.retried.end() && state.seen_at <= retried->second.until && temporary_obstacle(rule, reason);
+}
+
+void RiskAuthority::decide(const State& state, const ReconciliationCompleted& completed, const Moment&, Out<Events>& out) {
+  if (completed.clean) unblock_entries(state, &RetriedProduct::awaits_reconciliation, out);
+}
+
+void RiskAuthority::decide(const State& state, const PayoutCleared& cleared, const Moment&, Out<Events>& out) {
+  cancel_for_withdrawal(state, cleared.investor, out);
+}
+
+void RiskAuthority::decide(const State& state, const PayoutHeld& held, const Moment&, Out<Events>& out) {
+  if (held.action != PayoutHoldAction::deny) cancel_for_withdrawal(state, held.investor, out);
+}
+
+void RiskAuthority::evolve(State& state, const PayoutRequested& request) {
+  state.withdrawing.erase(request.investor);
+  if (state.rules >= 7 && request.immediate && request.deniable) state.withdrawing[request.investor] = request.key;
+}
+
+void RiskAuthority::evolve(State& state, const EntriesCancelled& cancelled) {
+  if (cancelled.rule.text() == withdrawal_rule)
+    state.withdrawing.erase(state.subscribers.at(cancelled.subscriptions.front()).investor);
+}
+
+void RiskAuthority::evolve(State& state, const SignalReceived& signal) {
+  if (signal.window) note_retries(state, signal.product, signal.window->until);
+}
+
+void RiskAuthority::evolve(State& state, const EntryDeferred& deferred) {
+  RetriedProduct& retried = note_retries(state, deferred.product, deferred.expires_at);
+  const EntryObstacle* obstacle = temporary_obstacle(deferred.obstacle);
+  if (obstacle && obstacle->awaits == EntryObstacle::Awaits::price) retried.awaits_price = true;
+  if (obstacle && obstacle->awaits == EntryObstacle::Awaits::reconciliation) retried.awaits_reconciliation = true;
+}
+
+void RiskAuthority::evolve(State& state, const EntriesUnblocked& unblocked) {
+  state.unblocked = unblocked.number;
+  RetriedProduct& retried = state.retried[unblocked.product];
+  retried.awaits_price = retried.awaits_reconciliation = false;
+}
+
+}  // namespace tally

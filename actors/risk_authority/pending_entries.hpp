@@ -1,0 +1,18 @@
+// The risk authority's part in pending entries. It cancels them, reports when their obstacle may have gone, and keeps their
+// attempts out of the REJECT_RATE alert.
+#pragma once
+
+#include "actors/risk_authority/risk_authority.hpp"
+
+namespace tally {
+
+void cancel_pending_entries(const RiskState& state, const IdempotencyKey& key, const RuleId& rule, const TradingScope& scope,
+                            Out<RiskAuthority::Events>& out);
+
+// To be called when the limits change, since they include the maximum age of a price.
+void unblock_entries_without_price(const RiskState& state, Out<RiskAuthority::Events>& out);
+
+// Whether this denial or rejection is a temporary obstacle in a product whose entries are being retried.
+bool is_retried(const RiskState& state, ProductId product, const RuleId& rule, std::string_view reason = {});
+
+}  // namespace tally

@@ -1,0 +1,113 @@
+// The retry timer for the pending entries of one product, and the alert for those that expired.
+//
+// All waiting subscriptions are retried when the first one is due. A retry always starts at a deadline, because its input carries
+// the current price. A subscription that fails again registers again.
+#include <algorithm>
+
+#include "actors/entry_obstacles.hpp"
+#include "actors/signal/signal.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::uint32_t early_retries_max = 8;  // in a row; further ones keep the following distance
+constexpr std::int64_t early_retry_spacing_ns = 60 * ns_per_s;
+constexpr std::int64_t price_delay_max_ns =
+    60 * ns_per_s;  // an older price than the last attempt less this belongs to a catch-up
+constexpr std::size_t expired_names_max = 5;
+
+std::string retry_deadline(const Signal::Retries& retries) { return "entries:" + std::to_string(retries.rounds + 1); }
+
+// An overdue timer is set again, because an operator may have quarantined its input.
+void retry_by(const Signal::Retries& retries, Time latest, const Moment& moment, Out<Signal::Events>& out) {
+  const Time at = std::max(latest, moment.now);
+  if (retries.waiting.empty() || (retries.timer_at && moment.now <= *retries.timer_at && *retries.timer_at <= at)) return;
+  out(DeadlineSet{{Signal::kind, moment.self}, retry_deadline(retries), at});
+}
+
+void retry_early(const Signal::Retries& retries, const Moment& moment, Out<Signal::Events>& out) {
+  retry_by(retries, retries.early < early_retries_max ? moment.now : retries.deferred_at + early_retry_spacing_ns, moment, out);
+}
+
+AlertTriggered expiry_alert(const Signal::Retries& retries, const Moment& moment) {
+  std::string names;
+  for (std::size_t i = 0; i < std::min(retries.expired.size(), expired_names_max); ++i)
+    names.append(i == 0 ? "" : ", ").append(retries.expired[i].text());
+  if (retries.expired.size() > expired_names_max)
+    names += " and " + std::to_string(retries.expired.size() - expired_names_max) + " more";
+  const std::string product(moment.self.text());
+  return {RuleId("ENTRY_EXPIRED"), Severity::warning, product,
+          "An entry in " + product + " expired for " + names +
+              ". See the reason with `tally subscription mismatches`, and enter late with `tally subscription enter`.",
+          moment.now};
+}
+
+}  // namespace
+
+void Signal::watches(const State& state, PriceWatch& out) {
+  if (state.retries.awaits_price_of.empty()) return;
+  out.held.push_back({state.retries.awaits_price_of, {}, state.multiplier, state.mark});
+  out.newest_at = std::max(state.retries.failed_mark_at, state.retries.deferred_at + -price_delay_max_ns);
+}
+
+void Signal::decide(const State& state, const PriceReached&, const Moment& moment, Out<Events>& out) {
+  retry_early(state.retries, moment, out);
+}
+
+void Signal::decide(const State& state, const EntriesUnblocked&, const Moment& moment, Out<Events>& out) {
+  retry_early(state.retries, moment, out);
+}
+
+// The closure may have made the last close a valid price.
+void Signal::decide(const State& state, const MarketHoursReported&, const Moment& moment, Out<Events>& out) {
+  retry_early(state.retries, moment, out);
+}
+
+void Signal::decide(const State& state, const InstrumentReported& instrument, const Moment& moment, Out<Events>& out) {
+  if (instrument.trades) retry_early(state.retries, moment, out);
+}
+
+void Signal::decide(const State& state, const DeadlineReached& deadline, const Moment& moment, Out<Events>& out) {
+  const Retries& retries = state.retries;
+  if (deadline.name != retry_deadline(retries)) return;  // its round was brought forward
+  EntriesDue due{ProductId(moment.self),
+                 retries.rounds + 1,
+                 state.mark,
+                 state.mark_source,
+                 state.mark_at,
+                 state.rate,
+                 state.lot,
+                 {},
+                 moment.now};
+  due.subscriptions.assign(retries.waiting.begin(), retries.waiting.end());
+  out(std::move(due));
+}
+
+void Signal::follow_up(const State& state, const Moment& moment, Out<Events>& out) {
+  const Retries& retries = state.retries;
+  if (!retries.expired.empty()) out(expiry_alert(retries, moment));
+  const bool closed = retries.opens_at > moment.now;
+  retry_by(retries, closed ? std::min(retries.due_at, *retries.opens_at) : retries.due_at, moment, out);
+}
+
+void Signal::evolve(State& state, const EntryDeferred& deferred) {
+  Retries& retries = state.retries;
+  retries.due_at = retries.waiting.empty() ? deferred.retry_at : std::min(retries.due_at, deferred.retry_at);
+  retries.waiting.insert(deferred.subscription);
+  retries.deferred_at = deferred.at;
+  const EntryObstacle* obstacle = temporary_obstacle(deferred.obstacle);
+  if (!obstacle || obstacle->awaits != EntryObstacle::Awaits::price) return;
+  retries.awaits_price_of = deferred.product;
+  retries.failed_mark_at = state.mark_at;
+}
+
+void Signal::evolve(State& state, const EntriesDue& due) {
+  Retries& retries = state.retries;
+  retries.early = due.at < retries.due_at ? retries.early + 1 : 0;
+  retries.rounds = due.number;
+  retries.waiting.clear();
+  retries.timer_at.reset();
+  retries.awaits_price_of = {};
+}
+
+}  // namespace tally

@@ -1,0 +1,144 @@
+// Entries that met a temporary obstacle.
+//
+//   intent --released--> EntryDeferred --> pending --EntriesDue--> a new intent, or EntryExpired
+//
+// Only released quantity is retried, so an order in doubt never is. A group's member keeps its slot and its capital meanwhile.
+#include <algorithm>
+
+#include "actors/entry_obstacles.hpp"
+#include "actors/subscription/wishes.hpp"
+
+namespace tally {
+namespace wishes {
+namespace {
+
+// Other subscriptions close an opposite position in the same intent as the entry.
+bool must_wait_for_exit(const State& state) {
+  const bool exits_first = stages_entries(state) && unwanted(state) && closable(state, held(state));
+  return works(state) || converting(state) || state.withdrawal || exits_first;
+}
+
+void emit_deferral(const State& state, const RuleId& obstacle, Quantity target, Time retry_at, const Moment& moment,
+                   Outlet& out) {
+  const Time expires_at = *state.heard->expires_at;
+  out(EntryDeferred{SubscriptionId(moment.self), state.deferrals + 1, state.product, state.heard->key, obstacle, target,
+                    std::min(retry_at, expires_at), expires_at, moment.now});
+}
+
+// A part of the entry may have been filled. The position then grows to the smaller of its old and its new size.
+void retry_entry(const State& state, const Moment& moment, Outlet& out) {
+  IntentCreated intent = next_intent(state, moment, IntentReason::signal, state.heard->key);
+  Sized sized = size_entry(state, state.price, intent.virtual_capital, is_stale(*state.heard, moment), moment);
+  if (sign(held(state)) != state.heard->direction.value) {
+    intent.close = -held(state);
+    return emit_entry(state, std::move(intent), sized, moment, out);
+  }
+  intent.target = state.position;
+  if (sized.rule.empty()) {
+    const Quantity missing = std::min(abs(sized.quantity), abs(state.pending->target)) - abs(state.position);
+    const Int128 lots = missing.units() / state.lot.units();
+    sized.quantity = Quantity::from_units(lots * state.lot.units() * sign(state.position));
+    if (lots <= 0) sized = {{}, rules::below_min_lot, "the rest of the entry is less than one lot at the current price"};
+  }
+  emit_entry(state, std::move(intent), sized, moment, out);
+}
+
+}  // namespace
+
+void expire_entry(const State& state, const RuleId& obstacle, const Moment& moment, Outlet& out) {
+  out(EntryExpired{SubscriptionId(moment.self), state.product, state.heard->key, obstacle});
+}
+
+bool defer_entry(const State& state, const RuleId& rule, std::string_view reason, Quantity target, const Moment& moment,
+                 Outlet& out) {
+  if (moment.rules < 7 || !state.heard || !state.heard->expires_at || !state.terms.active || state.ended) return false;
+  const EntryObstacle* obstacle = temporary_obstacle(rule, reason);
+  if (!obstacle) return false;
+  const RuleId code(obstacle->code);
+  if (moment.now >= *state.heard->expires_at) {
+    expire_entry(state, code, moment, out);
+    return false;
+  }
+  const auto failed = state.failures.find(code);
+  emit_deferral(state, code, target, moment.now + obstacle->delay_ns(failed == state.failures.end() ? 0 : failed->second), moment,
+                out);
+  return true;
+}
+
+void defer_released_entry(const State& state, const RuleId& rule, std::string_view reason, const Moment& moment, Outlet& out) {
+  const Subscription::Intent& intent = *state.intent;
+  if (!opens(intent) || intent.cancelling || !state.heard || sign(intent.open) != state.heard->direction.value) return;
+  const Quantity rest = intent.new_shares == 0 ? outstanding(state) : rest_after_conversion(state);
+  defer_entry(state, rule, reason, state.position + rest, moment, out);
+}
+
+bool resume_after_exit(const State& state, const Moment& moment, Outlet& out) {
+  const Subscription::PendingEntry& pending = *state.pending;
+  if (pending.obstacle.text() != exit_open_code || pending.retry_at <= moment.now || must_wait_for_exit(state)) return false;
+  emit_deferral(state, pending.obstacle, pending.target, moment.now, moment, out);
+  return true;
+}
+
+void end_pending_entry(State& state, const RuleId& rule, std::string reason) {
+  if (state.pending || state.rolled_expiry) state.missed = Subscription::MissedEntry{rule, std::move(reason)};
+  if (state.rolled_expiry) state.rolling = false;
+  if (state.heard) state.heard->expires_at.reset();
+  state.rolled_expiry.reset();
+  state.pending.reset();
+}
+
+void roll_pending_entry(State& state) {
+  if (!state.pending) return;
+  if (sign(held(state)) != state.heard->direction.value) state.rolled_expiry = state.heard->expires_at;
+  state.pending.reset();
+}
+
+}  // namespace wishes
+
+void Subscription::decide(const State& state, const EntriesDue& due, const Moment& moment, Out<Events>& out) {
+  using namespace wishes;
+  if (!state.pending || due.product != state.product) return;
+  if (moment.now > *state.heard->expires_at) return expire_entry(state, state.pending->obstacle, moment, out);
+  if (enforce_loss_limit(state, moment, out)) return;
+  if (!must_wait_for_exit(state)) return retry_entry(state, moment, out);
+  // The book then reports the end of the exit.
+  if (defer_entry(state, RuleId(exit_open_code), {}, state.pending->target, moment, out)) supersede_intent(state, moment, out);
+}
+
+// A staged entry starts again from its first step, which follow_up() takes.
+void Subscription::evolve(State& state, const EntriesDue& due) {
+  using namespace wishes;
+  if (!state.pending || due.product != state.product) return;
+  see_price(state, due.mark, due.mark_source, due.mark_at);
+  if (!state.currency_differs) see_rate(state, rate_or_zero(due.rate));
+  state.lot = due.lot;
+  if (!stages_entries(state) || closable(state, held(state)) || must_wait_for_exit(state) || due.at > *state.heard->expires_at)
+    return;
+  state.pending.reset();
+  state.stage = Stage::due;
+}
+
+void Subscription::evolve(State& state, const EntryDeferred& deferred) {
+  state.deferrals = deferred.number;
+  state.pending = PendingEntry{deferred.obstacle, deferred.target, deferred.retry_at};
+  state.stage = Stage::none;
+  ++state.failures[deferred.obstacle];
+  if (state.slot) state.slot->granted = state.slot->status == SlotStatus::held;
+}
+
+void Subscription::evolve(State& state, const EntryExpired& expired) {
+  state.pending.reset();
+  state.heard->expires_at.reset();
+  if (const EntryObstacle* obstacle = temporary_obstacle(expired.obstacle))
+    state.missed = MissedEntry{rules::entry_expired, "the entry expired. Last obstacle: " + std::string(obstacle->text)};
+}
+
+void Subscription::evolve(State& state, const EntriesCancelled& cancelled) {
+  const char* reason = cancelled.rule == rules::withdrawal ? rules::withdrawal_text
+                                                           : "a halt, a flatten or a switched-off strategy cancelled the entry";
+  if (state.stage != Stage::none || wishes::works(state)) state.missed = MissedEntry{cancelled.rule, reason};
+  state.stage = Stage::none;
+  wishes::end_pending_entry(state, cancelled.rule, reason);
+}
+
+}  // namespace tally
