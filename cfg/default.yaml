@@ -104,4 +104,5 @@ console:                       # the web console; tallyd starts it if listen is 
 # interest: [{creditRate: 0.04, debitRate: 0.065}]
 # fees: [{to: manager, management: 0.02, performance: 0.2, period: quarter}]
 # transfers: {approvalAbove: 10000}
+# signals: {entryExpiryMs: 300000}   # retry an outside signal's entry for this long after a temporary obstacle
 # A product may also have currency, baseCurrency, margin, contract, borrowRate and isin.

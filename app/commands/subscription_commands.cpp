@@ -3,6 +3,7 @@
 #include "actors/subscription/subscription.hpp"
 #include "app/commands/currency_unit.hpp"
 #include "app/commands/entry_options.hpp"
+#include "app/commands/late_entry_commands.hpp"
 #include "app/commands/submit.hpp"
 #include "messages/money_text.hpp"
 #include "node/views/statement.hpp"
@@ -256,6 +257,7 @@ void add_subscription_commands(Command app, CommandLine& line) {
   add_capital_command<AllotCapital>(group, "allot", "Move free cash from the investor into a subscription", line);
   add_capital_command<ReleaseCapital>(group, "release", "Move free cash from a subscription back to the investor", line);
   add_convert_command(group, line);
+  add_late_entry_commands(group, line);
   add_account_command(group, "list", "List subscriptions with their positions, cash and settings", line)
       .example("tally subscription list")
       .callback([&line] { list_subscriptions(line); });

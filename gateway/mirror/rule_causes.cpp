@@ -36,6 +36,7 @@ std::string cause_of_rule(RuleId rule) {
       {"MARK_MISSING", "no price was available"},
       {"MARK_STALE", "the last price was too old"},
       {"MID_UNAVAILABLE", "no current bid and ask prices were available"},
+      {"ENTRY_EXPIRED", "the entry could not be made in time"},
       {"STALE", "the signal was too old"},
       {"STOP_REQUIRED", "the signal had no stop ratio (stop_loss_ratio), which is needed to size the position"},
       {"VC_EXHAUSTED", "the subscription had no capital left"},

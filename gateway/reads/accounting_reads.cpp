@@ -10,6 +10,7 @@
 #include "gateway/reads/read.hpp"
 #include "gateway/reads/reader_text.hpp"
 #include "node/answers/accounting_answers.hpp"
+#include "node/views/position_mismatches.hpp"
 
 namespace tally {
 namespace {
@@ -202,6 +203,14 @@ Keyed<GroupRow> listed_groups(QueryContext& query) {
   return rows;
 }
 
+Keyed<PositionMismatch> listed_mismatches(QueryContext& query) {
+  Keyed<PositionMismatch> rows;
+  const auto only = query.investor();
+  for (const PositionMismatch& row : position_mismatches(query.account.states()))
+    if (passes(only, row.investor)) rows.emplace_back(row.subscription.text(), row);
+  return rows;
+}
+
 }  // namespace
 
 std::vector<Read> accounting_reads() {
@@ -222,6 +231,8 @@ std::vector<Read> accounting_reads() {
                               false, shown_policy),
       read_of<ClosedPeriodRow>("periods", "Closed statement periods and their root hashes", own, true, listed_periods),
       read_of<GroupRow>("groups", "Rotation groups with their slots and pools", own, true, listed_groups, {investor}),
+      read_of<PositionMismatch>("mismatches", "Subscriptions whose position differs from their source's direction", own, true,
+                                listed_mismatches, {investor}),
   };
 }
 

@@ -16,6 +16,8 @@
 #include "node/core/fresh_key.hpp"
 #include "node/account/profile_guard.hpp"
 #include "node/account/complete_command.hpp"
+#include "node/account/entry_window.hpp"
+#include "node/account/source_directions.hpp"
 #include "node/account/fact_holders.hpp"
 #include "node/account/profile_commands.hpp"
 #include "node/account/recorded_fill.hpp"
@@ -319,6 +321,7 @@ std::string AccountNode::refusal_of_withdrawal(Message& command) const {
 void AccountNode::command(Message message, const std::string& producer, Node::Done done) {
   const auto refuse_with = [&](std::string why) { done(Outcome{false, std::move(why), 0, {}}); };
   write_minimum_unit(message, profile_.account.minimum_unit);
+  write_entry_window(message, time_->now(), profile_.entry_expiry_ns);
   if (auto* withdrawal = std::get_if<WithdrawFunds>(&message)) {
     std::lock_guard lock(outlook_mutex_);
     if (!outlook_.tracks_transfers) withdrawal->by = {};  // keeps the version that older nodes read
@@ -336,6 +339,7 @@ void AccountNode::command(Message message, const std::string& producer, Node::Do
   if (const auto why = boundary::refusal(message, ground())) return done(refused_with(why->rule.text(), why->text()));
   for (std::string& doubt : doubts_about(message, sources_, investors_)) done = with_note(std::move(done), std::move(doubt));
   complete_command(message, *journal_, account(), profile_.products, subscription_names_);
+  if (auto move = move_before_late_entry(message, *journal_, account())) node_->submit(account(), {*std::move(move)}, producer);
   if (auto* fact = std::get_if<BookFact>(&message)) {
     fact->from_broker = false;
     complete_fact(*fact, *journal_, account(), time_->now());
@@ -352,6 +356,7 @@ void AccountNode::command(Message message, const std::string& producer, Node::Do
 bool AccountNode::can_say(const Message& message) const { return !format_ || format_of(message) <= format_(); }
 
 void AccountNode::fit_to_format(Message& message) const {
+  if (!can_say(message)) remove_entry_window(message, time_->now());
   if (!can_say(message)) express_for_older_nodes(message, *journal_, account());
 }
 

@@ -259,6 +259,13 @@ std::int64_t read_lateness(YamlSection& top, std::string_view of) {
   return seconds * ns_per_s;
 }
 
+std::int64_t read_entry_expiry(YamlSection section) {
+  const auto ms = section.value<std::int64_t>("entryExpiryMs");
+  section.finish();
+  if (ms < 0 || ms > entry_wait_ms_max) section.refuse("entryExpiryMs", "must be between 0 (off) and 2592000000 (30 days)");
+  return ms * ns_per_ms;
+}
+
 std::string read_prices_timeframe(YamlSection section) {
   const auto timeframe = section.value<std::string>("timeframe");
   section.finish();
@@ -362,6 +369,7 @@ Profile profile_of(YamlSection top) {
   if (top.has("prices")) profile.prices_timeframe = read_prices_timeframe(top.section("prices"));
   if (top.has("fluss")) profile.price_freshness_ns = read_price_freshness(top.section("fluss"), profile.feeds);
   if (top.has("indicators")) profile.indicators = read_indicator_settings(top, profile.products);
+  if (top.has("signals")) profile.entry_expiry_ns = read_entry_expiry(top.section("signals"));
   read_interest(top, profile.account);
   profile.fees = read_fees(top);
   profile.transfers = read_transfer_policy(top);

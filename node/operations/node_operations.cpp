@@ -16,6 +16,7 @@
 #include "node/operations/model_operations.hpp"
 #include "node/strategies/rule_lines.hpp"
 #include "node/strategies/strategy_runner.hpp"
+#include "node/views/position_mismatches.hpp"
 #include "node/views/present_prices.hpp"
 #include "persistence/atomic_file.hpp"
 
@@ -232,6 +233,10 @@ ControlServer::Operations node_operations(AccountNode& node, std::function<void(
   operations["time"] = [&node](const json::object&) { return time(node); };
   operations["prices"] = [&node](const json::object&) { return prices_json(node.market().marks()); };
   operations["submit"] = [&node](const json::object& request) { return submit(node, request); };
+  operations["mismatches"] = [&node](const json::object&) {
+    ShardReading reading(node.journal(), node.account());
+    return mismatches_json(position_mismatches(reading));
+  };
   operations["tree"] = [&node](const json::object& request) { return tree(node, request); };
   operations["state"] = [&node](const json::object& request) {
     return json::object{{"state", node.node().state_of(shard_at(node, request), entity_of(text_at(request, "entity")))}};

@@ -129,6 +129,7 @@ void PaperAccount::signal(const SignalReceived& signal, Time now) {
   same.product = signal.product;
   same.direction = signal.direction;
   same.stop_loss_ratio = signal.stop_loss_ratio;
+  same.window = signal.window;
   pair_.submit(same, now, paper_producer);
 }
 

@@ -1,0 +1,10 @@
+// `tally subscription mismatches` and `tally subscription enter`.
+#pragma once
+
+#include "app/commands/command_line.hpp"
+
+namespace tally {
+
+void add_late_entry_commands(Command group, CommandLine& line);
+
+}  // namespace tally

@@ -1,0 +1,68 @@
+#include "node/views/position_mismatches.hpp"
+
+#include <algorithm>
+#include <boost/json.hpp>
+
+#include "actors/entry_obstacles.hpp"
+#include "actors/risk_authority/rules.hpp"
+#include "messages/json_codec.hpp"
+#include "node/account/source_directions.hpp"
+
+namespace tally {
+namespace {
+
+std::string reason_for_missed_entry(const Subscription::State& state, SubscriptionId subscription) {
+  const auto& [rule, reason, intent] = *state.missed;
+  if (!reason.empty()) return reason;
+  const bool by_risk = std::ranges::count(opening_rules(), rule.text(), &OpeningRule::id) > 0;
+  return std::string(by_risk ? "a risk check denied the entry" : "the entry was not filled") + ". See `tally trace " +
+         text_of(IntentId{subscription, intent}) + '`';
+}
+
+void explain_mismatch(const Subscription::State& state, PositionMismatch& row) {
+  using enum MismatchStatus;
+  const auto set = [&](MismatchStatus status, std::string_view rule, std::string_view reason) {
+    row.status = status;
+    row.rule = RuleId(rule);
+    row.reason = reason;
+  };
+  if (state.pending) {
+    row.expires_at = state.heard->expires_at;
+    const EntryObstacle* obstacle = temporary_obstacle(state.pending->obstacle);
+    return set(pending, state.pending->obstacle.text(), obstacle ? obstacle->text : "");
+  }
+  if (outstanding(state) != Quantity{}) return set(working, "ORDER_OPEN", "its order is not filled yet");
+  if (unwanted(state) && state.flat_retries > 0) return set(working, "EXIT_UNFILLED", "its exit was not filled and is retried");
+  if (state.slot && state.slot->status == SlotStatus::requested)
+    return set(pending, "SLOT_AWAITED", "it waits for a slot in its group");
+  if (state.stage != Subscription::Stage::none)
+    return set(pending, exit_open_code, temporary_obstacle(RuleId(exit_open_code))->text);
+  if (state.ended) return set(missed, "PRODUCT_ENDED", "the product has expired or was delisted");
+  if (state.missed) return set(missed, state.missed->rule.text(), reason_for_missed_entry(state, row.subscription));
+  if (!state.terms.active) return set(missed, "INACTIVE", "the subscription is inactive");
+  if (!state.heard || state.heard->direction != row.source_direction)
+    return set(missed, "JOINED_LATE", "it began to follow the source after the source had entered");
+  set(missed, "POSITION_CHANGED", "a late fill, a correction or a corporate action changed the position");
+}
+
+}  // namespace
+
+std::vector<PositionMismatch> position_mismatches(ShardReading& reading) {
+  const SourceDirections sources(reading);
+  std::vector<PositionMismatch> rows;
+  reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
+    const auto [product, direction] = sources.of(state);
+    if (!state.heard && direction.value == 0) return;  // such as delivered shares, which follow no source
+    const bool remainder = abs(state.position) < state.lot;
+    if (!state.pending && (sign(held(state)) == direction.value || (remainder && direction.value == 0))) return;
+    rows.push_back({SubscriptionId(name), state.investor, state.source, product, direction, state.position});
+    explain_mismatch(state, rows.back());
+  });
+  return rows;
+}
+
+boost::json::object mismatches_json(const std::vector<PositionMismatch>& mismatches) {
+  return {{"mismatches", state_json(mismatches)}};
+}
+
+}  // namespace tally

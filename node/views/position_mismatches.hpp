@@ -1,0 +1,34 @@
+// The subscriptions whose position differs from their source's direction, each with the reason.
+#pragma once
+
+#include "node/storage/shard_reading.hpp"
+
+namespace tally {
+
+// working: an order is open, or an exit is being retried. pending: the entry waits. missed: only an operator or the next signal
+// changes the position.
+enum class MismatchStatus : std::uint8_t { working, pending, missed };
+BOOST_DESCRIBE_ENUM(MismatchStatus, working, pending, missed)
+
+struct PositionMismatch {
+  SubscriptionId subscription;
+  InvestorId investor;
+  SignalSourceId source;
+  ProductId product;  // for a contract role, the contract that the source holds
+  Direction source_direction;
+  Quantity position;
+  MismatchStatus status = MismatchStatus::missed;
+  RuleId rule{};
+  std::string reason{};
+  std::optional<Time> expires_at{};  // of a pending entry
+};
+BOOST_DESCRIBE_STRUCT(PositionMismatch, (),
+                      (subscription, investor, source, product, source_direction, position, status, rule, reason, expires_at))
+
+// Ascending by subscription. A partly filled entry is listed only while its rest is pending.
+std::vector<PositionMismatch> position_mismatches(ShardReading& reading);
+
+// {"mismatches": [...]}
+boost::json::object mismatches_json(const std::vector<PositionMismatch>& mismatches);
+
+}  // namespace tally
