@@ -222,6 +222,22 @@ void rotate(AccountingWorld& world, Random& random) {
   }
 }
 
+// A market is closed for up to an hour, so the entries in its product are pending.
+void signal_while_closed(AccountingWorld& world, Random& random) {
+  const auto* subscription = some_entry_of(world.oracle().subscriptions(), random);
+  if (!subscription) return;
+  const ProductDefined& product = accounting_universe().definition(subscription->second.product);
+  InstrumentReported market{product.product, universe().account, product.lot, product.tick, {}, {}, {}, false, "", world.now()};
+  world.show_all_prices();
+  world.command(market);
+  const EntryWindow window{world.now(), world.now() + 2'400 * ns_per_s};
+  for (const SignalSourceId source : {random.one_of(universe().sources), rotation})
+    world.command(SendSignal{world.next_key(), source, product.product, {1}, Ratio::parse("0.1"), false, window});
+  market.trades = true;
+  market.at = world.now() + (2 + random.below(3'600)) * ns_per_s;
+  world.schedule(market.at, [&world, market] { world.command(market); });
+}
+
 // ---- others
 
 // None of these may move money. A period that the command line did not prepare is denied.
@@ -275,6 +291,7 @@ std::vector<AccountingGenerator> all() {
       {"add a group", 2, {"AddGroup"}, add_group},
       {"change a group", 2, {"ChangeGroup"}, change_group},
       {"rotate", 5, {}, rotate},
+      {"signal while the market is closed", 2, {}, signal_while_closed},
       {"keep records", 1, {"NameInvestor", "AlertAcknowledged", "ClosePeriod"}, keep_records},
       {"close a period", 2, {"ClosePeriod"}, close_january},
       {"repeat a command", 3, {}, repeat_command},

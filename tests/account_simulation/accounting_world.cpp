@@ -223,6 +223,7 @@ bool AccountingWorld::observe() {
       fees_.take(event.body);
       oracle_.take(event.body, entry->at);
       check_event(event.body);
+      entries_.take(event.body, entry->at);
       broker_.take_effect(event.body);
       accepted = accepted && !std::holds_alternative<CommandDenied>(event.body);
     }
@@ -230,6 +231,7 @@ bool AccountingWorld::observe() {
   for (const EntryPtr& entry : entries) views_.take(*entry);
   views_.check_statement(node_.marks(), !prices_unsettled_);
   check_slots();
+  entries_.check_at_rest(node_);
   return accepted;
 }
 

@@ -5,6 +5,7 @@
 #include <functional>
 
 #include "tests/account_simulation/accounting_views.hpp"
+#include "tests/account_simulation/entry_checks.hpp"
 #include "tests/account_simulation/fee_checks.hpp"
 #include "tests/account_simulation/history_log.hpp"
 #include "tests/account_simulation/simulated_node.hpp"
@@ -78,6 +79,7 @@ class AccountingWorld {
   AccountingOracle oracle_;
   FeeChecks fees_;
   AccountingViews views_;
+  EntryChecks entries_{log_};
 
   Offset observed_ = 0;
   std::uint64_t keys_ = 0;

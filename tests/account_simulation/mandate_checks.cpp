@@ -11,6 +11,7 @@ void MandateChecks::take(const Message& event) {
   if (const auto* ceiling = std::get_if<InvestorCeilingSet>(&event)) return take_ceiling(*ceiling);
   if (const auto* updated = std::get_if<SubscriptionUpdated>(&event)) return take_update(*updated);
 
+  if (const auto* late = std::get_if<LateEntryGranted>(&event)) mandates_.at(late->subscription).flattened = false;
   if (const auto* add = std::get_if<AddSubscription>(&event)) commands_.try_emplace(add->key, event);
   if (const auto* change = std::get_if<ChangeSubscription>(&event)) commands_.try_emplace(change->key, event);
   if (const auto* permissions = std::get_if<VenuePermissionsReported>(&event)) permissions_ = *permissions;

@@ -99,6 +99,7 @@ void World::check_exports() {
   statement();
   views_.check_ledger_export();
   views_.check_api();
+  entries_.check_mismatch_list(node_);
 }
 
 // ---- actions
@@ -243,6 +244,7 @@ void World::observe(const Message* input) {
     balances_.check_against_reports();
     solvency_.check_statement(now);
     mandates_.check_loss_limits();
+    entries_.check_at_rest(node_);
     isolation_.check(input, events, now, tables_changed);
   } else {
     isolation_.skip();
@@ -262,6 +264,7 @@ void World::take_event(const Message& event, Time at) {
   if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule.text() == "CONTRACT_LEFT")
     miss_revision(IdempotencyKey(alert->subject));
   mandates_.take(event);
+  entries_.take(event, at);
   balances_.take(event);
   solvency_.take(event);
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "tests/account_simulation/balance_checks.hpp"
+#include "tests/account_simulation/entry_checks.hpp"
 #include "tests/account_simulation/history_log.hpp"
 #include "tests/account_simulation/isolation_checks.hpp"
 #include "tests/account_simulation/mandate_checks.hpp"
@@ -76,6 +77,7 @@ class World {
   SolvencyChecks solvency_;
   IsolationChecks isolation_;
   ViewChecks views_;
+  EntryChecks entries_{log_};
 
   Offset observed_ = 0;
   std::uint64_t keys_ = 0;

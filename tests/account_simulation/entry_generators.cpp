@@ -1,0 +1,50 @@
+// Signals whose entries may be pending, temporary obstacles, and late entries.
+#include "tests/account_simulation/generators.hpp"
+
+namespace tally::account_simulation {
+namespace {
+
+void end_orders_temporarily(World& world, Random& random) {
+  static const std::vector<std::string> texts{"RATE_LIMITED: 429", "BROKER_UNAVAILABLE: 503", "MARKET_CLOSED: holiday"};
+  ModelBroker& broker = world.broker();
+  for (const ClientOrderId& id : broker.open_orders()) {
+    broker.close(id, broker.order(id).filled == Quantity{} ? ExecutionType::rejected : ExecutionType::canceled);
+    std::get<ExecutionReported>(broker.outbox().back().body).text = random.one_of(texts);
+  }
+}
+
+// The obstacle is a stale price, a restart or the broker. A few signals have expired when they arrive.
+void send_obstructed_signal(World& world, Random& random) {
+  const auto found = world.oracle().subscriptions().find(some_subscription(world, random));
+  if (found == world.oracle().subscriptions().end()) return;
+  SendSignal signal{world.next_key(), found->second.source, found->second.product, {1}, Ratio::parse("0.05")};
+  if (random.chance(35)) signal.direction = {-1};
+  const std::int64_t obstacle = random.below(10);
+  if (obstacle < 3)
+    world.advance(121 * ns_per_s);
+  else
+    world.set_price(signal.product, world.broker().price(signal.product));
+  if (obstacle == 3) world.restart(true);
+  signal.window = EntryWindow{world.now(), world.now() + (random.below(100) - 5) * ns_per_s};
+  world.command(signal);
+  if (obstacle < 4) return;
+  world.advance(150 * ns_per_ms);
+  end_orders_temporarily(world, random);
+}
+
+void enter_late(World& world, Random& random) {
+  const SubscriptionId subscription = some_subscription(world, random);
+  world.command(EnterLate{world.next_key(), universe().operator_name, subscription, random.below(60'000)});
+}
+
+}  // namespace
+
+std::vector<Generator> entry_generators() {
+  return {
+      {"signal that meets an obstacle", 10, Usage::sometimes, {"SendSignal"}, send_obstructed_signal},
+      {"temporary rejections", 3, Usage::sometimes, {"ExecutionReported"}, end_orders_temporarily},
+      {"late entry", 4, Usage::sometimes, {"EnterLate"}, enter_late},
+  };
+}
+
+}  // namespace tally::account_simulation

@@ -1,0 +1,65 @@
+"""Pending entries, the list of mismatches and late entries, through the command line."""
+
+import json
+
+from support import ROOT, ProgramTest, main
+
+START = 1704153600
+
+
+class PendingEntries(ProgramTest):
+    def open_account(self, extra):
+        profile = (ROOT / "cfg/default.yaml").read_text().replace("diskReserveMb: 512", "diskReserveMb: 16")
+        self.node = self.start_node("data", "--profile", self.write("profile.yaml", profile + extra))
+        self.play(0)
+        self.join("ann")
+
+    def join(self, name):
+        self.settled("investor", "deposit", name, 10000)
+        self.settled("subscription", "add", name, "--investor", name, "--source", "tips", "--product", "BTC-USD",
+                     "--capital", 10000, "--risk", 0.01, "--leverage", 1)
+
+    def play(self, minute, product="BTC-USD"):
+        bar = f"time,open,high,low,close,volume\n{START + 60 * minute},100,100,100,100,100000\n"
+        self.settled("play", self.write("bar.csv", bar), "--product", product)
+
+    def signal_on_stale_price(self):
+        self.play(10, "ETH-USD")
+        return self.settled("signal", "send", "--source", "tips", "--product", "BTC-USD", "--direction", 1, "--stop", 0.1)
+
+    def mismatches(self):
+        rows = json.loads(self.settled("subscription", "mismatches", "--json"))["mismatches"]
+        return [(row["subscription"], row["status"], row["rule"]) for row in rows]
+
+    def test_an_outside_signal_is_not_retried_by_default(self):
+        self.open_account("")
+        self.assertNotIn("pending", self.signal_on_stale_price())
+        self.play(11)
+        self.assertEqual(self.mismatches(), [("ann", "missed", "MARK_STALE")])
+
+    def test_a_pending_entry_survives_a_crash(self):
+        self.open_account("signals: {entryExpiryMs: 300000}\n")
+        self.assertIn("the entry is pending", self.signal_on_stale_price())
+        self.kill(self.node)
+        self.start_node("data", "--profile", "profile.yaml")
+        self.assertEqual(self.mismatches(), [("ann", "pending", "MARK_STALE")])
+        self.play(11)
+        self.play(12)
+        self.assertEqual(self.mismatches(), [])
+
+    def test_an_expired_entry_and_a_new_investor_enter_late(self):
+        self.open_account("signals: {entryExpiryMs: 300000}\n")
+        self.signal_on_stale_price()
+        self.play(20)
+        self.join("bob")
+        self.assertEqual(self.mismatches(), [("ann", "missed", "ENTRY_EXPIRED"), ("bob", "missed", "JOINED_LATE")])
+        self.assertIn("ENTRY_EXPIRED", [alert["rule"] for alert in self.events("system.alert")])
+        for minute, name in enumerate(("ann", "bob"), 21):
+            self.assertIn("target position of 10 BTC-USD", self.settled("subscription", "enter", name))
+            self.play(minute)
+        self.assertEqual(self.settled("subscription", "mismatches"), "Every subscription follows its source.\n")
+        self.assertIn("ALREADY_ENTERED", self.run_tally("subscription", "enter", "bob", "--data", "data").stderr)
+
+
+if __name__ == "__main__":
+    main()
