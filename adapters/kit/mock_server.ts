@@ -7,7 +7,7 @@ import type { Methods } from "./lines.js";
 import type { FillTerms, MockAccount } from "./mock_account.js";
 import { AdapterError } from "./protocol.js";
 
-export type Fault = "reject" | "rate_limit" | "lose_request" | "lose_response" | "late_arrival" | "repeated_id";
+export type Fault = "none" | "reject" | "rate_limit" | "lose_request" | "lose_response" | "late_arrival" | "repeated_id";
 
 export interface MockStart {
   symbols: string[];

@@ -61,7 +61,7 @@ class Alpaca(BrokerTest):
         finished = subprocess.run(["node", tests], capture_output=True, text=True, timeout=300)
         self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
         self.assertNotIn("not ok", finished.stdout)
-        self.assertRegex(finished.stdout, r"(?m)^ok 21 ")
+        self.assertRegex(finished.stdout, r"(?m)^ok 22 ")
 
     def test_conformance(self):
         finished = subprocess.run(
@@ -69,6 +69,7 @@ class Alpaca(BrokerTest):
              os.environ.get("TALLY_BROKER_KILLS", "3"), "--mock", f"node {compiled('alpaca') / 'mock/main.js'}"],
             cwd=self.folder, capture_output=True, text=True)
         self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
+        self.assertNotIn("skipped", finished.stdout)
 
     def test_the_check_passes_and_names_wrong_keys_without_showing_them(self):
         self.assertIn("paper account", self.tally("broker", "check", "--config", "broker.yaml"))

@@ -17,6 +17,21 @@ export function createMock() {
     server.broker.account.credit("USD", activity.netAmount ?? "0");
   }
 
+  function announceSplit(symbol: string, new_rate: string, old_rate: string): void {
+    const { market } = server.broker;
+    const date = new Date(today());
+    const split = {
+      id: uuid(++serial),
+      symbol,
+      newRate: Number(new_rate),
+      oldRate: Number(old_rate),
+      exDate: date,
+      processDate: date,
+    };
+    if (split.newRate > split.oldRate) market.actions.forwardSplits.push({ ...split, cusip: "000000000" });
+    else market.actions.reverseSplits.push({ ...split, oldCusip: "000000000", newCusip: "000000001" });
+  }
+
   const controls = {
     ...server.controls(),
     post: (activity: Omit<MockActivity, "id" | "date">) => post(activity),
@@ -49,19 +64,11 @@ export function createMock() {
       post({ activityType: "DIV", activitySubType: "CDIV", symbol, qty: quantity, perShareAmount: rate, netAmount });
     },
 
+    split_prices: ({ symbol }: { symbol: string }) => announceSplit(symbol, "2", "1"),
+
     split({ symbol, new_rate, old_rate }: { symbol: string; new_rate: string; old_rate: string }) {
-      const { account, market } = server.broker;
-      const date = new Date(today());
-      const split = {
-        id: uuid(++serial),
-        symbol,
-        newRate: Number(new_rate),
-        oldRate: Number(old_rate),
-        exDate: date,
-        processDate: date,
-      };
-      if (split.newRate > split.oldRate) market.actions.forwardSplits.push({ ...split, cusip: "000000000" });
-      else market.actions.reverseSplits.push({ ...split, oldCusip: "000000000", newCusip: "000000001" });
+      const { account } = server.broker;
+      announceSplit(symbol, new_rate, old_rate);
       const { quantity, entry } = account.position(symbol);
       const after = divide(multiply(quantity, new_rate), old_rate);
       account.setPosition(symbol, after, divide(multiply(entry, old_rate), new_rate));

@@ -109,7 +109,7 @@ export class MockMarket {
       actions.filter(
         ({ symbol, processDate }) =>
           query.get("types")?.split(",").includes(type) &&
-          symbol === query.get("symbols") &&
+          query.get("symbols")?.split(",").includes(symbol) &&
           (query.get("start") ?? "") <= utcDate(processDate) &&
           utcDate(processDate) <= (query.get("end") ?? ""),
       );

@@ -2,7 +2,7 @@
 import type { marketData } from "@alpacahq/alpaca-trade-api";
 import { abs, compare, plain, sign } from "../../kit/decimal.js";
 import { allPages } from "../../kit/pages.js";
-import { type Fact, isoTime, type Page } from "../../kit/protocol.js";
+import { AdapterError, type Fact, isoTime, type Page } from "../../kit/protocol.js";
 import { dayMs, newYorkTime, utcDate } from "./calendar.js";
 import { type Client, required } from "./client.js";
 import { allocateFee, feeBases } from "./fees.js";
@@ -37,9 +37,14 @@ export function wholeRatio(newRate: number, oldRate: number): Pick<Fact, "new_sh
   return { new_shares: String(after / divisor), old_shares: String(before / divisor) };
 }
 
+function toSplitFact({ id, symbol, exDate, newRate, oldRate }: marketData.ForwardSplit | marketData.ReverseSplit): Fact {
+  return { id, kind: "split", time: startOf(exDate), symbol, ...wholeRatio(newRate, oldRate) };
+}
+
 export class Facts {
   /** By activity id. It only saves requests. */
   private readonly translated = new Map<string, Fact[]>();
+  private refusalLogged = false;
 
   constructor(
     private readonly client: Client,
@@ -51,7 +56,7 @@ export class Facts {
     const filter = { category: "non_trade_activity", after: new Date(since - slackMs) } as const;
     const activities = await allPages((pageToken) => activityPage(this.client, { ...filter, pageToken }));
     const remaining = activities.filter((activity) => rankOf(activity) > cursor).sort((a, b) => (rankOf(a) < rankOf(b) ? -1 : 1));
-    const facts = new Map<string, Fact>();
+    const facts = new Map((cursor ? [] : await this.announcedSplits(since)).map((fact) => [fact.id, fact]));
     let translations = 0;
     for (const activity of remaining) {
       const posted = activity.createdAt?.getTime() ?? dateOf(activity).getTime() + 2 * dayMs;
@@ -125,21 +130,34 @@ export class Facts {
   // A split is listed as a removal and an addition of shares, without its ratio. Both rows give the same fact.
   private async split(activity: Activity, symbol: string, row: Omit<Fact, "kind"> & { amount: string }) {
     const date = dateOf(activity);
-    const split = (await this.corporateActions(symbol, "forward_split,reverse_split", date, slackMs))
-      .flatMap((page) => [...(page.forwardSplits ?? []), ...(page.reverseSplits ?? [])])
-      .find((split) => isNear(split.exDate, date));
+    const split = (await this.splits([symbol], date, slackMs)).find((split) => isNear(split.exDate, date));
     if (!split) {
       console.error(`Alpaca has not published the ratio of the split of ${symbol}. Book it with \`tally fact split\``);
       return undefined;
     }
-    const fact: Fact = {
-      id: split.id,
-      kind: "split",
-      time: startOf(split.exDate),
-      symbol,
-      ...wholeRatio(split.newRate, split.oldRate),
-    };
+    const fact = toSplitFact(split);
     return sign(row.amount) === 0 ? [fact] : [fact, { ...row, kind: "cash_in_lieu" } satisfies Fact];
+  }
+
+  /** An account without a position gets no activity for a split, but its strategies would take the new price for a crash. */
+  private async announcedSplits(since: number): Promise<Fact[]> {
+    const now = Date.now();
+    const announced = await this.splits(this.symbols, new Date(now), now - since + slackMs).catch((error) => {
+      if (!(error instanceof AdapterError && error.code === "rejected")) throw error;
+      if (!this.refusalLogged) console.error(`only the splits of held stocks are booked: ${error.message}`);
+      this.refusalLogged = true;
+      return [];
+    });
+    const effective = announced.map(toSplitFact).filter(({ time }) => since <= Date.parse(time) && Date.parse(time) <= now);
+    // Alpaca adjusts a position at some time before the open. Until then, only the activity shows that it has.
+    const isEarly = (fact: Fact) => now < newYorkTime(fact.time.slice(0, 10), "09:30");
+    const held = effective.some(isEarly) ? await this.client.query((trading) => trading.positions.getAllOpenPositions()) : [];
+    return effective.filter((fact) => !(isEarly(fact) && held.some(({ symbol }) => symbol === fact.symbol)));
+  }
+
+  private async splits(symbols: string[], date: Date, lookBackMs: number) {
+    const pages = await this.corporateActions(symbols.join(), "forward_split,reverse_split", date, lookBackMs);
+    return pages.flatMap((page) => [...(page.forwardSplits ?? []), ...(page.reverseSplits ?? [])]);
   }
 
   private corporateActions(symbols: string, types: string, date: Date, lookBackMs: number) {

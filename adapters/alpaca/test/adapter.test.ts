@@ -179,6 +179,20 @@ test("the two rows of a split are one fact with a whole ratio", async () => {
   assert.deepEqual(wholeRatio(1, 20), { new_shares: "1", old_shares: "20" });
 });
 
+test("a split is reported without a position too, and for a held stock at the open at the latest", async (context) => {
+  const { adapter, mock, trade } = await start();
+  context.mock.timers.enable({ apis: ["Date"], now: newYorkTime("2025-07-02", "01:00") });
+  await trade({});
+  for (const symbol of ["AAPL", "MSFT"]) mock.split_prices({ symbol });
+  const symbols = async (since = "2025-07-01T00:00:00Z") => (await allFacts(adapter, { since })).map((fact) => fact.symbol);
+  assert.deepEqual(await symbols(), ["MSFT"]);
+  context.mock.timers.setTime(newYorkTime("2025-07-02", "09:30"));
+  assert.deepEqual(await symbols(), ["AAPL", "MSFT"]);
+  assert.deepEqual(await symbols(isoTime(Date.now())), []);
+  context.mock.timers.setTime(newYorkTime("2025-07-01", "23:59"));
+  assert.deepEqual(await symbols(), []);
+});
+
 test("transfers are left out, and an activity without a rule becomes a break", async () => {
   const { adapter, mock } = await start();
   mock.post({ activityType: "CSD", netAmount: "500" });
