@@ -4,6 +4,7 @@
 #include "market/boundary/possible.hpp"
 #include "actors/reconciliation/fact.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
+#include "actors/reconciliation/requests.hpp"
 
 namespace tally {
 
@@ -262,7 +263,7 @@ void Reconciliation::evolve(State& state, const TransferPolicyApplied& applied) 
 
 // ---- own events ----
 void Reconciliation::evolve(State& state, const VenueStateRequested& requested) {
-  const std::uint32_t attempt = state.request && !state.request->asked ? state.request->attempt + 1 : 1;
+  const std::uint32_t attempt = reconciling::next_attempt(state);
   state.request = VenueRequest{requested.request, requested.cause, attempt, true};
   state.request_count = requested.request;
   state.sends_booked = requested.booked.has_value();
@@ -303,7 +304,8 @@ void Reconciliation::evolve(State& state, const AlertTriggered& alert) {
 void Reconciliation::evolve(State& state, const DeadlineSet& set) {
   if (set.name == "schedule") state.schedule_at = set.at;
   else if (set.name.starts_with("retry:") && state.request) state.request->asked = false;
-  else if (set.name.starts_with("answer:")) state.asked_at = set.at + -answer_wait_ms * ns_per_ms;
+  else if (set.name.starts_with("answer:"))
+    state.asked_at = set.at + -reconciling::response_timeout_ms(state, state.request ? state.request->attempt : 1) * ns_per_ms;
 }
 
 }  // namespace tally

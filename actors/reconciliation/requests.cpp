@@ -13,6 +13,18 @@ Time executions_from(const ReconciliationState& state) {
   return known ? state.folded_to + -state.overlap_ms * ns_per_ms : Time{};
 }
 
+void send_request(const ReconciliationState& state, std::string cause, bool with_booked, const Moment& moment, Output& out) {
+  const std::uint64_t number = state.request_count + 1;
+  VenueStateRequested request{number, std::move(cause), AccountId(moment.self), executions_from(state)};
+  for (const auto& [product, position] : state.positions)
+    if (position.adjusted) request.adjustments.push_back({product, *position.adjusted});
+  if (with_booked && state.rules >= 6) request.booked = booked_positions(state);
+  out(std::move(request));
+  set_deadline(numbered("answer", number), response_timeout_ms(state, next_attempt(state)), moment, out);
+}
+
+}  // namespace
+
 std::vector<VenuePosition> booked_positions(const ReconciliationState& state) {
   std::vector<VenuePosition> booked;
   for (const auto& [product, position] : state.positions) {
@@ -23,22 +35,19 @@ std::vector<VenuePosition> booked_positions(const ReconciliationState& state) {
   return booked;
 }
 
-void send_request(const ReconciliationState& state, std::string cause, bool with_booked, const Moment& moment, Output& out) {
-  const std::uint64_t number = state.request_count + 1;
-  VenueStateRequested request{number, std::move(cause), AccountId(moment.self), executions_from(state)};
-  for (const auto& [product, position] : state.positions)
-    if (position.adjusted) request.adjustments.push_back({product, *position.adjusted});
-  if (with_booked && state.rules >= 6) request.booked = booked_positions(state);
-  out(std::move(request));
-  set_deadline(numbered("answer", number), Reconciliation::answer_wait_ms, moment, out);
-}
-
-}  // namespace
-
 std::string numbered(const char* what, std::uint64_t number) { return std::string(what) + ":" + std::to_string(number); }
 
 void set_deadline(std::string name, std::int64_t in_ms, const Moment& moment, Output& out) {
   out(DeadlineSet{EntityRef{Reconciliation::kind, moment.self}, std::move(name), moment.now + in_ms * ns_per_ms});
+}
+
+std::uint32_t next_attempt(const ReconciliationState& state) {
+  return state.request && !state.request->asked ? state.request->attempt + 1 : 1;
+}
+
+std::int64_t response_timeout_ms(const ReconciliationState& state, std::uint32_t attempt) {
+  const bool has_broker_process = state.record_began != Time{};
+  return Reconciliation::answer_wait_ms << (has_broker_process ? std::min(attempt, Reconciliation::attempts_max) - 1 : 0);
 }
 
 void ask(const ReconciliationState& state, std::string cause, const Moment& moment, Output& out) {

@@ -1,13 +1,20 @@
-// Requests for the venue's state, with their retries. At most one is outstanding. Inside the reconciliation only.
+// Requests for the venue's state, with their retries. At most one is outstanding.
 #pragma once
 
 #include "actors/reconciliation/drifts.hpp"
 
 namespace tally::reconciling {
 
+// The positions in the books, including open drifts.
+std::vector<VenuePosition> booked_positions(const ReconciliationState& state);
+
 // The name of a request's deadline, such as "answer:3".
 std::string numbered(const char* what, std::uint64_t number);
 void set_deadline(std::string name, std::int64_t in_ms, const Moment& moment, Output& out);
+
+std::uint32_t next_attempt(const ReconciliationState& state);
+// A broker process reports a failure by itself, and may need minutes for many products. So its time doubles with each attempt.
+std::int64_t response_timeout_ms(const ReconciliationState& state, std::uint32_t attempt);
 
 void ask(const ReconciliationState& state, std::string cause, const Moment& moment, Output& out);
 
