@@ -1,0 +1,43 @@
+// A bound on the log lines that another program can cause: a burst, and then one line per interval. Any thread may call.
+#pragma once
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <chrono>
+#include <mutex>
+#include <utility>
+
+namespace tally {
+
+class LogBudget {
+ public:
+  static constexpr int burst = 200;
+  static constexpr std::chrono::seconds interval{10};
+
+  // Whether a line may be logged now. It logs how many were omitted.
+  bool admit() {
+    const auto now = std::chrono::steady_clock::now();
+    const std::lock_guard lock(mutex_);
+    if (spent_until_ > now + burst * interval) {
+      if (omitted_++ == 0) spdlog::warn("the adapter writes too much, so some of its lines are omitted");
+      return false;
+    }
+    spent_until_ = std::max(spent_until_, now) + interval;
+    if (omitted_ > 0) spdlog::warn("omitted {} lines of the adapter", std::exchange(omitted_, 0));
+    return true;
+  }
+
+ private:
+  std::mutex mutex_;
+  std::chrono::steady_clock::time_point spent_until_;
+  std::uint64_t omitted_ = 0;
+};
+
+// One for the process, so that a restart of the adapter does not renew it.
+inline LogBudget& adapter_log_budget() {
+  static LogBudget budget;
+  return budget;
+}
+
+}  // namespace tally
