@@ -4,11 +4,14 @@
 
 #include <algorithm>
 
+#include "market/bars/timeframe.hpp"
 #include "node/access/node_access.hpp"
 #include "node/account/venue_guard.hpp"
 #include "node/config/profile.hpp"
 #include "node/core/risk_text.hpp"
 #include "node/storage/cached_fold.hpp"
+#include "node/strategies/strategy_file.hpp"
+#include "persistence/atomic_file.hpp"
 
 namespace tally {
 namespace {
@@ -49,6 +52,69 @@ BrokerCheck check_product(const BrokerProduct& product, const Profile& profile) 
   return {what, Verdict::good, "matches the profile"};
 }
 
+bool broker_lists(const BrokerConfig& config, ProductId product) {
+  return std::ranges::any_of(config.products, [&](const BrokerProduct& listed) { return listed.defined.product == product; });
+}
+
+void check_product_names(const BrokerConfig& config, const Profile& profile, std::vector<BrokerCheck>& checks) {
+  constexpr std::size_t listed_bytes_max = 200;
+  std::string unlisted;
+  bool any_listed = false;
+  for (const ProductDefined& defined : profile.products) {
+    if (broker_lists(config, defined.product))
+      any_listed = true;
+    else if (unlisted.size() < listed_bytes_max)
+      unlisted.append(unlisted.empty() ? "" : ", ").append(defined.product.text());
+  }
+  if (!any_listed)
+    checks.push_back(
+        {"products", Verdict::missing,
+         "nothing could trade, because no `product` of this configuration is in the profile. Use its names: " + unlisted});
+  else if (!unlisted.empty())
+    checks.push_back(
+        {"products", Verdict::warning, "orders will be rejected for products that only the profile lists: " + unlisted});
+}
+
+// Why a strategy on bars of `anchor` would get none of `product`. Empty if it would, or if their source is not known here.
+std::string missing_bars(const BrokerConfig& config, const Profile& profile, ProductId product, const std::string& anchor) {
+  std::vector<std::string> intervals;
+  for (const FeedSetting& feed : profile.feeds)
+    for (const FeedProduct& fed : feed.products)
+      if (fed.product == product) intervals.push_back(fed.bars);
+  if (config.broker == "external") {
+    YamlSection settings = config.settings;
+    if (settings.has("bars") && broker_lists(config, product)) intervals.push_back(settings.value<std::string>("bars"));
+    if (intervals.empty())
+      return "it gets no bars of " + std::string(product.text()) +
+             ". List the product in this configuration and set `external.bars`, or add a feed to the profile";
+  }
+  const auto fits = [&](const std::string& interval) {
+    const std::int64_t length = bars::bar_length_of(interval);
+    return length <= 0 || bars::bar_length_of(anchor) % length == 0;
+  };
+  if (intervals.empty() || std::ranges::any_of(intervals, fits)) return {};
+  return "its bars of " + anchor + " cannot be built from bars of " + intervals.back() +
+         ". Set `bars` to an interval that divides " + anchor;
+}
+
+BrokerCheck check_strategy_inputs(const BrokerConfig& config, const Profile& profile, const StrategySetting& strategy) {
+  const std::string what = "strategy " + std::filesystem::path(strategy.file).filename().string();
+  const auto is_listed = [&](const StrategyBinding& binding) { return broker_lists(config, binding.product); };
+  if (strategy.contracts.empty() && std::ranges::none_of(strategy.bind, is_listed))
+    return {what, Verdict::missing, "it could not trade, because this configuration lists none of its products. Add them"};
+  try {
+    const std::string anchor = read_strategy(read_file(strategy.file), strategy.file).anchor;
+    for (const StrategyBinding& binding : strategy.bind) {
+      if (!strategy.contracts.empty() && !is_listed(binding)) continue;  // an underlying may have only its contracts' bars
+      if (std::string why = missing_bars(config, profile, binding.product, anchor); !why.empty())
+        return {what, Verdict::missing, std::move(why)};
+    }
+    return {what, Verdict::good, "its products are listed"};
+  } catch (const std::exception& error) {
+    return {what, Verdict::warning, std::string("its bars were not checked: ") + error.what()};
+  }
+}
+
 // The names may differ on purpose, as with USD and USDT.
 BrokerCheck check_currency(const BrokerConfig& config, const Profile& profile) {
   const auto currency = YamlSection(config.settings).value<std::string>("currency");
@@ -86,6 +152,8 @@ std::vector<BrokerCheck> local_checks(BrokerConfig& config, const std::optional<
     const auto defined = std::ranges::find(profile.products, product.defined.product, &ProductDefined::product);
     product.lacks_margin = defined != profile.products.end() && !defined->margin;
   }
+  check_product_names(config, profile, checks);
+  for (const StrategySetting& strategy : profile.strategies) checks.push_back(check_strategy_inputs(config, profile, strategy));
   if (config.broker == "external") checks.push_back(check_currency(config, profile));
   checks.push_back(check_limits(profile));
   return checks;
