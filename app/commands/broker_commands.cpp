@@ -187,7 +187,9 @@ void resolve_unknown_order(const CommandLine& line, const BrokerOptions& options
   const BrokerConfig config = configuration(options);
   const DataDirectory data = broker_directory(line, config.data_directory);
   if (!data.has_journal())
-    throw CommandFailed(exit_usage, "no broker journal found in " + data.path.string() + ". Specify its directory with --data");
+    throw CommandFailed(exit_usage, "no broker journal found in " + data.path.string() +
+                                        ". Specify its directory with --data. If the directory was lost, run the broker process "
+                                        "with a new one until the node has logged in, then stop it and try again");
   ExecutionReported end;
   at_desk(data, config, *adapter_of(config, data),
           [&](BrokerDesk& desk) { end = resolve_order(desk, order, options.by, options.reason); });
@@ -213,6 +215,10 @@ void show_standing(const CommandLine& line) {
   state.row({"state", connection_of(standing)});
   if (standing.running) state.row({"orders", standing.live ? "LIVE (sent to the broker)" : "dry run (not sent)"});
   state.row({"last report", standing.last_report == Time{} ? "none" : iso_time(standing.last_report)});
+  if (const auto& step = standing.catch_up; step && !step->step.empty())
+    state.row({"catching up", step->step + ", " + std::to_string(step->done) + " of " + std::to_string(step->total)});
+  for (const StuckProduct& stuck : standing.stuck.value_or(std::vector<StuckProduct>()))
+    state.row({"stuck", std::string(stuck.product.text()) + ": " + stuck.reason});
   state.print(std::cout, on_terminal());
   Table orders(
       {{"OPEN ORDER"}, {"BROKER ORDER ID"}, {"PRODUCT"}, {"SIDE"}, {"TYPE"}, {"QUANTITY", true}, {"FILLED", true}, {"SINCE"}});

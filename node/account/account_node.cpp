@@ -240,6 +240,7 @@ std::unique_ptr<RemoteVenueLink> AccountNode::remote_link(const ActingRight& rig
   options.tape = tape;
   options.told = [tape](Offset end) { tape->told(end); };
   options.welcomed = [tape = std::move(tape)](Offset end) { tape->welcomed(end); };
+  options.extract = [this] { return extract_journal(*journal_, profile_.account.account, time_->now()); };
   options.created = [this] { return creation_time_of(*journal_, account()); };
   options.objection = [this](const VenueTraits& traits) { return venue_guard_->objection(traits); };
   options.accepted = [this](const VenueTraits& traits) { record_connection(traits); };
@@ -401,6 +402,7 @@ bool AccountNode::admit(Message& said) {
     return can_say(said);  // otherwise the next reconciliation finds the difference
   }
   if (std::holds_alternative<VenueStateReported>(said)) fit_to_format(said);
+  if (std::holds_alternative<BrokerTermsReported>(said) || std::holds_alternative<PlacementRequested>(said)) return can_say(said);
   const auto* revision = judged.goes_on ? std::get_if<TradeRevisionReported>(&said) : nullptr;
   if (!revision) return judged.goes_on;
   auto correction = correction_of(*revision, *journal_, account());

@@ -11,13 +11,16 @@
 #include "files/yaml_section.hpp"
 #include "messages/json_codec.hpp"
 #include "node/core/failure.hpp"
+#include "node/core/log_budget.hpp"
 #include "node/core/shard_names.hpp"
+#include "node/venue/journal_extract.hpp"
 #include "persistence/fatal.hpp"
 
 namespace tally {
 namespace {
 
 constexpr std::int64_t arrived_before_ns = ns_per_s;  // an order's entry is recorded within that time of its arrival
+constexpr std::size_t extracted_orders_max = 1'000'000;
 
 // What an adapter throws is its own defect: the order may have left, and the others go on.
 template <class Call>
@@ -52,7 +55,8 @@ BrokerNode::BrokerNode(Options options, std::shared_ptr<Journal> journal, Broker
       shard_(venue_shard_of(options_.venue)),
       broker_("broker:" + std::string(options_.venue.text())),
       journal_(std::move(journal)),
-      adapter_(adapter) {
+      adapter_(adapter),
+      record_(options_.sender) {
   bars_end_ = journal_->committed(shard_);
   recover();
   since_ = now();
@@ -224,6 +228,8 @@ Outcome BrokerNode::answer(const Asked& asked) {
   if (const auto* cancel = std::get_if<OrderCancelCommanded>(&asked.message)) return answer(*cancel, asked.producer);
   if (const auto* change = std::get_if<OrderChangeCommanded>(&asked.message)) return answer(*change, asked.producer);
   if (const auto* question = std::get_if<VenueStateRequested>(&asked.message)) return answer(*question, asked.producer);
+  if (const auto* decided = std::get_if<PlacementDecided>(&asked.message)) return answer(*decided, asked.producer);
+  if (const auto* page = std::get_if<JournalExtracted>(&asked.message)) return answer(*page, asked.producer);
   return {false, "NOT_A_COMMAND", 0, {}};
 }
 
@@ -254,12 +260,17 @@ Outcome BrokerNode::answer(const OrderCommanded& order, const std::string& produ
     return rehearse(order);
   }
   if (const std::string why = away(); !why.empty()) return refuse(order.order, why);
+  std::vector<Message> messages{order};
+  if (first_placement_.order == order.order) {
+    if (const std::string why = objection_to(first_placement_.placement); !why.empty()) return refuse(order.order, why);
+    messages.emplace_back(first_placement_);
+  }
   if (options_.has_room && !options_.has_room() && !record_.only_closes(order))
     return refuse(order.order, "DISK_RESERVE: the broker process's disk is nearly full, so only exit orders are sent");
   if (const Time created = session_created_; created != Time{} && record_.owner_created().empty())
     record_note(desk_note::account_bound, Severity::info, exact_iso_time(created),
                 "this data directory now belongs to the account that was created at this time");
-  const Offset offset = record({order}, producer);
+  const Offset offset = record(std::move(messages), producer);
   lock.unlock();
   guarded(*this, std::string(order.order.text()), [&] {
     if (const auto why = adapter_.place(order)) say({report_of(order.order, ExecutionType::rejected, *why)});
@@ -300,10 +311,51 @@ Outcome BrokerNode::answer(const OrderChangeCommanded& change, const std::string
   return {true, {}, offset, {}};
 }
 
+std::string BrokerNode::objection_to(const Placement& placement) const {
+  if (placement.sender != options_.sender)
+    return "OTHER_SENDER: the order was created for the broker process " + placement.sender;
+  if (now() < placement.deadline) return {};
+  return "DEADLINE_PASSED: the order had to be sent by " + iso_time(placement.deadline) +
+         ". If this happens often, check the clocks and the load of both machines";
+}
+
+// A placement that the record already has may have been sent, so it is not passed on again.
+Outcome BrokerNode::answer(PlacementDecided decided, const std::string& producer) {
+  if (decided.number == 1) {
+    first_placement_ = std::move(decided);
+    return {true, {}, 0, {}};
+  }
+  std::unique_lock lock(mutex_);
+  const DeskOrder* known = record_.find(std::string(decided.order.text()));
+  if (!known || decided.number != known->placements.size() + 1) return {true, {}, 0, {}};
+  if (!live_ || decided.placement.sender != options_.sender) decided.placement.deadline = {};
+  const Offset offset = record({decided}, producer);
+  lock.unlock();
+  guarded(*this, std::string(decided.order.text()), [&] { adapter_.proceed(decided); });
+  return {true, {}, offset, {}};
+}
+
+Outcome BrokerNode::answer(const JournalExtracted& page, const std::string& producer) {
+  if (page.at == extract_.at && extract_.orders.size() > extracted_orders_max) return {false, "EXTRACT_TOO_LARGE", 0, {}};
+  append_page(extract_, page);
+  if (!page.last) return {true, {}, 0, {}};
+  const JournalExtracted extract = std::exchange(extract_, {});
+  account_was_away_ = true;
+  std::unique_lock lock(mutex_);
+  if (JournalExtracted news = record_.news_in(extract); !news.orders.empty() || news.positions) {
+    if (!news.orders.empty()) spdlog::info("restored {} orders from the account's journal", news.orders.size());
+    record({std::move(news)}, producer);
+  }
+  const Offset offset = record(record_.missed_by(extract, now()), broker_ + "/again", Filter::none);
+  lock.unlock();
+  guarded(*this, "journal extract", [&] { adapter_.restore(extract); });
+  return {true, {}, offset, {}};
+}
+
 // A question of the schedule comes from an account that was there all the time.
 Outcome BrokerNode::answer(const VenueStateRequested& question, const std::string& producer) {
   std::unique_lock lock(mutex_);
-  if (question.cause != "schedule")
+  if (std::exchange(account_was_away_, false) || question.cause != "schedule")
     record(record_.told_beside_executions(question.executions_from, now()), broker_ + "/again", Filter::none);
   const Offset offset = record({question}, producer);
   lock.unlock();
@@ -349,7 +401,14 @@ BrokerStatus BrokerNode::standing_now() const {
   standing.orders = standing_orders(record_.open_orders());
   standing.positions = record_.positions();
   standing.notes.assign(record_.notes().begin(), record_.notes().end());
+  standing.catch_up = catch_up_;
+  standing.stuck = record_.stuck_products();
   return standing;
+}
+
+std::optional<BrokerTermsReported> BrokerNode::terms() const {
+  const AdapterTerms terms = adapter_.terms();
+  return BrokerTermsReported{options_.sender, terms.order_window_ms, terms.balance_rounding, coverage().began, now()};
 }
 
 std::string BrokerNode::standing() const { return boost::json::serialize(json_codec::write(standing_now())); }
@@ -428,6 +487,11 @@ void BrokerNode::request_reconciliation() {
   if (bell_.compare) bell_.compare();
 }
 
+void BrokerNode::report_catch_up(const CatchUpStep& step) {
+  std::lock_guard lock(mutex_);
+  catch_up_ = step;
+}
+
 OrderFlags BrokerNode::flags(const OrderCommanded& order) const {
   std::lock_guard lock(mutex_);
   return record_.flags(order);
@@ -452,7 +516,7 @@ void BrokerNode::note(std::string_view rule, Severity severity, std::string subj
 void BrokerNode::show(std::vector<BarObserved> bars) {
   std::erase_if(bars, [&](const BarObserved& bar) {
     const auto why = boundary::refusal(bar, {options_.products, wall_clock()});
-    if (why) spdlog::warn("skipped a bar of {}: {}", bar.product.text(), why->text());
+    if (why && adapter_log_budget().admit()) spdlog::warn("skipped a bar of {}: {}", bar.product.text(), why->text());
     return why.has_value();
   });
   std::lock_guard lock(mutex_);

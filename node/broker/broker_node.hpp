@@ -6,6 +6,7 @@
 //    in it.
 //  - An order is recorded and placed at once: no disk is waited for, since the account's own journal has it durably. What a kill
 //    takes from the end of this record is taken over from the door's history (`arrived`), and never placed again.
+//  - An order leaves only before its journaled deadline, and only if the journal names this process as its sender.
 //  - An order that is known is not placed: what became of it is told.
 //  - What does not leave is refused, on record: DRY_RUN, NOT_CONNECTED and, where it does not only close, DISK_RESERVE. Cancels
 //    and questions always reach the adapter: they only take back what left before, and there may be another way to ask.
@@ -38,6 +39,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
     std::function<bool()> has_room;       // on the disk, for orders that open; none: always
     std::function<void(const OrderCommanded&, const std::string& words)> would_send;  // in a dry run
     VenueTraits traits{};
+    std::string sender{};  // as in BrokerTermsReported
   };
 
   // Folds the record. `adapter` outlives the desk and is started and stopped by others: see broker_process.hpp. Throws
@@ -67,6 +69,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   Time now() const override { return time_.now(); }
   bool simulated() const override { return options_.traits.simulated; }
   VenueTraits traits() const override { return options_.traits; }
+  std::optional<BrokerTermsReported> terms() const override;
   std::string standing() const override;
   void settle() override;
   void ring(VenueListener bell) override;
@@ -89,6 +92,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   std::optional<DeskOrder> find_by_venue_order(ProductId product, const VenueOrderId& venue_order) const override;
   RecordCoverage coverage() const override;
   void request_reconciliation() override;
+  void report_catch_up(const CatchUpStep& step) override;
   AccountId account() const override { return options_.account; }
   const std::vector<ProductDefined>& products() const override { return options_.products; }
 
@@ -110,6 +114,9 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   Outcome answer(const OrderCancelCommanded& cancel, const std::string& producer);
   Outcome answer(const OrderChangeCommanded& change, const std::string& producer);
   Outcome answer(const VenueStateRequested& question, const std::string& producer);
+  Outcome answer(PlacementDecided decided, const std::string& producer);
+  Outcome answer(const JournalExtracted& page, const std::string& producer);
+  std::string objection_to(const Placement& placement) const;
   Outcome rehearse(const OrderCommanded& order);
   Outcome refuse(const ClientOrderId& order, const std::string& why);
   std::string away() const;
@@ -127,11 +134,17 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   BrokerRecord record_;
   std::uint64_t term_ = 0;
   Time recorded_at_;
+  CatchUpStep catch_up_;
   bool connected_ = false;
   std::string why_ = "no connection has been made yet";
   Time since_;
   BarProgress bar_progress_;
   Offset bars_end_ = 0;  // the adapter has shown no bar after this entry
+
+  // These belong to the thread that serves the account.
+  PlacementDecided first_placement_;  // of the order that follows it
+  JournalExtracted extract_;          // the pages so far
+  bool account_was_away_ = false;
 
   std::mutex bell_mutex_;
   VenueListener bell_;

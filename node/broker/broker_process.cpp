@@ -1,9 +1,14 @@
 #include "node/broker/broker_process.hpp"
 
+#include <unistd.h>
+
+#include <array>
 #include <boost/json.hpp>
+#include <fstream>
 #include <thread>
 
 #include "actors/host/live/shifted_clock.hpp"
+#include "actors/key_fingerprints.hpp"
 #include "messages/json_codec.hpp"
 #include "node/broker/arrived_orders.hpp"
 #include "node/broker/broker_node.hpp"
@@ -32,6 +37,16 @@ LineSocket listen_here(const std::string& address) {
   } catch (const SocketError& error) {
     throw Failure(error.what());
   }
+}
+
+// Only one process can listen on an address of a machine, so an earlier sender of this name has ended. Two machines may share a
+// host name. The machine id tells them apart, and is confidential, so only its fingerprint is used.
+std::string sender_at(const std::string& address) {
+  std::array<char, 256> host{};
+  ::gethostname(host.data(), host.size() - 1);
+  std::string machine;
+  std::ifstream("/etc/machine-id") >> machine;
+  return std::string(host.data()) + "/" + std::to_string(fingerprint_of(machine) % 1'000'000'000) + "/" + address;
 }
 
 std::optional<BrokerStatus> standing_of_running(const DataDirectory& data) {
@@ -98,7 +113,8 @@ struct BrokerProcess::Parts {
         adapter(std::move(its_adapter)),
         journal(open_record_when_free(data)),  // what the broker says is taken on a full disk, too
         node({config.venue, config.account, products_of(config), arrived_orders(read_venue_history(venue_history_file(data))),
-              [this] { return !reserve.reached(); }, options.would_send, traits_of(config, adapter->traits())},
+              [this] { return !reserve.reached(); }, options.would_send, traits_of(config, adapter->traits()),
+              sender_at(listener.local_address())},
              journal, *adapter),
         history(venue_history_file(data)) {
     if (options.live) node.go_live(options.by, options.reason);

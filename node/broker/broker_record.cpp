@@ -72,7 +72,7 @@ std::vector<Message> BrokerRecord::story_of(const ClientOrderId& order) const {
   if (it->second.acceptance) story.emplace_back(*it->second.acceptance);
   for (const TradeKey& key : it->second.trades) {
     const auto trade = trades_.find(key);
-    if (trade == trades_.end()) continue;  // forgotten
+    if (trade == trades_.end() || trade->second.restored) continue;  // forgotten, or booked
     if (trade->second.whole)
       story.emplace_back(*trade->second.whole);
     else
@@ -109,6 +109,14 @@ OrderFlags BrokerRecord::flags(const OrderCommanded& order) const {
   return {closing >= unfilled, order.side == Side::sell && closing < unfilled, closing};
 }
 
+std::vector<StuckProduct> BrokerRecord::stuck_products() const {
+  std::vector<StuckProduct> stuck;
+  for (const ClientOrderId& id : open_)
+    if (const Known& known = orders_.at(id); !known.alert.empty())
+      stuck.push_back({known.order.command.batch.product, "order " + std::string(id.text()) + ": " + known.alert});
+  return stuck;
+}
+
 bool BrokerRecord::was_refused(const ClientOrderId& order) const {
   return std::ranges::find(refused_, order.text()) != refused_.end();
 }
@@ -119,6 +127,8 @@ void BrokerRecord::fill_in(ExecutionReported& report) const {
   if (!its) return;
   const DeskOrder& order = *its;
   report.order = order.command.order;
+  if (const auto booked = trades_.find({report.order, report.execution}); booked != trades_.end() && booked->second.restored)
+    report.fee = booked->second.report.fee;  // it may have been booked before the broker declared its rounding
   if (report.venue_order.empty()) report.venue_order = order.venue_order;
   if (report.product.empty()) report.product = order.command.batch.product;
   if (report.type != ExecutionType::trade) report.side = order.command.side;
@@ -158,6 +168,7 @@ bool BrokerRecord::is_news(const Message& report) const {
   const auto is_new_trade = [&](const ExecutionReported& trade) {
     if (trade.type != ExecutionType::trade) return true;
     const auto known = trades_.find({trade.order, known_by(trade)});
+    if (known != trades_.end() && known->second.restored && open_.contains(trade.order)) return true;
     if (known != trades_.end()) return !known->second.told_otherwise && !same_trade(known->second.report, trade);
     return orders_.contains(trade.order) || trade.at >= newest_ + -kept_ns;
   };
@@ -204,6 +215,12 @@ void BrokerRecord::take(const Message& message, Time at) {
     take(*state, at);
   else if (const auto* note = std::get_if<AlertTriggered>(&message))
     take(*note);
+  else if (const auto* decided = std::get_if<PlacementDecided>(&message))
+    take(*decided);
+  else if (const auto* extract = std::get_if<JournalExtracted>(&message))
+    take(*extract, at);
+  else if (const auto* request = std::get_if<VenueStateRequested>(&message))
+    last_request_ = request->request;
   else if (const auto* instrument = std::get_if<InstrumentReported>(&message))
     instruments_[instrument->product] = *instrument;
   else if (const auto* configured = std::get_if<AccountConfigured>(&message))
@@ -246,6 +263,7 @@ void BrokerRecord::take(const ExecutionReported& report, Time at) {
   if (its == orders_.end()) return;
   Known& known = its->second;
   note_venue_order(known, report.venue_order);
+  if (report.type != ExecutionType::cancel_rejected) known.alert.clear();
   if (report.type == ExecutionType::accepted && !known.acceptance) known.acceptance = report;
   if (!ends(report.type)) return;
   if (!known.end) known.end = report;
@@ -257,6 +275,9 @@ void BrokerRecord::take_trade(const Trade& trade, Time at) {
   const auto [place, added] = trades_.try_emplace(key, trade);
   if (!added) {
     if (!same_trade(place->second.report, trade.report)) place->second.told_otherwise = true;
+    if (!std::exchange(place->second.restored, false)) return;
+    place->second.report.venue_order = trade.report.venue_order;
+    place->second.report.at = trade.report.at;
     return;
   }
   const ExecutionReported& report = place->second.report;
@@ -268,6 +289,7 @@ void BrokerRecord::take_trade(const Trade& trade, Time at) {
   Known& known = its->second;
   note_venue_order(known, report.venue_order);
   known.trades.push_back(key);
+  known.alert.clear();
   known.order.filled += report.last_quantity;
   if (known.order.leaves() <= Quantity{}) close(known, at);
 }
@@ -309,7 +331,10 @@ void BrokerRecord::take(const VenueFactReported& fact, Time at) {
 }
 
 void BrokerRecord::take(const FactReported& reported, Time at) {
-  if (facts_.emplace(reported.id.text()).second) remember(at, reported);
+  if (!facts_.emplace(reported.id.text()).second) return;
+  remember(at, reported);
+  booked_facts_.emplace_back(at, reported);
+  if (booked_facts_.size() > facts_kept_max) booked_facts_.pop_front();
 }
 
 void BrokerRecord::remember(Time at, Message message) { beside_.emplace_back(at, std::move(message)); }
@@ -321,9 +346,12 @@ void BrokerRecord::take(const VenueStateReported& state, Time at) {
   for (const VenuePosition& position : state.positions) held_[position.product] += position.quantity;
   std::set<ClientOrderId> there;
   for (const ExecutionReported& open : state.open_orders) there.insert(id_of(std::string(open.order.text())));
-  for (const DeskOrder& open : open_orders())
-    if (!there.contains(open.command.order) && open.command.commanded_at + order_in_flight_ns < state.at)
-      close(orders_.at(open.command.order), at);
+  for (const DeskOrder& open : open_orders()) {
+    Known& known = orders_.at(open.command.order);
+    const bool covered = state.since <= open.command.commanded_at && (!open.restored || known.restored_after < state.request);
+    const bool in_flight = state.at <= std::max(open.command.commanded_at + order_in_flight_ns, open.deadline());
+    if (covered && !in_flight && !there.contains(open.command.order)) close(known, at);
+  }
 }
 
 void BrokerRecord::take(const AlertTriggered& note) {
@@ -336,9 +364,13 @@ void BrokerRecord::take(const AlertTriggered& note) {
   if (refused_.size() > refusals_max) refused_.pop_front();
   const auto its = orders_.find(id_of(note.subject));
   if (note.rule == desk_note::order_resolved && its != orders_.end() && its->second.end) remember(newest_, *its->second.end);
-  if (note.rule != desk_note::order_named) return;
-  if (its == orders_.end() || !names_.emplace(note.text, its->first).second) return;
-  its->second.order.names.push_back(note.text);
+  if (its == orders_.end()) return;
+  if (note.severity == Severity::critical) its->second.alert = note.text;
+  if (note.rule == desk_note::order_named) add_name(its->second, note.text);
+}
+
+void BrokerRecord::add_name(Known& known, const std::string& name) {
+  if (names_.emplace(name, known.order.command.order).second) known.order.names.push_back(name);
 }
 
 void BrokerRecord::note_venue_order(Known& known, const VenueOrderId& venue_order) {
@@ -357,7 +389,7 @@ void BrokerRecord::close(Known& known, Time at) {
 void BrokerRecord::forget(Time now) {
   for (; !closed_.empty() && closed_.front().first + kept_ns < now; closed_.pop_front()) {
     const auto its = orders_.find(closed_.front().second);
-    if (its == orders_.end()) continue;
+    if (its == orders_.end() || !its->second.order.closed) continue;
     for (const std::string& name : its->second.order.names) names_.erase(name);
     for (const TradeKey& trade : its->second.old_trades) trades_.erase(trade);
     for (const VenueOrderId& id : its->second.venue_orders) venue_orders_.erase({its->second.order.command.batch.product, id});

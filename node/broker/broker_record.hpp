@@ -9,6 +9,7 @@
 //  - Closed orders and trades are forgotten after kept_ns, later than accounts forget them (actors/dedupe_window.hpp); trades of
 //    a known order with it. Another trade that is older when it is told is no news: it would count twice.
 //  - An order that the broker's complete records do not have is closed, unless it may still have been on its way.
+//  - The record is a cache. An extract of the account's journal supplies the orders, placements and fills that it lacks.
 #pragma once
 
 #include <deque>
@@ -41,6 +42,10 @@ class BrokerRecord {
   static constexpr std::int64_t kept_ns = teller_knows_ns;
   static constexpr std::size_t refusals_max = 4'096;
   static constexpr std::size_t notes_max = 32;
+  static constexpr std::size_t facts_kept_max = 4'096;
+
+  BrokerRecord() = default;
+  explicit BrokerRecord(std::string sender) : sender_(std::move(sender)) {}  // as in BrokerTermsReported
 
   void take(const Entry& entry);
   void take(const Message& message, Time recorded_at);
@@ -66,6 +71,13 @@ class BrokerRecord {
   OrderFlags flags(const OrderCommanded& order) const;
   RecordCoverage coverage() const { return coverage_; }
 
+  // The part of an extract that this record lacks, to be recorded. It has positions only if the record's own are out of date.
+  JournalExtracted news_in(const JournalExtracted& extract) const;
+  // The reverse: the reports that the account lacks according to its extract.
+  std::vector<Message> missed_by(const JournalExtracted& extract, Time now) const;
+  // The products of open orders that have raised a critical alert since the broker last reported on them.
+  std::vector<StuckProduct> stuck_products() const;
+
   bool was_refused(const ClientOrderId& order) const;
   AccountId account() const { return account_; }                       // whose record it is; empty: nobody's yet
   const std::string& owner_created() const { return owner_created_; }  // subject of the ACCOUNT_BOUND note; empty: none yet
@@ -85,6 +97,7 @@ class BrokerRecord {
     Quantity kept;
     bool busted = false;
     bool told_otherwise = false;  // since: by a repetition or a revision
+    bool restored = false;        // from an extract, which has neither its time nor its order at the broker
   };
   struct Known {
     DeskOrder order;
@@ -95,6 +108,8 @@ class BrokerRecord {
     std::vector<TradeKey> trades;
     std::vector<TradeKey> old_trades;  // known as long as the order
     std::vector<VenueOrderId> venue_orders;
+    std::uint64_t restored_after = 0;  // states up to this request cannot have looked for it
+    std::string alert{};
   };
 
   void take(const OrderCommanded& command);
@@ -107,6 +122,12 @@ class BrokerRecord {
   void take(const FactReported& reported, Time at);
   void take(const VenueStateReported& state, Time at);
   void take(const AlertTriggered& note);
+  void take(const PlacementDecided& decided);
+  void take(const JournalExtracted& extract, Time at);
+  void restore(const ExtractedOrder& order, Time at);
+  void add_placement(Known& known, const Placement& placement);
+  void add_name(Known& known, const std::string& name);
+  std::vector<const Trade*> unbooked_trades(const ExtractedOrder& order) const;
   void note_venue_order(Known& known, const VenueOrderId& venue_order);
   void close(Known& known, Time at);
   void forget(Time now);
@@ -116,6 +137,8 @@ class BrokerRecord {
   ClientOrderId id_of(const std::string& name) const;  // empty: none of ours
   void remember(Time at, Message message);
 
+  std::string sender_;
+  std::uint64_t last_request_ = 0;
   AccountId account_;
   std::string owner_created_;
   Time last_order_;
@@ -139,6 +162,7 @@ class BrokerRecord {
   std::deque<std::pair<Time, ClientOrderId>> closed_;  // oldest first, as the next two
   std::deque<std::pair<Time, TradeKey>> traded_;
   std::deque<std::pair<Time, Message>> beside_;
+  std::deque<std::pair<Time, FactReported>> booked_facts_;  // accounts recognize these however late they are repeated
 };
 
 }  // namespace tally

@@ -27,15 +27,18 @@ struct BrokerStatus {
   bool running = false;
   bool live = false;  // false in a dry run, which sends no orders
   bool connected = false;
-  Time since;                            // when `connected` last changed; zero if the process is not running
-  std::string why;                       // reason for being disconnected
-  Time last_report;                      // zero if the broker has sent no report
-  std::vector<StandingOrder> orders;     // open orders
-  std::vector<VenuePosition> positions;  // sum of the recorded fills
-  std::vector<AlertTriggered> notes;     // the most recent alerts, oldest first
+  Time since;                             // when `connected` last changed; zero if the process is not running
+  std::string why;                        // reason for being disconnected
+  Time last_report;                       // zero if the broker has sent no report
+  std::vector<StandingOrder> orders;      // open orders
+  std::vector<VenuePosition> positions;   // sum of the recorded fills
+  std::vector<AlertTriggered> notes;      // the most recent alerts, oldest first
+  std::optional<CatchUpStep> catch_up{};  // these two are absent in the status of an earlier release
+  std::optional<std::vector<StuckProduct>> stuck{};
 };
 BOOST_DESCRIBE_STRUCT(BrokerStatus, (),
-                      (venue, account, running, live, connected, since, why, last_report, orders, positions, notes))
+                      (venue, account, running, live, connected, since, why, last_report, orders, positions, notes, catch_up,
+                       stuck))
 using BrokerStanding = BrokerStatus;  // released name
 
 std::vector<StandingOrder> standing_orders(const std::vector<DeskOrder>& open);

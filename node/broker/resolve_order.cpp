@@ -8,7 +8,10 @@ namespace tally {
 ExecutionReported resolve_order(BrokerDesk& desk, const std::string& order, const std::string& by, const std::string& reason) {
   if (by.empty() || reason.empty()) throw BadRequest("resolving an order needs an operator name and a reason");
   const std::optional<DeskOrder> known = desk.find(order);
-  if (!known) throw NotFound("order '" + order + "' was not found. `tally broker status` lists the open orders");
+  if (!known)
+    throw NotFound("order '" + order +
+                   "' was not found. `tally broker status` lists the open orders. If this data directory is new, run the broker "
+                   "process until the node has logged in, then stop it and try again");
   if (known->leaves() <= Quantity{})
     throw BadRequest("order '" + order + "' is completely filled, so there is nothing to resolve");
   ExecutionReported report;

@@ -3,6 +3,7 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <future>
 #include <random>
 
 #include "node/core/fresh_key.hpp"
@@ -26,6 +27,11 @@ struct RemoteVenueLink::Connection {
   bool welcome = false;
   bool over = false;
   std::optional<protocol::Ready> ready{};  // to be written
+  std::optional<VenueStateRequested> question;  // the newest one that the venue took; these two belong to the reader
+  std::uint64_t reported = 0;                   // the request of the newest state
+  bool has_terms = false;                       // set before `welcome`
+  bool extracted = false;                       // these two belong to the writer
+  bool extract_is_whole = false;
   Clock::time_point since = Clock::now();
   End how = End::lost;
   std::string why = "the connection ended";
@@ -53,6 +59,14 @@ VenueTraits traits_in(const protocol::Welcome& welcome) {
 [[noreturn]] void throw_venue_failure(const protocol::Failed& failed) {
   if (failed.login_refused) throw protocol::LoginRefused(failed.error);
   throw protocol::BadLine("the venue reported an error: " + failed.error);
+}
+
+std::optional<PlacementDecided> first_placement_in(const Entry& entry, const Message& message) {
+  const auto* order = std::get_if<OrderCommanded>(&message);
+  if (!order) return std::nullopt;
+  for (const Event& event : entry.events)
+    if (const auto* decided = std::get_if<PlacementDecided>(&event.body); decided && decided->order == order->order) return *decided;
+  return std::nullopt;
 }
 
 std::int64_t now_ns() { return std::chrono::steady_clock::now().time_since_epoch().count(); }
@@ -84,14 +98,14 @@ void RemoteVenueLink::respond(const protocol::Ready& ready) {
   wake_.notify_all();
 }
 
-void RemoteVenueLink::perform(const Entry&, const Event& event, Port port) {
+void RemoteVenueLink::perform(const Entry& entry, const Event& event, Port port) {
   if (port != Port::venue) return;
   {
     std::lock_guard lock(mutex_);
     if (stopping_) return;
     node_.port_work_begun();
     if (waiting_.size() < waiting_max) {
-      waiting_.push_back({event.body, Clock::now()});
+      waiting_.push_back({event.body, Clock::now(), first_placement_in(entry, event.body)});
       wake_.notify_all();
       return;
     }
@@ -321,7 +335,68 @@ std::string RemoteVenueLink::why_not(const Message& message) {
   return permitted() ? "" : "this node can no longer confirm that it is the cluster's leader. Check `tally cluster status`";
 }
 
+// Writes a message that orders nothing, so it needs no right to act.
+void RemoteVenueLink::write(Connection& connection, Message message) {
+  const std::uint64_t number = connection.next_number++;
+  const std::string line = protocol::text_of(protocol::ToVenue(protocol::Send{number, message}));
+  node_.port_work_begun();
+  {
+    std::lock_guard lock(mutex_);
+    connection.in_flight.emplace(number, Connection::Written{std::move(message), Clock::now()});
+  }
+  connection.socket.write_line(line);
+}
+
+// Returns why the journal could not be read, or an empty string.
+std::string RemoteVenueLink::send_extract(Connection& connection, const Message& next) {
+  std::future<JournalExtract> reading = std::async(std::launch::async, options_.extract);
+  while (reading.wait_for(std::chrono::seconds(protocol::ping_seconds)) != std::future_status::ready)
+    connection.socket.write_line(protocol::text_of(protocol::ToVenue(protocol::Ping{})));
+  JournalExtract extract;
+  try {
+    extract = reading.get();
+  } catch (const std::exception& error) {
+    spdlog::error("cannot read the account's orders for the broker process: {}. Run `tally journal verify`", error.what());
+    return std::string("cannot read the journal: ") + error.what();
+  }
+  std::unique_lock lock(mutex_);
+  const auto omit_unsent = [&](const Message& message) {  // a restart of the shard puts it in doubt while it is still queued here
+    if (const auto* order = std::get_if<OrderCommanded>(&message))
+      std::erase_if(extract.whole.orders, [&](const ExtractedOrder& listed) { return listed.order == order->order; });
+  };
+  omit_unsent(next);
+  for (const Hop& hop : waiting_) omit_unsent(hop.message);
+  if (std::exchange(connection.extracted, true)) extract.whole.positions.reset();
+  connection.extract_is_whole = !extract.omits_orders;
+  for (JournalExtracted& page : pages_of(std::move(extract.whole))) {
+    const std::uint64_t number = connection.next_number;
+    lock.unlock();
+    write(connection, std::move(page));
+    lock.lock();
+    wake_.wait(lock, [&] { return stopping_ || connection.over || !connection.in_flight.contains(number); });
+    if (stopping_ || connection.over) throw SocketError(connection.why);
+  }
+  return "";
+}
+
+// Sends what a broker process must know before `hop`. Returns why the hop cannot follow, or an empty string.
+std::string RemoteVenueLink::prepare_broker(Connection& connection, const Hop& hop) {
+  const bool is_placement = std::holds_alternative<PlacementDecided>(hop.message);
+  const bool is_question = std::holds_alternative<VenueStateRequested>(hop.message);
+  if (!connection.has_terms) return is_placement ? "the venue does not accept placements" : "";
+  if (options_.extract && (!connection.extracted || (is_question && !connection.extract_is_whole)))
+    if (std::string why = send_extract(connection, hop.message); !why.empty() && (is_question || is_placement)) return why;
+  if (hop.placement) write(connection, *hop.placement);
+  return "";
+}
+
 void RemoteVenueLink::send(Connection& connection, Hop hop) {
+  try {
+    if (const std::string why = prepare_broker(connection, hop); !why.empty()) return refuse(hop.message, why);
+  } catch (const std::exception& error) {
+    refuse(hop.message, error.what());
+    throw;
+  }
   const std::uint64_t number = connection.next_number++;
   const std::string line = protocol::text_of(protocol::ToVenue(protocol::Send{number, hop.message}));
   if (const std::string why = why_not(hop.message); !why.empty()) return refuse(hop.message, why);
@@ -358,7 +433,12 @@ void RemoteVenueLink::listen(Connection& connection) {
 
 void RemoteVenueLink::take_line(Connection& connection, const std::string& line) {
   protocol::FromVenue said = protocol::read_from_venue(line);
+  if (const auto* welcome = std::get_if<protocol::Welcome>(&said); welcome && welcome->terms && !connection.has_terms) {
+    check_venue(traits_in(*welcome));
+    take_terms(connection, *welcome->terms);
+  }
   if (auto* report = std::get_if<protocol::Report>(&said)) {
+    if (const auto* state = std::get_if<VenueStateReported>(&report->message)) connection.reported = state->request;
     const bool revision = std::holds_alternative<TradeRevisionReported>(report->message);
     const bool fact = std::holds_alternative<FactReported>(report->message);
     const bool ends_gap =
@@ -389,6 +469,14 @@ void RemoteVenueLink::take_line(Connection& connection, const std::string& line)
     connection.why = "node '" + kicked->by + "' logged in for the account";
     throw SocketError(connection.why);
   }
+}
+
+// The broker process applies deadlines by its own clock, so the window includes the time by which that clock is ahead.
+void RemoteVenueLink::take_terms(Connection& connection, BrokerTermsReported terms) {
+  connection.has_terms = true;
+  terms.order_window_ms += std::max<std::int64_t>(terms.at - node_.time().now(), 0) / ns_per_ms;
+  if (node_.time().mode() != TimeAuthority::Mode::live) terms.order_window_ms = 0;
+  if (Message message(std::move(terms)); !options_.admit || options_.admit(message)) deliver(std::move(message), 0);
 }
 
 void RemoteVenueLink::check_venue(const VenueTraits& traits) const {
@@ -432,6 +520,7 @@ void RemoteVenueLink::answered(Connection& connection, std::uint64_t number, boo
   if (!accepted) return refuse(message, "the venue did not accept the request: " + refusal);
   if (const auto* order = std::get_if<OrderCommanded>(&message))
     return conclude(OrderSendReported{order->order, SendOutcome::sent, ""});
+  if (const auto* question = std::get_if<VenueStateRequested>(&message)) connection.question = *question;
   node_.port_work_finished();
 }
 
@@ -454,6 +543,9 @@ void RemoteVenueLink::abandon(Connection& connection) {
       conclude(OrderSendReported{order->order, SendOutcome::ambiguous, connection.why + " before the venue responded"});
     else refuse(message, connection.why);
   }
+  if (stopping || !connection.has_terms || !connection.question || connection.reported >= connection.question->request) return;
+  node_.port_work_begun();  // otherwise the next session's reconciliation would wait for this one to time out
+  refuse(*connection.question, connection.why);
 }
 
 // It did not leave; a question was not answered. A cancel is said again when the order is next heard of.

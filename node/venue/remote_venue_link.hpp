@@ -12,6 +12,7 @@
 //  - While there is no connection, what is performed waits order_wait_ms, then it is refused; at most waiting_max wait.
 //  - After every login the reports from the last one on that the account took are asked for, its own included (execution ids
 //    tell repeats), and a reconciliation is requested.
+//  - A broker process that states its terms gets an extract of the journal first. No request for its state precedes that.
 //  - A login ends the session of whoever spoke for the account before; so none is tried while may_act() says no.
 //  - A venue that is there, and says what cannot be read or refuses this node, is not one that is gone: it is on record once, and
 //    then tried on a connection of which the account hears nothing, until it answers a question for its records in words that can
@@ -33,6 +34,7 @@
 #include <thread>
 
 #include "actors/host/live/node.hpp"
+#include "node/venue/journal_extract.hpp"
 #include "node/venue/send_cap.hpp"
 #include "node/venue/venue_port.hpp"
 #include "node/venue/venue_protocol.hpp"
@@ -66,6 +68,7 @@ struct RemoteVenueOptions {
   // A simulated venue's time step, and the function that responds to it from any thread. Must not block.
   std::function<void(venue_protocol::Step, std::function<void(const venue_protocol::Ready&)>)> step{};
   std::shared_ptr<RemoteBarTape> tape{};                 // receives the progress of the bars and of the facts before them
+  std::function<JournalExtract()> extract{};             // reads the journal; none: no extract is sent
 };
 
 class RemoteVenueLink final : public VenuePort {
@@ -99,6 +102,7 @@ class RemoteVenueLink final : public VenuePort {
   struct Hop {
     Message message;
     Clock::time_point since;
+    std::optional<PlacementDecided> placement{};  // the first one of an order
   };
   struct Connection;
   enum class End : std::uint8_t { lost, kicked, not_understood, refused };
@@ -112,6 +116,10 @@ class RemoteVenueLink final : public VenuePort {
   void try_out(Connection& connection);
   bool next_hop(Connection& connection, Hop& hop);
   void send(Connection& connection, Hop hop);
+  void write(Connection& connection, Message message);
+  std::string prepare_broker(Connection& connection, const Hop& hop);
+  std::string send_extract(Connection& connection, const Message& next);
+  void take_terms(Connection& connection, BrokerTermsReported terms);
   void listen(Connection& connection);
   void take_line(Connection& connection, const std::string& line);
   void check_venue(const VenueTraits& traits) const;

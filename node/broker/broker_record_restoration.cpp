@@ -1,0 +1,141 @@
+// The part of BrokerRecord that follows the account's journal: its placements and its extracts.
+#include <algorithm>
+
+#include "actors/order_obstacle.hpp"
+#include "node/broker/broker_record.hpp"
+
+namespace tally {
+
+std::vector<const BrokerRecord::Trade*> BrokerRecord::unbooked_trades(const ExtractedOrder& order) const {
+  std::set<ExecutionId> booked;
+  for (const ExtractedFill& fill : order.fills) booked.insert(fill.execution);
+  std::vector<const Trade*> unbooked;
+  for (auto trade = trades_.lower_bound({order.order, {}}); trade != trades_.end() && trade->first.first == order.order; ++trade)
+    if (!trade->second.busted && !booked.contains(trade->first.second)) unbooked.push_back(&trade->second);
+  return unbooked;
+}
+
+JournalExtracted BrokerRecord::news_in(const JournalExtracted& extract) const {
+  JournalExtracted news = extract;
+  std::erase_if(news.orders, [&](const ExtractedOrder& order) {
+    const DeskOrder* known = find(std::string(order.order.text()));
+    if (!known) return was_refused(order.order);
+    const auto is_recorded = [&](const ExtractedFill& fill) { return trades_.contains({order.order, fill.execution}); };
+    return order.placements.size() <= known->placements.size() && order.changes <= known->changes &&
+           (order.venue_order.empty() || !known->venue_order.empty()) && std::ranges::all_of(order.fills, is_recorded);
+  });
+  if (news.orders.empty() && coverage_.reconciled >= extract.reconciled_at) news.positions.reset();
+  if (!news.positions) return news;
+  for (const ExtractedOrder& order : extract.orders)
+    for (const Trade* trade : unbooked_trades(order)) {
+      const Quantity traded = order.side == Side::buy ? trade->report.last_quantity : -trade->report.last_quantity;
+      news.positions->push_back({order.batch.product, traded - trade->kept});
+    }
+  return news;
+}
+
+std::vector<Message> BrokerRecord::missed_by(const JournalExtracted& extract, Time now) const {
+  std::vector<Message> missed;
+  for (const ExtractedOrder& order : extract.orders) {
+    if (order.closed) continue;
+    const DeskOrder* known = find(std::string(order.order.text()));
+    if (known && (known->closed || !unbooked_trades(order).empty()))
+      std::ranges::move(story_of(order.order), std::back_inserter(missed));
+    if (known || !was_refused(order.order)) continue;
+    ExecutionReported refusal;
+    refusal.order = order.order;
+    refusal.type = ExecutionType::rejected;
+    refusal.product = order.batch.product;
+    refusal.side = order.side;
+    refusal.text = order_obstacle::text(order_obstacle::not_at_venue, "the broker process did not send the order");
+    missed.emplace_back(std::move(refusal));
+  }
+  if (extract.reconciled_at == Time{}) return missed;
+  for (const auto& [at, fact] : booked_facts_)  // told_beside_executions() has the newer ones
+    if (at >= extract.reconciled_at && at < now + -teller_repeats_ns + ns_per_day) missed.emplace_back(fact);
+  return missed;
+}
+
+void BrokerRecord::add_placement(Known& known, const Placement& placement) {
+  DeskOrder& order = known.order;
+  order.placements.push_back(placement);
+  if (placement.deadline == Time{}) return;
+  if (placement.client_id != order.command.order.text()) add_name(known, placement.client_id);
+  order.sent_elsewhere = std::ranges::any_of(order.placements, [&](const Placement& other) {
+    return other.client_id == placement.client_id && other.deadline != Time{} && other.sender != sender_;
+  });
+}
+
+void BrokerRecord::take(const PlacementDecided& decided) {
+  const auto known = orders_.find(decided.order);
+  if (known != orders_.end() && decided.number == known->second.order.placements.size() + 1)
+    add_placement(known->second, decided.placement);
+}
+
+void BrokerRecord::take(const JournalExtracted& extract, Time at) {
+  for (const ExtractedOrder& order : extract.orders) restore(order, at);
+  if (!extract.positions) return;
+  held_.clear();
+  for (const VenuePosition& position : *extract.positions) held_[position.product] += position.quantity;
+}
+
+void BrokerRecord::restore(const ExtractedOrder& extracted, Time at) {
+  const ClientOrderId& id = extracted.order;
+  const auto [place, added] = orders_.try_emplace(id);
+  Known& known = place->second;
+  DeskOrder& order = known.order;
+  // If another process has continued the order, the end that this record saw was only the end of one placement.
+  const bool continued = !extracted.closed && extracted.placements.size() > std::max<std::size_t>(order.placements.size(), 1);
+  if (added || continued) {
+    order.command = {id,
+                     extracted.batch,
+                     extracted.side,
+                     extracted.type,
+                     extracted.quantity,
+                     extracted.limit,
+                     extracted.commanded_at,
+                     account_,
+                     extracted.stop,
+                     extracted.time_in_force};
+    order.restored = true;
+    order.sent_elsewhere =
+        order.sent_elsewhere || (added && extracted.commanded_at < coverage_.began);  // unless a placement tells
+    order.closed = false;
+    known.end.reset();
+    known.restored_after = last_request_;
+    open_.insert(id);
+  }
+  order.changes = std::max(order.changes, extracted.changes);
+  if (order.venue_order.empty()) note_venue_order(known, extracted.venue_order);
+  while (order.placements.size() < extracted.placements.size())
+    add_placement(known, extracted.placements[order.placements.size()]);
+
+  const auto count = [&](const TradeKey& key, const Trade& trade) {
+    known.trades.push_back(key);
+    order.filled += trade.report.last_quantity;
+  };
+  for (auto trade = trades_.lower_bound({id, {}}); added && trade != trades_.end() && trade->first.first == id; ++trade)
+    if (!trade->second.busted) count(trade->first, trade->second);  // it was reported before its order was known
+  for (const ExtractedFill& fill : extracted.fills) {
+    const auto [trade, is_new] = trades_.try_emplace({id, fill.execution});
+    if (!is_new) continue;
+    trade->second.restored = true;
+    ExecutionReported& report = trade->second.report;
+    report.order = id;
+    if (extracted.closed) report.venue_order = extracted.venue_order;
+    report.execution = fill.execution;
+    report.type = ExecutionType::trade;
+    report.product = extracted.batch.product;
+    report.side = extracted.side;
+    report.last_quantity = fill.quantity;
+    report.last_price = fill.price;
+    report.fee = fill.fee;
+    report.at = extracted.commanded_at;
+    report.account = account_;
+    traded_.emplace_back(at, trade->first);
+    count(trade->first, trade->second);
+  }
+  if ((added && extracted.closed) || order.leaves() <= Quantity{}) close(known, at);
+}
+
+}  // namespace tally
