@@ -74,6 +74,14 @@ void BinanceSpot::change(const OrderChangeCommanded& change, const DeskOrder& or
   running_->connection.post([&session = running_->session, change, order](Time now) { session.change(change, order, now); });
 }
 
+void BinanceSpot::proceed(const PlacementDecided& decided) {
+  if (running_) running_->connection.post([&session = running_->session, decided](Time now) { session.proceed(decided, now); });
+}
+
+void BinanceSpot::restore(const JournalExtracted&) {
+  if (running_) running_->connection.post([&session = running_->session](Time now) { session.restore(now); });
+}
+
 void BinanceSpot::ask(const VenueStateRequested& question) {
   if (!running_) return;
   running_->connection.post([&session = running_->session, question](Time now) { session.ask(question, now); });

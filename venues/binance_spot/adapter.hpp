@@ -22,6 +22,9 @@ class BinanceSpot : public BrokerAdapter {
   std::optional<std::string> place(const OrderCommanded& order) override;
   void cancel(const OrderCancelCommanded& cancel, const DeskOrder& order) override;
   void change(const OrderChangeCommanded& change, const DeskOrder& order) override;
+  void proceed(const PlacementDecided& decided) override;
+  void restore(const JournalExtracted& extract) override;
+  AdapterTerms terms() const override { return {settings_.rules.recv_window_ms}; }
   void ask(const VenueStateRequested& question) override;
   std::vector<BrokerCheck> check() override;
   VenueTraits traits() const override { return {is_test_network(settings_.hosts), false, false}; }

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "actors/order_obstacle.hpp"
+
 namespace tally::binance_spot {
 namespace {
 
@@ -102,7 +104,11 @@ void Orders::add_part(Order& order, std::string name, Quantity quantity, Time no
 
 // Its parts may all have been sent just before the end of the process that did it.
 void Orders::restore(const DeskOrder& from, const std::string& symbol, Time now) {
-  if (knows(from.command.order)) return;
+  const auto is_known = [&](const std::string& name) {
+    return name.find(number_mark) != std::string::npos || names_.contains(name);
+  };
+  if (knows(from.command.order) && std::ranges::all_of(from.names, is_known)) return;
+  forget(from.command.order);  // if another process has replaced it
   Order& order = orders_[from.command.order];
   order.command = from.command;
   order.symbol = symbol;
@@ -122,6 +128,10 @@ void Orders::restore(const DeskOrder& from, const std::string& symbol, Time now)
     names_[name] = from.command.order;
     order.parts.push_back(std::move(part));
   }
+}
+
+void Orders::resume(const ClientOrderId& id, Time now) {
+  if (const auto found = orders_.find(id); found != orders_.end()) sooner(found->second, now);
 }
 
 void Orders::cancel(const ClientOrderId& id, Time now, Told& out) {
@@ -250,7 +260,8 @@ void Orders::not_found(const std::string& name, Time now, Told& out) {
   if (part.state != Part::State::sent || now < believed) return;
   part.state = Part::State::ended;
   part.end = Standing::rejected;
-  part.reason = "the venue has no record of the order, and the request has expired";
+  part.reason =
+      order_obstacle::text(order_obstacle::not_at_venue, "the venue has no record of the order, and the request has expired");
   settle(*order, now, out);
 }
 
@@ -406,6 +417,7 @@ void Orders::look_at_all(Time now) {
 bool Orders::unsettled(Time now) const {
   constexpr std::int64_t usual_ns = 2 * ns_per_s;
   return std::ranges::any_of(orders_, [&](const auto& one) {
+    if (one.second.alarmed && one.second.parts.back().state == Part::State::sent) return false;
     return !one.second.closed_at && (one.second.unseen || std::ranges::any_of(one.second.parts, [&](const Part& part) {
                                        const bool sent =
                                            part.state == Part::State::sent && (part.doubted || now - part.sent_at > usual_ns);

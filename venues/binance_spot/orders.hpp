@@ -56,6 +56,7 @@ class Orders {
 
   void place(const OrderCommanded& command, const std::string& symbol, Time now, Told& out);
   void restore(const DeskOrder& order, const std::string& symbol, Time now);
+  void resume(const ClientOrderId& order, Time now);  // its unsent part is due now
   void cancel(const ClientOrderId& order, Time now, Told& out);
   void change(const OrderChangeCommanded& change, Time now, Told& out);
 
@@ -73,7 +74,7 @@ class Orders {
 
   void due(Time now, Told& out);   // often
   void look_at_all(Time now);      // events may have been lost
-  bool unsettled(Time now) const;  // of some order it is not known what became of it
+  bool unsettled(Time now) const;  // of some order it is not known what became of it, and no alert says so yet
   // Those that work, as `status` reports.
   std::vector<ExecutionReported> open(Time now) const;
 

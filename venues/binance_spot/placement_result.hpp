@@ -15,7 +15,7 @@ enum class PlacementResult : std::uint8_t { refused, never_arrived, in_doubt };
 using Fate = PlacementResult;  // released name
 
 constexpr std::int64_t out_of_window = -1021, against_filters = -1013, no_such_order = -2013, archived_order = -2026,
-                       unknown_symbol = -1121;
+                       unknown_symbol = -1121, too_many_orders = -1015;
 
 // Classifies an error response. Anything that is not a known rejection is in doubt.
 inline PlacementResult fate_of(const Reply& reply) {
@@ -24,7 +24,7 @@ inline PlacementResult fate_of(const Reply& reply) {
     case against_filters:
     case out_of_window:
       return PlacementResult::never_arrived;
-    case -1015:  // too many orders
+    case too_many_orders:
     case -1022:  // signature
     case -2014:  // key
     case -2015:

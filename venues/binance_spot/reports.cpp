@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "venues/broker.hpp"
+
 namespace tally::binance_spot {
 namespace {
 
@@ -28,6 +30,7 @@ ExecutionId execution_of(const std::string& symbol, std::int64_t trade) {
 }
 
 ClientOrderId order_id_of(const std::string& name, std::int64_t number) {
+  if (const ClientOrderId own = own_order_id_in(name); !own.empty()) return own;  // also of a replacement
   const auto id = id_of<ClientOrderId>(name);
   return id ? *id : ClientOrderId("binance-" + std::to_string(number));
 }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/order_obstacle.hpp"
+
 namespace tally::binance_spot {
 namespace {
 
@@ -47,6 +49,18 @@ void Session::start(Time now) {
   tick(now);
 }
 
+void Session::restore(Time now) {
+  if (std::ranges::none_of(trades_, [](const Trades& trades) { return trades.from.has_value(); })) read_record(now);
+  for (const DeskOrder& order : desk_.open_orders())
+    if (const auto market = market_of(order.command.batch.product); market && order.restored)
+      orders_.restore(order, markets_[*market].symbol, now);
+}
+
+void Session::proceed(const PlacementDecided& decided, Time now) {
+  orders_.resume(decided.order, now);
+  tick(now);
+}
+
 void Session::place(const OrderCommanded& order, Time now) {
   if (orders_.knows(order.order)) return;
   const auto market = market_of(order.batch.product);
@@ -54,9 +68,9 @@ void Session::place(const OrderCommanded& order, Time now) {
   if (!market)
     why = "the broker settings have no symbol for " + std::string(order.batch.product.text());
   else if (pace_.paused(now))
-    why = "requests are paused by the venue's rate limit";
+    why = order_obstacle::text(order_obstacle::rate_limited, "requests are paused by the venue's rate limit");
   else if (pace_.orders_paused(now))
-    why = "new orders are paused by the venue's order rate limit";
+    why = order_obstacle::text(order_obstacle::rate_limited, "new orders are paused by the venue's order rate limit");
   else if (links_.serving() == 0 || !connected_)
     why = "NOT_CONNECTED";
   if (!why.empty()) {  // it has not left, and never will
@@ -114,11 +128,7 @@ void Session::carry_out(const Step& step, Time now) {
   switch (step.kind) {
     case Step::Kind::place:
       if (link == 0 || pace_.orders_paused(now)) return;  // it comes again
-      if (step.renamed) desk_.name(step.order, step.name);
-      question.about = About::place;
-      question.request = binance_spot::place(step.terms, step.name, step.quantity, step.symbol, settings_.self_trade);
-      put(std::move(question), link, now);
-      return orders_.written(step.name, now);
+      return send_order(step, std::move(question), now);
     case Step::Kind::cancel:
       if (pace_.paused(now)) return;
       question.about = About::cancel;
@@ -137,6 +147,32 @@ void Session::carry_out(const Step& step, Time now) {
   }
 }
 
+// A part whose placement is not decided yet stays unsent, and its step comes again.
+void Session::send_order(const Step& step, Question question, Time now) {
+  if (const auto order = desk_.find(std::string(step.order.text())); order && !order->placements.empty()) {
+    const auto placement = std::ranges::find(order->placements, step.name, &Placement::client_id);
+    if (placement == order->placements.end()) return say({order->next_placement(step.name)});
+    if (placement->deadline - now < ns_per_ms || order->sent_elsewhere) {
+      Told told;
+      orders_.written(step.name, now);
+      if (!order->sent_elsewhere)
+        orders_.refused(step.name,
+                        placement->deadline == Time{} ? "the rest of the order was not placed"
+                                                      : order_obstacle::text(order_obstacle::broker_unavailable,
+                                                                             "the order's deadline passed before it was sent"),
+                        now, told);
+      return carry_out(std::move(told), now);
+    }
+    question.deadline = placement->deadline;
+  } else if (step.renamed) {
+    desk_.name(step.order, step.name);
+  }
+  question.about = About::place;
+  question.request = binance_spot::place(step.terms, step.name, step.quantity, step.symbol, settings_.self_trade);
+  put(std::move(question), links_.serving(), now);
+  orders_.written(step.name, now);
+}
+
 // ---- requests ----
 void Session::want(Question question) {
   const auto same = [&](const Question& other) {
@@ -151,7 +187,9 @@ void Session::want(Question question) {
 void Session::put(Question question, unsigned link, Time now) {
   const std::uint64_t id = ++ids_;
   if (link != 0) {
-    std::string text = frame(id, question.request, stamp(now));
+    Stamp window = stamp(now);
+    if (question.deadline != Time{}) window.window_ms = std::min(window.window_ms, (question.deadline - now) / ns_per_ms);
+    std::string text = frame(id, question.request, window);
     return write(std::move(question), link, std::move(text), id, now);
   }
   question.link = 0;
@@ -348,7 +386,7 @@ void Session::take_bad(const Question& question, const Reply& reply, Time now) {
         orders_.unanswered(question.name, reply.text, now, told);
       return carry_out(std::move(told), now);
     case About::look:
-      if (reply.code == no_such_order) orders_.not_found(question.name, now, told);
+      if (reply.code == no_such_order) orders_.not_found(question.name, question.asked_at, told);
       return carry_out(std::move(told), now);  // else it is looked at again
     case About::instrument:
       if (reply.code == unknown_symbol) return take_instrument(question, reply, now);
@@ -374,6 +412,10 @@ void Session::take_refused_order(const Question& question, const Reply& reply, T
   Told told;
   if (fate_of(reply) == PlacementResult::in_doubt)
     orders_.unanswered(question.name, reply.text, now, told);
+  else if (reply.code == too_many_orders)
+    orders_.refused(question.name, order_obstacle::text(order_obstacle::rate_limited, reply.text), now, told);
+  else if (reply.code == out_of_window)
+    orders_.refused(question.name, order_obstacle::text(order_obstacle::broker_unavailable, reply.text), now, told);
   else
     orders_.refused(question.name, reply.text, now, told);
   if (reply.code == against_filters)  // they may have changed since morning

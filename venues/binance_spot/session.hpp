@@ -26,6 +26,8 @@ class Session : public Speaker {
   void place(const OrderCommanded& order, Time now);
   void cancel(const OrderCancelCommanded& cancel, const DeskOrder& order, Time now);
   void change(const OrderChangeCommanded& change, const DeskOrder& order, Time now);
+  void proceed(const PlacementDecided& decided, Time now);
+  void restore(Time now);  // adopts what the desk has taken from an extract
   void ask(const VenueStateRequested& question, Time now);
 
   // ---- what the sockets say ----
@@ -64,6 +66,7 @@ class Session : public Speaker {
     unsigned link = 0;  // 0: REST
     Time from{};        // not before
     Time asked_at{}, until{};
+    Time deadline{};  // of an order, if the journal has fixed one
   };
   struct Trades {  // of one market
     std::set<std::int64_t> said;
@@ -106,6 +109,7 @@ class Session : public Speaker {
   void trade(const TradeSeen& trade, const std::string& name, Time now, Told& told);
   void carry_out(Told told, Time now);
   void carry_out(const Step& step, Time now);
+  void send_order(const Step& step, Question question, Time now);
   void say(std::vector<Message> reports);
   void tell_connected(const std::string& why);
 

@@ -136,6 +136,10 @@ void Session::answer_survey(bool complete, Time now) {
   report.complete = true;
   report.executions = desk_.executions(done.question.executions_from);
   report.open_orders = orders_.open(now);
+  for (const DeskOrder& order : desk_.open_orders()) {
+    const bool listed = std::ranges::count(report.open_orders, order.command.order, &ExecutionReported::order) > 0;
+    if (!listed && now - order.command.commanded_at >= order_in_flight_ns) leave_in_doubt(report, order.command);
+  }
   for (const OrderSeen& order : done.strangers) {
     ExecutionReported& open = report.open_orders.emplace_back();
     open.order = order_id_of(order.name, order.number);

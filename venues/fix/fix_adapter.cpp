@@ -4,11 +4,15 @@
 #include <chrono>
 #include <cstdlib>
 
+#include "actors/order_obstacle.hpp"
+
 namespace tally {
 namespace {
 
-constexpr const char* not_connected = "the FIX session is not logged on, so nothing was sent";
+constexpr const char* not_connected = "NOT_CONNECTED: the FIX session is not logged on, so nothing was sent";
 constexpr auto look_again = std::chrono::milliseconds(20);
+constexpr std::int64_t silent_order_wait_ns = 30 * ns_per_s;
+constexpr std::int64_t closed_orders_listed_ns = 3'600 * ns_per_s;  // a broker may drop them at the end of its session
 
 std::optional<std::string> refusal_unless(bool left) { return left ? std::nullopt : std::optional<std::string>(not_connected); }
 
@@ -17,6 +21,7 @@ std::optional<std::string> refusal_unless(bool left) { return left ? std::nullop
 struct FixAdapter::Found {
   std::vector<DeskOrder> missing;   // executions of them
   std::vector<DeskOrder> doubtful;  // nobody can say what became of them
+  std::vector<DeskOrder> unproven;  // their absence cannot be established
   bool silent = false;              // an order was not spoken of
 };
 
@@ -133,6 +138,16 @@ void FixAdapter::change(const OrderChangeCommanded& change, const DeskOrder& ord
   hearing_->expect_change(change.order, change.number, orders_->logons());
   if (!sends || !orders_->session().send(words_.change(now, change, hearing_->current_name(now), desk_->now())))
     hearing_->changed(change.order, change.number, false, not_connected, desk_->now());
+}
+
+// The names of an order's amendments follow from their numbers. The next inquiry looks it up under each.
+void FixAdapter::restore(const JournalExtracted&) {
+  for (const DeskOrder& order : desk_->open_orders()) {
+    if (!order.restored || !order.names.empty()) continue;
+    const ClientOrderId& id = order.command.order;
+    if (is_short_sale(order.command)) desk_->name(id, short_sale_name(id));
+    for (std::uint32_t number = 1; number <= order.changes; ++number) desk_->name(id, change_name(id, number));
+  }
 }
 
 void FixAdapter::ask(const VenueStateRequested& question) {
@@ -330,18 +345,25 @@ void FixAdapter::judge(const FixInquiry::Asked& asked, Found& found) {
   const ClientOrderId& id = order->command.order;
   const FixReport& report = asked.report;
   if (asked.word == FixInquiry::Word::silent) {
+    if (desk_->now() - order->command.commanded_at > silent_order_wait_ns && order->venue_order.empty())
+      return found.unproven.push_back(*order);
     found.silent = true;
     return;
   }
   if (asked.word == FixInquiry::Word::unknown) {
     if (!order->venue_order.empty() || order->filled > Quantity{}) return found.doubtful.push_back(*order);
-    if (desk_->now() - order->command.commanded_at < order_in_flight_ns) {  // the broker may still be at it
+    // FIX has no deadline, and the reports that went to a lost record are not sent again.
+    const Time commanded_at = order->command.commanded_at;
+    const bool may_be_forgotten = commanded_at < desk_->coverage().began && desk_->now() - commanded_at > closed_orders_listed_ns;
+    if (order->sent_elsewhere || (order->restored && may_be_forgotten)) return found.unproven.push_back(*order);
+    if (desk_->now() - std::max(commanded_at, order->deadline()) < order_in_flight_ns) {  // the broker may still be at it
       found.silent = true;
       return hearing_->doubt();
     }
     ExecutionReported never = say_report(report, ExecutionType::rejected, *order);
     never.venue_order = {};
-    never.text = "the broker has no record of the order: it never arrived or was rejected";
+    never.text = order_obstacle::text(order_obstacle::not_at_venue,
+                                      "the broker has no record of the order: it never arrived or was rejected");
     return desk_->say({Message(std::move(never))});
   }
   if (const std::uint32_t number = hearing_->open_change(id, logon_); number != 0 && report.status != 'E')
@@ -364,7 +386,10 @@ void FixAdapter::conclude(const Found& found) {
        "fills from the broker and enter them manually");
   tell(found.doubtful, "ORDER_FORGOTTEN",
        "the broker accepted this order but no longer has a record of it. Ask the broker for its final status and any fills");
-  if (found.missing.empty() && found.doubtful.empty()) told_missing_.clear();
+  tell(found.unproven, "ORDER_UNKNOWN",
+       "the broker does not report this order, but it may have been sent. Make sure that no earlier broker process is running. "
+       "Check the order at the broker, then run `tally broker resolve`");
+  if (found.missing.empty() && found.doubtful.empty() && found.unproven.empty()) told_missing_.clear();
   std::optional<std::vector<VenuePosition>> positions;
   const bool settled = asked_.empty() || settle_positions(positions);
   {
@@ -375,7 +400,7 @@ void FixAdapter::conclude(const Found& found) {
     phase_ = Phase::ready;
     desk_->connected(true, "");
   }
-  const bool complete = found.missing.empty() && found.doubtful.empty() && !found.silent && settled;
+  const bool complete = found.missing.empty() && !found.silent && settled;
   for (const VenueStateRequested& question : std::exchange(asked_, {})) answer(question, complete, positions);
 }
 
@@ -423,6 +448,10 @@ void FixAdapter::answer(const VenueStateRequested& question, bool complete,
     FixReport open;
     open.at = state.at;
     for (const DeskOrder& order : desk_->open_orders()) {
+      if (order.venue_order.empty() && told_missing_.contains(order.command.order)) {
+        leave_in_doubt(state, order.command);
+        continue;
+      }
       open.cumulative = order.filled;
       open.leaves = order.leaves();
       state.open_orders.push_back(say_report(open, ExecutionType::status, order));

@@ -4,7 +4,7 @@
 // what the orders are, and only then takes orders. What it asked is compared with the desk's record: an order that the broker
 // never got is rejected, one that ended meanwhile ends, and executions that are missing are waited for where a drop copy or a
 // trade capture can bring them. What is missing then is for a person: the venue's state is not complete, and the operator is told
-// which order.
+// which order. An order whose state the broker does not report stays in doubt, and holds back only its own product.
 //
 // Positions come from the broker (AN, AP). If it reports none, the state is marked as unverified.
 #pragma once
@@ -44,6 +44,7 @@ class FixAdapter final : public BrokerAdapter {
   std::optional<std::string> place(const OrderCommanded& order) override;
   void cancel(const OrderCancelCommanded& cancel, const DeskOrder& order) override;
   void change(const OrderChangeCommanded& change, const DeskOrder& order) override;
+  void restore(const JournalExtracted& extract) override;
   void ask(const VenueStateRequested& question) override;
   std::vector<BrokerCheck> check() override;
 

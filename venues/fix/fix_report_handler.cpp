@@ -19,7 +19,16 @@ std::optional<DeskOrder> FixReportHandler::find(const FixReport& report) const {
 
 void FixReportHandler::report(const FixReport& report, bool copied) {
   const std::optional<DeskOrder> order = find(report);
-  if (!order) return stranger(report);
+  if (!order) {
+    DeskOrder unrecorded;  // the broker resends fills after a logon, which may be before the account has completed a new record
+    unrecorded.command.order = own_order_id_in(report.id);
+    unrecorded.command.batch.product = words_.product_of(report.symbol);
+    if (unrecorded.command.order.empty() || unrecorded.command.batch.product.empty() || !report.trade()) return stranger(report);
+    unrecorded.command.side = report.side;
+    unrecorded.command.account = desk_.account();
+    if (!report.needs_totals || report.last_quantity == report.cumulative) book_fill(report, unrecorded);
+    return;
+  }
   const ClientOrderId& id = order->command.order;
   if (report.trade()) return traded(report, *order);
   if (report.type == 'G' || report.type == 'H') return revised(with_fees(report, order->command.batch.product), *order);
