@@ -7,6 +7,7 @@
 #include "messages/stored.hpp"
 #include "node/account/account_node.hpp"
 #include "node/core/failure.hpp"
+#include "node/venue/bar_tape.hpp"
 #include "persistence/tape/tape_reader.hpp"
 #include "persistence/tape/tape_survey.hpp"
 
@@ -17,6 +18,7 @@ constexpr std::int64_t look_every_ms = 10;        // at the tape's live end
 constexpr std::int64_t tape_poll_ms = 1'000;     // for a tape that cannot be read
 constexpr std::int64_t offer_again_ms = 50;       // a bar that the node's inlet refused
 constexpr std::int64_t final_within_ns = 5 * ns_per_s;
+constexpr std::int64_t backlog_pause_ns = 500 * ns_per_ms;   // without another bar, after which a backlog is over
 
 }  // namespace
 
@@ -65,6 +67,7 @@ void FeedFollower::run() {
       follow();
       return;
     } catch (const std::exception& error) {
+      set_backlog(false);
       set_state(FeedState::waiting, error.what());
     }
   } while (!pause(tape_poll_ms));
@@ -85,6 +88,7 @@ void FeedFollower::start_over() {
   bars_ = FeedBars(setting_);
   bars_.counters() = counted;
   for (const auto& [product, closed_at] : shown_) bars_.knows(product, closed_at);
+  steps_.emplace(setting_, shown_);
 }
 
 // Returns when it is told to stop.
@@ -108,19 +112,30 @@ void FeedFollower::follow() {
       continue;
     }
     set_state(FeedState::live);
-    if (live_clock_) {   // what was received by now was read
-      FeedBars::Out out;
-      bars_.pass(node_.time().now(), out);
-      deliver(out, node_.time().now());
-    }
+    idle();
     if (pause(look_every_ms)) return;
   }
+}
+
+// At the tape's end, everything that was received by now has been read.
+void FeedFollower::idle() {
+  if (live_clock_) {
+    FeedBars::Out out;
+    const Time now = node_.time().now();
+    bars_.pass(now, out);
+    deliver(out, now);
+    if (!out.bars.empty()) show_steps(now);
+  }
+  // The recorder may be in the middle of a step, however old its bars are.
+  if (wall_clock() - active_at_ >= std::min(steps_->wait_ns(), bars::StepAssembler::grace_ns))
+    show_steps(live_clock_ ? node_.time().now() : Time{INT64_MAX});
+  if (wall_clock() - active_at_ >= backlog_pause_ns) set_backlog(false);
 }
 
 void FeedFollower::begin_at(TapeReader& reader) {
   if (shown_at_ > 0) {
     if (const auto built_from = bars_.built_from()) reader.seek(*built_from);
-    else reader.seek(shown_at_ + 1);
+    else reader.seek(setting_.products.size() > 1 ? shown_at_ : shown_at_ + 1);   // the node may have a part of that step
     return;
   }
   // Another node showed it up to there, from a tape of its own. What was received since is looked for by time; a recorder's clock
@@ -152,38 +167,60 @@ void FeedFollower::take(TapeReader& reader) {
     status_.at = at;
     status_.counters = counters;
   }
+  received_at_ = at;
   deliver(out, at);
+  show_steps(at);
 }
 
 void FeedFollower::deliver(const FeedBars::Out& out, Time received_at) {
   for (const boundary::Refusal& refusal : out.refused) node_.refuse(refusal);
   if (live_clock_) node_.see(out.marks, out.tops);   // on a clock of bars, prices between bars would be of the future
-  for (const BarObserved& bar : out.bars) {
-    const auto outcome = show(bar);
+  for (const BarObserved& bar : out.bars) steps_->add(bar, at_, received_at);
+  if (!out.bars.empty()) active_at_ = wall_clock();
+}
+
+void FeedFollower::show_steps(Time now) {
+  while (const auto step = steps_->next(now)) {
+    const BarObserved& first = step->bars.front();
+    const bool is_missed = live_clock_ && node_.time().now() - first.closed_at >= first.closed_at - first.opened_at;
+    if (is_missed) set_backlog(true);
+    const auto outcome = pause(0) ? std::nullopt : show(*step);
     if (!outcome) return;
+    if (!is_missed) set_backlog(false);
+    active_at_ = wall_clock();
     if (!outcome->accepted) {
       ++bars_.counters().without_price;
-      spdlog::warn("feed {}: skipped a bar of {}: {}", setting_.feed, bar.product.text(), outcome->refusal);
-      continue;
+      spdlog::warn("feed {}: skipped a bar of {}: {}", setting_.feed, step->bars.size() == 1 ? first.product.text() : "a product",
+                   outcome->refusal);
+      if (step->bars.size() == 1) continue;
     }
-    shown_at_ = at_;
-    shown_[bar.product] = bar.closed_at;
-    const std::int64_t delay = (live_clock_ ? node_.time().now() : received_at) - bar.closed_at;
+    shown_at_ = step->record;
+    const std::int64_t delay = (live_clock_ ? node_.time().now() : received_at_) - first.closed_at;
     std::lock_guard lock(mutex_);
     status_.counters = bars_.counters();
-    BarDelay& of = status_.delays[bar.product];
-    of.closed_at = bar.closed_at;
-    of.last_ns = delay;
-    of.longest_ns = std::max(of.longest_ns, delay);
-    ++of.bars;
-    of.within_5s += delay <= final_within_ns;
+    for (const BarObserved& bar : step->bars) {
+      shown_[bar.product] = bar.closed_at;
+      BarDelay& of = status_.delays[bar.product];
+      of.closed_at = bar.closed_at;
+      of.last_ns = delay;
+      of.longest_ns = std::max(of.longest_ns, delay);
+      ++of.bars;
+      of.within_5s += delay <= final_within_ns;
+    }
   }
 }
 
+// Strategies send only the net result of a backlog.
+void FeedFollower::set_backlog(bool backlog) {
+  if (std::exchange(backlog_, backlog) == backlog) return;
+  if (backlog) node_.tape().begin_backlog();
+  else node_.tape().end_backlog();
+}
+
 // What cannot be is refused for good, everything else is offered again. Nothing where it was told to stop before.
-std::optional<Outcome> FeedFollower::show(const BarObserved& bar) {
+std::optional<Outcome> FeedFollower::show(const FeedStep& step) {
   for (;;) {
-    const Outcome outcome = outlet_.show(bar, at_);
+    const Outcome outcome = outlet_.show(step, steps_->products());
     if (outcome.accepted || is_permanent_refusal(outcome.code)) return outcome;
     if (bars_.counters().refused++ == 0)
       spdlog::warn("feed {}: the node refused a bar, retrying: {}", setting_.feed, outcome.refusal);

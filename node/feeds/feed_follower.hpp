@@ -1,9 +1,9 @@
-// Follows a tape beside the process that records it, and shows its bars to a node, one after the other:
+// Follows a tape beside the process that records it, and shows its bars to a node, one time step after the other:
 //
-//   tape --record--> FeedBars --bar--> node: prices, time, venue's shard (producer "tape:NAME@OFFSET"), strategies
+//   tape --record--> FeedBars --bar--> FeedSteps --> node: prices, time, venue's shard (producer "tape:NAME@OFFSET"), strategies
 //                        '----last trade, top of the book--> node's prices, on clock: live
 //
-// The next bar waits until strategies have judged this one. On start it goes on behind the last record whose bar the venue has
+// The next step waits until strategies have evaluated this one. A restart continues at the record of the venue's last step
 // (where that was another node's, of another tape: behind the newest bar by its close), so a bar is shown once, or again where it
 // was not durable. Where there is no tape, where it cannot be read or the node does not take a bar, it begins again every second
 // behind the last bar that was taken. It never touches the recorder: a tape that nobody writes is a silent feed, and no more.
@@ -16,6 +16,7 @@
 
 #include "node/feeds/feed_bars.hpp"
 #include "node/feeds/feed_outlet.hpp"
+#include "node/feeds/feed_steps.hpp"
 
 namespace tally {
 
@@ -66,7 +67,10 @@ class FeedFollower {
   void begin_at(TapeReader& reader);
   void take(TapeReader& reader);
   void deliver(const FeedBars::Out& out, Time received_at);
-  std::optional<Outcome> show(const BarObserved& bar);
+  void idle();
+  void show_steps(Time now);
+  std::optional<Outcome> show(const FeedStep& step);
+  void set_backlog(bool backlog);
   void set_state(FeedState state, std::string trouble = {});
   bool pause(std::int64_t ms);   // true: it stops
 
@@ -75,6 +79,10 @@ class FeedFollower {
   const bool live_clock_;
   FeedOutlet outlet_;
   FeedBars bars_;
+  std::optional<FeedSteps> steps_;
+  Time received_at_;                     // of the last record, by the recorder's clock
+  Time active_at_;                       // when a bar was last read or shown, by this machine's clock
+  bool backlog_ = false;                 // missed bars are being shown
   bool asked_ = false;                   // what the venue has is known
   std::optional<Time> followed_to_;      // of a feed that another node followed before: the newest bar
   Offset at_ = 0;                        // the record that is taken

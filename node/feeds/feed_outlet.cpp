@@ -5,7 +5,6 @@
 #include <future>
 #include <thread>
 
-#include "node/account/netting_clock.hpp"
 #include "node/account/account_node.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/tape_place.hpp"
@@ -90,23 +89,44 @@ FeedOutlet::Known FeedOutlet::known_elsewhere(const std::vector<ProductId>& prod
   return known;
 }
 
-Outcome FeedOutlet::show(const BarObserved& bar, Offset record) {
-  const std::string source = source_at(record);
-  if (!node_.venue_is_remote()) {
-    end_netting_windows(node_, bar.closed_at);
-    std::promise<Outcome> taken;
-    node_.show({&bar, 1}, source, [&](const Outcome& outcome) { taken.set_value(outcome); });
-    Outcome outcome = taken.get_future().get();
-    if (outcome.accepted) node_.settle();
-    return outcome;
-  }
+Outcome FeedOutlet::show(const FeedStep& step, std::span<const ProductId> products) {
+  const std::string source = source_at(step.record);
+  const bool lacks_product = step.bars.size() < products.size();
+  const bool closes_step = lacks_product && node_.profile().feeds.size() == 1;
+  const Outcome outcome = node_.venue_is_remote() ? show_elsewhere(step.bars, source, closes_step) : show_here(step.bars, source);
+  if (!outcome.accepted && !is_permanent_refusal(outcome.code)) return outcome;
+  node_.tape().close_step(products, step.closed_through);
+  if (!node_.venue_is_remote()) node_.settle();
+  return outcome;
+}
+
+// A temporary refusal takes precedence, so that the step is shown again.
+Outcome FeedOutlet::show_here(std::span<const BarObserved> bars, const std::string& source) {
+  struct Outcomes {
+    std::vector<std::promise<Outcome>> of_bars;
+    std::atomic<std::size_t> next{0};
+  };
+  const auto outcomes = std::make_shared<Outcomes>();
+  std::vector<std::future<Outcome>> futures;
+  while (futures.size() < bars.size()) futures.push_back(outcomes->of_bars.emplace_back().get_future());
+  node_.play(bars, {}, source, [outcomes](const Outcome& outcome) { outcomes->of_bars.at(outcomes->next++).set_value(outcome); });
+  Outcome worst{true, {}, 0, {}};
+  for (std::future<Outcome>& future : futures)
+    if (Outcome outcome = future.get(); !outcome.accepted && (worst.accepted || !is_permanent_refusal(outcome.code)))
+      worst = std::move(outcome);
+  return worst;
+}
+
+Outcome FeedOutlet::show_elsewhere(std::span<const BarObserved> bars, const std::string& source, bool closes_step) {
   if (!node_.may_act()) throw std::runtime_error("this node can no longer confirm that it is the cluster's leader. Check `tally "
       "cluster status`");
   BarShower venue(node_.profile().venue_reach.address, answer_seconds);  // a new one: it closes what is silent between two bars
   try {
-    venue.show({&bar, 1}, source);
+    venue.play(bars, {}, source, closes_step);
   } catch (const Refused& refused) {
     if (!is_permanent_refusal(refused.code)) throw;
+    if (bars.size() > 1)  // the venue refuses a step as a whole
+      for (const BarObserved& bar : bars) show_elsewhere({&bar, 1}, source, false);
     return refused_with(refused.code, refused.what());
   }
   // Not settled: an account that is no longer led here never is.

@@ -9,6 +9,7 @@
 #include <map>
 
 #include "actors/host/live/node.hpp"
+#include "node/feeds/feed_steps.hpp"
 
 namespace tally {
 
@@ -29,11 +30,14 @@ class FeedOutlet {
   // Throws TapeUnavailable where the venue does not say so now.
   Known known(const std::vector<ProductId>& products);
 
-  // Returns once the venue has the bar and strategies have judged it, or it was refused. Throws std::runtime_error where the
-  // venue is out of reach; the same bar again changes nothing.
-  Outcome show(const BarObserved& bar, Offset record);
+  // Returns once the venue has the step and strategies have evaluated it, or with the refusal of a bar. An invalid bar does not
+  // keep the others out. `products` are all of the feed. Throws std::runtime_error if the venue is unreachable. It is safe to
+  // show a step again.
+  Outcome show(const FeedStep& step, std::span<const ProductId> products);
 
  private:
+  Outcome show_here(std::span<const BarObserved> bars, const std::string& source);
+  Outcome show_elsewhere(std::span<const BarObserved> bars, const std::string& source, bool closes_step);
   Known known_elsewhere(const std::vector<ProductId>& products);
 
   AccountNode& node_;
