@@ -19,10 +19,12 @@ void CandleSeries::follow(BarTape& tape, std::optional<Time> to) {
     if (candle != candles_.rend()) candle->values = values;
   };
   const Offset end = tape.end().value_or(0);
+  if (!still_holds(tape, last_)) next_ = 1;  // the bars that are known already are skipped by their time
   while (next_ <= end && !(to && !candles_.empty() && candles_.back().bar.bucket.start > to->ns)) {
     const BarTape::Piece piece = tape.read(next_);
     if (piece.through < next_) return;
     next_ = piece.through + 1;
+    if (!piece.entries.empty()) last_ = piece.entries.back();
     for (const EntryPtr& entry : piece.entries)
       for (const Event& event : entry->events)
         if (const auto* bar = std::get_if<BarObserved>(&event.body)) {

@@ -40,6 +40,7 @@ class CandleSeries {
   bool dropped_ = false;
   Time last_close_;
   Offset next_ = 1;
+  EntryPtr last_;  // that was read
 };
 
 }  // namespace tally

@@ -78,6 +78,7 @@ void PaperBook::take_venue(const Entry& entry, std::vector<tables::Change>& out)
       for (const auto& [strategy, account] : accounts_) account->define(*models, entry.at);
     }
     if (const auto* bar = std::get_if<BarObserved>(&event.body)) {
+      if (const auto last = last_.find(bar->product); last != last_.end() && bar->closed_at < last->second.closed_at) continue;
       last_[bar->product] = *bar;
       for (const auto& [strategy, account] : accounts_) account->show(*bar);
     }

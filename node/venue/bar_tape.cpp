@@ -43,6 +43,13 @@ void BarTape::close_step(std::span<const ProductId> products, Time time) {
   more();
 }
 
+bool still_holds(BarTape& tape, const EntryPtr& entry) {
+  if (!entry || entry->offset > tape.end().value_or(0)) return false;
+  const BarTape::Piece piece = tape.read(entry->offset);
+  return !piece.entries.empty() && piece.entries.front()->offset == entry->offset &&
+         piece.entries.front()->recorded_at == entry->recorded_at;
+}
+
 EntryPtr taped_part_of(const EntryPtr& entry) {
   const auto is_taped = [at = entry->recorded_at](const Event& event) { return belongs(event, at); };
   const auto taped = std::count_if(entry->events.begin(), entry->events.end(), is_taped);

@@ -100,6 +100,9 @@ Offset read_tape(BarTape& tape, Offset from, Visit visit) {
   return from;
 }
 
+// Whether the tape has this entry, which was read over another connection. False for null. Throws TapeUnavailable.
+bool still_holds(BarTape& tape, const EntryPtr& entry);
+
 // What a tape has of `entry`: its bars and the venue's settings; nothing where there are none.
 EntryPtr taped_part_of(const EntryPtr& entry);
 

@@ -14,7 +14,9 @@ BOOST_DESCRIBE_STRUCT(KeptIndicators, (), (bars, tables, rows))
 
 void IndicatorSource::catch_up(const OpenedJournal& opened, const Visit& visit) {
   BarTape& tape = bars_.upto_now(opened);
-  if (next_ > 1)
+  const bool has_begun = next_ > 1 || last_ > 0;
+  if (bars_.was_replaced()) next_ = 1;
+  if (has_begun)
     advance(tape, visit);
   else if (latest_)
     begin<NoHistory>(opened, tape, "indicators/2", {}, visit);

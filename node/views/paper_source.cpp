@@ -71,6 +71,7 @@ Time newest_of(BarTape& tape) {
 
 void PaperSource::catch_up(const OpenedJournal& opened, const Visit& visit) {
   BarTape& tape = bars_.upto_now(opened);
+  if (bars_.was_replaced()) next_of_venue_ = 1;
   const Journal& journal = *opened.journal;
   const Offset end = journal.committed(opened.account);
   Time newest = newest_of(tape);

@@ -26,7 +26,9 @@ class PriceSource final : public TableSource {
   void catch_up(const OpenedJournal& opened, const Visit& visit) override {
     const Time began = wall_time();
     BarTape& tape = bars_.upto_now(opened);
-    if (next_ > 1)
+    const bool has_begun = next_ > 1 || last_ > 0;
+    if (bars_.was_replaced()) next_ = 1;
+    if (has_begun)
       advance(tape, visit);
     else
       begin(opened, tape, visit);

@@ -32,6 +32,11 @@ BarTape& VenueBars::upto_now(const OpenedJournal& opened) {
   return *there_;
 }
 
+bool VenueBars::was_replaced() {
+  const std::uint64_t generation = there_ ? there_->generation() : 0;
+  return std::exchange(generation_, generation) != generation;
+}
+
 namespace {
 
 // 0: there is none.

@@ -16,6 +16,8 @@ class VenueBars {
 
   // As far as they go now. Throws Failure.
   BarTape& upto_now(const OpenedJournal& opened);
+  // Whether the venue's journal was replaced since the last call. The reader then continues at offset 1.
+  bool was_replaced();
   bool elsewhere() const { return there_ != nullptr; }
   std::filesystem::path journal_directory() const;
 
@@ -23,6 +25,7 @@ class VenueBars {
   Where where_;
   std::unique_ptr<BarTape> here_;
   std::unique_ptr<class RemoteBarTape> there_;
+  std::uint64_t generation_ = 0;
 };
 
 // Where a reader of bars stands, and by which entry another one knows that they are the same.

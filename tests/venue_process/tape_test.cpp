@@ -1,5 +1,4 @@
-// A venue's bars as others read them: the same entries as in its journal, and nothing at all where it is not the venue that it
-// was.
+// A venue's bars as others read them: the same entries as in its journal, in a new generation if it was replaced.
 #include "messages/stored.hpp"
 #include "node/venue/journal_bar_tape.hpp"
 #include "node/venue/remote_bar_tape.hpp"
@@ -64,7 +63,7 @@ TEST_CASE("A tape is read no further than it was told of") {
   CHECK(tape.read(21).entries.empty());
 }
 
-TEST_CASE("A reader whose connection was closed, or whose venue comes back, reads on where it was") {
+TEST_CASE("A longer journal with other bars starts a new generation of the tape") {
   auto venue = std::make_unique<VenueAtHome>(venue_test_profile());
   const std::string address = venue->server.address();
   show(*venue, 1, 20);
@@ -76,18 +75,20 @@ TEST_CASE("A reader whose connection was closed, or whose venue comes back, read
   CHECK_THROWS_AS(tape.read(1), TapeUnavailable);
   venue = std::make_unique<VenueAtHome>(venue_test_profile(), VenueServer::Limits{},
                                         address);  // of the same name, without the records
+  show(*venue, 1, 40, "470");
+  CHECK(tape.generation() == 0);
   CHECK_THROWS_AS(tape.read(1), TapeUnavailable);
-  show(*venue, 1, 40, "470");  // as many, and others
-  try {
-    tape.read(1);
-    FAIL("another venue's records were read");
-  } catch (const TapeUnavailable& why) {
-    CHECK(std::string(why.what()).find("returned different content than before") != std::string::npos);
-  }
+  CHECK(tape.generation() == 1);
+  tape.ask_end();
+  JournalBarTape here(venue->journal, venue->node.shard());
+  CHECK(entries_of(tape) == entries_of(here));
+  CHECK(tape.generation() == 1);
+  CHECK_FALSE(still_holds(tape, std::make_shared<const Entry>(read_entry(before.back()))));
+  CHECK(still_holds(tape, here.read(1).entries.back()));
   CHECK_FALSE(before.empty());
 }
 
-TEST_CASE("A venue that welcomes with less than it told is not read until it has that again") {
+TEST_CASE("A shorter journal starts a new generation of the tape") {
   VenueAtHome venue(venue_test_profile());
   show(venue, 1, 20);
   RemoteBarTape tape(venue.server.address(), venue.node.shard());
@@ -97,9 +98,11 @@ TEST_CASE("A venue that welcomes with less than it told is not read until it has
   tape.told(16);  // an older bar of a session that was taken up again
   CHECK(tape.end() == Offset(18));
   tape.welcomed(9);
-  CHECK_THROWS_AS(tape.end(), TapeUnavailable);
-  CHECK_THROWS_AS(tape.read(3), TapeUnavailable);
+  CHECK(tape.end() == Offset(9));
+  CHECK(tape.generation() == 1);
+  CHECK_FALSE(tape.read(3).entries.empty());
   tape.welcomed(20);
+  CHECK(tape.generation() == 1);
   CHECK(tape.end() == Offset(20));
   CHECK_FALSE(tape.read(3).entries.empty());
 }
@@ -119,4 +122,25 @@ TEST_CASE("A reader of another venue's name reads nothing, and a stopped one doe
   const auto failed = client.next<venue_protocol::Failed>();
   REQUIRE(failed);
   CHECK(failed->error.find("from") != std::string::npos);
+}
+
+TEST_CASE("A reader is caught up only after the facts of the gap and the last missed bar") {
+  VenueAtHome venue(venue_test_profile());
+  RemoteBarTape tape(venue.server.address(), venue.node.shard());
+  tape.await_facts(10);
+  tape.welcomed(10);
+  CHECK_FALSE(tape.is_caught_up(10));
+  CHECK_FALSE(tape.awaits_state(10));  // a repeated report from before the gap
+  CHECK(tape.awaits_state(11));
+  tape.state_recorded();
+  CHECK(tape.is_caught_up(10));
+  tape.take_progress({.phase = BarPhase::fetching});
+  CHECK_FALSE(tape.is_caught_up(10));
+  tape.take_progress({.closed_through = Time{500}, .offset = 14});
+  CHECK_FALSE(tape.is_caught_up(10));
+  tape.told(14);
+  CHECK(tape.is_caught_up(14));
+  CHECK(tape.closed_through(ProductId("SPY"), 13).ns == INT64_MIN);
+  CHECK(tape.closed_through(ProductId("SPY"), 14).ns == 500);
+  CHECK(tape.history({}).status == QueryStatus::unsupported);
 }
