@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <deque>
 
-#include "actors/host/live/time_authority.hpp"
+#include "actors/host/live/shifted_clock.hpp"
 #include "market/bars/step_assembler.hpp"
 
 namespace tally {
@@ -16,8 +16,7 @@ struct HistoryDownload::Turn {
   Time due{};
 };
 
-HistoryDownload::HistoryDownload(std::shared_ptr<BarTape> tape, std::vector<BarQuery> queries,
-                                 std::chrono::milliseconds timeout)
+HistoryDownload::HistoryDownload(std::shared_ptr<BarTape> tape, std::vector<BarQuery> queries, std::chrono::milliseconds timeout)
     : tape_(std::move(tape)), timeout_(timeout), queries_(std::move(queries)), replies_(queries_.size()), thread_([this] {
         run();
       }) {}
@@ -40,7 +39,7 @@ void HistoryDownload::run() {
     {
       std::unique_lock lock(mutex_);
       const std::chrono::milliseconds pause((turn.due - wall_clock()) / ns_per_ms + 1);
-      if (pause.count() > 0) wake_.wait_for(lock, pause, [this] { return stopping_; });
+      if (pause.count() > 0) wait_on_clock(wake_, lock, pause, [this] { return stopping_; });
       if (stopping_) return;
     }
     if (!fetch_page(turn))
