@@ -5,6 +5,7 @@
 #include <csignal>
 #include <thread>
 
+#include "app/commands/played_actions.hpp"
 #include "app/commands/submit.hpp"
 #include "app/commands/table_options.hpp"
 #include "app/job/bar_moments.hpp"
@@ -23,14 +24,28 @@ struct PlayAsked {
   std::int64_t speed = 0;
   std::uint64_t count = 1'000'000;
   TableOptions words;
+  std::string timeframe, adjusted;
 };
 
 volatile std::sig_atomic_t interrupted = 0;
 
-json::array to_json_bars(const std::vector<BarObserved>& bars) {
-  json::array out;
-  for (const BarObserved& bar : bars) out.push_back(to_json(Message(bar)));
-  return out;
+json::object show_request(const job::Playback& playback, const job::Moment& step) {
+  json::array bars, quotes, products;
+  for (const BarObserved& bar : step) bars.push_back(to_json(Message(bar)));
+  for (const BarQuoted& quoted : playback.quotes_of(step)) quotes.push_back(to_json(Message(quoted)));
+  json::object request{{"op", "show"}, {"source", "play:bar-close"}, {"bars", std::move(bars)}};
+  if (!quotes.empty()) request["quotes"] = std::move(quotes);
+  if (!playback.lacks_product(step)) return request;
+  for (const ProductId product : playback.products) products.emplace_back(product.text());
+  request["closes_step_of"] = std::move(products);
+  return request;
+}
+
+job::PlaybackOptions playback_options(const PlayAsked& asked) {
+  job::PlaybackOptions options{asked.count, asked.words, asked.timeframe};
+  if (!asked.adjusted.empty() && !boost::describe::enum_from_string(asked.adjusted.c_str(), options.adjusted.emplace()))
+    throw CommandFailed(exit_usage, "--adjusted: '" + asked.adjusted + "' is not one of none, splits, all");
+  return options;
 }
 
 void play(const CommandLine& line, const PlayAsked& asked) {
@@ -43,9 +58,12 @@ void play(const CommandLine& line, const PlayAsked& asked) {
   if (!profile.venue_reach.address.empty())
     throw CommandFailed(exit_usage, "the venue runs as a separate process. Send it the bars with tally venue bars");
   const Time now{node.ask({{"op", "ping"}}).at("now").to_number<std::int64_t>()};
-  const auto moments = job::moments_of(profile.products, asked.bars, asked.count, asked.words);
+  const job::Playback playback = job::read_playback(profile.products, asked.bars, playback_options(asked));
+  const std::vector<job::Moment>& moments = playback.steps;
   const auto first =
       std::find_if(moments.begin(), moments.end(), [&](const auto& moment) { return moment.front().closed_at > now; });
+  PlayedActions actions(line, node, playback.actions);
+  if (first != moments.begin()) actions.skip_before(std::prev(first)->front().closed_at);
   std::signal(SIGINT, [](int) { interrupted = 1; });
   job::Progress progress(stderr, on_terminal(), static_cast<std::size_t>(moments.end() - first), "time steps",
                          asked.speed > 0 ? 10 : 0);
@@ -55,7 +73,8 @@ void play(const CommandLine& line, const PlayAsked& asked) {
     if (asked.speed > 0 && shown > 0)
       std::this_thread::sleep_for(std::chrono::nanoseconds((moment->front().closed_at - last) / asked.speed));
     last = moment->front().closed_at;
-    node.ask({{"op", "show"}, {"source", "play:bar-close"}, {"bars", to_json_bars(*moment)}});
+    actions.book_before(last);
+    node.ask(show_request(playback, *moment));
     bars += moment->size();
     progress.reached(++shown);
   }
@@ -65,7 +84,12 @@ void play(const CommandLine& line, const PlayAsked& asked) {
   table.row({"bars played", std::to_string(bars)});
   table.row({"time steps played", std::to_string(shown)});
   table.row({"time steps skipped (before the node's time)", std::to_string(skipped)});
-  print(line, json::object{{"moments", shown}, {"bars", bars}, {"skipped", skipped}, {"interrupted", interrupted != 0}}, table);
+  json::object result{{"moments", shown}, {"bars", bars}, {"skipped", skipped}, {"interrupted", interrupted != 0}};
+  if (!playback.actions.empty()) {
+    table.row({"splits and dividends booked", std::to_string(actions.booked())});
+    result["actions"] = actions.booked();
+  }
+  print(line, result, table);
 }
 
 }  // namespace
@@ -90,6 +114,10 @@ void add_play_command(Command app, CommandLine& line) {
                   "fast as possible)")
       .not_negative();
   command.add_option("--count", asked->count, "Maximum number of bars per product");
+  command.add_option("--timeframe", asked->timeframe, "Length of the files' bars, e.g. 1h or 1d (default: inferred, or else 1m)");
+  command.add_option("--adjusted", asked->adjusted,
+                     "The corporate actions that the prices are already adjusted for: none, splits or all. These are not booked "
+                     "again (default: inferred)");
   add_table_options(command, asked->words);
   command.callback([asked, &line] { play(line, *asked); });
 }

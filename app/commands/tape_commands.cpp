@@ -12,6 +12,8 @@
 #include "app/commands/tape_options.hpp"
 #include "app/noun_count.hpp"
 #include "app/stop_signal.hpp"
+#include "app/job/bar_moments.hpp"
+#include "market/bars/timeframe.hpp"
 #include "files/counters.hpp"
 #include "files/market/recording.hpp"
 #include "files/text_lines.hpp"
@@ -172,7 +174,7 @@ class ReadTape {
 
 struct RecordAsked {
   TapeWords words;
-  std::string venue = "recorded", timeframe = "1m", zone = "America/New_York";
+  std::string venue = "recorded", timeframe, zone = "America/New_York";
   std::vector<std::string> ticks, depth, bars, options, universes, prices;
   TableOptions table;
 };
@@ -188,6 +190,18 @@ NamedFile named_file(const std::string& text, const char* option) {
   return {text.substr(0, equals), text.substr(equals + 1)};
 }
 
+// Only the usual timeframes are inferred, because a feed selects its bars by this name.
+std::string recorded_timeframe(const std::string& file, ProductId product, const TableOptions& words) {
+  try {
+    const auto length = job::inferred_bar_length(file, product, words);
+    for (const char* name : {"1s", "2s", "5s", "10s", "15s", "30s", "2m", "3m", "5m", "10m", "15m", "30m", "1h", "2h", "3h", "4h",
+                             "6h", "8h", "12h", "1d"})
+      if (length == bars::bar_length_of(name)) return name;
+  } catch (const TextFileError&) {  // the recording reports the faulty row when it gets there
+  }
+  return "1m";
+}
+
 std::vector<Recording> recordings_of(const RecordAsked& asked) {
   const auto venue = parsed<VenueId>(asked.venue, "--venue");
   std::vector<Recording> all;
@@ -201,7 +215,8 @@ std::vector<Recording> recordings_of(const RecordAsked& asked) {
        [&](auto& file, ProductId product) { all.push_back(tick_recording(file, venue, product, true, asked.table)); });
   each(asked.depth, "--depth", [&](auto& file, ProductId product) { all.push_back(depth_recording(file, venue, product)); });
   each(asked.bars, "--bars", [&](auto& file, ProductId product) {
-    for (Recording& one : bar_recordings(file, venue, product, asked.timeframe, asked.table)) all.push_back(std::move(one));
+    const std::string timeframe = asked.timeframe.empty() ? recorded_timeframe(file, product, asked.table) : asked.timeframe;
+    for (Recording& one : bar_recordings(file, venue, product, timeframe, asked.table)) all.push_back(std::move(one));
   });
   each(asked.options, "--options",
        [&](auto& file, ProductId product) { all.push_back(option_recording(file, venue, product, asked.table)); });
@@ -309,7 +324,8 @@ void add_record(Command group, CommandLine& line) {
   command.add_option("--ticks", asked->ticks, "PRODUCT=FILE with trades or quotes");
   command.add_option("--depth", asked->depth, "PRODUCT=FILE with depth updates, snapshots, trades and book tickers");
   command.add_option("--bars", asked->bars, "PRODUCT=FILE with trade or quote bars");
-  command.add_option("--timeframe", asked->timeframe, "Timeframe of the --bars files, e.g. 1m, 1h or 1d (default: 1m)");
+  command.add_option("--timeframe", asked->timeframe,
+                     "Timeframe of the --bars files, e.g. 1m, 1h or 1d (default: inferred, or else 1m)");
   command.add_option("--options", asked->options, "UNDERLYING=FILE with minute option quotes, minute trades or open interest");
   command.add_option("--universe", asked->universes, "UNDERLYING=FILE with daily option chains");
   command.add_option("--underlying-prices", asked->prices,

@@ -33,6 +33,7 @@ struct VenueAsked {
   std::int64_t speed = 0;
   std::uint64_t count = 1'000'000;
   TableOptions words;
+  std::string timeframe;
 };
 
 DataDirectory venue_directory(const CommandLine& line) {
@@ -79,7 +80,11 @@ std::string address_of(const CommandLine& line, const VenueAsked& asked) {
 
 void show_bars(const CommandLine& line, const VenueAsked& asked) {
   BarShower venue(address_of(line, asked));
-  const auto moments = job::moments_of(venue_profile(line).products, asked.bars, asked.count, asked.words);
+  const job::Playback playback =
+      job::read_playback(venue_profile(line).products, asked.bars, {asked.count, asked.words, asked.timeframe});
+  const std::vector<job::Moment>& moments = playback.steps;
+  if (!playback.actions.empty())
+    std::cerr << "warning: the splits and dividends in these files are not booked. Book them in each account with `tally fact`\n";
   const StopSignal stop;
   job::Progress progress(stderr, on_terminal(), moments.size(), "time steps", asked.speed > 0 ? 10 : 0);
   std::size_t shown = 0, count = 0;
@@ -88,7 +93,7 @@ void show_bars(const CommandLine& line, const VenueAsked& asked) {
     if (shown > 0 && asked.speed > 0)
       std::this_thread::sleep_for(
           std::chrono::nanoseconds((moment.front().closed_at - moments[shown - 1].front().closed_at) / asked.speed));
-    venue.show(moment, "bars:bar-close");
+    venue.play(moment, playback.quotes_of(moment), "bars:bar-close", playback.lacks_product(moment));
     count += moment.size();
     progress.reached(++shown);
   }
@@ -180,6 +185,7 @@ void add_venue_commands(Command app, CommandLine& line) {
                   "fast as possible)")
       .not_negative();
   shown.add_option("--count", asked->count, "Maximum number of bars per product");
+  shown.add_option("--timeframe", asked->timeframe, "Length of the files' bars, e.g. 1h or 1d (default: inferred, or else 1m)");
   add_table_options(shown, asked->words);
   shown.callback([asked, &line] { show_bars(line, *asked); });
 

@@ -16,6 +16,7 @@
 #include "node/operations/model_operations.hpp"
 #include "node/strategies/rule_lines.hpp"
 #include "node/strategies/strategy_runner.hpp"
+#include "node/venue/bar_tape.hpp"
 #include "node/views/position_mismatches.hpp"
 #include "node/views/present_prices.hpp"
 #include "persistence/atomic_file.hpp"
@@ -204,6 +205,12 @@ json::object show(AccountNode& node, const json::object& request) {
       quotes.push_back(std::get<BarQuoted>(message));
     }
   }
+  std::vector<ProductId> closed;  // those that have no bar in this request have none at this time
+  if (const json::value* products = request.if_contains("closes_step_of")) {
+    if (!products->is_array() || !std::ranges::all_of(products->get_array(), &json::value::is_string))
+      throw BadRequest("the request's field 'closes_step_of' must be an array of product names");
+    for (const json::value& product : products->get_array()) closed.emplace_back(std::string_view(product.get_string()));
+  }
   std::mutex mutex;
   std::optional<Outcome> refused;
   node.play(bars, quotes, text_at(request, "source"), [&](const Outcome& outcome) {
@@ -212,6 +219,9 @@ json::object show(AccountNode& node, const json::object& request) {
   });
   node.settle();
   if (refused) throw_if_not_recorded(*refused);
+  if (closed.empty() || bars.empty()) return {};
+  node.tape().close_step(closed, bars.front().closed_at);
+  node.settle();
   return {};
 }
 

@@ -441,8 +441,8 @@ void RemoteVenueLink::take_line(Connection& connection, const std::string& line)
     if (const auto* state = std::get_if<VenueStateReported>(&report->message)) connection.reported = state->request;
     const bool revision = std::holds_alternative<TradeRevisionReported>(report->message);
     const bool fact = std::holds_alternative<FactReported>(report->message);
-    const bool ends_gap =
-        std::holds_alternative<VenueStateReported>(report->message) && options_.tape && options_.tape->awaits_state(report->number);
+    const bool ends_gap = std::holds_alternative<VenueStateReported>(report->message) && options_.tape &&
+                          options_.tape->awaits_state(report->number);
     if (revision || fact) await_delivery();  // both look up earlier fills
     if (!options_.admit || options_.admit(report->message)) deliver(std::move(report->message), report->number);
     if (revision) compare_revised();
