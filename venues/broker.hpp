@@ -167,9 +167,10 @@ class BrokerAdapter {
   // broker could not be asked for all of it.
   virtual void ask(const VenueStateRequested& question) = 0;
 
-  // Any thread may call these two, and they may wait for the broker.
+  // Any thread may call these three, and they may wait for the broker.
   virtual HistoryReply history(const BarQuery&) { return {}; }
   virtual QuoteReply quote(ProductId) { return {}; }
+  virtual HoursReply hours() { return {}; }
 
   // Connects by itself, looks, and leaves nothing behind. Before start() only.
   virtual std::vector<BrokerCheck> check() = 0;

@@ -47,6 +47,24 @@ struct QuoteReply {
 };
 BOOST_DESCRIBE_STRUCT(QuoteReply, (), (status, error, retry_after_ms, price, at, bid, ask))
 
+// A product's market hours. The times are absent if the market never closes, or the broker does not report them.
+struct MarketSession {
+  ProductId product{};
+  bool open = true;
+  std::optional<Time> next_change{};
+  std::optional<Time> last_open{};
+  std::optional<Time> last_close{};
+};
+BOOST_DESCRIBE_STRUCT(MarketSession, (), (product, open, next_change, last_open, last_close))
+
+struct HoursReply {
+  QueryStatus status = QueryStatus::unsupported;
+  std::string error = "the venue does not report market hours";
+  std::int64_t retry_after_ms = 0;
+  std::vector<MarketSession> sessions{};
+};
+BOOST_DESCRIBE_STRUCT(HoursReply, (), (status, error, retry_after_ms, sessions))
+
 // A product whose missing bars cannot be fetched. Time steps go on without it.
 struct StuckProduct {
   ProductId product{};

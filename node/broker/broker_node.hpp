@@ -75,6 +75,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   void ring(VenueListener bell) override;
   HistoryReply history(const BarQuery& query) override { return adapter_.history(query); }
   QuoteReply quote(ProductId product) override { return adapter_.quote(product); }
+  HoursReply hours() override { return adapter_.hours(); }
   BarProgress bar_progress() const override;
 
   // ---- the adapter's side ----

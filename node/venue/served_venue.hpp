@@ -60,9 +60,10 @@ class ServedVenue {
   virtual std::string log_in(AccountId account, Time /*created*/) { return refusal(account); }
   virtual VenueTraits traits() const { return {simulated()}; }
 
-  // These two may wait for the broker.
+  // These three may wait for the broker.
   virtual HistoryReply history(const BarQuery&) { return {}; }
   virtual QuoteReply quote(ProductId) { return {}; }
+  virtual HoursReply hours() { return {}; }
   virtual BarProgress bar_progress() const { return {}; }  // VenueListener::recorded announces a change
 };
 

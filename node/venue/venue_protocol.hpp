@@ -70,7 +70,8 @@ struct Ping {};
 struct QuoteQuery {
   ProductId product;
 };
-using ToVenue = std::variant<Login, Send, Show, ReadTape, AskAudit, AskStanding, Ping, BarQuery, QuoteQuery, Ready>;
+struct HoursQuery {};
+using ToVenue = std::variant<Login, Send, Show, ReadTape, AskAudit, AskStanding, Ping, BarQuery, QuoteQuery, Ready, HoursQuery>;
 
 // ---- from the venue ----
 struct Welcome {
@@ -122,7 +123,8 @@ struct Audited {
   std::string json;                  // of an audit: see venue_audit.hpp
 };
 using FromVenue =
-    std::variant<Welcome, Taken, Report, Bars, Taped, Kicked, Pong, Failed, Audited, HistoryReply, QuoteReply, BarProgress, Step>;
+    std::variant<Welcome, Taken, Report, Bars, Taped, Kicked, Pong, Failed, Audited, HistoryReply, QuoteReply, BarProgress,
+                 Step, HoursReply>;
 
 // Without the newline.
 std::string text_of(const ToVenue& said);

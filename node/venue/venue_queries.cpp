@@ -46,6 +46,10 @@ QuoteReply VenueQueries::quote(ProductId product) {
   return request<QuoteReply>(venue_protocol::text_of(venue_protocol::ToVenue(venue_protocol::QuoteQuery{product})));
 }
 
+HoursReply VenueQueries::hours() {
+  return request<HoursReply>(venue_protocol::text_of(venue_protocol::ToVenue(venue_protocol::HoursQuery{})));
+}
+
 void VenueQueries::stop() {
   std::lock_guard lock(mutex_);
   stopped_ = true;

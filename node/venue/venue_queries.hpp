@@ -18,6 +18,7 @@ class VenueQueries {
 
   HistoryReply history(const BarQuery& query);
   QuoteReply quote(ProductId product);
+  HoursReply hours();
   void stop();  // fails the current requests and all later ones
 
  private:
