@@ -6,6 +6,8 @@
 
 #include "messages/hex.hpp"
 #include "node/core/failure.hpp"
+#include "node/core/shard_names.hpp"
+#include "node/storage/closing_marks.hpp"
 #include "node/statements/merkle_tree.hpp"
 #include "node/statements/period_ledger.hpp"
 
@@ -136,6 +138,19 @@ void require_current_prices(const AccountBooks& index, const PeriodLedger& ledge
                zone.date(oldest->second.ns) + ". Pass --allow-stale to value the position at that price");
 }
 
+// After an outage, the last days' bars may still be on their way from the broker.
+void require_closing_marks(const ReportSource& source, const PeriodLedger& ledger) {
+  const auto oldest = ledger.oldest_price();
+  if (!oldest || oldest->second >= ledger.seal().to || std::ranges::any_of(source.journal->shards(), is_venue_shard)) return;
+  Time recorded;
+  for_each_closing(*source.journal, source.account, 0,
+                   [&](const ClosingMarksRecorded& close) { recorded = std::max(recorded, close.day_end); });
+  if (recorded != Time{} && recorded < ledger.seal().to)
+    throw Denied("cannot close " + ledger.seal().period +
+                 ": the closing marks of its last day are not recorded yet. Retry when the period has ended and "
+                 "the node has caught up (see `tally status`), or pass --allow-stale");
+}
+
 }  // namespace
 
 std::vector<PeriodClosed> closed_periods(const Journal& journal, Symbol account) {
@@ -148,7 +163,10 @@ ClosePeriod prepare_close(const ReportSource& source, std::string_view period, c
   const AccountBooks index = account_books(*source.journal, source.account, {});
   require_next_period(index, resolve_period(index, period));
   const PeriodLedger ledger(source, index, {period, LedgerPurpose::closing, std::nullopt, options.note});
-  if (!options.allow_stale) require_current_prices(index, ledger);
+  if (!options.allow_stale) {
+    require_current_prices(index, ledger);
+    require_closing_marks(source, ledger);
+  }
   if (ledger.used_bars().size() > valuation_prices_max)
     throw Denied("cannot close " + std::string(period) + ": its valuation needs more than " +
                  std::to_string(valuation_prices_max) + " prices. Keep fewer products in one account");

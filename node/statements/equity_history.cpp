@@ -38,6 +38,7 @@ EquityHistory::EquityHistory()
 void EquityHistory::follow(const ReportSource& source, const std::atomic<bool>& cancelled) {
   const Offset end = source.journal->committed(source.account);
   prices_.read_from(source.bars.get());
+  if (books_.offset < end) prices_.read_closing_marks(*source.journal, source.account);
   newest_ = std::max(newest_, last_bar_time(source.bars.get()));
   if (books_.offset < end)
     for (const EntryPtr& last : source.journal->read(source.account, end, 1))

@@ -192,6 +192,7 @@ PeriodLedger::PeriodLedger(const ReportSource& source, const AccountBooks& index
   opened_ = seal_.from <= start_;
   next_boundary_ = boundary_after(start_);
   prices_.expect_splits(split_bookings(source, index, read_through_.empty() ? through_ : read_through_.begin()->second));
+  if (!closed_) prices_.read_closing_marks(*source.journal, source.account);
   read_journal();
   finish();
 }
@@ -283,11 +284,16 @@ Offset PeriodLedger::horizon_at(Time at) const {
 
 void PeriodLedger::pull_accruals(Time at) {
   std::optional<Time> first;
+  bool awaits_marks = false;
   read_entries_while(source_, next_entry_, horizon_at(at), [&](const Entry& entry) {
     if (!first) first = std::max(entry.at, at);
-    if (entry.at > *first + accrual_delay_max_ns) return false;
-    for (std::size_t i = 0; i < entry.events.size(); ++i)
-      if (is_accrual_until(entry.events[i].body, at) && pulled_.emplace(entry.offset, i).second) fold(entry.events[i].body);
+    if (!awaits_marks && entry.at > *first + accrual_delay_max_ns) return false;
+    for (std::size_t i = 0; i < entry.events.size(); ++i) {
+      const Message& event = entry.events[i].body;
+      if (is_accrual_until(event, at) && pulled_.emplace(entry.offset, i).second) fold(event);
+      if (const auto* awaited = std::get_if<ClosingMarksAwaited>(&event); awaited && awaited->day_end == at) awaits_marks = true;
+      if (const auto* accrued = std::get_if<DayAccrued>(&event); accrued && accrued->day_end == at) awaits_marks = false;
+    }
     return true;
   });
 }

@@ -2,6 +2,7 @@
 
 #include "market/boundary/possible.hpp"
 #include "node/core/market_view.hpp"
+#include "node/storage/closing_marks.hpp"
 
 namespace tally {
 
@@ -24,13 +25,26 @@ void ValuationPrices::apply(const ValuationPrice& price) {
   if (known.at < price.at) known = {price.price, price.at};
 }
 
+void ValuationPrices::read_closing_marks(const Journal& journal, Symbol account) {
+  closes_read_ = for_each_closing(journal, account, closes_read_, [this](const ClosingMarksRecorded& close) {
+    for (const ClosingMark& mark : close.marks) closes_ahead_[{mark.at, mark.product}] = mark.price;
+  });
+}
+
+void ValuationPrices::take_bar(ProductId product, const DatedPrice& bar) {
+  if (DatedPrice& last = last_bars_[product]; last.at <= bar.at) last = bar;
+  last_bar_at_ = std::max(last_bar_at_, bar.at);
+}
+
 void ValuationPrices::read_bars(Time until) {
+  for (auto close = closes_ahead_.begin(); close != closes_ahead_.end() && close->first.first <= until;
+       close = closes_ahead_.erase(close))
+    take_bar(close->first.second, {close->second, close->first.first});
   while (true) {
     for (; !ahead_.empty(); ahead_.pop_front()) {
       const auto& [product, bar] = ahead_.front();
       if (bar.at > until) return;
-      if (DatedPrice& last = last_bars_[product]; last.at <= bar.at) last = bar;
-      last_bar_at_ = std::max(last_bar_at_, bar.at);
+      take_bar(product, bar);
     }
     if (tape_next_ > tape_end_) return;
     const BarTape::Piece piece = tape_->read(tape_next_);
@@ -45,7 +59,7 @@ void ValuationPrices::read_bars(Time until) {
 
 Time ValuationPrices::bars_end(Time limit) {
   read_bars(limit);
-  return ahead_.empty() ? last_bar_at_ : limit;
+  return ahead_.empty() && closes_ahead_.empty() ? last_bar_at_ : limit;
 }
 
 std::vector<ValuationPrice> ValuationPrices::newer_bars(Time now, const std::vector<ProductId>& products) {

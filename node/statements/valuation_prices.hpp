@@ -1,4 +1,4 @@
-// The prices at which past moments are valued: the newer of the account's own mark and the venue's last bar.
+// The prices at which past moments are valued: the newest of the account's own mark, its closing mark and the venue's last bar.
 //
 // A closed period uses only the bars that its ClosePeriod recorded, so its statements do not depend on the venue any more.
 #pragma once
@@ -26,6 +26,9 @@ class ValuationPrices {
   // Continues on another connection to the same tape, up to its present end. `tape` may be null.
   void read_from(BarTape* tape);
 
+  // Adds the closing marks that were committed since the last call. They count as bars.
+  void read_closing_marks(const Journal& journal, Symbol account);
+
   // Applies the recorded prices up to `now`. Times never decrease.
   void replay(Time now);
   // Returns the last bars up to `now` that are newer than the known prices of `products` and of the exchange rates.
@@ -45,6 +48,7 @@ class ValuationPrices {
 
  private:
   void read_bars(Time until);
+  void take_bar(ProductId product, const DatedPrice& bar);
   DatedPrice newest_price(ProductId product) const;
 
   const AccountBooks& books_;
@@ -59,6 +63,8 @@ class ValuationPrices {
   Offset tape_end_ = 0;
   Offset tape_next_ = 1;
   std::deque<std::pair<ProductId, DatedPrice>> ahead_;  // the rest of one piece of the tape
+  std::map<std::pair<Time, ProductId>, Price> closes_ahead_;
+  Offset closes_read_ = 0;
   std::map<ProductId, DatedPrice> last_bars_;
   Time last_bar_at_;
 };
