@@ -67,7 +67,9 @@ Money deposits_since(const WaitingDays& waiting, InvestorId investor, Time day_e
   return sum;
 }
 
-void Treasury::evolve(State& state, const ClosingMarksAwaited& awaited) { state.waiting.ends.insert(awaited.day_end); }
+void Treasury::evolve(State& state, const ClosingMarksAwaited& awaited) {
+  if (state.day_end == awaited.day_end) state.waiting.ends.insert(awaited.day_end);
+}
 
 void Treasury::evolve(State& state, const DayAccrued& accrued) {
   state.waiting.ends.erase(accrued.day_end);

@@ -22,6 +22,7 @@
 #include "node/account/profile_commands.hpp"
 #include "node/account/recorded_fill.hpp"
 #include "node/account/step_follower.hpp"
+#include "node/marks/live_marks.hpp"
 #include "node/storage/shard_configuration.hpp"
 #include "node/strategies/left_behind.hpp"
 #include "node/strategies/strategy_runner.hpp"
@@ -108,6 +109,7 @@ AccountNode::AccountNode(Profile profile, std::shared_ptr<Journal> journal, std:
   make_time_steps();
   const StartingPoint point = starting_point(*journal_, account());
   start_shards(right, point);
+  if (live_marks_) mark_threads_ = live_marks_->start();
   start_strategies(!may_act_);
   const auto running = strategies_ ? strategies_->names() : std::vector<SignalSourceId>();
   for (const std::string& line : left_behind(*journal_, account(), point.strategies, running)) spdlog::warn("{}", line);
@@ -118,6 +120,7 @@ AccountNode::AccountNode(Profile profile, std::shared_ptr<Journal> journal, std:
 AccountNode::~AccountNode() {
   step_follower_->stop();
   strategies_.reset();
+  mark_threads_.reset();
   link_->stop();
 }
 
@@ -178,6 +181,7 @@ void AccountNode::start_shards(const ActingRight& right, const StartingPoint& ac
   options.standby = right.standby;
   if (profile_.clock != ClockChoice::live) options.postpones = [this](const Deadline& due) { return steps_->postpones(due); };
   options.external_venue = venue_is_remote();
+  attach_live_marks(options);
   node_->start_shard(options);
   if (remote) remote->start();
   else record_connection(embedded_venue_traits);
@@ -265,6 +269,7 @@ void AccountNode::start_strategies(bool files_at_start) {
     steps_->await_close();
     const auto answer = std::make_shared<std::promise<Outcome>>();
     for (Message& message : messages) fit_to_format(message);
+    for (const Message& message : messages) fetch_prices_for(message);
     if (!std::ranges::all_of(messages, [this](const Message& message) { return can_say(message); })) {
       answer->set_value({false, "NOT_YET: some cluster nodes do not support this message. Upgrade all nodes first", 0, {}});
       return answer->get_future();
@@ -316,7 +321,7 @@ std::string AccountNode::refusal_of_withdrawal(Message& command) const {
   }
   if (!withdrawal) return "";
   const std::string why = venue_guard_->withdrawal_refusal();
-  return why.empty() ? worth_in_doubt(*journal_, account(), *withdrawal, link_->tells_prices()) : why;
+  return why.empty() ? worth_in_doubt(*journal_, account(), *withdrawal, link_->tells_prices(), unpriced_products()) : why;
 }
 
 void AccountNode::command(Message message, const std::string& producer, Node::Done done) {
@@ -331,6 +336,9 @@ void AccountNode::command(Message message, const std::string& producer, Node::Do
   if (std::string why = refusal_of(message); !why.empty()) return refuse_with(std::move(why));
   if (std::string why = refusal_of_contract_change(message, *journal_, account()); !why.empty())
     return refuse_with(std::move(why));
+  fetch_prices_for(message);
+  if (std::holds_alternative<ChargeFees>(message))
+    if (const auto unpriced = unpriced_products(); !unpriced.empty()) return refuse_with(unpriced_refusal(*unpriced.begin()));
   if (std::string why = refusal_of_withdrawal(message); !why.empty()) return refuse_with(std::move(why));
   if (auto* correction = std::get_if<CorrectFill>(&message)) {
     if (!complete_correction(*correction, *journal_, account()))
@@ -393,6 +401,7 @@ void AccountNode::refuse(const boundary::Refusal& refusal) {
 bool AccountNode::admit(Message& said) {
   const boundary::Judged judged = boundary::validate(said, ground(), time_->now());
   for (const boundary::Refusal& refusal : judged.refused) refuse(refusal);
+  if (judged.goes_on) fetch_prices_for(said);
   if (!judged.goes_on && refusals_.may_ask(wall_clock()))
     node_->submit(account(), {RequestReconciliation{fresh_key(), "impossible report"}}, name_);
   if (const auto* reported = judged.goes_on ? std::get_if<FactReported>(&said) : nullptr) {

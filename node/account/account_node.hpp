@@ -31,6 +31,7 @@
 namespace tally {
 
 class BarTape;
+class LiveMarks;
 class RemoteBarTape;
 class RemoteVenueLink;
 class StepFollower;
@@ -62,7 +63,7 @@ class AccountNode {
   // One command of a person or program, answered after its cascade is durable. Refused where is_command says no, and
   // (NOT_YET) where not every node of the cluster knows such a message so far.
   Outcome command(Message message, const std::string& producer);
-  // The same without waiting; `done` comes from an actor's thread.
+  // The same, but it waits only for the quotes that the command needs; `done` comes from an actor's thread.
   void command(Message message, const std::string& producer, Node::Done done);
 
   // Runs one time step as a backtest does (time_steps.hpp): bars that closed together, and the bids and asks of any of them.
@@ -90,6 +91,9 @@ class AccountNode {
   Node& node() { return *node_; }
   const MarketView& market() const { return market_; }
   TimeSteps& time_steps() { return *steps_; }
+  LiveMarks* live_marks() { return live_marks_.get(); }  // null on a clock of bars
+  // Also requests quotes for the held products whose price is stale, and can wait a few seconds for them.
+  std::vector<MarkCaptured> current_marks(bool wait);
   TimeAuthority& time() { return *time_; }
   const Profile& profile() const { return profile_; }
   StrategyRunner* strategies() { return strategies_.get(); }   // null where the profile names none
@@ -113,6 +117,9 @@ class AccountNode {
   void start_shards(const ActingRight& right, const StartingPoint& account_point);
   void start_venue_shard(ShardOptions options);
   std::unique_ptr<RemoteVenueLink> remote_link(const ActingRight& right, std::shared_ptr<RemoteBarTape> tape);
+  void attach_live_marks(ShardOptions& options);
+  void fetch_prices_for(const Message& input);
+  std::set<ProductId> unpriced_products() const;
   void record_connection(const VenueTraits& traits);
   void start_strategies(bool files_at_start);
   bool can_say(const Message& message) const;
@@ -152,8 +159,10 @@ class AccountNode {
   std::unique_ptr<TimeSteps> steps_;
   std::unique_ptr<StepFollower> step_follower_;
   std::shared_ptr<BarTape> tape_;
+  std::unique_ptr<LiveMarks> live_marks_;
   std::unique_ptr<VenuePort> link_;
   std::unique_ptr<Node> node_;  // its destructor stops the actors that call the others
+  std::shared_ptr<void> mark_threads_;  // of live_marks_; they call the node
   std::unique_ptr<StrategyRunner> strategies_;  // last: it sends what the node answers
 };
 

@@ -8,10 +8,19 @@
 
 namespace tally {
 
-std::string worth_in_doubt(const Journal& journal, Symbol account, const WithdrawFunds& withdrawal, bool prices_known) {
+std::string unpriced_refusal(ProductId product) {
+  return "PRICE_UNKNOWN: the price of " + std::string(product.text()) +
+         " is stale, and the broker has not delivered a current one. Check `tally status`, then retry";
+}
+
+std::string worth_in_doubt(const Journal& journal, Symbol account, const WithdrawFunds& withdrawal, bool prices_known,
+                           const std::set<ProductId>& unpriced) {
   ShardReading reading(journal, account);
   const Investor::State& investor = reading.state<Investor>(withdrawal.investor.symbol());
   if (investor.answered.look({{}, withdrawal.key}, {}) != KeyMatch::no) return "";  // it is told what became of it
+  for (const auto& [name, holding] : investor.holdings)
+    if (prices_known && holding.stake.position != Quantity{} && unpriced.contains(holding.product))
+      return unpriced_refusal(holding.product);
   const auto& drifts = reading.state<Reconciliation>(account).drifts;
   const auto doubted = std::ranges::find_if(investor.holdings, [&](const auto& holding) {
     const auto of_it = [&](const auto& drift) {

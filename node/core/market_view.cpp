@@ -9,6 +9,7 @@ namespace {
 std::int64_t day_of(Time at) { return (at.ns - 1) / ns_per_day; }
 
 constexpr Time end_of_time{INT64_MAX};
+constexpr std::size_t closures_kept = 16;
 
 template <class... Types>
 bool is_any_of(const Message& message) {
@@ -62,7 +63,30 @@ void MarketView::show(const BarObserved& bar, Price half_spread, const std::stri
   top.source = source;
   top.book_hash = book_hash_of(top.bid, top.ask);
   top.at = bar.closed_at;
-  set(top);
+  std::lock_guard lock(mutex_);
+  Seen& seen = seen_[bar.product];
+  if (!seen.top || seen.top->at <= top.at) seen.top = std::move(top);
+  if (seen.last_bar.closed_at <= bar.closed_at) seen.last_bar = {bar.closed_at, bar.closed_at - bar.opened_at};
+}
+
+void MarketView::set(const MarketHoursReported& hours) {
+  std::lock_guard lock(mutex_);
+  auto& closures = seen_[hours.product].closures;
+  std::erase_if(closures, [&](const MarketClosure& known) { return known.opens_at > hours.closure.closed_at; });
+  if (closures.size() == closures_kept) closures.erase(closures.begin());
+  closures.push_back(hours.closure);
+}
+
+std::vector<MarketClosure> MarketView::closures(ProductId product) const {
+  std::lock_guard lock(mutex_);
+  const auto it = seen_.find(product);
+  return it == seen_.end() ? std::vector<MarketClosure>() : it->second.closures;
+}
+
+LastBar MarketView::last_bar(ProductId product) const {
+  std::lock_guard lock(mutex_);
+  const auto it = seen_.find(product);
+  return it == seen_.end() ? LastBar{} : it->second.last_bar;
 }
 
 std::optional<MarkCaptured> MarketView::mark(ProductId product) const {
@@ -139,10 +163,9 @@ bool MarketView::needs_all_marks(const Message& input) const {
 
 void MarketView::capture(const Message& input, std::vector<Message>& captured) const {
   std::lock_guard lock(mutex_);
-  if (const auto* signal = std::get_if<SendSignal>(&input)) {
-    if (const auto source = rates_.find(signal->product); source != rates_.end()) capture_one(source->second.pair, captured);
-    return capture_one(signal->product, captured);
-  }
+  if (const auto* signal = std::get_if<SendSignal>(&input)) return capture_for_entry(signal->product, captured);
+  if (is_any_of<EnterLate>(input))
+    for (const auto& [product, seen] : seen_) capture_one(product, captured);
   if (const auto* deadline = std::get_if<DeadlineReached>(&input)) return capture_at_deadline(*deadline, captured);
   if (const auto* withdrawal = std::get_if<WithdrawFunds>(&input)) return capture_for_investor(withdrawal->investor, captured);
   if (const auto* change = std::get_if<ChangeSubscription>(&input); change && change->loss_limit)
@@ -156,6 +179,7 @@ void MarketView::capture(const Message& input, std::vector<Message>& captured) c
 
 void MarketView::capture_at_deadline(const DeadlineReached& deadline, std::vector<Message>& captured) const {
   const EntityRef& target = deadline.target;
+  if (target.kind == EntityKind::signal) capture_for_entry(ProductId(target.key), captured);
   if (target.kind == EntityKind::netting_book) capture_one(ProductId(target.key), captured);
   if (target.kind == EntityKind::risk_authority) capture_marks_of_day(deadline.at, captured);
   if (target.kind == EntityKind::investor) capture_for_investor(InvestorId(target.key), captured);
@@ -164,6 +188,11 @@ void MarketView::capture_at_deadline(const DeadlineReached& deadline, std::vecto
   if (target.kind == EntityKind::treasury)
     for (const auto& [product, seen] : seen_)
       if (const MarkCaptured* mark = mark_as_of(product, deadline.at)) captured.emplace_back(with_rate(*mark, deadline.at));
+}
+
+void MarketView::capture_for_entry(ProductId product, std::vector<Message>& captured) const {
+  if (const auto source = rates_.find(product); source != rates_.end()) capture_one(source->second.pair, captured);
+  capture_one(product, captured);
 }
 
 void MarketView::capture_for_investor(InvestorId investor, std::vector<Message>& captured) const {

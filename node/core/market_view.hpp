@@ -11,6 +11,7 @@
 #include <optional>
 #include <set>
 
+#include "market/calendar/market_hours.hpp"
 #include "messages/message.hpp"
 
 namespace tally {
@@ -27,6 +28,7 @@ class MarketView {
 
   void set(const MarkCaptured& mark);
   void set(const MidPriceCaptured& top);
+  void set(const MarketHoursReported& hours);  // replaces the closures that it overlaps
 
   // A bar as a feed of bars shows it: the close is the mark, and the book's top stands `half_spread` around it.
   void show(const BarObserved& bar, Price half_spread, const std::string& source);
@@ -35,12 +37,15 @@ class MarketView {
   std::vector<MarkCaptured> marks() const;   // ascending by product
   std::optional<MidPriceCaptured> top(ProductId product) const;
   std::optional<ExchangeRate> rate(ProductId product) const;  // of the product's currency
+  std::vector<MarketClosure> closures(ProductId product) const;  // the newest few, ascending
+  LastBar last_bar(ProductId product) const;
 
   // Attaches the rates to new marks, and appends the marks of the products whose rate these marks change.
   void attach_rates(std::vector<MarkCaptured>& marks) const;
 
   // ShardOptions::capture: the prices that `input` needs beside it.
-  //   SendSignal                     mark and top of its product
+  //   SendSignal                     mark and top of its product. The same for a signal entity's deadline
+  //   EnterLate                      mark and top of all products
   //   DeadlineReached                of a netting book: of its product; of a subscription: of all; of the risk authority: all
   //                                  marks, the last ones of the deadline's UTC day where the next one has begun meanwhile
   //   WithdrawFunds                  one mark a product, asked by the investor. The same for a change that sets a loss limit
@@ -56,6 +61,8 @@ class MarketView {
     std::optional<MarkCaptured> of_day_before;  // the last one until the UTC day of `mark` began
     std::optional<MidPriceCaptured> top;
     std::optional<MarkCaptured> previous;
+    std::vector<MarketClosure> closures;
+    LastBar last_bar;
   };
   struct RateSource {
     ProductId product;
@@ -68,6 +75,7 @@ class MarketView {
   std::optional<ExchangeRate> rate_as_of(ProductId product, Time at) const;
   bool needs_all_marks(const Message& input) const;
   void capture_at_deadline(const DeadlineReached& deadline, std::vector<Message>& captured) const;
+  void capture_for_entry(ProductId product, std::vector<Message>& captured) const;
   void capture_for_investor(InvestorId investor, std::vector<Message>& captured) const;
 
   void capture_one(ProductId product, std::vector<Message>& captured) const;

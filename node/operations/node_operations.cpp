@@ -241,7 +241,9 @@ ControlServer::Operations node_operations(AccountNode& node, std::function<void(
     return health_json(monitor->report());
   };
   operations["time"] = [&node](const json::object&) { return time(node); };
-  operations["prices"] = [&node](const json::object&) { return prices_json(node.market().marks()); };
+  operations["prices"] = [&node](const json::object& request) {
+    return prices_json(node.current_marks(request.contains("refresh")));
+  };
   operations["submit"] = [&node](const json::object& request) { return submit(node, request); };
   operations["mismatches"] = [&node](const json::object&) {
     ShardReading reading(node.journal(), node.account());

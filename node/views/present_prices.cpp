@@ -23,7 +23,7 @@ std::optional<std::vector<MarkCaptured>> prices_of_node(const OpenedJournal& ope
     auto client = ControlClient::connect(data_directory(where).socket(), RemoteBarTape::answer_seconds);
     if (!client) return std::nullopt;
     client->about(std::string(opened.account.text()));
-    return prices_in(client->ask({{"op", "prices"}}));
+    return prices_in(client->ask({{"op", "prices"}, {"refresh", true}}));
   } catch (const std::runtime_error&) {  // a cluster without a leader, for one
     return std::nullopt;
   }

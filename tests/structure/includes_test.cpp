@@ -49,8 +49,8 @@ std::string entity_folder(const std::string& path) {
 // The folders of node/. Each may include only itself and the folders before it.
 const std::vector<std::string> node_layers{
     "core", "control", "config", "models", "storage", "users", "venue", "programs", "strategies", "paper", "indicator_tables",
-    "account", "access", "views", "history", "statements", "operations", "feeds", "certificates", "topics", "cluster", "answers",
-    "broker", "external"};
+    "marks", "account", "access", "views", "history", "statements", "operations", "feeds", "certificates", "topics", "cluster",
+    "answers", "broker", "external"};
 
 // The position in `order` of the folder that `path` begins with; -1 if it is not listed.
 std::ptrdiff_t rank_of(const std::string& path, const std::vector<std::string>& order) {

@@ -1,0 +1,48 @@
+// The part of AccountNode that connects it to its LiveMarks.
+#include "node/account/account_node.hpp"
+#include "node/marks/live_marks.hpp"
+
+namespace tally {
+
+void AccountNode::attach_live_marks(ShardOptions& options) {
+  if (profile_.clock != ClockChoice::live) return;
+  MarkPorts ports{profile_, *journal_, market_, tape_};
+  ports.now = [this] { return time_->now(); };
+  ports.connected = [this] { return venue_connected(); };
+  ports.can_record = [this](const Message& message) { return can_say(message); };
+  ports.record = [this](Message message, std::function<void(bool)> done) {
+    node_->submit(account(), {std::move(message)}, name_, [report = std::move(done)](const Outcome& outcome) {
+      if (report) report(outcome.accepted);
+    });
+  };
+  ports.see = [this](const MarkCaptured& mark, const MidPriceCaptured& top, bool wakes) {
+    if (wakes) return see(std::span(&mark, 1), std::span(&top, 1));
+    if (const auto why = boundary::refusal(mark, ground())) return refuse(*why);
+    market_.set(mark);
+    if (!boundary::refusal(top, ground())) market_.set(top);
+  };
+  live_marks_ = std::make_unique<LiveMarks>(std::move(ports));
+  options.capture = [this, capture = std::move(options.capture)](const Message& input, std::vector<Message>& captured) {
+    capture(input, captured);
+    live_marks_->capture(input, captured);
+  };
+  options.told = [this, told = std::move(options.told)](const Entry& entry) {
+    told(entry);
+    live_marks_->take_committed(entry);
+  };
+}
+
+void AccountNode::fetch_prices_for(const Message& input) {
+  if (live_marks_) live_marks_->prepare(input);
+}
+
+std::set<ProductId> AccountNode::unpriced_products() const {
+  return live_marks_ ? live_marks_->unpriced() : std::set<ProductId>();
+}
+
+std::vector<MarkCaptured> AccountNode::current_marks(bool wait) {
+  if (live_marks_) live_marks_->prepare_valuation(wait);
+  return market_.marks();
+}
+
+}  // namespace tally

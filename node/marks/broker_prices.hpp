@@ -1,0 +1,26 @@
+// Conversions of a broker's quotes, history and market hours into marks and closures. They do no I/O of their own.
+#pragma once
+
+#include <functional>
+
+#include "market/calendar/market_hours.hpp"
+#include "venues/market_queries.hpp"
+
+namespace tally {
+
+// A substitute for a quote: the close of the newest bar after `known`, in the shortest interval that the broker serves.
+// If the status is ok and `at` is zero, the broker has no such bar.
+QuoteReply quote_from_history(const std::function<HistoryReply(const BarQuery&)>& history, ProductId product, Time known,
+                              Time now);
+
+// The time under which a quote is recorded. It never postdates a bar that is about to arrive, because strategies must be sized on
+// that bar's close.
+Time quote_time(Time traded_at, Time now, const MarketClosure& closure, const LastBar& last, std::int64_t mark_age_ns_max);
+
+// Around the price, if the broker gives no usable bid and ask.
+MidPriceCaptured top_of_quote(const MarkCaptured& mark, const QuoteReply& quote, Price half_spread);
+
+// None if the session does not give both ends, or they are impossible.
+std::optional<MarketClosure> closure_of(const MarketSession& session, Time now);
+
+}  // namespace tally

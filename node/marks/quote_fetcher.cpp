@@ -1,0 +1,226 @@
+#include "node/marks/quote_fetcher.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <utility>
+
+#include "actors/host/live/shifted_clock.hpp"
+#include "node/marks/broker_prices.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::int64_t valuation_age_ns_max = 120 * ns_per_s;
+constexpr std::int64_t hours_valid_ns = 3'600 * ns_per_s;
+constexpr std::int64_t quote_pause_ns = ns_per_s;  // between two requests for one product
+constexpr std::int64_t watch_pause_ns = 20 * ns_per_s;
+constexpr std::int64_t rate_limit_pause_ms_max = 600'000;
+constexpr int hours_backoff_steps = 6;
+
+bool is_read_only(PriceNeed need) { return need == PriceNeed::valuation || need == PriceNeed::display; }
+
+}  // namespace
+
+QuoteFetcher::QuoteFetcher(const MarkPorts& ports) : ports_(ports), queries_(ports.profile.venue_reach.address) {
+  supported_ = ports.venue_is_remote();
+  if (!supported_) return;
+  for (const ProductDefined& product : ports.profile.products) products_[product.product] = &product;
+}
+
+void QuoteFetcher::start() {
+  if (ports_.venue_is_remote()) thread_ = std::thread([this] { run(); });
+}
+
+void QuoteFetcher::stop() {
+  {
+    const std::lock_guard lock(mutex_);
+    stopping_ = true;
+  }
+  wake_.notify_all();
+  queries_.stop();
+  if (thread_.joinable()) thread_.join();
+}
+
+void QuoteFetcher::set_mark_age_max(std::int64_t ms) {
+  mark_age_ns_max_ = std::min(ms, 3'650 * ns_per_day / ns_per_ms) * ns_per_ms;
+}
+
+void QuoteFetcher::expire_hours() {
+  const std::lock_guard lock(mutex_);
+  hours_due_ = {};
+  wake_.notify_all();
+}
+
+MarketClosure QuoteFetcher::last_closure(ProductId product) const {
+  const std::vector<MarketClosure> closures = ports_.market.closures(product);
+  return closures.empty() ? MarketClosure{} : closures.back();
+}
+
+bool QuoteFetcher::is_stale(ProductId product, PriceNeed need) const {
+  const auto defined = products_.find(product);
+  if (defined == products_.end()) return false;
+  const auto mark = ports_.market.mark(product);
+  if (!mark || need == PriceNeed::now) return true;
+  const Time now = ports_.now();
+  const MarketClosure closure = last_closure(product);
+  if (need == PriceNeed::cross) {
+    const auto top = ports_.market.top(product);
+    return !top || open_time_between(top->at, now, closure) / ns_per_ms >= defined->second->mid_age_ms_max;
+  }
+  if (need == PriceNeed::valuation)
+    return open_time_between(mark->at, now, is_closed(closure, now) ? closure : MarketClosure{}) > valuation_age_ns_max;
+  const std::int64_t margin = need == PriceNeed::watch ? mark_age_ns_max_ / 4 : ns_per_s;  // it must last until it is used
+  return open_time_between(mark->at, now, closure) > mark_age_ns_max_ - margin;
+}
+
+bool QuoteFetcher::is_unpriced(ProductId product) const {
+  if (!supported_ || !is_stale(product, PriceNeed::valuation) || !is_stale(product, PriceNeed::entry)) return false;
+  const std::lock_guard lock(mutex_);
+  const auto attempt = attempts_.find(product);
+  return attempt == attempts_.end() || attempt->second.failed || ports_.now() - attempt->second.at > valuation_age_ns_max;
+}
+
+// Under mutex_, like hours_are_due().
+void QuoteFetcher::enqueue(const Request& request, std::int64_t pause_ns) {
+  if (!is_stale(request.product, request.need) || std::ranges::find(queue_, request) != queue_.end()) return;
+  const auto attempt = attempts_.find(request.product);
+  if (attempt == attempts_.end() || ports_.now() - attempt->second.at >= pause_ns) queue_.push_back(request);
+}
+
+bool QuoteFetcher::hours_are_due() const { return ports_.now() >= hours_due_; }
+
+void QuoteFetcher::refresh(const std::vector<ProductId>& products, PriceNeed need, std::chrono::milliseconds timeout) {
+  if (!supported_ || !ports_.connected()) return;
+  std::unique_lock lock(mutex_);
+  const std::int64_t pause_ns = need == PriceNeed::watch ? watch_pause_ns : quote_pause_ns;
+  for (const ProductId product : products) {
+    enqueue({product, need}, need == PriceNeed::now ? 0 : pause_ns);
+    if (const auto defined = products_.find(product); defined != products_.end())
+      for (const ProductId rate : {defined->second->rate_product, defined->second->conversion_pair})
+        enqueue({rate, is_read_only(need) ? need : PriceNeed::entry}, pause_ns);
+  }
+  wake_.notify_all();
+  if (timeout.count() == 0) return;
+  // Counted from the start of the present work, so that a slow broker delays a burst of signals only once.
+  wake_.wait_until(lock, busy_since_.value_or(std::chrono::steady_clock::now()) + timeout, [this] {
+    return stopping_ || ports_.now() < paused_until_ || (!busy_since_ && queue_.empty() && !hours_are_due());
+  });
+}
+
+void QuoteFetcher::run() {
+  std::unique_lock lock(mutex_);
+  const auto has_work = [this] {
+    return ports_.connected() && ports_.now() >= paused_until_ && (hours_are_due() || !queue_.empty());
+  };
+  while (!stopping_) {
+    if (!has_work()) {
+      busy_since_.reset();
+      wake_.notify_all();
+      wait_on_clock(wake_, lock, std::chrono::seconds(1), [&] { return stopping_ || has_work(); });
+      continue;
+    }
+    if (!busy_since_) busy_since_ = std::chrono::steady_clock::now();
+    std::optional<Request> request;
+    if (hours_are_due()) {
+      hours_due_ = ports_.now() + hours_valid_ns;
+    } else {
+      request = queue_.front();
+      queue_.pop_front();
+    }
+    lock.unlock();
+    try {
+      if (!request)
+        fetch_hours();
+      else if (is_stale(request->product, request->need))
+        fetch_price(request->product, request->need);
+    } catch (const std::exception& error) {
+      if (std::exchange(logged_, error.what()) != error.what()) spdlog::warn("cannot use the broker's prices: {}", logged_);
+    }
+    lock.lock();
+  }
+}
+
+void QuoteFetcher::fetch_hours() {
+  const HoursReply reply = queries_.hours();
+  supported_ = reply.status != QueryStatus::unsupported;
+  bool complete = reply.status != QueryStatus::try_again;
+  Time due{INT64_MAX};
+  for (const MarketSession& session : reply.sessions) {
+    if (!products_.contains(session.product)) continue;
+    if (!take_session(session)) complete = false;
+    if (!session.next_change) continue;
+    if (*session.next_change > ports_.now())
+      due = std::min(due, *session.next_change);
+    else
+      complete = false;  // the broker's clock is behind
+  }
+  const std::int64_t pause =
+      std::max(ns_per_s << hours_failures_, std::min(reply.retry_after_ms, rate_limit_pause_ms_max) * ns_per_ms);
+  hours_failures_ = complete ? 0 : std::min(hours_failures_ + 1, hours_backoff_steps);
+  const std::lock_guard lock(mutex_);
+  hours_due_ = std::min({hours_due_, due, complete ? due : ports_.now() + pause});
+}
+
+// Returns false if it must be tried again.
+bool QuoteFetcher::take_session(MarketSession session) {
+  const ProductId product = session.product;
+  const MarketClosure known = last_closure(product);
+  const bool was_closed = is_closed(known, ports_.now());
+  if (session.open && session.next_change) announced_closes_[product] = *session.next_change;
+  if (session.open && was_closed) {  // it has opened earlier than announced
+    session.last_close = known.closed_at;
+    session.last_open = ports_.now();
+  } else if (!session.open && !session.last_close) {
+    session.last_close = was_closed || session.next_change == known.opens_at ? known.closed_at : infer_last_close(product);
+    if (!session.last_close) return false;
+  }
+  const std::optional<MarketClosure> closure = closure_of(session, ports_.now());
+  if (!closure || (*closure == known && !unrecorded_.contains(product))) return true;
+  const MarketHoursReported hours{product, *closure, ports_.now()};
+  unrecorded_.insert(product);
+  if (ports_.can_record(hours)) {
+    ports_.record(hours, nullptr);
+    unrecorded_.erase(product);
+  }
+  ports_.market.set(hours);
+  return true;
+}
+
+// While a market is closed, the broker's newest price is its last close.
+std::optional<Time> QuoteFetcher::infer_last_close(ProductId product) {
+  const Time now = ports_.now();
+  const Time announced = announced_closes_[product] <= now ? announced_closes_[product] : Time{};
+  if (now - announced < valuation_age_ns_max) return announced;
+  const std::optional<Time> newest = fetch_price(product, PriceNeed::valuation);
+  if (!newest) return std::nullopt;
+  const Time close = std::max(announced, *newest);
+  return close == Time{} ? now : close;
+}
+
+// Returns the time of the broker's newest price, zero if that cannot be known, and nothing after a temporary failure.
+std::optional<Time> QuoteFetcher::fetch_price(ProductId product, PriceNeed need) {
+  const auto known = ports_.market.mark(product);
+  const Time known_at = known ? known->at : Time{};
+  QuoteReply quote = queries_.quote(product);
+  if (quote.status == QueryStatus::unsupported)
+    quote =
+        quote_from_history([this](const BarQuery& query) { return queries_.history(query); }, product, known_at, ports_.now());
+  const Time now = ports_.now();
+  if (quote.status == QueryStatus::ok && quote.at != Time{}) {
+    const MarketClosure closure = last_closure(product);
+    if (is_closed(closure, now)) quote.bid.reset();  // the book of a closed market is thin or empty
+    const Time at = quote_time(quote.at, now, closure, ports_.market.last_bar(product), mark_age_ns_max_);
+    const MarkCaptured mark{product, quote.price, "venue:quote", at, {}};
+    const Price half_spread = Price::from_units(products_.at(product)->tick.units() * ports_.profile.venue.half_spread_ticks);
+    if (at > known_at) ports_.see(mark, top_of_quote(mark, quote, half_spread), !is_read_only(need));
+  } else if (quote.status != QueryStatus::ok && std::exchange(logged_, quote.error) != quote.error) {
+    spdlog::warn("cannot get the current price of {}: {}", product.text(), quote.error);
+  }
+  const std::lock_guard lock(mutex_);
+  attempts_[product] = {now, quote.status == QueryStatus::try_again};
+  paused_until_ = now + std::min(quote.retry_after_ms, rate_limit_pause_ms_max) * ns_per_ms;
+  if (quote.status == QueryStatus::try_again) return std::nullopt;
+  return quote.status == QueryStatus::ok ? std::max(known_at, std::min(quote.at, now)) : Time{};
+}
+
+}  // namespace tally

@@ -1,0 +1,91 @@
+// Fetches market hours and quotes from an account's broker, on a thread of its own.
+//
+// Hours are fetched at each open and close. A quote is fetched only if something needs a fresher price than the bars give, so a
+// signal that follows its bar is sized on that bar's close. Callers wait for a bounded time.
+#pragma once
+
+#include <atomic>
+#include <condition_variable>
+#include <deque>
+#include <thread>
+
+#include "node/marks/mark_ports.hpp"
+#include "node/venue/venue_queries.hpp"
+
+namespace tally {
+
+// The reason for a quote, which decides how old a price may be.
+enum class PriceNeed : std::uint8_t {
+  entry,      // the risk limit, in open hours
+  cross,      // the netting book's limit for the mid price
+  valuation,  // two minutes, or the last close while the market is closed
+  display,    // as for an entry. Like a valuation, it triggers no loss limit, because looking must not trade
+  watch,      // renewed before it becomes stale, for a product without bars
+  now,        // no known price is good enough
+};
+
+class QuoteFetcher {
+ public:
+  explicit QuoteFetcher(const MarkPorts& ports);  // `ports` outlives it
+  ~QuoteFetcher() { stop(); }
+  QuoteFetcher(const QuoteFetcher&) = delete;
+  QuoteFetcher& operator=(const QuoteFetcher&) = delete;
+
+  void start();
+  void stop();
+
+  // Requests the stale ones among these prices and their exchange rates, in order. Waits for them and for due market hours.
+  void refresh(const std::vector<ProductId>& products, PriceNeed need, std::chrono::milliseconds timeout = {});
+  bool is_stale(ProductId product, PriceNeed need) const;
+  // Whether the broker may have a newer price that could not be fetched.
+  bool is_unpriced(ProductId product) const;
+
+  void expire_hours();
+  void set_mark_age_max(std::int64_t ms);
+  // False once the venue has shown that it has no adapter to query.
+  bool is_supported() const { return supported_; }
+
+ private:
+  struct Request {
+    ProductId product{};
+    PriceNeed need = PriceNeed::entry;
+    bool operator==(const Request&) const = default;
+  };
+  struct Attempt {
+    Time at{};
+    bool failed = false;
+  };
+
+  void run();
+  void enqueue(const Request& request, std::int64_t pause_ns);
+  bool hours_are_due() const;
+  void fetch_hours();
+  bool take_session(MarketSession session);
+  std::optional<Time> infer_last_close(ProductId product);
+  std::optional<Time> fetch_price(ProductId product, PriceNeed need);
+  MarketClosure last_closure(ProductId product) const;
+
+  const MarkPorts& ports_;
+  std::map<ProductId, const ProductDefined*> products_;
+  VenueQueries queries_;
+  std::atomic<std::int64_t> mark_age_ns_max_{0};
+  std::atomic<bool> supported_{true};
+
+  mutable std::mutex mutex_;   // of the members below, up to `wake_`
+  std::deque<Request> queue_;  // without duplicates
+  std::map<ProductId, Attempt> attempts_;
+  Time hours_due_{};
+  Time paused_until_{};  // by the broker's rate limit
+  std::optional<std::chrono::steady_clock::time_point> busy_since_;
+  bool stopping_ = false;
+  std::condition_variable wake_;
+
+  // These belong to the thread.
+  std::map<ProductId, Time> announced_closes_;
+  std::set<ProductId> unrecorded_;  // whose closure waits for the cluster's upgrade
+  int hours_failures_ = 0;
+  std::string logged_;
+  std::thread thread_;
+};
+
+}  // namespace tally
