@@ -56,6 +56,7 @@ class FeatureSet {
   // Of a row, in its order: values, then columns.
   const std::vector<std::string>& names() const { return names_; }
   std::vector<std::string> indicators() const;  // that it uses: "indicator.ema.v1", each once
+  const std::vector<std::shared_ptr<const strategy::Program>>& programs() const { return programs_; }
 
  private:
   friend class Features;

@@ -27,7 +27,7 @@ void Damping::record(const StrategyIntent& said) {
   role.said_at = said.anchor_closed_at.ns;
 }
 
-bool Damping::lets(StrategyIntent& intent) {
+bool Damping::lets(StrategyIntent& intent, std::int64_t complete_until) {
   Role& role = roles_[intent.role];
   const std::int64_t closed_at = intent.anchor_closed_at.ns;
   const std::int8_t wanted = intent.direction.value;
@@ -40,7 +40,7 @@ bool Damping::lets(StrategyIntent& intent) {
     missed_.push_back({intent.role, intent.product, wanted, closed_at, advised->live, advised->by});
     if (advised->live) make_flat(intent);
   }
-  if (closed_at <= role.said_at || intent.direction.value == role.said) return false;
+  if (closed_at <= role.said_at || closed_at <= complete_until || intent.direction.value == role.said) return false;
   if (confidence && advised->live)
     intent.evidence.push_back({"advice of " + damper_->model + " (" + std::string(advised->by.text()) + ")", confidence->text()});
   role.said = intent.direction.value;

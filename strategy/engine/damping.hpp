@@ -45,7 +45,8 @@ class Damping {
   void record(const StrategyIntent& said);
 
   // What the rules want from that bar on: made what is to be said of it. False: nothing is.
-  bool lets(StrategyIntent& intent);
+  // The journal has all intents up to `complete_until`.
+  bool lets(StrategyIntent& intent, std::int64_t complete_until = INT64_MIN);
   // What was said of the role is neither what the rules want nor flat: only where the journal holds what they do not say again.
   bool astray(const std::string& role, int wanted, std::int64_t closed_at) const;
 

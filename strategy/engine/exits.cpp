@@ -6,7 +6,7 @@
 namespace tally {
 
 // A position that the previous version did not follow is recovered from the warm-up, like one of the journal. Exit levels are
-// evaluated again by the new version.
+// evaluated again by the new version, and the old ones apply until that is possible.
 void Strategy::carry_positions(const strategy::Program& next, const std::vector<Role>& roles, Time after) {
   std::vector<strategy::Position> positions(next.tracks_positions ? roles.size() : 0);
   for (std::size_t i = 0; i < positions.size(); ++i) {
@@ -16,7 +16,6 @@ void Strategy::carry_positions(const strategy::Program& next, const std::vector<
       positions[i] = std::move(positions_[*before]);
     else if (roles[i].direction != 0 && roles[i].said_at <= after.ns)
       positions[i].recorded.push_back({roles[i].said_at, roles[i].direction, false});
-    positions[i].levels = {};
     positions[i].has_levels = false;
   }
   positions_ = std::move(positions);

@@ -43,6 +43,8 @@ class Memory {
   // What the next evaluations read as that advice; nothing: its default.
   void advise(std::string_view name, std::optional<double> value);
 
+  std::uint64_t bars_in(std::uint32_t stream) const { return positions_[stream]; }
+
   // Makes `readings` what `routine` read in its last evaluation, in words.
   void read_into(std::vector<StrategyReading>& readings, const Routine& routine) const;
 

@@ -100,6 +100,37 @@ void Position::split(const CorporateAction& action) {
   indicators::Scale{action.old_shares, action.new_shares}.apply(close, entry, highest, lowest);
 }
 
+void Position::save(StrategyPosition& saved) const {
+  saved.blocked = {blocked};
+  if (direction == 0) return;
+  saved.seen_at = {seen_at};
+  saved.close = Price::from_units(close);
+  saved.entry = Price::from_units(entry);
+  saved.highest = Price::from_units(highest);
+  saved.lowest = Price::from_units(lowest);
+  saved.bars_held = bars_held;
+  saved.levels.assign(levels.begin(), levels.end());
+  saved.levels_are_current = has_levels;
+}
+
+void Position::restore(const StrategyPosition& saved, Time through) {
+  const bool has_prices = saved.levels.size() == levels.size();
+  if (saved.direction.value != 0 && !has_prices) return;  // its entry bar was missing, so the next bar takes its place
+  while (const auto missed = take_recorded(through.ns)) change(*missed);
+  if (direction != saved.direction.value) change({through.ns, saved.direction.value, false});
+  blocked = saved.blocked.value;
+  if (!has_prices) return;
+  changed_at = saved.changed_at.ns;
+  seen_at = std::max(seen_at, saved.seen_at.ns);
+  close = saved.close.units();
+  entry = saved.entry.units();
+  highest = saved.highest.units();
+  lowest = saved.lowest.units();
+  bars_held = saved.bars_held;
+  std::ranges::copy(saved.levels, levels.begin());
+  has_levels = saved.levels_are_current;
+}
+
 double Position::value_of(PositionField field) const {
   if (field == PositionField::direction) return direction;
   if (field == PositionField::bars_held) return static_cast<double>(bars_held);

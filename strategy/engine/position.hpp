@@ -58,6 +58,9 @@ struct Position {
   // Removes and returns the next recorded change, if it is not later than `at`.
   std::optional<RecordedChange> take_recorded(std::int64_t at);
   void split(const CorporateAction& action);
+  // The journal's form. The caller fills in the role, the direction and its time.
+  void save(StrategyPosition& saved) const;
+  void restore(const StrategyPosition& saved, Time through);
 
   // While the role is flat, the three prices are the last close and bars_held is 0.
   double value_of(PositionField field) const;

@@ -27,6 +27,8 @@ class ProgramRun {
   void end_step(std::int64_t at);
 
   std::size_t waiting() const { return steps_.size() - digests_.size(); }
+  // All time steps so far. Their number is unknown once the program has saved its state.
+  std::optional<std::size_t> steps() const { return saved_.empty() ? std::optional(steps_.size()) : std::nullopt; }
   bool has_full_batch() const { return waiting() >= batch_; }
   // Evaluates the waiting steps, unless there is a failure. Starts the program if necessary.
   std::vector<EvaluatedStep> evaluate();

@@ -76,7 +76,7 @@ void Strategy::compare_with_record(std::uint32_t role, std::int64_t at, const st
 
 void Strategy::say(const strategy::ProgramSignal& signal) {
   const bool enters = signal.direction != 0 && permits_entry(has_valid_stop(signal));
-  if (!enters && roles_[signal.role].direction == 0) return;
+  if ((!enters && roles_[signal.role].direction == 0) || moment_ <= complete_until_) return;
   StrategyIntent& intent = begin_intent(signal.role, enters ? signal.direction : 0, "program");
   positions_[signal.role].change({moment_, intent.direction.value, false});
   if (enters) intent.stop_loss_ratio = stop_of_signal(signal);

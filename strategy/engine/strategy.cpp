@@ -186,8 +186,7 @@ void Strategy::put_exits_first() {
 void Strategy::take(const AnchorBar& bar) {
   if (bar.role >= roles_.size())
     throw std::invalid_argument("received a bar for unknown role " + std::to_string(bar.role));
-  Role& role = roles_[bar.role];
-  if (bar.closed_at < moment_ || bar.closed_at <= role.last_bar || (between_moments() && bar.closed_at == moment_)) {
+  if (is_late(bar)) {
     ++counts_.late_bars;
     return;
   }
@@ -197,8 +196,12 @@ void Strategy::take(const AnchorBar& bar) {
   }
   if (bar.closed_at > next_action_due_) apply_actions(bar.closed_at);
   moment_ = bar.closed_at;
-  role.last_bar = bar.closed_at;
   ++present_;
+  remember(bar);
+}
+
+void Strategy::remember(const AnchorBar& bar) {
+  roles_[bar.role].last_bar = bar.closed_at;
   if (run_) return run_->add(bar.role, bar.bar);
   memory_->take(bar.role, bar.closed_at, bar.bar);
   if (positions_.empty() || bar.closed_at <= positions_[bar.role].seen_at) return;
@@ -298,6 +301,7 @@ void Strategy::say(const RoleProgram& rules, const Wish& wish, Place column) {
     enters = permits_entry((!rules.stop_loss_ratio || stop_loss_ratio) && (!position || levels));
     if (!enters && roles_[rules.role].direction == 0) return;
   }
+  if (!damping_ && moment_ <= complete_until_) return;
   StrategyIntent& intent = begin_intent(rules.role, enters ? wish.direction : 0, wish.rule);
   if (enters) {
     intent.stop_loss_ratio = stop_loss_ratio;
@@ -310,7 +314,7 @@ void Strategy::say(const RoleProgram& rules, const Wish& wish, Place column) {
   else memory_->read_into(intent.evidence, *wish.reason);
   if (position) position->change({moment_, intent.direction.value, !wish.reason});
   if (position && enters) position->levels = *levels, position->has_levels = true;
-  if (!damping_ || damping_->lets(intent)) ++said_;
+  if (!damping_ || damping_->lets(intent, complete_until_)) ++said_;
 }
 
 // ---- state

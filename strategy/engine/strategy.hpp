@@ -134,6 +134,23 @@ class Strategy {
   // What the last call of advance or end_moment said.
   const std::vector<StrategyIntent>& intents() const { return intents_; }
 
+  // ---- bars that are lost, late or supplied afterwards (recovery.cpp)
+
+  // Of the roles that are not flat, or blocked. Call it between moments.
+  std::vector<StrategyPosition> positions() const;
+  // The journal has all intents up to this time. A replay emits no others, even if some of its bars are missing.
+  void expect_positions(Time through) { complete_until_ = through.ns; }
+  // Replaces the positions that the replay has found. Call it before the first bar after `through`.
+  void restore_positions(std::span<const StrategyPosition> saved, Time through);
+  // Computes the indicators of the running version again from these bars, between moments. Positions are kept.
+  void warm_up_again(StrategyVersionAdopted version, std::span<const AnchorBar> bars);
+  // After adopt(): advance() takes further bars up to the version's `after` as part of the warm-up.
+  void continue_warm_up() { moment_ = last_step(); }
+  bool is_late(const AnchorBar& bar) const;
+  // Takes a bar that missed its moment. If the roles are independent, it is evaluated alone and the result is true. Otherwise only
+  // the role's exits see it. The result is in intents().
+  bool take_late(const AnchorBar& bar);
+
   // ---- state
 
   std::uint64_t version() const { return version_; }
@@ -141,6 +158,8 @@ class Strategy {
   bool running() const { return running_; }
   Direction direction(std::uint32_t role) const { return {roles_[role].direction}; }  // as its rules alone want it
   std::int64_t moment() const { return moment_; }  // the last that was begun; INT64_MIN before the first bar
+  ProductId product(std::uint32_t role) const { return roles_[role].product; }
+  std::uint64_t bars_in(std::uint32_t stream) const { return memory_->bars_in(stream); }  // 0 in a strategy program
   const Counts& counts() const { return counts_; }
 
   // The state as bytes, once intents() were acted on. resume() takes those of the version that is adopted, and no other; it
@@ -157,6 +176,8 @@ class Strategy {
   };
 
   void take(const AnchorBar& bar);
+  void remember(const AnchorBar& bar);
+  void check_exits_late(const strategy::RoleProgram& rules, std::int64_t close);
   void judge_moment();
   void judge_rules();
   bool has_bars_for(const strategy::RoleProgram& rules) const;
@@ -241,6 +262,7 @@ class Strategy {
   std::optional<strategy::ProgramRun> run_;
   bool batches_ = false;                      // time steps are collected for the program, instead of evaluated one by one
   std::int64_t recorded_until_ = INT64_MIN;   // the time step of the newest intent of the journal
+  std::int64_t complete_until_ = INT64_MIN;   // see expect_positions(); not part of a checkpoint
   std::int64_t diverged_at_ = INT64_MIN;
   Counts counts_;
   std::shared_ptr<const strategy::AdviceBook> advice_;
