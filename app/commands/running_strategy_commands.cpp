@@ -20,6 +20,13 @@ json::object ask(const CommandLine& line, const json::object& request) {
 
 std::string side_text(std::int64_t direction) { return direction == 0 ? "flat" : direction > 0 ? "long" : "short"; }
 
+// "running", "paused", "stalled", or the progress of a catch-up or warm-up. An older node reports no state.
+std::string strategy_state_text(const json::object& row) {
+  if (!row.contains("state")) return "-";
+  const json::string& state = row.at("state").as_string();
+  return std::string(state == "warming_up" || state == "catching_up" ? row.at("detail").as_string() : state);
+}
+
 // `done`: what was asked for was done, and the rows are shown beside it.
 void show(const CommandLine& line, const json::object& said, bool done = false) {
   Table table({{"STRATEGY"},
@@ -30,8 +37,9 @@ void show(const CommandLine& line, const json::object& said, bool done = false) 
                {"TARGET"},
                {"LAST BAR"},
                {"SUPPRESSED", true},
-               {"FILE"}});
-  std::vector<std::string> mistakes;
+               {"FILE"},
+               {"STATE"}});
+  std::vector<std::string> mistakes, notes;
   for (const json::value& value : said.at("strategies").as_array()) {
     const json::object& row = value.as_object();
     const json::value* moment = row.if_contains("moment");
@@ -39,23 +47,29 @@ void show(const CommandLine& line, const json::object& said, bool done = false) 
       const json::value* told = row.if_contains(name);
       return told ? told->to_number<std::uint64_t>() : 0;
     };
+    const std::string state = strategy_state_text(row);
+    if (state == "paused" || state == "stalled")
+      notes.push_back("strategy " + std::string(row.at("strategy").as_string()) + " is " + state + ": " +
+                      std::string(row.at("detail").as_string()));
     if (row.at("roles").as_array().empty())
       table.row({std::string(row.at("strategy").as_string()), "-", "-", "-", "-", "-", "-", "-",
-                 std::string(row.at("file").as_string())});
+                 std::string(row.at("file").as_string()), state});
     for (const json::value& role : row.at("roles").as_array())
       table.row({std::string(row.at("strategy").as_string()), std::to_string(count("version")),
                  row.at("running").as_bool() ? "on" : "off", std::string(role.at("role").as_string()),
                  std::string(role.at("product").as_string()), side_text(role.at("direction").to_number<std::int64_t>()),
                  moment ? iso_time(Time{moment->to_number<std::int64_t>()}) : "-",
                  std::to_string(count("withheld_switched_off") + count("withheld_rate_limit") + count("withheld_stop") +
-                                count("withheld_by_model") + count("late_openings")),
-                 std::string(row.at("file").as_string())});
+                                count("withheld_by_model") + count("late_openings") + count("missed_trades")),
+                 std::string(row.at("file").as_string()), state});
     for (const json::value& mistake : row.at("mistakes").as_array()) mistakes.emplace_back(mistake.as_string());
   }
   print(line, said.at("strategies"), table);
   if (const std::string trouble(said.at("trouble").as_string()); !trouble.empty()) {
     if (done) std::cerr << "note: strategies are not evaluating bars: " << trouble << '\n';
     else throw CommandFailed(exit_busy, "strategies are not evaluating bars: " + trouble);
+  } else if (mistakes.empty()) {
+    for (const std::string& note : notes) std::cerr << "warning: " << note << '\n';
   }
   if (!mistakes.empty())
     throw CommandFailed(exit_failed, "a strategy file is invalid, so its previous version keeps running: " + mistakes.front());

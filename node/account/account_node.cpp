@@ -278,6 +278,8 @@ void AccountNode::start_strategies(bool files_at_start) {
     return answer->get_future();
   };
   ports.mark = [this](ProductId product) { return market_.mark(product); };
+  ports.live = profile_.clock == ClockChoice::live;
+  ports.has_history = ports.live && venue_is_remote();
   strategies_ = std::make_unique<StrategyRunner>(profile_.strategies, std::move(ports));
   if (!venue_is_remote()) strategies_->settle();
 }

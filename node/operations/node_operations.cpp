@@ -110,6 +110,9 @@ json::object strategies(AccountNode& node) {
                      {"bars_without_price", status.counts.bars_without_price},
                      {"other_bars", status.other_bars},
                      {"late_openings", status.late_openings},
+                     {"missed_trades", status.missed_trades},
+                     {"state", status.progress.state_name()},
+                     {"detail", status.progress.text},
                      {"mistakes", std::move(mistakes)}};
     if (status.moment.ns != INT64_MIN) row["moment"] = status.moment.ns;
     rows.push_back(std::move(row));

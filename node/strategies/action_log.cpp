@@ -1,5 +1,9 @@
 #include "node/strategies/action_log.hpp"
 
+#include <algorithm>
+
+#include "strategy/engine/hash_text.hpp"
+
 namespace tally {
 
 void ActionLog::take(const Entry& entry, std::vector<Change>& changes) {
@@ -23,6 +27,16 @@ std::vector<ActionLog::Change> ActionLog::follow(const Journal& journal, Symbol 
   if (const Offset end = journal.committed(account); end > read)
     for_each_entry(journal, account, read + 1, end, [&](const Entry& entry) { take(entry, changes); });
   return changes;
+}
+
+std::string ActionLog::digest(const StrategyVersionAdopted& version, Time until) const {
+  const bool sees_dividends = version.extensions && version.extensions->program;
+  std::string numbers;
+  for (const auto& [number, action] : actions)
+    if (action.at <= until && action.new_shares > 0 && (action.is_split() || sees_dividends) &&
+        std::ranges::count(version.bindings, action.product, &StrategyBinding::product) > 0)
+      numbers += std::to_string(number) + ' ';
+  return numbers.empty() ? numbers : strategy::hash_text(numbers);
 }
 
 }  // namespace tally

@@ -26,6 +26,8 @@ struct ActionLog {
   void take(const Entry& entry, std::vector<Change>& changes);
   // Takes all committed entries after `read`.
   std::vector<Change> follow(const Journal& journal, Symbol account);
+  // Identifies the actions up to `until` that affect the state of this version.
+  std::string digest(const StrategyVersionAdopted& version, Time until) const;
 };
 
 }  // namespace tally

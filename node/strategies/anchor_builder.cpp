@@ -35,9 +35,26 @@ void AnchorBuilder::append(const Source& source, const std::optional<Combiner::C
 
 bool AnchorBuilder::combines(const BarObserved& bar) const {
   const std::int64_t length = bar.closed_at - bar.opened_at;
-  if (length <= 0 || length >= anchor_ns_ || anchor_ns_ % length != 0) return false;
-  const auto found = sources_.find(bar.product);
-  return found != sources_.end() && !found->second.has_anchor_bars;
+  return can_use(length) && !is_anchor_length(length) && sources_.contains(bar.product);
+}
+
+bool AnchorBuilder::can_use(std::int64_t length) const {
+  const bool is_day = std::abs(length - ns_per_day) <= ns_per_day / 24;
+  return is_anchor_length(length) || (length > 0 && anchor_ns_ % (is_day ? ns_per_day : length) == 0);
+}
+
+// Closes the period in the combiner, which then ignores the shorter bars in it.
+void AnchorBuilder::replace_period(Source& source, Time middle, std::vector<AnchorBar>& complete) {
+  const auto& open = source.combiner.open();
+  if (open && open->bucket.end <= middle.ns) pass(Time{open->bucket.end}, complete);
+  source.has_anchor_bars = true;
+  if (open && open->bucket.start > middle.ns) return;
+  source.combiner.add({middle.ns});
+  source.combiner.pass(INT64_MAX);
+}
+
+void AnchorBuilder::end_history() {
+  for (auto& [product, source] : sources_) source.has_anchor_bars = false;
 }
 
 bool AnchorBuilder::take(const BarObserved& bar, std::vector<AnchorBar>& complete) {
@@ -46,7 +63,7 @@ bool AnchorBuilder::take(const BarObserved& bar, std::vector<AnchorBar>& complet
   Source& source = found->second;
   const std::int64_t length = bar.closed_at - bar.opened_at;
   if (is_anchor_length(length)) {
-    source.has_anchor_bars = true;
+    replace_period(source, bar.opened_at + length / 2, complete);
     for (const std::uint32_t role : source.roles) complete.push_back(strategy::anchor_bar_of(bar, role));
     return true;
   }
@@ -54,7 +71,7 @@ bool AnchorBuilder::take(const BarObserved& bar, std::vector<AnchorBar>& complet
   pass(bar.opened_at, complete);
   const std::int64_t middle = bar.opened_at.ns + length / 2;
   append(source, source.combiner.add({middle, bar.open, bar.high, bar.low, bar.close, bar.volume}), complete);
-  append(source, source.combiner.pass(bar.closed_at.ns), complete);
+  if (!source.has_anchor_bars) append(source, source.combiner.pass(bar.closed_at.ns), complete);
   return true;
 }
 
@@ -62,7 +79,10 @@ void AnchorBuilder::pass(Time time, std::vector<AnchorBar>& complete) {
   if (time <= passed_) return;
   passed_ = time;
   for (auto& [product, source] : sources_)
-    if (const auto bar = source.combiner.pass(time.ns); !source.has_anchor_bars) append(source, bar, complete);
+    if (const auto bar = source.combiner.pass(time.ns)) {
+      source.has_anchor_bars = false;
+      append(source, bar, complete);
+    }
 }
 
 std::string AnchorBuilder::checkpoint() const {

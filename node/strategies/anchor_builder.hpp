@@ -1,7 +1,8 @@
 // The anchor bars of a strategy version, from the bars that a node receives.
 //
-// A bar of the anchor's length passes through. Shorter bars are combined, unless their product also has bars of the anchor's
-// length. A combined bar is complete when a bar closes at its end, or when a later one of any role opens.
+// A bar of the anchor's length passes through, and replaces the shorter bars of its period. Shorter bars are combined. A combined
+// bar is complete when a later bar of any role opens. It is also complete when a bar closes at its end, unless the product's
+// previous period had a bar of the anchor's length. The venue may therefore change the length of its bars at any time.
 #pragma once
 
 #include <map>
@@ -25,6 +26,10 @@ class AnchorBuilder {
   // No combined bar will close at or before this time. It is INT64_MIN if no bars were combined.
   Time passed() const { return passed_; }
 
+  // Stops waiting for bars of the anchor's length. Call it after history, which may have another length than the live bars.
+  void end_history();
+  bool can_use(std::int64_t length) const;
+
   std::string checkpoint() const;
   void resume(std::string_view bytes);  // after adopt(); throws indicators::StateError
 
@@ -37,6 +42,7 @@ class AnchorBuilder {
   };
 
   bool is_anchor_length(std::int64_t length) const;
+  void replace_period(Source& source, Time middle, std::vector<AnchorBar>& complete);
   static void append(const Source& source, const std::optional<Combiner::Coarser>& bar, std::vector<AnchorBar>& complete);
 
   std::string anchor_, zone_;

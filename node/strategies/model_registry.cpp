@@ -110,6 +110,7 @@ ModelRegistry::State ModelRegistry::state() const {
           ModelSwitched{IdempotencyKey("kept"), named.switched_by, name, named.mode, named.why_switched, named.since});
     for (const auto& [product, said] : named.said) state.facts.emplace_back(said);
     for (const auto& [product, adviser] : named.advisers) state.advisers.push_back({name, product, adviser.checkpoint()});
+    for (const auto& [product, bytes] : named.kept) state.advisers.push_back({name, product, bytes});
   }
   return state;
 }
@@ -120,7 +121,21 @@ void ModelRegistry::restore(const State& kept) {
   for (const State::AtWork& at_work : kept.advisers) named_[at_work.model].kept[at_work.product] = at_work.bytes;
 }
 
+void ModelRegistry::restore(const State::AtWork& adviser) {
+  Named& named = named_[adviser.model];
+  if (!named.line.empty() && named.mode != ModelMode::off && adviser.bytes.starts_with(named.line.back().hash.text()))
+    named.kept[adviser.product] = adviser.bytes;
+}
+
 // ---- at work
+
+advice::FeatureSetPtr ModelRegistry::cold_features(const std::string& model, ProductId product) const {
+  const auto found = named_.find(model);
+  if (found == named_.end()) return nullptr;
+  const Named& named = found->second;
+  const bool has_state = named.advisers.contains(product) || named.kept.contains(product);
+  return named.file && named.mode != ModelMode::off && !has_state ? named.file->features() : nullptr;
+}
 
 advice::Adviser* ModelRegistry::adviser_of(Named& named, ProductId product, const Past& past) const {
   if (!named.file || named.mode == ModelMode::off) return nullptr;

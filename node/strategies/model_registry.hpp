@@ -78,6 +78,7 @@ class ModelRegistry {
   void take_fact(const Message& fact);  // ModelAdopted, ModelSwitched, AdviceGiven, in their order
   void known_until(Time closed_at);     // another fact was recorded for that bar
   void restore(const State& kept);
+  void restore(const State::AtWork& adviser);  // ignored if another model has been adopted since
   State state() const;
   void look_for_files();  // retries model files that were missing
 
@@ -85,6 +86,9 @@ class ModelRegistry {
   void see(Time closed_at) { newest_ = std::max(newest_, closed_at); }  // call for every bar
   // Processes a bar for the dampers that use `model`. `all_known` means that the backlog of bars has been evaluated.
   void take(const std::string& model, const BarObserved& bar, const Past& past, bool all_known);
+  // The features of `model` if it is evaluated here and has no state for the product yet. Otherwise null.
+  advice::FeatureSetPtr cold_features(const std::string& model, ProductId product) const;
+  void warm_up(const std::string& model, ProductId product, const Past& past) { adviser_of(named_.at(model), product, past); }
   // Facts to record, in order. Call forget_told() after recording them.
   const std::vector<Message>& told() const { return told_; }
   void forget_told() { told_.clear(); }

@@ -61,7 +61,11 @@ void ProgramSupervisor::note_divergence(const Strategy& strategy) {
 }
 
 void ProgramSupervisor::alert(const Strategy& strategy, std::string_view rule, Severity severity, const std::string& text) {
-  const std::string name(strategy.program()->definition.strategy.text());
+  alert(strategy.program()->definition.strategy, rule, severity, text);
+}
+
+void ProgramSupervisor::alert(SignalSourceId strategy, std::string_view rule, Severity severity, const std::string& text) {
+  const std::string name(strategy.text());
   spdlog::warn("strategy {}: {}", name, text);
   std::erase_if(alerts_, [&](const AlertTriggered& older) { return older.rule.text() == rule; });
   alerts_.push_back({RuleId(rule), severity, name, text, {}});

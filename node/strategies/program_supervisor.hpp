@@ -16,8 +16,10 @@ class ProgramSupervisor {
   // Starts the program if that is due, and returns the intents of the time steps that were waiting. `steady_ms` never falls.
   std::vector<StrategyIntent> supervise(Strategy& strategy, std::int64_t steady_ms);
 
+  void alert(SignalSourceId strategy, std::string_view rule, Severity severity, const std::string& text);
   // The alerts that are not recorded yet, without their time. There is at most one of each rule.
   std::vector<AlertTriggered>& alerts() { return alerts_; }
+  const std::string& failure() const { return failure_; }  // empty while the program runs
   // Why the program does not run or may not enter positions.
   std::vector<std::string> problems() const;
 

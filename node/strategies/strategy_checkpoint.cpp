@@ -1,6 +1,8 @@
 #include "node/strategies/strategy_checkpoint.hpp"
 
+#include <openssl/evp.h>
 #include <spdlog/spdlog.h>
+#include <zstd.h>
 
 #include <boost/json.hpp>
 
@@ -31,11 +33,30 @@ std::string text_at(const json::value& row, const char* key) {
   return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
 }
 
+json::object object_of(const StrategyCheckpoint::Member::Live& live) {
+  json::object signalled;
+  for (const auto& [product, direction] : live.signalled) signalled[product.text()] = direction.value;
+  return {{"last_bar", live.last_bar.ns}, {"adjusted_at", live.adjusted_at.ns}, {"steps", live.steps},
+          {"missed_trades", live.missed_trades}, {"signalled", std::move(signalled)}};
+}
+
+StrategyCheckpoint::Member::Live live_state_of(const json::value& row) {
+  StrategyCheckpoint::Member::Live live;
+  live.last_bar.ns = row.at("last_bar").to_number<std::int64_t>();
+  live.adjusted_at.ns = row.at("adjusted_at").to_number<std::int64_t>();
+  live.steps = row.at("steps").to_number<std::uint64_t>();
+  live.missed_trades = row.at("missed_trades").to_number<std::uint64_t>();
+  for (const auto& one : row.at("signalled").as_object())
+    live.signalled[ProductId(std::string_view(one.key()))] = {one.value().to_number<std::int8_t>()};
+  return live;
+}
+
 json::object object_of(const StrategyCheckpoint::Member& member) {
   return {{"version", to_json(Message(member.version))}, {"state", hex_of(member.state)}, {"began_after", member.began_after.ns},
           {"late_openings", member.late_openings}, {"other_bars", member.other_bars},
           {"switch_keys", json::array(member.switch_keys.begin(), member.switch_keys.end())},
-          {"missed", member.missed}, {"unfinished", hex_of(member.unfinished)}};
+          {"missed", member.missed}, {"unfinished", hex_of(member.unfinished)},
+          {"live", member.live ? json::value(object_of(*member.live)) : json::value()}};
 }
 
 json::object object_of(const ModelRegistry::State& models) {
@@ -60,6 +81,7 @@ StrategyCheckpoint::Member member_of(const json::value& row) {
     member.switch_keys.emplace_back(std::string_view(key.as_string()));
   if (const json::value* missed = row.as_object().if_contains("missed")) member.missed = *missed;
   if (row.as_object().contains("unfinished")) member.unfinished = text_at(row, "unfinished");
+  if (const json::value* live = row.as_object().if_contains("live"); live && live->is_object()) member.live = live_state_of(*live);
   return member;
 }
 
@@ -92,18 +114,57 @@ ActionLog action_log_of(const json::value& saved) {
   return log;
 }
 
-}  // namespace
+StrategyCheckpoint parse_checkpoint(std::string_view text) {
+  const json::value row = json::parse(text);
+  StrategyCheckpoint checkpoint;
+  checkpoint.facts = row.at("facts").to_number<Offset>();
+  checkpoint.taken = row.at("taken").to_number<Offset>();
+  if (const auto last = bytes_at(row, "last"); !last.empty()) checkpoint.last = std::make_shared<const Entry>(read_entry(last));
+  for (const json::value& member : row.at("members").as_array()) checkpoint.members.push_back(member_of(member));
+  if (const json::value* models = row.as_object().if_contains("models")) checkpoint.models = models_of(*models);
+  checkpoint.actions.read = checkpoint.facts;  // an earlier release wrote it, and recorded no actions
+  if (const json::value* actions = row.as_object().if_contains("actions")) checkpoint.actions = action_log_of(*actions);
+  return checkpoint;
+}
 
-void keep_checkpoint(const Journal& journal, Symbol account, Symbol tape, const StrategyCheckpoint& checkpoint) {
+std::string checkpoint_text(const StrategyCheckpoint& checkpoint) {
   json::array members;
   for (const auto& member : checkpoint.members) members.push_back(object_of(member));
   std::vector<std::byte> last;
   if (checkpoint.last) store_entry(*checkpoint.last, last);
-  const std::string key = row_key(account, tape);
-  const std::string text = json::serialize(json::object{
+  return json::serialize(json::object{
       {"facts", checkpoint.facts}, {"taken", checkpoint.taken}, {"last", to_hex(last)}, {"members", std::move(members)},
       {"models", object_of(checkpoint.models)}, {"actions", object_of(checkpoint.actions)}});
-  const CacheRow row{key, checked_value(key, text)};
+}
+
+constexpr std::size_t unpacked_checkpoint_max = std::size_t{64} << 20;
+
+}  // namespace
+
+std::string pack_checkpoint(const StrategyCheckpoint& checkpoint) {
+  const std::string text = checkpoint_text(checkpoint);
+  if (text.size() > unpacked_checkpoint_max) return {};
+  std::vector<unsigned char> bytes(std::min(ZSTD_compressBound(text.size()), packed_checkpoint_max / 4 * 3));
+  const std::size_t size = ZSTD_compress(bytes.data(), bytes.size(), text.data(), text.size(), ZSTD_CLEVEL_DEFAULT);
+  if (ZSTD_isError(size)) return {};
+  std::vector<unsigned char> packed(size / 3 * 4 + 5);
+  return {packed.begin(), packed.begin() + EVP_EncodeBlock(packed.data(), bytes.data(), static_cast<int>(size))};
+}
+
+StrategyCheckpoint unpack_checkpoint(const std::string& packed) {
+  std::vector<unsigned char> bytes(packed.size() + 3);
+  EVP_DecodeBlock(bytes.data(), reinterpret_cast<const unsigned char*>(packed.data()), static_cast<int>(packed.size()));
+  const std::size_t frame = ZSTD_findFrameCompressedSize(bytes.data(), bytes.size());
+  const auto size = ZSTD_getFrameContentSize(bytes.data(), bytes.size());
+  std::string text(size > unpacked_checkpoint_max ? 0 : size, '\0');
+  if (text.empty() || ZSTD_isError(frame) || ZSTD_decompress(text.data(), text.size(), bytes.data(), frame) != size)
+    throw std::invalid_argument("the saved strategy state is damaged (it cannot be decompressed)");
+  return parse_checkpoint(text);
+}
+
+void keep_checkpoint(const Journal& journal, Symbol account, Symbol tape, const StrategyCheckpoint& checkpoint) {
+  const std::string key = row_key(account, tape);
+  const CacheRow row{key, checked_value(key, checkpoint_text(checkpoint))};
   journal.cache().write({&row, 1}, {});
 }
 
@@ -113,15 +174,7 @@ std::optional<StrategyCheckpoint> kept_checkpoint(const Journal& journal, Symbol
   const auto text = value ? checked_body(key, *value) : std::nullopt;
   if (!text) return std::nullopt;
   try {
-    const json::value row = json::parse(*text);
-    StrategyCheckpoint checkpoint;
-    checkpoint.facts = row.at("facts").to_number<Offset>();
-    checkpoint.taken = row.at("taken").to_number<Offset>();
-    if (const auto last = bytes_at(row, "last"); !last.empty()) checkpoint.last = std::make_shared<const Entry>(read_entry(last));
-    for (const json::value& member : row.at("members").as_array()) checkpoint.members.push_back(member_of(member));
-    if (const json::value* models = row.as_object().if_contains("models")) checkpoint.models = models_of(*models);
-    checkpoint.actions.read = checkpoint.facts;  // an earlier release wrote it, and recorded no actions
-    if (const json::value* actions = row.as_object().if_contains("actions")) checkpoint.actions = action_log_of(*actions);
+    StrategyCheckpoint checkpoint = parse_checkpoint(*text);
     if (std::max(checkpoint.facts, checkpoint.actions.read) > journal.end(account)) return std::nullopt;
     return checkpoint;
   } catch (const std::exception& error) {

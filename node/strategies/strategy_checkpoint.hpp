@@ -1,5 +1,6 @@
-// Where a node's strategies were in their tape, so that a start reads only what came since. A row of the journal's cache, which
-// may vanish at any time: what is recorded decides, and without the row the tape is read from its beginning.
+// The saved state of a node's strategies. All of them are saved in a row of the journal's cache, which may vanish at any time. On a
+// live clock, each is also saved in the account's journal (StrategyCheckpointed). The tape offset is only a shortcut: a strategy
+// resumes by bar time if that entry has changed.
 #pragma once
 
 #include <boost/json/value.hpp>
@@ -24,6 +25,14 @@ struct StrategyCheckpoint {
     std::vector<std::string> switch_keys;
     boost::json::value missed;           // MissedTrades::checkpoint()
     std::string unfinished{};            // AnchorBuilder::checkpoint()
+    struct Live {
+      Time last_bar{INT64_MIN};          // the close of the newest usable bar
+      Time adjusted_at{INT64_MIN};       // its warm-up was adjusted for the splits up to this time
+      std::uint64_t steps = 0;           // time steps of this version, including its warm-up
+      std::uint64_t missed_trades = 0;
+      std::map<ProductId, Direction> signalled{};
+    };
+    std::optional<Live> live{};          // missing in checkpoints of earlier releases
   };
   Offset facts = 0;                      // of the account's log: recorded facts up to here are in it
   Offset taken = 0;                      // of the tape: entries up to here are
@@ -37,5 +46,10 @@ void keep_checkpoint(const Journal& journal, Symbol account, Symbol tape, const 
 
 // Nothing where there is none, or none that can be read, or it is of a longer log than this one.
 std::optional<StrategyCheckpoint> kept_checkpoint(const Journal& journal, Symbol account, Symbol tape);
+
+// StrategyCheckpointed::state: compressed JSON in base64. The text is empty if it would be longer than packed_checkpoint_max.
+inline constexpr std::size_t packed_checkpoint_max = 768 << 10;
+std::string pack_checkpoint(const StrategyCheckpoint& checkpoint);
+StrategyCheckpoint unpack_checkpoint(const std::string& packed);  // throws std::exception if it is damaged
 
 }  // namespace tally

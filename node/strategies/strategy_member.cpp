@@ -14,6 +14,7 @@ constexpr std::int64_t end_of_time = INT64_MAX;
 
 Time after_of(const Message& fact) {
   if (const auto* switched = std::get_if<StrategySwitched>(&fact)) return switched->after;
+  if (const auto* positions = std::get_if<StrategyCheckpointed>(&fact)) return positions->through;
   return std::get<StrategyVersionAdopted>(fact).after;
 }
 
@@ -33,15 +34,20 @@ StrategyExtensions extensions_as_filed(const StrategyVersionAdopted& version) {
   return extensions;
 }
 
+bool has_same_bars(const StrategyVersionAdopted& a, const StrategyVersionAdopted& b) {
+  return a.definition.anchor == b.definition.anchor && a.definition.zone == b.definition.zone;
+}
+
 }  // namespace
 
-StrategyMember::StrategyMember(const StrategySetting& setting, std::shared_ptr<const strategy::AdviceBook> advice)
+StrategyMember::StrategyMember(const StrategySetting& setting, std::shared_ptr<const strategy::AdviceBook> advice, bool live)
     : watch_(setting.file, setting.parameters),
       file_(setting.file),
       bind_(setting.bind),
       name_(watch_.program()->definition.strategy),
       advice_(std::move(advice)),
-      strategy_(name_) {
+      strategy_(name_),
+      live_(live) {
   forget();
   for (const std::string& role : watch_.program()->definition.roles)
     if (std::none_of(bind_.begin(), bind_.end(), [&](const StrategyBinding& bound) { return bound.role == role; }))
@@ -54,6 +60,9 @@ void StrategyMember::forget() {
   strategy_ = Strategy(name_);
   strategy_.heed(advice_);
   strategy_.evaluate_with(make_child_evaluator, watch_.program()->directory);
+  state_ = {};
+  supply_.clear();
+  resumed_at_ = repeats_until_ = Time{INT64_MIN};
   builder_ = {};
   missed_ = {};
   first_.reset();
@@ -72,7 +81,10 @@ void StrategyMember::restore(const StrategyCheckpoint::Member& kept) {
   builder_.adopt(kept.version);
   builder_.resume(kept.unfinished);
   missed_ = MissedTrades::resumed(kept.missed);
-  running_ = kept.version;
+  set_running(kept.version);
+  if (kept.live) state_ = *kept.live;
+  else if (const strategy::ProgramRun* run = strategy_.program_run())
+    state_.steps = run->steps().value_or(kept.version.extensions->program->lookback);
   began_after_ = kept.began_after;
   late_openings = kept.late_openings;
   other_bars = kept.other_bars;
@@ -87,7 +99,8 @@ StrategyCheckpoint::Member StrategyMember::checkpoint() const {
           other_bars,
           {switch_keys_.begin(), switch_keys_.end()},
           missed_.checkpoint(),
-          builder_.checkpoint()};
+          builder_.checkpoint(),
+          state_};
 }
 
 void StrategyMember::take_fact(const Message& fact) {
@@ -100,7 +113,29 @@ void StrategyMember::take_fact(const Message& fact) {
   } else if (const auto* intent = std::get_if<StrategyIntent>(&fact); intent && !is_step(*intent)) {
     recorded_.push_back(*intent);
     strategy_.record(*intent);
+  } else if (const auto* positions = std::get_if<StrategyCheckpointed>(&fact)) {
+    to_come_.insert(to_come_.begin(), fact);
+    strategy_.expect_positions(positions->through);
   }
+}
+
+void StrategyMember::take_signal(const SendSignal& signal) {
+  const auto is_underlying = [&](const StrategyBinding& bound) { return strategy::is_contract_of(bound.product, signal.product); };
+  if (signal.direction.value == 0) state_.signalled.erase(signal.product);
+  else if (std::ranges::none_of(bind_, is_underlying)) state_.signalled[signal.product] = signal.direction;
+}
+
+std::vector<const StrategyVersionAdopted*> StrategyMember::recorded_versions() const {
+  std::vector<const StrategyVersionAdopted*> versions;
+  for (const Message& fact : to_come_)
+    if (const auto* version = std::get_if<StrategyVersionAdopted>(&fact)) versions.push_back(version);
+  if (first_ && !running_) versions.push_back(&*first_);
+  return versions;
+}
+
+void StrategyMember::resume_by_time(Time repeats_until) {
+  resumed_at_ = std::max(state_.last_bar, Time{strategy_.moment()});
+  repeats_until_ = std::max(resumed_at_, repeats_until);
 }
 
 StrategyVersionAdopted StrategyMember::first_version(Time after) const {
@@ -119,7 +154,7 @@ bool StrategyMember::is_step(const StrategyIntent& intent) const {
 
 bool StrategyMember::overtaken() const {
   return (awaits_damper() && !strategy_.damping()) || std::any_of(to_come_.begin(), to_come_.end(), [&](const Message& fact) {
-           return after_of(fact).ns < strategy_.moment();
+           return std::holds_alternative<StrategyVersionAdopted>(fact) && after_of(fact).ns < strategy_.moment();
          });
 }
 
@@ -132,17 +167,51 @@ bool StrategyMember::awaits_damper() const {
 }
 
 void StrategyMember::start(const Learn& learn) {
+  if (running_) return;
   if (awaits_damper() || (first_ && first_->damper)) strategy_.heed(advice_, true);
   if (first_) adopt(*first_, learn);
 }
 
 void StrategyMember::adopt(const StrategyVersionAdopted& version, const Learn& learn) {
-  const std::vector<AnchorBar> bars = learn(version);
+  const WarmUpBars history = learn(version);
+  AnchorBuilder fresh;
+  const std::vector<AnchorBar> bars = history.anchors(version, fresh);
   strategy_.adopt(version, bars);
-  builder_.adopt(version);
-  running_ = version;
+  if (running_ && has_same_bars(*running_, version)) builder_.adopt(version);
+  else builder_ = std::move(fresh);
+  set_running(version);
+  state_.steps = count_time_steps(bars);
+  state_.adjusted_at = history.adjusted_at;
   if (version.version == 1) began_after_ = version.after;
+  if (live_ && version.after <= began_after_) strategy_.continue_warm_up();
   for (const StrategyIntent& intent : recorded_) strategy_.record(intent);
+}
+
+void StrategyMember::set_running(const StrategyVersionAdopted& version) {
+  std::map<ProductId, BarSupply> supply;
+  for (std::uint32_t role = 0; role < version.definition.roles.size(); ++role) {
+    const ProductId product = strategy_.product(role);
+    const bool continues = supply_.contains(product) && has_same_bars(*running_, version);
+    supply[product] = continues ? supply_[product] : BarSupply{version.after};
+  }
+  supply_ = std::move(supply);
+  running_ = version;
+  needs_ = strategy::history_needs(*strategy_.program());
+}
+
+bool StrategyMember::warm_up_again(const WarmUpBars& history) {
+  StrategyVersionAdopted version = *running_;
+  version.after = evaluated_through();
+  AnchorBuilder fresh;
+  const std::vector<AnchorBar> bars = history.anchors(version, fresh);
+  std::uint64_t had = 0;
+  for (std::uint32_t role = 0; role < version.definition.roles.size(); ++role) had += strategy_.bars_in(role);
+  if (strategy_.program_run() ? count_time_steps(bars) <= state_.steps : bars.size() <= had) return false;
+  strategy_.warm_up_again(version, bars);
+  if (live_ && version.after <= began_after_) strategy_.continue_warm_up();
+  state_.steps = count_time_steps(bars);
+  state_.adjusted_at = history.adjusted_at;
+  return true;
 }
 
 bool StrategyMember::file_differs() const {
@@ -157,7 +226,7 @@ void StrategyMember::caught_up(bool as_filed, const Learn& learn, const Record& 
   if (as_filed) next_ = watch_.program();
   else mistakes_ = {file_ + ": differs from the running version " + std::to_string(running_->version) +
                     ". Run tally strategy reload to load the file"};
-  between_bars(learn, record);
+  if (!live_) between_bars(learn, record);
 }
 
 // ---- at work
@@ -165,65 +234,42 @@ void StrategyMember::caught_up(bool as_filed, const Learn& learn, const Record& 
 // Switches and versions that were recorded before a bar of that close came.
 void StrategyMember::take_due(std::int64_t closed_at, const Learn& learn) {
   while (!to_come_.empty() && closed_at > after_of(to_come_.back()).ns) {
-    const Message fact = std::move(to_come_.back());
-    to_come_.pop_back();
+    const Message& fact = to_come_.back();
     if (const auto* switched = std::get_if<StrategySwitched>(&fact)) strategy_.record(*switched);
+    else if (const auto* saved = std::get_if<StrategyCheckpointed>(&fact))
+      strategy_.restore_positions(saved->positions, saved->through);
     else adopt(std::get<StrategyVersionAdopted>(fact), learn);
+    to_come_.pop_back();
   }
+}
+
+std::optional<StrategyVersionAdopted> StrategyMember::next_version() {
+  if (!next_ || !to_come_.empty() || !strategy_.between_moments()) return std::nullopt;
+  if (const auto objection = strategy_.objection_to(*next_, bind_)) {
+    mistakes_ = {file_ + ": " + *objection};
+    next_ = nullptr;
+    return std::nullopt;
+  }
+  StrategyVersionAdopted version = strategy_.adoption_of(*next_, bind_);
+  // With another anchor, the parts of the unfinished anchor bar belong to the warm-up.
+  version.after = has_same_bars(*running_, version) ? evaluated_through() : last_bar();
+  return version;
 }
 
 void StrategyMember::between_bars(const Learn& learn, const Record& record) {
-  if (!next_ || !to_come_.empty() || !strategy_.between_moments()) return;
-  if (const auto objection = strategy_.objection_to(*next_, bind_)) {
-    mistakes_ = {file_ + ": " + *objection};
+  auto version = next_version();
+  if (!version) return;
+  if (const auto failure = add_runtime(*version, *next_)) {
+    mistakes_ = {file_ + ": the program does not start: " + *failure};
+    spdlog::warn("strategy {} keeps running its previous version: {}", name_.text(), mistakes_.front());
   } else {
-    StrategyVersionAdopted version = strategy_.adoption_of(*next_, bind_);
-    if (const auto failure = add_runtime(version, *next_)) {
-      mistakes_ = {file_ + ": the program does not start: " + *failure};
-      spdlog::warn("strategy {} keeps running its previous version: {}", name_.text(), mistakes_.front());
-      next_ = nullptr;
-      return;
-    }
-    const std::vector<AnchorBar> bars = learn(version);  // before it is recorded: a tape may be out of reach
-    record(version);
-    adopt(version, [&](const StrategyVersionAdopted&) { return bars; });
+    WarmUpBars history = learn(*version);  // before it is recorded: a tape may be out of reach
+    record(*version);
+    adopt(*version, [&](const StrategyVersionAdopted&) { return std::move(history); });
     mistakes_.clear();
-    spdlog::info("strategy {} is now at version {}", name_.text(), version.version);
+    spdlog::info("strategy {} is now at version {}", name_.text(), version->version);
   }
   next_ = nullptr;
-}
-
-std::vector<StrategyIntent> StrategyMember::take(const BarObserved& bar, const Learn& learn, const Record& record) {
-  std::vector<StrategyIntent> said;
-  std::vector<AnchorBar> anchors;
-  if (bar.closed_at <= began_after_) return builder_.take(bar, anchors), said;  // it may be part of a later anchor bar
-  // An unfinished anchor bar comes before the facts that were recorded after its close.
-  if (builder_.combines(bar)) builder_.pass(bar.opened_at, anchors);
-  for (const AnchorBar& anchor : anchors) take_anchor(anchor, said);
-  if (!strategy_.between_moments() && strategy_.moment() <= builder_.passed().ns) {
-    strategy_.end_moment();
-    said.insert(said.end(), strategy_.intents().begin(), strategy_.intents().end());
-  }
-  take_due(bar.closed_at.ns, learn);
-  if (said.empty()) between_bars(learn, record);  // a new version is recorded after the intents of the one before
-  if (strategy_.damping()) missed_.see(bar);
-  anchors.clear();
-  if (!builder_.take(bar, anchors)) ++other_bars;
-  for (const AnchorBar& anchor : anchors) take_anchor(anchor, said);
-  if (strategy::Damping* const damping = strategy_.damping()) {
-    missed_.take(damping->missed());
-    damping->forget_missed();
-  }
-  return said;
-}
-
-void StrategyMember::take_anchor(const AnchorBar& anchor, std::vector<StrategyIntent>& said) {
-  if (anchor.closed_at <= began_after_.ns) return;
-  for (std::span<const AnchorBar> left(&anchor, 1); !left.empty();) {
-    left = left.subspan(strategy_.advance(left));
-    said.insert(said.end(), strategy_.intents().begin(), strategy_.intents().end());
-    if (strategy_.intents().empty()) break;
-  }
 }
 
 // Another interpreter or other packages make it another version.
@@ -270,11 +316,33 @@ std::vector<std::pair<StrategyBinding, Direction>> StrategyMember::roles() const
   const auto& roles = strategy_.program()->definition.roles;
   for (std::uint32_t role = 0; role < roles.size(); ++role)
     for (const StrategyBinding& bound : running_->bindings)
-      if (bound.role == roles[role]) {
-        const strategy::Damping* const damping = strategy_.damping();
-        all.emplace_back(bound, damping ? Direction{damping->said(bound.role)} : strategy_.direction(role));
-      }
+      if (bound.role == roles[role]) all.emplace_back(bound, direction(role));
   return all;
+}
+
+Direction StrategyMember::direction(std::uint32_t role) const {
+  const strategy::Damping* const damping = strategy_.damping();
+  return damping ? Direction{damping->said(running_->definition.roles[role])} : strategy_.direction(role);
+}
+
+Time StrategyMember::actions_until() const {
+  if (strategy_.moment() == INT64_MIN) return state_.adjusted_at;
+  return std::max(state_.adjusted_at, Time{strategy_.moment() - std::min(anchor_ns(), ns_per_day) / 2 - 1});
+}
+
+bool StrategyMember::is_between_steps() const {
+  return strategy_.between_moments() && (!strategy_.program_run() || strategy_.program_run()->waiting() == 0);
+}
+
+bool StrategyMember::was_adjusted_for(const strategy::CorporateAction& action) const {
+  return action.is_split() && action.at <= state_.adjusted_at && supply_.contains(action.product);
+}
+
+std::optional<Time> StrategyMember::oldest_entry() const {
+  std::optional<Time> oldest;
+  for (const StrategyPosition& position : strategy_.positions())
+    if (position.direction.value != 0) oldest = std::min(oldest.value_or(position.changed_at), position.changed_at);
+  return oldest;
 }
 
 }  // namespace tally

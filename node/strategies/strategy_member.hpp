@@ -10,20 +10,23 @@
 #include "node/strategies/missed_trades.hpp"
 #include "node/strategies/program_supervisor.hpp"
 #include "node/strategies/strategy_checkpoint.hpp"
+#include "node/strategies/strategy_progress.hpp"
 #include "node/config/strategy_setting.hpp"
 #include "node/strategies/strategy_watch.hpp"
+#include "node/strategies/warm_up_bars.hpp"
 
 namespace tally {
 
 class StrategyMember {
  public:
-  // The bars of the tape that a version learns from: those that closed no later than `after`.
-  using Learn = std::function<std::vector<AnchorBar>(const StrategyVersionAdopted&)>;
+  // The bars on which a version warms up. They closed no later than its `after`.
+  using Learn = std::function<WarmUpBars(const StrategyVersionAdopted&)>;
   using Record = std::function<void(const Message&)>;   // throws where a fact cannot be recorded
 
   // Loads the file. Throws StrategyFileError, and std::invalid_argument where a role is bound to nothing.
-  // `advice`: what its damper goes by.
-  explicit StrategyMember(const StrategySetting& setting, std::shared_ptr<const strategy::AdviceBook> advice = nullptr);
+  // `advice`: what its damper goes by. On a `live` clock it uses late bars, and only between_bars() starts a new version.
+  explicit StrategyMember(const StrategySetting& setting, std::shared_ptr<const strategy::AdviceBook> advice = nullptr,
+                          bool live = false);
 
   SignalSourceId name() const { return name_; }
   const std::string& file() const { return file_; }
@@ -38,8 +41,12 @@ class StrategyMember {
   void take_fact(const Message& fact);                   // of this strategy, in the order in which they were recorded
   bool is_new() const { return strategy_.version() == 0 && !first_; }
   StrategyVersionAdopted first_version(Time after) const;
-  const StrategyIntent* last_recorded() const { return recorded_.empty() ? nullptr : &recorded_.back(); }
-  // A version or switch was recorded at a bar that the restored state has behind it: it must be folded from the beginning.
+  void take_signal(const SendSignal& signal);            // one that it has sent
+  std::vector<const StrategyVersionAdopted*> recorded_versions() const;   // that it has yet to adopt, newest first
+  // The next bars may repeat earlier ones, up to this time.
+  void resume_by_time(Time repeats_until);
+  bool has_passed(const BarObserved& bar) const { return bar.closed_at < resumed_at_; }
+  // A version was recorded at a bar that the restored state has behind it: it must be folded from the beginning.
   bool overtaken() const;
   void start(const Learn& learn);
   // Every bar that was there was taken: from here on the file may be another version. `as_filed`: it is one if it says something
@@ -50,11 +57,15 @@ class StrategyMember {
   // Intents of the bar, in order. Facts come between the bars where they came the first time, a new version of the file between
   // two moments.
   std::vector<StrategyIntent> take(const BarObserved& bar, const Learn& learn, const Record& record);
+  // No further bar will close at or before `time`. Returns the intents of the time steps that this completes.
+  std::vector<StrategyIntent> close_steps(Time time);
   // When the anchor bar of a new intent was known to be complete. That is after its close if it was built from shorter bars.
   Time completed_at(const StrategyIntent& intent) const { return std::max(intent.anchor_closed_at, builder_.passed()); }
   // Restarts its program if that is due, and returns the intents of the time steps that were waiting.
   std::vector<StrategyIntent> supervise(std::int64_t steady_ms);
   ProgramSupervisor& supervisor() { return supervisor_; }
+  std::optional<StrategyVersionAdopted> next_version();   // of a changed file, if it can start now
+  bool warm_up_again(const WarmUpBars& history);          // false if that is no more than it has had
   void between_bars(const Learn& learn, const Record& record);
   StrategySwitched switching(const IdempotencyKey& key, OperatorId by, bool running) const;
   bool was_switched(const IdempotencyKey& key) const { return switch_keys_.contains(std::string(key.text())); }
@@ -69,13 +80,43 @@ class StrategyMember {
   const StrategyDamper* damper() const { return running_ && running_->damper ? &*running_->damper : nullptr; }
   const MissedTrades& missed() const { return missed_; }
 
+  // These need a running version.
+  const StrategyVersionAdopted& version() const { return *running_; }
+  Time evaluated_through() const { return std::max(Time{strategy_.moment()}, running_->after); }
+  Time last_bar() const { return std::max(state_.last_bar, evaluated_through()); }
+  Time actions_until() const;   // a split up to this time changes its present state
+  Direction direction(std::uint32_t role) const;
+  std::optional<WarmUpShortfall> shortfall() const { return warm_up_shortfall(strategy_, needs_, state_.steps); }
+  std::vector<StrategyProgress::Product> products() const;
+  std::string unusable_bars() const;   // the cause and its remedy, if a product has only bars of an unusable length
+
+  bool is_between_steps() const;   // no time step is open, or waits for the program
+  bool was_adjusted_for(const strategy::CorporateAction& action) const;   // whether its warm-up already reflects this split
+  const std::string& program_failure() const { return supervisor_.failure(); }
+  std::optional<Time> oldest_entry() const;   // of the open positions
+  // The directions that the account received last, except flat ones.
+  const std::map<ProductId, Direction>& signalled() const { return state_.signalled; }
+  std::uint64_t missed_trades() const { return state_.missed_trades; }
+  void count_missed_trade() { ++state_.missed_trades; }
+
   std::uint64_t late_openings = 0;
   std::uint64_t other_bars = 0;
 
  private:
+  struct BarSupply {
+    Time last_usable{INT64_MIN};
+    std::int64_t usable_ns = 0;
+    std::int64_t unusable_ns = 0;   // the length of the last bar, if it could not be used
+    bool is_unusable = false;
+  };
+
+  void note_supply(const BarObserved& bar, bool has_usable_length, bool was_evaluated);
+  void end_passed_moment(std::vector<StrategyIntent>& said);
+  void follow_damping();
   void adopt(const StrategyVersionAdopted& version, const Learn& learn);
+  void set_running(const StrategyVersionAdopted& version);
   void take_due(std::int64_t closed_at, const Learn& learn);
-  void take_anchor(const AnchorBar& anchor, std::vector<StrategyIntent>& said);
+  bool take_anchor(const AnchorBar& anchor, std::vector<StrategyIntent>& said);
   bool file_differs() const;
   bool is_step(const StrategyIntent& intent) const;
   bool awaits_damper() const;
@@ -86,12 +127,18 @@ class StrategyMember {
   SignalSourceId name_;
   std::shared_ptr<const strategy::AdviceBook> advice_;
   Strategy strategy_;
+  bool live_;
+  StrategyCheckpoint::Member::Live state_;
+  std::vector<strategy::HistoryNeed> needs_;
+  std::map<ProductId, BarSupply> supply_;          // of the running version's products
+  Time resumed_at_{INT64_MIN};
+  Time repeats_until_{INT64_MIN};
   AnchorBuilder builder_;
   ProgramSupervisor supervisor_;
   MissedTrades missed_;
   std::optional<StrategyVersionAdopted> first_;
   std::optional<StrategyVersionAdopted> running_;  // the version that runs
-  std::vector<Message> to_come_;                   // versions and switches that the tape has not reached, last first
+  std::vector<Message> to_come_;                   // versions, switches and positions that the tape has not reached, last first
   Time began_after_{INT64_MIN};                    // bars up to here taught the first version in silence
   std::vector<StrategyIntent> recorded_;           // while it catches up
   strategy::ProgramPtr next_;                      // a file's new content, for the next boundary between moments

@@ -7,11 +7,12 @@
 // and the bar's entry.
 //
 // Laws
-//  - Whoever runs the account runs its strategies. What one leadership said and did not record, the next one says: it takes what
-//    is recorded from the log and the tape from its beginning, or from a kept place on, and says only what was not said.
-//  - A bar is taken after everything that was said of the ones before stands in the log. An intent whose entry nobody knows to
-//    be there is decided anew, once the log says what is there.
-//  - An opening of a bar that closed more than two bars ago is late: recorded without a signal. A flat never is.
+//  - The account's leader runs its strategies. It continues from the journal and emits only the intents that are missing there.
+//    A strategy's position in the data is a bar time, so the venue's journal may be replaced (runner_recovery.cpp).
+//  - If it is unknown whether an entry was recorded, the state is rebuilt from the journal.
+//  - On a live clock, intents wait until the backlog of bars is evaluated, and only their net result is sent (net_signals.hpp).
+//    On a clock of bars, each is sent before the next bar. An exit is sent however late it is.
+//  - A strategy that waits for history does not delay the others (runner_history.cpp).
 //  - A role that trades contracts (contract_roller.hpp) goes on after each bar with what is recorded of it.
 //  - What models advise (model_registry.hpp) of a bar stands in the entry of the intent that it led to; where there is none, in
 //    one of its own, after all bars that are there.
@@ -32,6 +33,7 @@
 #include "node/models/model_files.hpp"
 #include "node/strategies/contract_roller.hpp"
 #include "node/strategies/model_registry.hpp"
+#include "node/strategies/strategy_facts.hpp"
 #include "node/strategies/strategy_member.hpp"
 #include "node/venue/bar_tape.hpp"
 #include "node/storage/shard_reading.hpp"
@@ -50,6 +52,8 @@ struct StrategyStatus {
   std::uint64_t other_bars = 0;          // of its products, neither of its anchor's length nor a fraction of it
   std::uint64_t withheld_by_model = 0;
   std::vector<std::string> mistakes;     // why the file as it is now was not taken
+  std::uint64_t missed_trades = 0;       // entries that a catch-up netted away
+  StrategyProgress progress{};
 };
 
 class StrategyRunner {
@@ -66,6 +70,9 @@ class StrategyRunner {
     bool files_at_start = true;
     std::function<std::optional<MarkCaptured>(ProductId)> mark{};   // the newest price; for roles that trade contracts
     std::filesystem::path models = models_directory;
+    bool live = false;          // the clock
+    bool has_history = false;   // whether to request history from `bars`
+    std::function<std::vector<MarketClosure>(ProductId)> closures{};
   };
   static constexpr Offset keep_every = 4'096;   // entries of the tape between two kept places
 
@@ -92,47 +99,83 @@ class StrategyRunner {
   void reload();
   std::vector<StrategyStatus> status() const;
   std::vector<SignalSourceId> names() const;   // waits for nothing
+  std::vector<StrategyProgress> progress() const;   // does not wait for the evaluation
   std::string trouble() const;   // why bars are not judged at present; empty: they are
 
  private:
-  struct Said {
-    StrategyMember* member;
-    StrategyIntent intent;
-    Time completed_at;  // its anchor bar
-  };
+  struct Slot;   // strategy_slot.hpp
 
   void run();
-  bool step();
-  bool begin();
-  void forget();
-  bool restore(const StrategyCheckpoint& kept);
-  void check_tape();
-  void take_facts(Offset after);
-  void adopt_first();
-  void take_piece(const BarTape::Piece& piece);
-  void take(const Entry& entry);
-  bool record_said();
-  bool record_one(const Said& said);
-  bool record_advice();
-  bool follow_actions();
-  void schedule_actions();
-  bool supervise_programs();
-  void advise(const StrategyMember& member, const BarObserved& bar);
-  void record(SignalSourceId strategy, const Message& fact);
-  Outcome recorded(std::vector<Message> messages, const std::string& producer);
   bool stopping();
+  bool step();
+  std::optional<Offset> prepare();
+  bool take_piece(const BarTape::Piece& piece, Offset from);
+  void take(Slot& slot, const BarObserved& bar, const std::optional<TapePlace>& place);
+  bool finish_backlog();
+  void close_steps(Slot& slot);
+  std::optional<BarObserved> as_read_by(const Slot& slot, BarObserved bar) const;
+  TapePlace place_of(const Entry& entry) const;
+  bool follow_actions();
+  bool is_settled() const;
   void start_over(const std::string& why);
+  void say_trouble(const std::string& why);
+  Slot* slot_of(SignalSourceId strategy);
+
+  // runner_recovery.cpp
+  bool begin();
+  bool recover(const StrategyCheckpoint* cached);
+  bool recover(Slot& slot, const StrategyFacts& recorded, const StrategyCheckpoint* cached);
+  void reset(Slot& slot);
+  bool restore(Slot& slot, const StrategyCheckpoint& checkpoint);
+  void replay_facts(Slot& slot, const StrategyFacts& recorded, std::size_t from, const RecordedCheckpoints::One* positions);
+  void seek(Slot& slot, const StrategyCheckpoint& checkpoint);
+  void adopt_first();
+  void keep_place();
+  std::string packed_state(Slot& slot);
+  void record_checkpoint(Slot& slot);
+
+  // runner_history.cpp
+  bool load_history(Slot& slot);
+  bool fetch_gap(Slot& slot);
+  void request_gap(Slot& slot);
+  bool tape_reaches_back(const Slot& slot);
+  void take_gap(Slot& slot, Time before);
+  bool warm_up_model(Slot& slot);
+  bool update_version(Slot& slot);
+  void retry_warm_up(Slot& slot);
+  WarmUpBars past_bars(Slot& slot, const WarmUpRequest& request);
+  WarmUpBars warm_up_bars(Slot& slot, const WarmUpRequest& request);
+  void advise(const Slot& slot, const BarObserved& bar);
+
+  // runner_recording.cpp
+  bool record_intents();
+  bool record_intents(Slot& slot);
+  bool record_next_intent(Slot& slot, bool is_net);
+  void send_missing_exits(Slot& slot);
+  bool record_advice();
+  void raise(Slot& slot, std::string_view rule, Severity severity, const std::string& text);
+  void record_alerts(Slot& slot);
+  bool try_record(std::vector<Message> messages, const std::string& producer, const std::string& subject);
+  Outcome recorded(std::vector<Message> messages, const std::string& producer);
+  Time expiry_of(const Slot& slot, ProductId product, Time bar_end) const;
+
+  // runner_contracts.cpp
   void open_desk(const std::vector<StrategySetting>& settings);
   void restore_desk();
   void trade_contracts();
   std::vector<strategy::Subscriber> subscribers(SignalSourceId strategy);
-  void keep_place();
+
+  // runner_requests.cpp
   void poll_files(bool as_filed);
-  void say_trouble(const std::string& why);
-  std::vector<AnchorBar> learned(const StrategyVersionAdopted& version);
-  StrategyMember* member_of(SignalSourceId strategy);
+  StrategyProgress progress_of(const Slot& slot) const;
+  void publish_progress();
 
   const Ports ports_;
+  const Time started_at_;
+
+  mutable std::mutex progress_mutex_;
+  std::vector<StrategyProgress> progress_;
+  std::chrono::steady_clock::time_point published_at_;
 
   std::mutex wake_mutex_;
   std::condition_variable wake_;
@@ -140,27 +183,25 @@ class StrategyRunner {
   bool stopping_ = false;
 
   mutable std::mutex mutex_;   // over all that follows
+  std::condition_variable stepped_;
   ModelRegistry models_;
-  std::vector<std::unique_ptr<StrategyMember>> members_;
-  const StrategyMember::Learn learn_;
-  const StrategyMember::Record record_;
+  std::vector<std::unique_ptr<Slot>> slots_;
   bool begun_ = false;         // what is recorded was taken
-  bool caught_up_ = false;     // and the tape up to where it ended then
   std::optional<Offset> settled_log_;   // what was in the log at the start must be committed first
   Offset facts_ = 0;           // of the log, that were taken
-  Offset next_ = 1;            // of the tape
-  Offset known_end_ = 0;
+  std::uint64_t generation_ = 0;   // of the tape, to which all its offsets here belong
+  Offset known_end_ = 0;       // of the tape, at the start
+  Offset tape_end_ = 0;
+  bool awaits_backlog_ = false;   // the venue has announced bars that are not on the tape yet
   Offset kept_at_ = 0;
-  EntryPtr last_;              // of the tape, that was taken
   ActionLog actions_;
-  bool checkpoint_is_stale_ = false;   // it was made without an action that came late
-  std::deque<Said> said_;      // of the last entry, to be recorded
   std::optional<ContractRoller> desk_;         // where a role trades contracts
   std::unique_ptr<ShardReading> account_;    // as its log says, for the desk
   Offset account_read_ = 0;
   std::string desk_trouble_;
+  std::string refusal_;        // why the account refused the last intent or advice
   std::string trouble_;
-  std::int64_t polled_at_ms_ = 0;
+  std::chrono::steady_clock::time_point polled_at_;
   std::thread thread_;         // last: everything else is there when it starts
 };
 

@@ -1,0 +1,101 @@
+// The part of StrategyMember that passes bars to its strategy, and tracks whether each product has usable ones.
+#include "node/strategies/strategy_member.hpp"
+
+namespace tally {
+
+std::vector<StrategyIntent> StrategyMember::take(const BarObserved& bar, const Learn& learn, const Record& record) {
+  std::vector<StrategyIntent> said;
+  std::vector<AnchorBar> anchors;
+  // An unfinished anchor bar comes before the facts that were recorded after its close.
+  if (builder_.combines(bar)) builder_.pass(bar.opened_at, anchors);
+  for (const AnchorBar& anchor : anchors) take_anchor(anchor, said);
+  const bool is_warm_up = bar.closed_at <= began_after_;
+  if (!is_warm_up) {
+    end_passed_moment(said);
+    take_due(bar.closed_at.ns, learn);
+    if (!live_ && said.empty()) between_bars(learn, record);  // a new version is recorded after the intents of the previous one
+    if (strategy_.damping()) missed_.see(bar);
+  }
+  anchors.clear();
+  const bool has_usable_length = builder_.take(bar, anchors);
+  if (!has_usable_length && !is_warm_up) ++other_bars;
+  bool was_evaluated = true;
+  for (const AnchorBar& anchor : anchors) was_evaluated = take_anchor(anchor, said);
+  note_supply(bar, has_usable_length, was_evaluated);
+  follow_damping();
+  return said;
+}
+
+std::vector<StrategyIntent> StrategyMember::close_steps(Time time) {
+  std::vector<StrategyIntent> said;
+  std::vector<AnchorBar> anchors;
+  builder_.pass(time, anchors);
+  for (const AnchorBar& anchor : anchors) take_anchor(anchor, said);
+  if (strategy_.moment() <= time.ns) end_passed_moment(said);
+  follow_damping();
+  return said;
+}
+
+void StrategyMember::end_passed_moment(std::vector<StrategyIntent>& said) {
+  if (strategy_.between_moments() || strategy_.moment() > builder_.passed().ns) return;
+  strategy_.end_moment();
+  said.insert(said.end(), strategy_.intents().begin(), strategy_.intents().end());
+}
+
+// Returns false if the bar came too late for the rules.
+bool StrategyMember::take_anchor(const AnchorBar& anchor, std::vector<StrategyIntent>& said) {
+  const bool is_late = strategy_.is_late(anchor);
+  if (is_late && anchor.closed_at <= std::max(began_after_, repeats_until_).ns) return true;
+  if (is_late && live_) {
+    const bool was_evaluated = strategy_.take_late(anchor);
+    said.insert(said.end(), strategy_.intents().begin(), strategy_.intents().end());
+    return was_evaluated;
+  }
+  if (anchor.closed_at > strategy_.moment()) ++state_.steps;
+  for (std::span<const AnchorBar> left(&anchor, 1); !left.empty();) {
+    left = left.subspan(strategy_.advance(left));
+    said.insert(said.end(), strategy_.intents().begin(), strategy_.intents().end());
+    if (strategy_.intents().empty()) break;
+  }
+  return !is_late;
+}
+
+void StrategyMember::follow_damping() {
+  strategy::Damping* const damping = strategy_.damping();
+  if (!damping) return;
+  missed_.take(damping->missed());
+  damping->forget_missed();
+}
+
+// A feed may send several lengths, so one unusable bar after usable ones is no stall.
+void StrategyMember::note_supply(const BarObserved& bar, bool has_usable_length, bool was_evaluated) {
+  const auto found = supply_.find(bar.product);
+  if (found == supply_.end()) return;
+  BarSupply& supply = found->second;
+  const std::int64_t length = bar.closed_at - bar.opened_at;
+  if (!has_usable_length) {
+    supply.is_unusable = supply.is_unusable || supply.usable_ns == 0 || supply.unusable_ns == length;
+    supply.unusable_ns = length;
+  } else if (was_evaluated) {
+    supply = {std::max(supply.last_usable, bar.closed_at), length};
+    state_.last_bar = std::max(state_.last_bar, bar.closed_at);
+  }
+}
+
+std::vector<StrategyProgress::Product> StrategyMember::products() const {
+  std::vector<StrategyProgress::Product> all;
+  for (const auto& [product, supply] : supply_)
+    all.push_back({product, supply.last_usable, supply.usable_ns > 0 ? supply.usable_ns : anchor_ns()});
+  return all;
+}
+
+std::string StrategyMember::unusable_bars() const {
+  for (const auto& [product, supply] : supply_)
+    if (supply.is_unusable)
+      return "the bars of " + std::string(product.text()) + " are " + std::to_string(supply.unusable_ns / ns_per_s) +
+             " s long and cannot be combined into bars of " + running_->definition.anchor +
+             ", so no rule or exit is evaluated. Change the bar length of the broker or feed, or the strategy's anchor";
+  return {};
+}
+
+}  // namespace tally

@@ -1,0 +1,89 @@
+// The part of StrategyRunner that connects the roles that trade contracts to the account (contract_roller.hpp).
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+
+#include "node/core/failure.hpp"
+#include "node/strategies/strategy_slot.hpp"
+
+namespace tally {
+
+void StrategyRunner::open_desk(const std::vector<StrategySetting>& settings) {
+  if (std::all_of(settings.begin(), settings.end(), [](const StrategySetting& one) { return one.contracts.empty(); })) return;
+  desk_.emplace(ContractRoller::Ports{[this](SignalSourceId strategy, std::vector<Message> facts, Time now) {
+                                        if (auto* signal = std::get_if<SendSignal>(&facts.front());
+                                            signal && signal->direction.value != 0 && ports_.live)
+                                          signal->window = EntryWindow{now, expiry_of(*slot_of(strategy), signal->product, now)};
+                                        throw_if_not_recorded(recorded(std::move(facts), strategy_producer(strategy)));
+                                      },
+                                      [this](SignalSourceId strategy) { return subscribers(strategy); },
+                                      [this](ProductId product, Time now) {
+                                        const auto mark = ports_.mark ? ports_.mark(product) : std::nullopt;
+                                        return mark && now - mark->at <= 2 * slots_.front()->member.anchor_ns();
+                                      },
+                                      [this](SignalSourceId strategy, Time wanted, Time now) {
+                                        const Slot& slot = *slot_of(strategy);
+                                        return now > expiry_of(slot, slot.member.strategy().product(0), wanted);
+                                      }});
+  for (std::size_t i = 0; i < settings.size(); ++i)
+    for (const ContractBinding& binding : settings[i].contracts)
+      desk_->add(slots_[i]->member.name(), binding, contract_rule_of(binding));
+}
+
+void StrategyRunner::restore_desk() {
+  if (!desk_) return;
+  desk_->forget();
+  account_.reset();
+  for_each_entry(*ports_.journal, ports_.account, 1, ports_.journal->end(ports_.account), [&](const Entry& entry) {
+    for (const auto& slot : slots_)
+      if (entry.is_input() && entry.producer == strategy_producer(slot->member.name()))
+        for (const Event& event : entry.events) desk_->fold(slot->member.name(), event.body);
+  });
+}
+
+// A step that fails is tried again after the next bar, or in a second.
+void StrategyRunner::trade_contracts() {
+  if (!desk_ || !is_settled()) return;
+  const Time now = ports_.now();
+  std::string why;
+  try {
+    if (const auto look = desk_->next_look(); look && *look <= now) desk_->look(now);
+    desk_->go_on(now);
+  } catch (const OutcomeUnknown& error) {
+    start_over(error.what());
+  } catch (const std::exception& error) {
+    why = error.what();
+  }
+  if (!why.empty() && why != desk_trouble_) spdlog::warn("strategies: a role cannot trade its contract now: {}", why);
+  desk_trouble_ = why;
+}
+
+// As of the committed journal, which includes the consequences of every signal that was acknowledged.
+std::vector<strategy::Subscriber> StrategyRunner::subscribers(SignalSourceId strategy) {
+  constexpr std::size_t entries_at_once = 1'024;
+  const Offset end = ports_.journal->committed(ports_.account);
+  if (!account_) {
+    account_ = std::make_unique<ShardReading>(*ports_.journal, ports_.account, ShardReading::FromNothing{});
+    account_read_ = 0;
+  }
+  std::unique_ptr<ShardReading> whole;  // read from the beginning, if the entries cannot be followed
+  while (account_ && account_read_ < end) {
+    const std::vector<EntryPtr> entries = ports_.journal->read(ports_.account, account_read_ + 1, entries_at_once);
+    if (entries.empty()) break;
+    account_read_ = entries.back()->offset;
+    if (account_->follow(entries)) continue;
+    whole = std::make_unique<ShardReading>(*ports_.journal, ports_.account);
+    account_.reset();
+  }
+  std::vector<strategy::Subscriber> all;
+  ShardReading& reading = whole ? *whole : *account_;
+  reading.for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
+    if (state.source != strategy) return;
+    all.push_back(subscriber_of(SubscriptionId(key.text()), state));
+    // A stopped netting book may hold a late fill, so the roll waits until the book is resumed.
+    if (reading.core().stopped.contains({EntityKind::netting_book, state.product.symbol()})) all.back().flat = false;
+  });
+  return all;
+}
+
+}  // namespace tally

@@ -1,0 +1,200 @@
+// The part of StrategyRunner that supplies past bars: the warm-up of versions and models, and the bars that a new venue journal
+// lacks. Downloads run in the background, and wake the runner when they end.
+#include <algorithm>
+
+#include "files/time_text.hpp"
+#include "node/core/failure.hpp"
+#include "node/strategies/strategy_slot.hpp"
+
+namespace tally {
+
+// Returns whether the strategy has all the history that it needs to read the tape.
+bool StrategyRunner::load_history(Slot& slot) {
+  if (slot.stage == Slot::Stage::loading) {
+    constexpr std::size_t versions_max = 8;  // older ones replay on the recorded bars alone
+    auto versions = slot.member.recorded_versions();
+    versions.resize(std::min(versions.size(), ports_.has_history ? versions_max : 0));
+    bool has_all = true;
+    for (const StrategyVersionAdopted* version : versions)
+      has_all = slot.history.fetch(warm_up_request(*version, slot.member.oldest_entry()), ports_.now()) && has_all;
+    if (!has_all) return false;
+    slot.member.start(slot.learn);
+    slot.stage = Slot::Stage::replaying;
+  }
+  return fetch_gap(slot) && warm_up_model(slot);
+}
+
+WarmUpBars StrategyRunner::past_bars(Slot& slot, const WarmUpRequest& request) {
+  std::vector<BarObserved> recorded;
+  if (request.until.ns != INT64_MIN)
+    read_tape(*ports_.bars, 1, [&](const Entry& entry) {
+      for (const Event& event : entry.events)
+        if (const auto* bar = std::get_if<BarObserved>(&event.body); bar && bar->closed_at <= request.until)
+          if (const auto read = as_read_by(slot, *bar); read && request.products.contains(read->product))
+            recorded.push_back(*read);
+    });
+  return slot.history.take(request, recorded, actions_);
+}
+
+WarmUpBars StrategyRunner::warm_up_bars(Slot& slot, const WarmUpRequest& request) {
+  constexpr std::int64_t retry_ns = 60 * ns_per_s;
+  WarmUpBars history = past_bars(slot, request);
+  const bool failed = history.is_temporary || history.has_bad_file;
+  if (failed && !slot.warm_up_failed)
+    raise(slot, "WARM_UP_FAILED", Severity::warning,
+          "cannot load the history for the strategy's warm-up: " + history.problem +
+              (history.has_bad_file ? ". Correct the file, then run tally strategy reload"
+                                    : ". It is requested again every minute"));
+  slot.warm_up_failed = failed;
+  slot.warm_up_problem = history.problem;
+  slot.warm_up_due = history.is_temporary ? std::optional(ports_.now() + retry_ns) : std::nullopt;
+  return history;
+}
+
+// Starts the version of a changed file once its history is there. The previous version runs until then.
+bool StrategyRunner::update_version(Slot& slot) {
+  StrategyMember& member = slot.member;
+  slot.is_updating = false;
+  const auto next = ports_.live ? member.next_version() : std::nullopt;
+  if (!next) {
+    retry_warm_up(slot);
+    if (!slot.is_updating) slot.history.discard_unused();
+    return false;
+  }
+  slot.is_updating = !slot.history.fetch(warm_up_request(*next, member.oldest_entry()), ports_.now());
+  if (slot.is_updating) return false;
+  const bool has_skipped_bars = member.other_bars > 0 && next->definition.anchor != member.version().definition.anchor;
+  try {
+    member.between_bars(slot.learn, slot.record);
+  } catch (const Refused& refusal) {
+    refusal_ = "the account refused a new strategy version: " + std::string(refusal.what());
+    return false;
+  }
+  if (has_skipped_bars) {  // the new anchor may be able to use them
+    member.resume_by_time(Time{INT64_MIN});
+    slot.next = 1;
+    slot.may_have_gap = true;
+  }
+  return true;
+}
+
+// A strategy that has too few bars looks for more at each start and reload, and after a failed download.
+void StrategyRunner::retry_warm_up(Slot& slot) {
+  StrategyMember& member = slot.member;
+  if (!slot.warm_up_due || ports_.now() < *slot.warm_up_due || !member.is_between_steps()) return;
+  if (!slot.history.has_any() || (!member.shortfall() && !slot.warm_up_failed)) return slot.warm_up_due.reset();
+  WarmUpRequest request = warm_up_request(member.version(), std::nullopt);
+  request.until = member.evaluated_through();
+  slot.is_updating = !slot.history.fetch(request, ports_.now());
+  if (!slot.is_updating && member.warm_up_again(warm_up_bars(slot, request))) slot.needs_full_checkpoint = true;
+}
+
+// ---- missed bars that the tape lacks
+
+bool StrategyRunner::tape_reaches_back(const Slot& slot) {
+  std::set<ProductId> missing;
+  for (const auto& one : slot.member.products()) missing.insert(one.product);
+  const BarTape::Piece first = ports_.bars->read(1);
+  for (const EntryPtr& entry : first.entries)
+    for (const Event& event : entry->events)
+      if (const auto* bar = std::get_if<BarObserved>(&event.body); bar && bar->opened_at <= slot.member.last_bar())
+        missing.erase(as_read_by(slot, *bar).value_or(*bar).product);
+  return missing.empty();
+}
+
+void StrategyRunner::request_gap(Slot& slot) {
+  constexpr std::int64_t gap_bars_max = 100'000;
+  const StrategyMember& member = slot.member;
+  const std::int64_t bar_ns = std::min(member.anchor_ns(), ns_per_day);
+  const Time now = ports_.now();
+  const Time earliest{std::max<std::int64_t>(0, now.ns - gap_bars_max * bar_ns)};
+  const Time from = std::max(member.last_bar(), earliest + bar_ns) + -bar_ns;
+  std::string interval = ports_.bars->progress().interval;
+  if (interval.empty()) interval = bar_ns == ns_per_day ? "1d" : member.version().definition.anchor;
+  slot.gap_queries.clear();
+  for (const auto& one : member.products())
+    slot.gap_queries.push_back({one.product, interval, std::min(from, now + -1), now, false});
+  slot.gap_download.emplace(ports_.bars, slot.gap_queries);
+  slot.gap_download_is_stale = false;
+}
+
+// Returns false while the download runs. If it fails, the bars count as missing.
+bool StrategyRunner::fetch_gap(Slot& slot) {
+  if (!slot.may_have_gap || !ports_.has_history) return true;
+  if (slot.gap_download && !slot.gap_download->done()) return false;
+  if (!slot.gap_download || slot.gap_download_is_stale) {
+    slot.may_have_gap = !tape_reaches_back(slot);
+    if (slot.may_have_gap) request_gap(slot);
+    return !slot.may_have_gap;
+  }
+  for (const auto& step : slot.gap_download->steps()) slot.gap.insert(slot.gap.end(), step.begin(), step.end());
+  for (std::size_t i = 0; i < slot.gap_queries.size(); ++i) {
+    const HistoryReply& reply = slot.gap_download->replies()[i];
+    const BarQuery& query = slot.gap_queries[i];
+    if (reply.status == QueryStatus::try_again ||
+        (reply.status != QueryStatus::ok && slot.member.signalled().contains(query.product)))
+      raise(slot, "BARS_MISSED", Severity::warning,
+            "cannot fetch the bars of " + std::string(query.product.text()) + " since " + iso_time(query.from) + ": " +
+                reply.error + ". The strategy continues without them. Check whether it missed an exit");
+  }
+  if (!slot.gap.empty()) slot.member.resume_by_time(slot.gap.back().closed_at);
+  slot.gap_download.reset();
+  slot.may_have_gap = false;
+  return true;
+}
+
+// If the tape and the history both have a bar, the tape's comes first and counts.
+void StrategyRunner::take_gap(Slot& slot, Time before) {
+  for (; !slot.gap.empty() && slot.gap.front().closed_at < before; slot.gap.pop_front())
+    take(slot, slot.gap.front(), std::nullopt);
+}
+
+// ---- models
+
+// Returns false while the download runs.
+bool StrategyRunner::warm_up_model(Slot& slot) {
+  const StrategyDamper* const damper = slot.member.damper();
+  if (!damper || !slot.history.has_any()) return true;
+  WarmUpRequest request{.until = slot.member.last_bar()};
+  advice::FeatureSetPtr features;
+  for (const auto& one : slot.member.products()) {
+    request.products.insert(one.product);
+    if (!features) features = models_.cold_features(damper->model, one.product);
+  }
+  if (!features) return true;
+  request.key = std::to_string(slot.member.version().version) + " model " + std::string(features->hash().text());
+  request.anchor = features->definition().anchor;
+  for (const auto& program : features->programs()) request.span_ns = std::max(request.span_ns, warm_up_span(*program));
+  if (!slot.history.fetch(request, ports_.now())) return false;
+  const WarmUpBars history = past_bars(slot, request);
+  if (history.is_temporary)
+    raise(slot, "WARM_UP_FAILED", Severity::warning,
+          "cannot load the history for model '" + damper->model + "': " + history.problem +
+              ". To try again, switch the model off and on");
+  for (const ProductId product : request.products)
+    models_.warm_up(damper->model, product, [&](const std::function<void(const BarObserved&)>& visit) {
+      for (const BarObserved& bar : history.bars)
+        if (bar.product == product) visit(bar);
+    });
+  return true;
+}
+
+// Passes a bar to the strategy's model. Without other history, a model that is new to a product warms up on the tape.
+void StrategyRunner::advise(const Slot& slot, const BarObserved& bar) {
+  const StrategyDamper* const damper = slot.member.damper_of(bar.product);
+  if (!damper) return;
+  const auto past = [&](const std::function<void(const BarObserved&)>& visit) {
+    for (Offset from = 1; from < slot.next;) {
+      const BarTape::Piece piece = ports_.bars->read(from);
+      if (piece.through < from) return;
+      from = piece.through + 1;
+      for (const EntryPtr& entry : piece.entries)
+        for (const Event& event : entry->events)
+          if (const auto* taken = entry->offset < slot.next ? std::get_if<BarObserved>(&event.body) : nullptr)
+            if (const auto read = as_read_by(slot, *taken); read && read->product == bar.product) visit(*read);
+    }
+  };
+  models_.take(damper->model, bar, past, slot.stage == Slot::Stage::current);
+}
+
+}  // namespace tally

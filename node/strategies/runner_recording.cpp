@@ -1,0 +1,146 @@
+// The part of StrategyRunner that writes intents, signals, advice and alerts to the account's journal.
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+
+#include "files/time_text.hpp"
+#include "node/core/failure.hpp"
+#include "node/strategies/strategy_slot.hpp"
+#include "strategy/engine/intent.hpp"
+
+namespace tally {
+namespace {
+
+std::string describe_missed(const StrategyIntent& intent) {
+  const int direction = intent.direction.value;
+  return std::string(intent.product.text()) +
+         (direction == 0  ? " flat"
+          : direction > 0 ? " long"
+                          : " short") +
+         " at " + iso_time(intent.anchor_closed_at);
+}
+
+}  // namespace
+
+// These return false if the account refuses an entry. It is offered again later.
+bool StrategyRunner::record_intents() {
+  refusal_.clear();
+  return std::ranges::all_of(slots_, [&](const auto& slot) { return record_intents(*slot); });
+}
+
+bool StrategyRunner::record_intents(Slot& slot) {
+  constexpr std::size_t listed_max = 10;
+  const std::vector<bool> net =
+      ports_.live ? net_signals(slot.intents, slot.member.signalled()) : std::vector<bool>(slot.intents.size(), true);
+  std::size_t missed = 0;
+  std::string list;
+  for (const bool is_net : net) {
+    if (!record_next_intent(slot, is_net)) break;
+    const StrategyIntent& intent = slot.intents.front().intent;
+    if (!is_net && intent.direction.value != 0) slot.member.count_missed_trade();
+    if (!is_net && ++missed <= listed_max) list += (list.empty() ? "" : ", ") + describe_missed(intent);
+    slot.intents.pop_front();
+    slot.has_new_intents = true;
+  }
+  if (missed > listed_max) list += " and " + std::to_string(missed - listed_max) + " more";
+  if (missed > 0)
+    raise(slot, "TRADES_MISSED", Severity::warning,
+          "the strategy caught up on missed bars and sent only the net result. These signals were not traded: " + list);
+  return slot.intents.empty();
+}
+
+// A live entry is sent even if it has expired, because the account then exits the other side and lists the missed entry.
+bool StrategyRunner::record_next_intent(Slot& slot, bool is_net) {
+  StrategyMember& member = slot.member;
+  const auto& [intent, bar_end] = slot.intents.front();
+  const bool of_contract = desk_ && desk_->takes(intent), is_entry = intent.direction.value != 0;
+  const Time expiry = expiry_of(slot, intent.product, bar_end);
+  const bool is_late = is_net && is_entry && ports_.now() > expiry;
+  SendSignal signal = strategy::signal_of(intent);
+  bool sends = is_net && !of_contract;
+  if (is_entry && (ports_.live ? !member.strategy().running() : is_late)) {  // only the exit of a reversal remains
+    signal.direction = {};
+    signal.stop_loss_ratio.reset();
+    sends = sends && member.signalled().contains(intent.product);
+  } else if (is_entry && ports_.live) {
+    signal.window = EntryWindow{intent.anchor_closed_at, expiry};
+  }
+  std::vector<Message> messages;
+  if (sends) messages.emplace_back(signal);
+  messages.emplace_back(intent);
+  messages.insert(messages.end(), models_.told().begin(), models_.told().end());
+  if (!try_record(std::move(messages), strategy_producer(intent.strategy), "an intent")) return false;
+  models_.forget_told();
+  if (sends) member.take_signal(signal);
+  if (of_contract) desk_->fold(intent.strategy, intent);
+  if (is_late) {
+    ++member.late_openings;
+    spdlog::warn("strategy {}: skipped an entry signal in {} because it is {} s late", intent.strategy.text(),
+                 intent.product.text(), (ports_.now() - bar_end) / ns_per_s);
+  }
+  return true;
+}
+
+// Exits each position that the strategy no longer wants. There is one if its intent waits behind an entry that the account
+// refuses, or if an earlier release dropped a late reversal.
+void StrategyRunner::send_missing_exits(Slot& slot) {
+  StrategyMember& member = slot.member;
+  std::map<ProductId, Direction> unwanted = member.signalled();
+  for (std::uint32_t role = 0; role < member.version().definition.roles.size(); ++role)
+    if (const auto held = unwanted.find(member.strategy().product(role));
+        held != unwanted.end() && held->second == member.direction(role))
+      unwanted.erase(held);
+  for (const auto& [product, direction] : unwanted) {
+    StrategyIntent exit;
+    exit.strategy = member.name();
+    exit.product = product;
+    exit.anchor_closed_at = member.evaluated_through();  // its version is 0, so no real intent has its key
+    const SendSignal signal = strategy::signal_of(exit);
+    if (!try_record({signal}, strategy_producer(member.name()), "an exit")) return;
+    member.take_signal(signal);
+    spdlog::warn("strategy {}: sent an overdue exit in {}", member.name().text(), product.text());
+  }
+}
+
+// The advice for bars that led to no intent.
+bool StrategyRunner::record_advice() {
+  if (!models_.told().empty() && !try_record(models_.told(), models_producer, "model advice")) return false;
+  models_.forget_told();
+  return true;
+}
+
+void StrategyRunner::raise(Slot& slot, std::string_view rule, Severity severity, const std::string& text) {
+  slot.member.supervisor().alert(slot.member.name(), rule, severity, text);
+}
+
+void StrategyRunner::record_alerts(Slot& slot) {
+  std::erase_if(slot.member.supervisor().alerts(), [&](AlertTriggered alert) {
+    alert.at = ports_.now();
+    return recorded({std::move(alert)}, strategy_producer(slot.member.name())).accepted;
+  });
+}
+
+// Throws if the outcome is unknown, so that the state is rebuilt from the journal.
+bool StrategyRunner::try_record(std::vector<Message> messages, const std::string& producer, const std::string& subject) {
+  const Outcome outcome = recorded(std::move(messages), producer);
+  if (outcome.unknown) throw OutcomeUnknown(subject + " may or may not have been recorded (" + outcome.refusal + ")");
+  if (!outcome.accepted) refusal_ = "the account refused " + subject + ": " + outcome.refusal;
+  return outcome.accepted;
+}
+
+// A node that has lost the leadership may have to stop before the outcome is known.
+Outcome StrategyRunner::recorded(std::vector<Message> messages, const std::string& producer) {
+  std::future<Outcome> response = ports_.record(std::move(messages), producer);
+  while (response.wait_for(std::chrono::milliseconds(50)) != std::future_status::ready)
+    if (stopping()) return nobody_knows("STOPPING");
+  Outcome outcome = response.get();
+  if (outcome.accepted) facts_ = outcome.offset;
+  return outcome;
+}
+
+Time StrategyRunner::expiry_of(const Slot& slot, ProductId product, Time bar_end) const {
+  return entry_expiry(bar_end, slot.member.anchor_ns(), slot.entry_expiry_bars,
+                      ports_.closures ? ports_.closures(product) : std::vector<MarketClosure>{});
+}
+
+}  // namespace tally

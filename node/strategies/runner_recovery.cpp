@@ -1,0 +1,235 @@
+// The part of StrategyRunner that saves the strategies' state and recovers it.
+//
+// A strategy starts from its newest valid checkpoint in the account's journal, or else from this node's cached one, or else from
+// its first version. It then replays the later bars and recorded facts.
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+
+#include "node/strategies/strategy_slot.hpp"
+
+namespace tally {
+namespace {
+
+bool is_fact_of(const Message& fact, SignalSourceId strategy) {
+  if (const auto* version = std::get_if<StrategyVersionAdopted>(&fact)) return version->strategy == strategy;
+  if (const auto* switched = std::get_if<StrategySwitched>(&fact)) return switched->strategy == strategy;
+  const auto* intent = std::get_if<StrategyIntent>(&fact);
+  return intent && intent->strategy == strategy;
+}
+
+EntryPtr shortened_entry(const EntryPtr& entry) {
+  if (!entry) return nullptr;
+  auto header = std::make_shared<Entry>(*entry);
+  header->events.resize(std::min<std::size_t>(header->events.size(), 1));
+  return header;
+}
+
+}  // namespace
+
+// Returns false if the tape's end is unknown, or if the journal has entries that are not committed yet.
+bool StrategyRunner::begin() {
+  generation_ = ports_.bars->generation();
+  const auto end = ports_.bars->end();
+  if (!end) {
+    say_trouble("the venue has not yet reported its bars. Check that the venue or broker process is running");
+    return false;
+  }
+  if (!settled_log_) settled_log_ = ports_.journal->end(ports_.account);
+  if (ports_.journal->committed(ports_.account) < *settled_log_) return false;
+  settled_log_.reset();
+  known_end_ = tape_end_ = *end;
+  const auto cached = kept_checkpoint(*ports_.journal, ports_.account, ports_.bars->shard());
+  const bool is_cached = cached && recover(&*cached);
+  if (!is_cached) recover(nullptr);
+  adopt_first();
+  restore_desk();
+  kept_at_ = is_cached ? std::min(cached->taken, *end) : 0;
+  refusal_.clear();
+  begun_ = true;
+  return true;
+}
+
+// With a cached checkpoint, only the journal after it is read. Returns false if that is not enough.
+bool StrategyRunner::recover(const StrategyCheckpoint* cached) {
+  models_.forget();
+  if (cached) models_.restore(cached->models);
+  actions_ = cached ? cached->actions : ActionLog{};
+  if (cached) actions_.follow(*ports_.journal, ports_.account);
+  std::vector<ActionLog::Change> changes;
+  StrategyFacts recorded = strategy_facts(*ports_.journal, ports_.account, cached ? cached->facts : 0, [&](const Entry& entry) {
+    if (!cached) actions_.take(entry, changes);
+  });
+  if (cached && std::ranges::any_of(cached->members, [](const auto& member) { return !member.live; }))
+    recorded.signals = strategy_facts(*ports_.journal, ports_.account, 0).signals;
+  facts_ = recorded.through;
+  for (const Message& fact : recorded.facts) {
+    if (const auto* intent = std::get_if<StrategyIntent>(&fact)) models_.known_until(intent->anchor_closed_at);
+    if (is_model_fact(fact)) models_.take_fact(fact);
+  }
+  std::multimap<std::int64_t, Slot*> by_time;  // strategies may share a model, whose newest state counts
+  for (const auto& slot : slots_) {
+    if (!recover(*slot, recorded, cached)) return false;
+    by_time.emplace(slot->member.strategy().moment(), slot.get());
+  }
+  for (const auto& [moment, slot] : by_time) {
+    models_.see(Time{moment});
+    for (const auto& adviser : std::exchange(slot->advisers, {})) models_.restore(adviser);
+  }
+  for (const SendSignal& signal : recorded.signals)
+    if (Slot* slot = slot_of(signal.source)) slot->member.take_signal(signal);
+  return true;
+}
+
+bool StrategyRunner::recover(Slot& slot, const StrategyFacts& recorded, const StrategyCheckpoint* cached) {
+  const StrategyMember& member = slot.member;
+  static const RecordedCheckpoints none;
+  const auto found = recorded.checkpoints.find(member.name());
+  const RecordedCheckpoints& checkpoints = found == recorded.checkpoints.end() ? none : found->second;
+  const RecordedCheckpoints::One* const newest = checkpoints.newest ? &*checkpoints.newest : nullptr;
+  for (std::size_t i = checkpoints.full.size(); i-- > 0;) {
+    const auto& [saved, facts_before] = checkpoints.full[i];
+    StrategyCheckpoint checkpoint;
+    try {
+      checkpoint = unpack_checkpoint(saved.state);
+    } catch (const std::exception& error) {
+      spdlog::warn("strategy {}: cannot read a checkpoint: {}", member.name().text(), error.what());
+    }
+    if (!restore(slot, checkpoint) || actions_.digest(member.version(), saved.actions_until) != saved.actions) continue;
+    replay_facts(slot, recorded, facts_before, newest && newest->checkpoint.state != saved.state ? newest : nullptr);
+    if (member.overtaken()) continue;
+    slot.advisers = checkpoint.models.advisers;
+    slot.checkpointed = saved.through;
+    seek(slot, checkpoint);
+    return true;
+  }
+  if (!cached) {
+    reset(slot);
+    replay_facts(slot, recorded, 0, newest);
+    return true;
+  }
+  if (!restore(slot, *cached)) return false;
+  const Time until = member.actions_until();
+  if (actions_.digest(member.version(), until) != cached->actions.digest(member.version(), until)) return false;
+  replay_facts(slot, recorded, 0, newest && newest->checkpoint.through >= member.evaluated_through() ? newest : nullptr);
+  seek(slot, *cached);
+  return !member.overtaken();
+}
+
+void StrategyRunner::reset(Slot& slot) {
+  static_cast<StrategyCursor&>(slot) = {};
+  slot.gap_download_is_stale = true;
+  slot.member.forget();
+  for (const auto& [number, action] : actions_.actions) slot.member.strategy().schedule(action);
+}
+
+bool StrategyRunner::restore(Slot& slot, const StrategyCheckpoint& checkpoint) {
+  const auto saved =
+      std::ranges::find(checkpoint.members, slot.member.name(), [](const auto& one) { return one.version.strategy; });
+  if (saved == checkpoint.members.end()) return false;
+  reset(slot);
+  try {
+    slot.member.restore(*saved);
+    return true;
+  } catch (const std::exception& error) {
+    spdlog::warn("strategy {}: cannot restore a checkpoint: {}", slot.member.name().text(), error.what());
+    return false;
+  }
+}
+
+// The recorded positions keep the exits exact if some of the bars before them no longer exist.
+void StrategyRunner::replay_facts(Slot& slot, const StrategyFacts& recorded, std::size_t from,
+                                  const RecordedCheckpoints::One* positions) {
+  StrategyMember& member = slot.member;
+  const StrategyVersionAdopted* version = member.strategy().version() > 0 ? &member.version() : nullptr;
+  for (std::size_t i = from; i <= recorded.facts.size(); ++i) {
+    if (positions && positions->facts_before == i && version &&
+        actions_.digest(*version, positions->checkpoint.actions_until) == positions->checkpoint.actions)
+      member.take_fact(positions->checkpoint);
+    if (i == recorded.facts.size() || !is_fact_of(recorded.facts[i], member.name())) continue;
+    member.take_fact(recorded.facts[i]);
+    if (const auto* adopted = std::get_if<StrategyVersionAdopted>(&recorded.facts[i])) version = adopted;
+  }
+}
+
+// Skips to the checkpoint's offset if the tape is still the same one.
+void StrategyRunner::seek(Slot& slot, const StrategyCheckpoint& checkpoint) {
+  const EntryPtr& last = checkpoint.last;
+  const BarTape::Piece piece = last && last->offset <= tape_end_ ? ports_.bars->read(last->offset) : BarTape::Piece{};
+  const auto identity = [](const Entry& entry) { return std::tuple(entry.offset, entry.at, entry.recorded_at); };
+  if (piece.entries.empty() || identity(*piece.entries.front()) != identity(*last))
+    return slot.member.resume_by_time(Time{INT64_MIN});
+  slot.last = last;
+  slot.next = last->offset + 1;
+  slot.may_have_gap = false;
+}
+
+// A new strategy starts flat. The bars from before its first start only warm it up.
+void StrategyRunner::adopt_first() {
+  if (std::ranges::none_of(slots_, [](const auto& slot) { return slot->member.is_new(); })) return;
+  Time after = ports_.live ? started_at_ : Time{INT64_MIN};
+  if (!ports_.live)
+    read_tape(*ports_.bars, 1, [&](const Entry& entry) {
+      for (const Event& event : entry.events)
+        if (const auto* bar = std::get_if<BarObserved>(&event.body)) after = std::max(after, bar->closed_at);
+    });
+  for (const auto& slot : slots_) {
+    if (!slot->member.is_new()) continue;
+    const StrategyVersionAdopted first = slot->member.first_version(after);
+    slot->record(first);
+    slot->member.take_fact(first);
+  }
+}
+
+void StrategyRunner::keep_place() {
+  if (slots_.empty() || !is_settled() || !models_.told().empty()) return;
+  const Slot& first = *slots_.front();
+  if (std::ranges::any_of(slots_, [&](const auto& slot) { return slot->next != first.next; })) return;
+  StrategyCheckpoint checkpoint{facts_, first.next - 1, first.last, {}, models_.state(), actions_};
+  for (const auto& slot : slots_) checkpoint.members.push_back(slot->member.checkpoint());
+  keep_checkpoint(*ports_.journal, ports_.account, ports_.bars->shard(), checkpoint);
+  kept_at_ = checkpoint.taken;
+}
+
+std::string StrategyRunner::packed_state(Slot& slot) {
+  StrategyCheckpoint checkpoint{0, slot.next - 1, shortened_entry(slot.last), {slot.member.checkpoint()}, {}};
+  if (slot.member.damper()) checkpoint.models.advisers = models_.state().advisers;
+  std::erase_if(checkpoint.models.advisers, [&](const auto& adviser) {
+    return adviser.model != slot.member.damper()->model || !slot.member.damper_of(adviser.product);
+  });
+  std::string state = pack_checkpoint(checkpoint);
+  if (state.empty() && !slot.is_oversized)
+    raise(slot, "STRATEGY_STATE_TOO_LARGE", Severity::warning,
+          "the strategy's state exceeds " + std::to_string(packed_checkpoint_max >> 10) +
+              " KiB, so only its positions are saved in the journal. After a failover its indicators are computed again from "
+              "past bars. To avoid that, use fewer roles or a shorter lookback");
+  slot.is_oversized = state.empty();
+  return state;
+}
+
+// The account refuses a checkpoint if its disk is full, or if some nodes are of an earlier release. The next step tries again.
+void StrategyRunner::record_checkpoint(Slot& slot) {
+  constexpr std::size_t bytes_per_position = 128;
+  const StrategyMember& member = slot.member;
+  const Strategy& strategy = member.strategy();
+  const Time through = member.evaluated_through();
+  if (through <= slot.checkpointed && !slot.needs_full_checkpoint && !slot.has_new_intents) return;
+  if (!member.is_between_steps()) return;
+  slot.checkpointed = through;
+  StrategyCheckpointed checkpoint{member.name(), strategy.version(), through, member.actions_until()};
+  checkpoint.positions = strategy.positions();
+  const std::size_t position_bytes = bytes_per_position * checkpoint.positions.size();
+  const bool has_new_intents = std::exchange(slot.has_new_intents, false);
+  if (std::exchange(slot.needs_full_checkpoint, false) || slot.state_budget.allows(through)) {
+    checkpoint.state = packed_state(slot);
+    slot.state_budget.spend(through, position_bytes + (slot.is_oversized ? packed_checkpoint_max : checkpoint.state.size()));
+  } else if (checkpoint.positions != slot.checkpointed_positions && (has_new_intents || slot.position_budget.allows(through))) {
+    if (!has_new_intents) slot.position_budget.spend(through, position_bytes);
+  } else {
+    return;
+  }
+  checkpoint.actions = actions_.digest(member.version(), checkpoint.actions_until);
+  if (recorded({checkpoint}, strategy_producer(member.name())).accepted) slot.checkpointed_positions = checkpoint.positions;
+}
+
+}  // namespace tally

@@ -1,0 +1,63 @@
+// One strategy in a StrategyRunner, with its place in the tape and everything that it waits for. Only the runner includes this.
+#pragma once
+
+#include "node/strategies/net_signals.hpp"
+#include "node/strategies/strategy_runner.hpp"
+#include "node/strategies/warm_up_sources.hpp"
+
+namespace tally {
+
+// A token bucket that limits the journal space of one kind of record, in bar time. It holds one day's allowance.
+class CheckpointBudget {
+ public:
+  static constexpr std::int64_t bytes_per_day = 192 << 10;
+
+  bool allows(Time at) const { return spent_until_ <= at + ns_per_day; }
+  void spend(Time at, std::size_t bytes) {
+    spent_until_ = std::max(spent_until_, at) + static_cast<std::int64_t>(bytes) * (ns_per_day / bytes_per_day);
+  }
+
+ private:
+  Time spent_until_{INT64_MIN};
+};
+
+// The part of a slot that a recovery resets.
+struct StrategyCursor {
+  enum class Stage : std::uint8_t { loading, replaying, current };
+
+  Stage stage = Stage::loading;
+  bool is_reading = false;  // it waits for no history, and has room for intents
+  Offset next = 1;          // of the tape
+  EntryPtr last{};          // the last entry that it took
+  bool may_have_gap = true;
+  std::deque<BarObserved> gap{};  // missed bars from the broker's history, by time
+  std::deque<WaitingIntent> intents{};
+  std::optional<Time> warm_up_due = Time{INT64_MIN};  // when to look for more history
+  bool is_updating = false;                           // a new version or a second warm-up waits for history
+  bool warm_up_failed = false;
+  std::string warm_up_problem{};
+  std::vector<ModelRegistry::State::AtWork> advisers{};  // of its checkpoint, during the recovery
+  Time checkpointed{INT64_MIN};
+  std::vector<StrategyPosition> checkpointed_positions{};
+  bool needs_full_checkpoint = false;
+  bool has_new_intents = false;  // since the last checkpoint
+};
+
+struct StrategyRunner::Slot : StrategyCursor {
+  static constexpr std::size_t intents_max = 100'000;
+
+  Slot(const StrategySetting& setting, StrategyRunner& runner);
+
+  StrategyMember member;
+  const std::uint32_t entry_expiry_bars;
+  const StrategyMember::Learn learn;
+  const StrategyMember::Record record;
+  WarmUpSources history;
+  std::optional<HistoryDownload> gap_download;
+  std::vector<BarQuery> gap_queries;
+  bool gap_download_is_stale = false;
+  CheckpointBudget state_budget, position_budget;
+  bool is_oversized = false;
+};
+
+}  // namespace tally

@@ -1,0 +1,125 @@
+#include "node/strategies/warm_up_sources.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <deque>
+
+#include "files/bar_rows.hpp"
+#include "strategy/indicators/scale.hpp"
+
+namespace tally {
+namespace {
+
+using WarmUpSeries = std::vector<BarObserved>;
+
+WarmUpSeries read_warm_up_file(const std::string& file, ProductId product, const WarmUpRequest& request) {
+  BarRows rows(file, std::nullopt);
+  const std::int64_t anchor_ns = bars::bar_length_of(request.anchor);
+  const std::string period = rows.calendar_timeframe();
+  const std::int64_t length = period.empty() ? rows.usual_length_ns().value_or(anchor_ns) : bars::bar_length_of(period);
+  if (length <= 0 || anchor_ns % length != 0)
+    throw TextFileError(file + ": bars of " + std::to_string(length / ns_per_s) + " s cannot be combined into bars of " +
+                        request.anchor);
+  std::deque<BarObserved> newest;
+  for (BarRow row; rows.next(row);) {
+    const bars::Bucket span = span_of(row, false, length);
+    if (!row.priced || span.end > request.until.ns) continue;
+    const auto price = [&](std::size_t i) { return price_of(row.prices.at(i), true); };
+    newest.push_back({product, price(0), price(1), price(2), price(3), volume_of(row.volume), {span.start}, {span.end}});
+    if (std::ssize(newest) * std::ssize(request.products) > warm_up_bars_max) newest.pop_front();
+  }
+  return {newest.begin(), newest.end()};
+}
+
+std::vector<strategy::CorporateAction> splits_newest_first(const ActionLog& log, ProductId product) {
+  std::vector<strategy::CorporateAction> splits;
+  for (const auto& [number, action] : log.actions)
+    if (action.product == product && action.is_split() && action.new_shares > 0 && std::ranges::count(splits, action) == 0)
+      splits.push_back(action);
+  std::ranges::sort(splits, std::greater{}, &strategy::CorporateAction::at);
+  return splits;
+}
+
+std::size_t bars_before_split(const WarmUpSeries& series, const strategy::CorporateAction& split) {
+  return static_cast<std::size_t>(std::ranges::count_if(series, [&](const BarObserved& bar) {
+    return bar.closed_at <= split.at + std::min(bar.closed_at - bar.opened_at, ns_per_day) / 2;
+  }));
+}
+
+void undo_adjustment(std::span<BarObserved> bars, const strategy::CorporateAction& split) {
+  const indicators::Scale scale{split.new_shares, split.old_shares};
+  for (BarObserved& bar : bars) {
+    for (Price* price : {&bar.open, &bar.high, &bar.low, &bar.close}) *price = Price::from_units(scale.of(price->units()));
+    bar.volume = Quantity::from_units(bar.volume.units() * split.old_shares / split.new_shares);
+  }
+}
+
+// A file does not declare its adjustment. It is adjusted if undoing that brings the price jump closer to the expected one: the
+// split's ratio at its ex-date, or none at the place where the unadjusted bars take over.
+void undo_file_adjustment(WarmUpSeries& series, std::size_t from_file, const strategy::CorporateAction& split) {
+  const std::size_t before = bars_before_split(series, split), seam = std::min(before, from_file);
+  if (seam == 0 || seam == series.size()) return;
+  const double ratio = std::log(static_cast<double>(split.new_shares) / static_cast<double>(split.old_shares));
+  const double jump =
+      std::log(static_cast<double>(series[seam - 1].close.units()) / static_cast<double>(series[seam].open.units()));
+  const double error = jump - (seam == before ? ratio : 0);
+  if (std::abs(error + ratio) < std::abs(error)) undo_adjustment(std::span(series).first(seam), split);
+}
+
+void extend_by_file(WarmUpSeries& series, const WarmUpSeries& file, std::span<const strategy::CorporateAction> splits) {
+  const Time first = series.empty() ? Time{INT64_MAX} : series.front().opened_at;
+  extend_series(series, file);
+  const auto from_file = std::ranges::count_if(series, [&](const BarObserved& bar) { return bar.opened_at < first; });
+  for (const auto& split : splits) undo_file_adjustment(series, static_cast<std::size_t>(from_file), split);
+}
+
+}  // namespace
+
+bool WarmUpSources::fetch(const WarmUpRequest& request, Time now) {
+  constexpr std::size_t downloads_max = 16;
+  if (!broker_ || request.until.ns <= 0) return true;
+  if (downloads_.size() >= downloads_max && !downloads_.contains(request.key)) return discard_unused(), false;
+  return downloads_.try_emplace(request.key, broker_, request, now).first->second.poll();
+}
+
+WarmUpBars WarmUpSources::take(const WarmUpRequest& request, std::span<const BarObserved> recorded, const ActionLog& actions) {
+  std::map<ProductId, WarmUpSeries> recorded_series;
+  const std::int64_t too_long_ns = bars::bar_length_of(request.anchor) / 2 * 3;
+  for (const BarObserved& bar : recorded)
+ if (bar.closed_at - bar.opened_at < too_long_ns) recorded_series[bar.product].push_back(bar);
+  const auto download = downloads_.find(request.key);
+  const bool has_download = download != downloads_.end() && download->second.poll();
+  WarmUpBars all;
+  for (const ProductId product : request.products) {
+    const auto splits = splits_newest_first(actions, product);
+    WarmUpSeries series;
+    if (has_download) {
+      const HistoryReply& reply = download->second.replies().at(product);
+      series = reply.bars;
+      if (reply.adjusted) all.adjusted_at = download->second.started_at();
+      for (const auto& split : splits)
+        if (reply.adjusted && split.at <= all.adjusted_at)
+          undo_adjustment(std::span(series).first(bars_before_split(series, split)), split);
+      if (reply.status != QueryStatus::ok && !all.has_bad_file) all.problem = std::string(product.text()) + ": " + reply.error;
+      all.is_temporary = all.is_temporary || reply.status == QueryStatus::try_again;
+    }
+    extend_series(series, recorded_series[product]);
+    try {
+      if (const auto file = files_.find(product); file != files_.end())
+        extend_by_file(series, read_warm_up_file(file->second, product, request), splits);
+    } catch (const std::exception& error) {  // a missing file must not stop the exits of open positions
+      all.problem = error.what();
+      all.has_bad_file = true;
+    }
+    all.bars.insert(all.bars.end(), series.begin(), series.end());
+  }
+  if (has_download) downloads_.erase(download);
+  std::ranges::stable_sort(all.bars, {}, &BarObserved::closed_at);
+  return all;
+}
+
+void WarmUpSources::discard_unused() {
+  for (auto one = downloads_.begin(); one != downloads_.end();) one = one->second.poll() ? downloads_.erase(one) : std::next(one);
+}
+
+}  // namespace tally
