@@ -140,7 +140,8 @@ int main(int argc, char** argv) {
   app.list_under("Web console", {"console", "user"});
   app.list_under("Investors and signals", {"investor", "subscription", "group", "signal", "allocate", "scoreboard"});
   app.list_under("Accounting", {"fact", "fee", "transfer", "period", "returns", "gains"});
-  app.list_under("Risk and operations", {"halt", "flatten", "risk", "reconcile", "drift", "price", "order", "trace", "tree",
+  app.list_under("Risk and operations", {"status",
+                                         "halt", "flatten", "risk", "reconcile", "drift", "price", "order", "trace", "tree",
                                          "entity", "alert", "notify", "time", "broker", "backup", "restore"});
   app.list_under("Strategies and market data",
                  {"data", "strategy", "features", "model", "play", "feed", "tape", "bars", "book", "resample", "indicators",

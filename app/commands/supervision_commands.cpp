@@ -3,6 +3,7 @@
 #include <iostream>
 
 #include "app/commands/entry_out.hpp"
+#include "app/commands/status_command.hpp"
 #include "app/commands/submit.hpp"
 #include "app/commands/tree_command.hpp"
 #include "node/operations/entity_history.hpp"
@@ -115,6 +116,7 @@ void fail(const CommandLine& line, const EntityAsked& asked) {
 }  // namespace
 
 void add_supervision_commands(Command app, CommandLine& line) {
+  add_account_status_command(app, line);
   add_tree_command(app, line);
 
   Command group = add_group(app, "entity", "Inspect, resume or test one entity (a running component of the account, such as its "

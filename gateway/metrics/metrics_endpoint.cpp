@@ -11,6 +11,7 @@
 
 #include "gateway/http/http_server.hpp"
 #include "gateway/metrics/account_metrics.hpp"
+#include "gateway/metrics/health_metrics.hpp"
 #include "gateway/status/readiness.hpp"
 
 namespace tally {
@@ -158,6 +159,7 @@ class MetricsEndpoint::Listener {
 };
 
 MetricsEndpoint::MetricsEndpoint(const std::string& address, std::vector<Source> sources, Health health) {
+  if (health) sources.emplace_back([health] { return health_metrics(health()); });
   try {
     listener_ = std::make_unique<Listener>(address, std::move(sources), std::move(health));
   } catch (const std::exception& error) {

@@ -23,19 +23,32 @@ std::optional<std::uint32_t> data_age_ms(const NodeStatus& node, const AccountHe
   return static_cast<std::uint32_t>(std::min<std::int64_t>(age, UINT32_MAX));
 }
 
-void add_hosted_problems(AccountStatus& status, const HostedHealth& hosted, bool detailed) {
-  status.broker = hosted.broker;
-  status.clock = hosted.clock;
-  if (hosted.broker == "disconnected")
-    status.problems.push_back(
-        {"BROKER_DISCONNECTED", Severity::critical,
-         detailed ? broker_lost_text(hosted) : "The broker is disconnected, so no order is sent and recent fills may be missing.",
-         time_if_known(hosted.broker_lost_at)});
-  if (!hosted.stale_products.empty())
-    status.problems.push_back(
-        {"PRICES_STALE", Severity::warning,
-         detailed ? stale_prices_text(hosted) : "Some prices are not current, so equity may be out of date.",
-         time_if_known(hosted.stale_since)});
+// Empty if only operators and auditors see the problem.
+std::string public_problem_text(const std::string& code) {
+  if (code == "BROKER_DISCONNECTED") return "The broker is disconnected, so no order is sent and recent fills may be missing.";
+  if (code == "PRICES_STALE") return "Some prices are not current, so equity may be out of date.";
+  if (code == "DRY_RUN") return "The account is in a dry run, so no order is sent.";
+  if (code == "STRATEGY_WARMING_UP") return {};
+  return "Some entries and exits of this account may be delayed.";
+}
+
+void add_hosted_problems(AccountStatus& status, const AccountHealth& health, bool detailed) {
+  status.broker = health.hosted.broker;
+  status.clock = health.hosted.clock;
+  for (const HealthProblem& problem : problems_of(health)) {
+    // add_trading_problems() takes these from the mirror, which also knows whom they concern.
+    if (problem.code == "TRADING_HALTED" || problem.code == "ACTOR_STOPPED" || problem.code == "NOT_RECONCILED") continue;
+    std::string text = detailed ? problem.text : public_problem_text(problem.code);
+    if (text.empty() || std::ranges::count(status.problems, text, &StatusProblem::text) > 0) continue;
+    status.problems.push_back({problem.code, problem.is_critical() ? Severity::critical : Severity::warning, std::move(text),
+                               time_if_known(problem.since)});
+  }
+  if (!detailed) return;
+  if (!health.hosted.catch_up.step.empty()) status.catch_up = health.hosted.catch_up;
+  status.strategies.emplace();
+  for (const StrategyHealth& row : health.hosted.strategies)
+    status.strategies->push_back({row.strategy, row.state, row.detail, row.warmup_bars, row.warmup_needed});
+  status.mismatches = health.hosted.mismatch_counts;
 }
 
 std::string halt_text(const ActiveHalt& halt, const Principal& who) {
@@ -45,8 +58,7 @@ std::string halt_text(const ActiveHalt& halt, const Principal& who) {
                                                            : "New entries are halted for some or all "
                                                              "of your subscriptions.") +
            " Positions are kept, and exits are still allowed.";
-  return "New entries for " + text_of(halt.scope) + " are halted by " + (halt.by.empty() ? "a risk check" : halt.by) + ": " +
-         halt.reason;
+  return halted_text(text_of(halt.scope), halt.by, halt.reason);
 }
 
 void add_trading_problems(AccountStatus& status, const TradingState& trading, const Principal& who) {
@@ -58,15 +70,11 @@ void add_trading_problems(AccountStatus& status, const TradingState& trading, co
     status.problems.push_back({"TRADING_HALTED", Severity::critical, std::move(text)});
   }
   if (trading.stopped_actors > 0 && sees_everything(who))
-    status.problems.push_back({"ACTOR_STOPPED", Severity::critical,
-                               "Actors that stopped after repeated failures: " + std::to_string(trading.stopped_actors) +
-                                   ". Their messages are queued until you resume them."});
+    status.problems.push_back({"ACTOR_STOPPED", Severity::critical, stopped_actors_text(trading.stopped_actors)});
   else if (trading.shared_actor_stopped || (who.role == Role::investor && trading.stopped_investors.contains(who.of)))
     status.problems.push_back({"ACTOR_STOPPED", Severity::critical,
                                "A component of the server has stopped. Requests may be queued until an operator resumes it."});
-  if (!trading.reconciled)
-    status.problems.push_back(
-        {"NOT_RECONCILED", Severity::warning, "New entries are denied until the account has been reconciled with the broker."});
+  if (!trading.reconciled) status.problems.push_back({"NOT_RECONCILED", Severity::warning, std::string(not_reconciled_text)});
 }
 
 AccountStatus account_status(const Mirrors& mirrors, const NodeStatus& node, Symbol account, const Principal& who) {
@@ -89,7 +97,7 @@ AccountStatus account_status(const Mirrors& mirrors, const NodeStatus& node, Sym
       status.problems.push_back(
           {"CATCHING_UP", Severity::critical, "This console is catching up with the journal. Its figures are not current yet."});
     if (health) status.leader = health->leader;
-    if (health) add_hosted_problems(status, health->hosted, sees_everything(who));
+    if (health) add_hosted_problems(status, *health, sees_everything(who));
   }
   if (mirror.trading) status.prices_at = mirror.trading->prices_at;
   if (mirror.trading) add_trading_problems(status, *mirror.trading, who);

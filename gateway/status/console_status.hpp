@@ -17,6 +17,16 @@ struct StatusProblem {
 };
 BOOST_DESCRIBE_STRUCT(StatusProblem, (), (code, severity, text, since))
 
+// StrategyHealth without its last bar, which would change the status with every bar.
+struct StrategyCondition {
+  std::string strategy{};
+  std::string state{};
+  std::string detail{};
+  std::uint32_t warmup_bars = 0;
+  std::uint32_t warmup_needed = 0;
+};
+BOOST_DESCRIBE_STRUCT(StrategyCondition, (), (strategy, state, detail, warmup_bars, warmup_needed))
+
 struct AccountStatus {
   AccountId account;
   std::string leader{};  // empty: there is none, or it is unknown
@@ -27,8 +37,14 @@ struct AccountStatus {
   std::optional<Time> prices_at{};
   bool halted = false;
   std::vector<StatusProblem> problems{};  // worst first
+  // Only for operators and auditors.
+  std::optional<CatchUpHealth> catch_up{};
+  std::optional<std::vector<StrategyCondition>> strategies{};
+  std::optional<MismatchCounts> mismatches{};
 };
-BOOST_DESCRIBE_STRUCT(AccountStatus, (), (account, leader, current, age_ms, broker, clock, prices_at, halted, problems))
+BOOST_DESCRIBE_STRUCT(AccountStatus, (),
+                      (account, leader, current, age_ms, broker, clock, prices_at, halted, problems, catch_up, strategies,
+                       mismatches))
 
 struct ConsoleStatus {
   std::string node;

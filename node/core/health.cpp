@@ -10,6 +10,15 @@ namespace {
 
 constexpr std::size_t stale_products_named_max = 5;
 
+struct CatchUpStepName {
+  std::string_view step;
+  std::string_view activity;
+};
+constexpr CatchUpStepName catch_up_steps[] = {{"orders", "looking up open orders"},
+                                              {"reconciliation", "fetching fills and reconciling"},
+                                              {"bars", "fetching missed bars"},
+                                              {"strategies", "evaluating the strategies"}};
+
 template <class T>
 using HealthMembers = boost::describe::describe_members<T, boost::describe::mod_public>;
 
@@ -54,6 +63,42 @@ NodeHealth health_in(const boost::json::object& response) {
   NodeHealth health;
   read_health_value(response, health);
   return health;
+}
+
+std::vector<HealthProblem> problems_of(const AccountHealth& account) {
+  if (account.leader.empty()) return {{"NO_LEADER", "critical", no_leader_text(account), "", account.leader_lost_at}};
+  const HostedHealth& hosted = account.hosted;
+  if (!hosted.problems.empty()) return hosted.problems;
+  std::vector<HealthProblem> problems;
+  if (hosted.clock.empty())
+    problems.push_back({"STATUS_UNKNOWN", "warning", "The account's leader has not reported its status."});
+  if (hosted.broker == "disconnected")
+    problems.push_back({"BROKER_DISCONNECTED", "critical", broker_lost_text(hosted), "", hosted.broker_lost_at});
+  if (!hosted.stale_products.empty())
+    problems.push_back({"PRICES_STALE", "warning", stale_prices_text(hosted), "", hosted.stale_since});
+  return problems;
+}
+
+int catch_up_number(const CatchUpHealth& catch_up) {
+  const auto found = std::ranges::find(catch_up_steps, catch_up.step, &CatchUpStepName::step);
+  return found == std::end(catch_up_steps) ? 0 : static_cast<int>(found - catch_up_steps) + 1;
+}
+
+std::string catch_up_text(const CatchUpHealth& catch_up) {
+  const int number = catch_up_number(catch_up);
+  if (number == 0) return catch_up.step;
+  std::string text = "step " + std::to_string(number) + " of 4, " + std::string(catch_up_steps[number - 1].activity);
+  if (catch_up.total > 0) text += " (" + std::to_string(catch_up.done) + " of " + std::to_string(catch_up.total) + ')';
+  return text;
+}
+
+std::string halted_text(const std::string& scope, std::string_view by, const std::string& reason) {
+  return "New entries for " + scope + " are halted by " + std::string(by.empty() ? "a risk check" : by) + ": " + reason;
+}
+
+std::string stopped_actors_text(std::size_t count) {
+  return "Actors that stopped after repeated failures: " + std::to_string(count) +
+         ". Their messages are queued until you resume them.";
 }
 
 std::string no_leader_text(const AccountHealth& account) {

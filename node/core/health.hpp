@@ -1,5 +1,6 @@
 // The health of a node and its accounts, as the control operation `health` reports it. A node answers that operation by itself,
-// so it is available without a leader. The console's status, /readyz, `tally alert list` and `tally tree` are derived from it.
+// so it is available without a leader. The console's status, /readyz, `tally status`, `tally alert list` and `tally tree` are
+// derived from it.
 #pragma once
 
 #include <boost/describe/class.hpp>
@@ -16,6 +17,52 @@ inline constexpr std::int64_t current_age_ms_max = 2'000;
 // An outage raises an alert in the journal only if it lasts this long.
 inline constexpr std::int64_t outage_alert_after_ms = 5'000;
 
+inline constexpr std::size_t mismatches_listed_max = 20;
+
+struct HealthProblem {
+  std::string code{};
+  std::string severity{};  // critical or warning
+  std::string text{};      // for operators
+  std::string subject{};   // a strategy, a product or an order; empty: the account
+  std::int64_t since = 0;
+
+  bool is_critical() const { return severity == "critical"; }
+};
+BOOST_DESCRIBE_STRUCT(HealthProblem, (), (code, severity, text, subject, since))
+
+struct CatchUpHealth {
+  std::string step{};  // orders, reconciliation, bars or strategies; empty once the account has caught up
+  std::uint32_t done = 0;
+  std::uint32_t total = 0;  // 0: unknown
+};
+BOOST_DESCRIBE_STRUCT(CatchUpHealth, (), (step, done, total))
+
+struct StrategyHealth {
+  std::string strategy{};
+  std::string state{};  // running, warming_up, catching_up, paused, stalled or off
+  std::string detail{};
+  std::int64_t evaluated_through = 0;
+  std::uint32_t warmup_bars = 0;
+  std::uint32_t warmup_needed = 0;
+};
+BOOST_DESCRIBE_STRUCT(StrategyHealth, (), (strategy, state, detail, evaluated_through, warmup_bars, warmup_needed))
+
+// A subscription whose position differs from its source's direction (node/views/position_mismatches.hpp).
+struct MismatchHealth {
+  std::string subscription{};
+  std::string product{};
+  std::string status{};
+  std::string reason{};
+};
+BOOST_DESCRIBE_STRUCT(MismatchHealth, (), (subscription, product, status, reason))
+
+struct MismatchCounts {
+  std::uint32_t working = 0;
+  std::uint32_t pending = 0;
+  std::uint32_t missed = 0;
+};
+BOOST_DESCRIBE_STRUCT(MismatchCounts, (), (working, pending, missed))
+
 // The part that only the node that runs the account knows. Times are nanoseconds on the wall clock, and 0 if unknown.
 struct HostedHealth {
   std::string broker = "unknown";  // connected, disconnected or unknown
@@ -24,8 +71,16 @@ struct HostedHealth {
   std::string clock{};  // live or backtest
   std::vector<std::string> stale_products{};
   std::int64_t stale_since = 0;
+  std::int64_t checked_at = 0;            // when the last check began
+  std::vector<HealthProblem> problems{};  // the critical ones first
+  CatchUpHealth catch_up{};
+  std::vector<StrategyHealth> strategies{};
+  std::vector<MismatchHealth> mismatches{};
+  MismatchCounts mismatch_counts{};
 };
-BOOST_DESCRIBE_STRUCT(HostedHealth, (), (broker, broker_detail, broker_lost_at, clock, stale_products, stale_since))
+BOOST_DESCRIBE_STRUCT(HostedHealth, (),
+                      (broker, broker_detail, broker_lost_at, clock, stale_products, stale_since, checked_at, problems, catch_up,
+                       strategies, mismatches, mismatch_counts))
 
 struct ReplicaHealth {
   std::string node;
@@ -69,7 +124,17 @@ BOOST_DESCRIBE_STRUCT(NodeHealth, (), (node, cluster, nodes, accounts))
 boost::json::object health_json(const NodeHealth& health);
 NodeHealth health_in(const boost::json::object& response);
 
-// Alert texts for operators.
+// Also covers an account without a leader, and a leader of an earlier release, which lists no problems itself.
+std::vector<HealthProblem> problems_of(const AccountHealth& account);
+
+int catch_up_number(const CatchUpHealth& catch_up);  // from 1 to 4, or 0
+
+// Texts for operators.
+inline constexpr std::string_view not_reconciled_text =
+    "New entries are denied until the account has been reconciled with the broker.";
+std::string halted_text(const std::string& scope, std::string_view by, const std::string& reason);
+std::string stopped_actors_text(std::size_t count);
+std::string catch_up_text(const CatchUpHealth& catch_up);
 std::string no_leader_text(const AccountHealth& account);
 std::string broker_lost_text(const HostedHealth& hosted);
 std::string stale_prices_text(const HostedHealth& hosted);

@@ -1,19 +1,14 @@
-// Monitor of a running account's broker connection and price ages. It records an alert when either has failed for
-// outage_alert_after_ms, and another one when it recovers.
-//
-// A price is stale if the risk authority would deny an entry because of its age, and the product has an active subscription or a
-// position. Prices cannot be stale on a clock that the bars drive.
+// Monitor of a running account. Twice a second it observes the broker, the bars, the strategies and the journal, assesses them
+// (health_assessment.hpp), and records the alerts that are due (problem_tracker.hpp).
 #pragma once
 
 #include <chrono>
-#include <condition_variable>
 #include <mutex>
-#include <set>
 #include <thread>
 
 #include "node/account/account_node.hpp"
-#include "node/control/line_socket.hpp"
-#include "node/core/health.hpp"
+#include "node/operations/health_assessment.hpp"
+#include "node/operations/problem_tracker.hpp"
 
 namespace tally {
 
@@ -28,37 +23,25 @@ class HealthMonitor {
  private:
   using Clock = std::chrono::steady_clock;
 
-  // A condition that raises one alert if it lasts, and one when it ends.
-  struct Outage {
-    std::optional<Clock::time_point> began{};
-    std::int64_t began_at = 0;  // on the wall clock
-    bool alerted = false;
-
-    void update(bool failing);
-    bool take_alert();     // true once, when the outage has lasted long enough
-    bool take_recovery();  // true once, after an outage that raised an alert
-  };
-
   void run(const std::stop_token& stop);
-  void check_broker(const std::stop_token& stop);
-  void probe_desk(const std::stop_token& stop);
-  void raise_desk_alerts(const boost::json::value& notes);
-  void check_prices();
-  void refresh_traded_products();
-  void alert(std::string_view rule, Severity severity, std::string text);
+  HostedHealth check(const std::stop_token& stop);
+  HealthObservations initial_observations() const;
+  void refresh_condition();
+  void quote_products_without_bars();
+  void forward_broker_alerts(const std::vector<AlertTriggered>& alerts);
+  void record(AlertTriggered alert);
 
   AccountNode& node_;
+  const Time started_at_;
   mutable std::mutex mutex_;
   HostedHealth health_;  // guarded by mutex_
 
   // The rest belongs to the monitor's thread.
-  Outage broker_, prices_;
-  std::optional<LineSocket> probe_;
-  Time desk_alerts_until_ = wall_clock() + -60 * ns_per_s;  // the desk's alerts up to this time are not raised
-  bool has_desk_ = true;                                    // false once the venue has shown that it is no broker process
-  std::set<ProductId> traded_;
-  std::int64_t price_age_ms_max_ = 0;
-  Offset traded_as_of_ = 0;
+  BrokerProbe probe_;
+  ProblemTracker tracker_;
+  Time broker_alerts_until_ = wall_clock() + -60 * ns_per_s;  // the broker process's alerts up to this time are not forwarded
+  AccountCondition condition_;
+  Offset condition_as_of_ = 0;
   Clock::time_point refresh_not_before_{};
   std::jthread thread_;
 };

@@ -1,0 +1,86 @@
+#include "node/operations/account_condition.hpp"
+
+#include "actors/broker_session/broker_session.hpp"
+#include "actors/netting_book/netting_book.hpp"
+#include "actors/reconciliation/reconciliation.hpp"
+#include "actors/risk_authority/risk_authority.hpp"
+#include "actors/risk_authority/scopes.hpp"
+#include "actors/subscription/subscription.hpp"
+#include "messages/shape.hpp"
+#include "node/views/position_mismatches.hpp"
+
+namespace tally {
+namespace {
+
+void add_risk_problems(const RiskState& risk, std::vector<HealthProblem>& problems) {
+  if (!risk.armed) problems.push_back({"NOT_RECONCILED", "warning", std::string(not_reconciled_text)});
+  const auto add_halt = [&](const TradingScope& scope, const Halt& halt) {
+    problems.push_back({"TRADING_HALTED", "critical", halted_text(text_of(scope), halt.by.text(), halt.reason), text_of(scope)});
+  };
+  if (!risk.halts.empty()) add_halt({}, risk.halts.begin()->second);
+  for (const auto& [scope, halt] : risk.scoped_halts) add_halt(scope, halt);
+  for (const auto& [product, state] : risk.products) {
+    if (state.drift == Quantity{}) continue;
+    const std::string name(product.text());
+    problems.push_back({"DRIFT_OPEN", "warning",
+                        "The broker's position in " + name +
+                            " differs from the books, so entries are denied and exits may wait. See `tally drift list`.",
+                        name});
+  }
+}
+
+void add_order_problems(const BrokerSessionState& session, std::vector<HealthProblem>& problems) {
+  for (const auto& [id, order] : session.open) {
+    if (order.standing.status != OrderStatus::unknown) continue;
+    const std::string name(id.text());
+    problems.push_back({"ORDER_IN_DOUBT", "critical",
+                        "The outcome of order " + name + " is unknown, so further orders in " +
+                            std::string(order.batch.product.text()) +
+                            " wait. If this lasts, look the order up at the broker and see `tally broker resolve --help`.",
+                        name});
+  }
+}
+
+void add_mismatches(ShardReading& reading, AccountCondition& condition) {
+  MismatchCounts& counts = condition.mismatch_counts;
+  for (const PositionMismatch& row : position_mismatches(reading)) {
+    ++(row.status == MismatchStatus::missed    ? counts.missed
+       : row.status == MismatchStatus::pending ? counts.pending
+                                               : counts.working);
+    if (row.rule.text() == "EXIT_UNFILLED")
+      condition.blocked.try_emplace(row.product, "an exit was not filled and is being retried");
+    if (condition.mismatches.size() < mismatches_listed_max)
+      condition.mismatches.push_back({std::string(row.subscription.text()), std::string(row.product.text()),
+                                      std::string(shape::enumerator_name(row.status)), row.reason});
+  }
+}
+
+}  // namespace
+
+AccountCondition read_account_condition(const Journal& journal, Symbol account) {
+  ShardReading reading(journal, account);
+  AccountCondition condition{reading.state<RiskAuthority>(account).limits.mark_age_ms_max};
+  std::set<ProductId> held;
+  reading.for_each<Subscription>([&](Symbol, const Subscription::State& state) {
+    if (!state.investor.empty() && (state.terms.active || state.position != Quantity{})) condition.traded.insert(state.product);
+    if (state.position == Quantity{}) return;
+    held.insert(state.product);
+    condition.holding_sources.insert(state.source);
+  });
+  reading.for_each<NettingBook>([&](Symbol key, const NettingBook::State& book) {
+    const ProductId product(key);
+    if (book.product_ended) condition.ended.insert(product);
+    if (book.bounds && !book.bounds->trades && held.contains(product))
+      condition.blocked[product] = "the broker takes no orders (" + book.bounds->status + ")";
+  });
+  const auto& request = reading.state<Reconciliation>(account).request;
+  condition.reconciling = request && (request->cause == "start" || request->cause == "reconnect");
+  add_risk_problems(reading.state<RiskAuthority>(account), condition.problems);
+  add_order_problems(reading.state<BrokerSession>(account), condition.problems);
+  if (const std::size_t stopped = reading.core().stopped.size(); stopped > 0)
+    condition.problems.push_back({"ACTOR_STOPPED", "critical", stopped_actors_text(stopped)});
+  add_mismatches(reading, condition);
+  return condition;
+}
+
+}  // namespace tally

@@ -1,0 +1,26 @@
+// The part of an account's health that its journal shows.
+#pragma once
+
+#include <set>
+
+#include "node/core/health.hpp"
+#include "persistence/journal.hpp"
+
+namespace tally {
+
+struct AccountCondition {
+  std::int64_t mark_age_ms_max = 0;
+  std::set<ProductId> traded{};                // with an active subscription or a position
+  std::set<ProductId> ended{};                 // expired, delisted or taken over
+  std::set<SignalSourceId> holding_sources{};  // whose subscriptions have a position
+  std::map<ProductId, std::string> blocked{};  // held products that cannot be exited now, with the reason
+  bool reconciling = false;                    // after a start or a reconnect
+  std::vector<HealthProblem> problems{};
+  std::vector<MismatchHealth> mismatches{};  // the first mismatches_listed_max
+  MismatchCounts mismatch_counts{};
+};
+
+// Replays the journal from its last snapshot.
+AccountCondition read_account_condition(const Journal& journal, Symbol account);
+
+}  // namespace tally

@@ -1,0 +1,69 @@
+#include "node/operations/broker_probe.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <boost/json.hpp>
+
+#include "node/venue/venue_protocol.hpp"
+
+namespace tally {
+namespace {
+
+constexpr int probe_connect_seconds = 1;
+
+// An earlier release lacks some of the keys.
+BrokerCondition broker_condition_in(const boost::json::object& status) {
+  const auto text = [](const boost::json::value& object, const char* key) { return std::string(object.at(key).as_string()); };
+  BrokerCondition condition{"connected"};
+  if (!status.at("connected").as_bool()) condition = {"disconnected", std::string(status.at("why").as_string())};
+  if (const auto* live = status.if_contains("live")) condition.dry_run = !live->as_bool();
+  if (const auto* step = status.if_contains("catch_up"); step && step->is_object())
+    condition.catch_up = {text(*step, "step"), step->at("done").to_number<std::uint32_t>(),
+                          step->at("total").to_number<std::uint32_t>()};
+  if (const auto* stuck = status.if_contains("stuck"); stuck && stuck->is_array())
+    for (const boost::json::value& row : stuck->as_array())
+      condition.stuck.push_back({ProductId(text(row, "product")), text(row, "reason")});
+  if (const auto* notes = status.if_contains("notes"))
+    for (const boost::json::value& note : notes->as_array())
+      if (text(note, "severity") == "critical")
+        condition.alerts.push_back({RuleId(text(note, "rule")), Severity::critical, text(note, "subject"), text(note, "text"),
+                                    Time{note.at("at").as_int64()}});
+  return condition;
+}
+
+}  // namespace
+
+// A failed request changes nothing. If the process is down, the account's own session ends too.
+const BrokerCondition& BrokerProbe::poll(bool has_session, const std::stop_token& stop) {
+  if (!has_session) {
+    socket_.reset();
+    is_broker_ = true;
+    return condition_ = {"disconnected", "the node has no session with the broker or venue process at " + address_};
+  }
+  const std::optional<std::string> line = is_broker_ ? request_status(stop) : std::nullopt;
+  if (!line) {
+    socket_.reset();
+    return condition_;
+  }
+  const venue_protocol::FromVenue response = venue_protocol::read_from_venue(*line);
+  const auto* audited = std::get_if<venue_protocol::Audited>(&response);
+  const boost::json::object status = audited ? boost::json::parse(audited->json).as_object() : boost::json::object();
+  is_broker_ = status.contains("connected");
+  return condition_ = is_broker_ ? broker_condition_in(status) : BrokerCondition{"connected"};
+}
+
+std::optional<std::string> BrokerProbe::request_status(const std::stop_token& stop) {
+  try {
+    if (!socket_) socket_ = LineSocket::connect_tcp(address_, probe_connect_seconds);
+    if (!socket_) return std::nullopt;
+    const std::stop_callback interrupt(stop, [this] { socket_->shut_down(); });
+    socket_->give_up_after(venue_protocol::silence_seconds);
+    socket_->write_line(venue_protocol::text_of(venue_protocol::ToVenue(venue_protocol::AskStanding{})));
+    return socket_->read_line(LineSocket::line_max);
+  } catch (const SocketError& error) {
+    spdlog::debug("cannot query the broker process: {}", error.what());
+    return std::nullopt;
+  }
+}
+
+}  // namespace tally

@@ -1,0 +1,38 @@
+// Polls the status of an account's broker process, over a connection of its own.
+#pragma once
+
+#include <stop_token>
+
+#include "messages/message.hpp"
+#include "node/control/line_socket.hpp"
+#include "node/core/health.hpp"
+#include "venues/market_queries.hpp"
+
+namespace tally {
+
+struct BrokerCondition {
+  std::string connection = "unknown";  // connected, disconnected or unknown
+  std::string detail{};
+  bool dry_run = false;
+  CatchUpHealth catch_up{};
+  std::vector<StuckProduct> stuck{};
+  std::vector<AlertTriggered> alerts{};  // its recent critical ones
+};
+
+class BrokerProbe {
+ public:
+  explicit BrokerProbe(std::string address) : address_(std::move(address)) {}
+
+  // Two connections must be up: the node's session with the broker process, and that process's with the broker.
+  const BrokerCondition& poll(bool has_session, const std::stop_token& stop);
+
+ private:
+  std::optional<std::string> request_status(const std::stop_token& stop);
+
+  const std::string address_;
+  std::optional<LineSocket> socket_;
+  bool is_broker_ = true;  // false once the venue has shown that it is a simulated one
+  BrokerCondition condition_;
+};
+
+}  // namespace tally

@@ -1,0 +1,141 @@
+#include "node/operations/health_assessment.hpp"
+
+#include "files/time_text.hpp"
+#include "market/bars/timeframe.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::int64_t stalled_after_ns = 300 * ns_per_s;
+
+std::int64_t live_bar_length(const BarProgress& progress) {
+  try {
+    return progress.interval.empty() ? 0 : bars::bar_length_of(progress.interval);
+  } catch (const bars::TimeframeError&) {
+    return 0;  // the first bar will give the length
+  }
+}
+
+// Before its first bar, a product is treated as if it had received the last one before the start.
+LastBar expected_bars(const HealthObservations& seen, ProductId product, std::int64_t default_length_ns = 0) {
+  if (const LastBar last = seen.market.last_bar(product); last.length_ns > 0) return last;
+  const std::int64_t live = live_bar_length(seen.bars), length = live > 0 ? live : default_length_ns;
+  return length > 0 ? LastBar{seen.started_at + -(seen.started_at.ns % std::min(length, ns_per_day)), length} : LastBar{};
+}
+
+bool is_bar_overdue(const HealthObservations& seen, ProductId product, const LastBar& last, std::int64_t grace_ns) {
+  const bool follows_local_days = last.length_ns >= ns_per_day && last.closed_at.ns % ns_per_day != 0;  // one has 25 hours
+  return is_bar_due(last, seen.now + -(grace_ns + (follows_local_days ? ns_per_day / 24 : 0)), seen.market.closures(product));
+}
+
+bool has_stale_price(const HealthObservations& seen, ProductId product) {
+  const std::vector<MarketClosure> closures = seen.market.closures(product);
+  const std::int64_t age_ms_max = seen.account.mark_age_ms_max;
+  const auto mark = seen.market.mark(product);
+  if (mark && open_time_between(mark->at, seen.now, closures) / ns_per_ms <= age_ms_max) return false;
+  const LastBar last = expected_bars(seen, product);
+  const bool closed = !closures.empty() && is_closed(closures.back(), seen.now);
+  if (last.length_ns == 0 || (!closed && last.length_ns / ns_per_ms <= age_ms_max)) return true;
+  return is_bar_overdue(seen, product, last, std::min(age_ms_max, stalled_after_ns / ns_per_ms) * ns_per_ms);
+}
+
+std::uint32_t progress_count(std::uint64_t count) {
+  return static_cast<std::uint32_t>(std::min<std::uint64_t>(count, UINT32_MAX));
+}
+
+CatchUpHealth catch_up_of(const HealthObservations& seen) {
+  if (!seen.broker.catch_up.step.empty()) return seen.broker.catch_up;
+  if (seen.broker.connection != "connected") return {"orders"};
+  if (seen.account.reconciling || seen.bars.phase == BarPhase::awaiting_facts) return {"reconciliation"};
+  if (seen.bars.phase == BarPhase::fetching) return {"bars", seen.bars.products_done, seen.bars.products};
+  const auto behind = std::ranges::find(seen.strategies, StrategyProgress::State::catching_up, &StrategyProgress::state);
+  if (behind == seen.strategies.end()) return {};
+  return {"strategies", progress_count(behind->done), progress_count(behind->total)};
+}
+
+// Empty if the strategy's bars are on time.
+std::string missing_bars_text(const HealthObservations& seen, const StrategyProgress& strategy) {
+  for (const StrategyProgress::Product& role : strategy.products) {
+    const LastBar last = expected_bars(seen, role.product, role.bar_ns);
+    if (!seen.account.ended.contains(role.product) && is_bar_overdue(seen, role.product, last, stalled_after_ns))
+      return "no bar of " + std::string(role.product.text()) + " has arrived since " + iso_time(last.closed_at) +
+             ". If its market has been open, check the price feed";
+  }
+  return {};
+}
+
+void add_strategy_health(const HealthObservations& seen, const StrategyProgress& strategy, HostedHealth& health) {
+  const std::string name(strategy.strategy.text());
+  const bool holds = seen.account.holding_sources.contains(strategy.strategy);
+  StrategyHealth row{name, std::string(strategy.state_name()), strategy.text,
+                     std::max<std::int64_t>(strategy.evaluated_through.ns, 0)};
+  const auto add = [&](const char* code, bool critical, const std::string& text) {
+    health.problems.push_back(
+        {code, critical ? "critical" : "warning", "Strategy " + name + text + (text.ends_with('.') ? "" : "."), name});
+  };
+  const std::string missing = seen.live_clock && health.catch_up.step.empty() ? missing_bars_text(seen, strategy) : "";
+  if (!strategy.on) {
+    row.state = "off";
+    if (holds) add("STRATEGY_OFF", false, " is switched off, so its stop-losses do not protect its open positions");
+  } else if (strategy.is_stopped()) {
+    add(strategy.state == StrategyProgress::State::paused ? "STRATEGY_PAUSED" : "STRATEGY_STALLED", true,
+        " is " + row.state + ", so its stop-losses do not fire: " + row.detail);
+  } else if (!missing.empty()) {
+    row.state = "stalled";
+    row.detail = missing;
+    add("STRATEGY_STALLED", holds || seen.knows_hours, " is stalled, so a stop-loss may not fire: " + missing);
+  } else if (strategy.state == StrategyProgress::State::warming_up && seen.live_clock) {
+    add("STRATEGY_WARMING_UP", false, " is " + strategy.text);
+  }
+  if (strategy.state == StrategyProgress::State::warming_up) {
+    row.warmup_bars = progress_count(strategy.done);
+    row.warmup_needed = progress_count(strategy.total);
+  }
+  health.strategies.push_back(std::move(row));
+}
+
+void add_stuck_products(const HealthObservations& seen, HostedHealth& health) {
+  constexpr std::int64_t report_lag_ns = 60 * ns_per_s;  // the hours and the instrument are reported separately
+  std::map<ProductId, std::string> stuck;
+  for (const auto& [product, reason] : seen.account.blocked) {
+    const bool open = open_time_between(seen.now + -report_lag_ns, seen.now, seen.market.closures(product)) == report_lag_ns;
+    if (open && seen.live_clock && health.catch_up.step.empty()) stuck[product] = reason;
+  }
+  for (const auto& [product, reason] : seen.bars.stuck) stuck[product] = "its missing bars cannot be fetched (" + reason + ")";
+  for (const auto& [product, reason] : seen.broker.stuck) stuck[product] = reason;
+  for (const auto& [product, reason] : stuck) {
+    const std::string name(product.text());
+    health.problems.push_back({"PRODUCT_STUCK", "critical",
+                               std::string(name).append(" is stuck, so its exits may wait: ").append(reason).append("."), name});
+  }
+}
+
+}  // namespace
+
+HostedHealth assess_health(const HealthObservations& seen) {
+  HostedHealth health{seen.broker.connection, seen.broker.detail};
+  health.clock = seen.live_clock ? "live" : "backtest";
+  health.catch_up = catch_up_of(seen);
+  health.mismatches = seen.account.mismatches;
+  health.mismatch_counts = seen.account.mismatch_counts;
+  if (health.broker == "disconnected")
+    health.problems.push_back({"BROKER_DISCONNECTED", "critical", broker_lost_text(health)});
+  else if (!health.catch_up.step.empty() && seen.live_clock)
+    health.problems.push_back(
+        {"ACCOUNT_CATCHING_UP", "warning",
+         "The account is catching up: " + catch_up_text(health.catch_up) + ". Signals and stop-losses may be delayed."});
+  if (seen.broker.dry_run)
+    health.problems.push_back(
+        {"DRY_RUN", "warning", "The broker process sends no orders, not even exits. To trade, start it with --live."});
+  for (const StrategyProgress& strategy : seen.strategies) add_strategy_health(seen, strategy, health);
+  add_stuck_products(seen, health);
+  for (const ProductId product : seen.account.traded)
+    if (seen.live_clock && !seen.account.ended.contains(product) && has_stale_price(seen, product))
+      health.stale_products.emplace_back(product.text());
+  std::ranges::sort(health.stale_products);
+  if (!health.stale_products.empty()) health.problems.push_back({"PRICES_STALE", "warning", stale_prices_text(health)});
+  health.problems.insert(health.problems.end(), seen.account.problems.begin(), seen.account.problems.end());
+  return health;
+}
+
+}  // namespace tally

@@ -1,0 +1,29 @@
+// The rules that turn observations of a running account into its health. They do no I/O.
+//
+// If there is no problem, a stop-loss would fire: bars arrive, every strategy evaluates them, and an exit can reach the broker.
+// A closed market is no problem, and neither is the wait for a bar that has not closed yet.
+#pragma once
+
+#include "node/core/market_view.hpp"
+#include "node/operations/account_condition.hpp"
+#include "node/operations/broker_probe.hpp"
+#include "node/strategies/strategy_progress.hpp"
+
+namespace tally {
+
+struct HealthObservations {
+  const MarketView& market;
+  const AccountCondition& account;
+  BrokerCondition broker{};
+  BarProgress bars{};
+  std::vector<StrategyProgress> strategies{};
+  bool live_clock = false;   // otherwise the bars drive the clock, and cannot be late
+  bool knows_hours = false;  // the venue reports when its markets are closed
+  Time started_at{};
+  Time now{};
+};
+
+// Leaves out the times since which each problem has lasted.
+HostedHealth assess_health(const HealthObservations& seen);
+
+}  // namespace tally
