@@ -19,6 +19,8 @@
 #include "messages/shape.hpp"
 #include "node/broker/broker_process.hpp"
 #include "node/broker/local_checks.hpp"
+#include "node/config/profile.hpp"
+#include "node/external/warm_up_checks.hpp"
 #include "node/broker/missed_trade.hpp"
 #include "node/broker/resolve_order.hpp"
 
@@ -115,6 +117,11 @@ void check_broker(const CommandLine& line, const BrokerOptions& asked) {
   if (line.where.data && !traits_unknown)
     checks.insert(checks.begin() + history_row,
                   check_trade_history(config, traits_of(config, adapter->traits()), {*line.where.data}, line.where.profile));
+  if ((line.where.data || line.where.profile) && !traits_unknown) {
+    const auto file =
+        line.where.profile ? *line.where.profile : profile_file({}, *line.where.data, std::string(config.account.text()));
+    for (BrokerCheck& one : warm_up_checks(config, read_profile(file).strategies)) checks.push_back(std::move(one));
+  }
   static constexpr const char* words[] = {"good", "warning", "MISSING"};
   Table table({{"CHECK"}, {"RESULT"}, {"DETAILS"}});
   json::array rows;

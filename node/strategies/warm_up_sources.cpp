@@ -86,7 +86,7 @@ WarmUpBars WarmUpSources::take(const WarmUpRequest& request, std::span<const Bar
   std::map<ProductId, WarmUpSeries> recorded_series;
   const std::int64_t too_long_ns = bars::bar_length_of(request.anchor) / 2 * 3;
   for (const BarObserved& bar : recorded)
- if (bar.closed_at - bar.opened_at < too_long_ns) recorded_series[bar.product].push_back(bar);
+    if (bar.closed_at - bar.opened_at < too_long_ns) recorded_series[bar.product].push_back(bar);
   const auto download = downloads_.find(request.key);
   const bool has_download = download != downloads_.end() && download->second.poll();
   WarmUpBars all;
