@@ -59,6 +59,7 @@ class Scenario:
         self.decimals = 3 if rules.rounds_to_cents and not facade else 2
         self.products = PRODUCTS[:max(2, len(self.recipe.roles))]
         self.times = self.bar_times()
+        self.draw_calendar(Random(-seed - 1000), facade)
 
     def __str__(self):
         return f"{self.strategy}, {'always open' if self.always_open else 'exchange hours'}"
@@ -81,6 +82,16 @@ class Scenario:
                     times.append(time)
         return sorted(times)
 
+    def draw_calendar(self, random, facade):
+        """The time zone of the ex-dates, a split within the history, and a holiday of the last product alone."""
+        is_daily_stock = self.recipe.daily and not self.always_open
+        self.zone = "America/New_York" if is_daily_stock and (facade or random.random() < 0.5) else "UTC"
+        self.past_facts, self.missing_bar = [], None
+        if is_daily_stock and "adjusted_history" in self.adapter.features and random.random() < 0.4:
+            self.past_facts = [(self.times[self.recipe.history - 8], self.products[0], "split", (4, 1))]
+        if is_daily_stock and not facade and random.random() < 0.3:
+            self.missing_bar = self.products[-1], random.choice(self.times[self.recipe.history + 1:-3])
+
     def draw_facts(self):
         """Returns (time, product, kind, value) for a split and a dividend."""
         if not self.has_facts:
@@ -100,6 +111,8 @@ class Scenario:
             price = opening * math.exp(volatility * random.gauss(drift + 1.5 * math.sin(phase + math.tau * index / period), 1))
             if index == len(self.times) - 3:
                 price *= 1 - 12 * volatility
+            if (product, time) == self.missing_bar:
+                continue
             ratio = math.prod(value[0] / value[1] for day, of, kind, value in facts
                               if (of, kind) == (product, "split") and day <= time)
             prices = (opening, max(opening, price) * (1 + volatility / 4), min(opening, price) * (1 - volatility / 4), price)
@@ -108,7 +121,7 @@ class Scenario:
 
     def write(self, directory):
         """Writes a backtest's configuration and returns its path. Each call draws new prices."""
-        facts = self.draw_facts()
+        facts = self.past_facts + self.draw_facts()
         for product in self.products:
             (directory / f"{product}.csv").write_text(self.draw_prices(product, facts))
         (directory / "facts.csv").write_text("date,product,kind,new,old,amount\n" + "".join(
@@ -122,7 +135,7 @@ class Scenario:
             "account": {"currency": self.currency},
             "products": [{"product": product, "lot": 1, "tick": 10**-self.decimals} for product in self.products],
             "bars": [{"product": product, "file": f"{product}.csv", "adjusted": "none"} for product in self.products],
-            **({"facts": [{"file": "facts.csv"}]} if facts else {}),
+            **({"facts": [{"file": "facts.csv", "fileZone": self.zone}]} if facts else {}),
             "strategies": [{"file": str(ROOT / f"cfg/strategies/{self.strategy}.yaml"), "name": name, "anchor": timeframe,
                             "bind": bind, "parameters": self.recipe.parameters} for name, bind in bindings.items()],
             "costs": {"takerFee": 0, "makerFee": 0, "perUnit": 0.01, "halfSpreadTicks": 1},

@@ -87,7 +87,7 @@ def wire_fill(fill: Fill, currency: str) -> Json:
 
 def wire_fact(posting: Posting) -> Json:
     fact = posting.fact
-    row = {"id": posting.id, "kind": fact["kind"], "time": to_iso(posting.time), "symbol": fact["product"],
+    row = {"id": posting.id, "kind": fact["kind"], "time": to_iso(fact["effective_at"]), "symbol": fact["product"],
            "amount": plain(posting.amount)}
     if fact["kind"] == "split":
         return {**row, "new_shares": str(fact["new_shares"]), "old_shares": str(fact["old_shares"]),

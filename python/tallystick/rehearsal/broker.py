@@ -153,7 +153,7 @@ class MockBroker:
         bars = self.markets[product].bars_between(start, min(end, self.published_until[product]))
         for split in self._past_splits(product) if adjusted else []:
             ratio = split_ratio(split)
-            bars = [bar if bar.time >= split["effective_at"] else
+            bars = [bar if bar.time + self.plan.bar_length > split["effective_at"] else
                     Bar(bar.time, round(bar.open / ratio, 9), round(bar.high / ratio, 9), round(bar.low / ratio, 9),
                         round(bar.close / ratio, 9), round(bar.volume * ratio, 9)) for bar in bars]
         return bars

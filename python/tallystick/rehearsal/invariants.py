@@ -13,6 +13,9 @@ from .record import AccountRecord
 from .stack import ACCOUNT, Stack
 
 DIRECTIONS = {1: "long", 0: "flat", -1: "short"}
+# The mock broker rejects no valid order for good, so a rejection is temporary too.
+TEMPORARY_OBSTACLES = {"NOT_RECONCILED", "MARK_MISSING", "MARK_STALE", "NOT_TRADING", "MARKET_CLOSED", "BROKER_UNAVAILABLE",
+                       "RATE_LIMITED", "NOT_AT_VENUE", "ORDER_DENIED", "ORDER_REJECTED"}
 
 
 @dataclass(frozen=True)
@@ -84,13 +87,15 @@ def check_positions(seen: Observation, broker: MockBroker, backtest: AccountReco
         if position.compare(0) == direction:
             continue
         text = f"{name} holds {plain(position)} {product}, but {source} is {DIRECTIONS[direction]}"
-        if position and broker.markets[product].trading_bar(seen.time):
+        listed, is_open = seen.mismatches.get(name, {}), broker.markets[product].trading_bar(seen.time)
+        if position and is_open:
             yield Violation("lost exit", f"{text}, and the market is open")
-        elif not seen.mismatches.get(name, {}).get("reason"):
+        elif not listed.get("reason"):
             yield Violation("position", f"{text}, and it is not listed with a reason")
-        elif seen.mismatches[name]["status"] == "working" and broker.markets[product].trading_bar(seen.time):
-            if not broker.open_orders():
-                yield Violation("position", f"{text}, and it is listed as working without an order at the broker")
+        elif listed["status"] == "working" and is_open and not broker.open_orders():
+            yield Violation("position", f"{text}, and it is listed as working without an order at the broker")
+        elif listed["status"] == "missed" and listed["rule"] in TEMPORARY_OBSTACLES:
+            yield Violation("lost entry", f"{text}, and the entry is not tried again", listed["reason"])
 
 
 def check_final_books(live: AccountRecord, broker: MockBroker) -> Iterator[Violation]:
