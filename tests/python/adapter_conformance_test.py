@@ -38,7 +38,8 @@ class Conformance(ProgramTest):
 
     def test_the_example_passes_every_scenario(self):
         finished, rows = self.conformance("--kills", os.environ.get("TALLY_BROKER_KILLS", "5"))
-        self.assertEqual([row["result"] for row in rows.values()], ["passed"] * 13, finished.stdout + finished.stderr)
+        self.assertEqual(rows.pop("adjusted-bars")["result"], "skipped")
+        self.assertEqual([row["result"] for row in rows.values()], ["passed"] * 18, finished.stdout + finished.stderr)
         self.assertEqual(finished.returncode, 0)
 
     def test_every_line_follows_the_published_schema(self):
@@ -48,7 +49,7 @@ class Conformance(ProgramTest):
                   "            log.write(json.dumps([request, response]) + '\\n')\n"
                   "            globals()['write'](response)\n"
                   "        try:\n            method = getattr")
-        for scenario in "check", "change", "rate-limit":
+        for scenario in "check", "change", "rate-limit", "clock", "quote":
             self.assertEqual(self.conformance("--only", scenario)[0].returncode, 0)
         validator = jsonschema.Draft202012Validator(SCHEMA)
         methods = set()
@@ -61,7 +62,7 @@ class Conformance(ProgramTest):
                 validator.evolve(schema=SCHEMA["$defs"][name]).validate(response["result"])
             methods.add(request["method"])
         published = {request["properties"]["method"]["const"] for request in SCHEMA["$defs"]["Request"]["oneOf"]}
-        self.assertEqual(published - methods - {"time", "quote"}, {"history"})
+        self.assertEqual(published - methods, {"history"})
         self.assertFalse(validator.is_valid({"id": "1", "method": "fills", "params": {"since": 1767623400}}))
 
     def test_an_adapter_that_repeats_an_order_fails(self):
@@ -84,6 +85,32 @@ class Conformance(ProgramTest):
     def test_an_adapter_that_prints_to_standard_output_fails(self):
         self.edit("tested.py", '        self.request("DELETE"', '        write("cancelling")\n        self.request("DELETE"')
         self.assert_fails("duplicates", "not a JSON object")
+
+    def test_an_adapter_that_does_not_keep_a_declared_capability_fails(self):
+        self.edit("tested.py", ', expires=params["deadline"]', "")
+        self.assert_fails("late-order", "after its deadline")
+        self.edit("tested.py", '"late_orders": "deadline"', '"late_orders": "unique_id"')
+        self.assert_fails("late-order", "client id of a filled order")
+        self.edit("mock_broker.py", 'fault == "reject"', 'fault == "repeated_id"')
+        self.assert_fails("late-order", "Respond `unknown`")
+        self.edit("tested.py", '{"time": self.request("GET", "/account")["time"]}',
+                  '{"time": datetime.now(timezone.utc).strftime("%FT%TZ")}')
+        self.assert_fails("clock", "while the broker was down")
+        self.edit("tested.py", '"price": trade["price"]', '"price": trade["size"]')
+        self.assert_fails("quote", "the mock trades at 100")
+        self.edit("mock_broker.py", "CENT, ROUND_HALF_UP", 'CENT, "ROUND_DOWN"')
+        self.assert_fails("rounding", "`cash_rounding` is 0.01")
+        self.edit("mock_broker.py", "TRADES_PER_PAGE = 100", "TRADES_PER_PAGE = 3")
+        self.edit("tested.py", 'params.get("paged") or not cursor', "True")
+        self.assert_fails("paging", "without `paged`, the adapter lists 3 fills")
+
+    def test_an_adapter_that_ignores_a_request_for_adjusted_bars_fails(self):
+        self.edit("tested.py", '"quotes": True', '"adjusted_history": True')
+        self.edit("tested.py", '"bars": page["bars"]',
+                  '"bars": [{"time": (datetime.now() - timedelta(6)).strftime("%FT00:00:00Z"), '
+                  '**dict.fromkeys(["open", "high", "low", "close", "volume"], "100")}]')
+        self.edit("mock_broker.py", "def on_release", "def on_split_prices(self, symbol): return {}\n    def on_release")
+        self.assert_fails("adjusted-bars", "a close of 100 is adjusted to 100")
 
     def test_an_order_id_is_shortened_for_a_broker_that_limits_its_length(self):
         self.edit("tested.py", '"client_id_max_length": "32"', '"client_id_max_length": "16"')

@@ -103,7 +103,9 @@ class CcxtTest(AccountTest):
                 with self.subTest(market):
                     self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
                     unpassed = [row["scenario"] for row in json.loads(finished.stdout) if row["result"] != "passed"]
-                    self.assertEqual(unpassed, ["reversal"] if market[1] == SPOT else [])
+                    skipped = {"reversal": market[1] == SPOT, "rounding": market[0] not in ("binance", "bybit"),
+                               "adjusted-bars": True}
+                    self.assertEqual(unpassed, [name for name in skipped if skipped[name]])
 
     def spot_round_trip(self, exchange, held):
         self.go_live(exchange, SPOT, ann=40000, bob=20000)
