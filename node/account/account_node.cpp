@@ -277,6 +277,7 @@ void AccountNode::start_strategies(bool files_at_start) {
     node_->submit(account(), std::move(messages), producer, [answer](const Outcome& outcome) { answer->set_value(outcome); });
     return answer->get_future();
   };
+  if (live_marks_) ports.closures = [this](ProductId product) { return live_marks_->closures(product); };
   ports.mark = [this](ProductId product) { return market_.mark(product); };
   ports.live = profile_.clock == ClockChoice::live;
   ports.has_history = ports.live && venue_is_remote();

@@ -73,6 +73,7 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
   if (node_.venue_is_remote()) seen.broker = probe_.poll(node_.venue_connected(), stop);
   forward_broker_alerts(seen.broker.alerts);
   seen.bars = node_.tape().progress();
+  if (node_.strategies()) seen.strategies = node_.strategies()->progress();
   refresh_condition();
   seen.knows_hours = node_.live_marks() && node_.live_marks()->quotes().is_supported();
   if (seen.knows_hours && seen.bars.interval.empty()) quote_products_without_bars();

@@ -12,6 +12,10 @@ ValuationPrices::ValuationPrices(const AccountBooks& books, std::vector<Valuatio
 }
 
 void ValuationPrices::read_from(BarTape* tape) {
+  if (tape && last_read_ && !still_holds(*tape, last_read_)) {  // the venue has a new journal
+    last_read_.reset();
+    tape_next_ = 1;
+  }
   tape_ = tape;
   tape_end_ = tape ? tape->end().value_or(0) : 0;
 }
@@ -49,6 +53,7 @@ void ValuationPrices::read_bars(Time until) {
     if (tape_next_ > tape_end_) return;
     const BarTape::Piece piece = tape_->read(tape_next_);
     tape_next_ = piece.through < tape_next_ ? tape_end_ + 1 : piece.through + 1;
+    if (!piece.entries.empty()) last_read_ = piece.entries.back();
     for (const EntryPtr& entry : piece.entries)
       for (const Event& event : entry->events)
         if (const auto* bar = std::get_if<BarObserved>(&event.body);

@@ -62,6 +62,7 @@ class ValuationPrices {
   BarTape* tape_ = nullptr;
   Offset tape_end_ = 0;
   Offset tape_next_ = 1;
+  EntryPtr last_read_;
   std::deque<std::pair<ProductId, DatedPrice>> ahead_;  // the rest of one piece of the tape
   std::map<std::pair<Time, ProductId>, Price> closes_ahead_;
   Offset closes_read_ = 0;

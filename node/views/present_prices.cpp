@@ -37,13 +37,14 @@ std::vector<MarkCaptured> last_prices(BarTape& tape, std::set<ProductId> product
   const Offset oldest = end > looked_back ? end - looked_back : 0;
   for (Offset to = end; to > oldest && !products.empty();) {
     const Offset from = to > piece ? to - piece + 1 : 1;
-    std::map<ProductId, MarkCaptured> found;  // of this piece, whose later bars come last
+    std::map<ProductId, MarkCaptured> found;  // the newest of this piece
     for (Offset at = from; at <= to;) {
       const BarTape::Piece read = tape.read(at);
       for (const EntryPtr& entry : read.entries)
         for (const Event& event : entry->events)
           if (const auto* bar = std::get_if<BarObserved>(&event.body);
-              bar && entry->offset <= to && products.contains(bar->product))
+              bar && entry->offset <= to && products.contains(bar->product) &&
+              (!found.contains(bar->product) || found.at(bar->product).at <= bar->closed_at))
             found[bar->product] = {bar->product, bar->close, "venue:bar-close", bar->closed_at, {}};
       if (read.through < at) break;
       at = read.through + 1;
