@@ -305,7 +305,8 @@ std::vector<AccountingGenerator> all() {
 const std::vector<AccountingGenerator>& accounting_generators() {
   static const std::vector<AccountingGenerator> rows = [] {
     std::vector<AccountingGenerator> all = accounting_steps::all();
-    for (AccountingGenerator& generator : fact_generators()) all.push_back(std::move(generator));
+    for (const auto section : {fact_generators, closing_generators})
+      for (AccountingGenerator& generator : section()) all.push_back(std::move(generator));
     return all;
   }();
   return rows;

@@ -21,6 +21,7 @@ class AccountingWorld {
   IdempotencyKey next_key() { return IdempotencyKey("k" + std::to_string(++keys_)); }
   // Returns whether the account accepted it.
   bool command(Message command);
+  bool submit(const Message& input);  // one that the node makes itself
   // A command or a broker's report of a fact. It must be accepted, and must send no order of its own.
   void book(const AccountFact& fact, bool by_broker);
   void deliver_reports();
@@ -60,7 +61,6 @@ class AccountingWorld {
  private:
   void start();
   void finish();
-  bool submit(const Message& input);
   void run_deadlines(Time until, bool responds);
   // Reads the new journal entries, checks them, and passes their effects to the broker. Returns whether none is a denial.
   bool observe();
@@ -111,6 +111,7 @@ struct AccountingGenerator {
 
 const std::vector<AccountingGenerator>& accounting_generators();
 std::vector<AccountingGenerator> fact_generators();
+std::vector<AccountingGenerator> closing_generators();
 
 // Lets the broker settle or exercise each contract when it expires.
 void schedule_expiries(AccountingWorld& world);

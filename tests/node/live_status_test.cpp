@@ -1,0 +1,154 @@
+// The rules for overdue bars, quotes, closing marks and the status.
+#include "node/marks/broker_prices.hpp"
+#include "node/marks/daily_closes.hpp"
+#include "node/operations/health_assessment.hpp"
+#include "node/operations/problem_tracker.hpp"
+#include "tests/catch.hpp"
+
+using namespace tally;
+
+namespace {
+
+const ProductId spy("SPY");
+
+// Day 0 is a Monday.
+Time moment(int day, int hour = 0, int minute = 0) {
+  return Time{(1'704'067'200 + day * 86'400LL + hour * 3'600LL + minute * 60LL) * ns_per_s};
+}
+MarketClosure night_after(int day) { return {moment(day, 21), moment(day + (day == 4 ? 3 : 1), 14, 30)}; }
+
+BarObserved bar_until(Time close, std::int64_t length_ns = ns_per_day, std::int64_t whole = 100) {
+  const Price price = Price::whole(whole);
+  return {spy, price, price, price, price, {}, close + -length_ns, close};
+}
+
+struct WatchedAccount {
+  MarketView market;
+  AccountCondition account{120'000, {spy}, {}, {SignalSourceId("trend")}};
+  HealthObservations seen{market, account, {"connected"}, {}, {{SignalSourceId("trend"), StrategyProgress::State::running}},
+                          true,   true};
+
+  WatchedAccount() { seen.strategies[0].products = {{spy}}; }
+  std::string codes() const {
+    std::string all;
+    for (const HealthProblem& problem : assess_health(seen).problems) all += (all.empty() ? "" : " ") + problem.code;
+    return all;
+  }
+};
+
+}  // namespace
+
+TEST_CASE("Bars are overdue only after the market has been open") {
+  struct Case {
+    const char* name;
+    BarObserved last;
+    std::vector<int> nights;
+    Time now;
+    bool overdue;
+  };
+  constexpr std::int64_t minute = 60 * ns_per_s;
+  const Case cases[] = {
+      {"the wait for a daily bar", bar_until(moment(1)), {}, moment(1, 23), false},
+      {"a 24-hour market's missing bar", bar_until(moment(1)), {}, moment(2, 0, 6), true},
+      {"a weekend", bar_until(moment(5)), {3, 4}, moment(6, 12), false},
+      {"Monday's session", bar_until(moment(5)), {4}, moment(7, 18), false},
+      {"a start on Monday evening", bar_until(moment(5)), {7}, moment(7, 22), false},
+      {"Friday's missing bar", bar_until(moment(4)), {4}, moment(5, 1), true},
+      {"the same on Monday evening", bar_until(moment(4)), {4, 7}, moment(7, 22), true},
+      {"minute bars at night", bar_until(moment(0, 20, 57), minute), {0}, moment(1, 3), false},
+      {"minute bars at the open", bar_until(moment(0, 21), minute), {0}, moment(1, 14, 31), false},
+      {"minute bars that do not resume", bar_until(moment(0, 21), minute), {0}, moment(1, 14, 40), true},
+  };
+  for (const Case& c : cases) {
+    CAPTURE(c.name);
+    WatchedAccount a;
+    a.market.show(c.last, {}, "bar");
+    for (const int day : c.nights) a.market.set(MarketHoursReported{spy, night_after(day), {}});
+    a.seen.now = c.now;
+    CHECK(a.codes() == (c.overdue ? "STRATEGY_STALLED PRICES_STALE" : ""));
+    a.market.set(MarkCaptured{spy, Price::whole(100), "venue:quote", c.now, {}});
+    CHECK(a.codes() == (c.overdue ? "STRATEGY_STALLED" : ""));
+  }
+}
+
+TEST_CASE("Whatever keeps a stop-loss from firing is a problem") {
+  const std::pair<const char*, void (*)(WatchedAccount&)> cases[] = {
+      {"BROKER_DISCONNECTED", [](WatchedAccount& a) { a.seen.broker.connection = "disconnected"; }},
+      {"DRY_RUN", [](WatchedAccount& a) { a.seen.broker.dry_run = true; }},
+      {"ACCOUNT_CATCHING_UP", [](WatchedAccount& a) { a.seen.bars.phase = BarPhase::fetching; }},
+      {"ACCOUNT_CATCHING_UP", [](WatchedAccount& a) { a.seen.strategies[0].state = StrategyProgress::State::catching_up; }},
+      {"STRATEGY_PAUSED", [](WatchedAccount& a) { a.seen.strategies[0].state = StrategyProgress::State::paused; }},
+      {"STRATEGY_OFF", [](WatchedAccount& a) { a.seen.strategies[0].on = false; }},
+      {"PRODUCT_STUCK",
+       [](WatchedAccount& a) {
+         a.seen.bars.stuck = {{spy, "503"}};
+       }},
+      {"PRODUCT_STUCK", [](WatchedAccount& a) { a.account.blocked[spy] = "halted"; }},
+  };
+  for (const auto& [code, cause] : cases) {
+    WatchedAccount a;
+    a.seen.now = moment(1, 12);
+    a.market.show(bar_until(moment(1)), {}, "bar");
+    cause(a);
+    CHECK(a.codes() == code);
+  }
+}
+
+TEST_CASE("A problem that lasts raises one alert, and one when it ends") {
+  ProblemTracker tracker;
+  const auto alerts_at = [&](int seconds, int stuck) {
+    HostedHealth health;
+    for (int i = 0; i < stuck; ++i) health.problems.push_back({"PRODUCT_STUCK", "critical", "", std::to_string(i)});
+    return tracker.update(health, moment(0) + seconds * ns_per_s);
+  };
+  CHECK(alerts_at(0, 1).empty());
+  CHECK(alerts_at(4, 0).empty());
+  CHECK(alerts_at(5, 1).empty());
+  CHECK(alerts_at(10, 1).at(0).severity == Severity::critical);
+  CHECK(alerts_at(99, 1).empty());
+  CHECK(alerts_at(100, 0).at(0).rule.text() == "PRODUCT_RECOVERED");
+  CHECK(alerts_at(101, 1'000).empty());
+  CHECK(alerts_at(110, 1'000).size() == 20);
+}
+
+TEST_CASE("A quote does not displace the close of a bar that is about to arrive") {
+  const auto time_of = [](Time traded, Time now, MarketClosure closure = {}) {
+    return quote_time(traded, now, closure, {moment(1), ns_per_day}, 120 * ns_per_s);
+  };
+  CHECK(time_of(moment(2) + ns_per_s, moment(2) + ns_per_s) < moment(2));
+  CHECK(time_of(moment(2, 0, 5), moment(2, 0, 5)) == moment(2, 0, 5));
+  CHECK(time_of(moment(9), moment(1, 12)) == moment(1, 12));
+  CHECK(time_of(moment(1, 20, 50), moment(1, 22), night_after(1)) == moment(1, 21));
+  CHECK(time_of(moment(0, 21), moment(1, 22), night_after(1)) == moment(0, 21));
+}
+
+TEST_CASE("Without quotes, the shortest bars that the broker serves give the price") {
+  const auto history = [](const BarQuery& query) {
+    HistoryReply reply{query.interval == "1m" ? QueryStatus::unsupported : QueryStatus::ok};
+    if (query.interval == "5m" && query.from < moment(4, 20)) reply.bars = {bar_until(moment(4, 21), 300 * ns_per_s, 107)};
+    return reply;
+  };
+  CHECK(quote_from_history(history, spy, moment(4), moment(6)).price == Price::whole(107));
+  CHECK(quote_from_history(history, spy, moment(5), moment(6)).at == Time{});
+  const auto endless = [](const BarQuery& query) { return HistoryReply{QueryStatus::ok, {}, 0, {}, query.from + 1}; };
+  CHECK(quote_from_history(endless, spy, {}, moment(6)).status == QueryStatus::unsupported);
+}
+
+TEST_CASE("Each local day gets the last close, and a late bar makes its day due again") {
+  std::vector<ProductDefined> products(1);
+  products[0].product = spy;
+  DailyCloses closes(Zone("America/New_York"), moment(0, 12), products);
+  const auto record = [&] {
+    const ClosingMarksRecorded close = closes.marks_at(closes.next_day_end());
+    closes.take(close);
+    return std::pair(close.day_end, close.marks.at(0).price);
+  };
+  closes.take(bar_until(moment(0), ns_per_day, 99));
+  closes.take(bar_until(moment(1), ns_per_day, 101));
+  CHECK(record() == std::pair(moment(1, 5), Price::whole(101)));
+  CHECK(record() == std::pair(moment(2, 5), Price::whole(101)));
+  closes.take(bar_until(moment(1), ns_per_day, 101));
+  closes.take(bar_until(moment(2), ns_per_day, 102));
+  CHECK(record() == std::pair(moment(2, 5), Price::whole(102)));
+  CHECK(closes.next_day_end() == moment(3, 5));
+}

@@ -1,0 +1,136 @@
+"""Quotes, market hours, closing marks and the status of a live account with daily bars and the default limits."""
+
+import json
+import os
+import re
+import shutil
+from contextlib import ExitStack
+from decimal import Decimal
+from types import SimpleNamespace
+from unittest import mock
+
+from support import ROOT, TALLY, ProgramTest, main
+from tallystick.rehearsal.adapter import Connection, MockAdapter
+from tallystick.rehearsal.broker import BrokerError, MockBroker
+from tallystick.rehearsal.clock import DAY, HOUR, SECOND, ShiftedClock, from_iso
+from tallystick.rehearsal.plan import Bar, Product
+from tallystick.rehearsal.stack import Stack
+
+MONDAY = from_iso("2024-01-29T00:00:00Z")  # day 0. January ends with day 2
+STRATEGY = ("strategy: trend\nuniverse: [main]\ntimeframes: {anchor: 1d}\n"
+            "rules: {main: {long: close > 1000, exit: close < 1, stop_loss_ratio: 0.1}}\n")
+
+
+def stock_market():
+    """On weekday n, SPY trades at 100 + 2n and closes one higher."""
+    bars = [Bar(MONDAY + day * DAY, *(Decimal(100 + 2 * day + more) for more in (0, 1, 0, 1)), Decimal(10**6))
+            for day in range(-7, 14) if day % 7 < 5]
+    costs = dict.fromkeys("slippage half_spread_ticks slippage_ticks taker_fee per_unit per_order_min per_order_share_max".split(), 0)
+    return SimpleNamespace(
+        bars={"SPY": bars}, bar_length=DAY, timeframe="1d", start=MONDAY, end=MONDAY + 14 * DAY, currency="USD", facts=[],
+        products={"SPY": Product(Decimal(1), Decimal("0.01"), Decimal(1))}, deposits={"all": Decimal(200000)}, strategies=[],
+        backtest={"venue": costs}, profile={"account": {}, "venue": {}, "storage": {}})
+
+
+class LiveMarks(ProgramTest):
+    def setUp(self):
+        super().setUp()
+        adapter = MockAdapter()
+        self.broker = MockBroker(stock_market(), ShiftedClock(self.folder / "clock", MONDAY + 15 * HOUR), adapter.rules)
+        self.stack = Stack(TALLY.parent, self.folder, self.broker, adapter, self.enterContext(ExitStack()))
+        self.enterContext(mock.patch.dict(os.environ, self.stack.environment))
+        address = json.loads((self.folder / "broker.yaml").read_text())["listen"]
+        profile = re.sub(r"(?ms)^products:.*?(?=^\w)", "products: [{product: SPY, lot: 1, tick: 0.01, multiplier: 1}]\n",
+                         (ROOT / "cfg/default.yaml").read_text())
+        for old, new in [("account: demo", "account: rehearsal"), ("clock: bars", "clock: live"), ("Mb: 512", "Mb: 16"),
+                         ("venue: paper", f"venue: mock\n  address: {address}")]:
+            profile = profile.replace(old, new)
+        self.write("profile.yaml", f"{profile}strategies: [{{file: {self.write('trend.yaml', STRATEGY)}, bind: {{main: SPY}}}}]\n")
+        self.stack.start()
+        for name in ("ann", "bob"):
+            self.command("investor", "deposit", name, 100000)
+            self.command("subscription", "add", name, "--investor", name, "--source", name, "--product", "SPY",
+                         "--capital", 50000, "--risk", "0.02", "--leverage", 1)
+        self.await_problems()
+
+    def command(self, *arguments):
+        return self.tally(*arguments, "--data", "node")
+
+    def signal(self, source, direction):
+        self.command("signal", "send", "--source", source, "--product", "SPY", "--direction", direction, "--stop", "0.1")
+
+    def go_to(self, day, hour, publish=True):
+        self.broker.advance_to(MONDAY + day * DAY + hour * HOUR + SECOND)
+        if publish:
+            self.broker.publish("SPY")
+
+    def until(self, condition):
+        """The shifted clock almost stands still, so this moves it on."""
+        def tick():
+            self.broker.advance_to(self.broker.clock.now() + SECOND)
+            self.stack.settle()
+            return condition()
+        return self.eventually(tick)
+
+    def await_problems(self, *codes):
+        def shown(since=self.broker.clock.now()):
+            status = self.stack.request("health")["accounts"][0]["hosted"]
+            return status["checked_at"] > since and tuple(problem["code"] for problem in status["problems"]) == codes
+        self.until(shown)
+
+    def closes(self):
+        return {(event["day_end"] - MONDAY) // DAY - 1: int(event["marks"][0]["price"])
+                for event in self.events("md.bar", "node") if event["message"] == "ClosingMarksRecorded"}
+
+    def equity(self):
+        return Decimal(json.loads(self.command("statement", "ann", "--json"))["investors"][0]["virtual_capital"])
+
+    def test_entries_and_valuations_use_a_quote_while_the_market_is_open_and_the_close_while_it_is_closed(self):
+        self.signal("ann", "long")
+        self.until(lambda: self.broker.positions["SPY"] == 100)  # 10,000 at the quote of 100
+
+        self.go_to(1, 16)
+        self.await_problems()
+        with mock.patch.object(Connection, "on_quote", side_effect=BrokerError("outage", "503")):
+            self.assertIn("PRICE_UNKNOWN", self.run_tally("investor", "withdraw", "ann", 10, "--data", "node").stderr)
+        self.until(lambda: self.equity() == 100200)
+
+        self.go_to(5, 12)
+        self.await_problems()
+        with mock.patch.object(Connection, "on_quote", side_effect=BrokerError("outage", "503")):
+            self.command("investor", "withdraw", "ann", 10)
+            self.signal("bob", "long")
+            self.until(self.broker.open_orders)
+        self.assertEqual(self.broker.orders[-1].quantity, 10000 // 109)
+        self.assertIn("No problems", self.command("status", "--check"))
+
+        self.go_to(7, 15)
+        self.await_problems()
+        self.go_to(8, 1, publish=False)
+        self.await_problems("STRATEGY_STALLED", "PRICES_STALE")
+        self.assertEqual(self.run_tally("status", "--check", "--data", "node").returncode, 6)
+        self.until(lambda: "no bar of SPY" in self.command("alert", "list"))
+        self.broker.publish("SPY")
+        self.await_problems()
+
+    def test_a_month_that_ends_in_an_outage_is_valued_at_its_close_although_the_broker_directory_is_lost(self):
+        self.command("fee", "set", "--performance", "0.2", "--to", "manager", "--period", "month")
+        self.signal("ann", "long")
+        self.until(lambda: self.broker.fills)
+        self.go_to(1, 0)
+        self.until(lambda: self.closes() == {0: 101})
+
+        self.stack.kill()
+        shutil.rmtree(self.stack.broker_directory)
+        self.go_to(7, 16)
+        self.stack.start()
+        self.until(lambda: len(self.closes()) == 7)
+        self.assertEqual(self.closes(), {0: 101, 1: 103, 2: 105, 3: 107, 4: 109, 5: 109, 6: 109})
+
+        self.stack.broker_process.kill()
+        self.command("period", "close", "2024-01", "--out", "statements")
+        self.assertRegex(self.command("statement", "ann", "--period", "2024-01"), r"Closing equity +100,?400\.00")
+
+
+if __name__ == "__main__":
+    main()
