@@ -13,17 +13,24 @@ groups:
         annotations:
           summary: "P&L of {{ $labels.account }} is {{ $value }} below its 24-hour high"
       - alert: StalePrices
-        expr: prices_bar_delay_seconds > 120
+        # A closed market and the wait for a long bar do not count, here or in the next rule.
+        expr: prices_bar_delay_seconds > 120 unless on (instance) min by (instance) (tally_prices_current) == 1
         for: 30s
         labels: {severity: warning}
         annotations:
           summary: "No bar for {{ $labels.symbol }} for {{ $value }} s. Entries on stale prices are denied."
       - alert: StalePositions
-        expr: te_rollup_staleness_seconds > 120
+        expr: te_rollup_staleness_seconds > 120 unless on (instance) min by (instance) (tally_prices_current) == 1
         for: 30s
         labels: {severity: warning}
         annotations:
           summary: "The position in {{ $labels.symbol }} was last marked to market {{ $value }} s ago"
+      - alert: StopLossesAtRisk
+        expr: tally_status_problems{level="critical", code!="TRADING_HALTED"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A stop-loss of {{ $labels.account }} may not fire because of {{ $labels.code }}. Run `tally status`."
       - alert: FrequentRejects
         expr: sum by (code) (increase(tp_signals_rejected_total[5m])) > 10
         labels: {severity: warning}

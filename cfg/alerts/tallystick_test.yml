@@ -213,3 +213,22 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, account: acme}
             exp_annotations: {summary: "2 investors of acme have negative equity. Run `tally statement`."}
+  - interval: 1m
+    input_series:
+      - series: 'tally_status_problems{account="acme", code="STRATEGY_PAUSED", level="critical"}'
+        values: '1x10'
+      - series: 'tally_status_problems{account="acme", code="STRATEGY_WARMING_UP", level="warning"}'
+        values: '1x10'
+      - series: 'prices_bar_delay_seconds{symbol="SPY", instance="a"}'
+        values: '50000x10'
+      - series: 'tally_prices_current{account="acme", instance="a"}'
+        values: '1x10'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: StalePrices
+        exp_alerts: []
+      - eval_time: 5m
+        alertname: StopLossesAtRisk
+        exp_alerts:
+          - exp_labels: {severity: critical, account: acme, code: STRATEGY_PAUSED, level: critical}
+            exp_annotations: {summary: "A stop-loss of acme may not fire because of STRATEGY_PAUSED. Run `tally status`."}
