@@ -57,6 +57,9 @@ export interface AccountStatus {
   prices_at?: Instant;
   halted: boolean;
   problems: StatusProblem[];
+  catch_up?: CatchUpHealth;
+  strategies?: StrategyCondition[];
+  mismatches?: MismatchCounts;
 }
 
 export interface AccountsHere {
@@ -139,6 +142,12 @@ export interface CandleChart {
   indicators: string[];
   earlier: boolean;
   stale: boolean;
+}
+
+export interface CatchUpHealth {
+  step: string;
+  done: number;
+  total: number;
 }
 
 export interface ChartCandle {
@@ -405,6 +414,7 @@ export interface GroupRow {
   pool: Decimal;
   products: string[];
   held: string[];
+  same_open: boolean;
 }
 
 export interface HaltRow {
@@ -562,6 +572,14 @@ export interface Me {
   expires: Instant;
 }
 
+export interface MismatchCounts {
+  working: number;
+  pending: number;
+  missed: number;
+}
+
+export type MismatchStatus = "working" | "pending" | "missed";
+
 export interface ModelSwitchAsked {
   to: string;
   reason?: string;
@@ -697,6 +715,19 @@ export interface PersonRow {
 export interface PlaceRow {
   offset: Whole;
   at: Instant;
+}
+
+export interface PositionMismatch {
+  subscription: string;
+  investor: string;
+  source: string;
+  product: string;
+  source_direction: number;
+  position: Decimal;
+  status: MismatchStatus;
+  rule: string;
+  reason: string;
+  expires_at?: Instant;
 }
 
 export interface PositionRow {
@@ -929,6 +960,14 @@ export interface StoppedRow {
   now: string;
 }
 
+export interface StrategyCondition {
+  strategy: string;
+  state: string;
+  detail: string;
+  warmup_bars: number;
+  warmup_needed: number;
+}
+
 export interface StrategyReading {
   name: string;
   value: string;
@@ -1114,6 +1153,7 @@ export interface Reads {
   "transfers/policy": TransferPolicy;
   "periods": ClosedPeriodRow[];
   "groups": GroupRow[];
+  "mismatches": PositionMismatch[];
   "payments": PaymentRow[];
   "bookings": BookingRow[];
   "alerts": AlertRow[];

@@ -1,6 +1,6 @@
 // Condition of an account as the page must present it: the server's status, corrected for what the browser knows about its own
 // connection. The page is live only while a recent status has confirmed it. Pure.
-import type { AccountStatus, ClusterNodeRow, ConsoleStatus, StatusProblem } from './api';
+import type { AccountStatus, ClusterNodeRow, ConsoleStatus, StatusProblem, StrategyCondition } from './api';
 
 export type ReceivedStatus = { status: ConsoleStatus; received_at: number };
 
@@ -14,6 +14,7 @@ export type Condition = {
   age_ms: number | undefined;
   broker: string;
   problems: StatusProblem[]; // worst first
+  strategies: StrategyCondition[];
   alternatives: ClusterNodeRow[]; // consoles to offer instead of this one
 };
 
@@ -30,8 +31,25 @@ const labels: Record<string, string> = {
   PRICES_STALE: 'Prices stale',
   ACTOR_STOPPED: 'Actor stopped',
   NOT_RECONCILED: 'Not reconciled',
+  ACCOUNT_CATCHING_UP: 'Catching up with the broker',
+  STRATEGY_PAUSED: 'Strategy paused',
+  STRATEGY_STALLED: 'Strategy stalled',
+  STRATEGY_OFF: 'Strategy off',
+  STRATEGY_WARMING_UP: 'Warming up',
+  PRODUCT_STUCK: 'Product stuck',
+  ORDER_IN_DOUBT: 'Order in doubt',
+  DRIFT_OPEN: 'Reconciliation break',
+  DRY_RUN: 'Dry run',
+  STATUS_UNKNOWN: 'Status unknown',
 };
 export const label_of = ({ code }: StatusProblem): string => labels[code] ?? 'Needs attention';
+
+/** One banner for each code, so that thirty stuck products do not fill the screen. */
+export function banners_of(problems: StatusProblem[]): { problem: StatusProblem; more: StatusProblem[] }[] {
+  return problems
+    .filter((problem) => problems.find(({ code }) => code === problem.code) === problem)
+    .map((problem) => ({ problem, more: problems.filter((other) => other.code === problem.code && other !== problem) }));
+}
 
 const disconnected: StatusProblem = {
   code: 'DISCONNECTED',
@@ -64,6 +82,7 @@ export function condition_of(
     age_ms: own?.age_ms === undefined ? undefined : Number(own.age_ms) + silence_ms,
     broker: (current && own?.broker) || 'unknown',
     problems,
+    strategies: (current && own?.strategies) || [],
     alternatives: failed_here ? other_consoles(latest?.status.nodes ?? []) : [],
   };
 }

@@ -1,7 +1,7 @@
 // Status of the account on every screen and for every role: the indicator in the header, and a banner for each problem.
 import { useEffect, useState, useSyncExternalStore } from 'react';
 import type { ClusterNodeRow } from './api';
-import { condition_of, label_of, type Condition } from './condition';
+import { banners_of, condition_of, label_of, type Condition } from './condition';
 import { operates, useMe } from './me';
 import { useRoute } from './route';
 import { capitalized, sentence } from './rules';
@@ -59,11 +59,19 @@ export function StatusBanners(): JSX.Element | null {
   if (problems.length === 0) return null;
   return (
     <section className="banners" aria-label="Status">
-      {problems.map((problem, index) => (
-        <div key={`${problem.code} ${problem.text}`} className={`banner ${problem.severity}`}>
+      {banners_of(problems).map(({ problem, more }, index) => (
+        <div key={problem.code} className={`banner ${problem.severity}`}>
           <p role={problem.severity === 'critical' ? 'alert' : 'status'}>
             <strong>{label_of(problem)}.</strong> {sentence(capitalized(problem.text))}
           </p>
+          {more.length > 0 && (
+            <details>
+              <summary>{more.length} more</summary>
+              {more.map(({ text }) => (
+                <p key={text}>{text}</p>
+              ))}
+            </details>
+          )}
           {problem.code === 'TRADING_HALTED' && operates(me) && <Resume />}
           {!reachable && <button onClick={() => stream.retry()}>Retry now</button>}
           {index === 0 && alternatives.length > 0 && <Alternatives nodes={alternatives} />}

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AccountStatus, ConsoleStatus, StatusProblem } from '../src/api';
-import { condition_of, with_known_nodes } from '../src/condition';
+import { banners_of, condition_of, with_known_nodes } from '../src/condition';
 
 const node = (name: string, console: string, reachable = true) => ({ name, self: name === 'b', reachable, console });
 const problem = (code: string, severity: StatusProblem['severity'] = 'critical'): StatusProblem => ({
@@ -68,4 +68,12 @@ test('Other consoles are offered only if they could help, the reachable ones fir
 
 test('The list of nodes survives a status that has none', () => {
   assert.deepEqual(with_known_nodes({ ...status(), nodes: [] }, status()).nodes, status().nodes);
+});
+
+test('problems with the same code share one banner', () => {
+  const banners = banners_of([problem('PRODUCT_STUCK'), problem('ORDER_IN_DOUBT'), problem('PRODUCT_STUCK')]);
+  assert.deepEqual(
+    banners.map((banner) => `${banner.problem.code} ${banner.more.length}`),
+    ['PRODUCT_STUCK 1', 'ORDER_IN_DOUBT 0'],
+  );
 });

@@ -13,6 +13,7 @@ import { clock, moment } from '../time';
 import { useWatch } from '../watch';
 import { Drifts } from './drifts';
 import { FirstSteps } from './first_steps';
+import { Mismatches } from './mismatches';
 import { OpenAlerts } from './open_alerts';
 
 export function Now(): JSX.Element {
@@ -68,6 +69,7 @@ export function Now(): JSX.Element {
             {!at && <FirstSteps of={row} />}
             <OpenAlerts />
             {row.open_drifts > 0 && <Drifts />}
+            <Mismatches />
             <div className="two">
               <div>
                 <section aria-label="Equity curve">
@@ -86,6 +88,16 @@ export function Now(): JSX.Element {
   );
 }
 
+const trading_obstacles = [
+  'ACCOUNT_CATCHING_UP',
+  'STRATEGY_PAUSED',
+  'STRATEGY_STALLED',
+  'STRATEGY_OFF',
+  'PRODUCT_STUCK',
+  'ORDER_IN_DOUBT',
+  'DRY_RUN',
+];
+
 /** Each check in one sentence: what is right, or what to do. */
 function Health({ of: row }: { of: Overview }): JSX.Element {
   const { at } = useRoute();
@@ -98,16 +110,19 @@ function Health({ of: row }: { of: Overview }): JSX.Element {
     );
   const present = (code: string): boolean => !at && problems.some((problem) => problem.code === code);
   const cut_off = present('BROKER_DISCONNECTED');
+  const impaired = trading_obstacles.some(present);
   const checks: { good: boolean; text: JSX.Element | string }[] = [
     ...(!at && broker !== 'unknown' ? [{ good: !cut_off, text: `Broker ${broker}` }] : []),
     {
-      good: !row.halted && row.armed && !cut_off,
+      good: !row.halted && row.armed && !cut_off && !impaired,
       text: row.halted
         ? `New positions are blocked for ${[...new Set(row.halts.map(({ scope }) => scope))].join(', ')}`
         : cut_off
           ? 'No order can be sent until the broker is connected'
           : row.armed
-            ? 'Trading is enabled'
+            ? impaired
+              ? 'Some entries and stop-losses may not be executed now'
+              : 'Trading is enabled'
             : 'New positions are blocked until the account is reconciled with the broker',
     },
     {

@@ -1,5 +1,6 @@
 // What is said of a strategy wherever it stands: its switch, what it wants, what was held back.
 import type { Strategy } from '../ask_strategy';
+import { useCondition } from '../status';
 
 export const OfNow = (): JSX.Element => (
   <p className="muted">
@@ -7,8 +8,19 @@ export const OfNow = (): JSX.Element => (
   </p>
 );
 
-export const Switched = ({ of: { running } }: { of: Strategy }): JSX.Element =>
-  running ? <span className="working">enabled</span> : <span className="loss">disabled</span>;
+export function Switched({ of: { strategy, running } }: { of: Strategy }): JSX.Element {
+  const { state, detail, warmup_bars, warmup_needed } = useCondition().strategies.find((row) => row.strategy === strategy) ?? {};
+  if (!running) return <span className="loss">disabled</span>;
+  if (state === 'warming_up')
+    return <span title={detail}>{`enabled, warming up (${warmup_bars} of ${warmup_needed} bars)`}</span>;
+  if (state === 'catching_up') return <span title={detail}>enabled, catching up</span>;
+  if (state !== 'paused' && state !== 'stalled') return <span className="working">enabled</span>;
+  return (
+    <span className="loss" title={detail}>
+      {state}
+    </span>
+  );
+}
 
 const directions = ['short', 'flat', 'long'] as const;
 /** Of a large universe, only the first positions are listed. */

@@ -1,0 +1,87 @@
+// The subscriptions whose position differs from their source's direction, and the late entry for those that missed a signal.
+import { useState } from 'react';
+import type { PositionMismatch } from '../api';
+import { command, useAsk } from '../ask';
+import { operates, useMe } from '../me';
+import { Dialog } from '../parts/dialog';
+import { Quantity } from '../parts/figures';
+import { Refused } from '../parts/shown';
+import { Table } from '../parts/table';
+import { useRoute } from '../route';
+import { capitalized, sentence } from '../rules';
+import { moment } from '../time';
+import { useWatch } from '../watch';
+
+const direction_of = (row: PositionMismatch): string => ['short', 'flat', 'long'][Number(row.source_direction) + 1] ?? '';
+
+const reason_of = ({ reason, expires_at }: PositionMismatch): string =>
+  sentence(capitalized(reason)) + (expires_at ? ` The entry expires on ${moment(expires_at)}.` : '');
+
+export function Mismatches(): JSX.Element {
+  const me = useMe();
+  const { at } = useRoute();
+  const [entering, set_entering] = useState<PositionMismatch>();
+  // Open orders have their own table.
+  const rows = useWatch('mismatches').rows.filter(({ rule }) => rule !== 'ORDER_OPEN');
+  const can_enter = (row: PositionMismatch): boolean =>
+    operates(me) &&
+    !at &&
+    row.status === 'missed' &&
+    direction_of(row) !== 'flat' &&
+    !['INACTIVE', 'PRODUCT_ENDED'].includes(row.rule);
+  return (
+    <>
+      {rows.length > 0 && (
+        <section>
+          <h2>Positions that differ from their source</h2>
+          <Table
+            label="Differences from the source"
+            rows={rows}
+            id={(row) => row.subscription}
+            columns={[
+              { head: 'Subscription', cell: (row) => row.subscription },
+              { head: 'Source', cell: (row) => `${row.source}: ${direction_of(row)} ${row.product}`, wide: true },
+              { head: 'Position', cell: (row) => <Quantity of={row.position} way />, figure: true, wide: true },
+              { head: 'Reason', cell: reason_of, grow: true },
+              {
+                head: 'Entry',
+                cell: (row) => (can_enter(row) ? <button onClick={() => set_entering(row)}>Enter now…</button> : row.status),
+              },
+            ]}
+          />
+        </section>
+      )}
+      {entering && <LateEntry row={entering} close={() => set_entering(undefined)} />}
+    </>
+  );
+}
+
+function LateEntry({ row, close }: { row: PositionMismatch; close: () => void }): JSX.Element {
+  const request = useAsk((key) => command({ message: 'EnterLate', subscription: row.subscription }, key));
+  return (
+    <Dialog title={`Late entry for ${row.subscription}`} close={close}>
+      {request.answer ? (
+        <>
+          <p role="status">The entry was requested. If it is denied or has to wait, the list shows the reason.</p>
+          <button className="main" onClick={close}>
+            Done
+          </button>
+        </>
+      ) : (
+        <>
+          <p>
+            Go {direction_of(row)} {row.product} for {row.investor}? The entry is sized at the current price, and must pass the
+            risk checks.
+          </p>
+          {request.problem && <Refused problem={request.problem} />}
+          <div className="row">
+            <button onClick={close}>Cancel</button>
+            <button className="main" disabled={request.busy} onClick={() => void request.run()}>
+              Confirm entry
+            </button>
+          </div>
+        </>
+      )}
+    </Dialog>
+  );
+}
