@@ -85,7 +85,7 @@ class MockBroker:
         self.plan, self.clock, self.rules = plan, clock, rules
         self.lock = threading.Condition()
         self.markets = {product: Market(bars, plan.bar_length, plan.end) for product, bars in plan.bars.items()}
-        self.cash = sum(plan.deposits.values(), Decimal(0))
+        self.cash = Decimal(0)
         self.positions = dict.fromkeys(plan.products, Decimal(0))
         self.orders: list[Order] = []
         self.fills: list[Fill] = []

@@ -68,7 +68,8 @@ def check_strategies(seen: Observation, broker: MockBroker, backtest: AccountRec
     for strategy in seen.strategies:
         name = strategy["strategy"]
         due = min(broker.published_until[role["product"]] for role in strategy["roles"])
-        if due > max(broker.plan.start, strategy.get("moment", 0)):
+        awaits_product = due in broker.plan.incomplete_closes and seen.time < due + broker.plan.late_bar_wait
+        if not awaits_product and due > max(broker.plan.start, strategy.get("moment", 0)):
             yield Violation("recovery" if seen.problems else "green status",
                             f"{name} has not evaluated its newest bar, so no stop-loss would fire")
             continue

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import json
+from collections import Counter
 from decimal import Decimal
 from pathlib import Path
 from typing import Any, NamedTuple
+
+from .clock import MINUTE, SECOND
 
 Json = dict[str, Any]
 
@@ -56,7 +59,11 @@ class Plan:
         self.bars: dict[str, list[Bar]] = {}
         for product, time, *numbers in plan["bars"]:
             self.bars.setdefault(product, []).append(Bar(time, *map(Decimal, numbers)))
-        self.steps = sorted({bar.time for bars in self.bars.values() for bar in bars if bar.time >= self.start})
+        counts = Counter(bar.time for bars in self.bars.values() for bar in bars if bar.time >= self.start)
+        self.steps = sorted(counts)
+        # A time step that lacks a product is evaluated after this wait: docs/reference/time-steps.md.
+        self.incomplete_closes = {time + self.bar_length for time, count in counts.items() if count < len(self.bars)}
+        self.late_bar_wait = min(self.bar_length // 12, MINUTE) + 2 * SECOND
         self.end = self.steps[-1] + self.bar_length
         self.product_terms: list[Json] = [row for row in self.backtest["products"] if row["product"] in self.bars]
         self.products = {

@@ -99,8 +99,8 @@ class Program:
 
     def require_alive(self) -> None:
         if self.process and self.process.poll() is not None:
-            last_lines = " ".join(self.log.read_text(errors="replace").splitlines()[-2:])
-            raise RehearsalError(f"the {self.log.stem} process ended with code {self.process.returncode}: {last_lines}")
+            last_line = self.log.read_text(errors="replace").rstrip().rpartition("\n")[2]
+            raise RehearsalError(f"the {self.log.stem} process ended with code {self.process.returncode}: {last_line}")
 
     def children(self) -> list[int]:
         return self.threads.descendants(self.process.pid) if self.process and self.process.poll() is None else []

@@ -53,13 +53,12 @@ def rehearse(programs: Path, backtest: BacktestRecord, adapter: Adapter, seed: i
 
 def open_account(stack: Stack) -> None:
     stack.start()
-    deposits = [{"message": "DepositFunds", "key": f"deposit-{number}", "investor": investor, "amount": plain(amount)}
-                for number, (investor, amount) in enumerate(stack.broker.plan.deposits.items())]
-    for command in deposits + stack.broker.plan.commands:
-        for entry in stack.request("submit", producer="rehearsal", message=command)["cascade"]:
-            for event in entry["events"]:
-                if event["body"]["message"] == "CommandDenied":
-                    raise RehearsalError(f"the account denied {command['message']}: {event['body']['reason']}")
+    stack.settle()
+    for number, (investor, amount) in enumerate(stack.broker.plan.deposits.items()):
+        stack.submit({"message": "DepositFunds", "key": f"deposit-{number}", "investor": investor, "amount": plain(amount)})
+        stack.broker.cash += amount
+    for command in stack.broker.plan.commands:
+        stack.submit(command)
 
 
 class Run:
@@ -101,6 +100,8 @@ class Run:
             self._schedule(arrival, partial(self.broker.publish, product))
             for moment in self.broker.markets[product].hours_of(bar.time):
                 self._schedule(moment + BAR_DELAYS[0])
+        for close in self.plan.incomplete_closes:
+            self._schedule(close + self.plan.late_bar_wait)
         for fact in self.plan.facts:
             if self.plan.steps[0] < fact["effective_at"] < self.plan.end:
                 self._schedule(self.broker.posting_time(fact))

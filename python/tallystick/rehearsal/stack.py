@@ -97,6 +97,12 @@ class Stack:
         assert self._control and self.node.running
         return self._control.request(operation, **fields)
 
+    def submit(self, command: Json) -> None:
+        for entry in self.request("submit", producer="rehearsal", message=command)["cascade"]:
+            for event in entry["events"]:
+                if event["body"]["message"] == "CommandDenied":
+                    raise RehearsalError(f"the account denied {command['message']}: {event['body']['reason']}")
+
     def journal_end(self) -> int:
         return sum(shard["committed"] for shard in self.request("shards")["shards"]) if self.node.running else 0
 
