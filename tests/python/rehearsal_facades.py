@@ -76,7 +76,8 @@ class Facade:
             threading.Thread(target=server.serve_forever, daemon=True).start()
             code = compiled(self.adapter)
             try:
-                yield {"command": ["node", "--import", str(code.parent / "kit/shifted_clock.js"), str(code / "src/main.js")],
+                yield {"command": ["env", f"TALLY_CLOCK_FILE={broker.clock.file}",  # the host does not pass it on
+                                   "node", "--import", str(code.parent / "kit/shifted_clock.js"), str(code / "src/main.js")],
                        "keyFile": str(keys), "settings": self.settings(f"http://127.0.0.1:{server.server_port}")}
             finally:
                 server.shutdown()
