@@ -57,6 +57,8 @@ class Scenario:
                             late_orders="" if self.is_plain else random.choice(["deadline", "unique_id", ""]))
         self.adapter = MockAdapter(rules, features)
         self.decimals = 3 if rules.rounds_to_cents and not facade else 2
+        # Without quotes, a rotation cannot know the open at which its backtest sizes a purchase.
+        self.has_gaps = bool(facade) or self.strategy != "rotation" or "quotes" in features
         self.products = PRODUCTS[:max(2, len(self.recipe.roles))]
         self.times = self.bar_times()
         self.draw_calendar(Random(-seed - 1000), facade)
@@ -107,7 +109,7 @@ class Scenario:
         volatility = 0.012 if self.recipe.daily else 0.002
         price, period, phase, drift = random.uniform(40, 200), random.uniform(6, 12), random.uniform(0, 7), random.uniform(0, 0.1)
         for index, time in enumerate(self.times):
-            opening = price * math.exp(random.gauss(0, volatility / 4))
+            opening = price * math.exp(random.gauss(0, volatility / 4) * self.has_gaps)
             price = opening * math.exp(volatility * random.gauss(drift + 1.5 * math.sin(phase + math.tau * index / period), 1))
             if index == len(self.times) - 3:
                 price *= 1 - 12 * volatility

@@ -131,6 +131,9 @@ class Run:
         self.report.outages[-1] = self.report.outages[-1]._replace(ended=self.now())
         if duration is None:
             self._recovered_by = self.now() + RECOVERY_TIME
+            for delay in (MINUTE, RECOVERY_TIME):  # a jump to the next open would skip the retries that are still backing off
+                if self.now() + delay < self.plan.end and self.plan.bar_length > delay:
+                    self._schedule(self.now() + delay)
             self._schedule_next_fault()
         else:
             self._schedule(min(self.now() + duration, self._faults_end), partial(self._continue, durations))
