@@ -3,6 +3,7 @@
 import csv
 import datetime
 import json
+import time
 
 from support import ROOT, ProgramTest, main
 
@@ -25,7 +26,8 @@ class PaperParityTest(ProgramTest):
         for name, rows in prices.items():
             self.write(f"{name}.csv", f"date,{columns}\n" + "".join(f"{day},{row}\n" for day, row in zip(DAYS, rows) if row))
         self.write("facts.csv", "date,product,kind,to,new,old\n" + facts)
-        self.write("s.yaml", f"strategy: s\nuniverse: [{', '.join(prices).lower()}]\ntimeframes: {{anchor: 1d}}\nrules: {rules}\n")
+        roles = ", ".join(prices).lower()
+        self.write("s.yaml", f"strategy: s\nuniverse: [{roles}]\ntimeframes: {{anchor: 1d}}\nrules: {rules}\n")
         self.strategies = f"strategies: [{{file: s.yaml, bind: {json.dumps({name.lower(): name for name in prices})}}}]\n"
         text = (ROOT / "cfg/backtests/account.yaml").read_text()
         products = "".join(f"  - {{product: {name}, lot: 1, tick: 0.01, multiplier: 1}}\n" for name in prices)
@@ -42,8 +44,8 @@ class PaperParityTest(ProgramTest):
         text += f"investors: {json.dumps([{'investor': name, 'deposit': 10000} for name in self.investors])}\n"
         text += "subscriptions:\n" if self.group is None else "groups:\n"
         for name in self.investors:
-            own = f"subscription: {name}, product: A" if self.group is None else f"group: {name}, slots: 1, sameOpen: {self.group}"
-            text += f"  - {{{own}, investor: {name}, source: s, capital: 10000, {TERMS}}}\n"
+            own = "product: A, subscription" if self.group is None else f"slots: 1, sameOpen: {self.group}, group"
+            text += f"  - {{{own}: {name}, investor: {name}, source: s, capital: 10000, {TERMS}}}\n"
         facts = ["--facts", "facts.csv"] if self.facts else []
         self.tally("backtest", "--config", self.write("b.yaml", text), "--out", "out", "--overwrite", *facts)
         fills = {}
@@ -75,10 +77,11 @@ class PaperParityTest(ProgramTest):
         play += [f"--bars={name}={name}.csv" for name in self.products]
         if self.facts:
             self.tally(*play, "--count", 1)
-            self.tally("fact", "import", "facts.csv", "--data", data)
+            self.tally("fact", "import", "facts.csv", "--book", "--data", data)
         self.tally(*play)
         rows = json.loads(self.tally("table", "exec_report_history", "--json", "--data", data))
-        return [f"{r['ts'][8:10]} {r['side'].lower()} {r['fillQty']} {r['symbol']} {float(r['fillPrice']):g}" for r in rows]
+        return [f"{time.gmtime(row['ts'] // 10**9).tm_mday:02} {row['side'].lower()} {row['fillQty']} {row['symbol']} "
+                f"{float(row['fillPrice']):g}" for row in rows]
 
     def check(self, *expected):
         self.assertEqual(self.backtest(), list(expected))
@@ -106,9 +109,11 @@ class PaperParityTest(ProgramTest):
                                 "B": [bar(50), bar(50), bar(50), bar(55, 52), bar(51, 50), bar(50)]}, **options)
 
     def test_same_open_groups_buy_at_the_open_of_their_sale_and_are_sized_at_it(self):
-        settings = [("windowMs: 0 ", "windowMs: 500 "), ("latencyMs: 0", "latencyMs: 50"), ("drawdownMax: 0.5", "drawdownMax: 0.08")]
+        settings = [("windowMs: 0 ", "windowMs: 500 "), ("latencyMs: 0", "latencyMs: 50"),
+                    ("drawdownMax: 0.5", "drawdownMax: 0.08")]
         self.rotation(group=True, investors=("ann", "bob"), settings=settings)
-        self.check("04 buy 200 A 99.01", "05 sell 200 A 109.99", "05 buy 402 B 55.01", "08 sell 402 B 50.99", "08 buy 164 A 125.01")
+        self.check("04 buy 200 A 99.01", "05 sell 200 A 109.99", "05 buy 402 B 55.01",
+                   "08 sell 402 B 50.99", "08 buy 164 A 125.01")
 
     def test_other_groups_spend_a_bar_in_cash(self):
         self.prepare(ROTATION, {"A": [bar(99), bar(100), bar(99), bar(98), bar(97)], "B": [bar(50)] * 5}, group=False)
@@ -116,8 +121,8 @@ class PaperParityTest(ProgramTest):
 
     def test_a_same_open_purchase_does_not_depend_on_the_rest_of_its_bar(self):
         for close in (40, 70):
-            self.prepare(ROTATION, {"A": [bar(99), bar(100), bar(99, 98), bar(110, 2 * close)], "B": [bar(50)] * 3 + [bar(55, close)]},
-                         group=True)
+            self.prepare(ROTATION, {"A": [bar(99), bar(100), bar(99, 98), bar(110, 2 * close)],
+                                    "B": [bar(50)] * 3 + [bar(55, close)]}, group=True)
             self.assertEqual(self.backtest()[2:], ["05 buy 201 B 55.01"])
 
     def test_an_opened_bar_gives_its_volume_only_once(self):
