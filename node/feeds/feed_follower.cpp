@@ -86,6 +86,7 @@ void FeedFollower::start_over() {
   }
   const FeedCounters counted = bars_.counters();
   bars_ = FeedBars(setting_);
+  quotes_ = FeedQuotes(setting_);
   bars_.counters() = counted;
   for (const auto& [product, closed_at] : shown_) bars_.knows(product, closed_at);
   steps_.emplace(setting_, shown_);
@@ -156,7 +157,9 @@ void FeedFollower::take(TapeReader& reader) {
   const Time at = record.at;
   at_ = record.offset;
   try {
-    bars_.take(message_of(record), at, out);
+    const Message message = message_of(record);
+    bars_.take(message, at, out);
+    quotes_.take(message, at);
   } catch (const StoredError& error) {
     ++counters.damaged;
     spdlog::error("feed {}: record {}: {}", setting_.feed, record.offset, error.what());
@@ -180,7 +183,8 @@ void FeedFollower::deliver(const FeedBars::Out& out, Time received_at) {
 }
 
 void FeedFollower::show_steps(Time now) {
-  while (const auto step = steps_->next(now)) {
+  while (auto step = steps_->next(now)) {
+    step->quotes = quotes_.of(step->bars);
     const BarObserved& first = step->bars.front();
     const bool is_missed = live_clock_ && node_.time().now() - first.closed_at >= first.closed_at - first.opened_at;
     if (is_missed) set_backlog(true);

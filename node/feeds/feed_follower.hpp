@@ -16,6 +16,7 @@
 
 #include "node/feeds/feed_bars.hpp"
 #include "node/feeds/feed_outlet.hpp"
+#include "node/feeds/feed_quotes.hpp"
 #include "node/feeds/feed_steps.hpp"
 
 namespace tally {
@@ -79,6 +80,7 @@ class FeedFollower {
   const bool live_clock_;
   FeedOutlet outlet_;
   FeedBars bars_;
+  FeedQuotes quotes_{setting_};
   std::optional<FeedSteps> steps_;
   Time received_at_;                     // of the last record, by the recorder's clock
   Time active_at_;                       // when a bar was last read or shown, by this machine's clock

@@ -93,7 +93,8 @@ Outcome FeedOutlet::show(const FeedStep& step, std::span<const ProductId> produc
   const std::string source = source_at(step.record);
   const bool lacks_product = step.bars.size() < products.size();
   const bool closes_step = lacks_product && node_.profile().feeds.size() == 1;
-  const Outcome outcome = node_.venue_is_remote() ? show_elsewhere(step.bars, source, closes_step) : show_here(step.bars, source);
+  const Outcome outcome = node_.venue_is_remote() ? show_elsewhere(step.bars, step.quotes, source, closes_step)
+                                                  : show_here(step.bars, step.quotes, source);
   if (!outcome.accepted && !is_permanent_refusal(outcome.code)) return outcome;
   node_.tape().close_step(products, step.closed_through);
   if (!node_.venue_is_remote()) node_.settle();
@@ -101,7 +102,7 @@ Outcome FeedOutlet::show(const FeedStep& step, std::span<const ProductId> produc
 }
 
 // A temporary refusal takes precedence, so that the step is shown again.
-Outcome FeedOutlet::show_here(std::span<const BarObserved> bars, const std::string& source) {
+Outcome FeedOutlet::show_here(std::span<const BarObserved> bars, std::span<const BarQuoted> quotes, const std::string& source) {
   struct Outcomes {
     std::vector<std::promise<Outcome>> of_bars;
     std::atomic<std::size_t> next{0};
@@ -109,7 +110,8 @@ Outcome FeedOutlet::show_here(std::span<const BarObserved> bars, const std::stri
   const auto outcomes = std::make_shared<Outcomes>();
   std::vector<std::future<Outcome>> futures;
   while (futures.size() < bars.size()) futures.push_back(outcomes->of_bars.emplace_back().get_future());
-  node_.play(bars, {}, source, [outcomes](const Outcome& outcome) { outcomes->of_bars.at(outcomes->next++).set_value(outcome); });
+  node_.play(bars, quotes, source,
+             [outcomes](const Outcome& outcome) { outcomes->of_bars.at(outcomes->next++).set_value(outcome); });
   Outcome worst{true, {}, 0, {}};
   for (std::future<Outcome>& future : futures)
     if (Outcome outcome = future.get(); !outcome.accepted && (worst.accepted || !is_permanent_refusal(outcome.code)))
@@ -117,16 +119,17 @@ Outcome FeedOutlet::show_here(std::span<const BarObserved> bars, const std::stri
   return worst;
 }
 
-Outcome FeedOutlet::show_elsewhere(std::span<const BarObserved> bars, const std::string& source, bool closes_step) {
+Outcome FeedOutlet::show_elsewhere(std::span<const BarObserved> bars, std::span<const BarQuoted> quotes,
+                                   const std::string& source, bool closes_step) {
   if (!node_.may_act()) throw std::runtime_error("this node can no longer confirm that it is the cluster's leader. Check `tally "
       "cluster status`");
   BarShower venue(node_.profile().venue_reach.address, answer_seconds);  // a new one: it closes what is silent between two bars
   try {
-    venue.play(bars, {}, source, closes_step);
+    venue.play(bars, quotes, source, closes_step);
   } catch (const Refused& refused) {
     if (!is_permanent_refusal(refused.code)) throw;
     if (bars.size() > 1)  // the venue refuses a step as a whole
-      for (const BarObserved& bar : bars) show_elsewhere({&bar, 1}, source, false);
+      for (const BarObserved& bar : bars) show_elsewhere({&bar, 1}, quotes, source, false);
     return refused_with(refused.code, refused.what());
   }
   // Not settled: an account that is no longer led here never is.

@@ -36,8 +36,9 @@ class FeedOutlet {
   Outcome show(const FeedStep& step, std::span<const ProductId> products);
 
  private:
-  Outcome show_here(std::span<const BarObserved> bars, const std::string& source);
-  Outcome show_elsewhere(std::span<const BarObserved> bars, const std::string& source, bool closes_step);
+  Outcome show_here(std::span<const BarObserved> bars, std::span<const BarQuoted> quotes, const std::string& source);
+  Outcome show_elsewhere(std::span<const BarObserved> bars, std::span<const BarQuoted> quotes,
+                         const std::string& source, bool closes_step);
   Known known_elsewhere(const std::vector<ProductId>& products);
 
   AccountNode& node_;

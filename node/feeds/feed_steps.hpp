@@ -15,6 +15,7 @@ struct FeedStep {
   bars::TimeStep bars{};
   Offset record = 0;  // no bar of this step or of a later one comes from an earlier record
   Time closed_through{};
+  std::vector<BarQuoted> quotes{};
 };
 
 class FeedSteps {

@@ -212,3 +212,27 @@ TEST_CASE("On the machine's clock the last trade and the top of the book follow 
   CHECK(world.node->market().top(followed)->state == BookState::two_sided);
   CHECK(world.node->market().mark(followed)->price == Price::whole(50'000));
 }
+
+TEST_CASE("The simulated venue of a node that follows a tape receives each bar's bids and asks") {
+  FollowedWorld world;
+  TapeWriter writer(world.directory.path() / "tape");
+  const MarketBar bar = as_seen(world.bars[0]);
+  for (const std::int64_t second : {1, 2}) {
+    QuoteTick quote;
+    quote.product = bar.product;
+    quote.at = quote.received_at = bar.opened_at + second * ns_per_s;
+    quote.bid = PriceLevel{Price::whole(100 + second), Quantity::whole(1)};
+    quote.ask = PriceLevel{Price::whole(110 + second), Quantity::whole(1)};
+    writer.append(quote, quote.received_at);
+  }
+  writer.append(bar, bar.received_at);
+  writer.close();
+  world.start();
+  world.wait_for(1);
+  std::string seen;
+  for_each_entry(*world.journal, world.node->venue(), 1, world.journal->end(world.node->venue()), [&](const Entry& entry) {
+    if (const auto* quotes = std::get_if<BarQuoted>(&entry.events.front().body))
+      seen += std::string(quotes->product.text()) + ' ' + quotes->bid.open.text() + ' ' + quotes->ask.close.text();
+  });
+  CHECK(seen == "BTC-USD 101 112");
+}
