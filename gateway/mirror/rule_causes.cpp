@@ -43,6 +43,7 @@ std::string cause_of_rule(RuleId rule) {
       {"BELOW_MIN_LOT", "the quantity was below the minimum lot size"},
       {"SIZE_OUT_OF_RANGE", "the quantity was too large"},
       {"MARGIN_INSUFFICIENT", "the subscription did not have enough capital for the broker's margin"},
+      {"GROUP_EXIT_UNFILLED", "an exit of the group was not filled, so its slot and cash were not available"},
       {"NO_FREE_SLOT", "all slots of the group were in use"},
       {"PRODUCT_ENDED", "the product had expired or was no longer listed"},
       {"CONTRACT_EXPIRED", "the contract had expired"},

@@ -201,6 +201,7 @@ void add_group(AccountingWorld& world, Random& random) {
   add.terms = some_terms(random);
   add.auto_convert = random.chance(50);
   add.timing.window_ms = 50;
+  add.same_open = world.groups().empty();
   if (world.groups().size() < 2) world.command(add);
 }
 

@@ -259,7 +259,7 @@ void AccountingWorld::check_event(const Message& event) {
   if (const auto* assessed = std::get_if<FeesAssessed>(&event)) charge_deferred_ = assessed->deferred;
   if (const auto* updated = std::get_if<SubscriptionUpdated>(&event)) {
     leverage_[updated->subscription] = updated->terms.leverage_max;
-    if (updated->group) members_[updated->subscription] = *updated->group;
+    if (updated->group && updated->source != delivery_source()) members_[updated->subscription] = *updated->group;
   }
   if (const auto* group = std::get_if<GroupUpdated>(&event)) {
     groups_[group->group] = *group;
