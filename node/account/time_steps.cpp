@@ -138,7 +138,7 @@ void TimeSteps::take_due_deadlines() {
 
 // A node that has lost its leadership, or that is flooded with commands, may never settle.
 void TimeSteps::settle() {
-  constexpr int tries_max = 600;
+  const int tries_max = node_.time().mode() == TimeAuthority::Mode::live ? 50 : 600;
   for (int tries = 0; tries < tries_max && !stopping_; ++tries)
     if (node_.settle_within(std::chrono::milliseconds(100))) return;
 }
