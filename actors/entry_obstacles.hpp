@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "messages/ids.hpp"
+#include "messages/pending_entries.hpp"
 
 namespace tally {
 
@@ -22,6 +22,9 @@ struct EntryObstacle {
 
 // A retry was due while the subscription had an open exit, conversion or withdrawal.
 inline constexpr std::string_view exit_open_code = "EXIT_OPEN";
+
+// An exit that meets such an obstacle shares the entries' timer. It never expires, and its deferral names no signal.
+inline bool is_for_exit(const EntryDeferred& deferred) { return deferred.signal.empty(); }
 
 // The obstacle behind the rule and the reason of a denial, a rejection or a returned intent. Null if the refusal is final.
 const EntryObstacle* temporary_obstacle(const RuleId& rule, std::string_view reason = {});

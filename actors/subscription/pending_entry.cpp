@@ -97,12 +97,16 @@ void roll_pending_entry(State& state) {
 
 void Subscription::decide(const State& state, const EntriesDue& due, const Moment& moment, Out<Events>& out) {
   using namespace wishes;
-  if (!state.pending || due.product != state.product) return;
-  if (moment.now > *state.heard->expires_at) return expire_entry(state, state.pending->obstacle, moment, out);
-  if (enforce_loss_limit(state, moment, out)) return;
-  if (!must_wait_for_exit(state)) return retry_entry(state, moment, out);
-  // The book then reports the end of the exit.
-  if (defer_entry(state, RuleId(exit_open_code), {}, state.pending->target, moment, out)) supersede_intent(state, moment, out);
+  if (due.product != state.product) return;
+  if (state.pending && moment.now > *state.heard->expires_at) {
+    expire_entry(state, state.pending->obstacle, moment, out);
+  } else if (state.pending) {
+    if (enforce_loss_limit(state, moment, out)) return;
+    if (!must_wait_for_exit(state)) return retry_entry(state, moment, out);
+    // The book then reports the end of the exit.
+    if (defer_entry(state, RuleId(exit_open_code), {}, state.pending->target, moment, out)) supersede_intent(state, moment, out);
+  }
+  if (state.flat_retries > 0) retry_exit(state, moment, out);
 }
 
 // A staged entry starts again from its first step, which follow_up() takes.
@@ -120,6 +124,7 @@ void Subscription::evolve(State& state, const EntriesDue& due) {
 
 void Subscription::evolve(State& state, const EntryDeferred& deferred) {
   state.deferrals = deferred.number;
+  if (is_for_exit(deferred)) return;
   state.pending = PendingEntry{deferred.obstacle, deferred.target, deferred.retry_at};
   state.stage = Stage::none;
   ++state.failures[deferred.obstacle];

@@ -1,6 +1,7 @@
 // What a subscription does about signals, and about what becomes of its intents.
 #include <algorithm>
 
+#include "actors/entry_obstacles.hpp"
 #include "actors/given_back.hpp"
 #include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/wishes.hpp"
@@ -21,18 +22,30 @@ std::string flat_retry_name(const State& state) { return "flat:" + std::to_strin
 
 constexpr const char* reduction_retry = "reduction";
 
-void retry_later(const State& state, std::string name, const RuleId& alert, const char* text, const Moment& moment, Outlet& out) {
+void retry_later(const State& state, std::string name, const RuleId& alert, const char* text, Time at, const Moment& moment,
+                 Outlet& out) {
   if (state.flat_retries == 0)
     out(AlertTriggered{alert, Severity::critical, std::string(moment.self.text()), text, moment.now});
   const EntityRef self{Subscription::kind, moment.self};
-  out(DeadlineSet{self, std::move(name), moment.now + flat_retry_ns(state.flat_retries)});
+  out(DeadlineSet{self, std::move(name), at});
 }
 
-void retry_flat_later(const State& state, const Moment& moment, Outlet& out) {
+// After a temporary obstacle, the product's timer retries all exits in one batch, as soon as the obstacle has gone. The
+// subscription's own deadline is then a fallback, so that an exit does not depend on that entity.
+void retry_flat_later(const State& state, const RuleId& why, std::string_view reason, const Moment& moment, Outlet& out) {
+  Time at = moment.now + flat_retry_ns(state.flat_retries);
+  const EntryObstacle* obstacle = moment.rules >= 7 ? temporary_obstacle(why, reason) : nullptr;
+  if (obstacle && obstacle->awaits != EntryObstacle::Awaits::price) {
+    const bool open_is_reported = why.text() == "NOT_TRADING";
+    const Time retry_at = open_is_reported ? moment.now + obstacle->delay_ns(state.flat_retries) : at;
+    at = retry_at + Subscription::flat_retry_max_ns;
+    out(EntryDeferred{SubscriptionId(moment.self), state.deferrals + 1, state.product, {}, RuleId(obstacle->code), {}, retry_at, at,
+                      moment.now});
+  }
   retry_later(
       state, flat_retry_name(state), rules::forced_flat_unfilled,
       worded(moment.rules, legacy::exit_unfilled, "an exit order was not filled and is retried until the position is flat"),
-      moment, out);
+      at, moment, out);
 }
 
 void retry_reduction_later(const State& state, const Moment& moment, Outlet& out) {
@@ -40,7 +53,7 @@ void retry_reduction_later(const State& state, const Moment& moment, Outlet& out
               worded(moment.rules, legacy::reduction_unfilled,
                      "an order to reduce the position for a withdrawal was not filled. It is retried for about two minutes, then "
                      "the free cash is paid out. If a drift holds the payout, the sale is retried once it is assigned"),
-              moment, out);
+              moment.now + flat_retry_ns(state.flat_retries), moment, out);
 }
 
 bool is_late(const SignalReceived& signal, const Moment& moment) { return moment.now > signal.received_at; }
@@ -150,7 +163,12 @@ void close_position(const State& state, IntentReason reason, const Moment& momen
   out(std::move(intent));
 }
 
-void after_intent(const State& state, const RuleId& why, const Moment& moment, Outlet& out) {
+void retry_exit(const State& state, const Moment& moment, Outlet& out) {
+  if (works(state) || !unwanted(state)) return;
+  close_position(state, held_flat(state) ? IntentReason::forced_flat : IntentReason::signal, moment, out);
+}
+
+void after_intent(const State& state, const RuleId& why, std::string_view text, const Moment& moment, Outlet& out) {
   const Subscription::Intent& over = *state.intent;
   const bool again = why == given_back::ask_again;
   const bool by_market = !again && why != given_back::openings_stopped && why != given_back::stale;
@@ -166,7 +184,7 @@ void after_intent(const State& state, const RuleId& why, const Moment& moment, O
                                                                   : IntentReason::late_fill;
     if (!refused) return close_position(state, reason, moment, out);
     if (state.withdrawal) finish_withdrawal(state, moment, out);  // which does not wait for a market that refuses
-    return retry_flat_later(state, moment, out);
+    return retry_flat_later(state, why, text, moment, out);
   }
   if (state.loss_exit) schedule_loss_payout(moment, out);
   WithdrawalStep step;
@@ -209,7 +227,7 @@ void Subscription::decide(const State& state, const RiskRejected& rejected, Row 
   const Quantity denied = state.intent->open - state.intent->released;
   out(IntentReleased{id, state.product, denied, rejected.rule, rejected.reason});
   defer_released_entry(state, rejected.rule, rejected.reason, moment, out);
-  if (outstanding(state) == denied) after_intent(state, rejected.rule, moment, out);
+  if (outstanding(state) == denied) after_intent(state, rejected.rule, rejected.reason, moment, out);
 }
 
 void Subscription::decide(const State& state, const IntentsReturned& returned, Row row, const Moment& moment, Out<Events>& out) {
@@ -228,7 +246,7 @@ void Subscription::decide(const State& state, const IntentsReturned& returned, R
   if (back.unfilled == Quantity{} && working != Quantity{}) {  // what ended it was set aside by an operator
     out(IntentReleased{back.intent, state.product, working, returned.rule,
                        worded(moment.rules, legacy::intent_not_open, "the intent no longer has an open order")});
-    return after_intent(state, returned.rule, moment, out);
+    return after_intent(state, returned.rule, returned.reason, moment, out);
   }
   // A late fill of what comes back may stand in the same entry, and is folded already.
   const Quantity unfilled = abs(back.unfilled) < abs(working) ? back.unfilled : working;
@@ -237,7 +255,7 @@ void Subscription::decide(const State& state, const IntentsReturned& returned, R
     out(IntentReleased{back.intent, state.product, unfilled, returned.rule, returned.reason});
     defer_released_entry(state, returned.rule, returned.reason, moment, out);
   }
-  if (unfilled == working) after_intent(state, returned.rule, moment, out);
+  if (unfilled == working) after_intent(state, returned.rule, returned.reason, moment, out);
 }
 
 void Subscription::decide(const State& state, const DriftResolved&, const Moment& moment, Out<Events>& out) {
@@ -257,8 +275,7 @@ void Subscription::decide(const State& state, const DeadlineReached& deadline, c
     return;
   }
   if (deadline.name != flat_retry_name(state)) return;  // another intent came since
-  if (works(state) || !unwanted(state)) return;
-  close_position(state, held_flat(state) ? IntentReason::forced_flat : IntentReason::signal, moment, out);
+  retry_exit(state, moment, out);
 }
 
 void Subscription::decide(const State& state, const FlattenPositions& command, const Moment& moment, Out<Events>& out) {

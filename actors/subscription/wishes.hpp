@@ -95,8 +95,11 @@ void open_position(const State& state, Money released, bool late, const Moment& 
 // Closes what is held although the latest signal wants it flat.
 void close_position(const State& state, IntentReason reason, const Moment& moment, Outlet& out);
 
+// Repeats an exit that was not filled, if it is still needed.
+void retry_exit(const State& state, const Moment& moment, Outlet& out);
+
 // What to do once the latest intent is over, given back for the reason `why`.
-void after_intent(const State& state, const RuleId& why, const Moment& moment, Outlet& out);
+void after_intent(const State& state, const RuleId& why, std::string_view text, const Moment& moment, Outlet& out);
 
 // At a venue without credit, a loan could only come from the other investors.
 inline Ratio leverage_allowed(const State& state) {

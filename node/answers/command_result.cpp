@@ -242,7 +242,7 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
   for (const DenialsOfRule& denied : denials.by_rule())
     if (!commands.contains(denied.rule)) remarks.push_back("denied " + text_of(denied));
   if (any_event(answer.cascade, is_a<EntryDeferred>))
-    remarks.emplace_back("the entry is pending and will be retried. See tally subscription mismatches");
+    remarks.emplace_back("the trade is pending and will be retried. See tally subscription mismatches");
   if (exit_outlives_denied_entry(answer))
     remarks.emplace_back("only the new position was denied. The exit from the current position goes ahead");
   std::set<EntityRef> stopped;  // each once, however much waits for it

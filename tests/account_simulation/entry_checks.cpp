@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/entry_obstacles.hpp"
 #include "actors/signal/signal.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "node/views/position_mismatches.hpp"
@@ -34,7 +35,7 @@ void EntryChecks::take(const Message& event, Time at) {
     for (const WithdrawalRow& row : withdrawal->rows)
       if (followers_.at(row.subscription).terms.investor == withdrawal->investor) end_entry(row.subscription);
 
-  if (const auto* deferred = std::get_if<EntryDeferred>(&event)) check_deferral(*deferred);
+  if (const auto* deferred = std::get_if<EntryDeferred>(&event); deferred && !is_for_exit(*deferred)) check_deferral(*deferred);
   if (const auto* intent = std::get_if<IntentCreated>(&event)) check_intent(*intent, at);
   if (const auto* released = std::get_if<IntentReleased>(&event)) reduce(released->intent, released->quantity);
   if (const auto* fill = std::get_if<FillSplit>(&event))

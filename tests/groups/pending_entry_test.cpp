@@ -27,6 +27,10 @@ struct EntryAccount : MultiProductAccount {
     submit(InstrumentReported{
         ProductId(product), AccountId(rig.shard()), Quantity::whole(1), Price::parse("0.01"), {}, {}, {}, open, "", rig.now});
   }
+  void restart() {
+    rig.restart();
+    rig.host().watch_prices();
+  }
   void defer_long() {
     set_open("A", false);
     submit(timed("A", 1));
@@ -61,11 +65,11 @@ TEST_CASE("Entries denied before the first reconciliation survive a restart, and
   AddSubscription second = account.subscription("A", 5'000);
   second.subscription = SubscriptionId("A2");
   account.submit(second);
-  account.rig.restart();
+  account.restart();
   account.rig.submit(account.timed("A", 1));
   account.rig.advance(100 * ns_per_s);
   CHECK(account.rig.last<RiskRejected>().rule.text() == "NOT_RECONCILED");
-  account.rig.restart();
+  account.restart();
   account.rig.market[ProductId("A")].mark = Price::whole(125);
   account.settle();  // no time passes
   CHECK(account.position("A") == "80");
@@ -77,7 +81,7 @@ TEST_CASE("Entries denied before the first reconciliation survive a restart, and
 TEST_CASE("Retries back off and raise no REJECT_RATE alert, and the expiry raises one alert") {
   EntryAccount account;
   account.submit(account.subscription("B", 5'000));
-  account.rig.restart();
+  account.restart();
   for (const char* product : {"A", "B"}) account.rig.submit(account.timed(product, 1, 3'600));
   account.rig.advance(3'599 * ns_per_s);
   CHECK(account.rig.all<RiskRejected>().size() == 2 * 12);
@@ -177,7 +181,7 @@ TEST_CASE("A pending entry is made when the market opens, unless something has e
 TEST_CASE("A reversal exits at once, and its denied entry follows when the exit has filled") {
   EntryAccount account;
   account.signal("A", 1);
-  account.rig.restart();
+  account.restart();
   account.unfilled = {"A"};
   account.submit(account.timed("A", -1));
   account.wait_seconds(600);
@@ -283,11 +287,31 @@ TEST_CASE("A late entry uses the source's direction and stop ratio at the curren
 
 TEST_CASE("A flood of reports that the obstacle has gone causes at most one retry a minute") {
   EntryAccount account;
-  account.rig.restart();
+  account.restart();
   account.rig.to_venue.clear();  // the broker does not respond
   account.submit(account.timed("A", 1));
   for (int report = 0; report < 30; ++report) account.set_open("A", true);
   CHECK(account.rig.all<EntriesDue>().size() == 8);
   account.rig.advance(60 * ns_per_s);
   CHECK(account.rig.all<EntriesDue>().size() == 9);
+}
+
+TEST_CASE("Exits and reversals that meet a closed market share one order at the open") {
+  for (const std::int8_t direction : {std::int8_t{0}, std::int8_t{-1}}) {
+    EntryAccount account;
+    AddSubscription second = account.subscription("A", 5'000);
+    second.subscription = SubscriptionId("A2");
+    account.submit(second);
+    account.signal("A", 1);
+    account.set_open("A", false);
+    account.submit(account.timed("A", direction));
+    account.wait_seconds(3'600);
+    CHECK(account.rig.all<EntriesDue>().size() == 12);
+    account.set_open("A", true);
+    CHECK(account.position("A") == (direction == 0 ? "0" : "-100"));
+    CHECK(account.position("A2") == (direction == 0 ? "0" : "-50"));
+    account.wait_seconds(3'600);
+    CHECK(account.orders() == 2);
+    account.check_books();
+  }
 }

@@ -21,7 +21,7 @@ class PendingEntries(ProgramTest):
 
     def play(self, minute, product="BTC-USD"):
         bar = f"time,open,high,low,close,volume\n{START + 60 * minute},100,100,100,100,100000\n"
-        self.settled("play", self.write("bar.csv", bar), "--product", product)
+        self.settled("play", "--bars", self.write("bar.csv", bar), "--product", product)
 
     def signal_on_stale_price(self):
         self.play(10, "ETH-USD")
@@ -39,7 +39,7 @@ class PendingEntries(ProgramTest):
 
     def test_a_pending_entry_survives_a_crash(self):
         self.open_account("signals: {entryExpiryMs: 300000}\n")
-        self.assertIn("the entry is pending", self.signal_on_stale_price())
+        self.assertIn("is pending", self.signal_on_stale_price())
         self.kill(self.node)
         self.start_node("data", "--profile", "profile.yaml")
         self.assertEqual(self.mismatches(), [("ann", "pending", "MARK_STALE")])
