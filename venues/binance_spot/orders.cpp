@@ -121,7 +121,7 @@ void Orders::restore(const DeskOrder& from, const std::string& symbol, Time now)
     Part part;
     part.name = name;
     part.state = Part::State::sent;
-    part.sent_at = now;
+    part.sent_at = std::max(now, from.deadline() + -rules_.recv_window_ms * ns_per_ms);  // its sender's window may be longer
     part.doubted = true;
     part.number = recorded_number(from, name, names.size() == 1);
     if (part.number != 0) numbers_[{symbol, part.number}] = from.command.order;
