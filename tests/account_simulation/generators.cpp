@@ -5,7 +5,8 @@ namespace tally::account_simulation {
 const std::vector<Generator>& generators() {
   static const std::vector<Generator> all = [] {
     std::vector<Generator> rows;
-    for (const auto section : {investor_generators, trading_generators, operator_generators, broker_generators, entry_generators})
+    for (const auto section : {investor_generators, trading_generators, operator_generators, broker_generators, entry_generators,
+                               placement_generators})
       for (Generator& generator : section()) rows.push_back(std::move(generator));
     return rows;
   }();

@@ -28,6 +28,7 @@ std::vector<Generator> investor_generators();
 std::vector<Generator> trading_generators();
 std::vector<Generator> operator_generators();
 std::vector<Generator> broker_generators();
+std::vector<Generator> placement_generators();
 std::vector<Generator> entry_generators();
 
 // ---- used by several sections, or to end a run

@@ -41,7 +41,7 @@ class AccountOfBroker {
     CAPTURE(outcome.refusal);
     REQUIRE(outcome.accepted);
   }
-  void fund(ProductId product) {
+  void fund(ProductId product, std::optional<EntryTerms> entry = {}) {
     DepositFunds deposit;
     deposit.key = fresh_key();
     deposit.investor = InvestorId("ada");
@@ -50,8 +50,10 @@ class AccountOfBroker {
     SubscriptionTerms terms;
     terms.risk_fraction = Ratio::parse("0.02");
     terms.leverage_max = Ratio::whole(1);
-    say(AddSubscription{fresh_key(), SubscriptionId("ada-one"), InvestorId("ada"), SignalSourceId("trend"), product,
-                        Money::whole(50'000), terms});
+    AddSubscription add{
+        fresh_key(), SubscriptionId("ada-one"), InvestorId("ada"), SignalSourceId("trend"), product, Money::whole(50'000), terms};
+    add.entry = entry;
+    say(add);
   }
   void wish(ProductId product, int direction) {
     SendSignal signal;

@@ -8,137 +8,16 @@ import os
 import random
 import shutil
 import signal
-import socket
 import sys
 import time
-from datetime import datetime, timedelta, timezone
 from decimal import Decimal
 from pathlib import Path
 
-from support import ROOT, ProgramTest, children_of, contents, free_port, main
-
-sys.path.insert(0, str(ROOT / "examples/adapter"))
-from mock_broker import KEY, MockBroker, now  # noqa: E402
+from external_rig import ExternalTest
+from support import contents, main
 
 
-class External(ProgramTest):
-    def setUp(self):
-        super().setUp()
-        self.broker = MockBroker()
-        self.addCleanup(self.broker.server_close)
-        self.addCleanup(self.broker.shutdown)
-        address = self.broker.control("start", symbols=["SPY"])["settings"]["address"]
-        self.broker.cash = Decimal(10000)
-        self.port = free_port()
-        listen = f"127.0.0.1:{self.port}"
-        shutil.copy(ROOT / "examples/adapter/adapter.py", self.folder)
-        self.write("keys.yaml", f"key: {KEY}\n").chmod(0o600)
-        self.write("broker.yaml", f"""
-broker: external
-venue: example
-account: demo
-listen: {listen}
-dataDirectory: record
-diskReserveMb: 1
-products: [{{product: SPY, symbol: SPY, lot: 1, tick: 0.01, multiplier: 1}}]
-external:
-  command: [python3, adapter.py]
-  currency: USD
-  keyFile: keys.yaml
-  bars: 1s
-  pollMs: 20
-  settings: {{address: "{address}"}}
-""")
-        profile = (ROOT / "cfg/default.yaml").read_text().replace("clock: bars", "clock: live")
-        profile = profile.replace("  venue: paper", f"  venue: example\n  address: {listen}")
-        self.write("profile.yaml", profile.replace("diskReserveMb: 512", "diskReserveMb: 1").replace("120000", "3600000"))
-        self.first_bar = datetime.now(timezone.utc).replace(microsecond=0) - timedelta(seconds=20)
-        self.add_bars(1)
-
-    def edit(self, name, old, new):
-        text = (self.folder / name).read_text()
-        self.assertIn(old, text)
-        self.write(name, text.replace(old, new))
-
-    def add_bars(self, count):
-        with self.broker.lock:
-            for _ in range(count):
-                opened = self.first_bar + timedelta(seconds=len(self.broker.bars))
-                self.broker.bars.append({"time": opened.strftime("%Y-%m-%dT%H:%M:%SZ"), "volume": "1000",
-                                         **dict.fromkeys(("open", "high", "low", "close"), "100")})
-
-    def status(self):
-        if not (self.folder / "record/address").exists():  # the command would lock the journal of a starting host
-            return {}
-        return json.loads(self.run_tally("broker", "status", "--data", "record", "--json").stdout or "{}")
-
-    def recorded_bars(self):
-        with socket.create_connection(("127.0.0.1", self.port)) as host, host.makefile() as responses:
-            host.sendall(b'{"op": "tape", "from": 1}\n')
-            return len(json.loads(responses.readline())["entries"])
-
-    def start_host(self, live=True):
-        (self.folder / "record/address").unlink(missing_ok=True)
-        self.host = self.start("tally", "broker", "external", "--config", "broker.yaml",
-                               *(["--live", "--by", "ada", "--reason", "test"] if live else []))
-        self.eventually(lambda: self.status().get("connected"))
-
-    def adapter_pids(self):
-        return children_of(self.host)
-
-    def start_account(self, live=True):
-        self.start_host(live)
-        self.eventually(self.recorded_bars)
-        self.start_node("data", "--profile", "profile.yaml")
-        self.node("investor", "deposit", "ann", 10000)
-        self.node("subscription", "add", "ann", "--investor", "ann", "--source", "s", "--product", "SPY", "--capital", 10000,
-                  "--risk", "0.02", "--leverage", 1)
-        self.await_clean_books()
-
-    def node(self, *arguments):
-        return self.tally(*arguments, "--data", "data")
-
-    def signal(self, direction):
-        self.run_tally("signal", "send", "--source", "s", "--product", "SPY", "--direction", direction, "--data", "data",
-                       *([] if direction == "flat" else ["--stop", "0.1"]))
-
-    def working(self):
-        with self.broker.lock:
-            return [dict(order) for order in self.broker.orders if order["state"] == "working"]
-
-    def fill(self, quantity=None):
-        order = self.eventually(self.working)[0]
-        leaves = Decimal(order["size"]) - Decimal(order["filled"])
-        self.broker.control("fill", client_id=order["tag"], quantity=str(min(leaves, quantity or leaves)), price="100")
-        return order
-
-    def await_fills(self):
-        self.eventually(lambda: len(self.events("order.fill")) == len(self.broker.trades))
-
-    def buy(self):
-        self.signal("long")
-        self.fill()
-        self.await_fills()
-
-    def await_clean_books(self):
-        """A clean reconciliation compares positions and cash with the broker's."""
-        self.eventually(lambda: self.run_tally("reconcile", "--data", "data").returncode == 0)
-        result = [event for event in self.events("system.reconciliation") if "clean" in event][-1]
-        self.assertTrue(result["clean"])
-        self.assertEqual([Decimal(result["cash"][part]) for part in ("missing", "awaited", "surplus")], [0, 0, 0])
-
-    def await_event(self, topic, text):
-        self.eventually(lambda: text in json.dumps(self.events(topic)))
-
-    def post(self, kind, cash=0, **fields):
-        with self.broker.lock:
-            self.broker.cash += Decimal(cash)
-            self.broker.activities.append({"id": str(len(self.broker.activities)), "kind": kind, "time": now(), **fields})
-
-    def check(self, *arguments):
-        finished = self.run_tally("broker", "check", "--config", "broker.yaml", *arguments)
-        return finished.returncode, finished.stdout + finished.stderr
-
+class External(ExternalTest):
     def test_fees_dividends_and_splits_are_booked_once(self):
         self.start_account()
         self.buy()
@@ -184,7 +63,6 @@ external:
         self.await_event("system.drift", "liquidation")
         self.kill(self.host)
         self.start_host()
-        # If the kill hit a request for the broker's state, the account waits 30 s for the response, and the command only 15 s.
         result = self.eventually(lambda: self.run_tally("reconcile", "--data", "data", "--json").stdout)
         self.assertFalse(json.loads(result)["clean"])
         self.assertEqual(self.run_tally("reconcile", "--data", "data").returncode, 6)
@@ -293,6 +171,9 @@ external:
         for name, old, new, text in [
             ("profile.yaml", "clock: live", "clock: bars", "set clock: live"),
             ("broker.yaml", "symbol: SPY", "symbol: SPX", "does not list this symbol"),
+            ("broker.yaml", "product: SPY", "product: SPDR", "nothing could trade"),
+            ("adapter.py", '["gtc"]', '["day"]', "does not declare gtc"),
+            ("adapter.py", 'cash_rounding": "0.01"', 'cash_rounding": "-1"', "'cash_rounding' must be a unit"),
             ("broker.yaml", "lot: 1,", "lot: 0.5,", "the broker has lot 1"),
             ("broker.yaml", "address:", "adress:", "the only setting is `address`"),
             ("broker.yaml", "python3,", "python9,", "cannot find the program 'python9'"),
@@ -307,6 +188,23 @@ external:
                 self.edit(name, new, old)
                 self.assertEqual(code, 6, output)
                 self.assertIn(text, output)
+
+    def test_check_fails_if_a_strategy_would_get_no_bars(self):
+        self.write("rule.yaml", "strategy: rule\nuniverse: [main]\ntimeframes: {anchor: 1m}\n"
+                   "rules: {main: {long: close > 0, exit: close < 0, stop_loss_ratio: 0.1}}\n")
+        self.edit("profile.yaml", "\nproducts:", "\nstrategies: [{file: rule.yaml, bind: {main: SPY}}]\nproducts:")
+        self.assertEqual(self.check("--profile", "profile.yaml")[0], 0)
+        for old, new, text in [("bars: 1s", "bars: 1h", "cannot be built from bars of 1h"), ("bars: 1h", "", "gets no bars")]:
+            self.edit("broker.yaml", old, new)
+            code, output = self.check("--profile", "profile.yaml")
+            self.assertEqual((code, text in output), (6, True), output)
+
+    def test_an_adapter_that_floods_and_never_initializes_times_out_with_a_short_log(self):
+        self.write("adapter.py", "import sys\nprint('noise\\n' * 2000, flush=True)\nsys.stdin.read()\n")
+        self.edit("broker.yaml", "pollMs", "timeoutMs: 1000\n  pollMs")
+        finished = self.run_tally("broker", "external", "--config", "broker.yaml")
+        self.assertIn("did not respond to `initialize`", finished.stderr)
+        self.assertLess((finished.stdout + finished.stderr).count("\n"), 300)
 
     def test_the_host_does_not_start_without_client_order_ids(self):
         self.edit("adapter.py", 'length": "32"', 'length": "0"')

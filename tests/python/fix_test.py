@@ -15,6 +15,7 @@ class FixBroker:
 
     def __init__(self, reports_positions, position=0):
         self.reports_positions, self.position, self.sides, self.sent = reports_positions, position, [], 0
+        self.withholds, self.withheld = False, []  # fills that it sends only after the next logon
         self.server = socket.create_server(("127.0.0.1", 0))
         threading.Thread(target=self.serve, daemon=True).start()
 
@@ -51,6 +52,8 @@ class FixBroker:
         if kind == "A":
             self.sent = 0 if request[34] == "1" else self.sent
             self.send("A", {98: 0, 108: request[108]})
+            while self.withheld:
+                self.send("8", self.withheld.pop())
         elif kind == "1":
             self.send("0", {112: request[112]})
         elif kind == "5":
@@ -59,8 +62,12 @@ class FixBroker:
             self.sides.append(request[54])
             self.position += int(request[38]) * (1 if request[54] == "1" else -1)
             number = len(self.sides)
-            self.send("8", {37: number, 11: request[11], 17: number, 150: "F", 39: 2, 55: "SPY", 54: request[54],
-                            32: request[38], 31: 100, 14: request[38], 151: 0})
+            fill = {37: number, 11: request[11], 17: number, 150: "F", 39: 2, 55: "SPY", 54: request[54], 32: request[38],
+                    31: 100, 14: request[38], 151: 0}
+            if self.withholds:
+                self.withheld.append(fill)
+            else:
+                self.send("8", fill)
         elif kind == "AN" and self.reports_positions:
             self.send("AP", {710: request[710], 727: 1, 728: 0, 55: "SPY", 702: 1, 703: "TOT", 704: max(self.position, 0),
                              705: max(-self.position, 0)})
@@ -106,6 +113,22 @@ class FixReconciliation(BrokerTest):
         self.signal("ann", "short")
         self.wait_for_orders("filled", "filled", "filled")
         self.assertEqual((self.venue.position, self.venue.sides), (-20, ["1", "2", "5"]))
+
+    def test_an_exit_whose_fill_reaches_only_a_new_directory_is_not_sent_again(self):
+        self.begin(reports_positions=True)
+        self.show_price()
+        self.join("ann", 10000)
+        self.reconcile()
+        self.signal("ann", "long")
+        self.wait_for_orders("filled")
+        self.venue.withholds = True
+        self.signal("ann", "flat")
+        self.eventually(lambda: self.venue.withheld)
+        self.kill(self.broker)
+        shutil.rmtree(self.folder / "record")
+        self.start_broker("fix")
+        self.wait_for_orders("filled", "filled")
+        self.assertEqual((self.reconcile()["drifts"], self.venue.sides), ([], ["1", "2"]))
 
     def test_a_position_that_the_books_lack_is_a_break(self):
         self.begin(reports_positions=True, position=100)

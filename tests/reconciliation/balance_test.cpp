@@ -111,3 +111,38 @@ TEST_CASE("The balance is compared as soon as the last position drift ends, howe
   CHECK(only<DriftDetected>(decided).amount == Money::whole(500));
   CHECK_FALSE(has<VenueStateRequested>(decided));
 }
+
+TEST_CASE("A balance agrees within the broker's rounding, and that tolerance does not add up") {
+  Spot ours;
+  ours.give(BrokerTermsReported{"sender", 5'000, Money::whole(1), ours.now});
+  ours.balance("1000");
+  OrderFilled fill = ours.filled("o1", "BTC", 1);
+  fill.fee = Money::parse("0.4");
+  ours.give(fill);
+  for (const char* shown : {"899", "900", "899"}) CHECK_FALSE(has<DriftDetected>(ours.balance(shown, {{"BTC", 1}})));
+  CHECK(only<ReconciliationCompleted>(ours.balance("898", {{"BTC", 1}})).cash->missing == Money::parse("1.6"));
+  CHECK(only<ReconciliationCompleted>(ours.balance("899", {{"BTC", 1}})).clean);
+  CHECK(ours.state().drifts.empty());
+}
+
+TEST_CASE("A coin balance may lack the decimals that the broker does not show") {
+  Spot ours;
+  ours.give(BrokerTermsReported{"sender", 5'000, Money::parse("0.00000001"), ours.now});
+  ours.compare({});
+  OrderFilled fill = ours.filled("o1", "BTC", 1);
+  fill.kept = Quantity::parse("0.000000005");
+  ours.give(fill);
+  CHECK(only<ReconciliationCompleted>(ours.compare({{"BTC", 1}})).clean);
+  ours.give(fill);
+  CHECK_FALSE(only<ReconciliationCompleted>(ours.compare({{"BTC", 2}})).clean);
+}
+
+TEST_CASE("A slow broker process gets twice the time for its next attempt") {
+  Spot ours;
+  ours.give(BrokerTermsReported{"sender", 5'000, {}, ours.now});
+  const DeadlineSet retry = only<DeadlineSet>(ours.answer({}, false));
+  const DeadlineSet timeout = only<DeadlineSet>(ours.reach(retry));
+  CHECK(timeout.at == ours.now + 60 * ns_per_s);
+  ours.answer({});
+  CHECK(ours.state().clean_to == ours.now);
+}

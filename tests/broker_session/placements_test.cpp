@@ -1,0 +1,98 @@
+// The ids and deadlines that the journal fixes, and the evidence on which a missing order ends.
+#include "actors/order_obstacle.hpp"
+#include "messages/formats.hpp"
+#include "tests/broker_session/session.hpp"
+#include "tests/catch.hpp"
+
+using namespace tally;
+using namespace tally::session_test;
+
+namespace {
+
+struct SessionAtBroker : Session {
+  SessionAtBroker() {
+    take(ShardStarted{"node", "build", now, 0, newest_rules});
+    take(BrokerTermsReported{"first", 20'000});
+    id = order(1, lots(5));
+    sent(id);
+  }
+  Placement request(std::uint32_t number) {
+    return only<PlacementDecided>(take(PlacementRequested{id, number, "L" + std::to_string(number)})).at(0).placement;
+  }
+  Said report_without_it(Time since = {}) {
+    take(VenueStateRequested{++requests, "test", AccountId(account)});
+    VenueStateReported state = venue_state(requests);
+    state.since = since;
+    return take(state);
+  }
+
+  ClientOrderId id;
+  std::uint64_t requests = 0;
+};
+
+}  // namespace
+
+TEST_CASE("A placement keeps its deadline and its sender when it is requested again") {
+  SessionAtBroker session;
+  CHECK(session.at(session.id).placements.at(0) ==
+        Placement{std::string(session.id.text()), session.now + 20 * ns_per_s, "first"});
+  session.now = session.now + ns_per_day;
+  const Placement second = session.request(2);
+  CHECK(second == Placement{"L2", session.now + 20 * ns_per_s, "first"});
+  session.now = session.now + ns_per_day;
+  session.take(BrokerTermsReported{"second", 60'000});
+  CHECK(session.request(2) == second);
+  CHECK(session.request(3).sender == "second");
+  CHECK(session.replayed().state().find(session.id)->placements == session.at(session.id).placements);
+}
+
+TEST_CASE("A placement is denied unless it is the next one of an order that is still wanted") {
+  SessionAtBroker session;
+  std::uint32_t number = 2;
+  SECTION("cancelled") { session.take(CancelRequested{batch(1)}); }
+  SECTION("ended") { session.take(report(session.id, ExecutionType::expired)); }
+  SECTION("unknown") { session.id = ClientOrderId("other"); }
+  SECTION("out of sequence") { number = 3; }
+  SECTION("too many") {
+    while (number <= BrokerSession::placements_max) session.request(number++);
+  }
+  CHECK(session.request(number).deadline == Time{});
+}
+
+TEST_CASE("A missing order is not rejected before its deadline") {
+  SessionAtBroker session;
+  session.now = session.now + 19 * ns_per_s;
+  CHECK_FALSE(has<OrderRejected>(session.report_without_it()));
+  session.now = session.now + ns_per_s;
+  const OrderRejected rejected = only<OrderRejected>(session.report_without_it()).at(0);
+  CHECK(order_obstacle::of(rejected.rule, rejected.reason).text() == "NOT_AT_VENUE");
+}
+
+TEST_CASE("An acknowledged order stays open if the report does not reach back to it") {
+  SessionAtBroker session;
+  session.take(report(session.id, ExecutionType::accepted));
+  SECTION("unfilled") {}
+  SECTION("partly filled") { session.take(trade(session.id, "e1", lots(1))); }
+  session.now = session.now + ns_per_day;
+  CHECK(only<AlertTriggered>(session.report_without_it(session.now)).at(0).rule.text() == "STILL_IN_DOUBT");
+  CHECK_FALSE(session.at(session.id).closed());
+}
+
+TEST_CASE("Only a leading code makes a refusal temporary") {
+  struct Case {
+    const char *rule, *reason, *obstacle;
+  };
+  for (const Case& row : {
+           Case{"ORDER_REJECTED", "VENUE_REJECTED: RATE_LIMITED: 429", "RATE_LIMITED"},
+           Case{"ORDER_REJECTED", "VENUE_REJECTED: NOT_CONNECTED", "BROKER_UNAVAILABLE"},
+           Case{"ORDER_CANCELED", "MARKET_CLOSED: until Monday", "MARKET_CLOSED"},
+           Case{"ORDER_DENIED", "SEND_REFUSED: the venue is not connected", "BROKER_UNAVAILABLE"},
+           Case{"ORDER_DENIED", "SEND_REFUSED: the venue did not accept the request: DRY_RUN: not live", ""},
+           Case{"ORDER_REJECTED", "VENUE_REJECTED: no buying power: RATE_LIMITED", ""},
+           Case{"NOT_AT_VENUE", order_obstacle::accepted_order_missing, ""},
+           Case{"ORDER_CANCELED", "", ""},
+       }) {
+    INFO(row.reason);
+    CHECK(order_obstacle::of(RuleId(row.rule), row.reason).text() == row.obstacle);
+  }
+}
