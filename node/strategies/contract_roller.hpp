@@ -29,6 +29,8 @@ class ContractRoller {
     std::function<bool(ProductId, Time now)> is_priced;
     // Whether an entry requested at `wanted` has expired. If unset, entries never expire.
     std::function<bool(SignalSourceId, Time wanted, Time now)> is_late{};
+    // Whether the account expires entries itself. A flat role then sends a late entry, so that the account lists it.
+    bool account_expires_entries = false;
   };
 
   explicit ContractRoller(Ports ports) : ports_(std::move(ports)) {}

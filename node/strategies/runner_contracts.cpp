@@ -10,21 +10,28 @@ namespace tally {
 
 void StrategyRunner::open_desk(const std::vector<StrategySetting>& settings) {
   if (std::all_of(settings.begin(), settings.end(), [](const StrategySetting& one) { return one.contracts.empty(); })) return;
-  desk_.emplace(ContractRoller::Ports{[this](SignalSourceId strategy, std::vector<Message> facts, Time now) {
-                                        if (auto* signal = std::get_if<SendSignal>(&facts.front());
-                                            signal && signal->direction.value != 0 && ports_.live)
-                                          signal->window = EntryWindow{now, expiry_of(*slot_of(strategy), signal->product, now)};
-                                        throw_if_not_recorded(recorded(std::move(facts), strategy_producer(strategy)));
-                                      },
-                                      [this](SignalSourceId strategy) { return subscribers(strategy); },
-                                      [this](ProductId product, Time now) {
-                                        const auto mark = ports_.mark ? ports_.mark(product) : std::nullopt;
-                                        return mark && now - mark->at <= 2 * slots_.front()->member.anchor_ns();
-                                      },
-                                      [this](SignalSourceId strategy, Time wanted, Time now) {
-                                        const Slot& slot = *slot_of(strategy);
-                                        return now > expiry_of(slot, slot.member.strategy().product(0), wanted);
-                                      }});
+  desk_.emplace(ContractRoller::Ports{
+      [this](SignalSourceId strategy, std::vector<Message> facts, Time now) {
+        if (auto* signal = std::get_if<SendSignal>(&facts.front()); signal && signal->direction.value != 0 && ports_.live) {
+          const Time from = signal->roll ? now : std::get<StrategyIntent>(facts.back()).anchor_closed_at;
+          signal->window = EntryWindow{from, expiry_of(*slot_of(strategy), signal->product, from)};
+        }
+        if (const auto* rejected = std::get_if<InstrumentRejected>(&facts.front());
+            rejected && rejected->rule_id.text() == "LATE" && ports_.live)
+          raise(*slot_of(strategy), "ENTRY_EXPIRED", Severity::warning,
+                "an entry in " + std::string(rejected->underlying.text()) + " was too late, so no contract was selected for it");
+        throw_if_not_recorded(recorded(std::move(facts), strategy_producer(strategy)));
+      },
+      [this](SignalSourceId strategy) { return subscribers(strategy); },
+      [this](ProductId product, Time now) {
+        const auto mark = ports_.mark ? ports_.mark(product) : std::nullopt;
+        return mark && now - mark->at <= 2 * slots_.front()->member.anchor_ns();
+      },
+      [this](SignalSourceId strategy, Time wanted, Time now) {
+        const Slot& slot = *slot_of(strategy);
+        return now > expiry_of(slot, slot.member.strategy().product(0), wanted);
+      },
+      ports_.live});
   for (std::size_t i = 0; i < settings.size(); ++i)
     for (const ContractBinding& binding : settings[i].contracts)
       desk_->add(slots_[i]->member.name(), binding, contract_rule_of(binding));
