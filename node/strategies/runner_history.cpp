@@ -127,6 +127,8 @@ bool StrategyRunner::fetch_gap(Slot& slot) {
     if (slot.may_have_gap) request_gap(slot);
     return !slot.may_have_gap;
   }
+  const auto is_down = [](const HistoryReply& reply) { return reply.status == QueryStatus::try_again; };
+  if (std::ranges::all_of(slot.gap_download->replies(), is_down) && slot.gap_retries-- > 0) return request_gap(slot), false;
   for (const auto& step : slot.gap_download->steps()) slot.gap.insert(slot.gap.end(), step.begin(), step.end());
   for (std::size_t i = 0; i < slot.gap_queries.size(); ++i) {
     const HistoryReply& reply = slot.gap_download->replies()[i];

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "node/core/failure.hpp"
 #include "node/strategies/strategy_slot.hpp"
 
 namespace tally {
@@ -43,6 +44,12 @@ bool StrategyRunner::begin() {
   const bool is_cached = cached && recover(&*cached);
   if (!is_cached) recover(nullptr);
   adopt_first();
+  for (const auto& slot : slots_)
+    if (const auto version = ports_.live && ports_.files_at_start ? slot->member.replacement_version() : std::nullopt) {
+      const Outcome outcome = recorded({*version}, strategy_producer(version->strategy));
+      if (outcome.unknown) throw_if_not_recorded(outcome);
+      if (outcome.accepted) slot->member.take_fact(*version);
+    }
   restore_desk();
   kept_at_ = is_cached ? std::min(cached->taken, *end) : 0;
   refusal_.clear();

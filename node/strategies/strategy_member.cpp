@@ -145,6 +145,18 @@ StrategyVersionAdopted StrategyMember::first_version(Time after) const {
   return first;
 }
 
+std::optional<StrategyVersionAdopted> StrategyMember::replacement_version() const {
+  const strategy::Program& filed = *watch_.program();
+  if (!strategy_.program_run() || !filed.extensions.program || !recorded_versions().empty()) return std::nullopt;
+  if (filed.extensions.program->hash == running_->extensions->program->hash) return std::nullopt;
+  if (!strategy_.between_moments() || strategy_.objection_to(filed, bind_)) return std::nullopt;
+  StrategyVersionAdopted version = strategy_.adoption_of(filed, bind_);
+  version.after = evaluated_through();
+  for (const Message& fact : to_come_) version.after = std::max(version.after, after_of(fact));
+  for (const StrategyIntent& intent : recorded_) version.after = std::max(version.after, intent.anchor_closed_at);
+  return add_runtime(version, filed) ? std::nullopt : std::optional(version);
+}
+
 // Said in a contract, for a role that is bound to its underlying: the strategy itself said nothing then.
 bool StrategyMember::is_step(const StrategyIntent& intent) const {
   return std::any_of(bind_.begin(), bind_.end(), [&](const StrategyBinding& bound) {
@@ -275,6 +287,7 @@ void StrategyMember::between_bars(const Learn& learn, const Record& record) {
 // Another interpreter or other packages make it another version.
 std::vector<StrategyIntent> StrategyMember::supervise(std::int64_t steady_ms) {
   const strategy::ProgramRun* const run = strategy_.program_run();
+  if (live_ && next_ && run && !run->is_running() && !run->failure() && strategy_.between_moments()) return {};  // it is replaced
   if (run && run->is_running() && !next_ && mistakes_.empty() && run->runtime() != running_->extensions->program->runtime &&
       !file_differs() && std::exchange(other_runtime_, run->runtime()) != run->runtime())
     next_ = watch_.program();

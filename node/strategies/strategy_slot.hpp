@@ -30,6 +30,7 @@ struct StrategyCursor {
   Offset next = 1;          // of the tape
   EntryPtr last{};          // the last entry that it took
   bool may_have_gap = true;
+  int gap_retries = 2;            // if the download fails for every product
   std::deque<BarObserved> gap{};  // missed bars from the broker's history, by time
   std::deque<WaitingIntent> intents{};
   std::optional<Time> warm_up_due = Time{INT64_MIN};  // when to look for more history
