@@ -270,7 +270,7 @@ TEST_CASE("A start goes on from the place that was kept, and reads no more of th
         texts({wanted.end() - static_cast<std::ptrdiff_t>(since), wanted.end()}));
 }
 
-TEST_CASE("Strategies judge nothing on a tape that has not the bar they said something of") {
+TEST_CASE("Strategies repeat no intent on a replaced tape") {
   const auto bars = job::generate_bars(job::product_of("BTC-USD"), 7, 160).bars;
   Stage stage(1);
   stage.log.trouble = false;
@@ -289,7 +289,7 @@ TEST_CASE("Strategies judge nothing on a tape that has not the bar they said som
   if (!kept) stage.log.journal->cache().write({}, std::vector<std::string>{"app/strategies/demo/venue/paper"});
   auto runner = stage.runner();
   runner->settle();
-  CHECK(runner->trouble().find("has changed") != std::string::npos);
+  CHECK(runner->trouble().empty());
   CHECK(stage.log.facts<StrategyIntent>().size() == said);
 }
 

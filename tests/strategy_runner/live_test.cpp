@@ -1,0 +1,507 @@
+// The runner on a live clock, with a broker whose process may lose its directory: catch-up, warm-up and failover.
+#include <spdlog/spdlog.h>
+
+#include <fstream>
+
+#include "files/time_text.hpp"
+#include "node/strategies/net_signals.hpp"
+#include "node/strategies/strategy_file.hpp"
+#include "node/strategies/strategy_runner.hpp"
+#include "persistence/memory_journal.hpp"
+#include "tests/advice/small_model.hpp"
+#include "tests/catch.hpp"
+#include "tests/strategy_runner/alone.hpp"
+#include "tests/temporary_directory.hpp"
+
+using namespace tally;
+
+namespace {
+
+using State = StrategyProgress::State;
+
+const ProductId first_product("BTC-USD"), second_product("ETH-USD");
+const Symbol account("demo"), venue("venue/paper");
+constexpr std::int64_t minute = 60 * ns_per_s;
+constexpr Time monday{19'723 * ns_per_day};  // 2024-01-01
+
+class BrokerTape final : public BarTape {
+ public:
+  Symbol shard() const override { return venue; }
+  std::optional<Offset> end() override {
+    const std::lock_guard lock(mutex_);
+    return journal_->committed(venue);
+  }
+  Piece read(Offset from) override {
+    const std::lock_guard lock(mutex_);
+    return taped_piece(*journal_, venue, from, journal_->committed(venue));
+  }
+  std::uint64_t generation() const override { return generation_; }
+  BarProgress progress() const override { return {phase, "1m"}; }
+  HistoryReply history(const BarQuery& query) override {
+    if (query.product == second_product) second_is_slow.wait(true);
+    const std::lock_guard lock(mutex_);
+    if (!has_history || query.interval != "1m") return {};
+    HistoryReply reply{.status = QueryStatus::ok, .adjusted = query.adjusted && adjusts};
+    for (BarObserved bar : market) {
+      if (bar.product != query.product || bar.opened_at < query.from || bar.opened_at >= query.to) continue;
+      if (reply.adjusted && bar.closed_at <= halved_at)
+        bar.open = bar.high = bar.low = bar.close = Price::from_units(bar.close.units() / 2);
+      reply.bars.push_back(bar);
+    }
+    return reply;
+  }
+  void stop() override {
+    second_is_slow = false;
+    second_is_slow.notify_all();
+  }
+
+  void add(const BarObserved& bar) {
+    const std::lock_guard lock(mutex_);
+    market.push_back(bar);
+    Entry entry;
+    entry.offset = journal_->end(venue) + 1;
+    entry.at = entry.recorded_at = bar.closed_at;
+    entry.events.push_back({{}, 0, bar});
+    journal_->append(venue, entry);
+  }
+  void lose_directory() {
+    const std::lock_guard lock(mutex_);
+    journal_ = std::make_unique<MemoryJournal>();
+    ++generation_;
+  }
+
+  std::atomic<BarPhase> phase{BarPhase::live};
+  std::atomic<bool> has_history{true}, adjusts{false}, second_is_slow{false};
+  Time halved_at{};
+  std::vector<BarObserved> market;
+
+ private:
+  std::mutex mutex_;
+  std::unique_ptr<MemoryJournal> journal_ = std::make_unique<MemoryJournal>();
+  std::atomic<std::uint64_t> generation_{0};
+};
+
+struct LiveAccount {
+  explicit LiveAccount(const std::string& rules, const std::string& timeframes = "anchor: 1m") {
+    spdlog::set_level(spdlog::level::critical);
+    settings.push_back({path("s.yaml"), {{"main", first_product}}, {}});
+    write(rules, timeframes);
+  }
+
+  std::string path(const char* name) const { return (directory.path() / name).string(); }
+  void write(const std::string& rules, const std::string& timeframes = "anchor: 1m", const std::string& roles = "main") const {
+    std::ofstream(path("s.new")) << "strategy: s\nuniverse: [" << roles << "]\ntimeframes: {" << timeframes << "}\n"
+                                 << rules << '\n';
+    std::filesystem::rename(path("s.new"), path("s.yaml"));
+  }
+
+  Outcome record(std::vector<Message> messages, const std::string& producer) {
+    const std::lock_guard lock(mutex);
+    if (refuses && refuses(messages.front())) return {false, "DISK_RESERVE", 0, {}};
+    Entry entry;
+    entry.offset = entry.correlation = journal->end(account) + 1;
+    entry.producer = producer;
+    for (Message& message : messages) entry.events.push_back({{}, 0, std::move(message)});
+    journal->append(account, entry);
+    return {true, {}, entry.offset, {}};
+  }
+  void record_split(Time at) {
+    AccountFact split{FactKind::split, at, first_product};
+    split.new_shares = 2, split.old_shares = 1;
+    record({FactRecorded{{}, {}, 1, FactStatus::booked, split, {}}}, "test");
+  }
+
+  void start() {
+    StrategyRunner::Ports ports{journal, account, tape, {}, [this] { return now.load(); }};
+    ports.record = [this](std::vector<Message> messages, const std::string& producer) {
+      std::promise<Outcome> response;
+      response.set_value(record(std::move(messages), producer));
+      return response.get_future();
+    };
+    ports.models = path("models");
+    ports.live = ports.has_history = true;
+    runner = std::make_unique<StrategyRunner>(settings, std::move(ports));
+    settle();
+  }
+  void crash() {  // the next start is on another node
+    runner.reset();
+    journal->cache().write({}, std::vector<std::string>{"app/strategies/demo/venue/paper"});
+  }
+  void settle_until(const std::function<bool()>& done) const {
+    for (int i = 0; i < 30'000; ++i) {
+      runner->settle();
+      if (done()) return;
+      std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    }
+    FAIL("the runner did not settle: " << status().progress.text);
+  }
+  void settle() const {
+    if (runner && tape->phase == BarPhase::live)
+      settle_until([&] { return status().progress.state != State::catching_up && (refuses || runner->trouble().empty()); });
+  }
+  void edit(const std::string& rules, const std::string& timeframes = "anchor: 1m") const {
+    const std::uint64_t before = status().version;
+    write(rules, timeframes);
+    runner->reload();
+    settle_until([&] { return status().version > before; });
+    settle();
+  }
+
+  void add_bar(ProductId product, int close, std::int64_t length = minute) const {
+    const Price price = Price::whole(close);
+    tape->add({product, price, price, price, price, Quantity::whole(1), now.load() + -length, now});
+  }
+  void play(const std::vector<int>& closes, std::int64_t length = minute) {
+    for (const int close : closes) {
+      now = now.load() + length;
+      add_bar(first_product, close, length);
+      settle();
+    }
+  }
+
+  template <class Fact>
+  std::vector<Fact> facts() const {
+    std::vector<Fact> found;
+    for_each_entry(*journal, account, 1, journal->end(account), [&](const Entry& entry) {
+      for (const Event& event : entry.events)
+        if (const auto* fact = std::get_if<Fact>(&event.body)) found.push_back(*fact);
+    });
+    return found;
+  }
+  std::string signals() const {  // L, S or F for each
+    std::string text;
+    for (const SendSignal& signal : facts<SendSignal>()) text += "SFL"[signal.direction.value + 1];
+    return text;
+  }
+  bool has_alert(const char* rule) const {
+    return std::ranges::count(facts<AlertTriggered>(), RuleId(rule), &AlertTriggered::rule) > 0;
+  }
+  StrategyStatus status() const { return runner->status().at(0); }
+
+  TemporaryDirectory directory;
+  std::vector<StrategySetting> settings;
+  std::shared_ptr<MemoryJournal> journal = std::make_shared<MemoryJournal>();
+  std::shared_ptr<BrokerTape> tape = std::make_shared<BrokerTape>();
+  std::atomic<Time> now{monday};
+  std::mutex mutex;
+  std::function<bool(const Message&)> refuses;
+  std::unique_ptr<StrategyRunner> runner;
+};
+
+const std::string levels = "rules: {'*': {long: close > 100, short: close < 50, exit: close < 95}}\nexits: {stop: 0.1}";
+const std::string long_only = "rules: {'*': {long: close > 100}}\n";
+
+bool is_checkpoint(const Message& message) { return std::holds_alternative<StrategyCheckpointed>(message); }
+
+std::vector<int> waves(int from, int to) {
+  std::vector<int> closes;
+  for (int i = from; i < to; ++i) closes.push_back(1'000 + std::abs(i % 14 - 7) * 9 + i * 37 % 11);
+  return closes;
+}
+
+std::string evidence_of(const std::vector<StrategyIntent>& intents) {
+  std::string text;
+  for (const StrategyIntent& intent : intents)
+    for (const StrategyReading& reading : intent.evidence) text += iso_time(intent.anchor_closed_at) + ' ' + reading.value + '\n';
+  return text;
+}
+
+}  // namespace
+
+TEST_CASE("A catch-up sends only its net result, however the gap came about") {
+  struct Row {
+    int before;
+    std::vector<int> gap;
+    std::string signals;
+    std::uint64_t missed;
+  };
+  const Row row = GENERATE(Row{101, {94, 98, 98, 98}, "LF", 0}, Row{101, {94, 40, 40, 40, 40}, "LS", 0},
+                           Row{98, {101, 94, 98}, "", 1}, Row{101, {94, 200, 200}, "L", 1}, Row{101, {94, 101, 94}, "LF", 1});
+  const bool restarts = GENERATE(false, true), loses_directory = GENERATE(false, true);
+  CAPTURE(row.gap, restarts, loses_directory);
+  LiveAccount live(levels);
+  live.start();
+  live.play({row.before});
+  live.tape->phase = BarPhase::fetching;
+  if (restarts) live.crash();
+  live.play(row.gap);
+  if (loses_directory) live.tape->lose_directory();
+  live.tape->phase = BarPhase::live;
+  restarts ? live.start() : live.settle();
+  CHECK(live.signals() == row.signals);
+  CHECK(live.status().missed_trades == row.missed);
+  CHECK(evidence_of(live.facts<StrategyIntent>()) == evidence_of(alone(live.tape->market, live.path("s.yaml"))));
+  if (row.missed > 0) CHECK(live.has_alert("TRADES_MISSED"));
+  if (row.signals == "LS") CHECK(live.facts<SendSignal>().back().window == EntryWindow{monday + 3 * minute, monday + 5 * minute});
+  if (row.signals != "L") return;
+  live.play({180});  // the stop of the new entry
+  CHECK(live.signals() == "LF");
+}
+
+TEST_CASE("A crash in the middle of a catch-up neither loses nor adds an exit") {
+  const bool ends_long = GENERATE(false, true);
+  int accepted = GENERATE(0, 1, 2, 3);
+  LiveAccount live(levels);
+  live.start();
+  live.play({101});
+  live.crash();
+  live.play({94, 101, 94, ends_long ? 101 : 98});
+  live.refuses = [&](const Message&) { return accepted-- <= 0; };
+  live.start();
+  live.crash();
+  live.refuses = nullptr;
+  live.start();
+  CHECK(live.signals().starts_with("LF") == !ends_long);
+  CHECK(std::ranges::count(live.signals(), 'L') == 1);
+}
+
+TEST_CASE("A reversal exits while the account refuses its entry") {
+  LiveAccount live("rules: {main: {long: close > 100, short: close < 95}}");
+  live.refuses = [](const Message& message) {
+    const auto* signal = std::get_if<SendSignal>(&message);
+    return signal && signal->direction.value < 0;
+  };
+  live.start();
+  live.play({101, 90});
+  CHECK(live.signals() == "LF");
+  CHECK(live.runner->progress().at(0).state == State::paused);
+}
+
+TEST_CASE("An EMA keeps its exact value in failovers with an empty broker directory, within the journal's allowance") {
+  LiveAccount live("rules: {main: {long: ema(3) > ema(40), short: ema(3) < ema(40)}}");
+  live.start();
+  for (int from = 0; from < 1'200; from += 600) {
+    live.play(waves(from, from + 580));
+    live.crash();
+    live.play(waves(from + 580, from + 600));
+    live.tape->lose_directory();
+    live.start();
+  }
+  CHECK(evidence_of(live.facts<StrategyIntent>()) == evidence_of(alone(live.tape->market, live.path("s.yaml"))));
+  std::size_t bytes = 0;
+  for (const auto& checkpoint : live.facts<StrategyCheckpointed>()) bytes += checkpoint.state.size();
+  CHECK(bytes > 0);
+  CHECK(bytes < 600'000);
+}
+
+TEST_CASE("The journal alone keeps a position's entry, highest close and age") {
+  const auto [exits, holds, exits_at] =
+      GENERATE(std::tuple("stop: 0.1", 100, 99), std::tuple("trail: 0.2", 161, 160), std::tuple("bars: 5", 190, 190));
+  const bool positions_only = GENERATE(false, true);
+  CAPTURE(exits, positions_only);
+  LiveAccount live(long_only + "exits: {" + exits + '}');
+  live.tape->has_history = false;
+  live.start();
+  live.play({110, 150, 200, 190});
+  live.crash();
+  if (positions_only) {
+    const auto full = std::exchange(live.journal, std::make_shared<MemoryJournal>());
+    for_each_entry(*full, account, 1, full->end(account), [&](Entry entry) {
+      if (auto* checkpoint = std::get_if<StrategyCheckpointed>(&entry.events.front().body)) checkpoint->state.clear();
+      live.journal->append(account, entry);
+    });
+  }
+  live.tape->lose_directory();
+  live.start();
+  CHECK(live.has_alert("BARS_MISSED"));
+  live.play({holds});
+  CHECK(live.signals() == "L");
+  live.play({exits_at});
+  CHECK(live.signals() == "LF");
+}
+
+TEST_CASE("An edited and rolled-back strategy keeps its stop without a checkpoint or recorded bars") {
+  const std::string original = long_only + "exits: {stop: 0.1}";
+  LiveAccount live(original);
+  live.refuses = is_checkpoint;
+  live.start();
+  live.play({200, 190});
+  live.edit(long_only);
+  live.play({185});
+  live.edit(original);
+  live.play({185});
+  live.edit(long_only + "exits: {stop: atr(500) / close}");  // unknown for now
+  live.crash();
+  live.tape->lose_directory();
+  live.start();
+  live.play({181});
+  CHECK(live.signals() == "L");
+  live.play({180});
+  CHECK(live.signals() == "LF");
+}
+
+TEST_CASE("A program that was edited during an outage evaluates the missed bars") {
+  LiveAccount live("program: {run: [python3, -m, tallystick, s.py], files: [s.py], lookback: 1}");
+  std::ofstream(live.path("s.py")) << "from tallystick import flat, long\ndef decide(bars, parameters, state):\n"
+                                      "    return {101: long(), 94: flat()}.get(bars['main'].close[-1])\n";
+  live.start();
+  live.play({101});
+  live.crash();
+  live.play({94, 98});
+  std::ofstream(live.path("s.py"), std::ios::app) << "# edited\n";
+  live.start();
+  CHECK(live.signals() == "LF");
+  CHECK(live.status().version == 2);
+  CHECK(live.facts<AlertTriggered>().empty());
+}
+
+TEST_CASE("A split during an outage fires no stop, and a late one voids the checkpoints") {
+  const bool is_late = GENERATE(false, true);
+  LiveAccount live(long_only + (is_late ? "exits: {stop: 0.6}" : "exits: {stop: 0.1}"));
+  live.start();
+  live.play({200});
+  if (!is_late) live.tape->phase = BarPhase::awaiting_facts;
+  live.play({100, 99});
+  live.runner->settle();
+  live.record_split(monday + minute);
+  live.tape->lose_directory();
+  live.tape->phase = BarPhase::live;
+  live.play({is_late ? 41 : 91});
+  CHECK(live.signals() == "L");
+  live.play({is_late ? 40 : 90});
+  CHECK(live.signals() == "LF");
+}
+
+TEST_CASE("A new strategy warms up on the broker's history and starts flat") {
+  const auto [rules, timeframes] =
+      GENERATE(std::pair("rules: {main: {long: close > sma(50)}}", "anchor: 1m"),
+               std::pair("rules: {main: {long: close > sma(20)}}", "anchor: 5m"),
+               std::pair("rules: {main: {long: close > sma(3)@1h}}", "anchor: 1m, coarser: [1h]"),
+               std::pair("program: {run: [python3, -m, tallystick, s.py], files: [s.py], lookback: 50}", "anchor: 1m"));
+  CAPTURE(rules);
+  LiveAccount live(rules, timeframes);
+  std::ofstream(live.path("s.py")) << "from tallystick import long\ndef decide(bars, parameters, state):\n    return long()\n";
+  live.play(std::vector(302, 100));
+  live.play({105, 105});
+  live.tape->lose_directory();
+  live.start();
+  CHECK(live.status().progress.state == State::running);
+  CHECK(live.signals().empty());
+  live.play({105});
+  CHECK(live.signals() == "L");
+}
+
+TEST_CASE("A strategy with too little history shows its progress, and takes a file later") {
+  LiveAccount live("rules: {main: {long: close > sma(200)}}");
+  live.settings[0].history[first_product] = live.path("past.csv");
+  live.play(std::vector(12, 100));
+  live.start();
+  CHECK(live.status().progress.text.starts_with("warming up, 12 of 200 bars"));
+  CHECK(live.has_alert("WARM_UP_FAILED"));
+  const int price = GENERATE(100, 200);  // adjusted for the split, or not
+  live.record_split(monday + -50 * minute);
+  live.settle();
+  {
+    std::ofstream file(live.path("past.csv"));
+    file << "time,close\n";
+    for (int i = -300; i < 0; ++i) file << iso_time(monday + i * minute) << ',' << (i < -50 ? price : 100) << '\n';
+  }
+  live.runner->reload();
+  live.settle_until([&] { return live.status().progress.state == State::running; });
+  live.play({100, 300});
+  CHECK(live.facts<StrategyIntent>().at(0).evidence.at(1).value == "101");
+}
+
+TEST_CASE("A warm-up reflects a split exactly once") {
+  const auto [adjusts, recorded] =
+      GENERATE(std::pair(false, 'b'), std::pair(true, 'b'), std::pair(true, 'a'), std::pair(true, '-'));
+  const int bars_since = GENERATE(0, 3);
+  CAPTURE(adjusts, recorded, bars_since);  // before the start, after it, or never
+  LiveAccount live("rules: {main: {long: close > sma(10)}}");
+  live.tape->adjusts = adjusts;
+  live.play(std::vector(20, 200));
+  live.tape->halved_at = live.now;
+  live.play(std::vector(static_cast<std::size_t>(bars_since), 100));
+  if (recorded == 'b') live.record_split(live.tape->halved_at);
+  live.start();
+  if (recorded == 'a') live.record_split(live.tape->halved_at);
+  live.play({110});
+  CHECK(live.facts<StrategyIntent>().at(0).evidence.at(1).value == "101");
+}
+
+TEST_CASE("A model warms up on the broker's history, and keeps its state in a failover") {
+  LiveAccount live(long_only + "damper: {model: calm, least: 0.5}");
+  const ModelHash hash = test::SmallModel{}.kept_in(live.path("models"));
+  live.play(waves(0, 100));
+  live.tape->lose_directory();
+  live.start();
+  live.runner->change_model(StrategyRunner::ModelChange::adopt,
+                            {"calm", std::string(hash.text()), ModelMode::live, IdempotencyKey("k"), OperatorId("ada"), ""});
+  live.play(waves(100, 101));
+  CHECK(live.facts<AdviceGiven>().at(0).confidence);
+  live.crash();
+  live.tape->lose_directory();
+  live.tape->has_history = false;
+  live.start();
+  live.play(waves(101, 102));
+  CHECK(live.facts<AdviceGiven>().back().confidence);
+}
+
+TEST_CASE("A strategy that waits for history does not delay the others") {
+  LiveAccount live(levels);
+  std::ofstream(live.path("t.yaml"))
+      << "strategy: t\nuniverse: [main]\ntimeframes: {anchor: 1m}\nrules: {main: {long: close > sma(2)}}\n";
+  live.settings.push_back({live.path("t.yaml"), {{"main", second_product}}, {}});
+  live.add_bar(second_product, 10);
+  live.tape->second_is_slow = true;
+  live.start();
+  live.play({101, 90});
+  live.add_bar(second_product, 11);
+  CHECK(live.signals() == "LF");
+  CHECK(live.runner->progress().at(1).text == "fetching history");
+  live.tape->stop();
+  live.settle_until([&] { return live.signals() == "LFL"; });
+}
+
+TEST_CASE("A strategy follows a change of the bar length, or is stalled until its anchor fits") {
+  LiveAccount live(levels, "anchor: 2m");
+  live.start();
+  live.play({101}, 2 * minute);
+  live.play({94, 94, 101, 101});
+  CHECK(live.signals() == "LFL");
+  live.play({200}, 2 * minute);
+  live.play({94, 98}, 4 * minute);
+  CHECK(live.runner->progress().at(0).state == State::stalled);
+  live.edit(levels, "anchor: 4m");
+  CHECK(live.status().progress.state == State::running);
+  CHECK(live.signals() == "LFLF");
+}
+
+TEST_CASE("A product whose bars miss their time step keeps its stop, and does not delay the other's") {
+  LiveAccount live("");
+  live.write(GENERATE(long_only, std::string("rules: {'*': {long: close > 100 and rank(close) < 3}}\n")) + "exits: {stop: 0.1}",
+             "anchor: 1m", "main, other");
+  live.settings[0].bind.push_back({"other", second_product});
+  live.start();
+  live.play({110});
+  live.add_bar(second_product, 110);
+  live.settle();
+  live.play({90});
+  live.tape->close_step(std::array{first_product, second_product}, live.now);
+  live.settle();
+  CHECK(live.signals() == "LLF");
+  live.add_bar(second_product, 90);
+  live.settle();
+  CHECK(live.signals() == "LLFF");
+}
+
+TEST_CASE("The warm-up counts exactly the bars until the first signal") {
+  const std::string value =
+      GENERATE("sma(7)", "close[4]", "rsi(5)", "macd(3, 6, 4).signal", "sma(rsi(4), 3)[2]", "adx(4)", "rank(roc(5))");
+  CAPTURE(value);
+  LiveAccount live("rules: {main: {long: '" + value + " > -1000'}}");
+  live.play(waves(0, 30));
+  const auto needs = strategy::history_needs(*load_strategy_file(live.path("s.yaml")));
+  CHECK(alone(live.tape->market, live.path("s.yaml")).at(0).anchor_closed_at ==
+        live.tape->market.at(needs.at(0).needed - 1).closed_at);
+}
+
+TEST_CASE("Only daily entries outlast weekends and holidays") {
+  const auto day = [](int number, int hour = 0) { return monday + number * ns_per_day + hour * 60 * minute; };
+  const std::vector<MarketClosure> holiday_on_tuesday{{day(0, 21), day(2, 14)}};
+  CHECK(entry_expiry(day(1), ns_per_day, 2, holiday_on_tuesday) == day(4));
+  CHECK(entry_expiry(day(4), ns_per_day, 2, holiday_on_tuesday) == day(8));
+  CHECK(entry_expiry(day(5), ns_per_day, 1, holiday_on_tuesday) == day(8));
+  CHECK(entry_expiry(day(5), ns_per_day, 2, {}) == day(7));
+  CHECK(entry_expiry(day(0, 21), 60 * minute, 2, holiday_on_tuesday) == day(0, 23));
+}
