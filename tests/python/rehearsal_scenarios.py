@@ -100,8 +100,9 @@ class Scenario:
             return []
         played = self.times[self.recipe.history + 2:-1]
         days = sorted({time.replace(hour=0, minute=0) for time in played})[1:]
-        return [(self.random.choice(days), self.random.choice(self.products), kind, self.random.choice(values))
-                for kind, values in (("split", [(2, 1), (3, 1), (3, 2), (1, 2)]), ("dividend", ["0.25", "0.4375"]))]
+        facts = [(self.random.choice(days), self.random.choice(self.products), kind, self.random.choice(values))
+                 for kind, values in (("split", [(2, 1), (3, 1), (3, 2), (1, 2)]), ("dividend", ["0.25", "0.4375"]))]
+        return facts[1:] if self.always_open else facts  # shares split only while their market is closed
 
     def draw_prices(self, product, facts):
         """Swings with noise and gaps. A crash near the end makes the stop-losses fire after the last fault."""
