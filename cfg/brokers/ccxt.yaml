@@ -19,5 +19,5 @@ external:
   bars: 1m                         # live bars; remove this if prices come from a feed
   pollMs: 1000                     # use 5000 for Kraken
   settings:
-    exchange: bybit                # binance, bybit or kraken
-    environment: demo              # demo, testnet, or live for real money; Kraken has only live
+    exchange: bybit                # binance, bybit, coinbase, kraken or okx
+    environment: demo              # demo, testnet, or live for real money; Coinbase and Kraken have only live

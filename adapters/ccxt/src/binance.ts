@@ -19,6 +19,8 @@ function toClearanceFee(fact: Fact): Fact {
 
 export class BinanceDialect extends Dialect {
   override readonly clientIdLengthMax = 36;
+  /** Binance counts by the minute. A burst lets thirty pairs be queried without a pause. */
+  override readonly burstMs = this.perpetual ? 30_000 : 12_000;
   override readonly guarantees = { late_orders: "deadline", balance_rounding: "0.00000001" } as const;
   override readonly lateErrors = /"code":\s*-(1021|5028)\b/;
   override readonly uncertainErrors = /"code":\s*-100[01678]\b|Duplicate order/;
@@ -28,6 +30,8 @@ export class BinanceDialect extends Dialect {
   private readonly forced = new Map<string, boolean>();
 
   override configure(): void {
+    // On spot, ccxt's pace alone would use the whole limit. On USD-M it uses half.
+    if (!this.perpetual) this.exchange.rateLimit = 60;
     this.exchange.has.fetchCurrencies = false;
     Object.assign(this.exchange.options, { fetchMargins: false, fetchMarkets: { types: [this.perpetual ? "linear" : "spot"] } });
   }

@@ -34,6 +34,8 @@ function toExecution(trade: ccxt.Trade): Fill {
 
 export class BybitDialect extends Dialect {
   override readonly clientIdLengthMax = 36;
+  /** A query endpoint allows 50 requests a second, and ccxt's pace is 10. */
+  override readonly burstMs = 3500;
   override readonly guarantees = { late_orders: "deadline", balance_rounding: "0.00000001" } as const;
   override readonly lateErrors = /"retCode":\s*10002\b/;
   override readonly retryAfterMs = 1000;
