@@ -2,7 +2,6 @@
 
 import json
 import os
-import random
 import socket
 import subprocess
 import sys
@@ -22,18 +21,10 @@ port_locks = []
 
 
 def free_port():
-    """A port below the kernel's own range. As in app/free_address.cpp, a UDP socket reserves it against other tests."""
-    for port in random.SystemRandom().sample(range(20000, 32000), 100):
-        lock = socket.socket(type=socket.SOCK_DGRAM)
-        try:
-            lock.bind(("127.0.0.1", port))
-            socket.create_server(("127.0.0.1", port)).close()
-        except OSError:
-            lock.close()
-            continue
-        port_locks.append(lock)
-        return port
-    raise OSError("no free port between 20000 and 32000")
+    """A port that stays reserved against other tests."""
+    from tallystick.rehearsal.processes import reserve_port
+    port_locks.append(reserve_port())
+    return port_locks[-1].getsockname()[1]
 
 
 def contents(path):

@@ -30,7 +30,8 @@ def repeat_command(invocation: list[str], seed: int) -> str:
 def run_seeds(options: argparse.Namespace) -> int:
     plan = Plan(options.directory)
     backtest = BacktestRecord(options.programs, plan)
-    adapter = MockAdapter(BrokerRules(queues_while_closed=options.closed_market == "queue"))
+    whole_lots = all(product.lot >= 1 for product in plan.products.values())  # a crypto exchange does not round to cents
+    adapter = MockAdapter(BrokerRules(queues_while_closed=options.closed_market == "queue", rounds_to_cents=whole_lots))
     if not options.json:
         print(f"Rehearsing {plan.timeframe} bars from {to_iso(plan.start, 'seconds')} to {to_iso(plan.end, 'seconds')}.",
               flush=True)

@@ -58,7 +58,7 @@ class Comparison:
             time, source, product = key
             if expected.get(key) != actual.get(key):
                 fault = self._fault_between(time, time)
-                cause = f"a catch-up sends only the net signal ({fault})" if fault else UNKNOWN_CAUSE
+                cause = f"a catch-up sends only the net signal ({fault})" if fault else self._signal_cause(*key)
                 yield Difference(time, f"signal of {source} in {product}", signal_text(expected.get(key)),
                                  signal_text(actual.get(key)), cause, bool(fault))
 
@@ -93,6 +93,14 @@ class Comparison:
                 bar_time = self.plan.steps[bisect_right(self.plan.steps, trade.time) - 1]
                 trades.setdefault((bar_time, trade.subscription), []).append(trade)
         return trades
+
+    def _signal_cause(self, time: int, source: str, product: str) -> str:
+        if self.backtest.latest_signal(source, product, time - 1) != self.live.latest_signal(source, product, time - 1):
+            return "the previous signal differed"
+        for _, intent in self.live.events("StrategyIntent"):
+            if (intent["anchor_closed_at"], intent["strategy"], intent["product"]) == (time, source, product):
+                return f"live, the rule '{intent['rule']}' fired on these values: {intent['evidence']}"
+        return UNKNOWN_CAUSE
 
     def _sizing_cause(self, wanted: Trade, got: Trade) -> str:
         expected, actual = self.backtest.intents[wanted.intent], self.live.intents[got.intent]
