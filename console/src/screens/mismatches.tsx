@@ -32,7 +32,7 @@ export function Mismatches(): JSX.Element {
   return (
     <>
       {rows.length > 0 && (
-        <section>
+        <section className="mismatches">
           <h2>Positions that differ from their source</h2>
           <Table
             label="Differences from the source"
