@@ -115,7 +115,7 @@ std::string stale_prices_text(const HostedHealth& hosted) {
   for (std::size_t i = 0; i < named; ++i) names.append(i == 0 ? "" : ", ").append(hosted.stale_products[i]);
   if (named < hosted.stale_products.size()) names += " and " + std::to_string(hosted.stale_products.size() - named) + " more";
   return "There is no recent price for " + names +
-         ", so entries are denied there and equity may be out of date. If the market is open, check the price feed.";
+         ", so entries may be denied there and equity may be out of date. If the market is open, check the price feed.";
 }
 
 std::string why_not_ready(const NodeHealth& health, std::string_view account) {

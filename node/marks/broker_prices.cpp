@@ -14,9 +14,10 @@ QuoteReply last_close_in(const std::function<HistoryReply(const BarQuery&)>& his
   for (int pages = 0; pages < quote_pages_max; ++pages) {
     const HistoryReply page = history(query);
     if (page.status != QueryStatus::ok) return {page.status, page.error, page.retry_after_ms};
-    if (!page.bars.empty()) {
-      quote.price = page.bars.back().close;
-      quote.at = page.bars.back().closed_at;
+    for (const BarObserved& bar : page.bars) {
+      if (bar.closed_at > query.to) break;
+      quote.price = bar.close;
+      quote.at = bar.closed_at;
     }
     if (!page.next) return quote;
     query.from = *page.next;

@@ -98,6 +98,7 @@ void ClosingRecorder::record_due_days() {
   const Time now = ports_.now();
   const std::int64_t elapsed = std::min(now - std::exchange(last_pass_, now), pass_gap_ns_max);
   const bool is_live = read_bars();
+  if (download_) download_missing_days();  // it may have outlasted the wait for it
   if (next_day_end() > now) return;
   waited_ns_ += elapsed;
   if (is_live) waited_live_ns_ += elapsed;
@@ -158,8 +159,8 @@ Offset ClosingRecorder::tape_offset_at(Time time, Offset end) const {
 
 // Returns false until the download has ended.
 bool ClosingRecorder::download_missing_days() {
-  if (downloaded_ || !ports_.venue_is_remote()) return true;
   if (!download_) {
+    if (downloaded_ || !ports_.venue_is_remote()) return true;
     const Time from = closes_->recorded_through() + -ns_per_day, day_end = closes_->next_day_end(), now = ports_.now();
     const bool coarse = ports_.tape->progress().interval.empty() || now - from > fine_history_ns_max;
     const char* interval = !coarse ? "" : day_end.ns % ns_per_day == 0 ? "1d" : "1h";

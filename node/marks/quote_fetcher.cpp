@@ -107,6 +107,19 @@ void QuoteFetcher::refresh(const std::vector<ProductId>& products, PriceNeed nee
   });
 }
 
+void QuoteFetcher::refresh_until(ProductId product, Time until, std::chrono::milliseconds timeout) {
+  const auto mark = ports_.market.mark(product);
+  if (!supported_ || !products_.contains(product) || until > ports_.now() || (mark && mark->at >= until)) return;
+  const LastBar last = ports_.market.last_bar(product);
+  if (last.length_ns > 0 && until - last.closed_at < last.length_ns) return;
+  {
+    const std::lock_guard lock(mutex_);
+    std::erase_if(queue_, [product](const Request& queued) { return queued.product == product && queued.until; });
+    queue_.push_front({product, PriceNeed::valuation, until});
+  }
+  refresh({}, PriceNeed::valuation, timeout);
+}
+
 void QuoteFetcher::run() {
   std::unique_lock lock(mutex_);
   const auto has_work = [this] {
@@ -131,8 +144,8 @@ void QuoteFetcher::run() {
     try {
       if (!request)
         fetch_hours();
-      else if (is_stale(request->product, request->need))
-        fetch_price(request->product, request->need);
+      else if (request->until || is_stale(request->product, request->need))
+        fetch_price(*request);
     } catch (const std::exception& error) {
       if (std::exchange(logged_, error.what()) != error.what()) spdlog::warn("cannot use the broker's prices: {}", logged_);
     }
@@ -166,7 +179,13 @@ bool QuoteFetcher::take_session(MarketSession session) {
   const ProductId product = session.product;
   const MarketClosure known = last_closure(product);
   const bool was_closed = is_closed(known, ports_.now());
-  if (session.open && session.next_change) announced_closes_[product] = *session.next_change;
+  const bool is_new = session.open && session.next_change &&
+                      std::exchange(announced_closes_[product], *session.next_change) != *session.next_change;
+  if (const Time now = ports_.now(); is_new && !session.last_open && now - known.opens_at > hours_valid_ns) {
+    // The market may have been closed until now. A closure without length makes no price younger, but no earlier bar due either.
+    ports_.market.set(MarketHoursReported{product, {now, now}, now});
+    return true;
+  }
   if (session.open && was_closed) {  // it has opened earlier than announced
     session.last_close = known.closed_at;
     session.last_open = ports_.now();
@@ -191,33 +210,35 @@ std::optional<Time> QuoteFetcher::infer_last_close(ProductId product) {
   const Time now = ports_.now();
   const Time announced = announced_closes_[product] <= now ? announced_closes_[product] : Time{};
   if (now - announced < valuation_age_ns_max) return announced;
-  const std::optional<Time> newest = fetch_price(product, PriceNeed::valuation);
+  const std::optional<Time> newest = fetch_price({product, PriceNeed::valuation});
   if (!newest) return std::nullopt;
   const Time close = std::max(announced, *newest);
   return close == Time{} ? now : close;
 }
 
 // Returns the time of the broker's newest price, zero if that cannot be known, and nothing after a temporary failure.
-std::optional<Time> QuoteFetcher::fetch_price(ProductId product, PriceNeed need) {
+std::optional<Time> QuoteFetcher::fetch_price(const Request& request) {
+  const ProductId product = request.product;
   const auto known = ports_.market.mark(product);
   const Time known_at = known ? known->at : Time{};
-  QuoteReply quote = queries_.quote(product);
+  const auto history = [this](const BarQuery& query) { return queries_.history(query); };
+  QuoteReply quote = request.until ? QuoteReply{} : queries_.quote(product);
   if (quote.status == QueryStatus::unsupported)
-    quote =
-        quote_from_history([this](const BarQuery& query) { return queries_.history(query); }, product, known_at, ports_.now());
+    quote = quote_from_history(history, product, known_at, request.until.value_or(ports_.now()));
   const Time now = ports_.now();
   if (quote.status == QueryStatus::ok && quote.at != Time{}) {
     const MarketClosure closure = last_closure(product);
     if (is_closed(closure, now)) quote.bid.reset();  // the book of a closed market is thin or empty
-    const Time at = quote_time(quote.at, now, closure, ports_.market.last_bar(product), mark_age_ns_max_);
+    const Time at =
+        request.until ? quote.at : quote_time(quote.at, now, closure, ports_.market.last_bar(product), mark_age_ns_max_);
     const MarkCaptured mark{product, quote.price, "venue:quote", at, {}};
     const Price half_spread = Price::from_units(products_.at(product)->tick.units() * ports_.profile.venue.half_spread_ticks);
-    if (at > known_at) ports_.see(mark, top_of_quote(mark, quote, half_spread), !is_read_only(need));
+    if (at > known_at) ports_.see(mark, top_of_quote(mark, quote, half_spread), !is_read_only(request.need));
   } else if (quote.status != QueryStatus::ok && std::exchange(logged_, quote.error) != quote.error) {
     spdlog::warn("cannot get the current price of {}: {}", product.text(), quote.error);
   }
   const std::lock_guard lock(mutex_);
-  attempts_[product] = {now, quote.status == QueryStatus::try_again};
+  if (!request.until) attempts_[product] = {now, quote.status == QueryStatus::try_again};
   paused_until_ = now + std::min(quote.retry_after_ms, rate_limit_pause_ms_max) * ns_per_ms;
   if (quote.status == QueryStatus::try_again) return std::nullopt;
   return quote.status == QueryStatus::ok ? std::max(known_at, std::min(quote.at, now)) : Time{};

@@ -36,6 +36,8 @@ class QuoteFetcher {
 
   // Requests the stale ones among these prices and their exchange rates, in order. Waits for them and for due market hours.
   void refresh(const std::vector<ProductId>& products, PriceNeed need, std::chrono::milliseconds timeout = {});
+  // Requests the last price up to a past time, if the bars lack it, and waits for it.
+  void refresh_until(ProductId product, Time until, std::chrono::milliseconds timeout);
   bool is_stale(ProductId product, PriceNeed need) const;
   // Whether the broker may have a newer price that could not be fetched.
   bool is_unpriced(ProductId product) const;
@@ -49,6 +51,7 @@ class QuoteFetcher {
   struct Request {
     ProductId product{};
     PriceNeed need = PriceNeed::entry;
+    std::optional<Time> until{};  // none: the current price
     bool operator==(const Request&) const = default;
   };
   struct Attempt {
@@ -62,7 +65,7 @@ class QuoteFetcher {
   void fetch_hours();
   bool take_session(MarketSession session);
   std::optional<Time> infer_last_close(ProductId product);
-  std::optional<Time> fetch_price(ProductId product, PriceNeed need);
+  std::optional<Time> fetch_price(const Request& request);
   MarketClosure last_closure(ProductId product) const;
 
   const MarkPorts& ports_;

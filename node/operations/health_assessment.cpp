@@ -35,8 +35,9 @@ bool has_stale_price(const HealthObservations& seen, ProductId product) {
   if (mark && open_time_between(mark->at, seen.now, closures) / ns_per_ms <= age_ms_max) return false;
   const LastBar last = expected_bars(seen, product);
   const bool closed = !closures.empty() && is_closed(closures.back(), seen.now);
-  if (last.length_ns == 0 || (!closed && last.length_ns / ns_per_ms <= age_ms_max)) return true;
-  return is_bar_overdue(seen, product, last, std::min(age_ms_max, stalled_after_ns / ns_per_ms) * ns_per_ms);
+  const std::int64_t grace_ns = std::min(age_ms_max, stalled_after_ns / ns_per_ms) * ns_per_ms;
+  if (last.length_ns == 0 || (!closed && last.length_ns <= grace_ns)) return true;
+  return is_bar_overdue(seen, product, last, grace_ns);
 }
 
 std::uint32_t progress_count(std::uint64_t count) {

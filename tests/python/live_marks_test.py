@@ -4,6 +4,7 @@ import json
 import os
 import re
 import shutil
+from collections import defaultdict
 from contextlib import ExitStack
 from decimal import Decimal
 from types import SimpleNamespace
@@ -11,7 +12,7 @@ from unittest import mock
 
 from support import ROOT, TALLY, ProgramTest, main
 from tallystick.rehearsal.adapter import Connection, MockAdapter
-from tallystick.rehearsal.broker import BrokerError, MockBroker
+from tallystick.rehearsal.broker import BrokerError, BrokerRules, MockBroker
 from tallystick.rehearsal.clock import DAY, HOUR, SECOND, ShiftedClock, from_iso
 from tallystick.rehearsal.plan import Bar, Product
 from tallystick.rehearsal.stack import Stack
@@ -25,9 +26,10 @@ def stock_market():
     """On weekday n, SPY trades at 100 + 2n and closes one higher."""
     bars = [Bar(MONDAY + day * DAY, *(Decimal(100 + 2 * day + more) for more in (0, 1, 0, 1)), Decimal(10**6))
             for day in range(-7, 14) if day % 7 < 5]
-    costs = dict.fromkeys("slippage half_spread_ticks slippage_ticks taker_fee per_unit per_order_min per_order_share_max".split(), 0)
+    costs = defaultdict(int)
     return SimpleNamespace(
-        bars={"SPY": bars}, bar_length=DAY, timeframe="1d", start=MONDAY, end=MONDAY + 14 * DAY, currency="USD", facts=[],
+        bars={"SPY": bars}, bar_length=DAY, timeframe="1d", start=MONDAY, end=MONDAY + 14 * DAY, currency="USD", steps=[MONDAY],
+        facts=[{"kind": "split", "product": "SPY", "effective_at": MONDAY + 10 * DAY, "new_shares": 11, "old_shares": 10}],
         products={"SPY": Product(Decimal(1), Decimal("0.01"), Decimal(1))}, deposits={"all": Decimal(200000)}, strategies=[],
         backtest={"venue": costs}, profile={"account": {}, "venue": {}, "storage": {}})
 
@@ -45,7 +47,8 @@ class LiveMarks(ProgramTest):
         for old, new in [("account: demo", "account: rehearsal"), ("clock: bars", "clock: live"), ("Mb: 512", "Mb: 16"),
                          ("venue: paper", f"venue: mock\n  address: {address}")]:
             profile = profile.replace(old, new)
-        self.write("profile.yaml", f"{profile}strategies: [{{file: {self.write('trend.yaml', STRATEGY)}, bind: {{main: SPY}}}}]\n")
+        strategy = self.write("trend.yaml", STRATEGY)
+        self.write("profile.yaml", f"{profile}strategies: [{{file: {strategy}, bind: {{main: SPY}}}}]\n")
         self.stack.start()
         for name in ("ann", "bob"):
             self.command("investor", "deposit", name, 100000)
@@ -130,6 +133,24 @@ class LiveMarks(ProgramTest):
         self.stack.broker_process.kill()
         self.command("period", "close", "2024-01", "--out", "statements")
         self.assertRegex(self.command("statement", "ann", "--period", "2024-01"), r"Closing equity +100,?400\.00")
+
+    def test_a_split_during_an_outage_is_priced_at_the_close_before_it(self):
+        self.signal("ann", "long")
+        self.until(lambda: self.broker.fills)
+        self.stack.kill()
+        self.go_to(10, 6)
+        self.stack.start()
+        recorded = self.until(lambda: [event for event in self.events("pnl.fact", "node") if event["message"] == "FactRecorded"])
+        self.assertEqual(recorded[0]["fact"]["price"], "119")
+
+    def test_a_plain_adapter_has_no_problems_on_a_monday_after_an_outage_or_on_a_weekend(self):
+        self.stack.kill()
+        self.stack.adapter.features, self.broker.rules = frozenset(), BrokerRules(queues_while_closed=False)
+        for day, hour in [(7, 16), (13, 12)]:
+            self.go_to(day, hour)
+            self.stack.start()
+            self.await_problems()
+            self.stack.kill()
 
 
 if __name__ == "__main__":
