@@ -1,31 +1,35 @@
 """Pending entries, the list of mismatches and late entries, through the command line."""
 
 import json
+import re
 
 from support import ROOT, ProgramTest, main
 
 START = 1704153600
+CONTRACT = "ES-2024-03-15"
+PRODUCTS = [{"product": name, "lot": 1, "tick": 0.01, "multiplier": 1} for name in ("BTC-USD", "ES", CONTRACT)]
 
 
 class PendingEntries(ProgramTest):
     def open_account(self, extra):
         profile = (ROOT / "cfg/default.yaml").read_text().replace("diskReserveMb: 512", "diskReserveMb: 16")
+        profile = re.sub(r"(?ms)^products:.*?(?=^\w)", f"products: {json.dumps(PRODUCTS)}\n", profile)
         self.node = self.start_node("data", "--profile", self.write("profile.yaml", profile + extra))
         self.play(0)
         self.join("ann")
 
-    def join(self, name):
+    def join(self, name, product="BTC-USD"):
         self.settled("investor", "deposit", name, 10000)
-        self.settled("subscription", "add", name, "--investor", name, "--source", "tips", "--product", "BTC-USD",
+        self.settled("subscription", "add", name, "--investor", name, "--source", "tips", "--product", product,
                      "--capital", 10000, "--risk", 0.01, "--leverage", 1)
 
     def play(self, minute, product="BTC-USD"):
         bar = f"time,open,high,low,close,volume\n{START + 60 * minute},100,100,100,100,100000\n"
-        self.settled("play", "--bars", self.write("bar.csv", bar), "--product", product)
+        self.settled("play", "--bars", f"{product}={self.write('bar.csv', bar)}")
 
     def signal_on_stale_price(self):
-        self.play(10, "ETH-USD")
-        return self.settled("signal", "send", "--source", "tips", "--product", "BTC-USD", "--direction", 1, "--stop", 0.1)
+        self.play(10, "ES")
+        return self.settled("signal", "send", "--source", "tips", "--product", "BTC-USD", "--direction", "long", "--stop", 0.1)
 
     def mismatches(self):
         rows = json.loads(self.settled("subscription", "mismatches", "--json"))["mismatches"]
@@ -59,6 +63,14 @@ class PendingEntries(ProgramTest):
             self.play(minute)
         self.assertEqual(self.settled("subscription", "mismatches"), "Every subscription follows its source.\n")
         self.assertIn("ALREADY_ENTERED", self.run_tally("subscription", "enter", "bob", "--data", "data").stderr)
+
+    def test_a_late_entry_moves_a_new_subscription_to_the_contract_of_its_source(self):
+        self.open_account("")
+        self.play(1, CONTRACT)
+        self.settled("signal", "send", "--source", "tips", "--product", CONTRACT, "--direction", "long", "--stop", 0.1)
+        self.join("bob", "ES")
+        self.assertEqual(self.mismatches(), [("bob", "missed", "JOINED_LATE")])
+        self.assertIn(f"target position of 10 {CONTRACT}", self.settled("subscription", "enter", "bob"))
 
 
 if __name__ == "__main__":
