@@ -59,6 +59,8 @@ Sized entry_refusal(const State& state, Price price, bool late, const Moment& mo
     return refused_entry(rules::stop_required, worded(moment.rules, legacy::stop_required,
                                                       "the subscription requires a stop_loss_ratio for every entry"));
   if (signal.arrived_expired) return refused_entry(rules::entry_expired, "the signal arrived after its entry had expired");
+  if (!state.slot && signal.expires_at && moment.now > *signal.expires_at)  // a group times the wait for its exits itself
+    return refused_entry(rules::entry_expired, "the entry expired while it waited for the subscription's previous order");
   if (price == Price{})
     return refused_entry(rules::mark_missing,
                          worded(moment.rules, legacy::no_price_for_sizing, "no mark price was available to size the position"));

@@ -315,3 +315,18 @@ TEST_CASE("Exits and reversals that meet a closed market share one order at the 
     account.check_books();
   }
 }
+
+TEST_CASE("An entry that is queued behind an open exit expires too") {
+  for (const std::int64_t seconds : {59, 61}) {
+    EntryAccount account;
+    account.signal("A", 1);
+    account.unfilled = {"A"};
+    account.signal("A", 0);
+    account.submit(account.timed("A", 1, 60));
+    account.wait_seconds(seconds);
+    account.unfilled.clear();
+    account.settle();
+    CHECK(account.position("A") == (seconds < 60 ? "100" : "0"));
+    CHECK(account.alerts("ENTRY_EXPIRED") == (seconds < 60 ? 0 : 1));
+  }
+}
