@@ -39,7 +39,7 @@ class PlayedBars(ProgramTest):
         return json.loads(self.node("play", *arguments, "--json"))
 
     def fills(self):
-        rows = map(json.loads, self.node("table", "exec_report_history", "--json").splitlines())
+        rows = json.loads(self.node("table", "exec_report_history", "--json"))
         return [(float(row["fillQty"]), float(row["fillPrice"])) for row in rows]
 
     def backtest(self, bars):
