@@ -2,9 +2,10 @@
 
 import csv
 import json
+import signal
 from datetime import datetime, timedelta
 
-from support import ROOT, ProgramTest, main
+from support import ROOT, ProgramTest, free_port, main
 
 RULES = 'rules: {"*": {long: close > 100, exit: close < 40, stop_loss_ratio: 0.05}}\n'
 
@@ -81,6 +82,28 @@ class PlayedBars(ProgramTest):
         self.tally("tape", "record", "--tape", "tape", "--reserve-mb", 1,
                    *self.prices("BBB", [50, 50, None, 50, 50]), *self.prices("AAA", [98, 98, 101, 104, 108]))
         self.assertEqual([price for _, price in self.eventually(self.fills)], [103.01])
+
+    def test_a_followed_table_survives_a_venue_with_a_new_directory(self):
+        address = f"127.0.0.1:{free_port()}"
+        profile = (ROOT / "cfg/default.yaml").read_text().replace("diskReserveMb: 512", "diskReserveMb: 1")
+        self.write("venue.yaml", profile)
+        self.write("profile.yaml", profile.replace("  venue: paper", f"  venue: paper\n  address: {address}"))
+
+        def start_venue(data, closes):
+            venue = self.start("tally", "venue", "run", "--data", data, "--listen", address, "--profile", "venue.yaml")
+            self.eventually((self.folder / data / "address").exists)
+            self.tally("venue", "bars", "--data", data, *self.prices("SPY", closes, hours=1 / 60))
+            return venue
+
+        first = start_venue("first", [401, 402, 403, 404])
+        self.start_node("data", "--profile", "profile.yaml")
+        table = self.start("tally", "table", "price_1m_history", "--follow", "--json", "--data", "data")
+        self.eventually(lambda: '"404"' in (self.folder / "background.log").read_text())
+        table.send_signal(signal.SIGSTOP)  # the command ends if it finds no venue
+        self.kill(first)
+        start_venue("second", [None] * 4 + [407])
+        table.send_signal(signal.SIGCONT)
+        self.eventually(lambda: '"407"' in (self.folder / "background.log").read_text())
 
     def test_a_single_bar_lasts_a_minute_unless_a_timeframe_is_given(self):
         bars = self.prices("AAA", [98])
