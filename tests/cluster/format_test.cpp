@@ -90,38 +90,40 @@ TEST_CASE("Nothing new is written before every node knows it, whoever leads; aft
   CHECK(eventually([&] { return format_written(fleet[1]) == newer; }));
 }
 
-TEST_CASE("A cluster stays on rules 5 until every node supports format 6, and the next leader then uses rules 6") {
+TEST_CASE("A cluster stays on its rules until every node supports the next format, and the next leader then uses the next rules") {
   spdlog::set_level(spdlog::level::off);
-  Fleet fleet({"one"}, 5);
+  const std::uint16_t before = GENERATE(std::uint16_t{5}, std::uint16_t{6});
+  const std::uint16_t after = before + 1;
+  Fleet fleet({"one"}, before);
   const char* const names[] = {"a", "b", "c"};
   const auto upgrade = [&](std::size_t at) {
     fleet[at].stop();
-    fleet[at].know(6);
+    fleet[at].know(after);
     fleet[at].start();
     fleet.await_voters("one");
   };
   deposit_and_catch_up(fleet[0], "before");
   std::size_t starts = rules_started(fleet[0]).size();
 
-  for (std::size_t at = 0; at < 2; ++at) {  // an upgraded node becomes the leader while c supports only format 5
+  for (std::size_t at = 0; at < 2; ++at) {  // an upgraded node becomes the leader while c supports only the old format
     upgrade(at);
     fleet.lead("one", fleet[at], names[at]);
     deposit_and_catch_up(fleet[at], std::string("led-by-") + names[at]);
     const std::vector<int> rules = rules_started(fleet[at]);
     CHECK(rules.size() > starts);
-    CHECK(rules == std::vector<int>(rules.size(), 5));
-    CHECK(format_enabled(fleet[at]) == 5);
+    CHECK(rules == std::vector<int>(rules.size(), before));
+    CHECK(format_enabled(fleet[at]) == before);
     starts = rules.size();
   }
 
   upgrade(2);
-  for (const auto& node : fleet.nodes()) REQUIRE(eventually([&] { return format_enabled(*node) == 6; }));
+  for (const auto& node : fleet.nodes()) REQUIRE(eventually([&] { return format_enabled(*node) == after; }));
   const std::size_t next = &fleet.await_host("one") == &fleet[2] ? 0 : 2;
   fleet.lead("one", fleet[next], names[next]);
   deposit_and_catch_up(fleet[next], "after");
   const std::vector<int> rules = rules_started(fleet[next]);
   REQUIRE(rules.size() > starts);
-  CHECK(rules.back() == 6);
+  CHECK(rules.back() == after);
 }
 
 TEST_CASE("A message is of the oldest format that can say it") {
