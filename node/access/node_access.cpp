@@ -7,7 +7,7 @@
 #include <thread>
 
 #include "actors/host/live/shifted_clock.hpp"
-#include "messages/json.hpp"
+#include "messages/json_for_peers.hpp"
 #include "node/access/stale_reads.hpp"
 #include "node/config/rehearsal_guard.hpp"
 #include "node/core/account_choice.hpp"
@@ -43,7 +43,7 @@ class RunningNode final : public NodeAccess {
   Symbol venue() const override { return venue_; }
 
   CommandAnswer submit(const Message& message, const std::string& producer) override {
-    const json::object said = client_.ask({{"op", "submit"}, {"message", to_json(message)}, {"producer", producer}});
+    const json::object said = client_.ask({{"op", "submit"}, {"message", to_peer_json(message)}, {"producer", producer}});
     CommandAnswer answer;
     for (const json::value& entry : said.at("cascade").as_array())
       answer.cascade.push_back(std::make_shared<const Entry>(entry_from_json(entry)));

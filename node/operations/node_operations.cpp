@@ -7,7 +7,7 @@
 #include <boost/json.hpp>
 #include <mutex>
 
-#include "messages/json.hpp"
+#include "messages/json_for_peers.hpp"
 #include "node/core/account_choice.hpp"
 #include "node/core/failure.hpp"
 #include "node/operations/health_monitor.hpp"
@@ -62,7 +62,7 @@ json::object submit(AccountNode& node, const json::object& request) {
       answer["through"] = outcome.cascade.back()->offset;
       break;
     }
-    cascade.push_back(to_json(*entry, node.account()));
+    cascade.push_back(to_peer_json(*entry, node.account()));
   }
   json::array waits;
   for (const Waiting& waiting : outcome.waits)
