@@ -8,17 +8,17 @@
 
 namespace tally {
 
-std::vector<StrategyIntent> ProgramSupervisor::supervise(Strategy& strategy, std::int64_t steady_ms) {
+std::vector<StrategyIntent> ProgramSupervisor::supervise(Strategy& strategy, std::int64_t now_ms) {
   if (std::exchange(version_, strategy.version()) != strategy.version()) restart_at_ms_.reset(), pause_ms_ = 0;
   const strategy::ProgramRun* const run = strategy.program_run();
   std::vector<StrategyIntent> intents;
-  if (run && !run->is_running() && (restart_at_ms_ ? *restart_at_ms_ <= steady_ms : !run->failure())) {
+  if (run && !run->is_running() && (restart_at_ms_ ? *restart_at_ms_ <= now_ms || now_ms < failed_at_ms_ : !run->failure())) {
     restart_at_ms_.reset();
     strategy.resume_program();
     intents = strategy.intents();
   }
   if (run && !run->is_running()) {
-    if (!restart_at_ms_) note_failure(strategy, steady_ms);
+    if (!restart_at_ms_) note_failure(strategy, now_ms);
   } else if (!std::exchange(failure_, {}).empty()) {
     alert(strategy, "STRATEGY_RECOVERED", Severity::info, "the strategy is running again");
   }
@@ -27,13 +27,13 @@ std::vector<StrategyIntent> ProgramSupervisor::supervise(Strategy& strategy, std
 }
 
 // Only the first of a series of failures raises an alert.
-void ProgramSupervisor::note_failure(const Strategy& strategy, std::int64_t steady_ms) {
+void ProgramSupervisor::note_failure(const Strategy& strategy, std::int64_t now_ms) {
   constexpr std::size_t reason_max = 2'000;  // the end of a traceback is the useful part
   const bool is_first = failure_.empty();
-  if (is_first && steady_ms - failed_at_ms_ > pause_ms_ + longest_pause_ms) pause_ms_ = 0;
+  if (is_first && now_ms - failed_at_ms_ > pause_ms_ + longest_pause_ms) pause_ms_ = 0;
   pause_ms_ = std::clamp(2 * pause_ms_, first_pause_ms, longest_pause_ms);
-  failed_at_ms_ = steady_ms;
-  restart_at_ms_ = steady_ms + pause_ms_;
+  failed_at_ms_ = now_ms;
+  restart_at_ms_ = now_ms + pause_ms_;
   std::string reason = strategy.program_run()->failure().value_or(
       "its files differ from those of the running version. Restore them, or run tally strategy reload");
   if (reason.size() > reason_max)

@@ -13,8 +13,8 @@ class ProgramSupervisor {
   static constexpr std::int64_t first_pause_ms = 1'000;
   static constexpr std::int64_t longest_pause_ms = 300'000;  // the pause starts over after the program has run this long
 
-  // Starts the program if that is due, and returns the intents of the time steps that were waiting. `steady_ms` never falls.
-  std::vector<StrategyIntent> supervise(Strategy& strategy, std::int64_t steady_ms);
+  // Starts the program if that is due, and returns the intents of the time steps that were waiting.
+  std::vector<StrategyIntent> supervise(Strategy& strategy, std::int64_t now_ms);
 
   void alert(SignalSourceId strategy, std::string_view rule, Severity severity, const std::string& text);
   // The alerts that are not recorded yet, without their time. There is at most one of each rule.
@@ -25,7 +25,7 @@ class ProgramSupervisor {
 
  private:
   void alert(const Strategy& strategy, std::string_view rule, Severity severity, const std::string& text);
-  void note_failure(const Strategy& strategy, std::int64_t steady_ms);
+  void note_failure(const Strategy& strategy, std::int64_t now_ms);
   void note_divergence(const Strategy& strategy);
 
   std::uint64_t version_ = 0;

@@ -255,7 +255,7 @@ bool StrategyRunner::finish_backlog() {
   refusal_.clear();
   for (Slot* slot : current) {
     close_steps(*slot);
-    for (const StrategyIntent& intent : slot->member.supervise(steady_ms()))
+    for (const StrategyIntent& intent : slot->member.supervise(ports_.live ? ports_.now().ns / ns_per_ms : steady_ms()))
       slot->intents.push_back({intent, intent.anchor_closed_at});
     record_intents(*slot);
     if (ports_.live) send_missing_exits(*slot);
