@@ -45,6 +45,12 @@ WarmUpBars StrategyRunner::warm_up_bars(Slot& slot, const WarmUpRequest& request
           "cannot load the history for the strategy's warm-up: " + history.problem +
               (history.has_bad_file ? ". Correct the file, then run tally strategy reload"
                                     : ". It is requested again every minute"));
+  if (!history.price_jump.empty() && !slot.warm_up_failed)
+    raise(
+        slot, "WARM_UP_PRICE_JUMP", Severity::warning,
+        "in the strategy's warm-up, " + history.price_jump +
+            ". If that is a split, its indicators are wrong. Name a price file that lists the split under strategies[].history, "
+            "and restart with a changed strategy, which warms up again");
   slot.warm_up_failed = failed;
   slot.warm_up_problem = history.problem;
   slot.warm_up_due = history.is_temporary ? std::optional(ports_.now() + retry_ns) : std::nullopt;
@@ -135,7 +141,7 @@ bool StrategyRunner::fetch_gap(Slot& slot) {
     const BarQuery& query = slot.gap_queries[i];
     if (reply.status == QueryStatus::try_again ||
         (reply.status != QueryStatus::ok && slot.member.signalled().contains(query.product)))
-      raise(slot, "BARS_MISSED", Severity::warning,
+      raise(slot, "BARS_MISSED", slot.member.oldest_entry() ? Severity::critical : Severity::warning,
             "cannot fetch the bars of " + std::string(query.product.text()) + " since " + iso_time(query.from) + ": " +
                 reply.error + ". The strategy continues without them. Check whether it missed an exit");
   }

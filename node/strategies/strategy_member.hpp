@@ -41,6 +41,7 @@ class StrategyMember {
   void take_fact(const Message& fact);                   // of this strategy, in the order in which they were recorded
   bool is_new() const { return strategy_.version() == 0 && !first_; }
   StrategyVersionAdopted first_version(Time after) const;
+  const StrategyIntent* last_recorded() const { return recorded_.empty() ? nullptr : &recorded_.back(); }
   // If a program was edited while it did not run, its old code is gone. This version evaluates the missed bars instead.
   std::optional<StrategyVersionAdopted> replacement_version() const;
   void take_signal(const SendSignal& signal);            // one that it has sent

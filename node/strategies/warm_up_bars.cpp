@@ -44,7 +44,7 @@ WarmUpRequest warm_up_request(const StrategyVersionAdopted& version, std::option
 }
 
 std::vector<AnchorBar> WarmUpBars::anchors(const StrategyVersionAdopted& version, AnchorBuilder& builder) const {
-  std::vector<AnchorBar> complete;
+  std::vector<AnchorBar> complete = combined;
   builder.adopt(version);
   for (const BarObserved& bar : bars) builder.take(bar, complete);
   builder.pass(version.after, complete);

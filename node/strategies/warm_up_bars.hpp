@@ -25,11 +25,17 @@ std::int64_t warm_up_span(const strategy::Program& program, WarmUpDepth depth = 
 WarmUpRequest warm_up_request(const StrategyVersionAdopted& version, std::optional<Time> oldest_entry);
 
 struct WarmUpBars {
+  WarmUpBars() = default;
+  // Implicit, because a StrategyMember::Learn of an earlier release returns anchor bars.
+  WarmUpBars(std::vector<AnchorBar> anchor_bars) : combined(std::move(anchor_bars)) {}
+
+  std::vector<AnchorBar> combined{};
   std::vector<BarObserved> bars{};  // by time, and not adjusted for the splits that the account's journal has
   Time adjusted_at{INT64_MIN};      // they may be adjusted for other splits up to this time
   std::string problem{};            // why a source gave no bars
   bool is_temporary = false;        // the broker may have more later
   bool has_bad_file = false;
+  std::string price_jump{};  // one that looks like an unknown split
 
   // The anchor bars up to the version's `after`. `builder` must be new, and is left with the unfinished ones.
   std::vector<AnchorBar> anchors(const StrategyVersionAdopted& version, AnchorBuilder& builder) const;

@@ -4,7 +4,8 @@
 #include <cmath>
 #include <deque>
 
-#include "files/bar_rows.hpp"
+#include "files/facts/price_history.hpp"
+#include "files/time_text.hpp"
 #include "strategy/indicators/scale.hpp"
 
 namespace tally {
@@ -12,7 +13,12 @@ namespace {
 
 using WarmUpSeries = std::vector<BarObserved>;
 
-WarmUpSeries read_warm_up_file(const std::string& file, ProductId product, const WarmUpRequest& request) {
+struct WarmUpFile {
+  WarmUpSeries bars{};
+  std::vector<strategy::CorporateAction> splits{};  // those that its columns reveal
+};
+
+WarmUpFile read_warm_up_file(const std::string& file, ProductId product, const WarmUpRequest& request) {
   BarRows rows(file, std::nullopt);
   const std::int64_t anchor_ns = bars::bar_length_of(request.anchor);
   const std::string period = rows.calendar_timeframe();
@@ -28,7 +34,12 @@ WarmUpSeries read_warm_up_file(const std::string& file, ProductId product, const
     newest.push_back({product, price(0), price(1), price(2), price(3), volume_of(row.volume), {span.start}, {span.end}});
     if (std::ssize(newest) * std::ssize(request.products) > warm_up_bars_max) newest.pop_front();
   }
-  return {newest.begin(), newest.end()};
+  WarmUpFile read{{newest.begin(), newest.end()}};
+  if (!PriceHistory::has_action_columns(rows.table())) return read;
+  BarRows again(file, std::nullopt);
+  for (const AccountFact& fact : PriceHistory(again, false, length).actions())
+    if (const auto action = strategy::corporate_action_of(fact); action && action->is_split()) read.splits.push_back(*action);
+  return read;
 }
 
 std::vector<strategy::CorporateAction> splits_newest_first(const ActionLog& log, ProductId product) {
@@ -54,21 +65,54 @@ void undo_adjustment(std::span<BarObserved> bars, const strategy::CorporateActio
   }
 }
 
+double price_fall_before(const WarmUpSeries& series, std::size_t index) {
+  return static_cast<double>(series[index - 1].close.units()) / static_cast<double>(series[index].open.units());
+}
+
 // A file does not declare its adjustment. It is adjusted if undoing that brings the price jump closer to the expected one: the
 // split's ratio at its ex-date, or none at the place where the unadjusted bars take over.
 void undo_file_adjustment(WarmUpSeries& series, std::size_t from_file, const strategy::CorporateAction& split) {
   const std::size_t before = bars_before_split(series, split), seam = std::min(before, from_file);
   if (seam == 0 || seam == series.size()) return;
   const double ratio = std::log(static_cast<double>(split.new_shares) / static_cast<double>(split.old_shares));
-  const double jump =
-      std::log(static_cast<double>(series[seam - 1].close.units()) / static_cast<double>(series[seam].open.units()));
+  const double jump = std::log(price_fall_before(series, seam));
   const double error = jump - (seam == before ? ratio : 0);
   if (std::abs(error + ratio) < std::abs(error)) undo_adjustment(std::span(series).first(seam), split);
 }
 
-void extend_by_file(WarmUpSeries& series, const WarmUpSeries& file, std::span<const strategy::CorporateAction> splits) {
+// Does nothing if the prices show no jump at the split.
+void adjust_for_split(WarmUpSeries& series, const strategy::CorporateAction& split) {
+  const std::size_t before = bars_before_split(series, split);
+  if (before == 0 || before == series.size()) return;
+  const double ratio = std::log(static_cast<double>(split.new_shares) / static_cast<double>(split.old_shares));
+  const double jump = std::log(price_fall_before(series, before));
+  if (std::abs(jump - ratio) < std::abs(jump))
+    undo_adjustment(std::span(series).first(before), {split.product, split.at, split.old_shares, split.new_shares});
+}
+
+// The newest price jump that looks like a split and is none of `splits`.
+std::string unexplained_jump(const WarmUpSeries& series, std::span<const strategy::CorporateAction> splits) {
+  constexpr double factor_min = 1.45, tolerance = 0.07;
+  for (std::size_t i = series.size(); i-- > 1;) {
+    if (series[i - 1].close <= Price{} || series[i].open <= Price{}) continue;
+    const double fall = price_fall_before(series, i);
+    if (std::max(fall, 1 / fall) < factor_min || !share_ratio_near(fall, tolerance, 2)) continue;
+    if (std::ranges::any_of(splits, [&](const auto& split) { return bars_before_split(series, split) == i; })) continue;
+    return std::string(series[i].product.text()) + " jumps from " + series[i - 1].close.text() + " to " + series[i].open.text() +
+           " on " + iso_date(series[i].opened_at);
+  }
+  return {};
+}
+
+// `splits` are those of the journal. The file's other splits are applied here, to the broker's bars too.
+void extend_by_file(WarmUpSeries& series, WarmUpFile file, std::span<const strategy::CorporateAction> splits) {
+  for (const auto& listed : file.splits) {
+    if (std::ranges::any_of(splits, [&](const auto& known) { return std::abs(known.at - listed.at) < ns_per_day; })) continue;
+    adjust_for_split(file.bars, listed);
+    adjust_for_split(series, listed);
+  }
   const Time first = series.empty() ? Time{INT64_MAX} : series.front().opened_at;
-  extend_series(series, file);
+  extend_series(series, file.bars);
   const auto from_file = std::ranges::count_if(series, [&](const BarObserved& bar) { return bar.opened_at < first; });
   for (const auto& split : splits) undo_file_adjustment(series, static_cast<std::size_t>(from_file), split);
 }
@@ -111,6 +155,9 @@ WarmUpBars WarmUpSources::take(const WarmUpRequest& request, std::span<const Bar
       all.problem = error.what();
       all.has_bad_file = true;
     }
+    const bool is_adjusted = has_download && download->second.replies().at(product).adjusted && !files_.contains(product);
+    if (has_any() && request.span_ns > 0 && !is_adjusted && all.price_jump.empty())
+      all.price_jump = unexplained_jump(series, splits);
     all.bars.insert(all.bars.end(), series.begin(), series.end());
   }
   if (has_download) downloads_.erase(download);

@@ -419,6 +419,24 @@ TEST_CASE("A warm-up reflects a split exactly once") {
   CHECK(live.facts<StrategyIntent>().at(0).evidence.at(1).value == "101");
 }
 
+TEST_CASE("A split that the account does not know is taken from a price file, or reported") {
+  const bool has_file = GENERATE(false, true);
+  LiveAccount live("rules: {main: {long: close > sma(10)}}");
+  live.play(std::vector(20, 200));
+  live.play({100, 100, 100});
+  {
+    std::ofstream file(live.path("past.csv"));
+    file << "time,close,Stock Splits\n";
+    for (int i = 0; i < 23; ++i)
+      file << iso_time(monday + i * minute) << (i < 20 ? ",200,0\n" : i == 20 ? ",100,2\n" : ",100,0\n");
+  }
+  if (has_file) live.settings[0].history[first_product] = live.path("past.csv");
+  live.start();
+  live.play({110});
+  CHECK(live.has_alert("WARM_UP_PRICE_JUMP") == !has_file);
+  if (has_file) CHECK(live.facts<StrategyIntent>().at(0).evidence.at(1).value == "101");
+}
+
 TEST_CASE("A model warms up on the broker's history, and keeps its state in a failover") {
   LiveAccount live(long_only + "damper: {model: calm, least: 0.5}");
   const ModelHash hash = test::SmallModel{}.kept_in(live.path("models"));
