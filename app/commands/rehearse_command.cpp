@@ -52,6 +52,7 @@ std::filesystem::path rehearsal_profile(const CommandLine& line) try {
   for (std::string& word : command) arguments.push_back(word.data());
   arguments.push_back(nullptr);
   ::setenv("PYTHONPATH", bundled_python_path().c_str(), 1);
+  ::setenv("PYTHONSAFEPATH", "1", 1);  // a signal.py in the working directory must not replace the standard module
   ::execv(arguments.front(), arguments.data());
   throw std::system_error(errno, std::generic_category(), "cannot start " + command.front());
 }
