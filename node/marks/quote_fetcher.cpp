@@ -167,6 +167,7 @@ void QuoteFetcher::fetch_hours() {
     else
       complete = false;  // the broker's clock is behind
   }
+  if (ports_.now() < paused_until_) hours_failures_ = 0;  // the broker has set the pause itself
   const std::int64_t pause =
       std::max(ns_per_s << hours_failures_, std::min(reply.retry_after_ms, rate_limit_pause_ms_max) * ns_per_ms);
   hours_failures_ = complete ? 0 : std::min(hours_failures_ + 1, hours_backoff_steps);
@@ -210,10 +211,23 @@ std::optional<Time> QuoteFetcher::infer_last_close(ProductId product) {
   const Time now = ports_.now();
   const Time announced = announced_closes_[product] <= now ? announced_closes_[product] : Time{};
   if (now - announced < valuation_age_ns_max) return announced;
+  if (now < paused_until_) return std::nullopt;  // only this thread writes it
   const std::optional<Time> newest = fetch_price({product, PriceNeed::valuation});
   if (!newest) return std::nullopt;
   const Time close = std::max(announced, *newest);
   return close == Time{} ? now : close;
+}
+
+// Under a tight rate limit, a search for the shortest interval would never finish if it repeated the refused requests.
+HistoryReply QuoteFetcher::fetch_history(const BarQuery& query) {
+  const Time now = ports_.now();
+  auto &own = refused_intervals_[query.product], &common = refused_intervals_[ProductId{}];
+  if (now < std::max(own[query.interval], common[query.interval])) return {};
+  HistoryReply reply = queries_.history(query);
+  if (reply.status == QueryStatus::unsupported) own[query.interval] = now + hours_valid_ns;
+  if (reply.status == QueryStatus::ok)  // so the earlier refusals were not due to the product
+    for (const auto& [interval, until] : own) common[interval] = std::max(common[interval], until);
+  return reply;
 }
 
 // Returns the time of the broker's newest price, zero if that cannot be known, and nothing after a temporary failure.
@@ -221,7 +235,7 @@ std::optional<Time> QuoteFetcher::fetch_price(const Request& request) {
   const ProductId product = request.product;
   const auto known = ports_.market.mark(product);
   const Time known_at = known ? known->at : Time{};
-  const auto history = [this](const BarQuery& query) { return queries_.history(query); };
+  const auto history = [this](const BarQuery& query) { return fetch_history(query); };
   QuoteReply quote = request.until ? QuoteReply{} : queries_.quote(product);
   if (quote.status == QueryStatus::unsupported)
     quote = quote_from_history(history, product, known_at, request.until.value_or(ports_.now()));

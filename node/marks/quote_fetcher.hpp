@@ -66,6 +66,7 @@ class QuoteFetcher {
   bool take_session(MarketSession session);
   std::optional<Time> infer_last_close(ProductId product);
   std::optional<Time> fetch_price(const Request& request);
+  HistoryReply fetch_history(const BarQuery& query);
   MarketClosure last_closure(ProductId product) const;
 
   const MarkPorts& ports_;
@@ -86,6 +87,8 @@ class QuoteFetcher {
   // These belong to the thread.
   std::map<ProductId, Time> announced_closes_;
   std::set<ProductId> unrecorded_;  // whose closure waits for the cluster's upgrade
+  // Until when an interval is not requested again. The empty product stands for all.
+  std::map<ProductId, std::map<std::string, Time>> refused_intervals_;
   int hours_failures_ = 0;
   std::string logged_;
   std::thread thread_;
