@@ -41,6 +41,13 @@ Opening opening_of(const State& state, Price price, Money capital) {
   return opening;
 }
 
+// A split converts the quantity of an open order. Until there is a new price, a pending entry gets no more than that order would.
+Quantity within_split_size(const State& state, Quantity size) {
+  const Subscription::Heard& signal = *state.heard;
+  if (signal.split_size == Quantity{} || state.price_at != signal.price_at) return size;
+  return std::min(size, Quantity::from_units(signal.split_size.units() / state.lot.units() * state.lot.units()));
+}
+
 }  // namespace
 
 Sized entry_refusal(const State& state, Price price, bool late, const Moment& moment) {
@@ -82,7 +89,7 @@ Sized size_entry(const State& state, Price price, Money capital, bool late, cons
     const Opening opening = opening_of(state, price, capital);
     if (opening.margin_per_lot > opening.virtual_capital)
       return refused_entry(rules::margin_insufficient, "the subscription's equity does not cover the margin of one lot");
-    const Quantity size = size_of(opening, sizing_terms(state, will_convert));
+    const Quantity size = within_split_size(state, size_of(opening, sizing_terms(state, will_convert)));
     if (size == Quantity{})
       return refused_entry(rules::below_min_lot,
                            worded(moment.rules, legacy::size_below_lot, "the position size is less than one lot"));

@@ -82,8 +82,10 @@ void Subscription::evolve(State& state, const PositionsConverted& event, Row row
   if (event.ended) wishes::end_product(state);
   if (wishes::works(state)) wishes::note_conversion(*state.intent, event);
   wishes::convert_prices(state, event);
-  if (state.pending && event.kind == FactKind::split)
+  if (state.pending && event.kind == FactKind::split) {
     state.pending->target = Quantity::from_units(state.pending->target.units() * event.new_shares / event.old_shares);
+    state.heard->split_size = abs(state.pending->target);
+  }
   const LotConversion conversion = convert_lots(state.lots, event, mine, state.multiplier);
   if (state.dust == state.position) state.dust = state.dust == Quantity{} ? Quantity{} : mine.after;
   state.position = mine.after;

@@ -82,6 +82,7 @@ struct Subscription {
     bool while_inactive = false;
     std::optional<Time> expires_at{};  // of its entry; none: a denial is final
     bool arrived_expired = false;
+    Quantity split_size{};  // of its pending entry in new shares, if a split came during the wait
   };
 
   // The latest signal's entry, between two attempts. `heard->expires_at` is set.
@@ -286,7 +287,7 @@ struct Subscription {
 };
 BOOST_DESCRIBE_STRUCT(Subscription::Heard, (),
                       (key, direction, stop_loss_ratio, price, price_source, price_at, at, by_operator, while_inactive,
-                       expires_at, arrived_expired))
+                       expires_at, arrived_expired, split_size))
 BOOST_DESCRIBE_STRUCT(Subscription::PendingEntry, (), (obstacle, target, retry_at))
 BOOST_DESCRIBE_STRUCT(Subscription::MissedEntry, (), (rule, reason, intent))
 BOOST_DESCRIBE_STRUCT(Subscription::Intent, (),

@@ -330,3 +330,17 @@ TEST_CASE("An entry that is queued behind an open exit expires too") {
     CHECK(account.alerts("ENTRY_EXPIRED") == (seconds < 60 ? 0 : 1));
   }
 }
+
+TEST_CASE("A split converts the size of a pending entry like that of an open order") {
+  EntryAccount account;
+  account.price("A", "950");
+  account.defer_long();  // 10.5 shares, rounded down
+  account.rig.market.erase(ProductId("A"));
+  account.wait_seconds(1);
+  AccountFact split{FactKind::split, account.rig.now, ProductId("A")};
+  split.new_shares = 2;
+  split.old_shares = 1;
+  REQUIRE(account.book(split).empty());
+  account.wait_seconds(10);
+  CHECK(account.rig.last<IntentCreated>().open == Quantity::whole(20));
+}
