@@ -12,7 +12,7 @@ namespace tally {
 inline constexpr std::int64_t late_entry_wait_ms_default = 3'600'000;
 inline constexpr std::int64_t entry_wait_ms_max = 30 * (ns_per_day / ns_per_ms);
 
-// An entry waits for another attempt.
+// An entry waits for another attempt. Without `signal` it is an exit, which shares the timer and never expires.
 struct EntryDeferred {
   static constexpr About about{360, 1, Layer::intent, "strategy.intent", "subscription number", all_fields, Speaker::shard, 7};
   SubscriptionId subscription;
