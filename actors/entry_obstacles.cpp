@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "actors/order_obstacle.hpp"
+#include "messages/order_obstacle.hpp"
 
 namespace tally {
 

@@ -6,7 +6,7 @@
 
 #include "actors/broker_session/legacy_wording.hpp"
 #include "actors/broker_session/rules.hpp"
-#include "actors/order_obstacle.hpp"
+#include "messages/order_obstacle.hpp"
 
 namespace tally {
 namespace {

@@ -1,7 +1,7 @@
 // The part of BrokerRecord that follows the account's journal: its placements and its extracts.
 #include <algorithm>
 
-#include "actors/order_obstacle.hpp"
+#include "messages/order_obstacle.hpp"
 #include "node/broker/broker_record.hpp"
 
 namespace tally {

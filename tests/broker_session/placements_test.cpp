@@ -1,5 +1,5 @@
 // The ids and deadlines that the journal fixes, and the evidence on which a missing order ends.
-#include "actors/order_obstacle.hpp"
+#include "messages/order_obstacle.hpp"
 #include "messages/formats.hpp"
 #include "tests/broker_session/session.hpp"
 #include "tests/catch.hpp"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "actors/order_obstacle.hpp"
+#include "messages/order_obstacle.hpp"
 
 namespace tally::binance_spot {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/order_obstacle.hpp"
+#include "messages/order_obstacle.hpp"
 
 namespace tally::binance_spot {
 namespace {

@@ -4,7 +4,7 @@
 #include <chrono>
 #include <cstdlib>
 
-#include "actors/order_obstacle.hpp"
+#include "messages/order_obstacle.hpp"
 
 namespace tally {
 namespace {
