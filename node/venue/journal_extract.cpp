@@ -30,7 +30,8 @@ ExtractedOrder extracted(const ClientOrderId& id, const Order& order) {
                      order.closed(),
                      order.placements};
   for (const auto& [execution, trade] : order.executions)
-    if (trade.judged) row.fills.push_back({execution, abs(trade.quantity), trade.price, trade.fee});
+    if (trade.judged && sign(trade.quantity) == (order.side == Side::buy ? 1 : -1))
+      row.fills.push_back({execution, abs(trade.quantity), trade.price, trade.fee});
   return row;
 }
 
