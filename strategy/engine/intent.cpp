@@ -50,4 +50,6 @@ std::optional<Quantity> size_hint_of(double value) {
   return quantity && *quantity > Quantity{} ? quantity : std::nullopt;
 }
 
+Price exact_price_of(std::int64_t units) { return Price::from_units(units); }
+
 }  // namespace tally::strategy

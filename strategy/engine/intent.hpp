@@ -18,4 +18,7 @@ std::optional<Ratio> stop_loss_ratio_of(double value);  // above 0, at most 1
 std::optional<Ratio> confidence_of(double value);       // 0 to 1
 std::optional<Quantity> size_hint_of(double value);     // above 0
 
+// A close that a position holds in units of 1e-9. Nothing is lost.
+Price exact_price_of(std::int64_t units);
+
 }  // namespace tally::strategy

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "strategy/engine/intent.hpp"
 #include "strategy/engine/readings.hpp"
 #include "strategy/indicators/scale.hpp"
 
@@ -104,10 +105,10 @@ void Position::save(StrategyPosition& saved) const {
   saved.blocked = {blocked};
   if (direction == 0) return;
   saved.seen_at = {seen_at};
-  saved.close = Price::from_units(close);
-  saved.entry = Price::from_units(entry);
-  saved.highest = Price::from_units(highest);
-  saved.lowest = Price::from_units(lowest);
+  saved.close = exact_price_of(close);
+  saved.entry = exact_price_of(entry);
+  saved.highest = exact_price_of(highest);
+  saved.lowest = exact_price_of(lowest);
   saved.bars_held = bars_held;
   saved.levels.assign(levels.begin(), levels.end());
   saved.levels_are_current = has_levels;
