@@ -75,16 +75,16 @@ void add_strategy_health(const HealthObservations& seen, const StrategyProgress&
         {code, critical ? "critical" : "warning", "Strategy " + name + text + (text.ends_with('.') ? "" : "."), name});
   };
   const std::string missing = seen.live_clock && health.catch_up.step.empty() ? missing_bars_text(seen, strategy) : "";
-  if (!strategy.on) {
-    row.state = "off";
-    if (holds) add("STRATEGY_OFF", false, " is switched off, so its stop-losses do not protect its open positions");
-  } else if (strategy.is_stopped()) {
+  const bool may_signal = strategy.on || holds;  // a strategy that is switched off still sends its exits
+  if (may_signal && strategy.is_stopped()) {
     add(strategy.state == StrategyProgress::State::paused ? "STRATEGY_PAUSED" : "STRATEGY_STALLED", true,
         " is " + row.state + ", so its stop-losses do not fire: " + row.detail);
-  } else if (!missing.empty()) {
+  } else if (may_signal && !missing.empty()) {
     row.state = "stalled";
     row.detail = missing;
     add("STRATEGY_STALLED", holds || seen.knows_hours, " is stalled, so a stop-loss may not fire: " + missing);
+  } else if (!strategy.on) {
+    row.state = "off";
   } else if (strategy.state == StrategyProgress::State::warming_up && seen.live_clock) {
     add("STRATEGY_WARMING_UP", false, " is " + strategy.text);
   }

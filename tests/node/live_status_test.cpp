@@ -78,7 +78,12 @@ TEST_CASE("Whatever keeps a stop-loss from firing is a problem") {
       {"ACCOUNT_CATCHING_UP", [](WatchedAccount& a) { a.seen.bars.phase = BarPhase::fetching; }},
       {"ACCOUNT_CATCHING_UP", [](WatchedAccount& a) { a.seen.strategies[0].state = StrategyProgress::State::catching_up; }},
       {"STRATEGY_PAUSED", [](WatchedAccount& a) { a.seen.strategies[0].state = StrategyProgress::State::paused; }},
-      {"STRATEGY_OFF", [](WatchedAccount& a) { a.seen.strategies[0].on = false; }},
+      {"", [](WatchedAccount& a) { a.seen.strategies[0].on = false; }},
+      {"STRATEGY_PAUSED",
+       [](WatchedAccount& a) {
+         a.seen.strategies[0].on = false;
+         a.seen.strategies[0].state = StrategyProgress::State::paused;
+       }},
       {"PRODUCT_STUCK",
        [](WatchedAccount& a) {
          a.seen.bars.stuck = {{spy, "503"}};

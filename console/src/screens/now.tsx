@@ -92,7 +92,6 @@ const trading_obstacles = [
   'ACCOUNT_CATCHING_UP',
   'STRATEGY_PAUSED',
   'STRATEGY_STALLED',
-  'STRATEGY_OFF',
   'PRODUCT_STUCK',
   'ORDER_IN_DOUBT',
   'DRY_RUN',
