@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "market/boundary/possible.hpp"
-#include "market/calendar/market_hours.hpp"
+#include "market/market_data/market_hours.hpp"
 #include "actors/given_back.hpp"
 #include "actors/netting_book/entry.hpp"
 #include "actors/netting_book/legacy_wording.hpp"

@@ -5,7 +5,7 @@
 #include <boost/mp11/algorithm.hpp>
 
 #include "actors/risk_authority/legacy_wording.hpp"
-#include "market/calendar/market_hours.hpp"
+#include "market/market_data/market_hours.hpp"
 
 namespace tally {
 

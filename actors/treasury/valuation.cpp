@@ -4,7 +4,7 @@
 #include <tuple>
 
 #include "actors/treasury/price_doubt.hpp"
-#include "market/calendar/market_hours.hpp"
+#include "market/market_data/market_hours.hpp"
 
 namespace tally {
 namespace {

@@ -11,7 +11,7 @@
 #include <optional>
 #include <set>
 
-#include "market/calendar/market_hours.hpp"
+#include "market/market_data/market_hours.hpp"
 #include "messages/message.hpp"
 
 namespace tally {

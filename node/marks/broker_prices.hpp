@@ -3,7 +3,7 @@
 
 #include <functional>
 
-#include "market/calendar/market_hours.hpp"
+#include "market/market_data/market_hours.hpp"
 #include "venues/market_queries.hpp"
 
 namespace tally {

@@ -7,7 +7,7 @@
 #include <map>
 #include <span>
 
-#include "market/calendar/market_hours.hpp"
+#include "market/market_data/market_hours.hpp"
 #include "market/calendar/zone.hpp"
 #include "messages/configuration.hpp"
 
