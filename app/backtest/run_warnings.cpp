@@ -6,6 +6,7 @@
 #include "actors/investor/groups.hpp"
 #include "app/noun_count.hpp"
 #include "files/time_text.hpp"
+#include "market/instrument_resolver/contract_rule.hpp"
 #include "strategy/engine/contract_role.hpp"
 
 namespace tally::backtest {
