@@ -34,6 +34,7 @@ const labels: Record<string, string> = {
   ACCOUNT_CATCHING_UP: 'Catching up with the broker',
   STRATEGY_PAUSED: 'Strategy paused',
   STRATEGY_STALLED: 'Strategy stalled',
+  STRATEGY_MISSING: 'Strategy missing',
   STRATEGY_WARMING_UP: 'Warming up',
   PRODUCT_STUCK: 'Product stuck',
   ORDER_IN_DOUBT: 'Order in doubt',

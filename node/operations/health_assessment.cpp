@@ -95,6 +95,15 @@ void add_strategy_health(const HealthObservations& seen, const StrategyProgress&
   health.strategies.push_back(std::move(row));
 }
 
+HealthProblem missing_strategy_problem(const std::string& name) {
+  return {"STRATEGY_MISSING", "critical",
+          "Strategy " + name +
+              " no longer runs, so no stop-loss protects the positions that follow it. Restore it under that name, or run `tally "
+              "flatten --source " +
+              name + "`.",
+          name};
+}
+
 void add_stuck_products(const HealthObservations& seen, HostedHealth& health) {
   constexpr std::int64_t report_lag_ns = 60 * ns_per_s;  // the hours and the instrument are reported separately
   std::map<ProductId, std::string> stuck;
@@ -129,6 +138,9 @@ HostedHealth assess_health(const HealthObservations& seen) {
     health.problems.push_back(
         {"DRY_RUN", "warning", "The broker process sends no orders, not even exits. To trade, start it with --live."});
   for (const StrategyProgress& strategy : seen.strategies) add_strategy_health(seen, strategy, health);
+  for (const SignalSourceId former : seen.former_strategies)
+    if (seen.account.holding_sources.contains(former))
+      health.problems.push_back(missing_strategy_problem(std::string(former.text())));
   add_stuck_products(seen, health);
   for (const ProductId product : seen.account.traded)
     if (seen.live_clock && !seen.account.ended.contains(product) && has_stale_price(seen, product))

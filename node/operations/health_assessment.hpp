@@ -21,6 +21,7 @@ struct HealthObservations {
   bool knows_hours = false;  // the venue reports when its markets are closed
   Time started_at{};
   Time now{};
+  std::set<SignalSourceId> former_strategies{};  // that once ran on the account, and were renamed or removed
 };
 
 // Leaves out the times since which each problem has lasted.

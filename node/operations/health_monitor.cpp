@@ -4,6 +4,7 @@
 
 #include "actors/host/live/shifted_clock.hpp"
 #include "node/marks/live_marks.hpp"
+#include "node/storage/starting_point.hpp"
 #include "node/strategies/strategy_runner.hpp"
 
 namespace tally {
@@ -73,7 +74,12 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
   if (node_.venue_is_remote()) seen.broker = probe_.poll(node_.venue_connected(), stop);
   forward_broker_alerts(seen.broker.alerts);
   seen.bars = node_.tape().progress();
-  if (node_.strategies()) seen.strategies = node_.strategies()->progress();
+  if (!recorded_strategies_) recorded_strategies_ = starting_point(node_.journal(), node_.account()).strategies;
+  seen.former_strategies = *recorded_strategies_;
+  if (const StrategyRunner* runner = node_.strategies()) {
+    seen.strategies = runner->progress();
+    for (const SignalSourceId name : runner->names()) seen.former_strategies.erase(name);
+  }
   refresh_condition();
   seen.knows_hours = node_.live_marks() && node_.live_marks()->quotes().is_supported();
   if (seen.knows_hours && seen.bars.interval.empty()) quote_products_without_bars();

@@ -40,6 +40,7 @@ class HealthMonitor {
   BrokerProbe probe_;
   ProblemTracker tracker_;
   Time broker_alerts_until_ = wall_clock() + -60 * ns_per_s;  // the broker process's alerts up to this time are not forwarded
+  std::optional<std::set<SignalSourceId>> recorded_strategies_;
   AccountCondition condition_;
   Offset condition_as_of_ = 0;
   Clock::time_point refresh_not_before_{};

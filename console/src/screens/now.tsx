@@ -92,6 +92,7 @@ const trading_obstacles = [
   'ACCOUNT_CATCHING_UP',
   'STRATEGY_PAUSED',
   'STRATEGY_STALLED',
+  'STRATEGY_MISSING',
   'PRODUCT_STUCK',
   'ORDER_IN_DOUBT',
   'DRY_RUN',
