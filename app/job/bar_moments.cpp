@@ -9,7 +9,7 @@
 #include "app/backtest/market_feed.hpp"
 #include "app/backtest/scheduled_inputs.hpp"
 #include "app/exit_code.hpp"
-#include "market/bars/step_assembler.hpp"
+#include "market/market_data/step_assembler.hpp"
 #include "market/bars/timeframe.hpp"
 
 namespace tally::job {

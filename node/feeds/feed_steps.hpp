@@ -5,7 +5,7 @@
 
 #include <set>
 
-#include "market/bars/step_assembler.hpp"
+#include "market/market_data/step_assembler.hpp"
 #include "messages/entry.hpp"
 #include "node/config/feed_setting.hpp"
 

@@ -4,7 +4,7 @@
 #include <deque>
 
 #include "actors/host/live/shifted_clock.hpp"
-#include "market/bars/step_assembler.hpp"
+#include "market/market_data/step_assembler.hpp"
 
 namespace tally {
 

@@ -1,4 +1,4 @@
-#include "market/bars/step_assembler.hpp"
+#include "market/market_data/step_assembler.hpp"
 
 #include <algorithm>
 #include <set>
