@@ -1,5 +1,7 @@
 #include "actors/signal/signal.hpp"
 
+#include <algorithm>
+
 #include "actors/denial.hpp"
 #include "actors/signal/legacy_wording.hpp"
 
@@ -94,8 +96,9 @@ void Signal::decide(const State& state, const LateEntryRequested& request, const
     return deny(request.key, "ALREADY_ENTERED",
                 "the subscription already has a position or an open order in the direction of " + source, out);
 
-  const SendSignal repeated{
-      request.key, request.source, request.product, direction, stop_loss_ratio, false, EntryWindow{moment.now, request.expires_at}};
+  const Time opens_at = std::max(moment.now, state.retries.opens_at.value_or(moment.now));  // the wait begins then
+  const EntryWindow window{moment.now, request.expires_at + (opens_at - moment.now)};
+  const SendSignal repeated{request.key, request.source, request.product, direction, stop_loss_ratio, false, window};
   out(LateEntryGranted{request.key, request.subscription, priced_signal(state, repeated, moment)});
 }
 

@@ -6,6 +6,7 @@
 #include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "messages/assert.hpp"
+#include "messages/order_obstacle.hpp"
 
 namespace tally {
 namespace wishes {
@@ -22,12 +23,14 @@ std::string flat_retry_name(const State& state) { return "flat:" + std::to_strin
 
 constexpr const char* reduction_retry = "reduction";
 
-void retry_later(const State& state, std::string name, const RuleId& alert, const char* text, Time at, const Moment& moment,
-                 Outlet& out) {
-  if (state.flat_retries == 0)
-    out(AlertTriggered{alert, Severity::critical, std::string(moment.self.text()), text, moment.now});
-  const EntityRef self{Subscription::kind, moment.self};
-  out(DeadlineSet{self, std::move(name), at});
+// A closed market is routine, so it is only a warning. The first other refusal is critical.
+void alert_unfilled_exit(const State& state, bool market_closed, const Moment& moment, Outlet& out) {
+  if (state.flat_retries > 0 && (market_closed || !exit_awaits_open(state))) return;
+  const char* text = market_closed ? "the market is closed. The exit is sent when it opens"
+                                   : worded(moment.rules, legacy::exit_unfilled,
+                                            "an exit order was not filled and is retried until the position is flat");
+  out(AlertTriggered{rules::forced_flat_unfilled, market_closed ? Severity::warning : Severity::critical,
+                     std::string(moment.self.text()), text, moment.now});
 }
 
 // After a temporary obstacle, the product's timer retries all exits in one batch, as soon as the obstacle has gone. The
@@ -42,18 +45,18 @@ void retry_flat_later(const State& state, const RuleId& why, std::string_view re
     out(EntryDeferred{SubscriptionId(moment.self), state.deferrals + 1, state.product, {}, RuleId(obstacle->code), {}, retry_at, at,
                       moment.now});
   }
-  retry_later(
-      state, flat_retry_name(state), rules::forced_flat_unfilled,
-      worded(moment.rules, legacy::exit_unfilled, "an exit order was not filled and is retried until the position is flat"),
-      at, moment, out);
+  alert_unfilled_exit(state, obstacle && obstacle->code == order_obstacle::market_closed, moment, out);
+  out(DeadlineSet{{Subscription::kind, moment.self}, flat_retry_name(state), at});
 }
 
 void retry_reduction_later(const State& state, const Moment& moment, Outlet& out) {
-  retry_later(state, reduction_retry, rules::reduction_unfilled,
-              worded(moment.rules, legacy::reduction_unfilled,
-                     "an order to reduce the position for a withdrawal was not filled. It is retried for about two minutes, then "
-                     "the free cash is paid out. If a drift holds the payout, the sale is retried once it is assigned"),
-              moment.now + flat_retry_ns(state.flat_retries), moment, out);
+  const char* text =
+      worded(moment.rules, legacy::reduction_unfilled,
+             "an order to reduce the position for a withdrawal was not filled. It is retried for about two minutes, then "
+             "the free cash is paid out. If a drift holds the payout, the sale is retried once it is assigned");
+  if (state.flat_retries == 0)
+    out(AlertTriggered{rules::reduction_unfilled, Severity::critical, std::string(moment.self.text()), text, moment.now});
+  out(DeadlineSet{{Subscription::kind, moment.self}, reduction_retry, moment.now + flat_retry_ns(state.flat_retries)});
 }
 
 bool is_late(const SignalReceived& signal, const Moment& moment) { return moment.now > signal.received_at; }

@@ -95,6 +95,9 @@ void open_position(const State& state, Money released, bool late, const Moment& 
 // Closes what is held although the latest signal wants it flat.
 void close_position(const State& state, IntentReason reason, const Moment& moment, Outlet& out);
 
+// Whether only a closed market has refused the exit so far.
+inline bool exit_awaits_open(const State& state) { return state.failures.contains(rules::forced_flat_unfilled); }
+
 // Repeats an exit that was not filled, if it is still needed.
 void retry_exit(const State& state, const Moment& moment, Outlet& out);
 

@@ -5,6 +5,7 @@
 
 #include "actors/entry_obstacles.hpp"
 #include "actors/risk_authority/rules.hpp"
+#include "actors/subscription/rules.hpp"
 #include "messages/json_codec.hpp"
 #include "node/account/source_directions.hpp"
 
@@ -32,7 +33,10 @@ void explain_mismatch(const Subscription::State& state, PositionMismatch& row) {
     return set(pending, state.pending->obstacle.text(), obstacle ? obstacle->text : "");
   }
   if (outstanding(state) != Quantity{}) return set(working, "ORDER_OPEN", "its order is not filled yet");
-  if (unwanted(state) && state.flat_retries > 0) return set(working, "EXIT_UNFILLED", "its exit was not filled and is retried");
+  if (unwanted(state) && state.flat_retries > 0)
+    return set(working, "EXIT_UNFILLED",
+               state.failures.contains(rules::forced_flat_unfilled) ? "its exit waits for the market to open"
+                                                                    : "its exit was not filled and is retried");
   if (state.slot && state.slot->status == SlotStatus::requested)
     return set(pending, "SLOT_AWAITED", "it waits for a slot in its group");
   if (state.stage != Subscription::Stage::none)

@@ -344,3 +344,28 @@ TEST_CASE("A split converts the size of a pending entry like that of an open ord
   account.wait_seconds(10);
   CHECK(account.rig.last<IntentCreated>().open == Quantity::whole(20));
 }
+
+TEST_CASE("An exit that waits for the open is a warning, and becomes critical if it is rejected then") {
+  EntryAccount account;
+  account.signal("A", 1);
+  account.set_open("A", false);
+  account.signal("A", 0);
+  CHECK(account.rig.last<AlertTriggered>().severity == Severity::warning);
+  account.rejected = {"A"};
+  account.set_open("A", true);
+  account.wait_seconds(10);
+  CHECK(account.rig.last<AlertTriggered>().severity == Severity::critical);
+  CHECK(account.alerts("FORCED_FLAT_UNFILLED") == 2);
+}
+
+TEST_CASE("The wait of a late entry begins when the market opens") {
+  EntryAccount account;
+  const Time now = account.rig.now;
+  account.set_open("A", false);
+  account.submit(MarketHoursReported{ProductId("A"), {now, now + 7'200 * ns_per_s}, now});
+  account.signal("A", 1);
+  account.submit(EnterLate{account.key(), ada, SubscriptionId("A")});
+  account.wait_seconds(7'200);
+  account.set_open("A", true);
+  CHECK(account.position("A") == "100");
+}
