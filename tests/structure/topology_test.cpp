@@ -76,12 +76,18 @@ TEST_CASE("A cascade ends: every cycle of deciders is one of those that spend so
   //  - LotsTransferred: hands over one delivery, which is only folded afterwards.
   //  - SlotUpdated: leads only to a deadline. Slots are assigned when that arrives.
   //  - CommandApproved: passes on one request of an operator or an investor, once.
+  //  - EntryDeferred, EntryExpired, EntriesUnblocked: lead only to a deadline or an alert. A retry begins with a new input.
+  //  - EntriesCancelled: ends the waiting entries of one halt or withdrawal.
+  //  - LateEntryRequested: passes on one command, once.
+  //  - ReconciliationCompleted: spends one response of the broker.
   static const std::set<std::string> spend = {
       "IntentCreated",   "IntentCancelRequested", "IntentsReturned", "RiskRejected",      "NettingBatchFormed",
       "RiskApproved",    "WithdrawalRequested",   "CapitalReleased", "NetOrderRequested", "OrderRejected",
       "CancelRequested", "OrderCanceled",         "OrderFilled",     "PayoutCleared",     "PayoutHeld",
       "LossLimitReached", "LossLimitClosed",      "CashAttributed",  "PositionsConverted", "PositionsSettled",
-      "FactMismatched",  "LotsTransferred",       "SlotUpdated",     "CommandApproved"};
+      "FactMismatched",  "LotsTransferred",       "SlotUpdated",     "CommandApproved",
+      "EntryDeferred",   "EntryExpired",          "EntriesUnblocked", "EntriesCancelled", "LateEntryRequested",
+      "ReconciliationCompleted"};
   std::set<Edge> rest;
   for (const Edge& edge : edges<AccountTopology>())
     if (!spend.contains(edge.event)) rest.insert(edge);
