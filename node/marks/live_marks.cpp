@@ -101,7 +101,11 @@ void LiveMarks::take_committed(const Entry& entry) {
 void LiveMarks::take_event(const Message& event) {
   if (const auto* limits = std::get_if<LimitsChanged>(&event)) return quotes_.set_mark_age_max(limits->limits.mark_age_ms_max);
   if (std::holds_alternative<InstrumentReported>(event)) return quotes_.expire_hours();
-  if (std::holds_alternative<ReconciliationCompleted>(event)) return closings_.set_reconciling(false);
+  if (std::holds_alternative<ReconciliationCompleted>(event)) {
+    quotes_.take_reconciliation();
+    return closings_.set_reconciling(false);
+  }
+  if (const auto* converted = std::get_if<PositionsConverted>(&event)) quotes_.take_conversion(*converted);
   if (const auto* request = std::get_if<RequestReconciliation>(&event); request && request->cause == "reconnect") {
     closings_.set_reconciling(true);
     return quotes_.expire_hours();

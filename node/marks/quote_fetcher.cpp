@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "actors/host/live/shifted_clock.hpp"
+#include "actors/treasury/books.hpp"
+#include "node/core/fresh_key.hpp"
 #include "node/marks/broker_prices.hpp"
 
 namespace tally {
@@ -16,6 +18,7 @@ constexpr std::int64_t quote_pause_ns = ns_per_s;  // between two requests for o
 constexpr std::int64_t watch_pause_ns = 20 * ns_per_s;
 constexpr std::int64_t rate_limit_pause_ms_max = 600'000;
 constexpr int hours_backoff_steps = 6;
+constexpr Ratio split_factor_min = Ratio::from_units(1'200'000'000);
 
 bool is_read_only(PriceNeed need) { return need == PriceNeed::valuation || need == PriceNeed::display; }
 
@@ -218,6 +221,34 @@ std::optional<Time> QuoteFetcher::infer_last_close(ProductId product) {
   return close == Time{} ? now : close;
 }
 
+void QuoteFetcher::take_conversion(const PositionsConverted& converted) {
+  const std::lock_guard lock(mutex_);
+  converted_at_[converted.product] = converted.effective_at;
+}
+
+void QuoteFetcher::take_reconciliation() {
+  const std::lock_guard lock(mutex_);
+  for (auto& [product, jump] : jumps_)
+    if (!std::exchange(jump.reconciled, true)) enqueue(jump.request, 0);
+  wake_.notify_all();
+}
+
+// A group's sale is booked during the catch-up too, and its purchase cannot wait for the end of it.
+bool QuoteFetcher::may_precede_split(const Request& request, const MarkCaptured& known, Price quoted) {
+  if (request.until) return false;
+  if (request.need != PriceNeed::now && ports_.tape->progress().phase == BarPhase::awaiting_facts) return true;
+  if (!is_price_jump(known.price, quoted, split_factor_min)) return false;
+  {
+    const std::lock_guard lock(mutex_);
+    if (converted_at_[request.product] >= known.at) return false;
+    Jump& jump = jumps_[request.product];
+    if (jump.from == known.at) return !jump.reconciled;
+    jump = {request, known.at};
+  }
+  ports_.record(RequestReconciliation{fresh_key(), "price jump"}, nullptr);
+  return true;
+}
+
 // Under a tight rate limit, a search for the shortest interval would never finish if it repeated the refused requests.
 HistoryReply QuoteFetcher::fetch_history(const BarQuery& query) {
   const Time now = ports_.now();
@@ -240,7 +271,9 @@ std::optional<Time> QuoteFetcher::fetch_price(const Request& request) {
   if (quote.status == QueryStatus::unsupported)
     quote = quote_from_history(history, product, known_at, request.until.value_or(ports_.now()));
   const Time now = ports_.now();
-  if (quote.status == QueryStatus::ok && quote.at != Time{}) {
+  const bool is_newer = quote.status == QueryStatus::ok && quote.at > known_at;
+  const bool withheld = is_newer && known && may_precede_split(request, *known, quote.price);
+  if (quote.status == QueryStatus::ok && quote.at != Time{} && !withheld) {
     const MarketClosure closure = last_closure(product);
     if (is_closed(closure, now)) quote.bid.reset();  // the book of a closed market is thin or empty
     const Time at =
@@ -252,7 +285,7 @@ std::optional<Time> QuoteFetcher::fetch_price(const Request& request) {
     spdlog::warn("cannot get the current price of {}: {}", product.text(), quote.error);
   }
   const std::lock_guard lock(mutex_);
-  if (!request.until) attempts_[product] = {now, quote.status == QueryStatus::try_again};
+  if (!request.until) attempts_[product] = {now, withheld || quote.status == QueryStatus::try_again};
   paused_until_ = now + std::min(quote.retry_after_ms, rate_limit_pause_ms_max) * ns_per_ms;
   if (quote.status == QueryStatus::try_again) return std::nullopt;
   return quote.status == QueryStatus::ok ? std::max(known_at, std::min(quote.at, now)) : Time{};

@@ -2,6 +2,9 @@
 //
 // Hours are fetched at each open and close. A quote is fetched only if something needs a fresher price than the bars give, so a
 // signal that follows its bar is sized on that bar's close. Callers wait for a bounded time.
+//
+// A price in new shares must not meet a position in old ones. A quote is therefore withheld while the facts of a gap are
+// outstanding, and one that jumped is withheld until its split is booked or a reconciliation has completed.
 #pragma once
 
 #include <atomic>
@@ -42,6 +45,8 @@ class QuoteFetcher {
   // Whether the broker may have a newer price that could not be fetched.
   bool is_unpriced(ProductId product) const;
 
+  void take_conversion(const PositionsConverted& converted);
+  void take_reconciliation();
   void expire_hours();
   void set_mark_age_max(std::int64_t ms);
   // False once the venue has shown that it has no adapter to query.
@@ -53,6 +58,11 @@ class QuoteFetcher {
     PriceNeed need = PriceNeed::entry;
     std::optional<Time> until{};  // none: the current price
     bool operator==(const Request&) const = default;
+  };
+  struct Jump {
+    Request request{};
+    Time from{};  // of the mark before it
+    bool reconciled = false;
   };
   struct Attempt {
     Time at{};
@@ -66,6 +76,7 @@ class QuoteFetcher {
   bool take_session(MarketSession session);
   std::optional<Time> infer_last_close(ProductId product);
   std::optional<Time> fetch_price(const Request& request);
+  bool may_precede_split(const Request& request, const MarkCaptured& known, Price quoted);
   HistoryReply fetch_history(const BarQuery& query);
   MarketClosure last_closure(ProductId product) const;
 
@@ -78,6 +89,8 @@ class QuoteFetcher {
   mutable std::mutex mutex_;   // of the members below, up to `wake_`
   std::deque<Request> queue_;  // without duplicates
   std::map<ProductId, Attempt> attempts_;
+  std::map<ProductId, Jump> jumps_;
+  std::map<ProductId, Time> converted_at_;
   Time hours_due_{};
   Time paused_until_{};  // by the broker's rate limit
   std::optional<std::chrono::steady_clock::time_point> busy_since_;

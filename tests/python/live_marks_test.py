@@ -164,6 +164,15 @@ class LiveMarks(ProgramTest):
         self.signal("trend", "flat")
         self.await_problems()
 
+    def test_a_quote_that_jumps_is_used_only_after_a_reconciliation(self):
+        self.signal("ann", "long")
+        self.until(lambda: self.broker.fills)
+        self.go_to(0, 16)
+        self.await_problems()
+        with mock.patch.object(Connection, "on_quote", return_value={"price": "50", "time": "2024-01-29T16:00:01Z"}):
+            self.until(lambda: self.equity() == 95000)
+        self.assertIn("price jump", [event.get("cause") for event in self.events("system.reconciliation", "node")])
+
 
 if __name__ == "__main__":
     main()
