@@ -346,7 +346,7 @@ Outcome BrokerNode::answer(const JournalExtracted& page, const std::string& prod
     if (!news.orders.empty()) spdlog::info("restored {} orders from the account's journal", news.orders.size());
     record({std::move(news)}, producer);
   }
-  const Offset offset = record(record_.missed_by(extract, now()), broker_ + "/again", Filter::none);
+  const Offset offset = record(record_.missed_by(extract), broker_ + "/again", Filter::none);
   lock.unlock();
   guarded(*this, "journal extract", [&] { adapter_.restore(extract); });
   return {true, {}, offset, {}};

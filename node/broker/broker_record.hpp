@@ -74,7 +74,7 @@ class BrokerRecord {
   // The part of an extract that this record lacks, to be recorded. It has positions only if the record's own are out of date.
   JournalExtracted news_in(const JournalExtracted& extract) const;
   // The reverse: the reports that the account lacks according to its extract.
-  std::vector<Message> missed_by(const JournalExtracted& extract, Time now) const;
+  std::vector<Message> missed_by(const JournalExtracted& extract) const;
   // The products of open orders that have raised a critical alert since the broker last reported on them.
   std::vector<StuckProduct> stuck_products() const;
 

@@ -34,7 +34,7 @@ JournalExtracted BrokerRecord::news_in(const JournalExtracted& extract) const {
   return news;
 }
 
-std::vector<Message> BrokerRecord::missed_by(const JournalExtracted& extract, Time now) const {
+std::vector<Message> BrokerRecord::missed_by(const JournalExtracted& extract) const {
   std::vector<Message> missed;
   for (const ExtractedOrder& order : extract.orders) {
     if (order.closed) continue;
@@ -51,8 +51,8 @@ std::vector<Message> BrokerRecord::missed_by(const JournalExtracted& extract, Ti
     missed.emplace_back(std::move(refusal));
   }
   if (extract.reconciled_at == Time{}) return missed;
-  for (const auto& [at, fact] : booked_facts_)  // told_beside_executions() has the newer ones
-    if (at >= extract.reconciled_at && at < now + -teller_repeats_ns + ns_per_day) missed.emplace_back(fact);
+  for (const auto& [at, fact] : booked_facts_)  // before any order of this session, which may predate a split
+    if (at >= extract.reconciled_at) missed.emplace_back(fact);
   return missed;
 }
 

@@ -30,7 +30,8 @@ struct RemoteVenueLink::Connection {
   std::optional<VenueStateRequested> question;  // the newest one that the venue took; these two belong to the reader
   std::uint64_t reported = 0;                   // the request of the newest state
   bool has_terms = false;                       // set before `welcome`
-  bool extracted = false;                       // these two belong to the writer
+  bool extracted = false;                       // these three belong to the writer
+  Clock::time_point extracted_at{};
   bool extract_is_whole = false;
   Clock::time_point since = Clock::now();
   End how = End::lost;
@@ -376,6 +377,7 @@ std::string RemoteVenueLink::send_extract(Connection& connection, const Message&
     wake_.wait(lock, [&] { return stopping_ || connection.over || !connection.in_flight.contains(number); });
     if (stopping_ || connection.over) throw SocketError(connection.why);
   }
+  connection.extracted_at = Clock::now();
   return "";
 }
 
@@ -386,6 +388,15 @@ std::string RemoteVenueLink::prepare_broker(Connection& connection, const Hop& h
   if (!connection.has_terms) return is_placement ? "the venue does not accept placements" : "";
   if (options_.extract && (!connection.extracted || (is_question && !connection.extract_is_whole)))
     if (std::string why = send_extract(connection, hop.message); !why.empty() && (is_question || is_placement)) return why;
+  // The facts that the extract brought are booked now. A split among them has cancelled the orders that are in old shares.
+  if (const auto* order = std::get_if<OrderCommanded>(&hop.message); order && hop.since < connection.extracted_at) {
+    const auto cancels_it = [&](const Hop& later) {
+      const auto* cancel = std::get_if<OrderCancelCommanded>(&later.message);
+      return cancel && cancel->order == order->order;
+    };
+    std::lock_guard lock(mutex_);
+    if (std::ranges::any_of(waiting_, cancels_it)) return "the order was cancelled before it could be sent";
+  }
   if (hop.placement) write(connection, *hop.placement);
   return "";
 }

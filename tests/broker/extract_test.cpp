@@ -57,7 +57,7 @@ TEST_CASE("A new record counts the journal's fills and its own once, in the orde
   const JournalExtracted extract = with_open_exit(2);
   for (int login = 0; login < 2; ++login) record.take(Message(record.news_in(extract)), noon);
   CHECK(record.find("T1")->filled == Quantity::whole(32));
-  CHECK(record.missed_by(extract, noon).size() == 1);
+  CHECK(record.missed_by(extract).size() == 1);
   OrderCommanded order = record.find("T1")->command;
   CHECK(record.flags(order).reduce_only);
   order.quantity += Quantity::whole(1);
@@ -72,7 +72,7 @@ TEST_CASE("A stale record reopens an order that another process has replaced") {
   CHECK_FALSE(record.find("T1")->sent_elsewhere);
   extract.orders.front().placements.push_back({"L2", noon + ns_per_day, "there"});
   record.take(Message(record.news_in(extract)), noon);
-  CHECK(record.missed_by(extract, noon).empty());
+  CHECK(record.missed_by(extract).empty());
   REQUIRE(record.open_orders().size() == 1);
   CHECK(record.find("L2")->sent_elsewhere);
 }

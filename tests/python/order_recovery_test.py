@@ -89,6 +89,23 @@ class OrderRecovery(ExternalTest):
         self.eventually(lambda: self.events("order.rejected"))
         self.assertEqual(self.placements(), [])
 
+    def test_a_waiting_exit_does_not_overtake_a_split_of_the_gap(self):
+        self.start_account()
+        self.buy()
+        self.intercept = lambda path, query: path == "/order" and (409, {"error": "closed"})
+        self.signal("flat")
+        self.await_event("order.rejected", "MARKET_CLOSED")
+        self.kill(self.node_process)
+        self.kill(self.host)
+        self.broker.stocks["SPY"] /= 4
+        self.post("split", symbol="SPY", new_shares="1", old_shares="4")
+        retry_due = time.time() + 1
+        self.start_host()
+        self.eventually(lambda: time.time() > retry_due)
+        self.intercept = lambda path, query: None
+        self.start_node("data", "--profile", "profile.yaml")
+        self.assertEqual(self.fill()["size"], "5")
+
     def lose_an_exit_and_move(self, late_orders, intercept=lambda path, query: None):
         """The account continues at another address, where nobody knows whether the first process is alive. Returns the exit."""
         self.edit("adapter.py", '"late_orders": "deadline"', f'"late_orders": {late_orders!r}')
