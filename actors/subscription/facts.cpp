@@ -46,6 +46,15 @@ LotDelivery delivery_of(const PositionsConverted& event, const ConvertedRow& row
   return delivery;
 }
 
+// An exit that traded before its split was booked had its quantity in old shares, and has left a position.
+void exit_rest_after_split(const State& state, const Moment& moment, Outlet& out) {
+  if (moment.rules < 7 || works(state) || state.flat_retries > 0 || !unwanted(state) || !closable(state, held(state))) return;
+  out(AlertTriggered{rules::forced_flat_unfilled, Severity::critical, std::string(moment.self.text()),
+                     "a stock split has left a position of " + state.position.text() + " after the exit. It is closed now",
+                     moment.now});
+  defer_exit(state, RuleId("PRODUCT_CONVERTED"), moment.now + Subscription::flat_retry_min_ns, moment, out);
+}
+
 // The position that a loss limit waited for may be gone.
 void after_fact(const State& state, const Moment& moment, Outlet& out) {
   if (state.loss_exit && !works(state)) schedule_loss_payout(moment, out);
@@ -136,7 +145,8 @@ void Subscription::decide(const State& state, const LotsReceived&, const Moment&
     wishes::close_position(state, IntentReason::forced_flat, moment, out);
 }
 
-void Subscription::decide(const State& state, const PositionsConverted&, const Moment& moment, Out<Events>& out) {
+void Subscription::decide(const State& state, const PositionsConverted& event, const Moment& moment, Out<Events>& out) {
+  if (event.kind == FactKind::split && event.product == state.product) wishes::exit_rest_after_split(state, moment, out);
   for (const LotDelivery& delivery : state.deliveries) out(LotsTransferred{delivery.subscription, delivery.sequence, delivery});
   wishes::after_fact(state, moment, out);
 }

@@ -33,19 +33,12 @@ void alert_unfilled_exit(const State& state, bool market_closed, const Moment& m
                      std::string(moment.self.text()), text, moment.now});
 }
 
-// After a temporary obstacle, the product's timer retries all exits in one batch, as soon as the obstacle has gone. The
-// subscription's own deadline is then a fallback, so that an exit does not depend on that entity.
 void retry_flat_later(const State& state, const RuleId& why, std::string_view reason, const Moment& moment, Outlet& out) {
-  Time at = moment.now + flat_retry_ns(state.flat_retries);
   const EntryObstacle* obstacle = moment.rules >= 7 ? temporary_obstacle(why, reason) : nullptr;
-  if (obstacle && obstacle->awaits != EntryObstacle::Awaits::price) {
-    const bool open_is_reported = why.text() == "NOT_TRADING";
-    const Time retry_at = open_is_reported ? moment.now + obstacle->delay_ns(state.flat_retries) : at;
-    at = retry_at + Subscription::flat_retry_max_ns;
-    out(EntryDeferred{SubscriptionId(moment.self), state.deferrals + 1, state.product, {}, RuleId(obstacle->code), {}, retry_at, at,
-                      moment.now});
-  }
   alert_unfilled_exit(state, obstacle && obstacle->code == order_obstacle::market_closed, moment, out);
+  const bool open_is_reported = obstacle && why.text() == "NOT_TRADING";
+  const Time at = moment.now + (open_is_reported ? obstacle->delay_ns(state.flat_retries) : flat_retry_ns(state.flat_retries));
+  if (obstacle && obstacle->awaits != EntryObstacle::Awaits::price) return defer_exit(state, RuleId(obstacle->code), at, moment, out);
   out(DeadlineSet{{Subscription::kind, moment.self}, flat_retry_name(state), at});
 }
 
@@ -164,6 +157,13 @@ void close_position(const State& state, IntentReason reason, const Moment& momen
   intent.close = -state.position;
   intent.report_end = intent.report_end || state.stage != Subscription::Stage::none;
   out(std::move(intent));
+}
+
+// The subscription's own deadline is a fallback, so that an exit does not depend on the signal entity.
+void defer_exit(const State& state, const RuleId& cause, Time at, const Moment& moment, Outlet& out) {
+  const Time fallback = at + Subscription::flat_retry_max_ns;
+  out(EntryDeferred{SubscriptionId(moment.self), state.deferrals + 1, state.product, {}, cause, {}, at, fallback, moment.now});
+  out(DeadlineSet{{Subscription::kind, moment.self}, flat_retry_name(state), fallback});
 }
 
 void retry_exit(const State& state, const Moment& moment, Outlet& out) {

@@ -98,6 +98,8 @@ void close_position(const State& state, IntentReason reason, const Moment& momen
 // Whether only a closed market has refused the exit so far.
 inline bool exit_awaits_open(const State& state) { return state.failures.contains(rules::forced_flat_unfilled); }
 
+// Lets the product's timer repeat the exit, in one batch with the others that wait.
+void defer_exit(const State& state, const RuleId& cause, Time at, const Moment& moment, Outlet& out);
 // Repeats an exit that was not filled, if it is still needed.
 void retry_exit(const State& state, const Moment& moment, Outlet& out);
 

@@ -369,3 +369,19 @@ TEST_CASE("The wait of a late entry begins when the market opens") {
   account.set_open("A", true);
   CHECK(account.position("A") == "100");
 }
+
+TEST_CASE("If a split is booked after the exit, the remaining shares are sold") {
+  EntryAccount account;
+  account.signal("A", 1);
+  account.wait_seconds(60);
+  BookFact split{account.key(), ada, AccountFact{FactKind::split, account.rig.now, ProductId("A")}};
+  split.fact->new_shares = 4;
+  split.fact->old_shares = 1;
+  split.holders = std::vector<FactHolder>{{account.ann, SubscriptionId("A"), Quantity::whole(100)}};
+  account.price("A", "25");
+  account.signal("A", 0);
+  REQUIRE(account.submit(split).empty());
+  CHECK(account.position("A") == "300");
+  account.wait_seconds(1);
+  CHECK(account.position("A") == "0");
+}
