@@ -5,7 +5,6 @@
 #include "actors/host/live/shifted_clock.hpp"
 #include "node/marks/live_marks.hpp"
 #include "node/storage/starting_point.hpp"
-#include "node/strategies/left_behind.hpp"
 #include "node/strategies/strategy_runner.hpp"
 
 namespace tally {
@@ -82,8 +81,6 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
     for (const SignalSourceId name : runner->names()) seen.former_strategies.erase(name);
   }
   refresh_condition();
-  if (!former_strategies_) former_strategies_ = starting_point(node_.journal(), node_.account()).strategies;
-  add_removed_strategies(seen.strategies, *former_strategies_, condition_.holding_sources);
   seen.knows_hours = node_.live_marks() && node_.live_marks()->quotes().is_supported();
   if (seen.knows_hours && seen.bars.interval.empty()) quote_products_without_bars();
   return assess_health(seen);

@@ -43,7 +43,6 @@ class HealthMonitor {
   std::optional<std::set<SignalSourceId>> recorded_strategies_;
   AccountCondition condition_;
   Offset condition_as_of_ = 0;
-  std::optional<std::set<SignalSourceId>> former_strategies_;  // all that ran before this start
   Clock::time_point refresh_not_before_{};
   std::jthread thread_;
 };

@@ -1,7 +1,5 @@
 #include "node/strategies/left_behind.hpp"
 
-#include <algorithm>
-
 #include "actors/subscription/subscription.hpp"
 #include "node/storage/shard_reading.hpp"
 
@@ -20,16 +18,6 @@ std::vector<std::string> left_behind(const Journal& journal, Symbol account, std
                     ". No signal will close this position. Restore the strategy, or run tally flatten --source " + strategy);
   });
   return lines;
-}
-
-void add_removed_strategies(std::vector<StrategyProgress>& running, const std::set<SignalSourceId>& were,
-                            const std::set<SignalSourceId>& holding) {
-  for (const SignalSourceId strategy : were)
-    if (holding.contains(strategy) && std::ranges::count(running, strategy, &StrategyProgress::strategy) == 0)
-      running.push_back({strategy, StrategyProgress::State::paused,
-                         "it was removed from the profile or renamed, but still has open positions. Restore it, or run "
-                         "tally flatten --source " +
-                             std::string(strategy.text())});
 }
 
 }  // namespace tally

@@ -5,7 +5,6 @@
 #include <string>
 #include <vector>
 
-#include "node/strategies/strategy_progress.hpp"
 #include "persistence/journal.hpp"
 
 namespace tally {
@@ -13,9 +12,5 @@ namespace tally {
 // One line for each such position, with what to do. `were`: all that ever ran on the account; `are`: those that run now.
 std::vector<std::string> left_behind(const Journal& journal, Symbol account, std::set<SignalSourceId> were,
                                      const std::vector<SignalSourceId>& are);
-
-// Appends a paused row for each strategy of `were` that is not in `running`, if its subscriptions are still `holding` positions.
-void add_removed_strategies(std::vector<StrategyProgress>& running, const std::set<SignalSourceId>& were,
-                            const std::set<SignalSourceId>& holding);
 
 }  // namespace tally

@@ -4,7 +4,6 @@
 #include <fstream>
 
 #include "files/time_text.hpp"
-#include "node/strategies/left_behind.hpp"
 #include "node/strategies/net_signals.hpp"
 #include "node/strategies/strategy_file.hpp"
 #include "node/strategies/strategy_runner.hpp"
@@ -513,15 +512,6 @@ TEST_CASE("The warm-up counts exactly the bars until the first signal") {
   const auto needs = strategy::history_needs(*load_strategy_file(live.path("s.yaml")));
   CHECK(alone(live.tape->market, live.path("s.yaml")).at(0).anchor_closed_at ==
         live.tape->market.at(needs.at(0).needed - 1).closed_at);
-}
-
-TEST_CASE("A removed strategy counts as paused while it has open positions") {
-  const SignalSourceId kept("kept"), removed("removed"), flat("flat"), provider("provider");
-  std::vector<StrategyProgress> rows{{kept, State::running}};
-  add_removed_strategies(rows, {kept, removed, flat}, {kept, removed, provider});
-  REQUIRE(rows.size() == 2);
-  CHECK(rows[1].strategy == removed);
-  CHECK(rows[1].is_stopped());
 }
 
 TEST_CASE("Only daily entries outlast weekends and holidays") {
