@@ -108,6 +108,7 @@ StrategyProgress StrategyRunner::progress_of(const Slot& slot) const {
     return in_state(State::warming_up,
                     "warming up, " + shortfall->text + (slot.warm_up_failed ? " (" + slot.warm_up_problem + ')' : ""),
                     shortfall->bars, shortfall->needed);
+  if (!member.mistakes().empty()) progress.text = "the previous version keeps running: " + member.mistakes().front();
   return progress;
 }
 

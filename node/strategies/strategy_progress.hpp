@@ -25,7 +25,7 @@ struct StrategyProgress {
 
   SignalSourceId strategy{};
   State state = State::catching_up;
-  std::string text{};      // "warming up, 12 of 200 bars", or the cause and its remedy; empty while it is running
+  std::string text{};      // "warming up, 12 of 200 bars", the cause and its remedy, or why an edit was refused
   std::uint64_t done = 0;  // bars of the warm-up, or records of the catch-up
   std::uint64_t total = 0;
   bool on = true;
