@@ -36,6 +36,7 @@ const labels: Record<string, string> = {
   STRATEGY_STALLED: 'Strategy stalled',
   STRATEGY_MISSING: 'Strategy missing',
   STRATEGY_WARMING_UP: 'Warming up',
+  POSITION_UNPROTECTED: 'Position unprotected',
   PRODUCT_STUCK: 'Product stuck',
   ORDER_IN_DOUBT: 'Order in doubt',
   DRIFT_OPEN: 'Reconciliation break',

@@ -41,7 +41,7 @@ void add_order_problems(const BrokerSessionState& session, std::vector<HealthPro
   }
 }
 
-void add_mismatches(ShardReading& reading, AccountCondition& condition) {
+void add_mismatches(ShardReading& reading, const RiskState& risk, AccountCondition& condition) {
   MismatchCounts& counts = condition.mismatch_counts;
   for (const PositionMismatch& row : position_mismatches(reading)) {
     ++(row.status == MismatchStatus::missed    ? counts.missed
@@ -49,6 +49,10 @@ void add_mismatches(ShardReading& reading, AccountCondition& condition) {
                                                : counts.working);
     if (row.rule.text() == "EXIT_UNFILLED")
       condition.blocked.try_emplace(row.product, "an exit was not filled and is being retried");
+    const auto product = risk.products.find(row.product);
+    const bool holds = product != risk.products.end() && product->second.is_position(row.position);  // dust cannot be sold
+    if (row.status == MismatchStatus::missed && holds && sign(row.position) != row.source_direction.value)
+      condition.unprotected.emplace_back(row.subscription.text());
     if (condition.mismatches.size() < mismatches_listed_max)
       condition.mismatches.push_back({std::string(row.subscription.text()), std::string(row.product.text()),
                                       std::string(shape::enumerator_name(row.status)), row.reason});
@@ -79,7 +83,7 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account) 
   add_order_problems(reading.state<BrokerSession>(account), condition.problems);
   if (const std::size_t stopped = reading.core().stopped.size(); stopped > 0)
     condition.problems.push_back({"ACTOR_STOPPED", "critical", stopped_actors_text(stopped)});
-  add_mismatches(reading, condition);
+  add_mismatches(reading, reading.state<RiskAuthority>(account), condition);
   return condition;
 }
 

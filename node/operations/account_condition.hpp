@@ -18,6 +18,7 @@ struct AccountCondition {
   std::vector<HealthProblem> problems{};
   std::vector<MismatchHealth> mismatches{};  // the first mismatches_listed_max
   MismatchCounts mismatch_counts{};
+  std::vector<std::string> unprotected{};  // subscriptions that keep a position against their source's direction
 };
 
 // Replays the journal from its last snapshot.

@@ -104,6 +104,15 @@ HealthProblem missing_strategy_problem(const std::string& name) {
           name};
 }
 
+HealthProblem unprotected_position_problem(const std::string& name) {
+  return {"POSITION_UNPROTECTED", "critical",
+          "Subscription " + name +
+              " holds a position that its source does not, so no stop-loss protects it. To close it, run `tally flatten "
+              "--subscription " +
+              name + "`.",
+          name};
+}
+
 void add_stuck_products(const HealthObservations& seen, HostedHealth& health) {
   constexpr std::int64_t report_lag_ns = 60 * ns_per_s;  // the hours and the instrument are reported separately
   std::map<ProductId, std::string> stuck;
@@ -141,6 +150,8 @@ HostedHealth assess_health(const HealthObservations& seen) {
   for (const SignalSourceId former : seen.former_strategies)
     if (seen.account.holding_sources.contains(former))
       health.problems.push_back(missing_strategy_problem(std::string(former.text())));
+  if (seen.live_clock)
+    for (const std::string& name : seen.account.unprotected) health.problems.push_back(unprotected_position_problem(name));
   add_stuck_products(seen, health);
   for (const ProductId product : seen.account.traded)
     if (seen.live_clock && !seen.account.ended.contains(product) && has_stale_price(seen, product))
