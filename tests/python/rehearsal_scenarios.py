@@ -93,6 +93,7 @@ class Scenario:
             self.past_facts = [(self.times[self.recipe.history - 8], self.products[0], "split", (4, 1))]
         if is_daily_stock and not facade and random.random() < 0.3:
             self.missing_bar = self.products[-1], random.choice(self.times[self.recipe.history + 1:-3])
+        self.splits_at_a_trade = is_daily_stock and random.random() < 0.7
 
     def draw_facts(self):
         """Returns (time, product, kind, value) for a split and a dividend."""
@@ -122,9 +123,17 @@ class Scenario:
             rows.append(f"{time.isoformat()}Z," + ",".join(f"{one / ratio:.{self.decimals}f}" for one in prices) + ",1000000")
         return "\n".join(rows) + "\n"
 
-    def write(self, directory):
+    def split_at_a_trade(self, round_trips):
+        """Returns a day and a product of a trade, usually an exit. The next write() draws the same prices again."""
+        trip, column = self.random.choice(round_trips), self.random.choice(["closed_ts_utc"] * 3 + ["opened_ts_utc"])
+        self.random.setstate(self.state_before_write)
+        return datetime.fromisoformat(trip[column][:10]), trip["symbol"]
+
+    def write(self, directory, split_at=None):
         """Writes a backtest's configuration and returns its path. Each call draws new prices."""
-        facts = self.past_facts + self.draw_facts()
+        self.state_before_write = self.random.getstate()
+        facts = self.past_facts + [(*split_at, *fact[2:]) if split_at and fact[2] == "split" else fact
+                                   for fact in self.draw_facts()]
         for product in self.products:
             (directory / f"{product}.csv").write_text(self.draw_prices(product, facts))
         (directory / "facts.csv").write_text("date,product,kind,new,old,amount\n" + "".join(

@@ -19,18 +19,25 @@ from tallystick.rehearsal.record import BacktestRecord
 from tallystick.rehearsal.run import rehearse
 
 
+def backtest(config, out):
+    """Returns its round trips."""
+    shutil.rmtree(out, ignore_errors=True)
+    prepared = subprocess.run([TALLY, "drill", "rehearse", "--config", config, "--prepare-only", "--out", out],
+                              capture_output=True, text=True)
+    if prepared.returncode:
+        raise RehearsalError(prepared.stderr)
+    with open(out / "backtest/round_trips.csv") as file:
+        return list(csv.DictReader(file))
+
+
 def prepare(scenario, directory):
     """Draws prices until the backtest completes a trade, so that no seed passes by doing nothing."""
     out = directory / "run"
     for _ in range(100):
-        shutil.rmtree(out, ignore_errors=True)
-        prepared = subprocess.run([TALLY, "drill", "rehearse", "--config", scenario.write(directory), "--prepare-only",
-                                   "--out", out], capture_output=True, text=True)
-        if prepared.returncode:
-            raise RehearsalError(prepared.stderr)
-        with open(out / "backtest/round_trips.csv") as file:
-            traded = {row["symbol"] for row in csv.DictReader(file)}
-        if len(traded) >= (3 if scenario.strategy == "rotation" else 1):
+        trips = backtest(scenario.write(directory), out)
+        if len({trip["symbol"] for trip in trips}) >= (3 if scenario.strategy == "rotation" else 1):
+            if scenario.splits_at_a_trade:
+                backtest(scenario.write(directory, scenario.split_at_a_trade(trips[:max(1, len(trips) - 2)])), out)
             return BacktestRecord(TALLY.resolve().parent, Plan(out))
     raise RehearsalError(f"no prices made {scenario.strategy} trade")
 

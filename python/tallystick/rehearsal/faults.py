@@ -6,6 +6,7 @@ import shutil
 from random import Random
 from typing import Callable, Iterator, NamedTuple
 
+from .broker import MockBroker
 from .clock import MINUTE, SECOND
 from .stack import Stack
 
@@ -41,7 +42,7 @@ def kill_adapter_and_strategy_programs(stack: Stack, random: Random) -> Duration
     yield SECOND
 
 
-def stay_off_for_one_bar(stack: Stack, random: Random, bars: int = 1) -> Durations:
+def stay_off(stack: Stack, random: Random, bars: int = 1) -> Durations:
     stack.kill()
     settle_held_order(stack, random)
     yield int((bars + random.uniform(-0.5, 0.5)) * stack.broker.plan.bar_length)
@@ -49,7 +50,7 @@ def stay_off_for_one_bar(stack: Stack, random: Random, bars: int = 1) -> Duratio
 
 
 def stay_off_for_five_bars(stack: Stack, random: Random) -> Durations:
-    return stay_off_for_one_bar(stack, random, 5)
+    return stay_off(stack, random, 5)
 
 
 def sleep(stack: Stack, random: Random) -> Durations:
@@ -119,13 +120,14 @@ class Fault(NamedTuple):
     inject: Callable[[Stack, Random], Durations]
     time: int
     trigger: str  # it strikes while the next order's "request" or "response" is on its way; empty: at `time`
+    until: int = 0  # replaces the fault's own duration
 
     def __str__(self) -> str:
         return self.inject.__name__.replace("_", " ") + (f", during an order's {self.trigger}" if self.trigger else "")
 
 
 KINDS: list[Callable[[Stack, Random], Durations]] = [
-    kill_node, kill_broker_process, kill_adapter_and_strategy_programs, stay_off_for_one_bar, stay_off_for_five_bars, sleep,
+    kill_node, kill_broker_process, kill_adapter_and_strategy_programs, stay_off, stay_off_for_five_bars, sleep,
     delete_broker_directory, delete_broker_directory, restore_old_broker_directory, move_to_another_machine, lose_message,
     return_429, return_503]
 
@@ -139,3 +141,19 @@ def draw_faults(random: Random, count: int, closes: list[int], signals: list[int
         trigger = random.choice(["request", "response"]) if inject is lose_message or random.random() < 0.4 else ""
         faults.append(Fault(inject, close + (-1 if trigger else random.choice([-10, -1, -1, 1, 8])) * SECOND, trigger))
     return sorted(faults, key=lambda fault: fault.time)
+
+
+def with_outage_across_split(faults: list[Fault], random: Random, broker: MockBroker, end: int) -> list[Fault]:
+    """Usually replaces some faults by one that lasts from the last signals before a split into the first session after it."""
+    plan = broker.plan
+    splits = [fact for fact in plan.facts
+              if fact["kind"] == "split" and plan.steps[0] + plan.bar_length < fact["effective_at"] < end]
+    if not faults or not splits or random.random() < 0.3:
+        return faults
+    split = random.choice(splits)
+    close = max(step + plan.bar_length for step in plan.steps if step + plan.bar_length <= split["effective_at"])
+    opens = broker.markets[split["product"]].hours_of(min(step for step in plan.steps if step >= close)).opens
+    inject = random.choice([stay_off, sleep, kill_node, kill_broker_process, delete_broker_directory, return_503])
+    outage = Fault(inject, close + random.choice([-1, 8, 8, 8]) * SECOND, "", opens + plan.bar_length // 12)
+    before = [fault for fault in faults[1:] if fault.time < close - 6 * plan.bar_length and not fault.trigger]
+    return [*before, outage, *(fault for fault in faults[1:] if fault.time > outage.time)]

@@ -14,7 +14,7 @@ from .adapter import Adapter
 from .broker import MockBroker
 from .clock import MILLISECOND, MINUTE, SECOND, ShiftedClock
 from .comparison import Comparison, Outage
-from .faults import Durations, Fault, draw_faults
+from .faults import Durations, Fault, draw_faults, with_outage_across_split
 from .invariants import Observation, Violation, check_final_books, check_running_account
 from .plan import RehearsalError, plain
 from .record import AccountRecord, BacktestRecord
@@ -72,6 +72,7 @@ class Run:
         self._faults_end = max(closes, default=0) + self.plan.bar_length // 2
         self._faults = draw_faults(self.random, faults, closes,
                                    [signal.time for signal in backtest.signals if signal.time < self._faults_end])
+        self._faults = with_outage_across_split(self._faults, Random(f"split {report.seed}"), self.broker, self._faults_end)
         self._armed: Fault | None = None
         self._recovered_by: int | None = 0  # None while a fault lasts
         self._schedule_next_fault()
@@ -124,9 +125,9 @@ class Run:
     def _inject(self, fault: Fault) -> None:
         self._armed = self._recovered_by = None
         self.report.outages.append(Outage(str(fault), self.now(), self.now()))
-        self._continue(fault.inject(self.stack, self.random))
+        self._continue(fault.inject(self.stack, self.random), fault.until)
 
-    def _continue(self, durations: Durations) -> None:
+    def _continue(self, durations: Durations, until: int = 0) -> None:
         duration = next(durations, None)
         self.report.outages[-1] = self.report.outages[-1]._replace(ended=self.now())
         if duration is None:
@@ -136,7 +137,7 @@ class Run:
                     self._schedule(self.now() + delay)
             self._schedule_next_fault()
         else:
-            self._schedule(min(self.now() + duration, self._faults_end), partial(self._continue, durations))
+            self._schedule(min(until or self.now() + duration, self._faults_end), partial(self._continue, durations))
 
     def _settle(self) -> None:
         self.stack.settle()
