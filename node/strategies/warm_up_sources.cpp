@@ -14,6 +14,7 @@ namespace {
 using WarmUpSeries = std::vector<BarObserved>;
 
 struct WarmUpFile {
+  std::string name{};
   WarmUpSeries bars{};
   std::vector<strategy::CorporateAction> splits{};  // those that its columns reveal
 };
@@ -34,7 +35,7 @@ WarmUpFile read_warm_up_file(const std::string& file, ProductId product, const W
     newest.push_back({product, price(0), price(1), price(2), price(3), volume_of(row.volume), {span.start}, {span.end}});
     if (std::ssize(newest) * std::ssize(request.products) > warm_up_bars_max) newest.pop_front();
   }
-  WarmUpFile read{{newest.begin(), newest.end()}};
+  WarmUpFile read{file, {newest.begin(), newest.end()}};
   if (!PriceHistory::has_action_columns(rows.table())) return read;
   BarRows again(file, std::nullopt);
   for (const AccountFact& fact : PriceHistory(again, false, length).actions())
@@ -104,13 +105,37 @@ std::string unexplained_jump(const WarmUpSeries& series, std::span<const strateg
   return {};
 }
 
+// Throws if the file ends long before the other bars begin, or has another price at their last common time.
+void check_file_fits(const WarmUpFile& file, const WarmUpSeries& series, const WarmUpRequest& request, Time last_split) {
+  constexpr double difference_max = 0.1;  // vendors differ, and some adjust for dividends
+  const std::int64_t holiday_ns = 7 * ns_per_day + bars::bar_length_of(request.anchor);
+  const Time end = file.bars.back().closed_at, next = series.empty() ? request.until : series.front().opened_at;
+  if (next - end > holiday_ns)
+    throw TextFileError(file.name + " ends on " + iso_date(end + -1) + ", but must reach " + iso_date(next));
+  if (series.empty() || end <= next) return;
+  const Time common = std::min(end, series.back().closed_at);
+  if (common <= file.bars.front().opened_at || common <= last_split + ns_per_day) return;
+  const auto close_of = [&](const WarmUpSeries& bars) {
+    return std::ranges::min_element(bars, {}, [&](const BarObserved& bar) { return std::abs(bar.closed_at - common); })->close;
+  };
+  const Price filed = close_of(file.bars), traded = close_of(series);
+  if (std::abs(static_cast<double>(filed.units()) / static_cast<double>(traded.units()) - 1) > difference_max)
+    throw TextFileError(file.name + " has a close of " + filed.text() + " on " + iso_date(common + -1) + ", but the venue has " +
+                        traded.text() + ". It may be of another product, or lack a split");
+}
+
 // `splits` are those of the journal. The file's other splits are applied here, to the broker's bars too.
-void extend_by_file(WarmUpSeries& series, WarmUpFile file, std::span<const strategy::CorporateAction> splits) {
+void extend_by_file(WarmUpSeries& series, WarmUpFile file, const WarmUpRequest& request,
+                    std::span<const strategy::CorporateAction> splits) {
   for (const auto& listed : file.splits) {
     if (std::ranges::any_of(splits, [&](const auto& known) { return std::abs(known.at - listed.at) < ns_per_day; })) continue;
     adjust_for_split(file.bars, listed);
     adjust_for_split(series, listed);
   }
+  std::int64_t covered_ns = 0;
+  for (const BarObserved& bar : series) covered_ns += bar.closed_at - bar.opened_at;
+  if (file.bars.empty() || covered_ns >= request.span_ns) return;
+  check_file_fits(file, series, request, splits.empty() ? Time{INT64_MIN} : splits.front().at);
   const Time first = series.empty() ? Time{INT64_MAX} : series.front().opened_at;
   extend_series(series, file.bars);
   const auto from_file = std::ranges::count_if(series, [&](const BarObserved& bar) { return bar.opened_at < first; });
@@ -150,7 +175,7 @@ WarmUpBars WarmUpSources::take(const WarmUpRequest& request, std::span<const Bar
     extend_series(series, recorded_series[product]);
     try {
       if (const auto file = files_.find(product); file != files_.end())
-        extend_by_file(series, read_warm_up_file(file->second, product, request), splits);
+        extend_by_file(series, read_warm_up_file(file->second, product, request), request, splits);
     } catch (const std::exception& error) {  // a missing file must not stop the exits of open positions
       all.problem = error.what();
       all.has_bad_file = true;

@@ -402,6 +402,22 @@ TEST_CASE("A strategy with too little history shows its progress, and takes a fi
   CHECK(live.facts<StrategyIntent>().at(0).evidence.at(1).value == "101");
 }
 
+TEST_CASE("A price file that is outdated or of another product is refused") {
+  const auto [last_minute, price, cause] =
+      GENERATE(std::tuple(-30'000, 100, "must reach"), std::tuple(5, 137, "another product"));
+  LiveAccount live("rules: {main: {long: close > sma(50)}}");
+  live.settings[0].history[first_product] = live.path("past.csv");
+  live.play(std::vector(12, 100));
+  {
+    std::ofstream file(live.path("past.csv"));
+    file << "time,close\n";
+    for (int i = last_minute - 99; i <= last_minute; ++i) file << iso_time(monday + i * minute) << ',' << price << '\n';
+  }
+  live.start();
+  CHECK(live.status().progress.done == 12);
+  CHECK_THAT(live.facts<AlertTriggered>().at(0).text, ContainsSubstring(cause));
+}
+
 TEST_CASE("A warm-up reflects a split exactly once") {
   const auto [adjusts, recorded] =
       GENERATE(std::pair(false, 'b'), std::pair(true, 'b'), std::pair(true, 'a'), std::pair(true, '-'));
