@@ -30,6 +30,16 @@ def backtest(config, out):
         return list(csv.DictReader(file))
 
 
+def with_loss_limits(record):
+    """Gives the live subscriptions limits that no true loss reaches, but a split does if it is taken for a crash."""
+    for command in record.plan.commands:
+        sizes = [abs(float(trade.quantity * trade.price)) for trade in record.trades
+                 if trade.subscription == command.get("subscription") and trade.quantity]
+        if sizes:
+            command["loss_limit"] = str(int(float(command["capital"]) - 0.45 * sizes[0]))
+    return record
+
+
 def prepare(scenario, directory):
     """Draws prices until the backtest completes a trade, so that no seed passes by doing nothing."""
     out = directory / "run"
@@ -38,7 +48,7 @@ def prepare(scenario, directory):
         if len({trip["symbol"] for trip in trips}) >= (3 if scenario.strategy == "rotation" else 1):
             if scenario.splits_at_a_trade:
                 backtest(scenario.write(directory, scenario.split_at_a_trade(trips[:max(1, len(trips) - 2)])), out)
-            return BacktestRecord(TALLY.resolve().parent, Plan(out))
+            return with_loss_limits(BacktestRecord(TALLY.resolve().parent, Plan(out)))
     raise RehearsalError(f"no prices made {scenario.strategy} trade")
 
 

@@ -144,7 +144,7 @@ def draw_faults(random: Random, count: int, closes: list[int], signals: list[int
 
 
 def with_outage_across_split(faults: list[Fault], random: Random, broker: MockBroker, end: int) -> list[Fault]:
-    """Usually replaces some faults by one that lasts from the last signals before a split into the first session after it."""
+    """Usually replaces some faults by one that lasts from the last signals before a split into a session after it."""
     plan = broker.plan
     splits = [fact for fact in plan.facts
               if fact["kind"] == "split" and plan.steps[0] + plan.bar_length < fact["effective_at"] < end]
@@ -155,5 +155,7 @@ def with_outage_across_split(faults: list[Fault], random: Random, broker: MockBr
     opens = broker.markets[split["product"]].hours_of(min(step for step in plan.steps if step >= close)).opens
     inject = random.choice([stay_off, sleep, kill_node, kill_broker_process, delete_broker_directory, return_503])
     outage = Fault(inject, close + random.choice([-1, 8, 8, 8]) * SECOND, "", opens + plan.bar_length // 12)
+    if random.random() < 0.5:  # then a bar in new shares is among the missed ones
+        outage = outage._replace(until=outage.until + plan.bar_length)
     before = [fault for fault in faults[1:] if fault.time < close - 6 * plan.bar_length and not fault.trigger]
     return [*before, outage, *(fault for fault in faults[1:] if fault.time > outage.time)]

@@ -116,6 +116,8 @@ def check_final_books(live: AccountRecord, broker: MockBroker) -> Iterator[Viola
     for fills, text in ((executed - booked, "belongs to no investor"), (booked - executed, "did not happen at the broker")):
         for product, quantity, price in fills:
             yield Violation("books", f"the fill of {plain(quantity)} {product} at {plain(price)} {text}")
+    for _, body in live.events("LossLimitReached"):
+        yield Violation("books", f"{body['subscription']} was closed for a loss, at an equity of {body['equity']}")
     totals = live.statement["conservation"]
     if not totals["holds"]:
         yield Violation("books", f"the investors' books differ from the account's by {totals['difference']}")
