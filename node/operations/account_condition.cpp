@@ -47,8 +47,7 @@ void add_mismatches(ShardReading& reading, const RiskState& risk, AccountConditi
     ++(row.status == MismatchStatus::missed    ? counts.missed
        : row.status == MismatchStatus::pending ? counts.pending
                                                : counts.working);
-    if (row.rule.text() == "EXIT_UNFILLED")
-      condition.blocked.try_emplace(row.product, "an exit was not filled and is being retried");
+    if (row.rule.text() == "EXIT_UNFILLED") condition.failed_exits.insert(row.product);
     const auto product = risk.products.find(row.product);
     const bool holds = product != risk.products.end() && product->second.is_position(row.position);  // dust cannot be sold
     if (row.status == MismatchStatus::missed && holds && sign(row.position) != row.source_direction.value)

@@ -13,12 +13,13 @@ struct AccountCondition {
   std::set<ProductId> traded{};                // with an active subscription or a position
   std::set<ProductId> ended{};                 // expired, delisted or taken over
   std::set<SignalSourceId> holding_sources{};  // whose subscriptions have a position
-  std::map<ProductId, std::string> blocked{};  // held products that cannot be exited now, with the reason
+  std::map<ProductId, std::string> blocked{};  // held products for which the broker takes no orders, with the reason
   bool reconciling = false;                    // after a start or a reconnect
   std::vector<HealthProblem> problems{};
   std::vector<MismatchHealth> mismatches{};  // the first mismatches_listed_max
   MismatchCounts mismatch_counts{};
   std::vector<std::string> unprotected{};  // subscriptions that keep a position against their source's direction
+  std::set<ProductId> failed_exits{};
 };
 
 // Replays the journal from its last snapshot.

@@ -120,6 +120,9 @@ void add_stuck_products(const HealthObservations& seen, HostedHealth& health) {
     const bool open = open_time_between(seen.now + -report_lag_ns, seen.now, seen.market.closures(product)) == report_lag_ns;
     if (open && seen.live_clock && health.catch_up.step.empty()) stuck[product] = reason;
   }
+  for (const ProductId product : seen.account.failed_exits)
+    if (!seen.account.blocked.contains(product) && seen.live_clock && health.catch_up.step.empty())
+      stuck[product] = "an exit was not filled and is being retried. `tally order list` shows the broker's response";
   for (const auto& [product, reason] : seen.bars.stuck) stuck[product] = "its missing bars cannot be fetched (" + reason + ")";
   for (const auto& [product, reason] : seen.broker.stuck) stuck[product] = reason;
   for (const auto& [product, reason] : stuck) {

@@ -75,6 +75,11 @@ TEST_CASE("Whatever keeps a stop-loss from firing is a problem") {
   const std::pair<const char*, void (*)(WatchedAccount&)> cases[] = {
       {"BROKER_DISCONNECTED", [](WatchedAccount& a) { a.seen.broker.connection = "disconnected"; }},
       {"POSITION_UNPROTECTED", [](WatchedAccount& a) { a.account.unprotected.emplace_back("ann"); }},
+      {"PRODUCT_STUCK",
+       [](WatchedAccount& a) {
+         a.market.set(MarketHoursReported{spy, night_after(0), {}});
+         a.account.failed_exits = {spy};
+       }},
       {"DRY_RUN", [](WatchedAccount& a) { a.seen.broker.dry_run = true; }},
       {"ACCOUNT_CATCHING_UP", [](WatchedAccount& a) { a.seen.bars.phase = BarPhase::fetching; }},
       {"ACCOUNT_CATCHING_UP", [](WatchedAccount& a) { a.seen.strategies[0].state = StrategyProgress::State::catching_up; }},
