@@ -26,6 +26,7 @@ struct RemoteVenueLink::Connection {
   std::map<std::uint64_t, Written> in_flight;  // written, not answered; under the link's mutex, as all below
   bool welcome = false;
   bool over = false;
+  std::map<ProductId, BarObserved> held{};  // the newest prices, while the account may lack a split; the reader's own
   std::optional<protocol::Ready> ready{};  // to be written
   std::optional<VenueStateRequested> question;  // the newest one that the venue took; these two belong to the reader
   std::uint64_t reported = 0;                   // the request of the newest state
@@ -423,7 +424,10 @@ void RemoteVenueLink::listen(Connection& connection) {
   std::string why = "the connection timed out or was closed by the venue";
   End how = End::lost;
   try {
-    while (const auto line = connection.socket.read_line(LineSocket::line_max)) take_line(connection, *line);
+    while (const auto line = connection.socket.read_line(LineSocket::line_max)) {
+      take_line(connection, *line);
+      if (holds_prices_ && !may_lack_split(connection)) release_prices(connection);
+    }
   } catch (const protocol::LoginRefused& refused) {
     why = refused.what();
     how = End::refused;
@@ -455,6 +459,8 @@ void RemoteVenueLink::take_line(Connection& connection, const std::string& line)
     const bool ends_gap = std::holds_alternative<VenueStateReported>(report->message) && options_.tape &&
                           options_.tape->awaits_state(report->number);
     if (revision || fact) await_delivery();  // both look up earlier fills
+    if (fact) release_prices(connection, &*std::get<FactReported>(report->message).fact);
+    if (ends_gap) release_prices(connection);
     if (!options_.admit || options_.admit(report->message)) deliver(std::move(report->message), report->number);
     if (revision) compare_revised();
     if (fact || ends_gap) await_delivery();  // strategies must find a split in the journal before they see the next bar
@@ -468,7 +474,7 @@ void RemoteVenueLink::take_line(Connection& connection, const std::string& line)
   if (auto* step = std::get_if<protocol::Step>(&said); step && options_.step)
     return options_.step(std::move(*step), [this](const protocol::Ready& ready) { respond(ready); });
   if (const auto* bars = std::get_if<protocol::Bars>(&said)) {
-    if (options_.show) options_.show(bars->bars);
+    if (options_.show) take_prices(connection, bars->bars);
     if (options_.told && connected_) options_.told(bars->number);
     return;
   }
@@ -490,6 +496,37 @@ void RemoteVenueLink::take_terms(Connection& connection, BrokerTermsReported ter
   if (Message message(std::move(terms)); !options_.admit || options_.admit(message)) deliver(std::move(message), 0);
 }
 
+// A broker reports the splits of a gap only before its next state. An earlier price would look like a crash to the loss limits.
+bool RemoteVenueLink::may_lack_split(const Connection& connection) const {
+  if (!options_.tape || node_.time().mode() != TimeAuthority::Mode::live) return false;
+  if (!connection.welcome) return true;
+  const bool is_broker = connection.has_terms || !simulated_;
+  return is_broker && options_.tape->awaits_state(std::numeric_limits<Offset>::max()) &&
+         options_.tape->progress().phase == BarPhase::awaiting_facts;
+}
+
+void RemoteVenueLink::take_prices(Connection& connection, std::span<const BarObserved> bars) {
+  if (connection.held.empty() && !may_lack_split(connection)) return options_.show(bars);
+  holds_prices_ = true;
+  for (const BarObserved& bar : bars)
+    if (BarObserved& held = connection.held.try_emplace(bar.product, bar).first->second; held.closed_at < bar.closed_at)
+      held = bar;
+}
+
+// With `before`, only the price that this split has to convert is released.
+void RemoteVenueLink::release_prices(Connection& connection, const AccountFact* before) {
+  std::vector<BarObserved> bars;
+  std::erase_if(connection.held, [&](const auto& held) {
+    const BarObserved& bar = held.second;
+    if (before && (before->new_shares <= 0 || bar.product != before->product || bar.closed_at > before->effective_at))
+      return false;
+    bars.push_back(bar);
+    return true;
+  });
+  if (!bars.empty()) options_.show(bars);
+  holds_prices_ = !connection.held.empty();
+}
+
 void RemoteVenueLink::check_venue(const VenueTraits& traits) const {
   if (!options_.objection) return;
   if (const std::string why = options_.objection(traits); !why.empty()) throw protocol::LoginRefused(why);
@@ -509,6 +546,7 @@ void RemoteVenueLink::welcomed(Connection& connection, Offset end, const VenueTr
   simulated_ = traits.simulated;
   connected_ = true;
   if (options_.tape) options_.tape->await_facts(end);
+  if (!may_lack_split(connection)) release_prices(connection);
   if (!again && options_.welcomed) options_.welcomed(end);  // the newest bars came before
   spdlog::info("logged in to the venue at {} as node {} for account {}", options_.address, options_.node,
                options_.account.text());

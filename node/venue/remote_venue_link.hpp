@@ -92,7 +92,7 @@ class RemoteVenueLink final : public VenuePort {
   void perform(const Entry& entry, const Event& event, Port port) override;
   // As the venue said of itself when it welcomed this node; false before.
   bool simulated() const override { return simulated_; }
-  bool tells_prices() const override { return connected_; }  // the newest bars come before the welcome
+  bool tells_prices() const override { return connected_ && !holds_prices_; }  // the newest bars come before the welcome
   // Closes the connection; where this node may still act, after waiting a moment for what is on its way. Of what was not answered
   // nothing is said: the next start finds it in doubt.
   void stop() override;
@@ -122,6 +122,9 @@ class RemoteVenueLink final : public VenuePort {
   void take_terms(Connection& connection, BrokerTermsReported terms);
   void listen(Connection& connection);
   void take_line(Connection& connection, const std::string& line);
+  bool may_lack_split(const Connection& connection) const;
+  void take_prices(Connection& connection, std::span<const BarObserved> bars);
+  void release_prices(Connection& connection, const AccountFact* before = nullptr);
   void check_venue(const VenueTraits& traits) const;
   void welcomed(Connection& connection, Offset end, const VenueTraits& traits);
   void note_first_login();
@@ -149,6 +152,7 @@ class RemoteVenueLink final : public VenuePort {
   bool on_trial_ = false;                 // it was not, and has not yet shown that it can be
   std::atomic<bool> connected_{false};
   std::atomic<bool> simulated_{false};
+  std::atomic<bool> holds_prices_{false};
   std::mutex mutex_;
   std::condition_variable wake_;
   std::deque<Hop> waiting_;
