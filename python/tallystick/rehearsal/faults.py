@@ -11,6 +11,7 @@ from .clock import MINUTE, SECOND
 from .stack import Stack
 
 Durations = Iterator[int]
+Injection = Callable[[Stack, Random], Durations]
 
 
 def short_or_long(stack: Stack, random: Random) -> int:
@@ -117,7 +118,7 @@ def return_503(stack: Stack, random: Random) -> Durations:
 
 
 class Fault(NamedTuple):
-    inject: Callable[[Stack, Random], Durations]
+    inject: Injection
     time: int
     trigger: str  # it strikes while the next order's "request" or "response" is on its way; empty: at `time`
     until: int = 0  # replaces the fault's own duration
@@ -126,10 +127,11 @@ class Fault(NamedTuple):
         return self.inject.__name__.replace("_", " ") + (f", during an order's {self.trigger}" if self.trigger else "")
 
 
-KINDS: list[Callable[[Stack, Random], Durations]] = [
+KINDS: list[Injection] = [
     kill_node, kill_broker_process, kill_adapter_and_strategy_programs, stay_off, stay_off_for_five_bars, sleep,
     delete_broker_directory, delete_broker_directory, restore_old_broker_directory, move_to_another_machine, lose_message,
     return_429, return_503]
+OUTAGES: list[Injection] = [stay_off, sleep, kill_node, kill_broker_process, delete_broker_directory, return_503]
 
 
 def draw_faults(random: Random, count: int, closes: list[int], signals: list[int]) -> list[Fault]:
@@ -153,7 +155,7 @@ def with_outage_across_split(faults: list[Fault], random: Random, broker: MockBr
     split = random.choice(splits)
     close = max(step + plan.bar_length for step in plan.steps if step + plan.bar_length <= split["effective_at"])
     opens = broker.markets[split["product"]].hours_of(min(step for step in plan.steps if step >= close)).opens
-    inject = random.choice([stay_off, sleep, kill_node, kill_broker_process, delete_broker_directory, return_503])
+    inject = random.choice(OUTAGES)
     outage = Fault(inject, close + random.choice([-1, 8, 8, 8]) * SECOND, "", opens + plan.bar_length // 12)
     if random.random() < 0.5:  # then a bar in new shares is among the missed ones
         outage = outage._replace(until=outage.until + plan.bar_length)
