@@ -12,7 +12,7 @@ namespace tally {
 namespace {
 
 std::string describe_missed(const StrategyIntent& intent) {
-  const int direction = intent.direction.value;
+  const auto direction = intent.direction.value;
   return std::string(intent.product.text()) +
          (direction == 0  ? " flat"
           : direction > 0 ? " long"
