@@ -96,7 +96,7 @@ class CcxtTest(AccountTest):
             exchange, symbol = market
             config = self.configure(symbol, {"exchange": exchange}, f"{MARKETS.index(market)}.yaml")
             return subprocess.run([TALLY, "broker", "conformance", "--config", config, "--json", "--kills",
-                                   os.environ.get("TALLY_KILLS", "1"), "--mock", f"exec node '{compiled('ccxt')}/mock/main.js'"],
+                                   os.environ.get("TALLY_KILLS", "2"), "--mock", f"exec node '{compiled('ccxt')}/mock/main.js'"],
                                   capture_output=True, text=True)
         with ThreadPoolExecutor(len(MARKETS)) as pool:
             for market, finished in zip(MARKETS, pool.map(run, MARKETS)):
