@@ -30,7 +30,7 @@ def stock_market():
     return SimpleNamespace(
         bars={"SPY": bars}, bar_length=DAY, timeframe="1d", start=MONDAY, end=MONDAY + 14 * DAY, currency="USD", steps=[MONDAY],
         facts=[{"kind": "split", "product": "SPY", "effective_at": MONDAY + 10 * DAY, "new_shares": 11, "old_shares": 10}],
-        products={"SPY": Product(Decimal(1), Decimal("0.01"), Decimal(1))}, deposits={"all": Decimal(200000)}, strategies=[],
+        products={"SPY": Product(Decimal(1), Decimal("0.01"), Decimal(1))}, strategies=[],
         backtest={"venue": costs}, profile={"account": {}, "venue": {}, "storage": {}})
 
 
@@ -52,6 +52,7 @@ class LiveMarks(ProgramTest):
         self.stack.start()
         for name in ("ann", "bob"):
             self.command("investor", "deposit", name, 100000)
+            self.broker.cash += 100000
             self.command("subscription", "add", name, "--investor", name, "--source", name, "--product", "SPY",
                          "--capital", 50000, "--risk", "0.02", "--leverage", 1)
         self.await_problems()
