@@ -26,6 +26,11 @@ struct RemoteVenueLink::Connection {
   std::map<std::uint64_t, Written> in_flight;  // written, not answered; under the link's mutex, as all below
   bool welcome = false;
   bool over = false;
+  struct Split {
+    Time effective_at{};
+    Clock::time_point booked_at{};  // an order that was queued earlier is in old shares
+  };
+  std::map<ProductId, Split> splits{};  // the newest one that this session has reported
   std::map<ProductId, BarObserved> held{};  // the newest prices, while the account may lack a split; the reader's own
   std::optional<protocol::Ready> ready{};  // to be written
   std::optional<VenueStateRequested> question;  // the newest one that the venue took; these two belong to the reader
@@ -398,6 +403,12 @@ std::string RemoteVenueLink::prepare_broker(Connection& connection, const Hop& h
     std::lock_guard lock(mutex_);
     if (std::ranges::any_of(waiting_, cancels_it)) return "the order was cancelled before it could be sent";
   }
+  if (const auto* order = std::get_if<OrderCommanded>(&hop.message)) {
+    std::lock_guard lock(mutex_);
+    const auto split = connection.splits.find(order->batch.product);
+    if (split != connection.splits.end() && hop.since <= split->second.booked_at)
+      return "the order was sized before a split of its product was booked";
+  }
   if (hop.placement) write(connection, *hop.placement);
   return "";
 }
@@ -458,12 +469,26 @@ void RemoteVenueLink::take_line(Connection& connection, const std::string& line)
     const bool fact = std::holds_alternative<FactReported>(report->message);
     const bool ends_gap = std::holds_alternative<VenueStateReported>(report->message) && options_.tape &&
                           options_.tape->awaits_state(report->number);
+    Connection::Split* split = nullptr;
+    if (const auto* reported = std::get_if<FactReported>(&report->message);
+        reported && reported->fact->kind == FactKind::split) {
+      std::lock_guard lock(mutex_);
+      Connection::Split& known = connection.splits[reported->fact->product];
+      if (known.effective_at < reported->fact->effective_at) {
+        known = {reported->fact->effective_at, Clock::time_point::max()};
+        split = &known;
+      }
+    }
     if (revision || fact) await_delivery();  // both look up earlier fills
     if (fact) release_prices(connection, &*std::get<FactReported>(report->message).fact);
     if (ends_gap) release_prices(connection);
     if (!options_.admit || options_.admit(report->message)) deliver(std::move(report->message), report->number);
     if (revision) compare_revised();
     if (fact || ends_gap) await_delivery();  // strategies must find a split in the journal before they see the next bar
+    if (split) {
+      std::lock_guard lock(mutex_);
+      split->booked_at = Clock::now();
+    }
     if (ends_gap) options_.tape->state_recorded();
     return;
   }
