@@ -57,7 +57,7 @@ TEST_CASE("A signal looks as a provider writes it") {
   CHECK(signal.stop_loss_ratio == Ratio::parse("0.02"));
   CHECK(
       boost::json::serialize(to_json(message)) ==
-      R"({"message":"SendSignal","schema_version":2,"key":"k-1","source":"trend","product":"BTC-USD","direction":1,)"
+      R"({"message":"SendSignal","schema_version":3,"key":"k-1","source":"trend","product":"BTC-USD","direction":1,)"
       R"("stop_loss_ratio":"0.02","roll":false})");
 }
 
@@ -96,7 +96,7 @@ TEST_CASE("What is wrong with a message is said with its path") {
       {R"({"message":"Nonsense"})", "$.message: unknown message 'Nonsense'"},
       {signal(R"("schema_version":0,)" + signal_fields), "$.schema_version: must be at least 1"},
       {signal(R"("schema_version":999,)" + signal_fields),
-       "$.schema_version: is newer than version 2, the newest that this program supports"},
+       "$.schema_version: is newer than version 3, the newest that this program supports"},
       {signal(R"("schema_version":1.0,)" + signal_fields), "$.schema_version: must be an integer"},
       {signal(R"("schema_version":70000,)" + signal_fields), "$.schema_version: integer out of range"},
       {signal(R"("key":"k","source":"s","product":"p")"), "$.direction: missing"},
