@@ -31,7 +31,9 @@ std::vector<ReturnedRow> rows_at_end(const Batch& batch, bool executed_whole) {
   for (std::size_t i = 0; i < batch.members.size(); ++i) {
     const Member& member = batch.members[i];
     const Quantity left = executed_whole ? member.wanted() - quantity_of(member.lots, batch.lot) : unfilled(batch, i);
-    const bool waits = member.cancel_asked || member.report_end || batch.id.kind == BatchKind::withdrawal;
+    // An exit in old shares may be filled completely and still leave a position.
+    const bool converted_exit = executed_whole && batch.voided && batch.rules >= 7 && member.wish.close != Quantity{};
+    const bool waits = member.cancel_asked || member.report_end || converted_exit || batch.id.kind == BatchKind::withdrawal;
     if (!member.answered && (left != Quantity{} || waits)) rows.push_back({member.wish.intent, left});
   }
   return rows;

@@ -385,3 +385,21 @@ TEST_CASE("If a split is booked after the exit, the remaining shares are sold") 
   account.wait_seconds(1);
   CHECK(account.position("A") == "0");
 }
+
+TEST_CASE("If a split is booked while the exit is open, and the exit fills in old shares, the remaining shares are sold") {
+  EntryAccount account;
+  account.signal("A", 1);
+  account.wait_seconds(60);
+  account.rig.submit(account.timed("A", 0));
+  const ClientOrderId order = account.take_order();
+  BookFact split{account.key(), ada, AccountFact{FactKind::split, account.rig.now, ProductId("A")}};
+  split.fact->new_shares = 4;
+  split.fact->old_shares = 1;
+  account.rig.submit(split);
+  REQUIRE(account.position("A") == "400");
+  account.rig.to_venue.clear();  // the cancel comes too late
+  account.rig.market[ProductId("A")].mark = Price::whole(25);
+  account.rig.advance(ns_per_ms);
+  account.fill(order, Quantity::whole(100));
+  CHECK(account.rig.last<IntentCreated>().close == Quantity::whole(-300));
+}
