@@ -8,6 +8,8 @@
 //   no resize  capital moves to a member only with its entry
 #pragma once
 
+#include <algorithm>
+
 #include "actors/investor/investor.hpp"
 
 namespace tally {
@@ -19,6 +21,15 @@ inline constexpr std::string_view same_open_deadline_prefix = "open:";
 
 // Whether a same-open group has an entry that waits for an exit or for its own fill.
 bool awaits_open(const Investor::State& state);
+
+// Whether the next bars are to be opened. `state_of` returns the state of the investor with that key.
+template <class Deadlines, class StateOf>
+bool wants_opening(const Deadlines& deadlines, const StateOf& state_of) {
+  return std::ranges::any_of(deadlines, [&](const auto& deadline) {
+    return deadline.target.kind == EntityKind::investor && deadline.name.starts_with(same_open_deadline_prefix) &&
+           awaits_open(state_of(deadline.target.key));
+  });
+}
 
 // Restores the first invariant after the unallotted cash has fallen. Pools give way in the order of their names.
 void fit_pools(Investor::State& state);

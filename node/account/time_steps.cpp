@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 
 #include "actors/host/backtest/time_step.hpp"
+#include "actors/investor/groups.hpp"
 #include "messages/json_codec.hpp"
 
 namespace tally {
@@ -73,7 +74,7 @@ std::optional<Time> TimeSteps::take_deadlines(Time close_time, std::span<const B
     });
     const Time stop = next == deadlines.end() ? close_time : next->at;
     const std::optional<Time> opening = backtest::opening_time(to_open, now);
-    if (opening && *opening < stop && backtest::wants_opening(deadlines, state_of)) return opening;
+    if (opening && *opening < stop && wants_opening(deadlines, state_of)) return opening;
     if (stop >= close_time) break;
     time.set(stop);
   }

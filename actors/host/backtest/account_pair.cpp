@@ -137,10 +137,7 @@ void AccountPair::bar_to_venue(const BarObserved& bar, const BarQuoted* quotes) 
   venue_.submit(std::span<Message>(input), bar.closed_at, "");
 }
 
-bool AccountPair::wants_opening() {
-  const auto state_of = [this](Symbol key) -> const Investor::State& { return account_.state<Investor>(key.text()); };
-  return !way_ && !holds_prices_ && backtest::wants_opening(account_.core().state().deadlines, state_of);
-}
+bool AccountPair::wants_opening() { return !way_ && !holds_prices_ && tally::wants_opening(account_); }
 
 void AccountPair::open(const BarObserved& bar, const BarQuoted* quotes, Time now) {
   std::vector<Message> input = venue_input({&bar, 1}, {quotes, quotes ? 1U : 0U}, BarEdge::opened);

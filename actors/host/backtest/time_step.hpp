@@ -9,22 +9,12 @@
 #include <span>
 
 #include "actors/host/shard/shard_core.hpp"
-#include "actors/investor/groups.hpp"
 
 namespace tally::backtest {
 
 // Such a timeout waits for the bar in which it falls. Otherwise it would end the order before it could trade at all.
 inline bool is_entry_timeout(const Deadline& deadline) {
   return deadline.target.kind == EntityKind::netting_book && deadline.name.starts_with("patience:");
-}
-
-// Whether the next bars are to be opened. `state_of` returns the state of the investor with that key.
-template <class Deadlines, class StateOf>
-bool wants_opening(const Deadlines& deadlines, const StateOf& state_of) {
-  return std::ranges::any_of(deadlines, [&](const Deadline& deadline) {
-    return deadline.target.kind == EntityKind::investor && deadline.name.starts_with(same_open_deadline_prefix) &&
-           awaits_open(state_of(deadline.target.key));
-  });
 }
 
 // The time to open these bars, which close together. It is after their start, so that a split of that time comes first.
