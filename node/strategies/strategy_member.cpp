@@ -353,6 +353,10 @@ bool StrategyMember::was_adjusted_for(const strategy::CorporateAction& action) c
 
 std::optional<Time> StrategyMember::oldest_entry() const {
   std::optional<Time> oldest;
+  std::map<std::string, const StrategyIntent*> last_of_role;  // before the replay, only the journal knows the positions
+  for (const StrategyIntent& intent : recorded_) last_of_role[intent.role] = &intent;
+  for (const auto& [role, last] : last_of_role)
+    if (last->direction.value != 0) oldest = std::min(oldest.value_or(last->anchor_closed_at), last->anchor_closed_at);
   for (const StrategyPosition& position : strategy_.positions())
     if (position.direction.value != 0) oldest = std::min(oldest.value_or(position.changed_at), position.changed_at);
   return oldest;

@@ -199,6 +199,11 @@ std::vector<int> waves(int from, int to) {
   return closes;
 }
 
+std::string price_cells(int price) {
+  const std::string cell = ',' + std::to_string(price);
+  return cell + cell + cell + cell;
+}
+
 std::string evidence_of(const std::vector<StrategyIntent>& intents) {
   std::string text;
   for (const StrategyIntent& intent : intents)
@@ -393,8 +398,8 @@ TEST_CASE("A strategy with too little history shows its progress, and takes a fi
   live.settle();
   {
     std::ofstream file(live.path("past.csv"));
-    file << "time,close\n";
-    for (int i = -300; i < 0; ++i) file << iso_time(monday + i * minute) << ',' << (i < -50 ? price : 100) << '\n';
+    file << "time,open,high,low,close\n";
+    for (int i = -300; i < 0; ++i) file << iso_time(monday + i * minute) << price_cells(i < -50 ? price : 100) << '\n';
   }
   live.runner->reload();
   live.settle_until([&] { return live.status().progress.state == State::running; });
@@ -410,8 +415,8 @@ TEST_CASE("A price file that is outdated or of another product is refused") {
   live.play(std::vector(12, 100));
   {
     std::ofstream file(live.path("past.csv"));
-    file << "time,close\n";
-    for (int i = last_minute - 99; i <= last_minute; ++i) file << iso_time(monday + i * minute) << ',' << price << '\n';
+    file << "time,open,high,low,close\n";
+    for (int i = last_minute - 99; i <= last_minute; ++i) file << iso_time(monday + i * minute) << price_cells(price) << '\n';
   }
   live.start();
   CHECK(live.status().progress.done == 12);
@@ -442,9 +447,9 @@ TEST_CASE("A split that the account does not know is taken from a price file, or
   live.play({100, 100, 100});
   {
     std::ofstream file(live.path("past.csv"));
-    file << "time,close,Stock Splits\n";
+    file << "time,open,high,low,close,Stock Splits\n";
     for (int i = 0; i < 23; ++i)
-      file << iso_time(monday + i * minute) << (i < 20 ? ",200,0\n" : i == 20 ? ",100,2\n" : ",100,0\n");
+      file << iso_time(monday + i * minute) << price_cells(i < 20 ? 200 : 100) << (i == 20 ? ",2\n" : ",0\n");
   }
   if (has_file) live.settings[0].history[first_product] = live.path("past.csv");
   live.start();
