@@ -508,7 +508,8 @@ TEST_CASE("A strategy follows a change of the bar length, or is stalled until it
 
 TEST_CASE("A product whose bars miss their time step keeps its stop, and does not delay the other's") {
   LiveAccount live("");
-  live.write(GENERATE(long_only, std::string("rules: {'*': {long: close > 100 and rank(close) < 3}}\n")) + "exits: {stop: 0.1}",
+  live.write((GENERATE(true, false) ? long_only : std::string("rules: {'*': {long: close > 100 and rank(close) < 3}}\n")) +
+                 "exits: {stop: 0.1}",
              "anchor: 1m", "main, other");
   live.settings[0].bind.push_back({"other", second_product});
   live.start();
