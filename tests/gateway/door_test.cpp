@@ -202,7 +202,9 @@ TEST_CASE("Stop and flatten name who has stopped, as the commands do, and close 
   for (int again = 0; again < 2; ++again) {
     const HttpReply stopped = console.ask("POST", "/v1/accounts/demo/stop", ada, "{}");
     REQUIRE(stopped.status == 200);
-    CHECK(remark(stopped).starts_with("netting_book/SPY is stopped"));
+    const std::string remarks = json::serialize(stopped.json().at("remarks"));
+    CHECK(remarks.find("netting_book/SPY is stopped") != std::string::npos);
+    CHECK(remarks.find("subscription/ann-spy is stopped") != std::string::npos);  // the halt cancels its pending entry
   }
 }
 
