@@ -31,6 +31,9 @@ void end(State& state, Batch& batch) {
   batch.phase = BatchPhase::ended;
   const BatchId id = batch.id;
   state.ended.push_back(std::move(batch));
+  // A halt that arrives together with the end may be folded before or after it. It means nothing for an ended batch.
+  state.ended.back().some_stopped = false;
+  for (Member& ended : state.ended.back().members) ended.stopped = false;
   drop_open(state, id);
   const auto of_kind = [&](const Batch& other) { return other.id.kind == id.kind; };
   if (static_cast<std::size_t>(std::count_if(state.ended.begin(), state.ended.end(), of_kind)) > NettingBook::ended_max)
