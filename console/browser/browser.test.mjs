@@ -105,8 +105,8 @@ test('A past moment is what a replay says of it', { timeout: 300_000 }, async ()
   replay.stderr.on('data', (piece) => (out += piece));
   replay.stdout.on('data', (piece) => (out += piece));
   replay.stdin.end('seek 901\nstate subscription/ann-btc\nquit\n');
-  await new Promise((over) => replay.once('exit', over));
-  const position = /^tally: \{"investor":"ann".*?"position":"([^"]*)"/m.exec(out)?.[1];
+  await new Promise((over) => replay.once('close', over));
+  const { position } = JSON.parse(/^tally: (\{.*\})$/m.exec(out)?.[1] ?? '{}');
   assert.ok(position !== undefined, out.slice(0, 400));
   assert.equal(said.row.state.position, position);
 });
