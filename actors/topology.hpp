@@ -89,6 +89,9 @@ template <class E>
 void to_listed_subscriptions(const E& event, Keys& out) {
   for (const SubscriptionId subscription : event.subscriptions) out(subscription);
 }
+inline void to_cash_products(const BrokerTermsReported& terms, Keys& out) {
+  for (const ProductId product : terms.cash_products) out(product);
+}
 inline void if_entry_may_wait(const SignalReceived& signal, Keys& out) {
   if (signal.window) out(out.shard());
 }
@@ -232,6 +235,7 @@ using AccountTopology = Topology<
         decides<PlacementRequested, BrokerSession, keys::of_account>,
         folds<BrokerTermsReported, BrokerSession, keys::of_account>,
         folds<BrokerTermsReported, Reconciliation, keys::of_account>,
+        folds<BrokerTermsReported, NettingBook, keys::to_cash_products>,
         folds<OrderCommanded, RiskAuthority, keys::of_account>,
         decides<OrderCommanded, Reconciliation, keys::of_account>,
         decides<OrderInDoubt, Reconciliation, keys::of_account>,
@@ -299,6 +303,7 @@ using AccountTopology = Topology<
         folds<MarketHoursReported, Treasury, keys::of_account>,
         folds<ClosingMarksAwaited, Treasury, keys::of_account>,
         decides<ClosingMarksRecorded, Treasury, keys::of_account>,
+        decides<ClosingMarksRecorded, RiskAuthority, keys::of_account>,
         folds<ReportMismatched, Treasury, keys::of_account>,
         folds<DriftDetected, Treasury, keys::of_account>,
         folds<VenueStateRequested, Treasury, keys::of_account>,

@@ -83,6 +83,7 @@ using AnyMessage = std::variant<
     SetTransferPolicy, AnnounceDeposit, AdvanceTransfer, CancelTransfer, ApprovalRequested, CommandApproved,
     ApprovedWithdrawalDenied, TransferUpdated, TransferPolicyApplied,
     // pending entries
+    PendingEntryCancelled,
     EntryDeferred, EntriesUnblocked, EntriesDue, EntriesCancelled, EntryExpired, EnterLate, LateEntryRequested, LateEntryGranted,
     // groups
     AddGroup, ChangeGroup, GroupUpdated, SlotUpdated, SlotAssigned,

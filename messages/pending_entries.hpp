@@ -59,6 +59,16 @@ struct EntriesCancelled {
 };
 BOOST_DESCRIBE_STRUCT(EntriesCancelled, (), (key, rule, subscriptions))
 
+// A halt, a flatten, a withdrawal or the like has ended an entry that was waiting.
+struct PendingEntryCancelled {
+  static constexpr About about{390, 1, Layer::intent, "strategy.intent", "subscription signal", all_fields, Speaker::shard, 7};
+  SubscriptionId subscription;
+  ProductId product;
+  IdempotencyKey signal;
+  RuleId rule;
+};
+BOOST_DESCRIBE_STRUCT(PendingEntryCancelled, (), (subscription, product, signal, rule))
+
 struct EntryExpired {
   static constexpr About about{364, 1, Layer::intent, "strategy.intent", "subscription signal", all_fields, Speaker::shard, 7};
   SubscriptionId subscription;

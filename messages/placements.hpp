@@ -16,8 +16,11 @@ struct BrokerTermsReported {
   Money balance_rounding{};          // the unit in which the broker shows balances; 0: they are exact
   Time record_began{};               // when its data directory was created
   Time at{};
+  Money cash_rounding{};  // the unit to which the broker rounds a fill's notional. The fill's fee includes the difference.
+  std::vector<ProductId> cash_products{};  // whose fills move their notional in cash
 };
-BOOST_DESCRIBE_STRUCT(BrokerTermsReported, (), (sender, order_window_ms, balance_rounding, record_began, at))
+BOOST_DESCRIBE_STRUCT(BrokerTermsReported, (),
+                      (sender, order_window_ms, balance_rounding, record_began, at, cash_rounding, cash_products))
 
 struct Placement {
   std::string client_id{};

@@ -75,7 +75,8 @@ BOOST_DESCRIBE_ENUM(IntentReason, signal, forced_flat, late_fill, withdrawal, op
 // and point the same way, so their sum is what it wants to buy (+) or sell (-).
 // A conversion is an intent in a currency pair. Its whole quantity is in `close`, because it opens no position.
 struct IntentCreated {
-  static constexpr About about{23, 3, Layer::intent, "strategy.intent", "intent", 14, Speaker::shard, 6, {{{1, 14}, {4, 15}}}};
+  static constexpr About about{23, 4, Layer::intent, "strategy.intent", "intent", 14, Speaker::shard, 7,
+                               {{{1, 14}, {4, 15}, {6, 16}}}};
   IntentId intent;
   InvestorId investor;
   SignalSourceId source;
@@ -92,10 +93,11 @@ struct IntentCreated {
   IdempotencyKey signal;                 // what caused it, where a command did
   std::optional<EntryTerms> entry{};     // of what it opens; none: market
   bool report_end = false;               // the book sends IntentsReturned when it is over, even if it was filled completely
+  Time expires_at{};                     // the book returns its entry if that is in no batch by then; ns 0: never
 };
 BOOST_DESCRIBE_STRUCT(IntentCreated, (),
                       (intent, investor, source, product, reason, close, open, target, price, price_source, price_at,
-                       virtual_capital, stop_loss_ratio, signal, entry, report_end))
+                       virtual_capital, stop_loss_ratio, signal, entry, report_end, expires_at))
 
 // What an intent held and did not trade is given back. The compensating event of every rejection.
 struct IntentReleased {
@@ -111,10 +113,11 @@ BOOST_DESCRIBE_STRUCT(IntentReleased, (), (intent, product, quantity, rule, reas
 // Something newer waits for a subscription's working intent: what of it opens is not wanted any more, what closes runs on; the
 // book returns the intent (IntentsReturned) when nothing of it works, however it ended.
 struct IntentCancelRequested {
-  static constexpr About about{25, 1, Layer::intent, "strategy.intent", "intent"};
+  static constexpr About about{25, 2, Layer::intent, "strategy.intent", "intent", 2, Speaker::shard, 7, {{{1, 2}}}};
   IntentId intent;
   ProductId product;
+  std::optional<Time> withdrawal_at{};  // set if an immediate withdrawal is the cause
 };
-BOOST_DESCRIBE_STRUCT(IntentCancelRequested, (), (intent, product))
+BOOST_DESCRIBE_STRUCT(IntentCancelRequested, (), (intent, product, withdrawal_at))
 
 }  // namespace tally

@@ -60,6 +60,8 @@ inline void leave_in_doubt(VenueStateReported& state, const OrderCommanded& orde
 struct AdapterTerms {
   std::int64_t order_window_ms = order_in_flight_ns / ns_per_ms;
   Money balance_rounding{};
+  Money cash_rounding{};
+  std::vector<ProductId> cash_products{};
 };
 
 struct CatchUpStep {

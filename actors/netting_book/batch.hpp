@@ -27,11 +27,12 @@ struct Member {
   bool answered = false;       // and has it
   bool stopped = false;        // nobody wants what it opens any more
   bool report_end = false;     // its subscription is told when it is over, even if it was filled completely
+  Time expires_at{};           // of its entry, while it waits for a batch; ns 0: never
 
   Quantity wanted() const { return wish.close + wish.open; }
   bool stopped_opening() const { return stopped && wish.open != Quantity{}; }
 };
-BOOST_DESCRIBE_STRUCT(Member, (), (wish, lots, source, entry, cancel_asked, answered, stopped, report_end))
+BOOST_DESCRIBE_STRUCT(Member, (), (wish, lots, source, entry, cancel_asked, answered, stopped, report_end, expires_at))
 
 // The totals of an order's fills so far, or one member's part of them.
 struct FilledCost {
@@ -73,6 +74,7 @@ struct Batch {
   FilledCost cost;                      // their sum
   bool paid_in_asset = false;           // a fill's fee was in a third asset, so the sum is not the whole commission
   bool voided = false;                  // the product was converted or settled after the batch formed
+  Money cash_rounding{};                // as in BrokerTermsReported
 
   std::int64_t given() const { return crossed + filled; }
   std::int64_t leaves() const { return weight - given(); }
@@ -80,7 +82,7 @@ struct Batch {
 BOOST_DESCRIBE_STRUCT(Batch, (),
                       (id, phase, lot, multiplier, minimum_unit, sources, members, formed_at, mid_wait_ends, judged, over,
                        some_stopped, rules, side, shares, kept, weight, ordered, crossed, filled, cancel_requested, patient,
-                       patience_over, costs, cost, paid_in_asset, voided))
+                       patience_over, costs, cost, paid_in_asset, voided, cash_rounding))
 
 // The lots that stand on each side.
 struct SideLots {

@@ -19,7 +19,8 @@
 //                   back, an order that still opens for it is cancelled. Whoever shared that order, and whoever closes with it,
 //                   is given the rest back as ASK_AGAIN when the venue has ended it, never before: nothing is ordered twice. Whoever
 //                   is stopped while an intent works is told so at once, as SIGNALS_STOPPED: what it heard meanwhile is void, too
-//   nothing stale   what waited for a stopped entity is not opened: it is given back as STALE
+//   nothing stale   what waited for a stopped entity is not opened: it is given back as STALE. An entry that is in no
+//                   batch at its expiry is given back as ENTRY_EXPIRED
 //   patient     an order enters as its members wish where all of them open and wish the same, else at the market. When their patience
 //               is over, or others wait for the book, it goes to the market after all, or its rest is given back
 //   what a venue takes   nothing is ordered that the venue would refuse: it is given back under the rule that it breaks. What is more
@@ -58,14 +59,14 @@ namespace tally {
 
 struct NettingBook {
   static constexpr EntityKind kind = EntityKind::netting_book;
-  static constexpr int reducer_version = 9;
+  static constexpr int reducer_version = 10;
   // Only folded: ProductDefined, InstrumentReported, MarkCaptured, MidPriceCaptured, IntentCreated, RiskRejected, OrderChanged,
   // DriftDetected, DriftResolved. A
   // route may call any of them deciding: conclude() looks at what they changed.
   using Inputs = inputs<ProductDefined, MarkCaptured, MidPriceCaptured, IntentCreated, IntentCancelRequested, DeadlineReached,
                         RiskApproved, RiskRejected, OpeningsCancelRequested, OrderFilled, OrderRejected, OrderCanceled,
                         DriftDetected, DriftResolved, CorrectFill, InstrumentReported, OrderChanged, SubscriptionUpdated,
-                        PositionsConverted, PositionsSettled, MarketHoursReported>;
+                        PositionsConverted, PositionsSettled, MarketHoursReported, BrokerTermsReported>;
   using Events = events<NettingBatchFormed, InternalNettingSettled, NetOrderRequested, CancelRequested, FillSplit, FillCorrected,
                         IntentsReturned, CommandDenied, DeadlineSet, AlertTriggered, OrderChangeRequested, ReportMismatched>;
 
@@ -122,6 +123,8 @@ struct NettingBook {
     std::string base_currency;
     Time converted_at;                         // effective time of the newest conversion or settlement; ns 0: none
     bool product_ended = false;                // no position can be opened any more
+    Money cash_rounding{};                     // as in BrokerTermsReported
+    Time expiry_check_at{};                    // the last deadline that was set for the expiry of a waiting entry
   };
 
   static void decide(const State&, const IntentCancelRequested&, const Moment&, Out<Events>&);
@@ -141,6 +144,7 @@ struct NettingBook {
   static void evolve(State&, const MarkCaptured&);
   static void evolve(State&, const MidPriceCaptured&);
   static void evolve(State& state, const MarketHoursReported& hours) { state.closure = hours.closure; }
+  static void evolve(State& state, const BrokerTermsReported& terms) { state.cash_rounding = terms.cash_rounding; }
   static void evolve(State&, const IntentCreated&);
   static void evolve(State&, const IntentCancelRequested&);
   static void evolve(State&, const DeadlineReached&);
@@ -178,7 +182,7 @@ BOOST_DESCRIBE_STRUCT(NettingBook::State, (),
                        mark_at, mid, closure,
                        shared, withdrawals, window, windows, open, ended, undivided, position, drift, corrections,
                        correction_count, tick, bounds, entries, departed, busts_as_drift, currency, base_currency, converted_at,
-                       product_ended))
+                       product_ended, cash_rounding, expiry_check_at))
 
 // The batch of that id that is judged, waits or executes; nullptr where there is none.
 const Batch* open_batch(const NettingBook::State& state, const BatchId& id);
@@ -194,6 +198,7 @@ LedgerEvent with_currencies(const NettingBook::State& state, LedgerEvent event) 
 }
 
 // Names of the book's deadlines.
+inline constexpr const char* entry_expiry_deadline = "expiry";
 std::string window_deadline(std::uint64_t number);    // "window:3"
 std::string mid_deadline(const BatchId& batch);       // "mid:BTC-USD#12"
 std::string patience_deadline(const BatchId& batch);  // "patience:BTC-USD#12"

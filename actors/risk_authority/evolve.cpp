@@ -228,6 +228,10 @@ void RiskAuthority::evolve(State& state, const MarkCaptured& captured) {
   raise_peak_if_flat(state);
 }
 
+void RiskAuthority::evolve(State& state, const ClosingMarksRecorded&) {
+  if (!state.previous_day) state.previous_day.emplace();
+}
+
 void RiskAuthority::evolve(State& state, const NettingBatchFormed& batch) {
   see(state, batch.formed_at);
   open_day(state, batch.formed_at);

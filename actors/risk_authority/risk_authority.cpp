@@ -252,6 +252,10 @@ void RiskAuthority::decide(const State& state, const MarkCaptured&, const Moment
   watch_limits(state, moment, out);
 }
 
+void RiskAuthority::decide(const State& state, const ClosingMarksRecorded&, const Moment& moment, Out<Events>& out) {
+  watch_limits(state, moment, out);
+}
+
 void RiskAuthority::decide(const State& state, const PriceReached&, const Moment& moment, Out<Events>& out) {
   watch_limits(state, moment, out);
 }

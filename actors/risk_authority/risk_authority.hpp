@@ -41,7 +41,7 @@ namespace tally {
 
 struct RiskAuthority {
   static constexpr EntityKind kind = EntityKind::risk_authority;
-  static constexpr int reducer_version = 9;
+  static constexpr int reducer_version = 10;
 
   using Inputs = inputs<ProductDefined, MarkCaptured, ChangeLimits, ChangeBudgets, HaltTrading, RequestRearm, ConfirmRearm,
                         MarketHoursReported, SignalReceived, EntryDeferred, PayoutRequested, PayoutCleared, PayoutHeld,
@@ -49,7 +49,7 @@ struct RiskAuthority {
                         OrderRejected, OrderCanceled, IntentsReturned, DriftDetected, DriftResolved, FillCorrected, ShardStarted,
                         ReconciliationCompleted, EntityStopped, InputQuarantined, DeadlineReached, PriceReached, CapitalAllotted,
                         CapitalReleased, SubscriptionUpdated, StrategySwitched, FlattenPositions, InstrumentReported,
-                        AccountConfigured, CashAttributed, PositionsConverted, PositionsSettled>;
+                        AccountConfigured, CashAttributed, PositionsConverted, PositionsSettled, ClosingMarksRecorded>;
   using Events = events<RiskApproved, RiskRejected, ReservationReleased, LimitsChanged, TradingHalted, RearmRequested,
                         TradingRearmed, AlertTriggered, CommandDenied, DeadlineSet, LimitViolated, OpeningsCancelRequested,
                         EntriesUnblocked, EntriesCancelled>;
@@ -61,6 +61,7 @@ struct RiskAuthority {
 
   static void decide(const State&, const NettingBatchFormed&, const Moment&, Out<Events>&);
   static void decide(const State&, const MarkCaptured&, const Moment&, Out<Events>&);
+  static void decide(const State&, const ClosingMarksRecorded&, const Moment&, Out<Events>&);
   static void decide(const State&, const PriceReached&, const Moment&, Out<Events>&);
   static void decide(const State&, const ShardStarted&, const Moment&, Out<Events>&);
   static void decide(const State&, const OrderRejected&, const Moment&, Out<Events>&);
@@ -80,6 +81,7 @@ struct RiskAuthority {
   // Inputs. Positions, cash and reservations follow the venue's fills; per-source positions follow the split.
   static void evolve(State&, const ProductDefined&);
   static void evolve(State&, const MarkCaptured&);
+  static void evolve(State&, const ClosingMarksRecorded&);
   static void evolve(State&, const InstrumentReported&);
   static void evolve(State&, const MarketHoursReported&);
   static void evolve(State&, const NettingBatchFormed&);

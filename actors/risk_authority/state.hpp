@@ -112,6 +112,23 @@ struct RetriedProduct {
 };
 BOOST_DESCRIBE_STRUCT(RetriedProduct, (), (until, awaits_reconciliation, awaits_price))
 
+// A position at the start of the current day, and the price at which that day's first equity counts it.
+struct OvernightPosition {
+  Quantity position;
+  Price mark;
+  Time mark_at;
+};
+BOOST_DESCRIBE_STRUCT(OvernightPosition, (), (position, mark, mark_at))
+
+// A day that has ended, but whose last prices may still arrive (trading_day.hpp).
+struct PreviousDay {
+  std::int64_t day = 0;
+  Money loss{};
+  std::optional<Money> loss_max{};  // none: there was no limit, or its breach has halted the account already
+  boost::container::flat_map<ProductId, OvernightPosition> positions{};
+};
+BOOST_DESCRIBE_STRUCT(PreviousDay, (), (day, loss, loss_max, positions))
+
 struct RiskState {
   RiskLimits limits;
   std::uint64_t limits_version = 0;  // 0: never set
@@ -163,13 +180,14 @@ struct RiskState {
   boost::container::flat_map<ProductId, RetriedProduct> retried{};
   std::uint64_t unblocked = 0;       // the number of the last EntriesUnblocked
   std::map<InvestorId, IdempotencyKey> withdrawing{};  // immediate withdrawals that the treasury has not accepted yet
+  std::optional<PreviousDay> previous_day{};           // only on the live clock
 };
 BOOST_DESCRIBE_STRUCT(RiskState, (),
                       (limits, limits_version, limits_key, picker_key, budgets_on, budgets, armed, halts, halt_count, rearm_count,
                        rearm_pending, rearm_key, rearm_scope, keys, scoped_halts, switched_off, back_on, subscribers, cash, peak, day, day_start,
                        seen_at, rules, idle, marked_at, day_at, violated, products, totals, sources, unattributed, sweep_at,
                        rejections, reject_alert_at, flatten_is_retry, currencies, foreign_value, rate_age_ms_max, splits,
-                       conversions, retried, unblocked, withdrawing))
+                       conversions, retried, unblocked, withdrawing, previous_day))
 
 // Whether a rule asks by source, or may soon: budgets that are not on yet are watched already.
 inline bool asks_by_source(const RiskState& state) {

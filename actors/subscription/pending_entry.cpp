@@ -109,6 +109,8 @@ void Subscription::decide(const State& state, const EntriesDue& due, const Momen
   if (state.flat_retries > 0) retry_exit(state, moment, out);
 }
 
+void Subscription::decide(const State&, const EntriesCancelled&, const Moment&, Out<Events>&) {}
+
 // A staged entry starts again from its first step, which follow_up() takes.
 void Subscription::evolve(State& state, const EntriesDue& due) {
   using namespace wishes;

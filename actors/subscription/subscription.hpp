@@ -49,7 +49,7 @@ namespace tally {
 
 struct Subscription {
   static constexpr EntityKind kind = EntityKind::subscription;
-  static constexpr int reducer_version = 7;
+  static constexpr int reducer_version = 8;
   // Only folded: BufferAdjusted, FillSplit, InternalNettingSettled, VenuePermissionsApplied, ShortfallUpdated, ProductTermsApplied,
   // LotsReceived.
   using Inputs = inputs<SubscriptionUpdated, CapitalAllotted, BufferAdjusted, SignalReceived, FillSplit, InternalNettingSettled,
@@ -59,7 +59,7 @@ struct Subscription {
                         SlotAssigned, EntriesDue, EntriesCancelled, EnterLate, LateEntryGranted>;
   using Events = events<IntentCreated, IntentReleased, IntentCancelRequested, SignalForcedFlatHandled, CapitalReleased,
                         CommandDenied, AlertTriggered, DeadlineSet, LossLimitReached, LossLimitClosed, LotsTransferred,
-                        SlotUpdated, EntryDeferred, EntryExpired, LateEntryRequested>;
+                        SlotUpdated, EntryDeferred, EntryExpired, LateEntryRequested, PendingEntryCancelled>;
 
   static constexpr std::uint32_t withdrawal_rounds_max = 3;  // of reductions that were traded whole; the last one closes everything
   static constexpr std::uint32_t reduction_retries_max = 7;  // of one of which nothing is traded: about two minutes
@@ -83,6 +83,7 @@ struct Subscription {
     std::optional<Time> expires_at{};  // of its entry; none: a denial is final
     bool arrived_expired = false;
     Quantity split_size{};  // of its pending entry in new shares, if a split came during the wait
+    bool has_window = false;  // the signal itself limited its entry, which happens only on the live clock
   };
 
   // The latest signal's entry, between two attempts. `heard->expires_at` is set.
@@ -112,6 +113,7 @@ struct Subscription {
     bool newer_signal = false;             // one came while it worked
     std::int64_t new_shares = 0;           // set if a fact converted the position since; the quantities here are in old shares
     std::int64_t old_shares = 0;
+    bool withdrawn = false;                // an immediate withdrawal has cancelled its entry
   };
 
   // What the investor's withdrawal wants from here.
@@ -161,6 +163,8 @@ struct Subscription {
     std::uint64_t deferrals = 0;
     std::optional<Time> rolled_expiry{};   // of a pending entry that a roll is moving to the next contract
     std::optional<MissedEntry> missed{};
+    std::vector<PendingEntryCancelled> cancelled{};  // folded, and emitted in the same step; at most one
+    std::string rejection{};               // the broker's text, if it rejected the last order. Investors must not see it.
   };
 
   // Stake has the cash, which may be negative while leveraged, and the position, which is the sum of the lots.
@@ -239,7 +243,7 @@ struct Subscription {
   static void decide(const State&, const EntriesDue&, const Moment&, Out<Events>&);
   static void decide(const State&, const EnterLate&, const Moment&, Out<Events>&);
   static void decide(const State&, const LateEntryGranted&, const Moment&, Out<Events>&);
-  static void decide(const State&, const EntriesCancelled&, const Moment&, Out<Events>&) {}  // follow_up frees the slot
+  static void decide(const State&, const EntriesCancelled&, const Moment&, Out<Events>&);
   static void follow_up(const State&, const Moment&, Out<Events>&);
 
   static void evolve(State&, const SubscriptionUpdated&);
@@ -282,24 +286,25 @@ struct Subscription {
   static void evolve(State&, const EntryDeferred&);
   static void evolve(State&, const EntryExpired&);
   static void evolve(State&, const LateEntryRequested&) {}
+  static void evolve(State& state, const PendingEntryCancelled&) { state.cancelled.clear(); }
 
   static State shown(State state);   // for people: as it is, without each old key
 };
 BOOST_DESCRIBE_STRUCT(Subscription::Heard, (),
                       (key, direction, stop_loss_ratio, price, price_source, price_at, at, by_operator, while_inactive,
-                       expires_at, arrived_expired, split_size))
+                       expires_at, arrived_expired, split_size, has_window))
 BOOST_DESCRIBE_STRUCT(Subscription::PendingEntry, (), (obstacle, target, retry_at))
 BOOST_DESCRIBE_STRUCT(Subscription::MissedEntry, (), (rule, reason, intent))
 BOOST_DESCRIBE_STRUCT(Subscription::Intent, (),
                       (number, reason, close, open, filled, released, stop_loss_ratio, cancelling, newer_signal, new_shares,
-                       old_shares))
+                       old_shares, withdrawn))
 BOOST_DESCRIBE_STRUCT(Subscription::Withdrawal, (), (key, asked, released, minimum_unit, rounds, conversions))
 BOOST_DESCRIBE_STRUCT(Subscription::Pair, (), (product, lot))
 BOOST_DESCRIBE_STRUCT(Subscription::Conversion, (), (number, open))
 BOOST_DESCRIBE_STRUCT(Subscription::Slot, (), (group, status, number, granted, minimum_unit))
 BOOST_DESCRIBE_ENUM(Subscription::Stage, none, due, converted)
 BOOST_DESCRIBE_STRUCT(Subscription::LossExit, (), (key, minimum_unit))
-BOOST_DESCRIBE_STRUCT(Subscription::EntryAttempts, (), (pending, failures, deferrals, rolled_expiry, missed))
+BOOST_DESCRIBE_STRUCT(Subscription::EntryAttempts, (), (pending, failures, deferrals, rolled_expiry, missed, cancelled, rejection))
 // The macro takes no more fields than these.
 BOOST_DESCRIBE_STRUCT(Subscription::State, (Subscription::EntryAttempts),
                       (investor, source, product, terms, version, cash, buffer, position, lots, realized, fees, stop_loss_ratio,
