@@ -92,6 +92,9 @@ void to_listed_subscriptions(const E& event, Keys& out) {
 inline void to_cash_products(const BrokerTermsReported& terms, Keys& out) {
   for (const ProductId product : terms.cash_products) out(product);
 }
+inline void if_reported_split(const BookFact& command, Keys& out) {
+  if (command.from_broker && command.fact->kind == FactKind::split) out(out.shard());
+}
 inline void if_entry_may_wait(const SignalReceived& signal, Keys& out) {
   if (signal.window) out(out.shard());
 }
@@ -233,6 +236,7 @@ using AccountTopology = Topology<
         decides<TradeReported, BrokerSession, keys::of_account>,
         decides<OrderChangeReported, BrokerSession, keys::of_account>,
         decides<PlacementRequested, BrokerSession, keys::of_account>,
+        folds<BookFact, BrokerSession, keys::if_reported_split>,
         folds<BrokerTermsReported, BrokerSession, keys::of_account>,
         folds<BrokerTermsReported, Reconciliation, keys::of_account>,
         folds<BrokerTermsReported, NettingBook, keys::to_cash_products>,

@@ -47,6 +47,8 @@ bool YamlSection::has(std::string_view key) const {
 
 bool YamlSection::is_section(std::string_view key) const { return has(key) && node_[std::string(key)].IsMap(); }
 
+bool YamlSection::is_list(std::string_view key) const { return has(key) && node_[std::string(key)].IsSequence(); }
+
 std::vector<std::string> YamlSection::keys() const {
   std::vector<std::string> names;
   for (const auto& pair : node_) names.push_back(pair.first.Scalar());

@@ -32,6 +32,7 @@ class YamlSection {
 
   bool has(std::string_view key) const;
   bool is_section(std::string_view key) const;  // there, and a mapping
+  bool is_list(std::string_view key) const;
   std::vector<std::string> keys() const;  // as they stand there
   YamlSection section(std::string_view key);
   std::vector<YamlSection> list(std::string_view key);

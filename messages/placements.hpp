@@ -26,9 +26,10 @@ struct Placement {
   std::string client_id{};
   Time deadline{};       // it must not leave later; ns 0: it was denied
   std::string sender{};  // the only broker process that may send it
+  Time last_split{};     // the effective time of the product's newest split that the account had from the broker
   bool operator==(const Placement&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(Placement, (), (client_id, deadline, sender))
+BOOST_DESCRIBE_STRUCT(Placement, (), (client_id, deadline, sender, last_split))
 
 // The broker process needs another placement for an order.
 struct PlacementRequested {

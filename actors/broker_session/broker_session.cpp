@@ -98,7 +98,10 @@ void BrokerSession::decide(const State& state, const NetOrderRequested& ask, con
   command.commanded_at = moment.now;
   command.account = AccountId(moment.self);
   out(std::move(command));
-  if (state.order_window_ms > 0) out(PlacementDecided{id, 1, new_placement(state, id.text(), moment.now), AccountId(moment.self)});
+  if (state.order_window_ms <= 0) return;
+  Placement first = new_placement(state, id.text(), moment.now);
+  if (const auto split = state.last_splits.find(ask.batch.product); split != state.last_splits.end()) first.last_split = split->second;
+  out(PlacementDecided{id, 1, std::move(first), AccountId(moment.self)});
 }
 
 // A repeated request gets the first decision again, so nobody can extend a deadline.

@@ -97,17 +97,18 @@ struct BrokerSessionState {
   std::int64_t closed_kept_ns = dedupe_window_ns;  // dedupe.ttlDays, but at least the time in which a broker repeats trades
   std::string sender{};              // these two as in the newest BrokerTermsReported
   std::int64_t order_window_ms = 0;
+  boost::container::flat_map<ProductId, Time> last_splits{};  // as in Placement
 
   // nullptr where it is unknown, or forgotten.
   const Order* find(const ClientOrderId& order) const;
 };
 BOOST_DESCRIBE_STRUCT(BrokerSessionState, (),
                       (venue, approvals, open, closed, closed_in_order, forgotten_to, disputes, disputes_in_order, last_question,
-                       generation, rules, lots, looks, watch_at, closed_kept_ns, sender, order_window_ms))
+                       generation, rules, lots, looks, watch_at, closed_kept_ns, sender, order_window_ms, last_splits))
 
 struct BrokerSession {
   static constexpr EntityKind kind = EntityKind::broker_session;
-  static constexpr int reducer_version = 10;
+  static constexpr int reducer_version = 11;
 
   static constexpr std::int64_t dedupe_window_ns = tally::dedupe_window_ns;
   static constexpr std::size_t closed_orders_max = 16'384;
@@ -118,7 +119,7 @@ struct BrokerSession {
   using Inputs = inputs<AccountConfigured, ProductDefined, RiskApproved, NetOrderRequested, CancelRequested, OrderChangeRequested,
                         OrderSendReported, ExecutionReported, TradeReported, OrderChangeReported, VenueStateRequested,
                         VenueStateReported, ShardStarted, DeadlineReached, HaltTrading, FillCorrected, BrokerTermsReported,
-                        PlacementRequested>;
+                        PlacementRequested, BookFact>;
   using Events =
       events<OrderCommanded, OrderCancelCommanded, OrderSubmitted, OrderAccepted, OrderRejected, OrderFilled, OrderCanceled,
              OrderCancelRejected, OrderInDoubt, ReportMismatched, VenueStateFolded, AlertTriggered, DeadlineSet, OrderChangeCommanded,
@@ -154,6 +155,7 @@ struct BrokerSession {
   static void evolve(State&, const ShardStarted&);  // cancels that were under way may not have left; ids may be of another log
   static void evolve(State&, const DeadlineReached&);
   static void evolve(State&, const BrokerTermsReported&);
+  static void evolve(State&, const BookFact&);  // only splits from the broker
 
   // Its own events.
   static void evolve(State&, const OrderCommanded&);

@@ -134,6 +134,11 @@ void BrokerSession::evolve(State& state, const VenueStateReported& report) {
     if (const auto order = state.open.find(listed.order); order != state.open.end()) order->second.listed_at = report.at;
 }
 
+void BrokerSession::evolve(State& state, const BookFact& split) {
+  Time& last = state.last_splits[split.fact->product];
+  last = std::max(last, split.fact->effective_at);
+}
+
 void BrokerSession::evolve(State& state, const BrokerTermsReported& terms) {
   state.sender = terms.sender;
   state.order_window_ms = std::clamp<std::int64_t>(terms.order_window_ms, 0, ns_per_day / ns_per_ms);

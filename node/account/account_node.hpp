@@ -92,6 +92,7 @@ class AccountNode {
   const MarketView& market() const { return market_; }
   TimeSteps& time_steps() { return *steps_; }
   LiveMarks* live_marks() { return live_marks_.get(); }  // null on a clock of bars
+  const HeardSources& heard_sources() const { return sources_; }
   // Also requests quotes for the held products whose price is stale, and can wait a few seconds for them.
   std::vector<MarkCaptured> current_marks(bool wait);
   TimeAuthority& time() { return *time_; }

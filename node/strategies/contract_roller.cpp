@@ -89,8 +89,7 @@ bool ContractRoller::step(Role& role, Time now) {
                                           strategy::waits(state) && ports_.is_priced(state.next, now)};
   const strategy::ContractStep next = next_step(state, subscribers(role), outlook);
   if (const auto* asked = std::get_if<strategy::ChooseContract>(&next)) {
-    const bool is_sent_anyway = ports_.account_expires_entries && state.told.value == 0;
-    if (!is_sent_anyway && ports_.is_late && ports_.is_late(role.strategy, asked->at, now))
+    if (ports_.is_late && ports_.is_late(role.strategy, asked->at, now))
       record(
           role,
           {InstrumentRejected{state.underlying, role.rule->text(), asked->at, RuleId("LATE"), "the entry signal is too old", {}}},

@@ -27,10 +27,8 @@ class ContractRoller {
     // All subscriptions to the strategy, as of the last recorded entry.
     std::function<std::vector<strategy::Subscriber>(SignalSourceId)> subscribers;
     std::function<bool(ProductId, Time now)> is_priced;
-    // Whether an entry requested at `wanted` has expired. If unset, entries never expire.
+    // Whether an entry requested at `wanted` has expired. If unset, every entry is sent.
     std::function<bool(SignalSourceId, Time wanted, Time now)> is_late{};
-    // Whether the account expires entries itself. A flat role then sends a late entry, so that the account lists it.
-    bool account_expires_entries = false;
   };
 
   explicit ContractRoller(Ports ports) : ports_(std::move(ports)) {}

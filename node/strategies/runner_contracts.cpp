@@ -16,10 +16,6 @@ void StrategyRunner::open_desk(const std::vector<StrategySetting>& settings) {
           const Time from = signal->roll ? now : std::get<StrategyIntent>(facts.back()).anchor_closed_at;
           signal->window = EntryWindow{from, expiry_of(*slot_of(strategy), signal->product, from)};
         }
-        if (const auto* rejected = std::get_if<InstrumentRejected>(&facts.front());
-            rejected && rejected->rule_id.text() == "LATE" && ports_.live)
-          raise(*slot_of(strategy), "ENTRY_EXPIRED", Severity::warning,
-                "an entry in " + std::string(rejected->underlying.text()) + " was too late, so no contract was selected for it");
         throw_if_not_recorded(recorded(std::move(facts), strategy_producer(strategy)));
       },
       [this](SignalSourceId strategy) { return subscribers(strategy); },
@@ -29,9 +25,9 @@ void StrategyRunner::open_desk(const std::vector<StrategySetting>& settings) {
       },
       [this](SignalSourceId strategy, Time wanted, Time now) {
         const Slot& slot = *slot_of(strategy);
-        return now > expiry_of(slot, slot.member.strategy().product(0), wanted);
-      },
-      ports_.live});
+        // A live account expires the entry itself, and so lists it and can enter it late.
+        return !ports_.live && now > expiry_of(slot, slot.member.strategy().product(0), wanted);
+      }});
   for (std::size_t i = 0; i < settings.size(); ++i)
     for (const ContractBinding& binding : settings[i].contracts)
       desk_->add(slots_[i]->member.name(), binding, contract_rule_of(binding));

@@ -24,7 +24,8 @@ std::string stamps_of(const std::vector<std::string>& files) {
 
 }  // namespace
 
-StrategyWatch::StrategyWatch(std::string file, ParameterChoices choices) : file_(std::move(file)), choices_(std::move(choices)) {
+StrategyWatch::StrategyWatch(std::string file, ParameterChoices choices, std::vector<StrategyBinding> bindings)
+    : file_(std::move(file)), choices_(std::move(choices)), bindings_(std::move(bindings)) {
   const auto content = read_if_there(file_);
   if (!content) throw StrategyFileError(file_, {{1, 1, "cannot be read. Check that the file exists and is readable", {}}});
   program_ = load_strategy(*content, file_, choices_, inputs_);

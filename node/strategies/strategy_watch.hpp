@@ -12,7 +12,7 @@ namespace tally {
 class StrategyWatch {
  public:
   // Loads the file. Throws StrategyFileError where it is wrong from the start.
-  explicit StrategyWatch(std::string file, ParameterChoices choices = {});
+  explicit StrategyWatch(std::string file, ParameterChoices choices = {}, std::vector<StrategyBinding> bindings = {});
 
   const strategy::ProgramPtr& program() const { return program_; }  // the last good one
 
@@ -27,6 +27,7 @@ class StrategyWatch {
  private:
   std::string file_;
   ParameterChoices choices_;
+  std::vector<StrategyBinding> bindings_;  // which may ask for copies of its role
   std::string seen_;  // hash of the content; empty: it could not be read
   std::vector<std::string> inputs_;
   std::string inputs_seen_;  // their sizes and times, because a program's files may be too large to read every second

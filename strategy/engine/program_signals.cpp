@@ -67,7 +67,7 @@ void Strategy::compare_with_record(std::uint32_t role, std::int64_t at, const st
   const auto before = position.direction;
   const auto recorded = position.take_recorded(at);
   if (recorded) position.change(*recorded);
-  if (!run_->is_running() || diverged_at() || (!recorded && at == recorded_until_)) return;
+  if (!run_->is_running() || has_other_bars_ || diverged_at() || (!recorded && at == recorded_until_)) return;
   const int wanted = signal ? signal->direction : before;
   const bool withheld = signal && wanted != before && position.direction == 0 &&
                         (!running_ || !has_valid_stop(*signal) || program_->definition.rate_limit.openings > 0);
@@ -75,7 +75,7 @@ void Strategy::compare_with_record(std::uint32_t role, std::int64_t at, const st
 }
 
 void Strategy::say(const strategy::ProgramSignal& signal) {
-  const bool enters = signal.direction != 0 && permits_entry(has_valid_stop(signal));
+  const bool enters = signal.direction != 0 && permits_entry(signal.role, has_valid_stop(signal));
   if ((!enters && roles_[signal.role].direction == 0) || moment_ <= complete_until_) return;
   StrategyIntent& intent = begin_intent(signal.role, enters ? signal.direction : 0, "program");
   positions_[signal.role].change({moment_, intent.direction.value, false});

@@ -135,7 +135,7 @@ void Strategy::record(const StrategyIntent& said) {
   if (said.anchor_closed_at.ns <= roles_[*index].said_at) return;
   roles_[*index].direction = said.direction.value;
   roles_[*index].said_at = said.anchor_closed_at.ns;
-  if (said.direction.value != 0) rate_.count(said.anchor_closed_at.ns);
+  if (said.direction.value != 0) rate_of(*index).count(said.anchor_closed_at.ns);
 }
 
 void Strategy::advise(std::string_view name, std::optional<double> value) {
@@ -256,17 +256,17 @@ Evaluated Strategy::evaluate(const Routine& routine, Place column) {
   return column ? columns_->evaluate(*memory_, routine, *column) : memory_->evaluate(routine);
 }
 
-bool Strategy::permits_entry(bool has_valid_stop) {
+bool Strategy::permits_entry(std::uint32_t role, bool has_valid_stop) {
   if (!running_ || diverged_at()) ++counts_.withheld_switched_off;
   else if (!has_valid_stop) ++counts_.withheld_stop;
-  else if (!rate_.allows(moment_)) ++counts_.withheld_rate_limit;
+  else if (!rate_of(role).allows(moment_)) ++counts_.withheld_rate_limit;
   else return true;
   return false;
 }
 
 // Every part is written anew: it may be the memory of an earlier one.
 StrategyIntent& Strategy::begin_intent(std::uint32_t role, int direction, std::string_view rule) {
-  if (direction != 0) rate_.count(moment_);
+  if (direction != 0) rate_of(role).count(moment_);
   roles_[role].direction = static_cast<std::int8_t>(direction);
   roles_[role].said_at = moment_;
   StrategyIntent& intent = said_ < intents_.size() ? intents_[said_] : intents_.emplace_back();
@@ -298,7 +298,7 @@ void Strategy::say(const RoleProgram& rules, const Wish& wish, Place column) {
   if (enters) {
     stop_loss_ratio = number(rules.stop_loss_ratio, strategy::stop_loss_ratio_of);
     if (position) levels = exit_levels(rules, column);
-    enters = permits_entry((!rules.stop_loss_ratio || stop_loss_ratio) && (!position || levels));
+    enters = permits_entry(rules.role, (!rules.stop_loss_ratio || stop_loss_ratio) && (!position || levels));
     if (!enters && roles_[rules.role].direction == 0) return;
   }
   if (!damping_ && moment_ <= complete_until_) return;
@@ -331,6 +331,8 @@ void Strategy::fields(Self& self, Visitor& visit) {
         counts.withheld_stop, counts.late_bars, counts.bars_without_price);
   for (auto& role : self.roles_) visit(role.direction, role.said_at, role.last_bar);
   visit(self.rate_, *self.memory_);
+  for (auto& role : self.roles_)
+    if (role.rate) visit(*role.rate);
   if (self.damping_) strategy::Damping::fields(*self.damping_, *self.program_, visit);
   for (auto& position : self.positions_) visit(position);
   if (!self.positions_.empty()) visit(self.recorded_until_, self.diverged_at_);

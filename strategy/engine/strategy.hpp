@@ -140,6 +140,8 @@ class Strategy {
   std::vector<StrategyPosition> positions() const;
   // The journal has all intents up to this time. A replay emits no others, even if some of its bars are missing.
   void expect_positions(Time through) { complete_until_ = through.ns; }
+  // The replay has other bars than the run that wrote the journal, so a program that signals differently has not diverged.
+  void expect_other_bars() { has_other_bars_ = true; }
   // Replaces the positions that the replay has found. Call it before the first bar after `through`.
   void restore_positions(std::span<const StrategyPosition> saved, Time through);
   // Computes the indicators of the running version again from these bars, between moments. Positions are kept.
@@ -173,7 +175,9 @@ class Strategy {
     std::int64_t said_at = INT64_MIN;    // the anchor bar of the last intent
     std::int64_t last_bar = INT64_MIN;
     ProductId product;
+    std::optional<strategy::RateLimiter> rate{};  // of a copy (role_copies.hpp); other roles share rate_
   };
+  strategy::RateLimiter& rate_of(std::uint32_t role) { return roles_[role].rate ? *roles_[role].rate : rate_; }
 
   void take(const AnchorBar& bar);
   void remember(const AnchorBar& bar);
@@ -199,7 +203,7 @@ class Strategy {
   using Place = std::optional<std::size_t>;
   void say(const strategy::RoleProgram& rules, const Wish& wish, Place column = std::nullopt);
   strategy::Evaluated evaluate(const strategy::Routine& routine, Place column);
-  bool permits_entry(bool has_valid_stop);  // counts the reason if it does not
+  bool permits_entry(std::uint32_t role, bool has_valid_stop);  // counts the reason if it does not
   // The next intent, with everything but its evidence and the numbers of an entry. It is not counted in said_ yet.
   StrategyIntent& begin_intent(std::uint32_t role, int direction, std::string_view rule);
   void put_exits_first();
@@ -263,6 +267,7 @@ class Strategy {
   bool batches_ = false;                      // time steps are collected for the program, instead of evaluated one by one
   std::int64_t recorded_until_ = INT64_MIN;   // the time step of the newest intent of the journal
   std::int64_t complete_until_ = INT64_MIN;   // see expect_positions(); not part of a checkpoint
+  bool has_other_bars_ = false;               // not part of a checkpoint either
   std::int64_t diverged_at_ = INT64_MIN;
   Counts counts_;
   std::shared_ptr<const strategy::AdviceBook> advice_;
