@@ -18,17 +18,19 @@ inline constexpr std::int64_t current_age_ms_max = 2'000;
 inline constexpr std::int64_t outage_alert_after_ms = 5'000;
 
 inline constexpr std::size_t mismatches_listed_max = 20;
+inline constexpr std::size_t prices_listed_max = 20;
 
 struct HealthProblem {
   std::string code{};
-  std::string severity{};  // critical or warning
+  std::string severity{};  // critical or warning; a routine task has info
   std::string text{};      // for operators
-  std::string subject{};   // a strategy, a product or an order; empty: the account
+  std::string subject{};   // a node, a strategy, a product or an order; empty: the account
   std::int64_t since = 0;
+  std::string remedy{};  // if it is empty, problems_of() takes it from remedies.hpp
 
   bool is_critical() const { return severity == "critical"; }
 };
-BOOST_DESCRIBE_STRUCT(HealthProblem, (), (code, severity, text, subject, since))
+BOOST_DESCRIBE_STRUCT(HealthProblem, (), (code, severity, text, subject, since, remedy))
 
 struct CatchUpHealth {
   std::string step{};  // orders, reconciliation, bars or strategies; empty once the account has caught up
@@ -63,6 +65,14 @@ struct MismatchCounts {
 };
 BOOST_DESCRIBE_STRUCT(MismatchCounts, (), (working, pending, missed))
 
+struct PriceHealth {
+  std::string product{};
+  std::string price{};  // empty: none has arrived
+  std::int64_t at = 0;
+  std::string state{};  // current, closed or stale
+};
+BOOST_DESCRIBE_STRUCT(PriceHealth, (), (product, price, at, state))
+
 // The part that only the node that runs the account knows. Times are nanoseconds on the wall clock, and 0 if unknown.
 struct HostedHealth {
   std::string broker = "unknown";  // connected, disconnected or unknown
@@ -77,10 +87,14 @@ struct HostedHealth {
   std::vector<StrategyHealth> strategies{};
   std::vector<MismatchHealth> mismatches{};
   MismatchCounts mismatch_counts{};
+  std::string venue{};
+  std::string mode{};                  // paper, real or dry_run; empty until the account has connected to its venue
+  std::vector<PriceHealth> prices{};   // of the traded products, the stale ones first
+  std::vector<HealthProblem> tasks{};  // wait for an operator, but do not prevent trading
 };
 BOOST_DESCRIBE_STRUCT(HostedHealth, (),
                       (broker, broker_detail, broker_lost_at, clock, stale_products, stale_since, checked_at, problems, catch_up,
-                       strategies, mismatches, mismatch_counts))
+                       strategies, mismatches, mismatch_counts, venue, mode, prices, tasks))
 
 struct ReplicaHealth {
   std::string node;
@@ -115,10 +129,11 @@ struct NodeHealth {
   std::string cluster{};  // empty on a standalone node
   std::vector<ClusterNodeRow> nodes{};
   std::vector<AccountHealth> accounts{};
+  std::vector<HealthProblem> problems{};  // that nodes report about themselves; the subject is the node
 
   const AccountHealth* find(std::string_view account) const;
 };
-BOOST_DESCRIBE_STRUCT(NodeHealth, (), (node, cluster, nodes, accounts))
+BOOST_DESCRIBE_STRUCT(NodeHealth, (), (node, cluster, nodes, accounts, problems))
 
 // Reading ignores unknown keys and keeps the defaults of missing ones, so that nodes of different versions understand each other.
 boost::json::object health_json(const NodeHealth& health);
@@ -126,6 +141,8 @@ NodeHealth health_in(const boost::json::object& response);
 
 // Also covers an account without a leader, and a leader of an earlier release, which lists no problems itself.
 std::vector<HealthProblem> problems_of(const AccountHealth& account);
+// The problems of the nodes, including each one that is unreachable.
+std::vector<HealthProblem> problems_of(const NodeHealth& health);
 
 int catch_up_number(const CatchUpHealth& catch_up);  // from 1 to 4, or 0
 
