@@ -124,16 +124,29 @@ struct ClusterNodeRow {
 };
 BOOST_DESCRIBE_STRUCT(ClusterNodeRow, (), (name, self, reachable, console))
 
+// A child process of tallyd.
+struct ProcessHealth {
+  std::string node{};
+  std::string account{};
+  std::string name{};
+  std::string state{};  // running, restarting, waiting or standby
+  std::string detail{};
+  std::int64_t pid = 0;
+  std::uint64_t restarts = 0;
+};
+BOOST_DESCRIBE_STRUCT(ProcessHealth, (), (node, account, name, state, detail, pid, restarts))
+
 struct NodeHealth {
   std::string node;
   std::string cluster{};  // empty on a standalone node
   std::vector<ClusterNodeRow> nodes{};
   std::vector<AccountHealth> accounts{};
   std::vector<HealthProblem> problems{};  // that nodes report about themselves; the subject is the node
+  std::vector<ProcessHealth> processes{};
 
   const AccountHealth* find(std::string_view account) const;
 };
-BOOST_DESCRIBE_STRUCT(NodeHealth, (), (node, cluster, nodes, accounts, problems))
+BOOST_DESCRIBE_STRUCT(NodeHealth, (), (node, cluster, nodes, accounts, problems, processes))
 
 // Reading ignores unknown keys and keeps the defaults of missing ones, so that nodes of different versions understand each other.
 boost::json::object health_json(const NodeHealth& health);
