@@ -107,7 +107,7 @@ struct FactReported {
 };
 BOOST_DESCRIBE_STRUCT(FactReported, (), (id, account, fact))
 
-// Cancels a scheduled fact, or reverses the rows of a cash fact.
+// Cancels a scheduled fact, or reverses a booked one. ReverseBooking does the same for bookings of every kind.
 struct ReverseFact {
   static constexpr About about{232, 1, Layer::command, "pnl.fact", "key", 4, Speaker::person, 6};
   IdempotencyKey key;
@@ -199,7 +199,7 @@ BOOST_DESCRIBE_STRUCT(ConvertedRow, (), (investor, subscription, before, after, 
 // Positions change without a trade. In a split, every remembered price of the product becomes price x old / new, and the event
 // has a row for each of the product's subscriptions, flat ones included.
 struct PositionsConverted {
-  static constexpr About about{235, 1, Layer::ledger, "pnl.fact", "sequence", all_fields, Speaker::shard, 6};
+  static constexpr About about{235, 2, Layer::ledger, "pnl.fact", "sequence", 16, Speaker::shard, 7, {{{6, 16}}}};
   std::uint64_t sequence = 0;
   std::uint64_t fact = 0;
   FactKind kind = FactKind::split;
@@ -216,10 +216,13 @@ struct PositionsConverted {
   std::vector<ConvertedRow> rows;  // ascending by investor and subscription
   Time at;
   Price mark{};  // of `product` afterwards, for a reader that does not know the time of its own mark; zero: unknown
+  // It takes back all that `fact` did in `product`, even a settlement or a delivery. The lots are restored, a split has the
+  // inverse ratio, no row has a receiver, and a product that had ended can be traded again.
+  bool reversal = false;
 };
 BOOST_DESCRIBE_STRUCT(PositionsConverted, (),
                       (sequence, fact, kind, product, into, currency, new_shares, old_shares, cost_share, price, ended,
-                       effective_at, broker_cash, rows, at, mark))
+                       effective_at, broker_cash, rows, at, mark, reversal))
 
 struct SettledRow {
   InvestorId investor;

@@ -62,14 +62,14 @@ struct FeeBalance {
   Money high_water_mark{};  // zero for a management fee
   Money accrued{};          // exact, and not charged yet. Unless it is a management fee, it falls again if equity does
   Money due{};              // charged, and not paid yet because the investor has no free cash
-  Money charged{};          // by this assessment
+  Money charged{};          // by this assessment; < 0: a reversal has refunded it
   bool operator==(const FeeBalance&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(FeeBalance, (), (investor, kind, source, recipient, rate, high_water_mark, accrued, due, charged))
 
 // flow: a deposit, a withdrawal, or capital that moved into or out of a subscription.
-enum class FeeOccasion : std::uint8_t { day_end, valuation, flow, terms, command };
-BOOST_DESCRIBE_ENUM(FeeOccasion, day_end, valuation, flow, terms, command)
+enum class FeeOccasion : std::uint8_t { day_end, valuation, flow, terms, command, reversal };
+BOOST_DESCRIBE_ENUM(FeeOccasion, day_end, valuation, flow, terms, command, reversal)
 
 // Lists only the balances that changed.
 struct FeesAssessed {

@@ -165,15 +165,16 @@ BOOST_DESCRIBE_ENUM(LedgerReason, deposit, withdrawal, fill, cross, drift)
 // Cash moved into (+) or out of (-) an investor's hands. Recorded for deposits and withdrawals; for fills and crosses
 // it is a row of FillSplit or InternalNettingSettled, expanded on reading.
 struct InvestorLedgerUpdated {
-  static constexpr About about{51, 1, Layer::ledger, "pnl.ledger", "investor key"};
+  static constexpr About about{51, 2, Layer::ledger, "pnl.ledger", "investor key", 6, Speaker::shard, 7, {{{1, 6}}}};
   IdempotencyKey key;
   InvestorId investor;
   std::optional<SubscriptionId> subscription;
   LedgerReason reason = LedgerReason::deposit;
   Money amount;
   Time at{};
+  std::optional<Time> reverses{};  // `at` of a mistaken deposit or withdrawal. This one has its reason and the opposite amount
 };
-BOOST_DESCRIBE_STRUCT(InvestorLedgerUpdated, (), (key, investor, subscription, reason, amount, at))
+BOOST_DESCRIBE_STRUCT(InvestorLedgerUpdated, (), (key, investor, subscription, reason, amount, at, reverses))
 
 // Expanded on reading: the position row of a fill or cross.
 struct PositionUpdated {

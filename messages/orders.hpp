@@ -467,8 +467,8 @@ enum class DriftResolution : std::uint8_t { explained_by_fills, assigned, acknow
 BOOST_DESCRIBE_ENUM(DriftResolution, explained_by_fills, assigned, acknowledged, superseded)
 
 struct DriftResolved {
-  static constexpr About about{136, 4, Layer::ledger, "system.drift", "drift", 10, Speaker::shard, 6,
-                               {{{1, 10}, {1, 11}, {3, 14}}}};
+  static constexpr About about{136, 5, Layer::ledger, "system.drift", "drift", 10, Speaker::shard, 7,
+                               {{{1, 10}, {1, 11}, {3, 14}, {6, 17}}}};
   std::uint64_t drift = 0;
   DriftKind kind = DriftKind::position;
   DriftResolution resolution = DriftResolution::acknowledged;
@@ -486,10 +486,11 @@ struct DriftResolved {
   Ratio contract_size{};
   std::string cash_currency{};  // in which the taker's cash changes, by `amount` or by the notional; empty: the account's
   std::string base_currency{};  // of a currency pair: `quantity` is cash in this currency
+  std::uint64_t reverses = 0;   // the drift whose assignment this one takes back; 0: none
 };
 BOOST_DESCRIBE_STRUCT(DriftResolved, (),
                       (drift, kind, resolution, product, quantity, price, subscription, reason, multiplier, at, key, amount,
-                       currency, investor, contract_size, cash_currency, base_currency))
+                       currency, investor, contract_size, cash_currency, base_currency, reverses))
 
 struct DepositInTransit {
   InvestorId investor;

@@ -8,6 +8,7 @@
 #include "messages/boxed.hpp"
 #include "messages/fees.hpp"
 #include "messages/orders.hpp"
+#include "messages/reversals.hpp"
 #include "messages/solvency.hpp"
 
 namespace tally {
@@ -101,8 +102,8 @@ struct GuardedCommand {
 };
 BOOST_DESCRIBE_STRUCT(GuardedCommand, (), (withdrawal, deposit, ceiling, fees, drift, policy))
 
-enum class TransferKind : std::uint8_t { deposit, withdrawal, leverage, fee_terms, drift_assignment, policy };
-BOOST_DESCRIBE_ENUM(TransferKind, deposit, withdrawal, leverage, fee_terms, drift_assignment, policy)
+enum class TransferKind : std::uint8_t { deposit, withdrawal, leverage, fee_terms, drift_assignment, policy, reversal, charge };
+BOOST_DESCRIBE_ENUM(TransferKind, deposit, withdrawal, leverage, fee_terms, drift_assignment, policy, reversal, charge)
 
 enum class TransferStatus : std::uint8_t {
   announced,  // a deposit
@@ -128,7 +129,7 @@ struct Transfer {
   InvestorId investor;
   Money amount;  // as requested; from `collected` or `confirmed` on, as booked
   std::string payee;
-  std::string reference;
+  std::string reference;  // of a reversal or a charge: its description
   OperatorId requested_by;
   Time requested_at;
   std::string approval_reason;  // why a second operator is needed; empty: none is

@@ -39,7 +39,7 @@
 #include "actors/capital.hpp"
 #include "actors/permanent_dedupe_index.hpp"
 #include "actors/entity.hpp"
-#include "market/lots/lots.hpp"
+#include "market/lots/checkpoints.hpp"
 #include "actors/price_watch.hpp"
 #include "messages/accounting.hpp"
 #include "messages/groups.hpp"
@@ -168,7 +168,7 @@ struct Subscription {
   };
 
   // Stake has the cash, which may be negative while leveraged, and the position, which is the sum of the lots.
-  struct State : Stake, EntryAttempts {
+  struct State : Stake, EntryAttempts, LotCheckpoints {
     InvestorId investor;                   // empty: not added yet
     SignalSourceId source;
     ProductId product;
@@ -306,7 +306,7 @@ BOOST_DESCRIBE_ENUM(Subscription::Stage, none, due, converted)
 BOOST_DESCRIBE_STRUCT(Subscription::LossExit, (), (key, minimum_unit))
 BOOST_DESCRIBE_STRUCT(Subscription::EntryAttempts, (), (pending, failures, deferrals, rolled_expiry, missed, cancelled, rejection))
 // The macro takes no more fields than these.
-BOOST_DESCRIBE_STRUCT(Subscription::State, (Subscription::EntryAttempts),
+BOOST_DESCRIBE_STRUCT(Subscription::State, (Subscription::EntryAttempts, LotCheckpoints),
                       (investor, source, product, terms, version, cash, buffer, position, lots, realized, fees, stop_loss_ratio,
                        stop_alerted, price, price_source, price_at, lot, multiplier, heard, intent, intents, flat_retries,
                        withdrawal, answered, taken, entry, pays_in_kind, dust, rolling, loss_limit, loss_exit, allows_short,

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "actors/capital.hpp"
+#include "actors/treasury/booking_register.hpp"
 #include "actors/treasury/fact_register.hpp"
 #include "actors/treasury/fee_register.hpp"
 #include "actors/treasury/periods.hpp"
@@ -159,6 +160,7 @@ struct TreasuryState {
   std::optional<Time> day_end;   // the next one; none: nothing accrues daily
   bool second_approval = false;  // a higher fee needs a second operator
   WaitingDays waiting{};
+  BookingRegister bookings{};
 
   const SubscriptionBook& book_of(SubscriptionId subscription) const {
     return subscriptions[subscription_index.at(subscription)];
@@ -169,6 +171,6 @@ BOOST_DESCRIBE_STRUCT(TreasuryState, (),
                        interest, awaits_postings, charges_to, accounts, account_index, subscriptions, subscription_index, markets,
                        rates, drifts, replaced, jumps, unverified, stopped, balance_reported, cash_check, flat_debtors, insolvent,
                        flows, payouts, allows_short, allows_credit, permissions_applied, confirmed, facts, fees, periods,
-                       sequence, day_end, second_approval, waiting))
+                       sequence, day_end, second_approval, waiting, bookings))
 
 }  // namespace tally
