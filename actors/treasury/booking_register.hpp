@@ -8,8 +8,10 @@
 
 namespace tally {
 
-inline constexpr std::size_t bookings_kept_max = 1'000;  // of each kind
-inline constexpr std::size_t booking_rows_max = 20'000;  // in those of one kind, apart from the newest
+// The oldest bookings are dropped first, so every booking that follows a kept one is kept too.
+inline constexpr std::size_t bookings_kept_max = 4'000;
+inline constexpr std::size_t booking_rows_max = 100'000;
+inline constexpr std::int64_t booking_age_max_ns = 400 * ns_per_day;
 inline constexpr std::size_t bookings_held_max = 32;
 
 // The sum of a booking's rows for one subscription, or for an investor's unallotted cash.
@@ -49,34 +51,43 @@ struct BookedFee {
 };
 BOOST_DESCRIBE_STRUCT(BookedFee, (), (recipient, rate, high_water_mark, charged, accrued))
 
+using CashPlace = std::pair<InvestorId, SubscriptionId>;
+
 struct Booking {
-  std::uint64_t order = 0;  // among the bookings of all kinds
+  BookingId id{};
   IdempotencyKey key{};
   Time at{};
   std::string currency{};  // of the rows; empty: the account's
-  std::map<std::pair<InvestorId, SubscriptionId>, BookedRow> rows{};
-  std::map<ProductId, BookedMark> marks{};
+  std::map<CashPlace, BookedRow> rows{};
+  std::map<ProductId, BookedMark> marks{};  // of the products in which a fact changed positions
   std::map<FeeScope, BookedFee> fees{};
-  std::map<std::pair<InvestorId, SubscriptionId>, Money> fees_paid{};  // by the place that paid them
-  std::map<InvestorId, Money> interest{};                              // accrued on the booking's cash since the last posting
+  std::map<CashPlace, Money> fees_paid{};
+  Money interest{};  // accrued on a deposit or a withdrawal since
   Boxed<DriftAssignment> drift{};
   std::uint64_t transfer = 0;
-  bool sent = false;  // a withdrawal has left the broker
-  bool reversed = false;
+  bool sent = false;  // an operator has ordered the withdrawal at the broker
+  std::optional<IdempotencyKey> reversed_by{};
 };
 BOOST_DESCRIBE_STRUCT(Booking, (),
-                      (order, key, at, currency, rows, marks, fees, fees_paid, interest, drift, transfer, sent, reversed))
+                      (id, key, at, currency, rows, marks, fees, fees_paid, interest, drift, transfer, sent, reversed_by))
 
+// A serial number orders the bookings of all kinds.
 struct BookingRegister {
   std::uint64_t count = 0;
-  std::map<BookingKind, std::map<std::uint64_t, Booking>> kept{};
-  std::map<BookingKind, std::uint64_t> rows{};  // at least as many as `kept` has
-  std::optional<BookingId> assessing{};         // the booking that the next fee rows belong to
+  std::map<std::uint64_t, Booking> kept{};  // by serial number
+  std::map<BookingId, std::uint64_t> serials{};
+  std::map<BookingKind, std::uint64_t> newest{};     // the highest number of each kind
+  std::uint64_t rows = 0;                            // rows and fees in `kept`
+  std::uint64_t compared = 0;                        // `count` when the broker last reported its balance
+  std::uint64_t assessing = 0;                       // the booking that the next fee payments belong to
+  std::map<InvestorId, std::uint64_t> unassessed{};  // withdrawals whose fee assessment follows
   std::map<std::uint64_t, DriftAssignment> open_drifts{};
   std::vector<BookingHeld> held{};
   std::optional<Money> approval_above{};  // none: second approval is off
-  KeyFingerprints keys{};                 // of reversals, each with its booking
+  KeyFingerprints keys{};                 // of reversals and held charges, each with its content
 };
-BOOST_DESCRIBE_STRUCT(BookingRegister, (), (count, kept, rows, assessing, open_drifts, held, approval_above, keys))
+BOOST_DESCRIBE_STRUCT(BookingRegister, (),
+                      (count, kept, serials, newest, rows, compared, assessing, unassessed, open_drifts, held, approval_above,
+                       keys))
 
 }  // namespace tally
