@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -10,6 +11,8 @@
 
 namespace tally {
 
+class StrategyFileSource;
+
 struct StrategySetting {
   std::string file;                                  // from where the program is started
   std::vector<StrategyBinding> bind;                 // every role of its universe
@@ -17,6 +20,7 @@ struct StrategySetting {
   std::vector<ContractBinding> contracts{};          // of roles that trade contracts: `bind` has their underlying
   std::map<ProductId, std::string> history{};        // price files for the warm-up
   std::uint32_t entry_expiry_bars = 2;               // a pending entry expires this many bars after its own
+  std::shared_ptr<const StrategyFileSource> source{};    // supplies the file from the account's bundle; null: read it from disk
 };
 
 }  // namespace tally
