@@ -126,6 +126,7 @@ std::optional<ClusterSettings> read_cluster_settings(const DataDirectory& data) 
     if (const json::value* reach = row.if_contains("reach"))
       for (const auto& [name, address] : reach->as_object()) settings.reach[name] = std::string(address.as_string());
     if (const json::value* knows = row.if_contains("knows")) settings.knows = knows->to_number<std::uint16_t>();
+    if (const json::value* converted = row.if_contains("converted")) settings.converted = converted->as_bool();
     return settings;
   } catch (const Failure& failed) {
     throw Failure(file.string() + ": " + failed.what());
@@ -147,6 +148,7 @@ void write_cluster_settings(const DataDirectory& data, const ClusterSettings& se
     row["reach"] = std::move(reach);
   }
   if (settings.knows < newest_format) row["knows"] = settings.knows;
+  if (settings.converted) row["converted"] = true;
   write_file_atomically(cluster_file(data), json::serialize(row) + "\n");
 }
 

@@ -35,6 +35,7 @@ struct ClusterSettings {
   std::map<std::string, std::string> reach;  // by name: where this node reaches that one, where it is not the book's address
                                              // (forwarded ports, a drill's proxies)
   std::uint16_t knows = newest_format;       // the newest format that this node says it knows: less, to rehearse an upgrade
+  bool converted = false;                    // from a running single node, whose start command must keep working
 
   const ClusterMember* find(consensus::NodeId id) const;
   const ClusterMember* find(const std::string& name_or_id) const;

@@ -448,6 +448,7 @@ void Replica::send_message(consensus::Message message) {
 
 void Replica::take_role(const consensus::RoleChange& change) {
   if (change.role == Role::leader) {
+    handed_over_ = change.predecessor_stopped;
     if (!settings_.alone) lease_.lead(hands_.clocks(), change.predecessor_stopped);
     return;
   }
@@ -468,7 +469,7 @@ void Replica::tell_leadership() {
   if (leading == told_leading_) return;
   if (told_leading_ != 0) hands_.leadership({false, core_.term(), core_.leader(), std::exchange(lost_because_, "")});
   told_leading_ = leading;
-  if (leading != 0) hands_.leadership({true, leading, core_.self()});
+  if (leading != 0) hands_.leadership({true, leading, core_.self(), "", handed_over_});
 }
 
 void Replica::take_committed() {

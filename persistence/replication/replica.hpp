@@ -32,6 +32,7 @@ struct Leadership {
   consensus::Term term = 0;
   consensus::NodeId leader = consensus::nobody;
   const char* why = "";  // it leads no more: for a person
+  bool handed_over = false;  // it leads because the previous leader stopped acting and transferred the leadership
 };
 
 struct MemberStatus {
@@ -167,6 +168,7 @@ class Replica {
   consensus::Nanoseconds noted_at_ = 0;
   consensus::Term writing_term_ = 0;
   consensus::Term told_leading_ = 0;
+  bool handed_over_ = false;
   const char* lost_because_ = "";
   consensus::Term stood_in_ = 0;                  // asked for votes, or whether it would get them
   Unchained unchained_;
