@@ -6,6 +6,7 @@
 #pragma once
 
 #include "messages/boxed.hpp"
+#include "messages/restatement.hpp"
 #include "messages/solvency.hpp"
 
 namespace tally {
@@ -86,7 +87,7 @@ BOOST_DESCRIBE_STRUCT(FactHolder, (), (investor, subscription, position, weight)
 // ---- commands ----
 // Books a fact, or schedules it if its effective time has not come.
 struct BookFact {
-  static constexpr About about{230, 1, Layer::command, "pnl.fact", "key", 3, Speaker::person, 6};
+  static constexpr About about{230, 2, Layer::command, "pnl.fact", "key", 3, Speaker::person, 7, {{{6, 6}}}};
   IdempotencyKey key;
   OperatorId by;
   Indirect<AccountFact> fact;
@@ -95,8 +96,12 @@ struct BookFact {
   // Written by the command queue for funding: the holders before and after each fill within a minute of the effective time. If
   // the broker's amount does not match `holders`, the first of these that it matches is used.
   std::vector<std::vector<FactHolder>> nearby_holders{};
+  // The rest is written by the command queue too.
+  Boxed<CostPeriod> period{};    // of interest, a borrow fee or an account charge
+  bool undated = false;            // the sender gave no effective time, so a retry has another one
+  std::uint64_t read_through = 0;  // while the command is queued: the last journal entry from which it was completed
 };
-BOOST_DESCRIBE_STRUCT(BookFact, (), (key, by, fact, holders, from_broker, nearby_holders))
+BOOST_DESCRIBE_STRUCT(BookFact, (), (key, by, fact, holders, from_broker, nearby_holders, period, undated, read_through))
 
 // The account's node turns it into BookFact.
 struct FactReported {

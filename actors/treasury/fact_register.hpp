@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include "actors/accounting/drift_dates.hpp"
 #include "actors/key_fingerprints.hpp"
 #include "messages/accounting.hpp"
 
@@ -24,8 +25,9 @@ struct FactRecord {
   std::optional<std::vector<FactHolder>> holders{};
   bool accrued = false;  // as in FactAllocated
   bool paid = false;
+  Boxed<CostPeriod> period{};  // from which the holders' weights were computed. Its changes count as holders
 };
-BOOST_DESCRIBE_STRUCT(FactRecord, (), (key, fact, status, holders, accrued, paid))
+BOOST_DESCRIBE_STRUCT(FactRecord, (), (key, fact, status, holders, accrued, paid, period))
 
 struct ProductFacts {
   std::set<std::uint64_t> numbers;
@@ -58,8 +60,12 @@ struct FactRegister {
   KeyFingerprints reports;   // digests of reports and identities of facts, each with the fact's number
   KeyFingerprints reversed;  // numbers
   std::map<AccrualKey, OpenAccrual> accruals;
+  accounting::DriftDates drift_dates{};
+  Time newest_period{};  // a ledger change before then may restate a fact of any product
 };
-BOOST_DESCRIBE_STRUCT(FactRegister, (), (count, records, by_product, open, holder_count, keys, reports, reversed, accruals))
+BOOST_DESCRIBE_STRUCT(FactRegister, (),
+                      (count, records, by_product, open, holder_count, keys, reports, reversed, accruals, drift_dates,
+                       newest_period))
 
 // Kinds whose allocation is a CashAttributed event.
 constexpr bool is_cash_fact(FactKind kind) { return kind <= FactKind::cash_in_lieu; }

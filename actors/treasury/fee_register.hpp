@@ -4,6 +4,7 @@
 #include <map>
 
 #include "actors/key_fingerprints.hpp"
+#include "messages/delayed_fees.hpp"
 #include "messages/fees.hpp"
 
 namespace tally {
@@ -36,10 +37,11 @@ BOOST_DESCRIBE_STRUCT(InvestorFees, (), (lines, payables))
 struct FeeRegister {
   std::map<FeeScope, FeeTerms> terms;
   std::map<InvestorId, InvestorFees> balances;
-  Time charged_until;    // fee periods that ended by then have been charged
+  Time charged_until;    // fee periods that ended by then have been charged, or are listed in `delayed`
   KeyFingerprints keys;  // of SetFeeTerms and ChargeFees, each with its content
+  std::map<InvestorId, std::vector<DelayedPeriod>> delayed{};
 };
-BOOST_DESCRIBE_STRUCT(FeeRegister, (), (terms, balances, charged_until, keys))
+BOOST_DESCRIBE_STRUCT(FeeRegister, (), (terms, balances, charged_until, keys, delayed))
 
 constexpr bool is_fee(FactKind kind) { return kind >= FactKind::management_fee && kind <= FactKind::provider_share; }
 

@@ -117,6 +117,7 @@ struct OpenPayout {
 BOOST_DESCRIBE_STRUCT(OpenPayout, (), (request, due, hold))
 
 struct TreasuryState {
+  std::uint16_t rules = 1;  // of the last start
   std::string currency;
   Money minimum_unit = one_cent;
   std::optional<InvestorId> guarantor;
@@ -167,7 +168,7 @@ struct TreasuryState {
   }
 };
 BOOST_DESCRIBE_STRUCT(TreasuryState, (),
-                      (currency, minimum_unit, guarantor, price_jump_factor, rate_age_ms_max, mark_age_ms_max, time_zone,
+                      (rules, currency, minimum_unit, guarantor, price_jump_factor, rate_age_ms_max, mark_age_ms_max, time_zone,
                        interest, awaits_postings, charges_to, accounts, account_index, subscriptions, subscription_index, markets,
                        rates, drifts, replaced, jumps, unverified, stopped, balance_reported, cash_check, flat_debtors, insolvent,
                        flows, payouts, allows_short, allows_credit, permissions_applied, confirmed, facts, fees, periods,

@@ -56,6 +56,8 @@ struct ShardOptions {
   bool external_venue = false;
   // Whether a deadline that is due must still wait. It is checked again with the next input or prices. Not for a live clock.
   std::function<bool(const Deadline&)> postpones{};
+  // Updates an input that was completed from the journal, immediately before it is recorded.
+  std::function<void(Message& input)> readmit{};
 };
 
 class Node {
