@@ -36,11 +36,12 @@ enum class FactKind : std::uint8_t {
   // PositionsSettled
   expiry,
   cash_offer,
-  delisting
+  delisting,
+  opening_balance  // only in PositionsConverted, with `lots`. It is no fact that can be booked
 };
 BOOST_DESCRIBE_ENUM(FactKind, dividend, withholding_tax, return_of_capital, funding, borrow_fee, interest, account_charge,
                     broker_fee, cash_in_lieu, conversion, management_fee, performance_fee, provider_share, split, ticker_change,
-                    share_exchange, spin_off, exercise, assignment, expiry, cash_offer, delisting)
+                    share_exchange, spin_off, exercise, assignment, expiry, cash_offer, delisting, opening_balance)
 
 // A fact is identified by its product, kind, currency and effective time. A second report of it can add the broker's amounts.
 struct AccountFact {
@@ -201,6 +202,15 @@ struct ConvertedRow {
 };
 BOOST_DESCRIBE_STRUCT(ConvertedRow, (), (investor, subscription, before, after, receiver, delivered, cash, residual, fee))
 
+// A lot that was bought before Tallystick kept the books.
+struct OpeningLot {
+  Quantity quantity;
+  Money cost;  // signed like the quantity
+  Time opened_at;
+  bool operator==(const OpeningLot&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(OpeningLot, (), (quantity, cost, opened_at))
+
 // Positions change without a trade. In a split, every remembered price of the product becomes price x old / new, and the event
 // has a row for each of the product's subscriptions, flat ones included.
 struct PositionsConverted {
@@ -224,10 +234,11 @@ struct PositionsConverted {
   // It takes back all that `fact` did in `product`, even a settlement or a delivery. The lots are restored, a split has the
   // inverse ratio, no row has a receiver, and a product that had ended can be traded again.
   bool reversal = false;
+  std::vector<OpeningLot> lots{};  // of an opening balance. Its one row pays their market value, and `fact` is 0
 };
 BOOST_DESCRIBE_STRUCT(PositionsConverted, (),
                       (sequence, fact, kind, product, into, currency, new_shares, old_shares, cost_share, price, ended,
-                       effective_at, broker_cash, rows, at, mark, reversal))
+                       effective_at, broker_cash, rows, at, mark, reversal, lots))
 
 struct SettledRow {
   InvestorId investor;

@@ -16,6 +16,7 @@
 //                none of them can free more, the treasury holds a part back, or it is cancelled
 //   clearance    nothing is sold for a withdrawal, and nothing is paid, without the treasury's clearance (payout.hpp)
 //   ceiling      the investor's own commands never take a subscription's terms beyond what an operator allowed (settings.hpp)
+//   currencies   after a payout, the remaining equity is at least the investor's debts in foreign currencies (payout.cpp)
 //   pools        the pools of its groups are parts of the unallotted cash. Only an immediate withdrawal, or a charge that the rest
 //                does not cover, takes from them (groups.cpp)
 #pragma once
@@ -30,13 +31,14 @@
 #include "messages/accounting.hpp"
 #include "messages/groups.hpp"
 #include "messages/holdings.hpp"
+#include "messages/lifecycle.hpp"
 #include "messages/transfers.hpp"
 
 namespace tally {
 
 struct Investor {
   static constexpr EntityKind kind = EntityKind::investor;
-  static constexpr int reducer_version = 7;
+  static constexpr int reducer_version = 8;
   using Inputs = inputs<DepositFunds, WithdrawFunds, AddSubscription, ChangeSubscription, AllotCapital, CapitalReleased,
                         MarkCaptured, FillSplit, InternalNettingSettled, FillCorrected, DriftResolved, SetInvestorCeiling,
                         CancelWithdrawal, PayoutCleared, PayoutHeld, ShortfallUpdated, LossLimitReached, LossLimitClosed,
@@ -56,7 +58,7 @@ struct Investor {
   static constexpr std::int64_t entry_ticks_max = 1'000'000;
   static constexpr std::int64_t patience_ms_max = 86'400'000;
 
-  enum class Asked : std::uint8_t { deposit, withdrawal, subscription, terms, allotment, ceiling, cancellation, group };
+  enum class Asked : std::uint8_t { deposit, withdrawal, subscription, terms, allotment, ceiling, cancellation, group, closing };
 
   // What was asked under a key.
   struct Content {
@@ -125,6 +127,14 @@ struct Investor {
     bool waited = false;    // was held at some time
   };
 
+  // From CloseInvestor to InvestorClosed (closing.cpp).
+  struct Closing {
+    IdempotencyKey key;
+    Money minimum_unit;
+    boost::container::flat_set<SubscriptionId> exiting;
+    std::optional<Money> paid{};  // set when its withdrawal has ended
+  };
+
   struct State {
     Money unallotted;
     Money buffer;                 // the sum of its holdings' shares
@@ -142,6 +152,7 @@ struct Investor {
     boost::container::flat_map<GroupId, Group> groups;
     TransferControl transfer_control = TransferControl::off;
     boost::container::flat_map<ProductId, Time> priced_at{};  // of the captured marks; kept only if there are groups
+    std::optional<Closing> closing{};
   };
 
   // The prices at which equity crosses zero, if it can. The treasury decides on them.
@@ -161,6 +172,9 @@ struct Investor {
   static void decide(const State&, const LossLimitClosed&, const Moment&, Out<Events>&);
   static void decide(const State&, const PositionsConverted&, Row, const Moment&, Out<Events>&);
   static void decide(const State&, const LotsTransferred&, const Moment&, Out<Events>&);
+  static void decide(const State&, const BalancesImported&, Row, const Moment&, Out<Events>&);
+  static void decide(const State&, const CloseInvestor&, const Moment&, Out<Events>&);
+  static void decide(const State&, const SubscriptionExited&, const Moment&, Out<Events>&) {}  // follow_up starts the payout
   static void decide(const State&, const AddGroup&, const Moment&, Out<Events>&);
   static void decide(const State&, const ChangeGroup&, const Moment&, Out<Events>&);
   static void decide(const State&, const SlotUpdated&, const Moment&, Out<Events>&);
@@ -182,6 +196,7 @@ struct Investor {
   static void evolve(State&, const PositionsConverted&, Row);
   static void evolve(State&, const PositionsSettled&, Row);
   static void evolve(State&, const SlotUpdated&);
+  static void evolve(State&, const SubscriptionExited&);
   static void evolve(State& state, const TransferPolicyApplied& applied) { state.transfer_control = applied.policy.control(); }
 
   static void evolve(State&, const InvestorLedgerUpdated&);
@@ -195,6 +210,9 @@ struct Investor {
   static void evolve(State&, const PayoutRequested&);
   static void evolve(State&, const CommandDenied&) {}
   static void evolve(State&, const LotsReceived&) {}
+  static void evolve(State&, const InvestorOpened&) {}
+  static void evolve(State&, const InvestorClosingStarted&);
+  static void evolve(State& state, const InvestorClosed&) { state.closing.reset(); }
   static void evolve(State&, const GroupUpdated&);
   static void evolve(State&, const SlotAssigned&);
   static void evolve(State&, const DeadlineSet&);
@@ -204,7 +222,7 @@ struct Investor {
 
   static State shown(State state);   // for people: as it is, without each old key
 };
-BOOST_DESCRIBE_ENUM(Investor::Asked, deposit, withdrawal, subscription, terms, allotment, ceiling, cancellation, group)
+BOOST_DESCRIBE_ENUM(Investor::Asked, deposit, withdrawal, subscription, terms, allotment, ceiling, cancellation, group, closing)
 BOOST_DESCRIBE_STRUCT(Investor::Content, (), (what, subscription, source, product, amount, immediate, terms, entry, digest))
 BOOST_DESCRIBE_STRUCT(Investor::Holding, (),
                       (source, product, terms, version, allotted, buffer, stake, ceiling, entry, loss_limit, currency,
@@ -213,9 +231,10 @@ BOOST_DESCRIBE_STRUCT(Investor::SlotRequest, (), (subscription, number))
 BOOST_DESCRIBE_STRUCT(Investor::Group, (), (source, slots, timing, minimum_unit, pool, requests, window_end, wait_end, same_open))
 BOOST_DESCRIBE_STRUCT(Investor::Withdrawal, (),
                       (key, asked, minimum_unit, awaited, exhausted, requests, immediate, clearing, waited))
+BOOST_DESCRIBE_STRUCT(Investor::Closing, (), (key, minimum_unit, exiting, paid))
 BOOST_DESCRIBE_STRUCT(Investor::State, (),
                       (unallotted, buffer, holdings, withdrawal, marks, answered, released, leverage_ceiling, risk_ceiling,
-                       queued, insolvent, receivable, payable, groups, transfer_control, priced_at))
+                       queued, insolvent, receivable, payable, groups, transfer_control, priced_at, closing))
 
 // Content::digest of a new subscription, and of a ceiling.
 std::uint64_t digest_of_loss_limit(const std::optional<Money>& level);
@@ -236,6 +255,9 @@ Money virtual_capital(const Investor::State& state);
 
 // The part of that equity that is not paid yet.
 Money receivables(const Investor::State& state);
+
+// The equity that must stay in the account for as long as the investor owes one currency and holds another.
+Money currency_reserve(const Investor::State& state);
 
 // The amount that can be paid at once: unallotted cash and the buffer's whole minimum units, less the investor's own payables, and
 // at most the equity without its receivables. Only an immediate withdrawal may take the groups' pools.

@@ -56,7 +56,7 @@ void schedule_loss_payout(const Moment& moment, Outlet& out) {
 void release_for_loss_limit(const State& state, const Moment& moment, Outlet& out) {
   const bool lot_unknown = state.lot == Quantity{} && !works(state);  // then the book has returned a remainder below one lot
   if (!state.loss_exit || !(is_closed(state) || lot_unknown)) return;
-  const auto& [key, unit] = *state.loss_exit;
+  const auto& [key, unit, closes_investor] = *state.loss_exit;
   const SubscriptionId self(moment.self);
   const Money amount = whole_units(std::min(free_cash(state), std::max(state.cash, Money{})), unit).whole;
   if (amount > Money{}) out(CapitalReleased{key, state.investor, self, amount, true, moment.now});

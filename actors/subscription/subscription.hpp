@@ -154,6 +154,7 @@ struct Subscription {
   struct LossExit {
     IdempotencyKey key;
     Money minimum_unit;
+    bool closes_investor = false;  // the same exit for another cause. The investor then withdraws the cash
   };
 
   // The part of the state that pending_entry.cpp maintains.
@@ -303,7 +304,7 @@ BOOST_DESCRIBE_STRUCT(Subscription::Pair, (), (product, lot))
 BOOST_DESCRIBE_STRUCT(Subscription::Conversion, (), (number, open))
 BOOST_DESCRIBE_STRUCT(Subscription::Slot, (), (group, status, number, granted, minimum_unit))
 BOOST_DESCRIBE_ENUM(Subscription::Stage, none, due, converted)
-BOOST_DESCRIBE_STRUCT(Subscription::LossExit, (), (key, minimum_unit))
+BOOST_DESCRIBE_STRUCT(Subscription::LossExit, (), (key, minimum_unit, closes_investor))
 BOOST_DESCRIBE_STRUCT(Subscription::EntryAttempts, (), (pending, failures, deferrals, rolled_expiry, missed, cancelled, rejection))
 // The macro takes no more fields than these.
 BOOST_DESCRIBE_STRUCT(Subscription::State, (Subscription::EntryAttempts, LotCheckpoints),

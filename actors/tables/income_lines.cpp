@@ -14,6 +14,7 @@ constexpr LineTitle line_titles[] = {
     {LineSection::flows, "Withdrawals", "Withdrawals"},
     {LineSection::trading, "Realized P&L", ""},
     {LineSection::trading, "Change in unrealized P&L", ""},
+    {LineSection::trading, "Less P&L from before the import", "BeforeImport"},
     {LineSection::trading, "FX effect", "Conversion"},
     {LineSection::income, "Dividends", "Dividends"},
     {LineSection::income, "Interest (net)", "Interest"},

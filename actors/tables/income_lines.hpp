@@ -17,6 +17,7 @@ enum class LineKind : std::uint8_t {
   withdrawals,
   realized_pnl,
   unrealized_pnl,
+  gains_before_import,  // negated, because the P&L of imported lots includes them
   fx_effect,
   dividends,
   interest,
@@ -39,10 +40,10 @@ enum class LineKind : std::uint8_t {
   return_of_capital,
   settlement_adjustment
 };
-BOOST_DESCRIBE_ENUM(LineKind, deposits, withdrawals, realized_pnl, unrealized_pnl, fx_effect, dividends, interest, funding,
-                    provider_share_earned, management_fee_earned, performance_fee_earned, commissions, dividends_paid,
-                    withholding_tax, borrow_fees, broker_fees, account_charges, provider_share, management_fee, performance_fee,
-                    adjustments, rounding, return_of_capital, settlement_adjustment)
+BOOST_DESCRIBE_ENUM(LineKind, deposits, withdrawals, realized_pnl, unrealized_pnl, gains_before_import, fx_effect, dividends,
+                    interest, funding, provider_share_earned, management_fee_earned, performance_fee_earned, commissions,
+                    dividends_paid, withholding_tax, borrow_fees, broker_fees, account_charges, provider_share, management_fee,
+                    performance_fee, adjustments, rounding, return_of_capital, settlement_adjustment)
 
 struct LineTitle {
   LineSection section;

@@ -148,6 +148,8 @@ struct TreasuryState {
   std::set<InvestorIndex> insolvent;     // as recorded by ShortfallUpdated
   std::map<InvestorIndex, Money> flows;  // deposits less withdrawals since the oldest open shortfall began
   std::map<InvestorId, OpenPayout> payouts;
+  std::set<InvestorId> opening{};  // from BalancesImported until InvestorOpened
+  KeyFingerprints imports{};       // keys of ImportBalances, each with its content
 
   bool allows_short = true;
   bool allows_credit = true;
@@ -172,6 +174,6 @@ BOOST_DESCRIBE_STRUCT(TreasuryState, (),
                        interest, awaits_postings, charges_to, accounts, account_index, subscriptions, subscription_index, markets,
                        rates, drifts, replaced, jumps, unverified, stopped, balance_reported, cash_check, flat_debtors, insolvent,
                        flows, payouts, allows_short, allows_credit, permissions_applied, confirmed, facts, fees, periods,
-                       sequence, day_end, second_approval, waiting, bookings))
+                       sequence, day_end, second_approval, waiting, bookings, opening, imports))
 
 }  // namespace tally

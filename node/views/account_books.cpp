@@ -199,7 +199,7 @@ std::string AccountBooks::name_of(InvestorId investor, Offset as_of) const {
 
 AccountBooks account_books(const Journal& journal, Symbol account, Symbol venue) {
   auto books =
-      folded<AccountBooks>(journal, account, "books/3", [](AccountBooks& known, const Entry& entry) { known.fold(entry); });
+      folded<AccountBooks>(journal, account, "books/4", [](AccountBooks& known, const Entry& entry) { known.fold(entry); });
   if (venue.empty()) return books;
   using Marks = std::map<ProductId, MarkCaptured>;
   const auto marks = folded<Marks>(journal, venue, "marks/1", [](Marks& known, const Entry& entry) {

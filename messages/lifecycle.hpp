@@ -1,0 +1,122 @@
+// An investor's first and last day: opening balances, and closing. None of these messages moves money. Deposits, allotments,
+// PositionsConverted and withdrawals follow from them.
+#pragma once
+
+#include "messages/accounting.hpp"
+
+namespace tally {
+
+inline constexpr std::size_t opening_rows_max = 2'000;  // keeps the command below the control socket's limit
+
+// One row of the table: cash, a lot, a high-water mark, or several of these.
+struct OpeningRow {
+  static constexpr std::size_t required = 1;  // in JSON
+  InvestorId investor;
+  Money cash{};
+  std::string currency{};  // of the cash; empty: the account's
+  ProductId product{};     // empty: the row has no lot
+  Quantity quantity{};     // < 0: short
+  Price cost{};            // per unit, in the product's currency
+  Time opened_at{};
+  std::optional<Price> price{};   // values the product if the account has no recent mark
+  SubscriptionId subscription{};  // takes over the lot; empty: it is kept outside every strategy
+  std::optional<Money> high_water_mark{};
+  std::optional<Money> total_cost{};  // of the lot, without a sign. It replaces `cost`
+};
+BOOST_DESCRIBE_STRUCT(OpeningRow, (),
+                      (investor, cash, currency, product, quantity, cost, opened_at, price, subscription, high_water_mark,
+                       total_cost))
+
+// ---- commands ----
+// Books what investors already own at the broker. It is denied as a whole if any row is invalid.
+struct ImportBalances {
+  static constexpr About about{450, 1, Layer::command, "pnl.ledger", "key", all_fields, Speaker::person, 7};
+  IdempotencyKey key;
+  OperatorId by;
+  std::vector<OpeningRow> rows;
+};
+BOOST_DESCRIBE_STRUCT(ImportBalances, (), (key, by, rows))
+
+// Deactivates the investor's subscriptions, exits their positions, charges their fees and pays out the rest.
+struct CloseInvestor {
+  static constexpr About about{451, 1, Layer::command, "pnl.ledger", "investor key", 3, Speaker::person, 7};
+  IdempotencyKey key;
+  OperatorId by;
+  InvestorId investor;
+  Money minimum_unit = one_cent;
+};
+BOOST_DESCRIBE_STRUCT(CloseInvestor, (), (key, by, investor, minimum_unit))
+
+// ---- events ----
+// What one subscription takes over. Amounts are in `currency`, except for `capital`.
+struct OpeningHolding {
+  SubscriptionId subscription;
+  ProductId product;
+  std::string currency{};          // empty: the account's
+  std::vector<OpeningLot> lots{};  // oldest first
+  Price price{};
+  Money market_value{};
+  Money foreign_value{};  // of the position and the foreign cash together; zero in the account's currency
+  Money capital{};        // its part of the investor's equity. A margined position has none
+};
+BOOST_DESCRIBE_STRUCT(OpeningHolding, (), (subscription, product, currency, lots, price, market_value, foreign_value, capital))
+
+struct OpeningBalance {
+  InvestorId investor;
+  Money equity{};
+  Money high_water_mark{};  // at least the equity
+  std::vector<OpeningHolding> holdings{};
+};
+BOOST_DESCRIBE_STRUCT(OpeningBalance, (), (investor, equity, high_water_mark, holdings))
+
+// The treasury has accepted and valued the whole table.
+struct BalancesImported {
+  static constexpr About about{452, 1, Layer::system, "pnl.ledger", "key", all_fields, Speaker::shard, 7};
+  IdempotencyKey key;
+  OperatorId by;
+  std::uint64_t digest = 0;          // of the command, to recognize its retry
+  std::vector<OpeningBalance> rows;  // ascending by investor
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(BalancesImported, (), (key, by, digest, rows, at))
+
+// The investor has the equity as cash, and a subscription for each holding. The treasury then books the lots.
+struct InvestorOpened {
+  static constexpr About about{453, 1, Layer::system, "pnl.ledger", "investor key", all_fields, Speaker::shard, 7};
+  IdempotencyKey key;
+  InvestorId investor;
+  OpeningBalance balance;
+};
+BOOST_DESCRIBE_STRUCT(InvestorOpened, (), (key, investor, balance))
+
+struct InvestorClosingStarted {
+  static constexpr About about{454, 1, Layer::system, "pnl.ledger", "investor key", all_fields, Speaker::shard, 7};
+  IdempotencyKey key;
+  OperatorId by;
+  InvestorId investor;
+  std::vector<SubscriptionId> subscriptions;
+  Money minimum_unit = one_cent;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(InvestorClosingStarted, (), (key, by, investor, subscriptions, minimum_unit, at))
+
+// A closing investor's subscription has no position left that can be traded.
+struct SubscriptionExited {
+  static constexpr About about{455, 1, Layer::system, "pnl.ledger", "subscription key", all_fields, Speaker::shard, 7};
+  IdempotencyKey key;
+  InvestorId investor;
+  SubscriptionId subscription;
+};
+BOOST_DESCRIBE_STRUCT(SubscriptionExited, (), (key, investor, subscription))
+
+struct InvestorClosed {
+  static constexpr About about{456, 1, Layer::system, "pnl.ledger", "investor key", all_fields, Speaker::shard, 7};
+  IdempotencyKey key;
+  InvestorId investor;
+  Money paid;
+  Money remaining;  // equity that could not be paid yet, and is still the investor's; < 0: the investor owes it
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(InvestorClosed, (), (key, investor, paid, remaining, at))
+
+}  // namespace tally
