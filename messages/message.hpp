@@ -12,14 +12,20 @@
 #include "messages/accounting.hpp"
 #include "messages/advice.hpp"
 #include "messages/alerts.hpp"
+#include "messages/broker_authorization.hpp"
+#include "messages/bundle.hpp"
 #include "messages/cluster.hpp"
+#include "messages/delayed_fees.hpp"
 #include "messages/fees.hpp"
 #include "messages/groups.hpp"
 #include "messages/holdings.hpp"
 #include "messages/instruments.hpp"
+#include "messages/lifecycle.hpp"
 #include "messages/pending_entries.hpp"
 #include "messages/periods.hpp"
 #include "messages/placements.hpp"
+#include "messages/queued_inputs.hpp"
+#include "messages/reversals.hpp"
 #include "messages/solvency.hpp"
 #include "messages/supervision.hpp"
 #include "messages/transfers.hpp"
@@ -68,6 +74,7 @@ using AnyMessage = std::variant<
     InstrumentResolved, InstrumentRejected, IndicatorUpdated,
     // time and supervision
     DeadlineSet, DeadlineReached, PriceReached, ShardStarted, EntityRestarted, EntityStopped, EntityResumed, InputQuarantined,
+    QueuedInputTaken,
     // a cluster of itself
     LinkReported, ClockReported,
     // solvency
@@ -83,12 +90,18 @@ using AnyMessage = std::variant<
     SetTransferPolicy, AnnounceDeposit, AdvanceTransfer, CancelTransfer, ApprovalRequested, CommandApproved,
     ApprovedWithdrawalDenied, TransferUpdated, TransferPolicyApplied,
     // pending entries
-    PendingEntryCancelled,
     EntryDeferred, EntriesUnblocked, EntriesDue, EntriesCancelled, EntryExpired, EnterLate, LateEntryRequested, LateEntryGranted,
+    PendingEntryCancelled,
     // groups
     AddGroup, ChangeGroup, GroupUpdated, SlotUpdated, SlotAssigned,
+    // late facts and reversals
+    PeriodLedgerRecorded, FeesDelayed, ReverseBooking, BookingReversed, BookingHeld, BookingReleased,
+    // opening balances and closed investors
+    ImportBalances, CloseInvestor, BalancesImported, InvestorOpened, InvestorClosingStarted, SubscriptionExited, InvestorClosed,
+    // configuration
+    BundleContentStored, BundleRecorded,
     // venues
-    VenueConnected, BarQuoted, BarOpened>;
+    VenueConnected, BarQuoted, BarOpened, LiveModeSet, BrokerConnectionAssigned>;
 
 template <class M, class... Alternatives>
 constexpr bool is_alternative(const std::variant<Alternatives...>*) {

@@ -81,9 +81,11 @@ struct BookingHeld {
   std::optional<BookingId> reverses{};
   std::string reason{};
   Boxed<AccountFact> charge{};
-  std::optional<std::vector<FactHolder>> holders{};  // as in BookFact
+  std::optional<std::vector<FactHolder>> holders{};  // these three as in BookFact
+  Boxed<CostPeriod> period{};
+  bool undated = false;
 };
-BOOST_DESCRIBE_STRUCT(BookingHeld, (), (key, by, title, amount, at, reverses, reason, charge, holders))
+BOOST_DESCRIBE_STRUCT(BookingHeld, (), (key, by, title, amount, at, reverses, reason, charge, holders, period, undated))
 
 // The treasury no longer keeps a held booking: it was executed, denied, cancelled or has expired.
 struct BookingReleased {

@@ -22,7 +22,7 @@ namespace tally {
 
 struct Treasury {
   static constexpr EntityKind kind = EntityKind::treasury;
-  static constexpr int reducer_version = 3;
+  static constexpr int reducer_version = 4;
 
   using Inputs =
       inputs<AccountConfigured, ProductDefined, ShardStarted, MarkCaptured, PriceReached, SubscriptionUpdated,

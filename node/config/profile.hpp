@@ -15,6 +15,7 @@
 #include "node/config/feed_setting.hpp"
 #include "node/config/indicator_setting.hpp"
 #include "node/config/paper_settings.hpp"
+#include "node/config/service_settings.hpp"
 #include "node/config/strategy_setting.hpp"
 
 namespace tally {
@@ -113,6 +114,10 @@ struct Profile {
   std::int64_t entry_expiry_ns = 0;         // signals.entryExpiry: how long an outside signal's entry may be pending; 0: off
   std::vector<FeeTerms> fees{};
   std::optional<TransferPolicy> transfers{};  // none: the policy stays as it is
+  ServiceSettings service{};
+  std::map<ProductId, std::string> symbols{};    // at the broker, if they differ from the product's name
+  std::vector<ProductId> incomplete_products{};  // their lot, tick or multiplier is still to come from the broker
+  std::string bundled_models{};                  // the folder with the models of the account's bundle; empty: none
 };
 
 // Throws ProfileError: one line, file:line:column and what to do about it.
