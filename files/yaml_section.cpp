@@ -42,6 +42,7 @@ YamlSection::YamlSection(std::string file, std::string path, YAML::Node node)
 }
 
 bool YamlSection::has(std::string_view key) const {
+  if (recorded_) recorded_->insert(path_of(key));
   return static_cast<bool>(node_[std::string(key)]);
 }
 
@@ -56,7 +57,24 @@ std::vector<std::string> YamlSection::keys() const {
 }
 
 YamlSection YamlSection::section(std::string_view key) {
-  return YamlSection(file_, path_of(key), take(key));
+  return subsection(path_of(key), take(key));
+}
+
+YamlSection YamlSection::optional_section(std::string_view key) {
+  return omits(key) ? subsection(path_of(key), YAML::Node(YAML::NodeType::Map)) : section(key);
+}
+
+YamlSection YamlSection::subsection(std::string path, const YAML::Node& node) const {
+  YamlSection inner(file_, std::move(path), node);
+  inner.recorded_ = recorded_;
+  return inner;
+}
+
+// An omitted key is still known, so that finish() can suggest it.
+bool YamlSection::omits(std::string_view key) {
+  if (has(key)) return false;
+  known_.emplace_back(key);
+  return true;
 }
 
 std::vector<YamlSection> YamlSection::list(std::string_view key) {
@@ -64,7 +82,7 @@ std::vector<YamlSection> YamlSection::list(std::string_view key) {
   if (!node.IsSequence()) refuse_at(node.Mark(), path_of(key) + " must be a list");
   std::vector<YamlSection> sections;
   for (const YAML::Node& element : node)
-    sections.emplace_back(file_, path_of(key) + '[' + std::to_string(sections.size()) + ']', element);
+    sections.push_back(subsection(path_of(key) + '[' + std::to_string(sections.size()) + ']', element));
   return sections;
 }
 
@@ -85,6 +103,7 @@ void YamlSection::refuse(std::string_view key, const std::string& what) const {
 // A misspelt key is both unknown and missing: the spelling is the better message.
 YAML::Node YamlSection::take(std::string_view key) {
   known_.emplace_back(key);
+  if (recorded_) recorded_->insert(path_of(key));
   const YAML::Node node = node_[known_.back()];
   if (node) return node;
   for (const auto& pair : node_) {

@@ -1,4 +1,4 @@
-// Reads a YAML mapping whose keys are all known and all present.
+// Reads a YAML mapping whose keys are all known.
 //
 // Promises: every key is asked for or refused; every error says file:line:column, the path of the key, what is wrong, and
 // for an unknown key the known one that looks most like it. Values are read from their text, so that a decimal never
@@ -56,12 +56,43 @@ class YamlSection {
     });
   }
 
+  // Leaves `field` unchanged, and returns false, if the key is omitted.
+  template <class T>
+  bool optional(std::string_view key, T& field) {
+    if (omits(key)) return false;
+    field = value<T>(key);
+    return true;
+  }
+
+  template <class T>
+  bool optional(std::string_view key, T& field, std::type_identity_t<T> least, std::type_identity_t<T> most) {
+    if (!optional(key, field)) return false;
+    if (least <= field && field <= most) return true;
+    if constexpr (shape::Number<T>) refuse(key, "must be between " + std::to_string(least) + " and " + std::to_string(most));
+    else refuse(key, "must be between " + least.text() + " and " + most.text());
+  }
+
+  // Like fill(), but the field of an omitted key keeps its value.
+  template <shape::Described T>
+  void fill_optional(T& out, const std::set<std::string_view>& except = {}) {
+    shape::for_each_member<T>([&](auto member) {
+      if (!except.contains(member.name)) optional(camel_case(member.name), out.*(member.pointer));
+    });
+  }
+
+  YamlSection optional_section(std::string_view key);  // empty if the key is omitted
+
+  // From now on, this section and its subsections add the path of every key that a reader looks for to `paths`.
+  void record_keys(std::set<std::string>& paths) { recorded_ = &paths; }
+
   // Throws on the first key that was not asked for.
   void finish() const;
 
   [[noreturn]] void refuse(std::string_view key, const std::string& what) const;
 
  private:
+  bool omits(std::string_view key);
+  YamlSection subsection(std::string path, const YAML::Node& node) const;
   YAML::Node take(std::string_view key);
   std::string text(const YAML::Node& node, std::string_view key, const char* wanted) const;
   [[noreturn]] void refuse_at(const YAML::Mark& mark, const std::string& what) const;
@@ -74,6 +105,7 @@ class YamlSection {
   std::string path_;
   YAML::Node node_;
   std::vector<std::string> known_;
+  std::set<std::string>* recorded_ = nullptr;
 };
 
 namespace yaml_text {
@@ -122,7 +154,7 @@ void YamlSection::read(const YAML::Node& node, std::string_view key, T& out) con
     }
   } else {
     static_assert(Described<T>);
-    YamlSection inner(file_, path_of(key), node);
+    YamlSection inner = subsection(path_of(key), node);
     inner.fill(out);
     inner.finish();
   }
