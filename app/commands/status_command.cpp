@@ -1,72 +1,115 @@
 #include "app/commands/status_command.hpp"
 
+#include <algorithm>
 #include <boost/json.hpp>
+#include <iomanip>
 #include <iostream>
 
-#include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
+#include "node/access/node_access.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/health.hpp"
 
 namespace tally {
 namespace {
 
-void print_strategy_states(const CommandLine& line, const HostedHealth& hosted) {
-  if (hosted.strategies.empty()) return;
-  Table table({{"STRATEGY"}, {"STATE"}, {"LAST BAR"}, {"DETAIL"}});
+constexpr std::size_t status_rows_max = 5;  // of one heading or one problem code
+
+void print_status_rows(const char* heading, const std::vector<std::string>& rows) {
+  constexpr int heading_width = 12;
+  for (std::size_t i = 0; i < rows.size() && i <= status_rows_max; ++i)
+    std::cout << std::left << std::setw(heading_width) << (i == 0 ? heading : "")
+              << (i < status_rows_max ? rows[i] : "... (--json lists more)") << '\n';
+}
+
+std::string whole_second_text(std::int64_t ns) { return iso_time(Time{ns - ns % ns_per_s}); }
+
+std::string trading_mode_text(const std::string& mode) {
+  if (mode == "paper") return ", paper trading";
+  if (mode == "real") return ", REAL MONEY";
+  return mode == "dry_run" ? ", dry run (no orders are sent)" : "";
+}
+
+std::string node_roles_text(const NodeHealth& health, const AccountHealth& account) {
+  std::string text;
+  for (const ClusterNodeRow& node : health.nodes) {
+    const auto replica = std::ranges::find(account.replicas, node.name, &ReplicaHealth::node);
+    const std::string role = !node.reachable ? "UNREACHABLE" : replica == account.replicas.end() ? "unknown" : replica->role;
+    text.append(text.empty() ? "" : ", ").append(node.name).append(" (").append(role).append(")");
+  }
+  return text;
+}
+
+void print_account_summary(const NodeHealth& health, const AccountHealth& account) {
+  const HostedHealth& hosted = account.hosted;
+  std::vector<std::string> prices, strategies, positions, processes;
+  for (const PriceHealth& row : hosted.prices)
+    prices.push_back(row.product + (row.price.empty() ? ": none yet"
+                                                      : ' ' + row.price + " at " + whole_second_text(row.at) + ", " + row.state));
   for (const StrategyHealth& row : hosted.strategies)
-    table.row({row.strategy, row.state, row.evaluated_through == 0 ? "-" : iso_time(Time{row.evaluated_through}), row.detail});
-  std::cout << '\n';
-  print(line, {}, table);
+    strategies.push_back(row.strategy + ": " + (row.state == "warming_up" ? row.detail : row.state) +
+                         (row.evaluated_through == 0 ? "" : ", last bar " + whole_second_text(row.evaluated_through)));
+  for (const MismatchHealth& row : hosted.mismatches)
+    positions.push_back(row.subscription + ": " + row.status + ", " + row.reason);
+  for (const ProcessHealth& row : health.processes)
+    if (!row.detail.empty() && (row.account.empty() || row.account == account.account))
+      processes.push_back(row.name + " on " + row.node + ": " + row.state + ", " + row.detail);
+  print_status_rows("Account", {account.account + trading_mode_text(hosted.mode)});
+  print_status_rows("Nodes", {node_roles_text(health, account)});
+  print_status_rows("Broker", {hosted.venue + (hosted.venue.empty() ? "" : ", ") + hosted.broker});
+  print_status_rows("Processes", processes);
+  print_status_rows("Prices", prices);
+  print_status_rows("Strategies", strategies);
+  print_status_rows("Mismatches", positions);
 }
 
-void print_differing_positions(const CommandLine& line, const HostedHealth& hosted) {
-  if (hosted.mismatches.empty()) return;
-  Table table({{"SUBSCRIPTION"}, {"PRODUCT"}, {"STATUS"}, {"REASON"}});
-  for (const MismatchHealth& row : hosted.mismatches) table.row({row.subscription, row.product, row.status, row.reason});
-  const MismatchCounts& counts = hosted.mismatch_counts;
-  std::cout << "\nPositions that differ from their source: " << counts.working + counts.pending + counts.missed
-            << " (see `tally subscription mismatches`)\n";
-  print(line, {}, table);
+void print_with_remedies(const char* heading, const std::vector<HealthProblem>& problems) {
+  if (!problems.empty()) std::cout << '\n' << heading << '\n';
+  std::map<std::string, std::size_t> counts;
+  for (const HealthProblem& problem : problems) {
+    const std::size_t before = counts[problem.code]++;
+    if (before == status_rows_max) std::cout << "  ... (--json lists more of " << problem.code << ")\n";
+    if (before >= status_rows_max) continue;
+    std::cout << "  " << problem.severity << ' ' << problem.code << ": " << problem.text << '\n';
+    if (!problem.remedy.empty()) std::cout << "    -> " << problem.remedy << '\n';
+  }
 }
 
-void print_account_health(const CommandLine& line, const AccountHealth& account) {
-  std::cout << "Account " << account.account << ": leader " << (account.leader.empty() ? "none" : account.leader) << ", broker "
-            << account.hosted.broker << '\n';
-  if (account.hosted.problems.empty()) std::cout << "No problems.\n";
-  for (const HealthProblem& problem : account.hosted.problems)
-    std::cout << problem.severity << ' ' << problem.code << ": " << problem.text << '\n';
-  print_strategy_states(line, account.hosted);
-  print_differing_positions(line, account.hosted);
+bool has_something_wrong(const AccountHealth& account) {
+  return !account.hosted.problems.empty() ||
+         std::ranges::any_of(account.hosted.tasks, [](const HealthProblem& task) { return task.severity != "info"; });
 }
 
-void print_node_health(const CommandLine& line, bool check) {
-  ControlClient node = running_node(data_directory(line.where), "nothing is traded. Start tallyd");
+void print_node_health(CommandLine& line) {
+  ControlClient node = running_node(data_directory(line.where), "nothing is traded here. Start tallyd");
   NodeHealth health = health_in(node.ask({{"op", "health"}}));
   const std::string wanted = line.where.account.value_or("");
   if (!wanted.empty()) std::erase_if(health.accounts, [&](const AccountHealth& account) { return account.account != wanted; });
   if (health.accounts.empty())
     throw NotFound("the node has no account" + (wanted.empty() ? "" : " '" + wanted + "'") + ". Check --data and --account");
-  std::size_t problems = 0;
-  for (AccountHealth& account : health.accounts) {
-    account.hosted.problems = problems_of(account);
-    problems += account.hosted.problems.size();
-    if (!line.json) print_account_health(line, account);
+  health.problems = problems_of(health);
+  for (AccountHealth& account : health.accounts) account.hosted.problems = problems_of(account);
+  if (!health.problems.empty() || std::ranges::any_of(health.accounts, has_something_wrong)) line.exit_code = exit_differs;
+  if (line.json) return print_json(health_json(health));
+  for (const AccountHealth& account : health.accounts) {
+    if (&account != &health.accounts.front()) std::cout << '\n';
+    print_account_summary(health, account);
+    print_with_remedies("Problems", account.hosted.problems);
+    print_with_remedies("Waiting for an operator", account.hosted.tasks);
   }
-  if (line.json) print_json(health_json(health));
-  if (check && problems > 0) throw Damaged("problems found: " + std::to_string(problems));
+  print_with_remedies("Problems of the nodes", health.problems);
+  if (line.exit_code == exit_done) std::cout << "\nNo problems.\n";
 }
 
 }  // namespace
 
 void add_account_status_command(Command app, CommandLine& line) {
-  const auto check = std::make_shared<bool>(false);
-  Command command = add_account_command(
-      app, "status",
-      "Show what prevents trading, the progress of catch-up and warm-up, and the positions that differ from their source", line);
-  command.example("tally status");
-  command.add_flag("--check", *check, "Exit with status 6 if there is a problem");
-  command.callback([&line, check] { print_node_health(line, *check); });
+  add_account_command(app, "status",
+                      "Show whether everything works, and what to do if not. It covers the nodes, the broker, prices, strategies "
+                      "and everything that waits for an operator. Exits with code 6 if something is wrong.",
+                      line)
+      .example("tally status")
+      .callback([&line] { print_node_health(line); });
 }
 
 }  // namespace tally

@@ -24,6 +24,7 @@ const status_timeout_ms = 6000; // the server sends its status every two seconds
 const labels: Record<string, string> = {
   DISCONNECTED: 'Disconnected',
   NODE_UNREACHABLE: 'Node down',
+  NODE_LOST: 'Node lost',
   NO_LEADER: 'No leader',
   CATCHING_UP: 'Catching up',
   BROKER_DISCONNECTED: 'Broker disconnected',

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/risk_authority/scopes.hpp"
+#include "node/core/remedies.hpp"
 
 namespace tally {
 namespace {
@@ -32,18 +33,35 @@ std::string public_problem_text(const std::string& code) {
   return "Some entries and exits of this account may be delayed.";
 }
 
+StatusProblem detailed_problem(const HealthProblem& problem) {
+  const Severity severity = problem.is_critical()        ? Severity::critical
+                            : problem.severity == "info" ? Severity::info
+                                                         : Severity::warning;
+  return {problem.code, severity, problem.text, time_if_known(problem.since), problem.remedy};
+}
+
+void add_node_problems_and_remedies(AccountStatus& status, const NodeStatus& node) {
+  for (StatusProblem& problem : status.problems)
+    if (!problem.remedy) problem.remedy = remedy_for(problem.code, "");
+  if (!node.reachable) return;
+  for (const HealthProblem& problem : problems_of(*node.health)) status.problems.push_back(detailed_problem(problem));
+}
+
 void add_hosted_problems(AccountStatus& status, const AccountHealth& health, bool detailed) {
   status.broker = health.hosted.broker;
   status.clock = health.hosted.clock;
   for (const HealthProblem& problem : problems_of(health)) {
     // add_trading_problems() takes these from the mirror, which also knows whom they concern.
     if (problem.code == "TRADING_HALTED" || problem.code == "ACTOR_STOPPED" || problem.code == "NOT_RECONCILED") continue;
-    std::string text = detailed ? problem.text : public_problem_text(problem.code);
-    if (text.empty() || std::ranges::count(status.problems, text, &StatusProblem::text) > 0) continue;
-    status.problems.push_back({problem.code, problem.is_critical() ? Severity::critical : Severity::warning, std::move(text),
-                               time_if_known(problem.since)});
+    StatusProblem shown = detailed_problem(problem);
+    if (!detailed) shown = {shown.code, shown.severity, public_problem_text(problem.code), shown.since};
+    if (!shown.text.empty() && std::ranges::count(status.problems, shown.text, &StatusProblem::text) == 0)
+      status.problems.push_back(std::move(shown));
   }
+  if (!health.hosted.mode.empty()) status.mode = health.hosted.mode;
   if (!detailed) return;
+  status.tasks.emplace();
+  for (const HealthProblem& task : health.hosted.tasks) status.tasks->push_back(detailed_problem(task));
   if (!health.hosted.catch_up.step.empty()) status.catch_up = health.hosted.catch_up;
   status.strategies.emplace();
   for (const StrategyHealth& row : health.hosted.strategies)
@@ -101,6 +119,7 @@ AccountStatus account_status(const Mirrors& mirrors, const NodeStatus& node, Sym
   }
   if (mirror.trading) status.prices_at = mirror.trading->prices_at;
   if (mirror.trading) add_trading_problems(status, *mirror.trading, who);
+  if (sees_everything(who)) add_node_problems_and_remedies(status, node);
   std::ranges::stable_sort(status.problems, std::greater(), &StatusProblem::severity);
   return status;
 }

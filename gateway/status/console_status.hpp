@@ -14,8 +14,9 @@ struct StatusProblem {
   Severity severity = Severity::critical;
   std::string text;
   std::optional<Time> since{};
+  std::optional<std::string> remedy{};  // only for operators and auditors
 };
-BOOST_DESCRIBE_STRUCT(StatusProblem, (), (code, severity, text, since))
+BOOST_DESCRIBE_STRUCT(StatusProblem, (), (code, severity, text, since, remedy))
 
 // StrategyHealth without its last bar, which would change the status with every bar.
 struct StrategyCondition {
@@ -37,14 +38,16 @@ struct AccountStatus {
   std::optional<Time> prices_at{};
   bool halted = false;
   std::vector<StatusProblem> problems{};  // worst first
+  std::optional<std::string> mode{};      // paper, real or dry_run
   // Only for operators and auditors.
   std::optional<CatchUpHealth> catch_up{};
   std::optional<std::vector<StrategyCondition>> strategies{};
   std::optional<MismatchCounts> mismatches{};
+  std::optional<std::vector<StatusProblem>> tasks{};
 };
 BOOST_DESCRIBE_STRUCT(AccountStatus, (),
-                      (account, leader, current, age_ms, broker, clock, prices_at, halted, problems, catch_up, strategies,
-                       mismatches))
+                      (account, leader, current, age_ms, broker, clock, prices_at, halted, problems, mode, catch_up, strategies,
+                       mismatches, tasks))
 
 struct ConsoleStatus {
   std::string node;

@@ -5,6 +5,8 @@
 #include <boost/json.hpp>
 #include <boost/mp11/algorithm.hpp>
 
+#include "node/core/remedies.hpp"
+
 namespace tally {
 namespace {
 
@@ -50,6 +52,26 @@ void read_health_value(const boost::json::value& json, T& value) {
   }
 }
 
+std::vector<HealthProblem> account_problems(const AccountHealth& account) {
+  if (account.leader.empty()) return {{"NO_LEADER", "critical", no_leader_text(account), "", account.leader_lost_at}};
+  const HostedHealth& hosted = account.hosted;
+  if (!hosted.problems.empty()) return hosted.problems;
+  std::vector<HealthProblem> problems;
+  if (hosted.clock.empty())
+    problems.push_back({"STATUS_UNKNOWN", "warning", "The account's leader has not reported its status."});
+  if (hosted.broker == "disconnected")
+    problems.push_back({"BROKER_DISCONNECTED", "critical", broker_lost_text(hosted), "", hosted.broker_lost_at});
+  if (!hosted.stale_products.empty())
+    problems.push_back({"PRICES_STALE", "warning", stale_prices_text(hosted), "", hosted.stale_since});
+  return problems;
+}
+
+std::vector<HealthProblem> with_remedies(std::vector<HealthProblem> problems) {
+  for (HealthProblem& problem : problems)
+    if (problem.remedy.empty()) problem.remedy = remedy_for(problem.code, problem.subject);
+  return problems;
+}
+
 }  // namespace
 
 const AccountHealth* NodeHealth::find(std::string_view account) const {
@@ -65,18 +87,15 @@ NodeHealth health_in(const boost::json::object& response) {
   return health;
 }
 
-std::vector<HealthProblem> problems_of(const AccountHealth& account) {
-  if (account.leader.empty()) return {{"NO_LEADER", "critical", no_leader_text(account), "", account.leader_lost_at}};
-  const HostedHealth& hosted = account.hosted;
-  if (!hosted.problems.empty()) return hosted.problems;
+std::vector<HealthProblem> problems_of(const AccountHealth& account) { return with_remedies(account_problems(account)); }
+
+std::vector<HealthProblem> problems_of(const NodeHealth& health) {
   std::vector<HealthProblem> problems;
-  if (hosted.clock.empty())
-    problems.push_back({"STATUS_UNKNOWN", "warning", "The account's leader has not reported its status."});
-  if (hosted.broker == "disconnected")
-    problems.push_back({"BROKER_DISCONNECTED", "critical", broker_lost_text(hosted), "", hosted.broker_lost_at});
-  if (!hosted.stale_products.empty())
-    problems.push_back({"PRICES_STALE", "warning", stale_prices_text(hosted), "", hosted.stale_since});
-  return problems;
+  for (const ClusterNodeRow& node : health.nodes)
+    if (!node.reachable)
+      problems.push_back({"NODE_LOST", "warning", "Node " + node.name + " is unreachable, so it cannot take over.", node.name});
+  problems.insert(problems.end(), health.problems.begin(), health.problems.end());
+  return with_remedies(std::move(problems));
 }
 
 int catch_up_number(const CatchUpHealth& catch_up) {

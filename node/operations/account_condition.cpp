@@ -7,6 +7,7 @@
 #include "actors/risk_authority/scopes.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "messages/shape.hpp"
+#include "node/operations/operator_tasks.hpp"
 #include "node/views/position_mismatches.hpp"
 
 namespace tally {
@@ -23,8 +24,7 @@ void add_risk_problems(const RiskState& risk, std::vector<HealthProblem>& proble
     if (state.drift == Quantity{}) continue;
     const std::string name(product.text());
     problems.push_back({"DRIFT_OPEN", "warning",
-                        "The broker's position in " + name +
-                            " differs from the books, so entries are denied and exits may wait. See `tally drift list`.",
+                        "The broker's position in " + name + " differs from the books, so entries are denied and exits may wait.",
                         name});
   }
 }
@@ -35,8 +35,7 @@ void add_order_problems(const BrokerSessionState& session, std::vector<HealthPro
     const std::string name(id.text());
     problems.push_back({"ORDER_IN_DOUBT", "critical",
                         "The outcome of order " + name + " is unknown, so further orders in " +
-                            std::string(order.batch.product.text()) +
-                            " wait. If this lasts, look the order up at the broker and see `tally broker resolve --help`.",
+                            std::string(order.batch.product.text()) + " wait.",
                         name});
   }
 }
@@ -83,6 +82,7 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account) 
   if (const std::size_t stopped = reading.core().stopped.size(); stopped > 0)
     condition.problems.push_back({"ACTOR_STOPPED", "critical", stopped_actors_text(stopped)});
   add_mismatches(reading, reading.state<RiskAuthority>(account), condition);
+  condition.tasks = account_tasks(reading, account, condition.mismatch_counts);
   return condition;
 }
 

@@ -20,6 +20,7 @@ struct AccountCondition {
   MismatchCounts mismatch_counts{};
   std::vector<std::string> unprotected{};  // subscriptions that keep a position against their source's direction
   std::set<ProductId> failed_exits{};
+  std::vector<HealthProblem> tasks{};
 };
 
 // Replays the journal from its last snapshot.

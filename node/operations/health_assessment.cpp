@@ -97,20 +97,12 @@ void add_strategy_health(const HealthObservations& seen, const StrategyProgress&
 
 HealthProblem missing_strategy_problem(const std::string& name) {
   return {"STRATEGY_MISSING", "critical",
-          "Strategy " + name +
-              " no longer runs, so no stop-loss protects the positions that follow it. Restore it under that name, or run `tally "
-              "flatten --source " +
-              name + "`.",
-          name};
+          "Strategy " + name + " no longer runs, so no stop-loss protects the positions that follow it.", name};
 }
 
 HealthProblem unprotected_position_problem(const std::string& name) {
   return {"POSITION_UNPROTECTED", "critical",
-          "Subscription " + name +
-              " holds a position that its source does not, so no stop-loss protects it. To close it, run `tally flatten "
-              "--subscription " +
-              name + "`.",
-          name};
+          "Subscription " + name + " holds a position that its source does not, so no stop-loss protects it.", name};
 }
 
 void add_stuck_products(const HealthObservations& seen, HostedHealth& health) {
@@ -132,11 +124,30 @@ void add_stuck_products(const HealthObservations& seen, HostedHealth& health) {
   }
 }
 
+void add_price_rows(const HealthObservations& seen, HostedHealth& health) {
+  for (const ProductId product : seen.account.traded) {
+    if (seen.account.ended.contains(product)) continue;
+    const std::vector<MarketClosure> closures = seen.market.closures(product);
+    const bool stale = seen.live_clock && has_stale_price(seen, product);
+    const bool closed = !closures.empty() && is_closed(closures.back(), seen.now);
+    const auto mark = seen.market.mark(product);
+    const char* state = stale ? "stale" : closed ? "closed" : "current";
+    health.prices.push_back({std::string(product.text()), mark ? mark->price.text() : "", mark ? mark->at.ns : 0, state});
+    if (stale) health.stale_products.emplace_back(product.text());
+  }
+  std::ranges::sort(health.stale_products);
+  std::ranges::sort(health.prices, {}, [](const PriceHealth& row) { return std::pair(row.state != "stale", row.product); });
+  health.prices.resize(std::min(health.prices.size(), prices_listed_max));
+}
+
 }  // namespace
 
 HostedHealth assess_health(const HealthObservations& seen) {
   HostedHealth health{seen.broker.connection, seen.broker.detail};
   health.clock = seen.live_clock ? "live" : "backtest";
+  health.venue = seen.venue;
+  if (seen.simulated) health.mode = seen.broker.dry_run ? "dry_run" : *seen.simulated ? "paper" : "real";
+  health.tasks = seen.account.tasks;
   health.catch_up = catch_up_of(seen);
   health.mismatches = seen.account.mismatches;
   health.mismatch_counts = seen.account.mismatch_counts;
@@ -147,8 +158,7 @@ HostedHealth assess_health(const HealthObservations& seen) {
         {"ACCOUNT_CATCHING_UP", "warning",
          "The account is catching up: " + catch_up_text(health.catch_up) + ". Signals and stop-losses may be delayed."});
   if (seen.broker.dry_run)
-    health.problems.push_back(
-        {"DRY_RUN", "warning", "The broker process sends no orders, not even exits. To trade, start it with --live."});
+    health.problems.push_back({"DRY_RUN", "warning", "The broker process sends no orders, not even exits."});
   for (const StrategyProgress& strategy : seen.strategies) add_strategy_health(seen, strategy, health);
   for (const SignalSourceId former : seen.former_strategies)
     if (seen.account.holding_sources.contains(former))
@@ -156,10 +166,7 @@ HostedHealth assess_health(const HealthObservations& seen) {
   if (seen.live_clock)
     for (const std::string& name : seen.account.unprotected) health.problems.push_back(unprotected_position_problem(name));
   add_stuck_products(seen, health);
-  for (const ProductId product : seen.account.traded)
-    if (seen.live_clock && !seen.account.ended.contains(product) && has_stale_price(seen, product))
-      health.stale_products.emplace_back(product.text());
-  std::ranges::sort(health.stale_products);
+  add_price_rows(seen, health);
   if (!health.stale_products.empty()) health.problems.push_back({"PRICES_STALE", "warning", stale_prices_text(health)});
   health.problems.insert(health.problems.end(), seen.account.problems.begin(), seen.account.problems.end());
   return health;

@@ -22,6 +22,8 @@ struct HealthObservations {
   Time started_at{};
   Time now{};
   std::set<SignalSourceId> former_strategies{};  // that once ran on the account, and were renamed or removed
+  std::string venue{};
+  std::optional<bool> simulated{};  // none: the account has never connected
 };
 
 // Leaves out the times since which each problem has lasted.

@@ -4,6 +4,7 @@
 
 #include "actors/host/live/shifted_clock.hpp"
 #include "node/marks/live_marks.hpp"
+#include "node/operations/operator_tasks.hpp"
 #include "node/storage/starting_point.hpp"
 #include "node/strategies/strategy_runner.hpp"
 
@@ -64,6 +65,8 @@ HealthObservations HealthMonitor::initial_observations() const {
   HealthObservations seen{node_.market(), condition_};
   if (!node_.venue_is_remote()) seen.broker.connection = "connected";
   seen.live_clock = node_.time().mode() == TimeAuthority::Mode::live;
+  seen.venue = node_.profile().venue.venue.text();
+  seen.simulated = node_.venue_connected() ? node_.venue_is_simulated() : fold_.simulated();
   seen.started_at = started_at_;
   seen.now = node_.time().now();
   return seen;
@@ -83,11 +86,14 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
   refresh_condition();
   seen.knows_hours = node_.live_marks() && node_.live_marks()->quotes().is_supported();
   if (seen.knows_hours && seen.bars.interval.empty()) quote_products_without_bars();
-  return assess_health(seen);
+  HostedHealth health = assess_health(seen);
+  add_alert_tasks(fold_.open_alerts(), health);
+  return health;
 }
 
 void HealthMonitor::refresh_condition() {
   const Offset committed = node_.journal().committed(node_.account());
+  fold_.advance(node_.journal(), node_.account());
   const auto began = Clock::now();
   if (committed == condition_as_of_ || (began < refresh_not_before_ && !clock_is_shifted())) return;
   condition_ = read_account_condition(node_.journal(), node_.account());

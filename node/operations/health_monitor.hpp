@@ -9,6 +9,7 @@
 #include "node/account/account_node.hpp"
 #include "node/operations/health_assessment.hpp"
 #include "node/operations/problem_tracker.hpp"
+#include "node/operations/status_fold.hpp"
 
 namespace tally {
 
@@ -41,6 +42,7 @@ class HealthMonitor {
   ProblemTracker tracker_;
   Time broker_alerts_until_ = wall_clock() + -60 * ns_per_s;  // the broker process's alerts up to this time are not forwarded
   std::optional<std::set<SignalSourceId>> recorded_strategies_;
+  StatusFold fold_;
   AccountCondition condition_;
   Offset condition_as_of_ = 0;
   Clock::time_point refresh_not_before_{};

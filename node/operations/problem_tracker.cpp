@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/core/remedies.hpp"
+
 namespace tally {
 namespace {
 
@@ -35,6 +37,11 @@ const ProblemAlert* alert_of_problem(std::string_view code) {
   return found == std::end(problem_alerts) ? nullptr : found;
 }
 
+std::string text_with_remedy(const HealthProblem& problem) {
+  return problem.text + (problem.text.ends_with('.') ? " " : ". ") +
+         (problem.remedy.empty() ? remedy_for(problem.code, problem.subject) : problem.remedy);
+}
+
 }  // namespace
 
 std::vector<AlertTriggered> ProblemTracker::update(HostedHealth& health, Time now) {
@@ -54,7 +61,7 @@ std::vector<AlertTriggered> ProblemTracker::update(HostedHealth& health, Time no
     if (alert->becomes_critical) problem.severity = "critical";
     if (!std::exchange(tracked.alerted, true))
       alerts.push_back({RuleId(problem.code), problem.is_critical() ? Severity::critical : Severity::warning, problem.subject,
-                        problem.text, now});
+                        text_with_remedy(problem), now});
   }
   for (const auto& [key, tracked] : before)
     if (const ProblemAlert* alert = alert_of_problem(key.first); alert && tracked.alerted && !tracked_.contains(key))

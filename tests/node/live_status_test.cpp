@@ -2,6 +2,7 @@
 #include "node/marks/broker_prices.hpp"
 #include "node/marks/daily_closes.hpp"
 #include "node/operations/health_assessment.hpp"
+#include "node/operations/operator_tasks.hpp"
 #include "node/operations/problem_tracker.hpp"
 #include "tests/catch.hpp"
 
@@ -120,6 +121,30 @@ TEST_CASE("A problem that lasts raises one alert, and one when it ends") {
   CHECK(alerts_at(100, 0).at(0).rule.text() == "PRODUCT_RECOVERED");
   CHECK(alerts_at(101, 1'000).empty());
   CHECK(alerts_at(110, 1'000).size() == 20);
+}
+
+TEST_CASE("An unacknowledged alert is a warning unless the status checks its cause") {
+  AlertGroups open;
+  for (const char* rule : {"BROKER_DISCONNECTED", "MARGIN_LOW", "PRODUCT_STUCK"})
+    for (const char* subject : {"a", "b"}) open.add({RuleId(rule), Severity::critical, subject, "", moment(0)}, 1);
+  HostedHealth health;
+  health.problems.push_back({"PRODUCT_STUCK", "critical"});
+  add_alert_tasks(open, health);
+  std::string tasks;
+  for (const HealthProblem& task : health.tasks) tasks.append(task.severity).append(" ").append(task.code).append(";");
+  CHECK(tasks == "info BROKER_DISCONNECTED;warning MARGIN_LOW;");
+}
+
+TEST_CASE("A lost node is a problem, and alerts carry the remedy of the status") {
+  const std::vector<HealthProblem> lost = problems_of(NodeHealth{"a", "cluster", {{"a", true, true}, {"b", false, false}}});
+  REQUIRE(lost.size() == 1);
+  CHECK(lost[0].remedy.find("`tally cluster remove b`") != std::string::npos);
+
+  AccountHealth account{"demo", "a"};
+  account.hosted.problems.push_back({"STRATEGY_MISSING", "critical", "It is missing.", "trend"});
+  ProblemTracker tracker;
+  tracker.update(account.hosted, moment(0));
+  CHECK(tracker.update(account.hosted, moment(1)).at(0).text == "It is missing. " + problems_of(account).at(0).remedy);
 }
 
 TEST_CASE("A quote does not displace the close of a bar that is about to arrive") {
