@@ -8,11 +8,10 @@
 #include "app/backtest/bars_argument.hpp"
 #include "app/backtest/config_entry.hpp"
 #include "app/backtest/config_limits.hpp"
+#include "app/backtest/strategy_argument.hpp"
 #include "app/exit_code.hpp"
 #include "files/signals/signal_file.hpp"
-#include "files/tables/column_names.hpp"
 #include "files/time_text.hpp"
-#include "node/config/data_directory.hpp"
 #include "market/bars/timeframe.hpp"
 #include "node/strategies/strategy_file.hpp"
 #include "strategy/statistics/periods_per_year.hpp"
@@ -50,19 +49,6 @@ std::string seen_from(const fs::path& folder, const fs::path& file) {
   return quoted(near.empty() || *near.begin() == ".." ? whole.string() : near.string());
 }
 
-// As it is named, or one that came with the program.
-fs::path strategy_file(const std::string& named) {
-  if (std::error_code unreadable; fs::exists(named, unreadable)) return named;
-  const fs::path folder = profile_file({}, {}).parent_path() / "strategies";
-  fs::path ours = folder / (named + ".yaml");
-  if (named.find('/') == std::string::npos && fs::exists(ours)) return ours;
-  std::string names;
-  if (fs::exists(folder))
-    for (const fs::directory_entry& entry : fs::directory_iterator(folder))
-      if (entry.path().extension() == ".yaml") names += ' ' + entry.path().stem().string();
-  refuse("--strategy: cannot find file '" + named + "'. Bundled examples:" + names);
-}
-
 strategy::ProgramPtr program_of(const fs::path& file) {
   try {
     return load_strategy_file(file.string());
@@ -71,39 +57,6 @@ strategy::ProgramPtr program_of(const fs::path& file) {
     for (const FileMistake& mistake : error.found) lines += (lines.empty() ? "" : "\n") + error.text(mistake);
     refuse(lines);
   }
-}
-
-// A strategy with one role runs on each product by itself, one with several on all together.
-struct Assignment {
-  std::string name;  // the source of its signals
-  bool renamed = false;
-  std::map<std::string, std::string> bind;
-};
-
-std::vector<Assignment> assignments_of(const StrategyDefinition& definition, const std::vector<BarsArgument>& bars,
-                                       bool grouped) {
-  const std::string name(definition.strategy.text());
-  std::vector<Assignment> runs;
-  if (definition.roles.size() == 1) {
-    const bool renamed = bars.size() > 1 && !grouped;  // a group follows one source
-    for (const BarsArgument& one : bars)
-      runs.push_back({renamed ? name + '-' + one.product : name, renamed, {{definition.roles.front(), one.product}}});
-    return runs;
-  }
-  Assignment by_name{name, false, {}};
-  std::map<std::string, std::string> products;
-  for (const BarsArgument& one : bars) products.emplace(name_key(one.product), one.product);
-  for (const std::string& role : definition.roles)
-    if (auto found = products.extract(name_key(role))) by_name.bind[role] = found.mapped();
-  if (by_name.bind.size() == definition.roles.size()) return {by_name};
-  std::string roles;
-  for (const std::string& role : definition.roles) roles += (roles.empty() ? "" : ", ") + role;
-  if (bars.size() != definition.roles.size())
-    refuse("strategy '" + name + "' needs " + std::to_string(definition.roles.size()) + " products (" + roles +
-           "). Pass --bars once for each, in this order.");
-  runs.push_back({name, false, {}});
-  for (std::size_t i = 0; i < bars.size(); ++i) runs.back().bind[definition.roles[i]] = bars[i].product;
-  return runs;
 }
 
 // An option's value as a YAML scalar. Checked here, so that an error names the option instead of a line of the configuration.
@@ -248,7 +201,9 @@ DefaultSource strategy_source(const fs::path& file, const strategy::Program& pro
   if (program.anchor_ns > bars.front().distance_ns)
     refuse("strategy '" + file.string() + "' needs " + definition.anchor + " bars, but the data has " + timeframe +
            " bars. Convert them with `tally resample --to " + definition.anchor + " --bars FILE --out RESAMPLED.csv`.");
-  const std::vector<Assignment> runs = assignments_of(definition, bars, grouped);
+  std::vector<std::string> products;
+  for (const BarsArgument& one : bars) products.push_back(one.product);
+  const std::vector<Assignment> runs = assignments_of(definition, products, grouped, "--bars");
   const auto lacks_stop = [](const StrategyRules& rules) { return rules.stop_loss_ratio.empty(); };
   return {std::string(definition.strategy.text()),
           strategies_text(runs, seen_from(folder, file), program.anchor_ns < bars.front().distance_ns ? timeframe : ""), runs,

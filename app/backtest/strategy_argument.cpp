@@ -1,0 +1,48 @@
+#include "app/backtest/strategy_argument.hpp"
+
+#include "app/exit_code.hpp"
+#include "files/tables/column_names.hpp"
+#include "node/config/data_directory.hpp"
+
+namespace tally::backtest {
+
+std::filesystem::path strategy_file(const std::string& named) {
+  if (std::error_code unreadable; std::filesystem::exists(named, unreadable)) return named;
+  const std::filesystem::path folder = profile_file({}, {}).parent_path() / "strategies";
+  std::filesystem::path ours = folder / (named + ".yaml");
+  if (named.find('/') == std::string::npos && std::filesystem::exists(ours)) return ours;
+  std::string names;
+  if (std::filesystem::exists(folder))
+    for (const std::filesystem::directory_entry& entry : std::filesystem::directory_iterator(folder))
+      if (entry.path().extension() == ".yaml") names += ' ' + entry.path().stem().string();
+  throw CommandFailed(exit_usage, "--strategy: cannot find file '" + named + "'. Bundled examples:" + names);
+}
+
+std::vector<Assignment> assignments_of(const StrategyDefinition& definition, const std::vector<std::string>& products,
+                                       bool grouped, const char* option) {
+  const std::string name(definition.strategy.text());
+  std::vector<Assignment> runs;
+  if (definition.roles.size() == 1) {
+    const bool renamed = products.size() > 1 && !grouped;  // a group follows one source
+    for (const std::string& product : products)
+      runs.push_back(
+          {renamed ? std::string(name).append("-").append(product) : name, renamed, {{definition.roles.front(), product}}});
+    return runs;
+  }
+  Assignment by_name{name, false, {}};
+  std::map<std::string, std::string> unbound;
+  for (const std::string& product : products) unbound.emplace(name_key(product), product);
+  for (const std::string& role : definition.roles)
+    if (auto found = unbound.extract(name_key(role))) by_name.bind[role] = found.mapped();
+  if (by_name.bind.size() == definition.roles.size()) return {by_name};
+  std::string roles;
+  for (const std::string& role : definition.roles) roles += (roles.empty() ? "" : ", ") + role;
+  if (products.size() != definition.roles.size())
+    throw CommandFailed(exit_usage, "strategy '" + name + "' needs " + std::to_string(definition.roles.size()) + " products (" +
+                                        roles + "). Pass " + option + " once for each, in this order.");
+  runs.push_back({name, false, {}});
+  for (std::size_t i = 0; i < products.size(); ++i) runs.back().bind[definition.roles[i]] = products[i];
+  return runs;
+}
+
+}  // namespace tally::backtest
