@@ -42,7 +42,9 @@ void remove_character(std::string& text) {
   if (!text.empty()) text.pop_back();
 }
 
-std::string typed(const std::string& question) {
+}  // namespace
+
+std::string typed_secret(const std::string& question) {
   const SilentTerminal silent;
   std::cerr << question << ": " << std::flush;
   std::string text;
@@ -58,12 +60,10 @@ std::string typed(const std::string& question) {
   throw CommandFailed(exit_failed, "password entry was cancelled. Nothing was changed.");
 }
 
-}  // namespace
-
 std::string asked_password(const std::string& whose, const std::optional<std::filesystem::path>& file) {
   if (!file) {
-    std::string password = typed("Password for " + whose);
-    if (typed("Repeat the password") != password)
+    std::string password = typed_secret("Password for " + whose);
+    if (typed_secret("Repeat the password") != password)
       throw CommandFailed(exit_usage, "the passwords do not match. Nothing was changed.");
     return password;
   }

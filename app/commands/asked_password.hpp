@@ -7,6 +7,9 @@
 
 namespace tally {
 
+// Reads one line from the terminal without showing it. Throws CommandFailed.
+std::string typed_secret(const std::string& question);
+
 // Asks twice on the terminal, and shows nothing. Of a file its first line counts. Throws CommandFailed.
 std::string asked_password(const std::string& whose, const std::optional<std::filesystem::path>& file);
 

@@ -1,0 +1,16 @@
+// The two things that each machine needs for itself to reach the broker: the adapter and the keys.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+
+#include "node/broker/broker_config.hpp"
+
+namespace tally {
+
+// Installs the bundled adapter if it is missing, and writes each key file that `config` names, below `config.folder`. The content
+// comes from `keys`. Without that, an existing file is kept, and a missing one is asked for on the terminal. Throws
+// CommandFailed, ProfileError and Failure, and can then be called again.
+void prepare_broker_access(const BrokerConfig& config, const std::optional<std::filesystem::path>& keys);
+
+}  // namespace tally

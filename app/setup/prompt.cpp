@@ -1,0 +1,46 @@
+#include "app/setup/prompt.hpp"
+
+#include <unistd.h>
+
+#include <iostream>
+
+#include "app/exit_code.hpp"
+
+namespace tally {
+namespace {
+
+constexpr int typed_attempts_max = 5;
+
+std::string typed_answer(const SetupQuestion& question) {
+  std::cerr << question.text << (question.default_answer.empty() ? "" : " [" + question.default_answer + ']') << ": "
+            << std::flush;
+  std::string line;
+  if (!std::getline(std::cin, line)) throw CommandFailed(exit_failed, "the input ended before all questions were answered");
+  line.erase(line.find_last_not_of(" \t\r") + 1);
+  return line.erase(0, line.find_first_not_of(" \t"));
+}
+
+}  // namespace
+
+bool can_prompt() { return ::isatty(STDIN_FILENO) == 1; }
+
+void answer_question(const SetupQuestion& question, const std::string& given, bool interactive,
+                     const std::function<void(const std::string&)>& take) {
+  const bool prompts = interactive && given.empty();
+  for (int attempt = 1;; ++attempt) {
+    std::string answer = prompts ? typed_answer(question) : given;
+    if (answer.empty()) answer = question.default_answer;
+    try {
+      if (answer.empty()) throw BadRequest("an answer is required" + (prompts ? "" : ". " + question.text));
+      return take(answer);
+    } catch (const std::runtime_error& error) {
+      const std::string prefix = question.option + ": ";
+      std::string why = error.what();
+      if (why.starts_with(prefix)) why.erase(0, prefix.size());
+      if (!prompts || attempt == typed_attempts_max) throw CommandFailed(exit_usage, prefix + why);
+      std::cerr << "  " << why << '\n';
+    }
+  }
+}
+
+}  // namespace tally
