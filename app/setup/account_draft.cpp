@@ -1,0 +1,61 @@
+#include "app/setup/account_draft.hpp"
+
+#include "node/core/failure.hpp"
+#include "node/storage/directory_lock.hpp"
+#include "persistence/atomic_file.hpp"
+
+namespace tally {
+namespace {
+
+constexpr const char* publishing_marker = ".init-unfinished";  // while it exists, the files of an account are a draft's
+
+void require_no_account(const DataDirectory& data) {
+  if (data.has_journal() || std::filesystem::exists(data.accounts()))
+    throw Refused(data.path.string() +
+                  " already holds an account. Change it with `tally config apply`, or choose another directory with --data");
+}
+
+void require_replaceable(const DataDirectory& data, const std::filesystem::path& name) {
+  if (std::filesystem::exists(data.path / name) && !std::filesystem::exists(data.path / publishing_marker))
+    throw Refused((data.path / name).string() + " would be overwritten. Move it, or choose another directory with --data");
+}
+
+std::filesystem::path draft_location(const DataDirectory& data) {
+  require_no_account(data);
+  for (const char* name : {"profile.yaml", "broker.yaml", "broker.key", "strategies"}) require_replaceable(data, name);
+  make_directory(data);
+  return std::filesystem::absolute(data.path / "init");
+}
+
+}  // namespace
+
+AccountDraft::AccountDraft(DataDirectory target) : target_(std::move(target)), staged_(draft_location(target_)) {}
+
+void AccountDraft::write(const std::string& name, const std::string& content) const {
+  const std::filesystem::path file = path() / name;
+  if (read_if_there(file).value_or(content) != content)
+    throw BadRequest("two different files would be stored as " + name + ". Rename one of them");
+  std::filesystem::create_directories(file.parent_path());
+  write_file_atomically(file, content);
+}
+
+void AccountDraft::publish() const {
+  const DirectoryLock no_node_starts(target_);
+  require_no_account(target_);
+  const DataDirectory draft{path()};
+  std::vector<std::filesystem::path> names;
+  for (const auto& entry : std::filesystem::directory_iterator(path()))
+    if (entry.path() != draft.journal()) names.push_back(entry.path().filename());
+  for (const auto& name : names) require_replaceable(target_, name);
+  write_file_atomically(target_.path / publishing_marker, "");
+  for (const auto& name : names) {
+    std::filesystem::remove_all(target_.path / name);
+    std::filesystem::rename(path() / name, target_.path / name);
+  }
+  sync_directory(target_.path);
+  std::filesystem::rename(draft.journal(), target_.journal());
+  std::filesystem::remove(target_.path / publishing_marker);
+  sync_directory(target_.path);
+}
+
+}  // namespace tally

@@ -1,0 +1,36 @@
+// The answers to the questions of `tally init`, and the profile and subscriptions that follow from them.
+#pragma once
+
+#include "app/setup/broker_choice.hpp"
+#include "app/setup/broker_survey.hpp"
+#include "app/setup/strategy_choice.hpp"
+#include "messages/message.hpp"
+
+namespace tally {
+
+struct AccountPlan {
+  AccountId account{};
+  std::optional<BrokerChoice> broker{};  // none: the simulated exchange, with synthetic prices
+  BrokerSurvey survey{};
+  std::vector<BrokerProduct> products{};
+  std::vector<ChosenStrategy> strategies{};
+  InvestorId investor{};
+  Money cash{};  // of the whole account
+  bool console = true;
+
+  std::string currency() const { return broker ? broker->currency() : "USD"; }
+  std::int64_t bar_ns() const;  // the longest bar from which those of all strategies can be built
+  Money exposure_max() const;
+  Money daily_loss_max() const;
+};
+
+// With a broker, the lots and ticks are left out.
+std::string first_profile_text(const AccountPlan& plan);
+
+// One for each product of each strategy. They share `capital` equally.
+std::vector<AddSubscription> first_subscriptions(const AccountPlan& plan, Money capital);
+
+// The table that gives everything at the broker to the plan's investor. Throws BadRequest if a holding has no price.
+std::string sole_owner_table(const AccountPlan& plan);
+
+}  // namespace tally

@@ -1,0 +1,62 @@
+#include "app/setup/broker_survey.hpp"
+
+#include <boost/json.hpp>
+
+#include "node/core/failure.hpp"
+#include "node/external/adapter_link.hpp"
+#include "node/external/report_translation.hpp"
+
+namespace tally {
+namespace {
+
+void survey_instruments(AdapterLink& link, SymbolTable& symbols) {
+  const auto listed = link.call("instruments");
+  for (const auto row : adapter_wire::WireObject(listed).objects("instruments"))
+    symbols.update(adapter_wire::read_instrument(row));
+  for (const SymbolTable::Row& row : symbols.rows()) {
+    if (!row.instrument) throw BadRequest("--product: the broker does not list '" + row.symbol + "'. Use the broker's symbol");
+    if (symbols.currency_of(row) != symbols.currency())
+      throw BadRequest("--product: " + row.symbol + " is not quoted in " + symbols.currency() +
+                       ". Add foreign products to the profile later (see docs/accounting.md)");
+  }
+}
+
+void survey_holdings(AdapterLink& link, const SymbolTable& symbols, bool has_quotes, BrokerSurvey& survey) {
+  const auto response = link.call("account");
+  const adapter_wire::WireAccount account = adapter_wire::read_account(adapter_wire::WireObject(response));
+  survey.cash = account.balance(symbols.currency());
+  for (const adapter_wire::WirePosition& position : account.positions) {
+    if (position.quantity == Quantity{}) continue;
+    const SymbolTable::Row* row = symbols.find(position.symbol);
+    if (!row) {
+      survey.other_holdings.push_back(position.symbol);
+      continue;
+    }
+    SurveyedHolding& holding = survey.holdings[row->product] = {position.quantity, position.mark_price, position.entry_price};
+    if (!holding.price && has_quotes) {
+      const auto quote = link.call("quote", {{"symbol", position.symbol}});
+      holding.price = adapter_wire::WireObject(quote).decimal<Price>("price");
+    }
+    const Multiplier multiplier = Multiplier::of(row->instrument->multiplier.value_or(Ratio::whole(1)));
+    survey.holdings_value += abs(notional(holding.price.value_or(Price{}), holding.quantity, multiplier));
+  }
+}
+
+}  // namespace
+
+BrokerSurvey survey_broker(const BrokerConfig& config) try {
+  const ExternalSettings settings = read_external_settings(config);
+  AdapterLink link(settings);
+  const adapter_wire::AdapterCapabilities capabilities = link.initialize("check");
+  link.call("connect");
+  BrokerSurvey survey{traits_of(config, capabilities.traits).simulated};
+  SymbolTable symbols(config.products, settings.currency);
+  survey_instruments(link, symbols);
+  survey_holdings(link, symbols, capabilities.quotes, survey);
+  return survey;
+} catch (const AdapterError& error) {
+  throw Failure("cannot read the account at " + std::string(config.venue.text()) + ": " + error.what() +
+                ". Check the network and the keys. A paper account has keys of its own");
+}
+
+}  // namespace tally

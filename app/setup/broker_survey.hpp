@@ -1,0 +1,27 @@
+// The state of a brokerage account before Tallystick takes it over. The survey only reads.
+#pragma once
+
+#include <map>
+
+#include "node/broker/broker_config.hpp"
+
+namespace tally {
+
+struct SurveyedHolding {
+  Quantity quantity{};
+  std::optional<Price> price{};  // none if the broker offers no quote
+  std::optional<Price> entry_price{};
+};
+
+struct BrokerSurvey {
+  bool simulated = true;
+  Money cash{};
+  Money holdings_value{};                           // gross, of those that have a price
+  std::map<ProductId, SurveyedHolding> holdings{};  // of the configured products
+  std::vector<std::string> other_holdings{};        // symbols
+};
+
+// Starts the external adapter. Throws Failure and ProfileError.
+BrokerSurvey survey_broker(const BrokerConfig& config);
+
+}  // namespace tally

@@ -1,0 +1,71 @@
+#include "app/setup/strategy_choice.hpp"
+
+#include <algorithm>
+
+#include "app/backtest/strategy_argument.hpp"
+#include "app/setup/broker_choice.hpp"
+#include "files/yaml_document.hpp"
+#include "node/config/data_directory.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/piped_process.hpp"
+#include "node/strategies/strategy_file.hpp"
+#include "persistence/atomic_file.hpp"
+
+namespace tally {
+namespace {
+
+// All of them if `list` is empty.
+std::vector<std::string> chosen_product_names(const std::string& list, const std::vector<BrokerProduct>& products) {
+  std::vector<std::string> names;
+  for (const std::string& item : list_items(list)) {
+    const auto found = std::ranges::find_if(
+        products, [&](const BrokerProduct& product) { return product.symbol == item || product.defined.product.text() == item; });
+    if (found == products.end()) throw BadRequest("'" + item + "' is not one of the account's products. Add it with --product");
+    names.emplace_back(found->defined.product.text());
+  }
+  if (names.empty())
+    for (const BrokerProduct& product : products) names.emplace_back(product.defined.product.text());
+  return names;
+}
+
+// Keeps the comments and the layout.
+std::string with_strategy_name(std::string text, const std::string& name) {
+  const YAML::Node old = yaml_root(text, name)["strategy"];
+  return text.replace(text.find(old.Scalar(), static_cast<std::size_t>(old.Mark().pos)), old.Scalar().size(), name);
+}
+
+}  // namespace
+
+std::vector<ChosenStrategy> choose_strategy(const std::string& choice, const std::vector<BrokerProduct>& products) {
+  const std::size_t equals = std::filesystem::exists(choice) ? std::string::npos : choice.rfind('=');
+  const std::string named = choice.substr(0, equals);
+  const std::filesystem::path file =
+      named == "quickstart" ? profile_file({}, {}).parent_path() / "quickstart.yaml" : backtest::strategy_file(named);
+  if (file.extension() == ".py") throw BadRequest("name the YAML file that runs " + named + " (see docs/reference/python.md)");
+  const std::string text = yaml_text_of(file);
+  std::vector<std::string> inputs;
+  const strategy::ProgramPtr program = load_strategy(text, file.string(), {}, inputs);
+  if (const auto& code = program->extensions.program; code && find_executable(code->run.front(), "/").empty())
+    throw BadRequest("cannot find " + code->run.front() +
+                     ". Install it, or give `run` its absolute path, because the strategy is copied");
+  const std::filesystem::path folder = "strategies";
+  std::map<std::string, std::string> shared;
+  for (const std::string& input : inputs) {
+    const auto relative = std::filesystem::path(input).lexically_relative(program->directory).lexically_normal();
+    if (relative.empty() || *relative.begin() == "..")
+      throw BadRequest(input + " cannot be copied with the strategy. Move it into the strategy's folder");
+    shared[(folder / relative).string()] = read_file(input);
+  }
+  std::vector<ChosenStrategy> chosen;
+  const auto names = chosen_product_names(equals == std::string::npos ? "" : choice.substr(equals + 1), products);
+  for (const backtest::Assignment& run : backtest::assignments_of(program->definition, names, false, "--product")) {
+    std::string leaf = run.name + ".yaml";
+    std::ranges::replace(leaf, '/', '-');
+    ChosenStrategy& one = chosen.emplace_back(ChosenStrategy{run.name, (folder / leaf).string(), shared, {}, program->anchor_ns});
+    one.files[one.file] = run.renamed ? with_strategy_name(text, run.name) : text;
+    for (const auto& [role, product] : run.bind) one.bind.push_back({role, ProductId(product)});
+  }
+  return chosen;
+}
+
+}  // namespace tally
