@@ -6,6 +6,7 @@
 #include <map>
 
 #include "app/commands/rehearse_command.hpp"
+#include "app/drill/laptop_drills.hpp"
 #include "app/drill/run.hpp"
 #include "files/yaml_section.hpp"
 #include "node/config/data_directory.hpp"
@@ -22,6 +23,7 @@ struct DrillAsked {
   std::string name;
   std::size_t faults = 0;
   drill::DrillSettings settings;
+  drill::LaptopDrillOptions laptops{};
 };
 
 std::filesystem::path drill_directory(const CommandLine& line) { return line.where.data.value_or(default_directory); }
@@ -38,6 +40,8 @@ void list_drills(const CommandLine& line) {
   }
   print(line, out, table);
   if (line.json) return;
+  std::cout << "\nThese drills need python3, and are not part of `all`:\n";
+  for (const auto& [name, description] : drill::laptop_drills) std::cout << "  " << name << ": " << description << '\n';
   for (const auto& [missing, drills] : not_here) std::cout << "\nUnavailable: " << missing << "\n  " << drills << '\n';
 }
 
@@ -74,6 +78,13 @@ void run_in_a_row(CommandLine& line, const DrillAsked& asked) {
 }
 
 void run(CommandLine& line, const DrillAsked& asked) {
+  if (std::ranges::count(drill::laptop_drills, asked.name, &drill::LaptopDrill::name) > 0) {
+    if (asked.faults > 0 || line.where.profile || (asked.settings.nodes != 1 && asked.settings.nodes != 3))
+      throw CommandFailed(exit_usage, asked.name + " sets up three nodes by itself. Omit --nodes, --faults and --profile.");
+    drill::run_laptop_drill(asked.name, asked.settings.seed, asked.laptops, line.where.data, line.json);
+  }
+  if (asked.laptops != drill::LaptopDrillOptions{})
+    throw CommandFailed(exit_usage, "--broker, --seeds, --jobs and --exit-within apply only to laptop-lost and laptop-frozen");
   if (asked.faults > 0) return run_in_a_row(line, asked);
   const drill::DrillSettings settings = settings_of(line, asked);
   std::size_t held = 0, broken = 0, skipped = 0;
@@ -122,6 +133,16 @@ void add_drill_commands(Command app, CommandLine& line) {
       .within(1, 10'000);
   held.add_option("--old-tallyd", asked->settings.means.old_tallyd, "Path of an older tallyd, for the mixed-versions drill");
   held.add_option("--seed", asked->settings.seed, "Random seed for the bars and for the timing of the fault").shows_default();
+  held.example("tally drill run laptop-lost --broker all --seeds 10 --jobs 4");
+  Command laptops = held.add_option_group("Options of laptop-lost and laptop-frozen");
+  laptops.add_option("--broker", asked->laptops.broker, "Whether the broker refuses a late order by its deadline or by its id")
+      .one_of({"deadline", "unique-id", "neither", "all"})
+      .shows_default();
+  laptops.add_option("--seeds", asked->laptops.seeds, "Number of runs, with consecutive seeds").within(1, 10'000).shows_default();
+  laptops.add_option("--jobs", asked->laptops.jobs, "Number of runs at a time").within(1, 64).shows_default();
+  laptops.add_option("--exit-within", asked->laptops.exit_within_s, "Seconds after the fault in which an exit must reach the broker")
+      .within(1, 60)
+      .shows_default();
   held.callback([asked, &line] { run(line, *asked); });
 
   add_rehearse_command(group, line);

@@ -1,18 +1,16 @@
 #include "app/commands/rehearse_command.hpp"
 
-#include <unistd.h>
-
 #include <cstdlib>
 #include <fstream>
 #include <system_error>
 
 #include "app/commands/backtest_command.hpp"
 #include "app/commands/table_options.hpp"
+#include "app/drill/python_module.hpp"
 #include "app/drill/rehearsal_plan.hpp"
 #include "node/config/data_directory.hpp"
 #include "node/config/profile.hpp"
-#include "node/core/piped_process.hpp"
-#include "node/programs/child_evaluator.hpp"
+#include "node/core/child_process.hpp"
 
 namespace tally {
 namespace {
@@ -47,19 +45,8 @@ std::filesystem::path rehearsal_profile(const CommandLine& line) try {
   throw CommandFailed(exit_usage, error.what());
 }
 
-[[noreturn]] void become_python(std::vector<std::string> command) {
-  std::vector<char*> arguments;
-  for (std::string& word : command) arguments.push_back(word.data());
-  arguments.push_back(nullptr);
-  ::setenv("PYTHONPATH", bundled_python_path().c_str(), 1);
-  ::setenv("PYTHONSAFEPATH", "1", 1);  // a signal.py in the working directory must not replace the standard module
-  ::execv(arguments.front(), arguments.data());
-  throw std::system_error(errno, std::generic_category(), "cannot start " + command.front());
-}
-
 void run_rehearsal(const CommandLine& line, const RehearseOptions& options) {
-  const std::filesystem::path python = find_executable("python3");
-  if (python.empty()) throw CommandFailed(exit_not_found, "a rehearsal needs python3 on the PATH. Install Python 3.9 or later.");
+  const std::filesystem::path python = drill::required_python("a rehearsal");
   const std::filesystem::path profile = rehearsal_profile(line);
   const std::filesystem::path directory = rehearsal_directory(options);
   try {
@@ -82,7 +69,7 @@ void run_rehearsal(const CommandLine& line, const RehearseOptions& options) {
   if (options.out) command.emplace_back("--keep");
   std::ifstream invocation("/proc/self/cmdline");  // for the command that repeats a seed
   for (std::string word; std::getline(invocation, word, '\0');) command.push_back("--invocation=" + word);
-  become_python(std::move(command));
+  drill::become_python(std::move(command));
 }
 
 }  // namespace

@@ -1,0 +1,1 @@
+"""The drills that lose a whole machine: laptop-lost and laptop-frozen. See docs/reference/drills.md."""

@@ -1,0 +1,75 @@
+"""The rehearsal's mock broker on the real clock, with one-second bars whose price the drill sets."""
+
+from __future__ import annotations
+
+import threading
+import time
+from contextlib import contextmanager
+from decimal import Decimal
+from typing import Iterator
+
+from ..rehearsal.broker import BrokerRules, MockBroker
+from ..rehearsal.clock import MINUTE, SECOND, ShiftedClock
+from ..rehearsal.plan import Bar, Plan, Product
+
+LATE_ORDERS = {"deadline": "deadline", "unique-id": "unique_id", "neither": ""}  # by the kind of broker
+STRATEGIES = {"AAA": "rules", "BBB": "python"}  # by product
+STOP_PRICE, ENTRY_PRICE = Decimal(100), Decimal(101)
+CASH = Decimal(100_000)
+
+
+class RealClock(ShiftedClock):
+    def __init__(self) -> None:
+        """It needs no file, because the nodes read the system clock too."""
+
+    def now(self) -> int:
+        return time.time_ns()
+
+
+def flat_bar(opens: int, price: Decimal) -> Bar:
+    return Bar(opens, price, price, price, price, Decimal(1_000_000))
+
+
+class FlatPlan(Plan):
+    """The part of a plan that the broker reads."""
+
+    def __init__(self) -> None:
+        self.bar_length, self.timeframe, self.currency = SECOND, "1s", "USD"
+        self.start = time.time_ns() // SECOND * SECOND
+        self.end = self.start + 30 * MINUTE
+        self.facts = []
+        self.products = dict.fromkeys(STRATEGIES, Product(Decimal(1), Decimal("0.01"), Decimal(1)))
+        self.bars = {product: [flat_bar(opens, STOP_PRICE) for opens in range(self.start - MINUTE, self.end, SECOND)]
+                     for product in STRATEGIES}
+        self.backtest = {"venue": {"slippage": 0, "half_spread_ticks": 1, "slippage_ticks": 0, "taker_fee": 0, "per_unit": 0,
+                                   "per_order_min": 1, "per_order_share_max": 0}}
+
+
+class Exchange(MockBroker):
+    def __init__(self, kind: str) -> None:
+        super().__init__(FlatPlan(), RealClock(), BrokerRules(late_orders=LATE_ORDERS[kind]))
+        self.cash = CASH
+
+    def move(self, price: Decimal, *products: str) -> None:
+        """Sets the price from the current bar on."""
+        with self.lock:
+            opened = self.clock.now() // SECOND * SECOND
+            for product in products:
+                bars = self.markets[product].bars
+                bars[:] = [bar if bar.time < opened else flat_bar(bar.time, price) for bar in bars]
+
+    @contextmanager
+    def publishing(self) -> Iterator[None]:
+        ended = threading.Event()
+
+        def publish_each_second() -> None:
+            while not ended.wait(1 - time.time() % 1):
+                for product in STRATEGIES:
+                    self.publish(product)
+
+        threading.Thread(target=publish_each_second, daemon=True).start()
+        try:
+            yield
+        finally:
+            ended.set()
+            self.release_order(lost=True)

@@ -1,0 +1,67 @@
+"""The files that a user would give to `tally init`: two strategies, a broker file and its keys."""
+
+from __future__ import annotations
+
+import json
+import os
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Iterator
+
+from ..rehearsal.adapter import MockAdapter
+from ..rehearsal.processes import short_path
+from .exchange import STRATEGIES, Exchange
+
+ORDER_WINDOW_MS = 2000  # shorter than the default, because a drill waits twice this long for each order in doubt
+
+# Both strategies enter when the price rises, and exit only by a stop-loss below the entry. A new leader must know that entry.
+FILES = {
+    "rules.yaml": """\
+strategy: rules
+universe: [main]
+timeframes: {anchor: 1s}
+rules:
+  main:
+    long: crosses_above(close, 100.5)
+    stop_loss_ratio: 0.05
+    exits: {stop: 0.005}
+""",
+    "python.yaml": """\
+strategy: python
+universe: [main]
+timeframes: {anchor: 1s}
+program: {run: [python3, -m, tallystick, stop_loss.py], files: [stop_loss.py], lookback: 2}
+""",
+    "stop_loss.py": """\
+from tallystick import flat, long
+
+
+def decide(bars, parameters, state):
+    before, close = bars["main"].close
+    if "stop" not in state and close > before:
+        state["stop"] = close * 0.995
+        return long(stop=0.05)
+    if close < state.get("stop", 0):
+        del state["stop"]
+        return flat()
+""",
+    "keys.yaml": "apiKey: key-of-the-mock-broker\n",
+}
+
+INIT_OPTIONS = ["--broker", "mock.yaml", "--keys", "keys.yaml", "--product", ",".join(STRATEGIES), "--investor", "ann",
+                *(f"--strategy={strategy}.yaml={product}" for product, strategy in STRATEGIES.items())]
+
+
+@contextmanager
+def served(exchange: Exchange, directory: Path) -> Iterator[None]:
+    """Writes the files into `directory`, and serves the broker while the context lasts."""
+    for name, text in FILES.items():
+        (directory / name).write_text(text)
+    (directory / "keys.yaml").chmod(0o600)
+    with MockAdapter(exchange.rules).serve(exchange, directory) as external, exchange.publishing():
+        *relay, socket = external["command"]
+        with short_path(directory / socket) as address:
+            command = [*relay, address.replace("/self/", f"/{os.getpid()}/")]  # valid in every working directory
+            (directory / "mock.yaml").write_text(json.dumps({"broker": "external", "venue": "mock", "external": {
+                "command": command, "currency": "USD", "keyFile": "keys.yaml", "bars": "1s", "orderWindowMs": ORDER_WINDOW_MS}}))
+            yield

@@ -1,0 +1,163 @@
+"""The course of the two drills.
+
+In each failover one product has an order in flight, and the other has a position. Both prices fall through their stop-losses
+at the fault. The time to the second product's exit is measured, because no order in doubt delays it.
+"""
+
+from __future__ import annotations
+
+import random
+import signal
+import time
+from dataclasses import dataclass
+from typing import Callable
+
+from ..rehearsal.clock import SECOND
+from ..rehearsal.processes import send_signal
+from .checks import check_books, check_orders, check_settings, settings_at
+from .exchange import ENTRY_PRICE, STOP_PRICE, STRATEGIES, Exchange
+from .laptops import Cluster, DrillFailure, Laptop
+
+# The fates of the order in flight.
+FATES = {"unsent": "has not left the machine", "lost": "never reaches the broker", "late": "reaches the broker late",
+         "unanswered": "is filled, but the response is lost"}
+
+
+@dataclass
+class Failover:
+    node: str
+    product: str
+    order: str  # entry or exit
+    fate: str
+    exit_seconds: float | None = None  # from the fault until the other product's exit reached the broker
+    resolved: bool = False  # by the operator
+
+
+class Drill:
+    def __init__(self, cluster: Cluster, exchange: Exchange, seed: int, report: Callable[[str], None]) -> None:
+        self.cluster, self.exchange, self.report = cluster, exchange, report
+        self.random = random.Random(seed)
+        self.failovers: list[Failover] = []
+        self._checked_orders = 0
+
+    def laptop_lost(self) -> None:
+        self._set_up()
+        originals = self.cluster.running()
+        for fate in self.random.sample(["lost", "late", "unanswered"], 3):
+            laptop = self._lead_from([one for one in originals if one.service.running])
+            self._fail_over(laptop, fate, "loses its processes and its disk", laptop.destroy)
+            self.exchange.release_order(lost=fate != "late")
+            self._require_flat()
+            self.random.choice(self.cluster.running()).tally("cluster", "remove", laptop.name)
+            replacement = self.cluster.invite(self.random.choice(self.cluster.running()))
+            self.cluster.wait_for_voters()
+            self.report(f"  {replacement.name} has replaced it by invitation.")
+            self._check_failover()
+        self._check_books()
+
+    def laptop_frozen(self) -> None:
+        self._set_up()
+        for fate in self.random.sample(["unsent", "late"], 2):
+            laptop = self.cluster.leader()
+            self._fail_over(laptop, fate, "freezes", lambda: laptop.service.freeze(True))
+            laptop.service.freeze(False)
+            self.exchange.release_order(lost=False)
+            self.report(f"  {laptop.name} wakes up.")
+            self.cluster.wait("the woken node to stop its broker process", lambda: not self._broker_pid(laptop))
+            self._require_flat()
+            self._check_failover()
+        self._check_books()
+
+    def _set_up(self) -> None:
+        self.cluster.create()
+        self.cluster.settle()
+        # The first day's limits must not come back with a new leader or a new machine.
+        profile = self.cluster.directory / "changed.yaml"
+        first = self.cluster.laptops[0]
+        profile.write_text((first.disk / "data/profile.yaml").read_text().replace("drawdownMax: 0.2", "drawdownMax: 0.15"))
+        first.tally("config", "apply", profile.name, "--yes")
+        self.cluster.settle()
+        self.random.choice(self.cluster.running()).tally("risk", "set", "dailyLossMax=2500")
+        self._settings = settings_at(self.cluster.leader())
+        self.report("Three laptops run a YAML and a Python strategy against the mock broker.")
+
+    def _lead_from(self, candidates: list[Laptop]) -> Laptop:
+        if (leader := self.cluster.leader()) in candidates:
+            return leader
+        leader.tally("cluster", "transfer", "--to", candidates[0].name)
+        self.cluster.wait("the transfer of the leadership", lambda: self.cluster.leader() is candidates[0])
+        self.cluster.settle()
+        return candidates[0]
+
+    def _fail_over(self, laptop: Laptop, fate: str, event: str, fault: Callable[[], None]) -> None:
+        product, other = self.random.sample(list(STRATEGIES), 2)
+        failover = Failover(laptop.name, product, "exit" if fate == "unsent" else self.random.choice(["entry", "exit"]), fate)
+        self.failovers.append(failover)
+        held = [other, product] if failover.order == "exit" else [other]
+        self.exchange.move(ENTRY_PRICE, *held)
+        self.cluster.wait("the entries", lambda: all(self.exchange.positions[name] for name in held))
+        self._hold_order(laptop, failover)
+        time.sleep(self.random.uniform(0, 0.3))
+        began = time.time_ns()
+        fault()
+        self.exchange.move(STOP_PRICE, product, other)
+        self.report(f"{laptop.name}, the leader, {event}. Its {failover.order} order in {product} {FATES[fate]}.")
+        self.cluster.wait(f"the stop-loss of {other}", lambda: self.exchange.positions[other] <= 0)
+        failover.exit_seconds = (max(order.time for order in self.exchange.orders if order.product == other) - began) / SECOND
+        self.report(f"  {self.cluster.leader().name} leads. The stop-loss of {other} reached the broker "
+                    f"after {failover.exit_seconds:.1f} s.")
+        if fate != "unanswered":
+            self._settle_doubt(failover)
+
+    def _hold_order(self, laptop: Laptop, failover: Failover) -> None:
+        if failover.fate == "unsent":
+            # No bar passes a frozen broker process, so an operator causes this order.
+            self.cluster.settle()
+            send_signal([self.cluster.wait("the broker process", lambda: self._broker_pid(laptop))], signal.SIGSTOP)
+            laptop.tally("signal", "send", "--source", STRATEGIES[failover.product], "--product", failover.product,
+                         "--direction", "flat")
+            return
+        with self.exchange.lock:
+            self.exchange.hold_next_order = "response" if failover.fate == "unanswered" else "request"
+        self.exchange.move(ENTRY_PRICE if failover.order == "entry" else STOP_PRICE, failover.product)
+        self.cluster.wait(f"the {failover.order} order in {failover.product}", lambda: self.exchange.holds_order)
+
+    def _settle_doubt(self, failover: Failover) -> None:
+        """Returns when the new leader has drawn its conclusion, which is the worst moment for the old order to arrive."""
+        if self.exchange.rules.late_orders:
+            return self._require_flat()
+        operator = self.random.choice(self.cluster.running())
+        self.cluster.wait("the status to show the stuck product", lambda: "PRODUCT_STUCK" in str(self.cluster.problems()), 0.25)
+        alert = self.cluster.wait("the alert ORDER_UNKNOWN", lambda: next(
+            (row for row in operator.tally("alert", "list") if row["rule"] == "ORDER_UNKNOWN"), None), 0.5)
+        operator.tally("alert", "ack", "ORDER_UNKNOWN")
+        self.report("  An alert reports the order in doubt.")
+        if failover.fate != "late":  # an operator must not resolve an order that can still arrive
+            operator.tally("broker", "resolve", alert["text"].partition(": ")[0], "--by", "drill", "--reason", "never arrived")
+            failover.resolved = True
+            self.report("  The operator has resolved it.")
+            self._require_flat()
+
+    def _require_flat(self) -> None:
+        self.cluster.settle()
+        self.cluster.wait("every position to be closed", lambda: all(held <= 0 for held in self.exchange.positions.values()))
+
+    @staticmethod
+    def _broker_pid(laptop: Laptop) -> int | None:
+        health = laptop.health()
+        if not health:
+            raise DrillFailure(f"{laptop.name} does not report its status")
+        return next((row["pid"] for row in health["processes"] if (row["node"], row["name"]) == (laptop.name, "broker")), None)
+
+    def _check_failover(self) -> None:
+        self.cluster.settle()
+        orders = self.exchange.orders[self._checked_orders:]
+        self._checked_orders += len(orders)
+        check_orders(orders)
+        check_settings(self._settings, settings_at(self.cluster.running()[-1]))
+
+    def _check_books(self) -> None:
+        for laptop in self.cluster.running():
+            check_books(laptop.name, laptop.tally("statement"), self.exchange.cash)
+        self.report(f"No order was doubled, and no setting changed. The books of all nodes match the broker's "
+                    f"{self.exchange.cash:,.2f} USD.")
