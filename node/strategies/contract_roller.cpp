@@ -38,7 +38,7 @@ bool ContractRoller::takes(const StrategyIntent& said) const {
 void ContractRoller::fold(SignalSourceId strategy, const Message& fact) {
   for (Role& role : roles_) {
     if (role.strategy != strategy) continue;
-    std::visit(
+    visit_message(
         [&]<class M>(const M& body) {
           if constexpr (requires { evolve(role.state, body); }) evolve(role.state, body);
         },
