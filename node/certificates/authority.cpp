@@ -22,6 +22,7 @@ using namespace drafting;
 
 constexpr std::int64_t seconds_a_day = 86'400;
 constexpr std::int64_t clocks_differ_s = 3'600;
+constexpr std::size_t former_keys_max = 8;
 
 struct Authority {
   Certificate certificate;
@@ -52,21 +53,46 @@ Authority read_authority(const fs::path& directory) {
   return authority;
 }
 
-// Certificate and key in one text, as node.pem holds them.
-std::string node_pem(const Authority& authority, cluster::NodeId node, const Validity& validity) {
-  if (validity.not_after_s > authority.facts.not_after_s)
-    throw CertificateError("the certificate would expire after its certificate authority. Choose fewer days");
-  const Key key = new_key();
-  const Certificate certificate = drafted(key.get(), authority.facts.cluster, cluster::node_text(node), validity);
-  X509* issuer = authority.certificate.get();
+// `issuer` is null for a self-signed certificate.
+Certificate node_certificate(EVP_PKEY* key, const std::string& cluster, cluster::NodeId node, const Validity& validity,
+                             X509* issuer, EVP_PKEY* issuer_key) {
+  Certificate certificate = drafted(key, cluster, cluster::node_text(node), validity);
+  if (!issuer) issuer = certificate.get();
   need(X509_set_issuer_name(certificate.get(), X509_get_subject_name(issuer)) == 1, "setting the issuer name");
   add_extension(certificate.get(), issuer, NID_basic_constraints, "critical,CA:FALSE");
   add_extension(certificate.get(), issuer, NID_key_usage, "critical,digitalSignature");
   add_extension(certificate.get(), issuer, NID_ext_key_usage, "serverAuth,clientAuth");
   add_extension(certificate.get(), issuer, NID_subject_key_identifier, "hash");
-  add_extension(certificate.get(), issuer, NID_authority_key_identifier, "keyid:always");
-  sign(certificate.get(), authority.key.get());
+  add_extension(certificate.get(), issuer, NID_authority_key_identifier, "keyid");
+  sign(certificate.get(), issuer_key);
+  return certificate;
+}
+
+// Certificate and key in one text, as node.pem holds them.
+std::string node_pem(const Authority& authority, cluster::NodeId node, const Validity& validity) {
+  if (validity.not_after_s > authority.facts.not_after_s)
+    throw CertificateError("the certificate would expire after its certificate authority. Choose fewer days");
+  const Key key = new_key();
+  const Certificate certificate =
+      node_certificate(key.get(), authority.facts.cluster, node, validity, authority.certificate.get(), authority.key.get());
   return pem_of(certificate.get()) + pem_of(key.get());
+}
+
+std::string self_signed_pem(const std::string& cluster, cluster::NodeId node, const Validity& validity) {
+  const Key key = new_key();
+  return pem_of(node_certificate(key.get(), cluster, node, validity, nullptr, key.get()).get()) + pem_of(key.get());
+}
+
+// The old key certifies the new one, so that a peer whose member list has an earlier key recognizes the node.
+std::string link_certificates(const std::string& old_pem, const std::string& new_pem, const Validity& validity) {
+  const Key old_key = key_in(old_pem);
+  const std::vector<Certificate> old = cluster::certificate_chain(old_pem);
+  if (!old_key) return "";
+  const CertificateFacts facts = cluster::facts_of(new_pem);
+  std::string links = pem_of(
+      node_certificate(key_in(new_pem).get(), facts.cluster, *facts.node, validity, old.front().get(), old_key.get()).get());
+  for (std::size_t i = old.size() == 1 ? 0 : 1; i < old.size() && i <= former_keys_max; ++i) links += pem_of(old[i].get());
+  return links;
 }
 
 void write_node(const Authority& authority, const fs::path& out, const std::string& pem) {
@@ -116,16 +142,25 @@ void issue_certificate(const fs::path& from, cluster::NodeId node, const fs::pat
 fs::path rotate_certificate(const fs::path& from, const fs::path& out, Validity validity) {
   const fs::path file = out / cluster::node_file;
   if (!fs::exists(file)) throw CertificateError(file.string() + ": no such certificate. Create one with `tally certs issue`");
-  const Authority authority = read_authority(from);
   const std::string old = read_file(file);
   const CertificateFacts facts = cluster::facts_of(old);
-  if (!facts.node || facts.cluster != authority.facts.cluster)
-    throw CertificateError(file.string() + ": not a node certificate of cluster '" + authority.facts.cluster + "'");
-  const std::string pem = node_pem(authority, *facts.node, validity);
+  std::optional<Authority> authority;
+  if (!facts.self_signed || fs::exists(from / authority_key_file)) authority = read_authority(from);
+  const std::string& name = authority ? authority->facts.cluster : facts.cluster;
+  if (!facts.node || facts.cluster != name)
+    throw CertificateError(file.string() + ": not a node certificate of cluster '" + name + "'");
+  std::string pem = authority ? node_pem(*authority, *facts.node, validity) : self_signed_pem(name, *facts.node, validity);
+  pem += link_certificates(old, pem, validity);
   const fs::path kept = out / ("node." + facts.serial + ".pem");
   write_private_file_atomically(kept, old);
-  write_node(authority, out, pem);
+  if (authority) write_node(*authority, out, pem);
+  else write_private_file_atomically(file, pem);
   return kept;
+}
+
+void create_self_signed(const std::string& cluster, cluster::NodeId node, const fs::path& out, Validity validity) {
+  fs::create_directories(out);
+  write_private_file_atomically(out / cluster::node_file, self_signed_pem(cluster, node, validity));
 }
 
 std::vector<CertificateRow> certificates_in(const fs::path& directory) {

@@ -29,9 +29,13 @@ void issue_certificate(const std::filesystem::path& authority, cluster::NodeId n
                        Validity validity);
 
 // A new key and certificate for the node whose certificate is in `out`, from the same authority. Returns where the old one
-// is kept: node.<serial>.pem beside it.
+// is kept: node.<serial>.pem beside it. A self-signed certificate needs no authority.
 std::filesystem::path rotate_certificate(const std::filesystem::path& authority, const std::filesystem::path& out,
                                          Validity validity);
+
+// Writes a new key and a self-signed certificate to `out`, in place of any that is there.
+void create_self_signed(const std::string& cluster, cluster::NodeId node, const std::filesystem::path& out, Validity validity);
+constexpr int generated_certificate_days = 3'650;   // of those that `tally cluster` creates
 
 struct CertificateRow {
   std::filesystem::path file;

@@ -15,12 +15,6 @@ using cluster::Bio;
 using cluster::CertificateError;
 using cluster::Freed;
 
-std::string text_of(BIO* bio) {
-  char* bytes = nullptr;
-  const long size = BIO_get_mem_data(bio, &bytes);
-  return {bytes, static_cast<std::size_t>(size)};
-}
-
 // Positive, 16 bytes, never the same twice.
 void set_random_serial(X509* certificate) {
   unsigned char bytes[16];
@@ -52,13 +46,13 @@ void need(bool done, const char* what) {
 std::string pem_of(X509* certificate) {
   const Bio bio(BIO_new(BIO_s_mem()));
   need(bio && PEM_write_bio_X509(bio.get(), certificate) == 1, "writing a certificate");
-  return text_of(bio.get());
+  return cluster::contents_of(bio);
 }
 
 std::string pem_of(EVP_PKEY* key) {
   const Bio bio(BIO_new(BIO_s_mem()));
   need(bio && PEM_write_bio_PKCS8PrivateKey(bio.get(), key, nullptr, nullptr, 0, nullptr, nullptr) == 1, "writing a key");
-  return text_of(bio.get());
+  return cluster::contents_of(bio);
 }
 
 Key new_key() {

@@ -7,11 +7,13 @@
 #include <openssl/x509.h>
 #include <openssl/x509v3.h>
 
+#include <array>
 #include <ctime>
 #include <fstream>
 #include <sstream>
 
 #include "actors/host/cluster/openssl_handles.hpp"
+#include "messages/hex.hpp"
 
 namespace tally::cluster {
 namespace {
@@ -54,10 +56,31 @@ std::int64_t seconds_of(const ASN1_TIME* time) {
   return ASN1_TIME_to_tm(time, &parts) == 1 ? timegm(&parts) : 0;
 }
 
-CertificateFacts facts_of(const X509* certificate) {
+// Covers the algorithm and its parameters as well as the key's bits.
+std::string key_fingerprint(const X509* certificate) {
+  unsigned char* encoded = nullptr;
+  const int size = i2d_X509_PUBKEY(X509_get_X509_PUBKEY(certificate), &encoded);
+  std::array<unsigned char, 32> digest{};
+  const bool hashed =
+      size > 0 && EVP_Digest(encoded, static_cast<std::size_t>(size), digest.data(), nullptr, EVP_sha256(), nullptr) == 1;
+  OPENSSL_free(encoded);
+  if (!hashed) throw CertificateError("its certificate has no readable key");
+  return to_hex(std::as_bytes(std::span(digest)));
+}
+
+bool signed_by(X509* certificate, const X509* signer) {
+  EVP_PKEY* key = X509_get0_pubkey(signer);
+  const bool valid = key && X509_verify(certificate, key) == 1;
+  ERR_clear_error();
+  return valid;
+}
+
+CertificateFacts facts_of(X509* certificate) {
   CertificateFacts facts;
+  facts.key = key_fingerprint(certificate);
+  facts.self_signed = signed_by(certificate, certificate);
   facts.cluster = subject_entry(certificate, NID_organizationName);
-  facts.authority = X509_check_ca(const_cast<X509*>(certificate)) > 0;
+  facts.authority = X509_check_ca(certificate) > 0;
   if (!facts.authority) facts.node = parsed_node(subject_entry(certificate, NID_commonName));
   const std::unique_ptr<BIGNUM, Freed<BN_free>> number(ASN1_INTEGER_to_BN(X509_get0_serialNumber(certificate), nullptr));
   char* digits = number ? BN_bn2hex(number.get()) : nullptr;
@@ -68,11 +91,12 @@ CertificateFacts facts_of(const X509* certificate) {
   return facts;
 }
 
-// Empty, or why the authority does not vouch, now, for this certificate as that node's.
-std::string objection_to(X509* certificate, X509* authority, NodeId id, std::string_view cluster) {
+// Empty, or why this is not a valid node certificate now.
+std::string objection_to(X509* certificate, X509* authority) {
   const Store store(X509_STORE_new());
   const Check check(X509_STORE_CTX_new());
-  if (!store || !check || X509_STORE_add_cert(store.get(), authority) != 1 ||
+  X509* issuer = signed_by(certificate, certificate) ? certificate : authority;
+  if (!store || !check || X509_STORE_add_cert(store.get(), issuer) != 1 ||
       X509_STORE_CTX_init(check.get(), store.get(), certificate, nullptr) != 1)
     return "its certificate cannot be checked: out of memory";
   X509_STORE_set_flags(store.get(), X509_V_FLAG_X509_STRICT);
@@ -80,14 +104,29 @@ std::string objection_to(X509* certificate, X509* authority, NodeId id, std::str
   ERR_clear_error();
   if (verdict != 1)
     return std::string("its certificate is not valid: ") + X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get()));
+  return X509_check_ca(certificate) > 0 ? "its certificate is the CA certificate, not a node certificate" : "";
+}
+
+// The same, for a certificate that must be this node's.
+std::string objection_to(X509* certificate, X509* authority, NodeId id, std::string_view cluster) {
+  if (std::string why = objection_to(certificate, authority); !why.empty()) return why;
   const CertificateFacts facts = facts_of(certificate);
-  if (facts.authority) return "its certificate is the CA certificate, not a node certificate";
   if (facts.cluster != cluster)
     return "its certificate was issued for cluster '" + facts.cluster + "', not '" + std::string(cluster) + "'";
   if (facts.node != id)
     return "its certificate was issued for node " + (facts.node ? node_text(*facts.node) : std::string("?")) +
            ", but it claims to be node " + node_text(id);
   return {};
+}
+
+// The first certificate is valid. The second one repeats its key, and each further one holds the key that signed the one before.
+PeerIdentity identity_in(const std::vector<Certificate>& chain) {
+  const CertificateFacts facts = facts_of(chain.front().get());
+  PeerIdentity peer{facts.node.value_or(0), facts.key, {}, !facts.self_signed};
+  if (chain.size() < 3 || !X509_get0_pubkey(chain[1].get()) || key_fingerprint(chain[1].get()) != peer.key) return peer;
+  for (std::size_t i = 2; i < chain.size() && signed_by(chain[i - 1].get(), chain[i].get()); ++i)
+    peer.former_keys.push_back(key_fingerprint(chain[i].get()));
+  return peer;
 }
 
 std::string read_file(const std::filesystem::path& file) {
@@ -107,8 +146,8 @@ std::string random_nonce() {
 
 class Certified : public Credentials {
  public:
-  Certified(std::filesystem::path directory, NodeId self, std::string cluster)
-      : directory_(std::move(directory)), self_(self), cluster_(std::move(cluster)) {
+  Certified(std::filesystem::path directory, NodeId self, std::string cluster, const Admission* admission)
+      : directory_(std::move(directory)), self_(self), cluster_(std::move(cluster)), admission_(admission) {
     read();
   }
 
@@ -142,8 +181,9 @@ class Certified : public Credentials {
 
   std::string objection(NodeId id, std::string_view cluster, std::string_view certificate, std::string_view text,
                         std::string_view signature) override {
-    const Certificate other = certificate_of(certificate);
-    if (!other) return "it presented no readable certificate";
+    const std::vector<Certificate> chain = certificate_chain(certificate);
+    if (chain.empty()) return "it presented no readable certificate";
+    const Certificate& other = chain.front();
     if (std::string why = objection_to(other.get(), authority_.get(), id, cluster); !why.empty()) return why;
     const Digesting digest(EVP_MD_CTX_new());
     const bool good = digest &&
@@ -151,7 +191,8 @@ class Certified : public Credentials {
                       EVP_DigestVerify(digest.get(), reinterpret_cast<const unsigned char*>(signature.data()), signature.size(),
                                        reinterpret_cast<const unsigned char*>(text.data()), text.size()) == 1;
     ERR_clear_error();
-    return good ? "" : "it did not prove that it has its certificate's private key";
+    return good ? refusal_text(access_of(admission_, identity_in(chain)))
+                : "it did not prove that it has its certificate's private key";
   }
 
  private:
@@ -173,10 +214,8 @@ class Certified : public Credentials {
     if (const std::string why = objection_to(own.get(), authority.get(), self_, cluster_); !why.empty())
       throw CertificateError(file.string() + ": " + why);
     const Bio out(BIO_new(BIO_s_mem()));
-    PEM_write_bio_X509(out.get(), own.get());
-    char* bytes = nullptr;
-    const long size = BIO_get_mem_data(out.get(), &bytes);
-    pem_.assign(bytes, static_cast<std::size_t>(size));
+    for (const Certificate& link : certificate_chain(text)) PEM_write_bio_X509(out.get(), link.get());
+    pem_ = contents_of(out);
     authority_ = std::move(authority);
     key_ = std::move(key);
   }
@@ -184,6 +223,7 @@ class Certified : public Credentials {
   std::filesystem::path directory_;
   NodeId self_;
   std::string cluster_;
+  const Admission* admission_;
   Certificate authority_;
   Key key_;
   std::string pem_;
@@ -216,8 +256,28 @@ CertificateFacts facts_of(std::string_view pem) {
   return facts_of(certificate.get());
 }
 
-std::unique_ptr<Credentials> certified(const std::filesystem::path& directory, NodeId self, const std::string& cluster) {
-  return std::make_unique<Certified>(directory, self, cluster);
+std::vector<Certificate> certificate_chain(std::string_view pem) {
+  const Bio text = reading(pem);
+  std::vector<Certificate> chain;
+  while (Certificate next{PEM_read_bio_X509(text.get(), nullptr, nullptr, nullptr)}) chain.push_back(std::move(next));
+  ERR_clear_error();
+  return chain;
+}
+
+PeerIdentity identify(std::string_view chain, const std::filesystem::path& directory) {
+  const std::vector<Certificate> presented = certificate_chain(chain);
+  const Certificate authority = certificate_of(read_file(directory / authority_file));
+  if (!authority) throw CertificateError((directory / authority_file).string() + ": contains no certificate");
+  if (presented.empty()) throw CertificateError("it presented no readable certificate");
+  if (const std::string why = objection_to(presented.front().get(), authority.get()); !why.empty()) throw CertificateError(why);
+  PeerIdentity peer = identity_in(presented);
+  if (peer.id == 0) throw CertificateError("its certificate names no node");
+  return peer;
+}
+
+std::unique_ptr<Credentials> certified(const std::filesystem::path& directory, NodeId self, const std::string& cluster,
+                                       const Admission* admission) {
+  return std::make_unique<Certified>(directory, self, cluster, admission);
 }
 
 std::unique_ptr<Credentials> uncertified() { return std::make_unique<Uncertified>(); }

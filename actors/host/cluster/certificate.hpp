@@ -1,5 +1,5 @@
 // Certificates of a cluster, read and judged (OpenSSL). A node's certificate names the cluster (O) and the node's id (CN, 16
-// lower-case hexadecimal digits) in its subject, and is signed by the cluster's own authority.
+// lower-case hexadecimal digits) in its subject. It is signed by the cluster's authority or, for an invited node, by its own key.
 #pragma once
 
 #include <cstdint>
@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 
+#include "actors/host/cluster/admission.hpp"
 #include "actors/host/cluster/session/hello.hpp"
 
 namespace tally::cluster {
@@ -29,6 +30,8 @@ struct CertificateFacts {
   std::int64_t not_before_s = 0;     // since 1970
   std::int64_t not_after_s = 0;
   bool authority = false;
+  std::string key{};                 // as PeerIdentity::key
+  bool self_signed = false;
 };
 
 std::optional<NodeId> parsed_node(std::string_view text);   // of 16 lower-case hexadecimal digits
@@ -36,11 +39,16 @@ std::optional<NodeId> parsed_node(std::string_view text);   // of 16 lower-case 
 // Of the first certificate in a PEM text. Throws CertificateError.
 CertificateFacts facts_of(std::string_view pem);
 
-// Proves this node by the files of `directory`, and judges others by its authority. Files are read anew for each
+// Validates a node's certificate against the authority's certificate in `directory`. `chain` is PEM text: the certificate, then
+// the link certificates of its rotations, newest first. Throws CertificateError.
+PeerIdentity identify(std::string_view chain, const std::filesystem::path& directory);
+
+// Proves this node by the files of `directory`, and judges others by access_of(admission). Files are read anew for each
 // conversation, so that a rotated certificate is used from the next connection on; where that fails, what was read last
 // stays. Throws CertificateError: a file is missing or unreadable, the certificate is not of the authority, not of this
 // node or cluster, not valid now, or its key is another's.
-std::unique_ptr<Credentials> certified(const std::filesystem::path& directory, NodeId self, const std::string& cluster);
+std::unique_ptr<Credentials> certified(const std::filesystem::path& directory, NodeId self, const std::string& cluster,
+                                       const Admission* admission = nullptr);
 
 // States an id without proof: for loopback alone.
 std::unique_ptr<Credentials> uncertified();

@@ -5,7 +5,6 @@
 #include <caf/all.hpp>
 #include <caf/io/all.hpp>
 #include <caf/io/basp_broker.hpp>
-#include <caf/openssl/all.hpp>
 #include <ctime>
 #include <future>
 #include <mutex>
@@ -58,11 +57,7 @@ struct Configuration : caf::actor_system_config {
     set("middleman.workers", std::size_t{1});
     set("middleman.heartbeat-interval", caf::timespan(caf_heartbeat));
     load<caf::io::middleman>();
-    if (settings.certificates.empty()) return;
-    openssl_certificate = (settings.certificates / node_file).string();
-    openssl_key = openssl_certificate;
-    openssl_cafile = (settings.certificates / authority_file).string();
-    load<caf::openssl::manager>();
+    if (!settings.certificates.empty()) openssl_certificate = (settings.certificates / node_file).string();
   }
 };
 
@@ -101,7 +96,7 @@ class Dialer : public caf::event_based_actor {
       const bool secure = !shared_->settings.certificates.empty();
       Socket socket = connected(dial_.address, dial_patience, !secure);
       handshake_ = socket.duplicate();
-      auto scribe = scribe_of(system(), std::move(socket), secure);
+      auto scribe = scribe_of(system(), std::move(socket), secure, shared_->settings.admission);
       request(broker_, dial_patience, caf::connect_atom::value, std::move(scribe), dial_.address.port)
           .then(
                 [this](caf::node_id&, caf::strong_actor_ptr& door, std::set<std::string>&) {
@@ -283,7 +278,7 @@ std::unique_ptr<Credentials> credentials_for(const TransportSettings& settings) 
       "`tally cluster init`");
   if (settings.certificates.empty()) return uncertified();
   try {
-    return certified(settings.certificates, settings.self, settings.cluster);
+    return certified(settings.certificates, settings.self, settings.cluster, settings.admission);
   } catch (const CertificateError& error) {
     throw TransportError(error.what());
   }
@@ -346,7 +341,8 @@ void CafTransport::start() {
   body.system = std::make_unique<caf::actor_system>(*body.configuration);
   auto broker = body.system->middleman().named_broker<caf::io::basp_broker>(caf::atom("BASP"));
   body.hub = body.system->spawn<Hub>(body.shared, broker);
-  caf::anon_send(broker, caf::publish_atom::value, doorman_of(*body.system, std::move(listener), secure), body.port,
+  caf::anon_send(broker, caf::publish_atom::value,
+                 doorman_of(*body.system, std::move(listener), secure, body.settings.admission), body.port,
                  caf::actor_cast<caf::strong_actor_ptr>(body.hub), std::set<std::string>{});
 }
 

@@ -3,7 +3,7 @@
 //
 // Laws, beside those of the port
 //  - Without certificates it listens on loopback addresses only, dials loopback addresses only, and does not start otherwise.
-//  - A node that nobody added may connect, if its certificate proves it: its frames are delivered, and it can be answered.
+//  - A node that nobody added may connect, if access_of() admits it: its frames are delivered, and it can be answered.
 //  - Of a peer that does not read, at most the session's window is in CAF's hands; see docs/internals/cluster-transport.md.
 #pragma once
 
@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/host/cluster/admission.hpp"
 #include "actors/host/cluster/session/mesh.hpp"
 #include "persistence/replication/transport.hpp"
 
@@ -34,6 +35,7 @@ struct TransportSettings {
   std::map<NodeId, Address> peers;
   MeshSettings mesh;                             // bounds and times; its `self` is filled in from the above
   std::size_t threads = 2;
+  Admission* admission = nullptr;                // outlives the transport; used only with certificates
 };
 
 class CafTransport final : public replication::Transport {

@@ -1,6 +1,5 @@
 #include "actors/host/cluster/servants.hpp"
 
-#include <openssl/err.h>
 #include <spdlog/spdlog.h>
 
 #include <caf/all.hpp>
@@ -9,17 +8,19 @@
 #include <caf/io/network/doorman_impl.hpp>
 #include <caf/io/network/interfaces.hpp>
 #include <caf/io/network/stream_impl.hpp>
-#include <caf/openssl/all.hpp>
-#include <caf/openssl/session.hpp>
 #include <map>
 #include <mutex>
 
+#include "actors/host/cluster/certificate.hpp"
 #include "actors/host/cluster/pending_handshakes.hpp"
+#include "actors/host/cluster/tls_connection.hpp"
 
 namespace tally::cluster {
 namespace {
 
 constexpr auto handshake_patience = std::chrono::milliseconds(1'500);   // for all of it, however slowly its bytes come
+constexpr auto join_transfer_timeout = std::chrono::seconds(5);
+constexpr std::size_t join_request_bytes_max = 4 << 10;
 
 using caf::io::network::default_multiplexer;
 using caf::io::network::native_socket;
@@ -51,46 +52,72 @@ std::string address_of(native_socket fd) {
   return found ? *found : "somebody";
 }
 
-// Of this thread's last failure in OpenSSL.
-std::string tls_reason() {
-  const char* reason = ERR_reason_error_string(ERR_peek_error());
-  return reason ? reason : "a certificate is missing, untrusted or expired, or the peer does not use TLS";
-}
-
-// CAF has these for its own sockets only, and keeps them to itself.
+// A connection whose handshake is complete, as the policy of a CAF stream. It fails as soon as its peer loses access.
 class TlsPolicy {
  public:
-  TlsPolicy(caf::openssl::session_ptr session, std::string address)
-      : session_(std::move(session)), address_(std::move(address)) {}
+  // The whole handshake, in the calling thread, by a deadline. Within CAF's loop, it would turn that loop into a busy one until
+  // the other end has answered, which somebody who only connects never does. Throws SocketError.
+  TlsPolicy(const caf::actor_system& system, const Socket& socket, TlsConnection::Side side, Admission* admission)
+      : admission_(admission), address_(address_of(socket.fd())) {
+    const std::filesystem::path identity = system.config().openssl_certificate;
+    const auto verify = [&](const std::string& chain, bool joins) {
+      peer_ = identify(chain, identity.parent_path());
+      if (joins) return admission_ ? PeerAccess::granted : PeerAccess::not_a_member;
+      return access_of(admission_, peer_);
+    };
+    try {
+      socket.never_block();
+      tls_ = std::make_unique<TlsConnection>(socket.fd(), side, identity);
+      tls_->handshake(verify, std::chrono::steady_clock::now() + handshake_patience);
+    } catch (const SocketError& error) {
+      say_refused(peer_.id == 0 ? address_ : address_ + " (node " + node_text(peer_.id) + ")", error.what());
+      throw SocketError(std::string("TLS handshake failed: ") + error.what());
+    }
+  }
 
-  // CAF leaves `result` as it was where nothing was read or written, and its stream then adds it up. And an error of another
-  // connection, left in this thread's queue, would be taken for one of ours.
-  rw_state read_some(std::size_t& result, native_socket fd, void* to, std::size_t size) {
+  bool joining() const { return tls_->joining(); }
+  void serve_join() {
+    const auto deadline = [] { return std::chrono::steady_clock::now() + join_transfer_timeout; };
+    const std::string response = admission_->join(peer_, tls_->read_line(join_request_bytes_max, deadline()));
+    tls_->write_line(response, deadline());
+  }
+
+  rw_state read_some(std::size_t& result, native_socket, void* to, std::size_t size) {
     result = 0;
-    ERR_clear_error();
-    const rw_state state = session_->read_some(result, fd, to, size);
+    if (!admitted()) return rw_state::failure;
+    if (size == 0) return rw_state::indeterminate;
+    const auto bytes = tls_->read_some(to, size);
     // With TLS 1.3 the dialing end learns only here that its certificate is not accepted.
-    if (state == rw_state::failure && !heard_) say_refused(address_, tls_reason());
-    heard_ = heard_ || result > 0 || state == rw_state::failure;
-    return state;
+    if (!bytes && !heard_) say_refused(address_, tls_->failure());
+    if (!bytes && admission_ && tls_->revoked()) admission_->revoked_by(peer_);
+    heard_ = heard_ || bytes != 0U;
+    result = bytes.value_or(0);
+    return bytes ? rw_state::success : rw_state::failure;
   }
-  rw_state write_some(std::size_t& result, native_socket fd, const void* from, std::size_t size) {
+  rw_state write_some(std::size_t& result, native_socket, const void* from, std::size_t size) {
     result = 0;
-    ERR_clear_error();
-    return session_->write_some(result, fd, from, size);
+    if (!admitted()) return rw_state::failure;
+    if (size == 0) return rw_state::indeterminate;
+    const auto bytes = tls_->write_some(from, size);
+    result = bytes.value_or(0);
+    return bytes ? rw_state::success : rw_state::failure;
   }
-  bool must_read_more(native_socket fd, std::size_t threshold) { return session_->must_read_more(fd, threshold); }
+  bool must_read_more(native_socket, std::size_t threshold) { return tls_->buffered() >= threshold; }
 
  private:
-  caf::openssl::session_ptr session_;
+  bool admitted() const { return access_of(admission_, peer_, true) == PeerAccess::granted; }
+
+  Admission* admission_;
   std::string address_;
+  PeerIdentity peer_;
+  std::unique_ptr<TlsConnection> tls_;
   bool heard_ = false;
 };
 
 class TlsScribe : public caf::io::scribe {
  public:
-  TlsScribe(default_multiplexer& multiplexer, native_socket fd, caf::openssl::session_ptr session, std::string address)
-      : scribe(caf::io::connection_handle::from_int(fd)), stream_(multiplexer, fd, std::move(session), std::move(address)) {}
+  TlsScribe(default_multiplexer& multiplexer, native_socket fd, TlsPolicy tls)
+      : scribe(caf::io::connection_handle::from_int(fd)), stream_(multiplexer, fd, std::move(tls)) {}
 
   void configure_read(caf::io::receive_policy::config config) override {
     stream_.configure_read(config);
@@ -124,33 +151,10 @@ default_multiplexer& multiplexer_of(caf::actor_system& system) {
   return static_cast<default_multiplexer&>(system.middleman().backend());
 }
 
-// The whole handshake, in the calling thread, by a deadline. CAF's own way, within its loop, turns that loop into a busy one until
-// the other end has answered, which somebody who only connects never does. Throws SocketError.
-caf::io::scribe_ptr tls_scribe(caf::actor_system& system, Socket socket, bool accepted) {
-  const std::string address = address_of(socket.fd());
-  const auto fail = [&](const std::string& why) -> SocketError {
-    say_refused(address, why);
-    return SocketError("TLS handshake failed: " + why);
-  };
-  const auto until = std::chrono::steady_clock::now() + handshake_patience;
-  socket.never_block();
-  ERR_clear_error();
-  auto session = caf::openssl::make_session(system, socket.fd(), accepted);
-  if (!session) throw fail(tls_reason());
-  for (;;) {
-    // CAF does not say whether it is done. A read of nothing does: it goes on with a handshake that is not.
-    std::size_t none = 0;
-    const rw_state state = session->read_some(none, socket.fd(), nullptr, 0);
-    if (state == rw_state::failure) throw fail(tls_reason());
-    if (state != rw_state::success) break;
-    if (!socket.readable_by(until)) throw fail("the handshake timed out");
-  }
-  return caf::make_counted<TlsScribe>(multiplexer_of(system), socket.release(), std::move(session), address);
-}
-
 class TlsDoorman : public caf::io::network::doorman_impl {
  public:
-  using doorman_impl::doorman_impl;
+  TlsDoorman(default_multiplexer& multiplexer, native_socket fd, Admission* admission)
+      : doorman_impl(multiplexer, fd), admission_(admission) {}
 
   bool new_connection() override {
     auto accepted = std::make_shared<Socket>(acceptor_.accepted_socket());
@@ -176,11 +180,12 @@ class TlsDoorman : public caf::io::network::doorman_impl {
   void greet(caf::actor_system& system, Socket accepted) {
     caf::io::scribe_ptr scribe;
     try {
-      scribe = tls_scribe(system, std::move(accepted), true);
+      TlsPolicy tls(system, accepted, TlsConnection::Side::server, admission_);
+      if (tls.joining()) return tls.serve_join();   // it is not a member yet, so it never reaches CAF
+      scribe = caf::make_counted<TlsScribe>(multiplexer_of(system), accepted.release(), std::move(tls));
     } catch (const SocketError&) {
       return;   // said already
     } catch (const std::exception& error) {
-      // Certificates are read for each connection: while they are replaced, or gone, this one is refused, and we live.
       spdlog::warn("cluster: cannot accept a connection: {}", error.what());
       return;
     }
@@ -193,21 +198,23 @@ class TlsDoorman : public caf::io::network::doorman_impl {
     });
   }
 
+  Admission* admission_;
   PendingHandshakes strangers_;
 };
 
 }  // namespace
 
-caf::io::scribe_ptr scribe_of(caf::actor_system& system, Socket socket, bool secure) {
+caf::io::scribe_ptr scribe_of(caf::actor_system& system, Socket socket, bool secure, Admission* admission) {
   auto& multiplexer = multiplexer_of(system);
   if (!secure) return multiplexer.new_scribe(socket.release());
-  return tls_scribe(system, std::move(socket), false);
+  TlsPolicy tls(system, socket, TlsConnection::Side::client, admission);
+  return caf::make_counted<TlsScribe>(multiplexer, socket.release(), std::move(tls));
 }
 
-caf::io::doorman_ptr doorman_of(caf::actor_system& system, Socket socket, bool secure) {
+caf::io::doorman_ptr doorman_of(caf::actor_system& system, Socket socket, bool secure, Admission* admission) {
   auto& multiplexer = multiplexer_of(system);
   if (!secure) return multiplexer.new_doorman(socket.release());
-  return caf::make_counted<TlsDoorman>(multiplexer, socket.release());
+  return caf::make_counted<TlsDoorman>(multiplexer, socket.release(), admission);
 }
 
 }  // namespace tally::cluster
