@@ -5,11 +5,13 @@
 #include <algorithm>
 #include <boost/json.hpp>
 
+#include "actors/broker_session/broker_session.hpp"
 #include "node/cluster/address_book.hpp"
 #include "node/cluster/leaderships.hpp"
 #include "node/cluster/node_calls.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/request_fields.hpp"
+#include "node/storage/shard_reading.hpp"
 
 namespace tally {
 namespace {
@@ -19,6 +21,13 @@ using namespace std::chrono_literals;
 constexpr auto pause_between_questions = 1s;
 
 }  // namespace
+
+std::uint16_t format_for_start(const Journal& journal, Symbol account, std::uint16_t common) {
+  if (common >= newest_format) return common;
+  const std::uint16_t rules = ShardReading(journal, account).state<BrokerSession>(account).rules;
+  while (common < newest_format && rules_of_format(common) < rules) ++common;
+  return common;
+}
 
 std::uint16_t CommonFormat::known_by(consensus::NodeId node) {
   try {

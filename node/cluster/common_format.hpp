@@ -14,6 +14,10 @@ class AddressBook;
 class Leaderships;
 class NodeCalls;
 
+// The format in which a leader runs an account from one start to the next. It selects both the rules and the commands that are
+// accepted, so no command is accepted before its rules are in force. `common` may lag on this node, but the rules never go back.
+std::uint16_t format_for_start(const Journal& journal, Symbol account, std::uint16_t common);
+
 class CommonFormat {
  public:
   // `knows`: the newest that this program does. All outlive it.

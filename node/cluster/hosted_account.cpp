@@ -7,6 +7,7 @@
 
 #include "actors/host/shard/standby.hpp"
 #include "actors/programs.hpp"
+#include "node/cluster/common_format.hpp"
 #include "node/core/request_fields.hpp"
 #include "node/feeds/feed_view.hpp"
 #include "node/operations/node_operations.hpp"
@@ -77,6 +78,10 @@ void HostedAccount::live() {
 // ---- hosting ----
 
 void HostedAccount::follow_leadership() {
+  if (hosting_ && hosting_->format < here_.format()) {
+    spdlog::info("{}: restarting the account with the rules of format {}", account_.text(), here_.format());
+    stop_hosting();
+  }
   const std::uint64_t term = leading();
   const auto now = steady_clock::now();
   std::uint64_t hosted = 0;
@@ -127,7 +132,8 @@ void HostedAccount::start_hosting(std::uint64_t term) {
   right.may_act = [this, term] { return may_act_soon(term); };
   right.term = [term] { return term; };
   right.standby = std::move(standby_);
-  right.format = here_.format;
+  hosting->format = format_for_start(*here_.journal, account_, here_.format());
+  right.format = [format = hosting->format] { return format; };
   right.among_others = true;
   const auto file = here_.data.account_profile(account_);
   Profile profile = read_profile(file);
@@ -147,6 +153,11 @@ void HostedAccount::start_hosting(std::uint64_t term) {
   };
   hosting->operations["outage_alert"] = [&node = *hosting->node](const json::object& request) {
     throw_if_not_recorded(node.record("NO_LEADER", Severity::warning, text_at(request, "node"), text_at(request, "text")));
+    return json::object{};
+  };
+  hosting->operations["node_alert"] = [&node = *hosting->node](const json::object& request) {
+    const std::string rule = text_at(request, "rule");
+    throw_if_not_recorded(node.record(rule, Severity::warning, text_at(request, "node"), text_at(request, "text")));
     return json::object{};
   };
   const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(steady_clock::now() - began);
@@ -226,7 +237,7 @@ json::object HostedAccount::run(const std::string& name, const json::object& req
   refuse_parked();
   if (closing_) throw no_leader(account_);
   std::shared_lock lock(mutex_);
-  if (!hosting_) throw no_leader(account_);
+  if (!hosting_ || hosting_->format < here_.format()) throw no_leader(account_);
   const auto operation = hosting_->operations.find(name);
   if (operation == hosting_->operations.end()) throw BadRequest("unknown op");
   return operation->second(request);

@@ -55,6 +55,7 @@ class FleetNode {
   bool up() const { return node_ != nullptr; }
   const ControlServer::Operations& operations() const { return operations_; }
   std::vector<MetricFamilyOf> metrics() const { return node_->metrics(); }
+  std::shared_ptr<const Journal> journal() const { return node_->shared_journal(); }
   json::object ask(const json::object& request) const {
     return operations_.find(std::string_view(request.at("op").as_string()))->second(request);
   }

@@ -90,7 +90,7 @@ TEST_CASE("Nothing new is written before every node knows it, whoever leads; aft
   CHECK(eventually([&] { return format_written(fleet[1]) == newer; }));
 }
 
-TEST_CASE("A cluster stays on its rules until every node supports the next format, and the next leader then uses the next rules") {
+TEST_CASE("A cluster stays on its rules until every node supports the next format, and then changes to the next rules") {
   spdlog::set_level(spdlog::level::off);
   const std::uint16_t before = GENERATE(std::uint16_t{5}, std::uint16_t{6});
   const std::uint16_t after = before + 1;
@@ -118,12 +118,11 @@ TEST_CASE("A cluster stays on its rules until every node supports the next forma
 
   upgrade(2);
   for (const auto& node : fleet.nodes()) REQUIRE(eventually([&] { return format_enabled(*node) == after; }));
-  const std::size_t next = &fleet.await_host("one") == &fleet[2] ? 0 : 2;
-  fleet.lead("one", fleet[next], names[next]);
-  deposit_and_catch_up(fleet[next], "after");
-  const std::vector<int> rules = rules_started(fleet[next]);
+  deposit_and_catch_up(fleet[2], "after");
+  const std::vector<int> rules = rules_started(fleet[2]);
   REQUIRE(rules.size() > starts);
   CHECK(rules.back() == after);
+  CHECK(format_for_start(*fleet[2].journal(), Symbol("one"), before) == after);   // a leader whose directory lags
 }
 
 TEST_CASE("A message is of the oldest format that can say it") {
