@@ -14,6 +14,7 @@
 
 #include "actors/host/live/shifted_clock.hpp"
 #include "actors/host/live/time_authority.hpp"
+#include "app/cluster/conversion.hpp"
 #include "app/commands/command.hpp"
 #include "app/console_process.hpp"
 #include "gateway/metrics/led_accounts.hpp"
@@ -133,6 +134,17 @@ int run_in_cluster(ClusterSettings settings, const DataDirectory& data, const st
   return exit_done;
 }
 
+// A node that `tally cluster invite` converted keeps the start command, the console and the metrics that it had before.
+int run_converted(ClusterSettings settings, const Where& where, const DataDirectory& data,
+                  std::optional<std::string> metrics_address, ConsoleHabits console, std::optional<DirectoryLock>& turn) {
+  if (const std::optional<Profile> profile = finish_conversion(data, settings)) {
+    if (!metrics_address && profile->monitoring.serves_metrics()) metrics_address = profile->monitoring.listen;
+    if (console.listen.empty()) console = profile->console;
+  }
+  if (where.profile) spdlog::warn("a cluster node ignores --profile. To change the profile, use `tally config apply`");
+  return run_in_cluster(std::move(settings), data, metrics_address, console, turn);
+}
+
 // A disk that was not mounted leaves an empty directory, and a node that began anew there would know of no position and no money.
 void want_existing(const DataDirectory& data) {
   if (data.has_journal()) return;
@@ -151,6 +163,7 @@ int run(const Where& where, const std::optional<std::string>& metrics_address, c
   await_end_of_node(data);
   if (auto cluster = read_cluster_settings(data)) {
     if (clock_is_shifted()) throw CommandFailed(exit_usage, shifted_clock_refusal("this node belongs to a cluster"));
+    if (cluster->converted) return run_converted(std::move(*cluster), where, data, metrics_address, console_settings, turn);
     if (where.profile)
       throw CommandFailed(exit_usage,
                           "--profile cannot be used on a cluster node. Add the account with `tally cluster account add`.");
@@ -173,6 +186,7 @@ int run(const Where& where, const std::optional<std::string>& metrics_address, c
   operations["feeds"] = [&feeds](const boost::json::object&) { return feeds_json(feeds); };
   CursorKeeper cursors(cursors_file(data));
   add_topic_operations(operations, node->journal(), cursors);
+  operations["cluster_create"] = cluster_conversion(data, [self] { pthread_kill(self, SIGTERM); });
   const TopicServer topics(topics_socket(data), node->journal(), cursors, topic_settings(node->profile()));
   const MetricsEndpoint::Health health = health_of(operations);
   ControlServer control(data.socket(), std::move(operations));
@@ -242,7 +256,10 @@ int main(int argc, char** argv) {
     } catch (const std::invalid_argument& error) {
       throw CommandFailed(exit_usage, std::string("--public-origin ") + error.what());
     }
-    const int code = run(where, metrics_address, console, existing);
+    const auto in_cluster = [file = cluster_file(data_directory(where))] { return std::filesystem::exists(file); };
+    const bool began_alone = !in_cluster();
+    int code = run(where, metrics_address, console, existing);
+    if (began_alone && in_cluster()) code = run(where, metrics_address, console, existing);   // `tally cluster invite`
     spdlog::info("stopped");
     return code;
   } catch (const std::exception& error) {

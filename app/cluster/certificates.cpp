@@ -4,12 +4,16 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <boost/json.hpp>
 #include <map>
 #include <vector>
 
 #include "node/certificates/authority.hpp"
 #include "app/commands/certificate_errors.hpp"
 #include "app/exit_code.hpp"
+#include "node/certificates/drafting.hpp"
+#include "node/cluster/access_list.hpp"
+#include "node/control/control_client.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/replication/identity.hpp"
 
@@ -18,7 +22,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr int days_valid = 3'650;
+constexpr int neighbour_timeout_s = 15;
 
 struct Neighbour {
   DataDirectory data;
@@ -48,7 +52,7 @@ std::vector<Neighbour> neighbours(const ClusterSettings& settings, const DataDir
 void make_certificate(ClusterSettings& settings, const DataDirectory& data, const fs::path& authority) {
   const fs::path out = fs::absolute(data.certificates());
   fs::remove(out / cluster::node_file);  // of a node that was here before
-  Validity validity = valid_for(days_valid);
+  Validity validity = valid_for(generated_certificate_days);
   validity.not_after_s =
       std::min(validity.not_after_s, cluster::facts_of(read_file(authority / cluster::authority_file)).not_after_s);
   issue_certificate(authority, replication::node_identity(data.journal()), out, validity);
@@ -82,7 +86,7 @@ void found_authority(ClusterSettings& settings, const DataDirectory& data) {
     const fs::path authority = data.authority();
     const bool there = fs::exists(authority / cluster::authority_file) &&
                        cluster::facts_of(read_file(authority / cluster::authority_file)).cluster == settings.cluster;
-    if (!there) create_authority(authority, settings.cluster, valid_for(days_valid));
+    if (!there) create_authority(authority, settings.cluster, valid_for(generated_certificate_days));
     make_certificate(settings, data, authority);
   });
 }
@@ -111,6 +115,31 @@ bool certify_as_others(ClusterSettings& settings, const DataDirectory& data) {
     keep_authority(data, *authority);
   });
   return true;
+}
+
+std::string public_certificate(const fs::path& path) {
+  const fs::path file = fs::is_directory(path) ? path / cluster::node_file : path;
+  const drafting::Certificate certificate = drafting::certificate_in(read_if_there(file).value_or(""));
+  if (!certificate)
+    throw CommandFailed(exit_usage, file.string() + " contains no certificate. Create one with `tally certs issue`.");
+  return drafting::pem_of(certificate.get());
+}
+
+void admit_through_neighbour(const ClusterSettings& settings, const DataDirectory& data) {
+  const auto authority = read_if_there(fs::path(settings.certificates) / cluster::authority_file);
+  for (const Neighbour& node : neighbours(settings, data)) {
+    if (!authority || authority != read_if_there(node_certificates(node.data, node.settings) / cluster::authority_file)) continue;
+    try {
+      auto member = ControlClient::connect(node.data.socket(), neighbour_timeout_s);
+      if (!member) continue;
+      if (!AccessList(node.data, node.settings).list().authority_joins)
+        member->ask({{"op", "cluster_admit"}, {"certificate", public_certificate(settings.certificates)}});
+      if (const auto list = read_if_there(members_file(node.data))) write_private_file_atomically(members_file(data), *list);
+      return;
+    } catch (const Failure&) {  // it was removed or is cut off
+      continue;
+    }
+  }
 }
 
 void certify_late(ClusterSettings& settings, const DataDirectory& data) {

@@ -5,7 +5,7 @@
 //   <data>/certificates/   ca.pem, node.pem
 //
 // Nodes of one machine find it beside their own directories; for another machine a certificate is made by hand
-// (docs/high-availability.md#certificates). All throw CommandFailed.
+// (docs/reference/certificates.md). All throw CommandFailed.
 #pragma once
 
 #include <filesystem>
@@ -25,6 +25,12 @@ void certify(ClusterSettings& settings, const DataDirectory& data, const std::fi
 // several clusters are there. False where that cluster has no certificates, as those of before. Throws where there is none to be
 // found.
 bool certify_as_others(ClusterSettings& settings, const DataDirectory& data);
+
+// The node certificate in a file or certificate directory, without its private key.
+std::string public_certificate(const std::filesystem::path& path);
+
+// If the cluster requires invitations, asks a running member in a directory beside `data` to admit this node.
+void admit_through_neighbour(const ClusterSettings& settings, const DataDirectory& data);
 
 // For a node of a cluster that was founded without: from an authority beside it, or a new one.
 void certify_late(ClusterSettings& settings, const DataDirectory& data);

@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 #include <iostream>
 
+#include "node/access/node_access.hpp"
 #include "node/cluster/cluster_address.hpp"
 #include "node/control/control_client.hpp"
 #include "node/storage/directory_lock.hpp"
@@ -18,8 +19,7 @@ struct NodeAddressArguments {
 };
 
 void set_node_address(const CommandLine& line, const NodeAddressArguments& arguments) {
-  if (!line.where.data) throw CommandFailed(exit_usage, "--data is required. Specify the node's data directory.");
-  const DataDirectory data{*line.where.data};
+  const DataDirectory data = data_directory(line.where);
   if (!read_cluster_settings(data))
     throw CommandFailed(exit_not_found, data.path.string() + " is not part of a cluster. Create one with `tally cluster init`.");
   const AsOwnerOf owner(data.path);

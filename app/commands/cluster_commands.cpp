@@ -7,6 +7,8 @@
 
 #include "app/cluster/certificates.hpp"
 #include "app/commands/cluster_address_command.hpp"
+#include "app/commands/cluster_member_commands.hpp"
+#include "node/cluster/access_list.hpp"
 #include "node/cluster/account_directory.hpp"
 #include "node/config/cluster_settings.hpp"
 #include "node/control/control_client.hpp"
@@ -31,6 +33,8 @@ struct ClusterArguments {
   std::string name;
   std::string listen;
   std::string via;
+  std::string token;
+  std::optional<std::filesystem::path> keys;
   std::string certificates;
   std::string authority;
   std::string node;
@@ -41,24 +45,14 @@ struct ClusterArguments {
   bool witness = false;
 };
 
-DataDirectory named_directory(const CommandLine& line) {
-  if (!line.where.data) throw CommandFailed(exit_usage, "--data is required. Specify the node's data directory.");
-  return {*line.where.data};
-}
-
-ControlClient running_node(const CommandLine& line) {
-  const DataDirectory data = named_directory(line);
-  if (!read_cluster_settings(data))
-    throw CommandFailed(exit_not_found, data.path.string() + " is not part of a cluster. Create one with `tally cluster init`.");
-  return running_node(data, "start one with tallyd --data " + data.path.string());
-}
-
 ClusterSettings first_settings(const DataDirectory& data, const ClusterArguments& arguments) {
   if (read_cluster_settings(data))
     throw CommandFailed(exit_refused, data.path.string() + " is already part of a cluster. See `tally cluster status`.");
   if (ControlClient::connect(data.socket()))
-    throw CommandFailed(exit_busy, "a node is running on " + data.path.string() + ". Stop it first.");
+    throw CommandFailed(exit_busy, "a node is running on " + data.path.string() + ". Stop it first, or make it the first node "
+                                   "of a cluster with `tally cluster invite`.");
   make_directory(data);
+  std::filesystem::remove(members_file(data));
   ClusterSettings settings;
   settings.cluster = arguments.cluster;
   settings.name = arguments.name;
@@ -83,7 +77,7 @@ std::string profile_for_cluster(const std::filesystem::path& file) {
     const Profile profile = read_profile(file);
     if (profile.venue_reach.address.empty())
       throw CommandFailed(exit_usage, file.string() + ": an account in a cluster needs a venue that runs as a separate process. "
-                          "Set venue.address in this profile.");
+                          "Set venue.address in this profile, or service.broker (`simulated` for paper trading).");
   } catch (const ProfileError& error) {
     throw CommandFailed(exit_usage, error.what());
   }
@@ -129,7 +123,7 @@ void refuse_accounts_left_out(const DataDirectory& data, const std::vector<std::
 }
 
 void init(const CommandLine& line, const ClusterArguments& arguments) {
-  const DataDirectory data = named_directory(line);
+  const DataDirectory data = data_directory(line.where);
   ClusterSettings settings = first_settings(data, arguments);
   settings.founder = true;
   const std::vector<std::string> profiles = first_profiles(data, arguments.profiles);
@@ -141,14 +135,27 @@ void init(const CommandLine& line, const ClusterArguments& arguments) {
   say_what_is_next(line, settings, data);
 }
 
+void join_by_token(const CommandLine& line, const ClusterArguments& arguments) {
+  if (!arguments.via.empty() || !arguments.authority.empty() || !arguments.certificates.empty())
+    throw CommandFailed(exit_usage, "a token cannot be combined with --via, --authority or --certificates. Omit them.");
+  const DataDirectory data = data_directory(line.where);
+  const JoinOptions options{arguments.name, arguments.listen, arguments.witness};
+  say_what_is_next(line, join_with_token(data, arguments.token, options, arguments.keys), data);
+}
+
 void join(const CommandLine& line, const ClusterArguments& arguments) {
-  const DataDirectory data = named_directory(line);
+  if (!arguments.token.empty()) return join_by_token(line, arguments);
+  if (arguments.name.empty() || arguments.listen.empty() || arguments.via.empty() || arguments.keys)
+    throw CommandFailed(exit_usage, "TOKEN is required. Get one with `tally cluster invite` on a member. To join with a "
+                                    "certificate instead, pass --name, --listen and --via.");
+  const DataDirectory data = data_directory(line.where);
   ClusterSettings settings = first_settings(data, arguments);
   if (data.has_journal())
     throw CommandFailed(exit_refused, data.path.string() + " already contains a journal. Join with an empty data directory.");
   settings.via = {arguments.via};
   if (!arguments.authority.empty()) certify(settings, data, arguments.authority);
   else if (settings.certificates.empty() && !certify_as_others(settings, data)) std::cerr << "tally: " << without_certificates;
+  if (arguments.authority.empty() && arguments.certificates.empty()) admit_through_neighbour(settings, data);
   const consensus::Duty duty = arguments.witness ? consensus::Duty::witness : consensus::Duty::voter;
   settings.book = {{replication::node_identity(data.journal()), settings.name, settings.listen, duty, false, 0}};
   write_cluster_settings(data, settings);
@@ -157,7 +164,7 @@ void join(const CommandLine& line, const ClusterArguments& arguments) {
 
 // A cluster of before that had none.
 void certify(const CommandLine& line, const ClusterArguments& arguments) {
-  const DataDirectory data = named_directory(line);
+  const DataDirectory data = data_directory(line.where);
   auto settings = read_cluster_settings(data);
   if (!settings)
     throw CommandFailed(exit_not_found, data.path.string() + " is not part of a cluster. Create one with `tally cluster init`.");
@@ -195,6 +202,12 @@ std::string members_text(const json::object& group) {
 
 // What is not as it is in a cluster where all is well.
 void print_remarks(const json::object& said) {
+  if (const json::value* removed = said.if_contains("removed"); removed && removed->as_bool())
+    std::cout << "\nThis node was removed from the cluster. To add it again, join with an empty data directory.\n";
+  if (const json::value* joins = said.if_contains("authority_joins"); joins && !joins->as_bool())
+    std::cout << "\nA new node needs an invitation. A certificate from the authority is not enough.\n";
+  if (const json::value* open = said.if_contains("invitations"); open && open->to_number<int>() > 0)
+    std::cout << "\nOpen invitations: " << *open << '\n';
   if (const auto written = said.at("format").to_number<int>(), known = said.at("knows").to_number<int>(); written < known)
     std::cout << "\nJournal format " << written << " is in use. The cluster switches to format " << known
               << " when every node is reachable and supports it.\n";
@@ -233,7 +246,7 @@ bool is_member(const json::object& said, const std::string& id) {
 }
 
 void status(const CommandLine& line) {
-  json::object said = running_node(line).ask({{"op", "cluster_status"}});
+  json::object said = running_cluster_node(line).ask({{"op", "cluster_status"}});
   said.erase("ok");
   if (line.json) return print_json(said);
   Table nodes({{"NODE"}, {"ID"}, {"ADDRESS"}, {"ROLE"}, {"REACHABLE"}, {"ROUND TRIP", true}});
@@ -270,7 +283,7 @@ void forget_others(const DataDirectory& data, consensus::NodeId self) {
 }
 
 void recover(const CommandLine& line, bool sure) {
-  const DataDirectory data = named_directory(line);
+  const DataDirectory data = data_directory(line.where);
   if (!sure)
     throw CommandFailed(exit_usage,
                         "recovery permanently discards journal entries that only the other nodes have and removes those nodes as "
@@ -292,7 +305,7 @@ void recover(const CommandLine& line, bool sure) {
 void add_account(const CommandLine& line) {
   if (!line.where.profile) throw CommandFailed(exit_usage, "--profile is required. Specify the profile of the account to add.");
   const std::string text = profile_for_cluster(*line.where.profile);
-  const json::object said = running_node(line).ask({{"op", "account_add"}, {"profile", text}});
+  const json::object said = running_cluster_node(line).ask({{"op", "account_add"}, {"profile", text}});
   const std::string name = text_at(said, "account");
   const bool added = said.at("added").as_bool();
   if (line.json) return print_json(json::object{{"account", name}, {"added", added}});
@@ -300,7 +313,7 @@ void add_account(const CommandLine& line) {
 }
 
 void list_accounts(const CommandLine& line) {
-  const json::object said = running_node(line).ask({{"op", "cluster_accounts"}});
+  const json::object said = running_cluster_node(line).ask({{"op", "cluster_accounts"}});
   Table table({{"ACCOUNT"}, {"LEADER"}, {"COMMITTED", true}});
   for (const json::value& value : said.at("accounts").as_array()) {
     const json::object& row = value.as_object();
@@ -312,7 +325,7 @@ void list_accounts(const CommandLine& line) {
 void transfer(const CommandLine& line, const ClusterArguments& arguments) {
   if (arguments.all && line.where.account)
     throw CommandFailed(exit_usage, "--account and --all cannot be used together. Pass only one.");
-  ControlClient node = running_node(line);
+  ControlClient node = running_cluster_node(line);
   node.about(line.where.account);
   node.ask({{"op", "cluster_transfer"}, {"to", arguments.node}, {"all", arguments.all}});
   const std::string done = "requested transfer of leadership to " + arguments.node +
@@ -325,21 +338,26 @@ void transfer(const CommandLine& line, const ClusterArguments& arguments) {
 
 // `sentence` replaces `done` in text output.
 void ask(const CommandLine& line, json::object request, const std::string& done, const std::string& sentence = "") {
-  running_node(line).ask(request);
+  running_cluster_node(line).ask(request);
   if (line.json) print_json(json::object{{"done", done}});
   else std::cout << (sentence.empty() ? done : sentence) << '\n';
 }
 
 }  // namespace
 
+ControlClient running_cluster_node(const CommandLine& line) {
+  const DataDirectory data = data_directory(line.where);
+  if (!read_cluster_settings(data))
+    throw CommandFailed(exit_not_found,
+                        data.path.string() + " is not part of a cluster. Create one with `tally cluster invite`.");
+  return running_node(data, "start one with tallyd --data " + data.path.string());
+}
+
 void add_cluster_commands(Command& app, CommandLine& line) {
   Command group = add_group(app, "cluster", "Create and manage a replicated cluster of nodes");
-  group.example("tally cluster init --data a --name a --listen 127.0.0.1:7471 --profile profile.yaml")
-      .example("tally cluster status --data a");
+  group.example("tally cluster invite").example("tally cluster status");
   const auto arguments = std::make_shared<ClusterArguments>();
   const auto add_node = [&](Command& command) {
-    command.add_option("--name", arguments->name, "Name of this node").required();
-    command.add_option("--listen", arguments->listen, "HOST:PORT at which the other nodes reach this node").required();
     command.add_option("--cluster", arguments->cluster, "Cluster name. Nodes of other clusters are refused.").shows_default();
     command.add_option("--certificates", arguments->certificates,
                        "Directory of this node's certificate, from `tally certs issue` (default: generate one)");
@@ -351,6 +369,8 @@ void add_cluster_commands(Command& app, CommandLine& line) {
                           "Profile of an account to host. Repeat it for each account (default: the copy in the data directory, "
                           "or else cfg/default.yaml)");
   init_command.add_flag("--json", line.json, "Print JSON instead of text");
+  init_command.add_option("--name", arguments->name, "Name of this node").required();
+  init_command.add_option("--listen", arguments->listen, "HOST:PORT at which the other nodes reach this node").required();
   add_node(init_command);
   init_command.callback([&line, arguments] { init(line, *arguments); });
 
@@ -358,15 +378,23 @@ void add_cluster_commands(Command& app, CommandLine& line) {
       add_command(group, "join",
                   "Add a new node to a cluster. The new node's data directory must be empty. The node starts to vote in leader "
                       "elections when it has caught up.", line);
+  join_command.example("tally cluster join TOKEN");
   join_command.example("tally cluster join --data b --name b --listen 127.0.0.1:7472 --via 127.0.0.1:7471");
+  join_command.add_option("TOKEN", arguments->token, "Token from `tally cluster invite`, or - to read it from standard input");
+  join_command.add_option("--keys", arguments->keys, "Private file with the broker's keys (default: ask on the terminal)");
+  join_command.add_option("--name", arguments->name, "Name of this node (default: the host name)");
+  join_command.add_option("--listen", arguments->listen,
+                          "HOST:PORT at which the other nodes reach this node (default: this machine's address and port 7471)");
   add_node(join_command);
-  join_command.add_option("--via", arguments->via, "HOST:PORT of an existing node of the cluster").required();
+  join_command.add_option("--via", arguments->via, "HOST:PORT of an existing node of the cluster, to join without a token");
   join_command.add_option("--authority,--ca", arguments->authority,
                           "Directory of the certificate authority that issues this node's certificate (default: the authority "
                           "found in a sibling data directory)");
   join_command.add_flag("--witness", arguments->witness,
                         "Join as a witness, which votes and stores the log but hosts no accounts");
   join_command.callback([&line, arguments] { join(line, *arguments); });
+
+  add_cluster_member_commands(group, line);
 
   Command certify_command = add_command(
       group, "certify", "Issue a certificate to a node of a cluster that has none yet. Stop all nodes first.", line);
@@ -426,13 +454,15 @@ void add_cluster_commands(Command& app, CommandLine& line) {
   recover_command.callback([&line, sure] { recover(line, *sure); });
 
   Command leave_command = add_command(
-      group, "remove", "Remove a node from the cluster permanently. A majority of the remaining voters must be reachable.", line);
+      group, "remove",
+      "Remove a node from the cluster permanently and revoke its access. A majority of the remaining voters must be reachable.",
+      line);
   leave_command.example("tally cluster remove c --data a");
   leave_command.alias("leave");
   leave_command.add_option("NODE", arguments->node, "Node name or id").required();
   leave_command.callback([&line, arguments] {
     ask(line, {{"op", "cluster_leave"}, {"node", arguments->node}}, arguments->node + " leaves",
-        "node " + arguments->node + " is being removed from the cluster");
+        "node " + arguments->node + " was removed from the cluster, and its access is revoked");
   });
 
   add_cluster_address_command(group, line);

@@ -2,9 +2,12 @@
 #pragma once
 
 #include "app/commands/command_line.hpp"
+#include "node/control/control_client.hpp"
 
 namespace tally {
 
 void add_cluster_commands(Command& app, CommandLine& line);
+
+ControlClient running_cluster_node(const CommandLine& line);
 
 }  // namespace tally

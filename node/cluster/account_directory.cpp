@@ -19,6 +19,7 @@ namespace json = boost::json;
 // Rows are no messages of an account: no entity hears them. A number that no message has keeps them apart, byte for byte.
 constexpr std::uint16_t account_number = 60'001;
 constexpr std::uint16_t format_number = 60'002;
+constexpr std::uint16_t member_list_number = 60'003;
 constexpr std::uint16_t row_version = 1;
 
 consensus::Duty duty_of(std::string_view text) {
@@ -31,7 +32,7 @@ consensus::Duty duty_of(std::string_view text) {
 // The text of an entry's only row, if it is of that kind.
 std::optional<std::string_view> text_in(const Entry& entry, std::uint16_t number) {
   const auto* body = entry.events.size() == 1 ? std::get_if<Opaque>(&entry.events.front().body) : nullptr;
-  if (!body || body->version != row_version || (body->number != account_number && body->number != format_number))
+  if (!body || body->version != row_version || body->number < account_number || body->number > member_list_number)
     throw JournalError("entry " + std::to_string(entry.offset) +
                        " of the cluster's account list was written by another version of Tallystick. Install that version");
   if (body->number != number) return std::nullopt;
@@ -79,6 +80,7 @@ Symbol AccountDirectory::shard() { return Symbol(accounts_name); }
 void AccountDirectory::follow(const std::function<void(const DirectoryRow&)>& visit) {
   for_each_entry(journal_, shard(), followed_ + 1, journal_.committed(shard()), [&](const Entry& entry) {
     if (const auto account = text_in(entry, account_number)) visit(row_of(std::string(*account)));
+    if (const auto list = text_in(entry, member_list_number)) member_list_ = *list;
     if (const auto format = text_in(entry, format_number))
       format_ = parse_json_text(*format).at("format").to_number<std::uint16_t>();
     else if (format_ == 0) format_ = format_unsaid;
@@ -101,6 +103,23 @@ void AccountDirectory::write(std::uint16_t row_number, const std::string& text, 
 void AccountDirectory::raise(std::uint16_t format) {
   std::lock_guard lock(adding_);
   write(format_number, json::serialize(json::object{{"format", format}}), journal_.take_over(shard()));
+}
+
+std::string AccountDirectory::change_member_list(const std::function<std::optional<std::string>(const std::string&)>& change) {
+  std::lock_guard lock(adding_);
+  try {
+    const std::uint64_t term = journal_.take_over(shard());
+    std::string newest;
+    for (Offset offset = journal_.end(shard()); offset > 0 && newest.empty(); --offset)
+      newest = text_in(*journal_.read(shard(), offset, 1).at(0), member_list_number).value_or("");
+    const std::optional<std::string> next = change(newest);
+    if (next) write(member_list_number, *next, term);
+    return next.value_or(newest);
+  } catch (const LeadershipLost& lost) {
+    throw OutcomeUnknown(lost.what());
+  } catch (const DiskReserveReached& full) {
+    throw Refused(full.what());
+  }
 }
 
 bool AccountDirectory::add(Symbol account, const std::string& profile) {

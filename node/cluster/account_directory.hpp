@@ -11,6 +11,7 @@
 #include <functional>
 #include <mutex>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "persistence/consensus/types.hpp"
@@ -53,11 +54,18 @@ class AccountDirectory {
   // Failure: another profile of that name, too many, or UNKNOWN where leadership was lost meanwhile.
   bool add(Symbol account, const std::string& profile);
 
+  // For the thread that calls follow(): the newest member list that it has passed since the last call, or an empty text.
+  std::string take_member_list() { return std::exchange(member_list_, {}); }
+  // At the node that leads the directory. `change` receives the newest list, and returns its successor or nothing. Returns the
+  // list that is then committed. Throws Failure.
+  std::string change_member_list(const std::function<std::optional<std::string>(const std::string& newest)>& change);
+
  private:
   void write(std::uint16_t row_number, const std::string& text, std::uint64_t term);
 
   RocksDbJournal& journal_;
   Offset followed_ = 0;
+  std::string member_list_;
   std::atomic<std::uint16_t> format_{0};
   std::mutex adding_;
 };

@@ -65,6 +65,12 @@ std::string AddressBook::name_of(consensus::NodeId node) const {
   return member ? member->name : id_text(node);
 }
 
+bool AddressBook::has_left(consensus::NodeId node) const {
+  std::lock_guard lock(mutex_);
+  const ClusterMember* member = settings_.find(node);
+  return member && member->gone;
+}
+
 void AddressBook::change(const std::string& name_or_id, const std::function<void(ClusterMember&)>& change) {
   std::lock_guard lock(mutex_);
   this->change(std::vector{find(name_or_id)}, change);
@@ -112,13 +118,8 @@ void AddressBook::take(const std::string& text) {
   for (const ClusterMember& row : rows) address_of(row.address);
   const bool merged = settings_.merge(rows);
   if (!correct_own_address(rows) && !merged) return;
-  for (const ClusterMember& member : settings_.book) {
-    if (member.id == self_) continue;
-    if (member.gone)
-      transport_.remove_peer(member.id);
-    else
-      transport_.add_peer(member.id, address_of(settings_.reached_at(member)));
-  }
+  for (const ClusterMember& member : settings_.book)
+    if (member.id != self_ && !member.gone) transport_.add_peer(member.id, address_of(settings_.reached_at(member)));
   write_cluster_settings(data_, settings_);
   changed_ = true;
 }

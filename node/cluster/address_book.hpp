@@ -37,6 +37,8 @@ class AddressBook {
   ClusterMember own() const;
   ClusterMember named(const std::string& name_or_id) const;  // throws Failure where there is none
   std::string name_of(consensus::NodeId node) const;         // its id where it is unknown
+  bool has_left(consensus::NodeId node) const;
+  void disconnect(consensus::NodeId node) { transport_.remove_peer(node); }
 
   // Changes the row of one node, or of all. What `change` throws leaves all as it was.
   void change(const std::string& name_or_id, const std::function<void(ClusterMember&)>& change);

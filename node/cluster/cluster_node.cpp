@@ -33,20 +33,14 @@ using replication::NodeId;
 constexpr auto round_of_keeping = 200ms;
 constexpr auto patience_for_successors = 2s;
 
-// Those that the node keeps itself moved with its directory.
-std::filesystem::path certificates_in(const DataDirectory& data, const ClusterSettings& settings) {
-  const bool moved = !settings.certificates.empty() && !std::filesystem::exists(settings.certificates) &&
-                     std::filesystem::exists(data.certificates());
-  return moved ? data.certificates() : std::filesystem::path(settings.certificates);
-}
-
-cluster::TransportSettings link_settings(const ClusterSettings& settings, const DataDirectory& data, NodeId self) {
+cluster::TransportSettings link_settings(const ClusterSettings& settings, AccessList& access, NodeId self) {
   cluster::TransportSettings link;
   link.self = self;
   link.cluster = settings.cluster;
   link.name = settings.name;
   link.listen = address_of(settings.listen);
-  link.certificates = certificates_in(data, settings);
+  link.certificates = access.certificates();
+  link.admission = &access;
   for (const ClusterMember& member : settings.book)
     if (member.id != self && !member.gone) link.peers[member.id] = address_of(settings.reached_at(member));
   return link;
@@ -89,11 +83,13 @@ bool all_meant(const json::object& request) {
 ClusterNode::ClusterNode(ClusterSettings settings, DataDirectory data, std::function<void()> stop, NodeHabits habits)
     : data_(with_profile_by_account(std::move(data))),
       stop_(std::move(stop)),
-      transport_(link_settings(settings, data_, replication::node_identity(data_.journal()))),
+      access_(data_, settings),
+      transport_(link_settings(settings, access_, replication::node_identity(data_.journal()))),
       book_(settings, data_, replication::node_identity(data_.journal()), transport_),
       answers_(answers()),
       calls_(transport_,
              [this](NodeId from, const json::object& request) {
+               members_.refuse_if_removed(from);
                const auto answer = answers_.find(text_at(request, "op"));
                if (answer == answers_.end()) throw BadRequest("unknown op");
                return answer->second(from, request);
@@ -109,19 +105,22 @@ ClusterNode::ClusterNode(ClusterSettings settings, DataDirectory data, std::func
       fitness_(*journal_, clocks_, calls_),
       leaders_(*journal_, calls_,
                [this](Symbol shard, const std::string& name, const json::object& request) {
-                 return lead(shard, name, request, false);
-               }),
+                 return lead(shard, name, request, book_.self());
+               },
+               [this] { members_.refuse_if_removed(book_.self()); }),
       health_(book_, *journal_, accounts_, calls_, leaders_),
       hand_overs_(habits.spread, *journal_, book_, accounts_, fitness_, calls_),
       reports_(system_log_, leaders_, calls_),
       founding_(data_, *journal_, directory_, leaderships_, accounts_, [this](Symbol account) { return host(account); }),
-      certificates_(certificates_in(data_, settings), book_.name()),
+      members_(data_, access_, book_, directory_, *journal_, calls_, leaders_),
+      certificates_(access_.certificates(), book_.name()),
       view_{book_, transport_, *journal_, accounts_, format_, fitness_, clocks_, links_, &certificates_} {
   try {
     if (book_.founds())
       for (const Symbol shard : own_logs()) journal_->found(shard);
     book_.enter();
     attempt([this] { founding_.follow(); });
+    attempt([this] { members_.follow_directory(); });
     format_.refuse_newer();
     if (!book_.certified())
       spdlog::warn("this cluster has no certificates, so any user of this machine can join it and send orders. Run tally cluster "
@@ -144,6 +143,7 @@ RocksDbOptions ClusterNode::journal_options() {
   options.replication.leadership = [this](Symbol shard, const replication::Leadership& leadership) {
     if (leadership.leads) spdlog::info("{}: term {}, this node leads", shard.text(), leadership.term);
     else spdlog::info("{}: term {}, this node is not the leader: {}", shard.text(), leadership.term, leadership.why);
+    alerts_.leadership_changed(shard, leadership);
     leaderships_.set(shard, leadership.leads ? leadership.term : 0);
   };
   // The disk is one: the account that wants most free has it.
@@ -180,6 +180,12 @@ void ClusterNode::connect() {
     users_.peer_connected();
     book_.somebody_came();
   });
+  access_.on_join([this](const cluster::PeerIdentity& peer, const std::string& request) {
+    json::object response = members_.join(peer, json::parse(request).as_object());
+    response["brokers"] = json::array();
+    response["ok"] = true;
+    return json::serialize(response);
+  });
   transport_.start();
   for (const std::string& address : book_.via()) transport_.introduce(address_of(address));
 }
@@ -196,6 +202,7 @@ void ClusterNode::end() {
   if (thread_.joinable()) thread_.join();
   topics_.reset();
   calls_.stop();
+  access_.on_join(nullptr);
   users_.stop();
   accounts_.end();
 }
@@ -215,10 +222,15 @@ void ClusterNode::keep() {
       spdlog::critical("{}", refused.what());
       return stop_();
     }
+    attempt([this] { members_.follow_directory(); });
     attempt([this] { book_.pass_on(calls_); });
     attempt_quietly([this] { format_.raise(); });
     journal_->write_format(directory_.format());
+    attempt_quietly([this] { members_.maintain(); });
     attempt([this] { keep_members(*journal_, book_, calls_); });
+    attempt([this] { members_.revoke_removed(); });
+    attempt([this] { follow_own_removal(); });
+    attempt([this] { watch_members(); });
     attempt([this] { watch(); });
     attempt([this] { watch_certificates(); });
     attempt_quietly([this] { health_.watch(); });
@@ -247,6 +259,31 @@ void ClusterNode::watch_certificates() {
   });
 }
 
+void ClusterNode::watch_members() {
+  NodeAlerts::View view{book_.self(), book_.members(), calls_.reachable(), journal_->replicas()};
+  std::erase_if(view.accounts, [](const auto& replica) { return !is_account_shard(replica.shard); });
+  const auto record = [this](Symbol account, const char* rule, const std::string& node, const std::string& text) {
+    try {
+      leaders_.run_once(account, "node_alert", {{"op", "node_alert"}, {"rule", rule}, {"node", node}, {"text", text}});
+    } catch (const Refused&) {
+      return false;
+    } catch (const Failure& failure) {   // it may have been recorded
+      spdlog::warn("{}: the alert {} is not confirmed: {}", account.text(), rule, failure.what());
+    }
+    return true;
+  };
+  alerts_.watch(NodeAlerts::Clock::now(), view, record);
+}
+
+// Nodes that a forced recovery has excluded could otherwise elect a leader among themselves, and trade.
+void ClusterNode::follow_own_removal() {
+  const bool removed = members_.is_removed(book_.self());
+  if (excluded_.exchange(removed) == removed) return;
+  if (!removed) return accounts_.step_back();
+  spdlog::critical("this node was removed from the cluster. It runs no account and accepts no command. Stop it");
+  step_aside();
+}
+
 void ClusterNode::step_aside() {
   accounts_.step_aside();
   hand_on_own_logs(*journal_, leaderships_);
@@ -266,6 +303,7 @@ ClusterNode::Answers ClusterNode::answers() {
   };
   return {
       {"book", nothing([this](NodeId, const json::object& request) { book_.take(text_at(request, "text")); })},
+      {"members", nothing([this](NodeId, const json::object& request) { members_.receive(text_at(request, "list")); })},
       {"cursors", nothing([this](NodeId, const json::object& request) { cursors_.take(text_at(request, "rows")); })},
       {"users", [this](NodeId from, const json::object& request) { return users_.receive(from, request); }},
       {"reports", nothing([this](NodeId from, const json::object& request) {
@@ -287,12 +325,18 @@ ClusterNode::Answers ClusterNode::answers() {
        [this](NodeId, const json::object& request) {
          return json::object{{"leader", id_text(leaders_.leader_of(Symbol(text_at(request, "shard"))))}};
        }},
-      {"control",
-       [this](NodeId, const json::object& request) {
-         const json::object& inner = request.at("request").as_object();
-         return lead(Symbol(text_at(request, "shard")), text_at(inner, "op"), inner, true);
-       }},
+      {"control", [this](NodeId from, const json::object& request) { return lead_for_node(from, request); }},
   };
+}
+
+json::object ClusterNode::lead_for_node(NodeId from, const json::object& request) {
+  const Symbol shard(text_at(request, "shard"));
+  const json::object& inner = request.at("request").as_object();
+  const Offset before = journal_->committed(shard);
+  json::object response = lead(shard, text_at(inner, "op"), inner, from);
+  if (const Offset after = journal_->committed(shard); after != before && request.contains("report_writes"))
+    response[ForwardedWrites::offset_key] = after;
+  return response;
 }
 
 // What the leader of a log is asked for, by people here or by another node.
@@ -304,9 +348,11 @@ std::vector<MarkCaptured> ClusterNode::prices(Symbol account) const {
   }
 }
 
-json::object ClusterNode::lead(Symbol shard, const std::string& name, const json::object& request, bool for_node) {
+json::object ClusterNode::lead(Symbol shard, const std::string& name, const json::object& request, NodeId from) {
   if (name == "read_index") return {{"offset", committed_anywhere(*journal_, shard)}};
   if (shard == AccountDirectory::shard()) {
+    if (name == "change_members" && leaderships_.term(shard) == 0) throw no_leader(shard);
+    if (name == "change_members") return members_.commit(from, request);
     if (name == "account_add") return {{"added", founding_.add_here(text_at(request, "profile"))}};
     throw BadRequest("unknown op");
   }
@@ -316,7 +362,7 @@ json::object ClusterNode::lead(Symbol shard, const std::string& name, const json
     hand_overs_.put(shard, book_.named(text_at(request, "to")).id);
     return {};
   }
-  return for_node ? account->run_for_node(name, request) : account->run(name, request);
+  return from != book_.self() ? account->run_for_node(name, request) : account->run(name, request);
 }
 
 // Returns when this node has all that was committed anywhere when it was asked: of one account, or of all.
@@ -383,12 +429,16 @@ ControlServer::Operations ClusterNode::operations() {
   operations["current"] = [this](const json::object& request) { return current(request); };
   operations["users_sync"] = [this](const json::object&) { return users_.sync(); };
   operations["cluster_transfer"] = [this](const json::object& request) { return transfer(request); };
-  operations["cluster_status"] = [this](const json::object&) { return view_.status(); };
+  operations["cluster_status"] = [this](const json::object&) {
+    json::object status = view_.status();
+    members_.describe(status);
+    return status;
+  };
   operations["cluster_accounts"] = [this](const json::object&) { return view_.leaders(); };
-  operations["cluster_leave"] = nothing([this](const json::object& request) {
-    require_majority_without(text_at(request, "node"), book_, *journal_, calls_);
-    let_leave(text_at(request, "node"), book_, *journal_);
-  });
+  operations["cluster_invite"] = [this](const json::object& request) { return members_.invite(number_at(request, "seconds")); };
+  operations["cluster_admit"] = [this](const json::object& request) { return members_.admit(text_at(request, "certificate")); };
+  operations["cluster_require_invitations"] = nothing([this](const json::object&) { members_.require_invitations(); });
+  operations["cluster_leave"] = nothing([this](const json::object& request) { members_.remove(text_at(request, "node")); });
   operations["cluster_address"] =
       nothing([this](const json::object& request) { book_.set_address(text_at(request, "node"), text_at(request, "address")); });
   operations["cluster_promote"] = nothing([this](const json::object& request) {
@@ -407,6 +457,11 @@ ControlServer::Operations ClusterNode::operations() {
   };
   add_journal_operations(operations, *journal_);
   add_topic_operations(operations, *journal_, cursors_);
+  for (const char* name : {"shards", "history", "checkpoint"})   // every read of the journal begins with one of these
+    operations[name] = [this, read = operations.at(name)](const json::object& request) {
+      leaders_.await_own_writes();
+      return read(request);
+    };
   operations["ping"] = [this](const json::object& request) { return ping(request); };
   operations["stop"] = nothing([this](const json::object&) { stop_(); });
   return operations;

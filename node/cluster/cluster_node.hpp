@@ -31,6 +31,8 @@
 #include "node/cluster/hand_overs.hpp"
 #include "node/cluster/leader_calls.hpp"
 #include "node/cluster/leaderships.hpp"
+#include "node/cluster/member_registry.hpp"
+#include "node/cluster/node_alerts.hpp"
 #include "node/cluster/node_calls.hpp"
 #include "node/cluster/peer_clocks.hpp"
 #include "node/cluster/peer_links.hpp"
@@ -70,7 +72,9 @@ class ClusterNode {
   // Hands leadership on, if somebody can take it, before this node goes to sleep or stops. Bounded in time.
   void step_aside();
   // Hosts again what it is elected for: after a sleep.
-  void step_back() { accounts_.step_back(); }
+  void step_back() {
+    if (!excluded_) accounts_.step_back();
+  }
 
  private:
   using Answers = std::map<std::string, NodeCalls::Answer, std::less<>>;
@@ -82,9 +86,12 @@ class ClusterNode {
   void keep();
   void watch();
   void watch_certificates();
+  void watch_members();
+  void follow_own_removal();
 
   Answers answers();                                   // to other nodes
-  boost::json::object lead(Symbol shard, const std::string& name, const boost::json::object& request, bool for_node);
+  boost::json::object lead(Symbol shard, const std::string& name, const boost::json::object& request, consensus::NodeId from);
+  boost::json::object lead_for_node(consensus::NodeId from, const boost::json::object& request);
   boost::json::object current(const boost::json::object& request);
   boost::json::object transfer(const boost::json::object& request);
   boost::json::object ping(const boost::json::object& request) const;
@@ -93,6 +100,8 @@ class ClusterNode {
   const DataDirectory data_;
   const std::function<void()> stop_;
   Leaderships leaderships_;
+  NodeAlerts alerts_;
+  AccessList access_;
   cluster::CafTransport transport_;
   AddressBook book_;
   const Answers answers_;
@@ -113,6 +122,8 @@ class ClusterNode {
   HandOvers hand_overs_;
   PendingReports reports_;
   AccountFounding founding_;
+  MemberRegistry members_;
+  std::atomic<bool> excluded_{false};   // removed from the cluster, so it hosts nothing
   CertificateWatch certificates_;
   const ClusterView view_;
   std::unique_ptr<TopicServer> topics_;

@@ -32,7 +32,7 @@ bool has_key(const json::object& request) {
 
 // Whoever does it knows it again, so that it may be asked again where nobody knows whether it was done.
 bool repeatable(const std::string& name, const json::object& request) {
-  return name == "account_add" || name == "read_index" || (name == "submit" && has_key(request));
+  return name == "account_add" || name == "change_members" || name == "read_index" || (name == "submit" && has_key(request));
 }
 
 }  // namespace
@@ -44,7 +44,7 @@ json::object LeaderCalls::run(Symbol shard, const std::string& name, const json:
     try {
       NodeId leader = leader_of(shard);
       if (leader == consensus::nobody) leader = leader_by_others(shard);
-      return run_at(leader, shard, name, request, patience_of_calls);
+      return run_at(leader, shard, name, request, patience_of_calls, true);
     } catch (const Refused& refused) {
       const bool again = dynamic_cast<const TryAgain*>(&refused) && std::chrono::steady_clock::now() <= until;
       if (!again && unknown) throw *unknown;
@@ -73,11 +73,18 @@ json::object LeaderCalls::read(Symbol shard, const std::string& name, const json
 }
 
 json::object LeaderCalls::run_at(NodeId leader, Symbol shard, const std::string& name, const json::object& request,
-                                 std::chrono::milliseconds timeout) const {
+                                 std::chrono::milliseconds timeout, bool report_writes) const {
+  require_member_();
   if (leader == self()) return here_(shard, name, request);
   if (!calls_.reaches(leader)) throw no_leader(shard);
-  return calls_.ask(leader, {{"op", "control"}, {"shard", shard.text()}, {"request", request}}, timeout);
+  json::object response = calls_.ask(
+      leader, {{"op", "control"}, {"shard", shard.text()}, {"request", request}, {"report_writes", report_writes}}, timeout);
+  if (report_writes) writes_.note(shard, response);
+  response.erase(ForwardedWrites::offset_key);
+  return response;
 }
+
+void LeaderCalls::await_own_writes() const { writes_.await(journal_); }
 
 NodeId LeaderCalls::self() const { return journal_.self(); }
 

@@ -1,5 +1,5 @@
 // Does what only the leader of a log can: here, where this node leads it; else at whoever does, as long as somebody may come to
-// lead. No state of its own; from any thread.
+// lead. From any thread.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -8,6 +8,7 @@
 #include <string>
 
 #include "messages/symbol.hpp"
+#include "node/cluster/forwarded_writes.hpp"
 #include "persistence/consensus/types.hpp"
 
 namespace tally {
@@ -23,9 +24,10 @@ class LeaderCalls {
   // What this node does as a leader. Throws Failure: no_leader where it does not lead the log.
   using Here = std::function<boost::json::object(Symbol shard, const std::string& name, const boost::json::object& request)>;
 
-  // `journal` and `calls` outlive it.
-  LeaderCalls(const RocksDbJournal& journal, NodeCalls& calls, Here here)
-      : journal_(journal), calls_(calls), here_(std::move(here)) {}
+  // `journal` and `calls` outlive it. `require_member` throws if this node was removed.
+  LeaderCalls(
+      const RocksDbJournal& journal, NodeCalls& calls, Here here, std::function<void()> require_member = [] {})
+      : journal_(journal), calls_(calls), here_(std::move(here)), require_member_(std::move(require_member)) {}
 
   // Throws Failure: what the leader said, NO_LEADER where nobody came to lead in time, or UNKNOWN.
   boost::json::object run(Symbol shard, const std::string& name, const boost::json::object& request) const;
@@ -36,17 +38,22 @@ class LeaderCalls {
   // A read for a client. If the request has "wait_for_leader": false, it fails at once without a leader.
   boost::json::object read(Symbol shard, const std::string& name, const boost::json::object& request) const;
 
+  // Waits until this node has committed what run() has had other nodes write.
+  void await_own_writes() const;
+
   consensus::NodeId self() const;
   consensus::NodeId leader_of(Symbol shard) const;  // as this node knows; nobody where it is no member
 
  private:
   boost::json::object run_at(consensus::NodeId leader, Symbol shard, const std::string& name, const boost::json::object& request,
-                             std::chrono::milliseconds timeout) const;
+                             std::chrono::milliseconds timeout, bool report_writes = false) const;
   consensus::NodeId leader_by_others(Symbol shard) const;
 
   const RocksDbJournal& journal_;
   NodeCalls& calls_;
   const Here here_;
+  const std::function<void()> require_member_;
+  mutable ForwardedWrites writes_;
 };
 
 }  // namespace tally

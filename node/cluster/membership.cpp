@@ -88,16 +88,20 @@ void require_majority_without(const std::string& node, const AddressBook& book, 
   }
 }
 
+void require_voters_without(const ClusterMember& member, const RocksDbJournal& journal) {
+  for (const replication::ReplicaStatus& replica : journal.replicas()) {
+    std::vector<consensus::Member> members;
+    members.reserve(replica.members.size());
+    for (const replication::MemberStatus& one : replica.members) members.push_back({one.id, one.duty});
+    if (consensus::refusal_of(members, {Change::Kind::remove, member.id, false, false}) == Refusal::last_voters)
+      throw Refused("too few voters would remain for '" + std::string(replica.shard.text()) + "' without '" + member.name +
+                    "'. Add another node first");
+  }
+}
+
 void let_leave(const std::string& node, AddressBook& book, const RocksDbJournal& journal) {
   book.change(node, [&](ClusterMember& member) {
-    for (const replication::ReplicaStatus& replica : journal.replicas()) {
-      std::vector<consensus::Member> members;
-      members.reserve(replica.members.size());
-      for (const replication::MemberStatus& one : replica.members) members.push_back({one.id, one.duty});
-      if (consensus::refusal_of(members, {Change::Kind::remove, member.id, false, false}) == Refusal::last_voters)
-        throw Refused("too few voters would remain for '" + std::string(replica.shard.text()) + "' without '" + member.name +
-                      "'. Add another node first");
-    }
+    require_voters_without(member, journal);
     member.gone = true;
   });
 }

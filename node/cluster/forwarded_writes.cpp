@@ -1,0 +1,35 @@
+#include "node/cluster/forwarded_writes.hpp"
+
+#include <boost/json.hpp>
+#include <thread>
+
+#include "node/core/request_fields.hpp"
+
+namespace tally {
+namespace {
+
+Offset acknowledged_offset(const boost::json::object& response) {
+  for (const char* key : {ForwardedWrites::offset_key, "through"})
+    if (response.contains(key)) return number_at(response, key);
+  const boost::json::value* cascade = response.if_contains("cascade");  // from a leader of an earlier release
+  return cascade && !cascade->as_array().empty() ? number_at(cascade->as_array().back().as_object(), "offset") : 0;
+}
+
+}  // namespace
+
+void ForwardedWrites::note(Symbol shard, const boost::json::object& response) {
+  const Offset offset = acknowledged_offset(response);
+  const std::lock_guard lock(mutex_);
+  if (Write& write = newest_[shard]; offset > write.offset) write = {offset, std::chrono::steady_clock::now() + arrival_timeout};
+}
+
+void ForwardedWrites::await(const Journal& journal) const {
+  std::unique_lock lock(mutex_);
+  const std::map<Symbol, Write> writes = newest_;
+  lock.unlock();
+  for (const auto& [shard, write] : writes)
+    while (std::chrono::steady_clock::now() < write.deadline && journal.committed(shard) < write.offset)
+      std::this_thread::sleep_for(std::chrono::milliseconds(2));
+}
+
+}  // namespace tally

@@ -1,0 +1,26 @@
+// The new node's side of an invitation. It creates the node's key, which never leaves this machine, and sends the token's secret
+// only to a member that has proved a key from the token.
+#pragma once
+
+#include <boost/json/array.hpp>
+
+#include "node/cluster/invitation_token.hpp"
+#include "node/config/cluster_settings.hpp"
+
+namespace tally {
+
+struct JoinOptions {
+  std::string name{};    // empty: the host name, made unique
+  std::string listen{};  // empty: the address from which this machine reaches the cluster
+  bool witness = false;
+};
+
+struct JoinedCluster {
+  ClusterSettings settings{};
+  boost::json::array brokers{};  // as broker_files() returns them
+};
+
+// Makes `data` the directory of a member. It can be repeated after a failure or a success. Throws Failure and CertificateError.
+JoinedCluster join_by_invitation(const DataDirectory& data, const InvitationToken& token, const JoinOptions& options);
+
+}  // namespace tally

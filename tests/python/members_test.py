@@ -1,0 +1,147 @@
+"""Joining by invitation, removal that revokes, and what a follower reads."""
+
+import json
+import shutil
+import time
+
+from machines import MachinesTest, free_address
+from support import ROOT, main
+
+
+class Members(MachinesTest):
+    def start_single(self):
+        self.venue_at = free_address()
+        profile = (ROOT / "cfg/default.yaml").read_text().replace("  venue: paper", f"  address: {self.venue_at}\n  venue: paper")
+        self.write("profile.yaml", profile)
+        self.start_venue()
+        self.boot("a", "--profile", "../profile.yaml")
+
+    def start_venue(self):
+        self.venue = self.start("tally", "venue", "run", "--data", "venue", "--listen", self.venue_at,
+                                "--profile", "profile.yaml")
+
+    def invite(self, machine, options=""):
+        return json.loads(self.on(machine, f"cluster invite --json {options}"))["token"]
+
+    def join(self, machine, token, code=0):
+        return self.on(machine, f"cluster join {token} --name {machine} --listen {free_address()}", code)
+
+    def start_cluster(self):
+        self.start_single()
+        self.on("a", "investor deposit ann 1000")
+        self.join("b", self.invite("a", f"--name a --listen {free_address()}"))
+        self.boot("b")
+        self.join("c", self.invite("b"))
+        self.boot("c")
+        self.await_voters("abc")
+
+    def test_a_token_works_once_and_mistakes_do_not_use_it_up(self):
+        self.assertIn("no node is running", self.on("a", "cluster invite", 5))
+        self.boot("e")
+        self.assertIn("service.broker", self.on("e", f"cluster invite --listen {free_address()}", 4))
+        self.lose("e")
+        self.start_single()
+        self.assertIn("cannot connect", self.on("a", "cluster invite --listen 127.0.0.1:0", 2))
+        address = free_address()
+        brief, token = self.invite("a", f"--name a --listen {address} --expires 1s"), self.invite("a")
+        self.assertIn("incomplete", self.join("b", token[:-3], 2))
+        self.assertIn("already contains a journal", self.join("e", token, 4))
+        self.assertIn("already has a node named 'a'", self.on("b", f"cluster join {token} --name a", 4))
+        self.lose("a")
+        self.assertIn(address, self.join("b", token, 7))
+        self.on("x", f"cluster init --name x --listen {address} --profile ../profile.yaml")
+        self.boot("x")
+        self.assertIn("not the node that the invitation names", self.join("b", token, 7))
+        self.assertIn("already part of a cluster", self.join("x", token, 4))
+        self.lose("x")
+        self.boot("a", "--profile", "../profile.yaml")
+        self.assertEqual(self.join("b", token), self.join("b", token))
+        self.assertIn("already used", self.join("c", token, 4))
+        time.sleep(1)
+        self.assertIn("expired", self.join("c", brief, 4))
+        self.assertFalse(list(self.home("b").rglob("ca.key")))
+        self.on("a", "cluster remove b")  # it has never started
+        self.assertIn("was removed", self.join("b", token, 4))
+
+    def test_nothing_on_the_disk_of_a_removed_founder_gives_access(self):
+        self.start_cluster()
+        earlier = self.invite("a")
+        self.lose("a")
+        self.on("b", "cluster remove a")
+        self.assertIn("cancelled", self.join("d", earlier, 4))
+        self.on("b", "investor deposit bob 5")
+        self.boot("a")
+        self.await_log("a", "runs no account")
+        for command in ("investor deposit zed 7", "statement --current", "cluster invite", "cluster remove b"):
+            self.assertIn("REMOVED", self.on("a", command, 4))
+        self.on("a", "statement bob", 5)
+        self.lose("a")
+
+        via = self.member("b", "b")["address"]
+        self.on("d", f"cluster join --name d --listen {free_address()} --via {via} --authority ../a/data/authority")
+        shutil.copy(self.home("a") / "data/members.json", self.home("d") / "data")
+        self.boot("d")
+        self.await_log("b", "it is not a member")
+        self.assertEqual(self.ask("d", "cluster_status")["groups"], [])
+        self.on("c", "cluster admit ../d/data/certificates")
+        self.await_voters("bcd")
+
+        self.lose("c")
+        (self.home("c") / "data/certificates/node.pem").unlink()
+        self.on("c", f"certs issue --authority ../a/data/authority --node {self.member('b', 'c')['id']} --out data/certificates")
+        self.boot("c")
+        self.await_log("b", "another key")
+        self.assertFalse(self.member("b", "c")["reachable"])
+        self.on("b", "cluster admit ../c/data/certificates")
+        self.on("c", "statement bob --current")
+
+    def test_a_node_that_was_offline_learns_of_new_keys_and_a_running_leader_can_be_removed(self):
+        self.start_cluster()
+        old_key = self.member("a", "c")["key"]
+        self.lose("c")
+        self.on("c", "certs rotate --out data/certificates")
+        self.on("a", "certs rotate --authority data/authority --out data/certificates")
+        self.on("b", "cluster require-invitations")
+        self.join("d", self.invite("b"))
+        self.boot("d")
+        self.await_voters("abcd", "abd")
+        self.lead("d")
+        self.boot("c")
+        self.await_voters("abcd")
+        self.eventually(lambda: self.member("a", "c")["key"] != old_key)
+        self.on("c", "cluster remove d")
+        self.await_voters("abc")
+        self.assertIn("REMOVED", self.on("d", "investor deposit zed 7", 4))
+        self.on("a", "cluster remove a")
+        self.await_voters("bc")
+        self.on("c", "investor deposit bob 5")
+        self.on("d", "statement bob", 5)
+
+    def test_a_recovered_node_invites_and_the_old_majority_stops(self):
+        self.start_cluster()
+        for machine in "abc":
+            self.lose(machine)
+        self.on("c", "cluster recover --yes")
+        for machine in "cab":
+            self.boot(machine)
+        for machine in "ab":
+            self.await_log(machine, "runs no account")
+            self.assertIn("REMOVED", self.on(machine, "investor deposit zed 7", 4))
+            self.lose(machine)
+        self.join("d", self.invite("c"))
+        self.boot("d")
+        self.await_voters("cd")
+        self.on("d", "statement ann --current")
+
+    def test_a_follower_reads_its_own_writes(self):
+        self.start_cluster()
+        self.lead("a")
+        for number in range(10):
+            deposit = {"message": "DepositFunds", "key": f"k{number}", "investor": "ann", "amount": "1"}
+            written = self.ask("b", "submit", producer="cli:test", message=deposit)["cascade"][-1]["offset"]
+            committed = {row["name"]: row["committed"] for row in self.ask("b", "shards")["shards"]}
+            self.assertGreaterEqual(committed["demo"], written)
+
+
+if __name__ == "__main__":
+    main()
