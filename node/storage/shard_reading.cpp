@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/json/value.hpp>
 
+#include "actors/host/shard/queued_inputs.hpp"
 #include "actors/host/shard/standby.hpp"
 #include "actors/programs.hpp"
 #include "node/core/shard_names.hpp"
@@ -42,10 +43,7 @@ ShardReading::ShardReading(const Journal& journal, Symbol shard) : ShardReading(
 bool ShardReading::follow(std::span<const EntryPtr> entries) {
   if (entries.empty()) return true;
   const Entry& first = *entries.front();
-  const bool one_stopped = !first.is_input() && std::ranges::any_of(first.events, [](const Event& event) {
-    return std::holds_alternative<EntityStopped>(event.body);
-  });
-  if (one_stopped) return false;
+  if (!first.is_input() && qualifies_previous_step(first)) return false;
   host_.follow(entries);
   return true;
 }

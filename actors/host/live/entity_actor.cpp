@@ -3,6 +3,7 @@
 #include <chrono>
 
 #include "actors/host/live/prefetch.hpp"
+#include "actors/host/shard/queued_inputs.hpp"
 
 namespace tally::live {
 namespace {
@@ -68,6 +69,7 @@ TaskDone EntityActor::run(const RunEntries& run) {
     if (done_ + 1 == run.entries.size()) fail_if_asked(run.fault);
     routing->deliveries_of(*entry, entity_, deliveries);
     if (rebuilt.aside.contains(entry->offset)) only_fold(deliveries);
+    mark_queued_input(entity_, entry->offset, run.step->when.rules, report.outputs);
     cell_->take(*entry, deliveries, run.step->when, report.outputs);
     ++done_;
   }

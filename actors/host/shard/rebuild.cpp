@@ -1,5 +1,7 @@
 #include "actors/host/shard/rebuild.hpp"
 
+#include "actors/host/shard/queued_inputs.hpp"
+
 namespace tally {
 
 const EntityStopped* stop_of(const Entry& entry, const EntityRef& entity) {
@@ -25,8 +27,7 @@ Rebuilt Rebuilder::rebuild(const EntityRef& entity, Offset upto) {
     for (const EntryPtr& entry : entries) {
       if (entry->offset > upto) break;
       if (previous) retake(cell, previous, *entry, waiting, result.aside);
-      for (const Event& event : entry->events)
-        if (event.stream == entity) cell.replay(event);
+      else replay_step(cell, {}, *entry, [](Offset) {});
       previous = entry;
       ++result.replayed;
     }
@@ -49,12 +50,11 @@ void Rebuilder::retake(AnyCell& cell, const EntryPtr& taken, const Entry& next, 
   if (!deliveries_.empty()) waiting.offsets.push_back(taken->offset);
   if (waiting.stopped) return;
   const EntityStopped* stop = stop_of(next, entity);
-  for (Offset offset : waiting.offsets) {
-    if (stop && offset >= stop->input) break;
+  replay_step(cell, waiting.offsets, next, [&](Offset offset) {
     const EntryPtr entry = offset == taken->offset ? taken : journal_.read(shard_, offset, 1).at(0);
     routing_->deliveries_of(*entry, entity, deliveries_);
     cell.fold(*entry, deliveries_);
-  }
+  });
   waiting = stop ? Waiting{true, stop->waiting} : Waiting{};
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/host/shard/queued_inputs.hpp"
 #include "messages/stored_codec.hpp"
 
 namespace tally {
@@ -50,10 +51,9 @@ Offset Replayer::restore() {
 
 void Replayer::feed(EntryPtr entry) {
   refuse_unknown(*entry);
-  if (previous_) retake(*previous_, *entry);
+  static const Entry nothing{};
+  retake(previous_ ? *previous_ : nothing, *entry);
   core_.replay(*entry);
-  for (const Event& event : entry->events)
-    if (event.stream.kind != EntityKind::none && !has(event.stream, entry->offset)) cell_of_(event.stream).replay(event);
   previous_ = std::move(entry);
 }
 
@@ -76,23 +76,32 @@ bool Replayer::has(const EntityRef& entity, Offset offset) const {
   return it != newer.end() && offset <= it->second;
 }
 
+// Folds what `taken` delivered, and the entities' own events in `next`.
 void Replayer::retake(const Entry& taken, const Entry& next) {
-  for (const auto& [entity, waiting] : core_.resumed_by(taken)) {
-    const EntityStopped* stop = stop_of(next, entity);
-    for (Offset offset : waiting) {
-      if (stop && offset >= stop->input) break;
-      const EntryPtr waited = journal_.read(core_.shard(), offset, 1).at(0);
+  std::vector<EntityRef> replayed;
+  const auto lacks = [&](const EntityRef& entity, Offset offset) {
+    return !has(entity, offset) && std::ranges::find(replayed, entity) == replayed.end();
+  };
+  for (auto& resumed : core_.resumed_by(taken)) {
+    const EntityRef entity = resumed.first;
+    if (has(entity, taken.offset)) continue;
+    resumed.second.push_back(taken.offset);
+    replay_step(cell_of_(entity), resumed.second, next, [&](Offset offset) {
+      const EntryPtr waited = offset == taken.offset ? previous_ : journal_.read(core_.shard(), offset, 1).at(0);
       routing_->deliveries_of(*waited, entity, deliveries_);
-      if (!has(entity, taken.offset)) cell_of_(entity).fold(*waited, deliveries_);
-    }
+      cell_of_(entity).fold(*waited, deliveries_);
+    });
+    replayed.push_back(entity);
   }
   routing_->plan(taken, plan_);
   const std::vector<EntityRef> stopping = stopping_in(next);
   for (const Task& task : plan_.tasks) {
     if (core_.stopped(task.entity)) core_.park(task.entity, taken.offset);
-    else if (!has(task.entity, taken.offset) && std::find(stopping.begin(), stopping.end(), task.entity) == stopping.end())
+    else if (lacks(task.entity, taken.offset) && std::find(stopping.begin(), stopping.end(), task.entity) == stopping.end())
       cell_of_(task.entity).fold(taken, plan_.of(task));
   }
+  for (const Event& event : next.events)
+    if (event.stream.kind != EntityKind::none && lacks(event.stream, next.offset)) cell_of_(event.stream).replay(event);
 }
 
 }  // namespace tally

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/host/shard/queued_inputs.hpp"
 #include "messages/stored_codec.hpp"
 
 namespace tally {
@@ -29,9 +30,7 @@ bool Standby::follow(Offset upto, std::size_t entries_max) {
 // The last entry's step is open, and whoever goes live takes it. The one before it is closed by the last: there everything is as a
 // snapshot says it.
 void Standby::snapshot_before(const Entry& next) {
-  const bool one_stops = std::any_of(next.events.begin(), next.events.end(),
-                                     [](const Event& event) { return std::holds_alternative<EntityStopped>(event.body); });
-  if (one_stops || !core_.state().stopped.empty() || !replayer_.last()) return;
+  if (qualifies_previous_step(next) || !core_.state().stopped.empty() || !replayer_.last()) return;
   const Offset at = core_.state().end;
   // Of a round that was not finished some rows may be newer, and so are those cells.
   for (const Journal::SnapshotRow& row : journal_.snapshots(core_.shard()))

@@ -1,0 +1,47 @@
+// The fold order of a resumed entity.
+//
+// It takes all its queued inputs in one step, and folds the events of each before it takes the next. The step's entry marks those
+// places with QueuedInputTaken, so that a replay folds in the same order. An entry without marks is folded after all inputs.
+#pragma once
+
+#include <algorithm>
+
+#include "actors/host/shard/any_cell.hpp"
+
+namespace tally {
+
+constexpr bool marks_queued_inputs(std::uint16_t rules) { return rules >= 7; }
+
+// A host calls this before the entity takes each queued input. `out` has the step's events so far.
+inline void mark_queued_input(const EntityRef& entity, Offset input, std::uint16_t rules, std::vector<Event>& out) {
+  if (marks_queued_inputs(rules) && !out.empty() && out.back().stream == entity)
+    out.push_back({{}, 0, QueuedInputTaken{entity, input}});
+}
+
+// Whether the entry says how the previous one was folded. A replay must then see both together.
+inline bool qualifies_previous_step(const Entry& entry) {
+  return std::ranges::any_of(entry.events, [](const Event& event) {
+    return std::holds_alternative<EntityStopped>(event.body) || std::holds_alternative<QueuedInputTaken>(event.body);
+  });
+}
+
+// Replays one step of a cell: `fold(offset)` for each of its `inputs`, and its own events in `result`.
+template <class Fold>
+void replay_step(AnyCell& cell, std::span<const Offset> inputs, const Entry& result, Fold fold) {
+  auto input = inputs.begin();
+  auto replayed = result.events.begin();
+  const auto advance = [&](Offset before, auto until) {
+    for (; input != inputs.end() && *input < before; ++input) fold(*input);
+    for (; replayed != until; ++replayed)
+      if (replayed->stream == cell.ref()) cell.replay(*replayed);
+  };
+  Offset stopped_at = UINT64_MAX;
+  for (auto event = result.events.begin(); event != result.events.end(); ++event) {
+    if (const auto* mark = std::get_if<QueuedInputTaken>(&event->body); mark && mark->entity == cell.ref())
+      advance(mark->input, event);
+    if (const auto* stop = std::get_if<EntityStopped>(&event->body); stop && stop->entity == cell.ref()) stopped_at = stop->input;
+  }
+  advance(stopped_at, result.events.end());
+}
+
+}  // namespace tally
