@@ -238,10 +238,11 @@ void AccountTables::take(const FillCorrected& corrected) {
 void AccountTables::take(const DriftResolved& drift) {
   if (drift.kind != DriftKind::position || drift.resolution != DriftResolution::assigned || !drift.subscription) return;
   if (!drift.base_currency.empty()) return;
+  if (drift.reverses != 0) return reverse(drift, drift.at);
   Segments segments;
   const LotFill fill{drift.quantity, drift.price, multiplier_of(drift), ExecutionId("drift:" + std::to_string(drift.drift)),
                      drift.at};
-  trade(*drift.subscription, drift.product, fill, segments);
+  trade_and_keep(*drift.subscription, drift.product, fill, segments);
   finish(fill, {}, segments);
   see_first(drift.product, drift.price, drift.at);
 }

@@ -12,7 +12,7 @@
 #include <variant>
 #include <vector>
 
-#include "market/lots/lots.hpp"
+#include "market/lots/checkpoints.hpp"
 #include "actors/tables/rows.hpp"
 #include "actors/tables/split_history.hpp"
 #include "messages/entry.hpp"
@@ -50,7 +50,8 @@ class AccountTables {
   struct Follower {
     SignalSourceId source;
     std::map<ProductId, Lots> lots;   // by contract: a fact may arrive after the subscription has rolled
-    BOOST_DESCRIBE_CLASS(Follower, (), (source, lots), (), ())
+    std::map<ProductId, LotCheckpoints> checkpoints{};
+    BOOST_DESCRIBE_CLASS(Follower, (), (source, lots, checkpoints), (), ())
   };
   using BookKey = std::pair<SignalSourceId, ProductId>;
   // Segments of one closing and one opening, summed over the subscriptions.
@@ -84,6 +85,9 @@ class AccountTables {
   void take(const Other&) {}
 
   void trade(SubscriptionId subscription, ProductId product, const LotFill& fill, Segments& segments);
+  void keep(SubscriptionId subscription, ProductId product, const ExecutionId& booking, const Lots& after, Money proceeds);
+  void trade_and_keep(SubscriptionId subscription, ProductId product, const LotFill& fill, Segments& segments);
+  void reverse(const Message& event, Time at);
   void restate(SubscriptionId subscription, ProductId product, Lots after, Money realized, Time at);
   Lots lots_of(SubscriptionId subscription, ProductId product) const;
   Multiplier multiplier(ProductId product) const;

@@ -1,4 +1,5 @@
 // How splits, deliveries, returns of capital and settlements change the tables.
+#include "actors/accounting/ledger_changes.hpp"
 #include "actors/tables/account_tables.hpp"
 #include "actors/tables/income_lines.hpp"
 #include "market/lots/conversion.hpp"
@@ -49,6 +50,35 @@ void AccountTables::restate(SubscriptionId subscription, ProductId product, Lots
     follower->second.lots[product] = std::move(after);
 }
 
+// Call it before the subscription's lots become `after`.
+void AccountTables::keep(SubscriptionId subscription, ProductId product, const ExecutionId& booking, const Lots& after,
+                         Money proceeds) {
+  if (const auto follower = followers_.find(subscription); follower != followers_.end())
+    keep_lots(follower->second.checkpoints[product], booking, lots_of(subscription, product), after, proceeds,
+              multiplier(product));
+}
+
+void AccountTables::trade_and_keep(SubscriptionId subscription, ProductId product, const LotFill& fill, Segments& segments) {
+  const auto follower = followers_.find(subscription);
+  if (follower == followers_.end() || fill.quantity == Quantity{}) return;
+  Lots lots = lots_of(subscription, product);
+  take_and_keep(follower->second.checkpoints[product], lots, fill);
+  trade(subscription, product, fill, segments);
+}
+
+void AccountTables::reverse(const Message& event, Time at) {
+  for_each_ledger_change(event, [&](const LedgerChange& change) {
+    const auto follower = followers_.find(change.subscription);
+    if (follower == followers_.end()) return;
+    Lots lots = lots_of(change.subscription, change.product);
+    const LotFill fill{change.quantity,  change.price, multiplier(change.product),
+                       change.execution, change.at,    -change.cash - change.fee};
+    const Money realized = restore_lots(follower->second.checkpoints[change.product], lots, fill);
+    restate(change.subscription, change.product, std::move(lots), realized, at);
+  });
+  finish({}, {}, {});
+}
+
 // Trades that still wait for their turn were booked before a fact, so each fact takes them first.
 void AccountTables::take(const CashAttributed& event) {
   if (!changes_trading_pnl(line_of_row(event.kind, {}))) return;
@@ -67,14 +97,19 @@ void AccountTables::take(const PositionsConverted& event) {
   if (const auto seen = prices_.find(event.product); seen != prices_.end())
     seen->second.price = price_after_conversion(event, seen->second.price, seen->second.at);
   if (!event.into.empty()) see_first(event.into, event.price, event.effective_at);
+  if (event.reversal) return reverse(event, event.at);
+  const ExecutionId booking = fact_execution(event.fact);
   for (const ConvertedRow& row : event.rows) {
     Lots lots = lots_of(row.subscription, event.product);
     const LotConversion conversion = convert_lots(lots, event, row, multiplier(event.product), multiplier(event.into));
+    const Money cash = row.cash + row.residual + row.fee;
+    keep(row.subscription, event.product, booking, lots, row.receiver.empty() ? cash - conversion.realized : Money{});
     restate(row.subscription, event.product, std::move(lots), row.receiver.empty() ? conversion.realized : Money{}, event.at);
     if (row.receiver.empty()) continue;
     followers_.try_emplace(row.receiver, Follower{delivery_source(), {}});
     Lots received = lots_of(row.receiver, event.into);
     const Money realized = conversion.realized + receive_lots(received, conversion.delivered, multiplier(event.into));
+    keep(row.receiver, event.into, booking, received, cash - realized);
     restate(row.receiver, event.into, std::move(received), realized, event.at);
   }
   finish({}, {}, {});
@@ -83,7 +118,7 @@ void AccountTables::take(const PositionsConverted& event) {
 void AccountTables::take(const PositionsSettled& event) {
   take_waiting(at_);
   Segments segments;
-  for (const SettledRow& row : event.rows) trade(row.subscription, event.product, settlement_fill(event, row), segments);
+  for (const SettledRow& row : event.rows) trade_and_keep(row.subscription, event.product, settlement_fill(event, row), segments);
   finish(settlement_fill(event, {}), {}, segments);
 }
 

@@ -2,57 +2,69 @@
 
 #include <utility>
 
+#include "actors/entity.hpp"
 #include "actors/tables/income_lines.hpp"
-#include "market/lots/conversion.hpp"
-#include "market/lots/correction.hpp"
 
 namespace tally {
 namespace {
 
-template <class Row>
-void add_trade_row(Row& sum, const Row& row) {
+template <class TradeRow>
+void add_holder_row(TradeRow& sum, const TradeRow& row) {
   sum.quantity += row.quantity;
   sum.cash += row.cash;
   sum.fee += row.fee;
   if constexpr (requires { row.residual; }) sum.residual += row.residual;
 }
 
-void add_converted_row(ConvertedRow& sum, const ConvertedRow& row) {
+void add_holder_row(CashRow& sum, const CashRow& row) {
+  sum.position += row.position;
+  sum.cash += row.amount();
+}
+
+void add_holder_row(ConvertedRow& sum, const ConvertedRow& row) {
   sum.before += row.before;
   sum.after += row.after;
   sum.delivered += row.delivered;
   sum.cash += row.cash;
   sum.residual += row.residual;
-  sum.fee += row.fee;
   if (sum.receiver.empty()) sum.receiver = row.receiver;
 }
 
-// Visits each row, or for tax lots each investor's sum. A trade between two of their own subscriptions then realizes nothing.
-template <class Row, class Add, class Visit>
-void for_each_holder(LotMatching matching, const std::vector<Row>& rows, Add add, Visit visit) {
-  if (matching == LotMatching::subscription) {
-    for (const Row& row : rows) visit(row);
-    return;
-  }
-  std::map<InvestorId, Row> sums;
-  for (const Row& row : rows)
-    if (const auto [sum, first] = sums.try_emplace(row.investor, row); !first) add(sum->second, row);
-  for (const auto& [investor, sum] : sums) visit(sum);
+bool is_trading_fact(FactKind kind) { return changes_trading_pnl(line_of_row(kind, {})); }
+
+// The event with one row per investor, so that a trade between two of their own subscriptions realizes nothing.
+std::optional<Message> summed_by_investor(const Message& event) {
+  using WithRows = events<FillSplit, InternalNettingSettled, FillCorrected, CashAttributed, PositionsConverted, PositionsSettled>;
+  if (const auto* cash = std::get_if<CashAttributed>(&event); cash && !is_trading_fact(cash->kind)) return std::nullopt;
+  std::optional<Message> summed;
+  visit_one_of(WithRows{}, event, [&](auto body) {
+    std::map<InvestorId, typename decltype(body.rows)::value_type> sums;
+    for (const auto& row : std::exchange(body.rows, {}))
+      if (const auto [sum, first] = sums.try_emplace(row.investor, row); !first) add_holder_row(sum->second, row);
+    for (const auto& sum : sums) body.rows.push_back(sum.second);
+    summed.emplace(std::move(body));
+  });
+  if (auto* converted = summed ? std::get_if<PositionsConverted>(&*summed) : nullptr)
+    for (ConvertedRow& row : converted->rows) row.fee = {};
+  return summed;
 }
 
 }  // namespace
 
-void LotLedger::fold(const Message& event) {
-  if (const auto* fill = std::get_if<FillSplit>(&event)) return fold_fill(*fill);
-  if (const auto* cross = std::get_if<InternalNettingSettled>(&event)) return fold_cross(*cross);
-  if (const auto* corrected = std::get_if<FillCorrected>(&event)) return fold_correction(*corrected);
-  if (const auto* drift = std::get_if<DriftResolved>(&event)) return fold_drift(*drift);
-  if (const auto* cash = std::get_if<CashAttributed>(&event)) return fold_cash(*cash);
-  if (const auto* converted = std::get_if<PositionsConverted>(&event)) return fold_conversion(*converted);
-  if (const auto* settled = std::get_if<PositionsSettled>(&event)) return fold_settlement(*settled);
+void LotLedger::fold(const Message& event, const Visit& visit) {
   if (const auto* product = std::get_if<ProductDefined>(&event)) multipliers_[product->product] = multiplier_of(*product);
   // A name belongs to the investor who added it first.
   if (const auto* added = std::get_if<SubscriptionUpdated>(&event)) owners_.try_emplace(added->subscription, added->investor);
+  const std::optional<Message> summed = matching_ == LotMatching::tax ? summed_by_investor(event) : std::nullopt;
+  const Message& decoded = summed ? *summed : event;
+  LotConversion conversion;  // carries lots from a row's subscription to its receiver
+  const auto add_lots = [&](LedgerChange change) {
+    if (change.cause == ChangeCause::transfer) return;
+    if (change.investor.empty()) change.investor = owners_[change.subscription];
+    if (change.base_currency.empty() && change.cause != ChangeCause::cash_drift) apply(decoded, change, conversion);
+    visit(change);
+  };
+  for_each_ledger_change(decoded, std::cref(add_lots));
 }
 
 Multiplier LotLedger::multiplier(ProductId product) const {
@@ -60,162 +72,95 @@ Multiplier LotLedger::multiplier(ProductId product) const {
   return found == multipliers_.end() ? Multiplier(1) : found->second;
 }
 
-Lots& LotLedger::lots_of(const LedgerChange& change) {
-  return lots_[change.product][matching_ == LotMatching::tax ? SubscriptionId(change.investor.symbol()) : change.subscription];
+const Lots& LotLedger::lots(ProductId product, SubscriptionId subscription) const {
+  static const Lots none;
+  const auto holders = positions_.find(product);
+  if (holders == positions_.end()) return none;
+  const auto position = holders->second.find(subscription);
+  return position == holders->second.end() ? none : position->second.lots;
 }
 
-// `change` has its cash and fee.
-void LotLedger::trade(LedgerChange& change, LotFill fill) {
-  change.quantity = fill.quantity;
-  change.price = fill.price;
-  change.realized = change.basis = {};
-  change.matches.clear();
-  if (!change.base_currency.empty()) return visit_(change);
-  Lots& lots = lots_of(change);
-  Money cost = notional(fill.price, fill.quantity, fill.multiplier);
-  if (matching_ == LotMatching::tax) {
-    fill.cost = cost += std::exchange(change.fee, {});
-    change.matches = matches_of(lots, fill);
+LotLedger::State LotLedger::state() const {
+  State saved{owners_, {multipliers_.begin(), multipliers_.end()}};
+  for (const auto& [product, holders] : positions_) saved.positions[product].insert(holders.begin(), holders.end());
+  return saved;
+}
+
+void LotLedger::restore(const State& state) {
+  owners_ = state.owners;
+  multipliers_ = {state.multipliers.begin(), state.multipliers.end()};
+  positions_.clear();
+  for (const auto& [product, holders] : state.positions) positions_[product].insert(holders.begin(), holders.end());
+}
+
+LotLedger::Position& LotLedger::position_for(const LedgerChange& change) {
+  return positions_[change.product]
+                   [matching_ == LotMatching::tax ? SubscriptionId(change.investor.symbol()) : change.subscription];
+}
+
+void LotLedger::apply(const Message& event, LedgerChange& change, LotConversion& conversion) {
+  if (change.row) {
+    if (!is_trading_fact(change.kind)) return;
+    change.realized =
+        trading_pnl_of(position_for(change).lots, std::get<CashAttributed>(event), *change.row, multiplier(change.product));
+    change.basis = change.realized - change.row->amount();
+    return;
   }
+  if (change.cause == ChangeCause::fill || change.cause == ChangeCause::cross) multipliers_[change.product] = change.multiplier;
+  if (change.intent) return trade(change);
+  if (change.converted) change.multiplier = multiplier(change.product);
+  if (change.reversal) return reverse(change);
+  Position& position = position_for(change);
+  Lots before = position.lots;
+  if (change.converted)
+    convert(std::get<PositionsConverted>(event), change, conversion);
+  else
+    trade(change);
+  keep_lots(position.checkpoints, change.execution, std::move(before), position.lots, change.cash + change.fee - change.realized,
+            change.multiplier);
+}
+
+void LotLedger::trade(LedgerChange& change) {
+  Lots& held = position_for(change).lots;
+  LotFill fill{change.quantity, change.price, change.multiplier, change.execution, change.at};
+  Money cost = notional(fill.price, fill.quantity, fill.multiplier);
+  if (matching_ == LotMatching::tax) fill.cost = cost += std::exchange(change.fee, {});
+  if (matching_ != LotMatching::subscription) change.matches = matches_of(held, fill);
   if (fill.quantity != Quantity{})
-    change.realized = take(lots, fill);
-  else if (lots.empty())
+    change.realized = take(held, fill);
+  else if (held.empty())
     change.realized = -cost;
   else if (cost != Money{})  // a part of the order's minimum commission has moved
-    set_cost_basis(lots.back(), cost_basis(lots.back(), fill.multiplier) + cost, fill.multiplier);
+    set_cost_basis(held.back(), cost_basis(held.back(), fill.multiplier) + cost, fill.multiplier);
   change.basis = cost + change.realized;
-  visit_(change);
 }
 
-void LotLedger::trade_rows(LedgerChange change, LotFill fill, const std::vector<SplitRow>& rows) {
-  multipliers_[change.product] = fill.multiplier;
-  for_each_holder(matching_, rows, add_trade_row<SplitRow>, [&](const SplitRow& row) {
-    change.investor = row.investor;
-    change.subscription = row.intent.subscription;
-    change.cash = row.cash + row.residual;
-    change.fee = row.fee;
-    fill.quantity = row.quantity;
-    trade(change, fill);
-  });
-}
-
-void LotLedger::fold_fill(const FillSplit& fill) {
-  LedgerChange change{ChangeCause::fill, {}, {}, fill.batch.product, fill.currency, fill.at};
-  change.base_currency = fill.base_currency;
-  trade_rows(std::move(change), {{}, fill.price, multiplier_of(fill), fill.execution, fill.at}, fill.rows);
-}
-
-void LotLedger::fold_cross(const InternalNettingSettled& cross) {
-  LedgerChange change{ChangeCause::cross, {}, {}, cross.batch.product, cross.currency, cross.mid_at};
-  change.base_currency = cross.base_currency;
-  trade_rows(std::move(change), {{}, cross.mid, multiplier_of(cross), cross.execution, cross.mid_at}, cross.rows);
-}
-
-void LotLedger::fold_correction(const FillCorrected& corrected) {
-  for_each_holder(matching_, corrected.rows, add_trade_row<CorrectedRow>, [&](const CorrectedRow& row) {
-    LedgerChange change{ChangeCause::correction, row.investor,       row.intent.subscription,
-                        corrected.product,       corrected.currency, corrected.at};
-    change.base_currency = corrected.base_currency;
-    Money fee = row.fee;
-    for (const LotFill& fill : trades_of(corrected, row.quantity)) {
-      change.fee = std::exchange(fee, {});
-      change.cash = -notional(fill.price, fill.quantity, fill.multiplier) - change.fee;
-      trade(change, fill);
-    }
-  });
-}
-
-void LotLedger::fold_drift(const DriftResolved& drift) {
-  if (drift.resolution != DriftResolution::assigned || (drift.kind != DriftKind::cash && !drift.subscription)) return;
-  const InvestorId investor = drift.subscription ? owners_[*drift.subscription] : drift.investor.value_or(InvestorId{});
-  LedgerChange change{ChangeCause::drift,  investor, drift.subscription.value_or(SubscriptionId{}), drift.product,
-                      drift.cash_currency, drift.at};
-  if (drift.kind == DriftKind::cash) {
-    change.cause = ChangeCause::cash_drift;
-    change.cash = drift.amount;
-    return visit_(change);
-  }
-  change.base_currency = drift.base_currency;
-  change.cash = -notional(drift.price, drift.quantity, multiplier_of(drift));
-  trade(change,
-        {drift.quantity, drift.price, multiplier_of(drift), ExecutionId("drift:" + std::to_string(drift.drift)), drift.at});
-}
-
-void LotLedger::fold_cash(const CashAttributed& event) {
-  LedgerChange change{ChangeCause::cash_fact, {}, {}, event.product, event.currency, event.effective_at};
-  change.kind = event.kind;
-  change.fact = event.fact;
-  const bool trading = changes_trading_pnl(line_of_row(event.kind, {}));
-  const auto add = [](CashRow& sum, const CashRow& row) {
-    sum.position += row.position;
-    sum.cash += row.amount();
-  };
-  for_each_holder(trading ? matching_ : LotMatching::subscription, event.rows, add, [&](const CashRow& row) {
-    change.investor = row.investor;
-    change.subscription = row.subscription;
-    change.cash = row.cash + row.residual;
-    change.row = &row;
-    if (trading) {
-      change.realized = trading_pnl_of(lots_of(change), event, row, multiplier(event.product));
-      change.basis = change.realized - row.amount();
-    }
-    visit_(change);
-  });
-}
-
-// `change` names the receiver and the delivered product.
-void LotLedger::deliver(LedgerChange& change, const Lots& delivered) {
-  const Multiplier size = multiplier(change.product);
-  Lots& lots = lots_of(change);
-  const Money before = cost_basis(lots, size);
-  for (const Lot& lot : delivered) {
-    const LotFill fill{lot.quantity, lot.price, size, lot.execution, lot.opened_at, cost_basis(lot, size)};
-    if (matching_ == LotMatching::tax)
-      for (const TradeMatch& match : matches_of(lots, fill)) change.matches.push_back(match);
-    change.realized += take(lots, fill);
-  }
-  change.basis = cost_basis(lots, size) - before;
-  visit_(change);
-}
-
-void LotLedger::fold_conversion(const PositionsConverted& event) {
-  for_each_holder(matching_, event.rows, add_converted_row, [&](ConvertedRow row) {
-    if (matching_ == LotMatching::tax) row.fee = {};
-    LedgerChange change{ChangeCause::position_fact, row.investor,          row.subscription, event.product, event.currency,
-                        event.effective_at,         row.after - row.before};
-    change.kind = event.kind;
-    change.fact = event.fact;
-    const Multiplier size = multiplier(event.product);
-    Lots& lots = lots_of(change);
-    const Money before = cost_basis(lots, size);
-    LotConversion conversion = convert_lots(lots, event, row, size, multiplier(event.into));
-    change.basis = cost_basis(lots, size) - before;
-    if (!row.receiver.empty()) {
-      visit_(change);
-      change.subscription = row.receiver;
-      change.product = event.into;
-      change.quantity = row.delivered;
-    }
-    change.price = event.price;
-    change.cash = row.cash + row.residual;
-    change.fee = row.fee;
+void LotLedger::convert(const PositionsConverted& event, LedgerChange& change, LotConversion& conversion) {
+  const Multiplier size = change.multiplier;
+  Lots& held = position_for(change).lots;
+  const Money before = cost_basis(held, size);
+  if (!change.delivery) conversion = convert_lots(held, event, *change.converted, size, multiplier(event.into));
+  if (change.delivery || change.converted->receiver.empty()) {
     change.realized = conversion.realized;
     change.matches = std::move(conversion.matches);
-    if (row.receiver.empty()) return visit_(change);
-    deliver(change, conversion.delivered);
-  });
+  }
+  for (std::size_t i = 0; change.delivery && i < conversion.delivered.size(); ++i) {
+    const Lot& lot = conversion.delivered[i];
+    const LotFill fill{lot.quantity, lot.price, size, lot.execution, lot.opened_at, cost_basis(lot, size)};
+    if (matching_ == LotMatching::tax)
+      for (const TradeMatch& match : matches_of(held, fill)) change.matches.push_back(match);
+    change.realized += take(held, fill);
+  }
+  change.basis = cost_basis(held, size) - before;
 }
 
-void LotLedger::fold_settlement(const PositionsSettled& event) {
-  for_each_holder(matching_, event.rows, add_trade_row<SettledRow>, [&](const SettledRow& row) {
-    LedgerChange change{ChangeCause::position_fact, row.investor, row.subscription, event.product, event.currency,
-                        event.effective_at};
-    change.kind = event.kind;
-    change.fact = event.fact;
-    change.cash = row.cash + row.residual;
-    change.fee = row.fee;
-    trade(change, settlement_fill(event, row));
-  });
+void LotLedger::reverse(LedgerChange& change) {
+  Position& position = position_for(change);
+  const Money before = cost_basis(position.lots, change.multiplier);
+  change.realized =
+      restore_lots(position.checkpoints, position.lots,
+                   {change.quantity, change.price, change.multiplier, change.execution, change.at, -change.cash - change.fee});
+  change.basis = cost_basis(position.lots, change.multiplier) - before;
 }
 
 }  // namespace tally

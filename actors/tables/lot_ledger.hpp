@@ -1,73 +1,62 @@
-// Every ledger event as uniform changes of cash, position and cost basis, with the FIFO lots that give their realized P&L.
+// The stream of ledger changes, with the FIFO lots that give their cost basis and realized P&L. Transfers are left out.
 //
-// Each change conserves money: cash + receivable - payable + basis == realized - fee + its income lines. In a currency pair,
-// `quantity` is foreign cash instead of a position.
+// Each change conserves money: cash + receivable - payable + basis == realized - fee + its income lines.
 #pragma once
 
-#include <functional>
 #include <map>
 #include <unordered_map>
 
-#include "market/lots/lots.hpp"
-#include "messages/message.hpp"
+#include "actors/accounting/ledger_changes.hpp"
+#include "market/lots/checkpoints.hpp"
+#include "market/lots/conversion.hpp"
 
 namespace tally {
 
-enum class ChangeCause : std::uint8_t { fill, cross, correction, drift, cash_drift, position_fact, cash_fact };
-
-struct LedgerChange {
-  ChangeCause cause = ChangeCause::fill;
-  InvestorId investor;
-  SubscriptionId subscription;  // empty: the investor's own cash
-  ProductId product;
-  std::string_view currency;  // of all amounts; empty: the account's
-  Time at;
-  Quantity quantity{};
-  Price price{};
-  Money cash{};  // with the residual, and after the fee
-  Money fee{};
-  Money realized{};
-  Money basis{};                       // the change of the signed cost basis
-  std::string_view base_currency{};    // of a currency pair
-  FactKind kind = FactKind::dividend;  // this and the next, of a fact
-  std::uint64_t fact = 0;
-  const CashRow* row = nullptr;       // of a cash fact
-  std::vector<TradeMatch> matches{};  // only with LotMatching::tax
-};
-
 // tax: fees are part of costs and proceeds, and all subscriptions of an investor share their lots.
-enum class LotMatching : std::uint8_t { subscription, tax };
+// round_trips: as `subscription`, but a trade lists its matches, as it does for `tax`.
+enum class LotMatching : std::uint8_t { subscription, tax, round_trips };
 
 class LotLedger {
  public:
   using Visit = std::function<void(const LedgerChange&)>;
 
-  LotLedger(LotMatching matching, Visit visit) : matching_(matching), visit_(std::move(visit)) {}
+  struct Position {
+    Lots lots{};
+    LotCheckpoints checkpoints{};
+  };
+  struct State {
+    std::map<SubscriptionId, InvestorId> owners{};
+    std::map<ProductId, Multiplier> multipliers{};
+    std::map<ProductId, std::map<SubscriptionId, Position>> positions{};
+  };
 
-  // Takes every event of the account in order. A change refers to `event`, and is valid only during its visit.
-  void fold(const Message& event);
+  explicit LotLedger(LotMatching matching, Visit visit = {}) : matching_(matching), visit_(std::move(visit)) {}
+
+  // Takes every event of the account in order. The lots include a change when it is visited.
+  void fold(const Message& event) { fold(event, visit_); }
+  void fold(const Message& event, const Visit& visit);
 
   Multiplier multiplier(ProductId product) const;
+  const Lots& lots(ProductId product, SubscriptionId subscription) const;
+
+  // For a cache.
+  State state() const;
+  void restore(const State& state);
 
  private:
-  void fold_fill(const FillSplit& fill);
-  void fold_cross(const InternalNettingSettled& cross);
-  void fold_correction(const FillCorrected& corrected);
-  void fold_drift(const DriftResolved& drift);
-  void fold_cash(const CashAttributed& event);
-  void fold_conversion(const PositionsConverted& event);
-  void fold_settlement(const PositionsSettled& event);
-
-  void trade_rows(LedgerChange change, LotFill fill, const std::vector<SplitRow>& rows);
-  void trade(LedgerChange& change, LotFill fill);
-  void deliver(LedgerChange& change, const Lots& delivered);
-  Lots& lots_of(const LedgerChange& change);
+  void apply(const Message& event, LedgerChange& change, LotConversion& conversion);
+  void trade(LedgerChange& change);
+  void convert(const PositionsConverted& event, LedgerChange& change, LotConversion& conversion);
+  void reverse(LedgerChange& change);
+  Position& position_for(const LedgerChange& change);
 
   LotMatching matching_;
   Visit visit_;
-  std::unordered_map<SubscriptionId, InvestorId> owners_;
+  std::map<SubscriptionId, InvestorId> owners_;
   std::unordered_map<ProductId, Multiplier> multipliers_;
-  std::unordered_map<ProductId, std::unordered_map<SubscriptionId, Lots>> lots_;
+  std::unordered_map<ProductId, std::unordered_map<SubscriptionId, Position>> positions_;
 };
+BOOST_DESCRIBE_STRUCT(LotLedger::Position, (), (lots, checkpoints))
+BOOST_DESCRIBE_STRUCT(LotLedger::State, (), (owners, multipliers, positions))
 
 }  // namespace tally

@@ -17,7 +17,12 @@ BOOST_DESCRIBE_STRUCT(BookedSplit, (), (effective_at, new_shares, old_shares))
 using SplitHistory = std::vector<BookedSplit>;
 
 inline void note_split(std::map<ProductId, SplitHistory>& splits, const PositionsConverted& event) {
-  if (event.kind == FactKind::split && event.new_shares != event.old_shares)
+  if (event.kind != FactKind::split || event.new_shares == event.old_shares) return;
+  const auto is_reversed = [&](const BookedSplit& split) {
+    return split.effective_at == event.effective_at && split.new_shares == event.old_shares &&
+           split.old_shares == event.new_shares;
+  };
+  if (!event.reversal || std::erase_if(splits[event.product], is_reversed) == 0)
     splits[event.product].push_back({event.effective_at, event.new_shares, event.old_shares});
 }
 

@@ -25,6 +25,9 @@ BOOST_DESCRIBE_STRUCT(LotCheckpoints, (), (lot_checkpoints))
 void keep_lots(LotCheckpoints& kept, const ExecutionId& booking, Lots before, const Lots& after, Money proceeds,
                Multiplier multiplier);
 
+// Like take(), and keeps the lots under the fill's execution id.
+Money take_and_keep(LotCheckpoints& kept, Lots& lots, const LotFill& fill);
+
 // Books `reversal`, whose execution id is that of the booking, and returns the realized P&L. If the lots were traded since, it
 // removes the lots that the booking opened, and trades any rest.
 Money restore_lots(LotCheckpoints& kept, Lots& lots, const LotFill& reversal);

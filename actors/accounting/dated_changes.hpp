@@ -1,0 +1,35 @@
+// Ledger changes at the times at which they took effect, however late they were booked.
+//
+// A fill and its correction count from the venue's timestamp, a cross from its recording, and an assigned drift from the broker's
+// reports. A fact changes equity at its effective time, and cash on its pay date. A reversal counts from its booking's time.
+#pragma once
+
+#include "actors/accounting/drift_dates.hpp"
+#include "actors/accounting/ledger_changes.hpp"
+
+namespace tally::accounting {
+
+struct DatedChange {
+  Time at{};
+  InvestorId investor{};
+  SubscriptionId subscription{};
+  ProductId product{};
+  std::string currency{};
+  Quantity quantity{};  // never of a currency pair, which moves cash in two currencies
+  Money cash{};
+  Money unpaid{};
+  ChangeCause cause = ChangeCause::fill;
+  FactKind kind = FactKind::dividend;  // of a fact
+};
+
+// When a fact's cash moves, unless it is booked earlier; none: at its effective time.
+using PayDates = std::function<std::optional<Time>(std::uint64_t fact)>;
+
+// Accrued interest moves cash when it is booked, because the daily accruals have assumed that.
+inline constexpr Time paid_when_booked{INT64_MAX};
+
+// `drifts` has recorded the event.
+std::vector<DatedChange> dated_changes(const Message& event, Time recorded_at, const DriftDates& drifts,
+                                       const PayDates& pay_dates);
+
+}  // namespace tally::accounting

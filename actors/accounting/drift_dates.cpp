@@ -1,0 +1,72 @@
+#include "actors/accounting/drift_dates.hpp"
+
+#include <algorithm>
+
+#include "market/lots/lots.hpp"
+
+namespace tally::accounting {
+namespace {
+
+// A difference that shrinks without a reported trade was explained by a late booking, so it never existed.
+void cancel_steps(std::vector<DriftStep>& steps, DriftStep& added) {
+  while (!steps.empty() && sign(steps.back().quantity) * sign(added.quantity) < 0) {
+    if (abs(steps.back().quantity) > abs(added.quantity)) added.at = steps.back().at;
+    added.quantity += steps.back().quantity;
+    steps.pop_back();
+  }
+}
+
+Int128 size_of_step(const DriftStep& step) { return step.quantity.units() + step.amount.units(); }  // one of them is zero
+
+}  // namespace
+
+void record_drift(DriftDates& dates, const DriftDetected& found) {
+  if (found.kind == DriftKind::target_residual) return;
+  const DriftOrigin origin = found.origin.value_or(DriftOrigin{0, found.at, found.at, {}, {}, {}});
+  std::vector<DriftStep>& steps = dates.open[found.drift];
+  const bool is_share = origin.replaces == 0 && origin.first_at != origin.last_at && !dates.superseded.empty();
+  if (is_share || origin.replaces != 0) steps = dates.superseded;
+  if (is_share) return;
+  const bool is_cash = found.kind == DriftKind::cash;
+  DriftStep added{origin.last_at, is_cash ? Quantity{} : found.difference, is_cash ? found.amount : Money{}};
+  if (steps.size() == drift_steps_max) steps.pop_back();
+  for (const DriftStep& step : steps) {
+    added.quantity -= step.quantity;
+    added.amount -= step.amount;
+  }
+  if (!origin.cash) cancel_steps(steps, added);
+  if (size_of_step(added) != 0) steps.push_back(added);
+}
+
+void record_drift(DriftDates& dates, const DriftResolved& resolved) {
+  auto drift = dates.open.extract(resolved.drift);
+  if (!drift || resolved.reverses != 0) return;
+  if (resolved.resolution == DriftResolution::superseded) dates.superseded = std::move(drift.mapped());
+  if (resolved.resolution != DriftResolution::assigned) return;
+  if (dates.assigned.size() == assigned_drifts_max) dates.assigned.erase(dates.assigned.begin());
+  dates.assigned.insert(std::move(drift));
+}
+
+std::vector<DriftStep> steps_of(const DriftDates& dates, const DriftResolved& resolved) {
+  const bool is_cash = resolved.kind == DriftKind::cash;
+  const DriftStep whole{resolved.at, is_cash ? Quantity{} : resolved.quantity,
+                        is_cash ? resolved.amount : -notional(resolved.price, resolved.quantity, multiplier_of(resolved))};
+  // One entry may assign more shares of a drift than are kept. They have consecutive numbers and the same steps.
+  const auto known = resolved.reverses != 0 ? dates.assigned.find(resolved.reverses) : dates.assigned.lower_bound(resolved.drift);
+  if (known == dates.assigned.end()) return {whole};
+  Int128 total = 0, seen = 0;
+  for (const DriftStep& step : known->second) total += size_of_step(step);
+  if (total == 0) return {whole};
+  std::vector<DriftStep> steps;
+  DriftStep given;
+  for (const DriftStep& step : known->second) {
+    seen += size_of_step(step);
+    const DriftStep sum{step.at, Quantity::from_units(prorated_units(whole.quantity.units(), seen, total)),
+                        Money::from_units(prorated_units(whole.amount.units(), seen, total))};
+    steps.push_back({step.at, sum.quantity - given.quantity, sum.amount - given.amount});
+    given = sum;
+  }
+  return steps;
+}
+
+}  // namespace tally::accounting
