@@ -9,7 +9,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "market/lots/lots.hpp"
+#include "actors/tables/lot_ledger.hpp"
 #include "messages/entry.hpp"
 #include "messages/topics.hpp"
 #include "node/indicator_tables/indicator_tables.hpp"
@@ -33,17 +33,13 @@ class ComputedRows {
     InvestorId investor;
     SignalSourceId source;
     ProductId product;
-    Lots lots;
-    Multiplier multiplier = 1;
     Money realized, fees;
   };
 
   void follow_roll(std::size_t place, const SubscriptionUpdated& updated);
-  bool correct_former_contract(const FillCorrected& corrected, const CorrectedRow& row, std::vector<Message>& rows);
-  void trade(SubscriptionId subscription, const LotFill& fill, Money fee, std::vector<Message>& rows);
-  void adjust(const CashAttributed& event, std::vector<Message>& rows);
-  void convert(const PositionsConverted& event, std::vector<Message>& rows);
-  Holding* find(SubscriptionId subscription);
+  void add_holding(const Holding& holding);
+  void convert_marks(const PositionsConverted& event);
+  void book(const Message& event, const LedgerChange& change, std::vector<Message>& rows);
   void see(ProductId product, Price price, Time at, std::vector<Message>& rows);
   PnlUpdated row_of(const Holding& holding, Price mark, Time at) const;
 
@@ -52,7 +48,8 @@ class ComputedRows {
   std::unordered_map<SubscriptionId, std::size_t> places_;
   std::unordered_map<ProductId, std::vector<std::size_t>> of_product_;
   std::unordered_map<ProductId, std::pair<Price, Time>> marks_;
-  std::unordered_map<ProductId, Multiplier> multipliers_;
+  LotLedger lots_{LotMatching::subscription};
+  bool repricing_ = false;  // between the two trades of a corrected price
   std::optional<IndicatorTables> indicators_;
   std::vector<std::string> kind_topics_;
 };
