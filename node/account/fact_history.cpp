@@ -2,6 +2,9 @@
 
 #include <utility>
 
+#include "actors/accounting/ledger_changes.hpp"
+#include "actors/entity.hpp"
+
 namespace tally {
 
 FactShare& FactShares::row(InvestorId investor, SubscriptionId subscription, Quantity position) {
@@ -9,40 +12,25 @@ FactShare& FactShares::row(InvestorId investor, SubscriptionId subscription, Qua
 }
 
 void FactShares::take(const Message& event) {
-  const auto take_totals = [this](const auto& booked) {
+  visit_one_of(events<CashAttributed, PositionsConverted, PositionsSettled>{}, event, [this](const auto& booked) {
     broker_cash_ += booked.broker_cash;
     currency_ = booked.currency;
-  };
-  if (const auto* cash = std::get_if<CashAttributed>(&event)) {
-    take_totals(*cash);
-    for (const CashRow& change : cash->rows) {
-      FactShare& share = row(change.investor, change.subscription, change.position);
-      share.amount += change.amount();
-      share.unpaid += change.receivable - change.payable;
-      share.tax += change.tax;
-      // Daily accruals belong to no fact, so their payment is the first that is seen of them.
-      const bool accrues_daily = cash->kind == FactKind::interest || cash->kind == FactKind::borrow_fee;
-      if (accrues_daily && change.cash + change.residual != Money{}) share.amount -= std::exchange(share.unpaid, {});
-    }
-  } else if (const auto* converted = std::get_if<PositionsConverted>(&event)) {
-    take_totals(*converted);
-    for (const ConvertedRow& change : converted->rows) {
-      FactShare& share = row(change.investor, change.subscription, change.before);
-      share.amount += change.cash + change.residual;
-      share.fee += change.fee;
-      share.position_change += change.after - change.before;
-      share.delivered += change.delivered;
-      if (!change.receiver.empty()) share.receiver = change.receiver;
-    }
-  } else if (const auto* settled = std::get_if<PositionsSettled>(&event)) {
-    take_totals(*settled);
-    for (const SettledRow& change : settled->rows) {
-      FactShare& share = row(change.investor, change.subscription, -change.quantity);
-      share.amount += change.cash + change.residual;
-      share.fee += change.fee;
-      share.position_change += change.quantity;
-    }
-  }
+  });
+  for_each_ledger_change(event, [this](const LedgerChange& change) {
+    if (change.cause != ChangeCause::cash_fact && change.cause != ChangeCause::position_fact) return;
+    FactShare& share = change.converted
+                           ? row(change.investor, change.converted->subscription, change.converted->before)
+                           : row(change.investor, change.subscription, change.row ? change.row->position : -change.quantity);
+    share.amount += change.cash + change.unpaid;
+    share.unpaid += change.unpaid;
+    share.fee += change.fee;
+    (change.delivery ? share.delivered : share.position_change) += change.quantity;
+    if (change.delivery) share.receiver = change.subscription;
+    if (change.row) share.tax += change.row->tax;
+    // Daily accruals belong to no fact, so their payment is the first that is seen of them.
+    const bool accrues_daily = change.kind == FactKind::interest || change.kind == FactKind::borrow_fee;
+    if (accrues_daily && change.cash != Money{}) share.amount -= std::exchange(share.unpaid, {});
+  });
 }
 
 std::vector<FactShare> FactShares::rows() const {

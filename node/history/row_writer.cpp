@@ -3,6 +3,7 @@
 #include <set>
 #include <utility>
 
+#include "actors/accounting/ledger_changes.hpp"
 #include "messages/stored.hpp"
 #include "messages/stored_codec.hpp"
 #include "node/account/fact_history.hpp"
@@ -11,6 +12,25 @@
 
 namespace tally {
 namespace {
+
+std::optional<FillKind> fill_kind_of(ChangeCause cause) {
+  switch (cause) {
+    case ChangeCause::fill:
+      return FillKind::market;
+    case ChangeCause::cross:
+      return FillKind::internal;
+    case ChangeCause::correction:
+      return FillKind::correction;
+    case ChangeCause::drift:
+      return FillKind::drift;
+    case ChangeCause::cash_drift:
+    case ChangeCause::position_fact:
+    case ChangeCause::cash_fact:
+    case ChangeCause::transfer:
+      break;
+  }
+  return std::nullopt;
+}
 
 class HistoryRowWriter {
  public:
@@ -23,6 +43,7 @@ class HistoryRowWriter {
     for (event_ = 0; event_ < entry.events.size(); ++event_) {
       shares_ = 0;
       visit_message(*this, entry.events[event_].body);
+      add_ledger_rows(entry.events[event_].body);
       add_event(entry.events[event_]);
     }
     write_orders();
@@ -56,42 +77,14 @@ class HistoryRowWriter {
     change_intent(released.intent, [&](IntentRow& row) { add_released(row, released); });
   }
 
-  void operator()(const FillSplit& split) {
-    for (const SplitRow& row : split.rows) allocate(row, split.batch.product, split.price, FillKind::market, split.currency);
-  }
-  void operator()(const InternalNettingSettled& cross) {
-    for (const SplitRow& row : cross.rows) allocate(row, cross.batch.product, cross.mid, FillKind::internal, cross.currency);
-  }
-
-  void operator()(const FillCorrected& corrected) {
-    for (const CorrectedRow& row : corrected.rows) {
-      FillRow fill = new_fill(row.intent.subscription, corrected.product, FillKind::correction);
-      fill.quantity = corrected.change_of(row.quantity);
-      fill.price = corrected.price.value_or(corrected.was);
-      fill.fee = row.fee;
-      fill.cash = row.cash;
-      fill.intent = row.intent;
-      fill.currency = corrected.currency;
-      add_fill(fill);
-    }
-    orders_.insert(corrected.order);
-  }
-
-  void operator()(const DriftResolved& drift) {
-    if (drift.kind != DriftKind::position || drift.resolution != DriftResolution::assigned || !drift.subscription) return;
-    FillRow fill = new_fill(*drift.subscription, drift.product, FillKind::drift);
-    fill.quantity = drift.quantity;
-    fill.price = drift.price;
-    fill.cash = -notional(drift.price, drift.quantity, multiplier_of(drift));
-    fill.currency = drift.cash_currency;
-    add_fill(fill);
-  }
+  void operator()(const FillSplit&) {}  // it does not change its order
 
   void operator()(const CashAttributed& cash) { book(cash); }
   void operator()(const PositionsConverted& converted) { book(converted); }
   void operator()(const PositionsSettled& settled) { book(settled); }
 
   void operator()(const InvestorLedgerUpdated& moved) {
+    if (moved.reverses) return add_payment(moved.investor, PaymentKind::reversal, {}, moved.amount);
     const PaymentKind outflow = moved.reason == LedgerReason::deposit ? PaymentKind::reversal : PaymentKind::withdrawal;
     add_payment(moved.investor, moved.amount < Money{} ? outflow : PaymentKind::deposit, {}, moved.amount);
   }
@@ -202,16 +195,28 @@ class HistoryRowWriter {
     add(fill, {fill.investor.text(), fill.subscription.text(), fill.source.text(), fill.product.text(), intent});
   }
 
-  void allocate(const SplitRow& share, ProductId product, Price price, FillKind kind, const std::string& currency) {
-    FillRow fill = new_fill(share.intent.subscription, product, kind);
-    fill.quantity = share.quantity;
-    fill.price = price;
-    fill.fee = share.fee;
-    fill.cash = share.cash;
-    fill.intent = share.intent;
-    fill.currency = currency;
-    add_fill(fill);
-    change_intent(share.intent, [&](IntentRow& row) { add_filled(row, share.quantity); });
+  // The two trades of a corrected price are one row.
+  void add_ledger_rows(const Message& event) {
+    std::optional<FillRow> open;
+    for_each_ledger_change(event, [&](const LedgerChange& change) {
+      const std::optional<FillKind> kind = fill_kind_of(change.cause);
+      if (!kind) return;
+      const bool is_first = !open;
+      if (is_first) {
+        open = new_fill(change.subscription, change.product, *kind);
+        open->price = change.price;
+        open->currency = change.currency;
+        if (change.intent) open->intent = *change.intent;
+      }
+      open->quantity += change.quantity;
+      open->fee += change.fee;
+      open->cash += change.cash - change.residual;
+      if (change.reprices && is_first) return;
+      add_fill(*open);
+      open.reset();
+      if (change.intent && kind != FillKind::correction)
+        change_intent(*change.intent, [&](IntentRow& row) { add_filled(row, change.quantity); });
+    });
   }
 
   // Daily accruals are left out, because they move no cash and would outnumber everything else.
