@@ -11,7 +11,7 @@
 #include "files/statements/comparison.hpp"
 #include "files/tables/input_error.hpp"
 #include "files/time_text.hpp"
-#include "node/views/account_books.hpp"
+#include "node/views/compared_books.hpp"
 
 namespace tally {
 namespace {
@@ -48,45 +48,6 @@ BrokerStatement statement_to_reconcile(const StatementReconciliationOptions& opt
   } catch (const InputError& error) {
     throw CommandFailed(exit_usage, error.what());
   }
-}
-
-// The time at which the broker saw an event. A fact that is booked today may belong to a past period.
-Time broker_time_of(const Message& event, const Entry& entry, const AccountBooks& present) {
-  if (const auto* fill = std::get_if<OrderFilled>(&event)) return fill->at;
-  if (const auto* converted = std::get_if<PositionsConverted>(&event)) return converted->effective_at;
-  if (const auto* settled = std::get_if<PositionsSettled>(&event)) return settled->effective_at;
-  if (const auto* cash = std::get_if<CashAttributed>(&event)) {
-    const auto known = present.facts.find(cash->fact);
-    if (known != present.facts.end()) return known->second.fact->pay_at.value_or(cash->effective_at);
-  }
-  return entry.at;
-}
-
-ComparedBooks books_for_period(const Journal& journal, Symbol account, const ComparedPeriod& period) {
-  const AccountBooks present = account_books(journal, account, {});
-  ComparedBooks books{present.account.currency, present.account.minimum_unit, present.products, {}, {}, {}, {}};
-  AccountBooks then;
-  then.account = present.account;
-  then.products = present.products;
-  std::map<std::uint64_t, Money> broker_cash;
-  for_each_entry(journal, account, 1, present.offset, [&](const Entry& entry) {
-    for (const Event& event : entry.events) {
-      const Time at = broker_time_of(event.body, entry, present);
-      if (at < period.to) then.fold(event.body);
-      if (const auto* cash = std::get_if<CashAttributed>(&event.body)) broker_cash[cash->fact] += cash->broker_cash;
-      if (const auto* fill = std::get_if<OrderFilled>(&event.body); fill != nullptr && period.contains(at)) {
-        const Multiplier multiplier = multiplier_of(present.products.at(fill->batch.product));
-        books.trades[fill->batch.product].add(fill->change(), notional(fill->last_price, fill->change(), multiplier), fill->fee);
-      }
-    }
-  });
-  books.positions = then.positions;
-  std::erase_if(books.positions, [&](const auto& position) { return !books.products.contains(position.first); });
-  books.cash = then.foreign_cash;
-  books.cash[books.currency] = then.cash;
-  for (const auto& [number, recorded] : present.facts)
-    books.facts.push_back({*recorded.fact, recorded.status == FactStatus::reversed, broker_cash[number]});
-  return books;
 }
 
 StatementComparison compare_with_journal(const BrokerStatement& statement, const Journal& journal, Symbol account,

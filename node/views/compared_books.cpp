@@ -1,0 +1,107 @@
+#include "node/views/compared_books.hpp"
+
+#include "actors/accounting/drift_dates.hpp"
+#include "node/views/account_books.hpp"
+
+namespace tally {
+namespace {
+
+// The time at which the broker saw an event. A fact that is booked today may belong to a past period.
+Time broker_time_of(const Message& event, const Entry& entry, const AccountBooks& present) {
+  if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event)) return moved->reverses.value_or(entry.at);
+  if (const auto* converted = std::get_if<PositionsConverted>(&event)) return converted->effective_at;
+  if (const auto* settled = std::get_if<PositionsSettled>(&event)) return settled->effective_at;
+  if (const auto* cash = std::get_if<CashAttributed>(&event)) {
+    const auto known = present.facts.find(cash->fact);
+    if (known != present.facts.end()) return known->second.fact->pay_at.value_or(cash->effective_at);
+  }
+  return entry.at;
+}
+
+// The account's trades as the broker lists them: a fill as it was corrected, and an assigned drift when it was reported.
+class BrokerTrades {
+ public:
+  explicit BrokerTrades(const AccountBooks& present) : present_(present) {}
+
+  // Whether the event is a trade or changes one.
+  bool take(const Message& event) {
+    if (const auto* found = std::get_if<DriftDetected>(&event)) accounting::record_drift(dates_, *found);
+    if (const auto* fill = std::get_if<OrderFilled>(&event)) {
+      fills_[{fill->order, fill->execution}] = *fill;
+    } else if (const auto* corrected = std::get_if<FillCorrected>(&event)) {
+      correct(*corrected);
+    } else if (const auto* drift = std::get_if<DriftResolved>(&event)) {
+      assign(*drift);
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  void add_to(const ComparedPeriod& period, AccountBooks& then, ComparedBooks& books) const {
+    const auto add = [&](ProductId product, Quantity quantity, Price price, Money fee) {
+      books.trades[product].add(quantity, notional(price, quantity, multiplier_of(present_.products.at(product))), fee);
+    };
+    for (const auto& [id, fill] : fills_) {
+      if (fill.at < period.to) then.fold(Message(fill));
+      if (period.contains(fill.at)) add(fill.batch.product, fill.change(), fill.last_price, fill.fee);
+    }
+    for (const auto& [number, drift] : drifts_) {
+      if (drift.at < period.to) then.fold(Message(drift));
+      const bool is_trade = drift.kind == DriftKind::position && drift.price != Price{};
+      if (is_trade && period.contains(drift.at)) add(drift.product, drift.quantity, drift.price, {});
+    }
+  }
+
+ private:
+  void correct(const FillCorrected& corrected) {
+    auto fill = fills_.extract({corrected.order, corrected.execution});
+    if (!fill || !corrected.price) return;
+    fill.mapped().last_price = *corrected.price;
+    fill.mapped().fee += corrected.fee;
+    fills_.insert(std::move(fill));
+  }
+
+  void assign(const DriftResolved& drift) {
+    accounting::record_drift(dates_, drift);
+    if (drift.reverses != 0) drifts_.erase(drift.reverses);
+    if (drift.reverses != 0 || drift.resolution != DriftResolution::assigned) return;
+    for (const accounting::DriftStep& step : accounting::steps_of(dates_, drift)) {
+      DriftResolved& part = drifts_.emplace(drift.drift, drift)->second;
+      std::tie(part.at, part.quantity, part.amount) = std::tie(step.at, step.quantity, step.amount);
+    }
+  }
+
+  const AccountBooks& present_;
+  accounting::DriftDates dates_;
+  std::map<std::pair<ClientOrderId, ExecutionId>, OrderFilled> fills_;
+  std::multimap<std::uint64_t, DriftResolved> drifts_;
+};
+
+}  // namespace
+
+ComparedBooks books_for_period(const Journal& journal, Symbol account, const ComparedPeriod& period) {
+  const AccountBooks present = account_books(journal, account, {});
+  ComparedBooks books{present.account.currency, present.account.minimum_unit, present.products, {}, {}, {}, {}};
+  AccountBooks then;
+  then.account = present.account;
+  then.products = present.products;
+  std::map<std::uint64_t, Money> broker_cash;
+  BrokerTrades trades(present);
+  for_each_entry(journal, account, 1, present.offset, [&](const Entry& entry) {
+    for (const Event& event : entry.events) {
+      if (!trades.take(event.body) && broker_time_of(event.body, entry, present) < period.to) then.fold(event.body);
+      if (const auto* cash = std::get_if<CashAttributed>(&event.body)) broker_cash[cash->fact] += cash->broker_cash;
+    }
+  });
+  trades.add_to(period, then, books);
+  books.positions = then.positions;
+  std::erase_if(books.positions, [&](const auto& position) { return !books.products.contains(position.first); });
+  books.cash = then.foreign_cash;
+  books.cash[books.currency] = then.cash;
+  for (const auto& [number, recorded] : present.facts)
+    books.facts.push_back({*recorded.fact, recorded.status == FactStatus::reversed, broker_cash[number]});
+  return books;
+}
+
+}  // namespace tally
