@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "messages/assert.hpp"
 #include "market/lots/lots.hpp"
 
 namespace tally::accounting {
@@ -48,7 +49,7 @@ Entitlements entitlements_of(const AccountFact& fact, std::span<const FactHolder
       result.bearers = side_of(positions, 1);
       break;
     case FactKind::borrow_fee:
-      result.bearers = side_of(positions, -1);
+      result.bearers = has_weight(weights_of(holders)) ? side_of(weights_of(holders), 1) : side_of(positions, -1);
       break;
     case FactKind::broker_fee:
       result.bearers = net_side_of(positions);
@@ -119,6 +120,7 @@ CashAllocation allocate_cash(const AccountFact& fact, std::span<const FactHolder
     result.broker_cash += row.amount();
     result.rows.push_back(row);
   }
+  TALLY_ASSERT(!has_weight(entitled.bearers) || result.broker_cash == gross + total_of(taxes));
   result.unexplained = fact.broker_amount.value_or(gross) - tax - result.broker_cash;
   return result;
 }

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "actors/treasury/delayed_fees.hpp"
 #include "actors/treasury/fact_booking.hpp"
 #include "actors/treasury/fee_assessment.hpp"
 #include "actors/wording.hpp"
@@ -201,6 +202,11 @@ std::int64_t month_number(const TreasuryState& state, Time at) {
   return std::int64_t{day.year} * 12 + day.month - 1;
 }
 
+std::string local_date_text(const TreasuryState& state, Time at) {
+  const std::optional<Zone> zone = zone_of(state);
+  return date_text(zone ? zone->day_number(at.ns) : at.ns / ns_per_day);
+}
+
 void start_daily_accruals(const TreasuryState& state, TreasuryDraft& draft) {
   if (!state.day_end) draft.set_deadline(std::string(treasury_deadline::day_end), end_of_day(state, draft.now()));
 }
@@ -211,8 +217,9 @@ void accrue_waiting_days(Time until, TreasuryDraft& draft) {
 }
 
 void Treasury::decide(const State& state, const ClosingMarksRecorded& close, const Moment& moment, Out<Events>& out) {
-  if (!state.waiting.ends.contains(close.day_end)) return;
   TreasuryDraft draft(state, moment, out);
+  revalue_delayed_fees(close, draft);
+  if (!state.waiting.ends.contains(close.day_end)) return;
   accrue_waiting_days(close.day_end + -1, draft);
   accrue_day(close.day_end, state.waiting.overflowed() ? nullptr : &close, draft);
   draft.review();

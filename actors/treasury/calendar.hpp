@@ -8,6 +8,8 @@ namespace tally {
 // Months since the year 0. Midnight belongs to the month that it begins.
 std::int64_t month_number(const TreasuryState& state, Time at);
 
+std::string local_date_text(const TreasuryState& state, Time at);
+
 // Sets the deadline for the end of the day, unless it is set. From then on each day's end sets the next.
 void start_daily_accruals(const TreasuryState& state, TreasuryDraft& draft);
 

@@ -22,12 +22,15 @@ class TreasuryDraft {
     unfolded_.clear();
     return copy_ ? *copy_ : base_;
   }
+  const TreasuryState& base() const { return base_; }  // before this decision
   const Moment& moment() const { return moment_; }
   Time now() const { return moment_.now; }
 
   template <class E>
   void operator()(E event) {
     out_(event);
+    if constexpr (is_one_of<E, events<CashAttributed, PositionsConverted, PositionsSettled>>)
+      if (event.fact != 0) note(event);
     unfolded_.emplace_back([emitted = std::move(event)](TreasuryState& folded) { Treasury::evolve(folded, emitted); });
   }
   void alert(std::string_view rule, Severity severity, std::string_view subject, std::string text) {
@@ -43,7 +46,12 @@ class TreasuryDraft {
   // Set if the events may have made an investor's equity negative.
   bool may_cause_shortfall = false;
 
-  // Records shortfalls, and clears the payouts that the events have released (treasury.cpp).
+  // Keeps a ledger event for review(), if a booking may depend on it (restatement.cpp). The draft notes its own events.
+  void note(Message event);
+  std::vector<Message> late_events;
+
+  // Restates what depends on the late events, records shortfalls, and clears the payouts that the events have released
+  // (treasury.cpp).
   void review();
 
  private:

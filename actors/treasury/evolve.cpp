@@ -1,6 +1,7 @@
 // The treasury's folds. Those of its own facts and fees are in evolve_facts.cpp.
 #include <algorithm>
 
+#include "actors/treasury/price_doubt.hpp"
 #include "actors/drift_facts.hpp"
 #include "actors/proportion.hpp"
 #include "actors/treasury/books.hpp"
@@ -19,7 +20,10 @@ void take_price(TreasuryState& state, ProductId product, HeldMarket& market, Pri
   const bool can_split = market.open > 0 && !market.terms.contract;
   if (can_split && market.price && is_price_jump(*market.price, price, state.price_jump_factor)) {
     BrokerDoubt& jump = state.jumps.try_emplace(product, BrokerDoubt{at, 0}).first->second;
-    jump.request = 0;
+    Quantity net;
+    for (const auto& [subscription, holder] : market.holders) net += holder.position;
+    const bool broker_is_flat = net == Quantity{} && doubts_flat_broker(state.rules);
+    jump.request = broker_is_flat || jump.request == no_request_settles ? no_request_settles : 0;
     market.last_jump = PriceJump{*market.price, price, at};
   }
   market.price = price;
@@ -126,6 +130,7 @@ void Treasury::evolve(State& state, const ProductDefined& product) {
 }
 
 void Treasury::evolve(State& state, const ShardStarted& started) {
+  state.rules = started.rules;
   if (started.generation > 0) state.unverified = BrokerDoubt{started.at, 0};  // a restored journal may lack its last trades
   // A mark with a timestamp in the future must not keep newer prices out for ever.
   for (auto& [product, market] : state.markets)
@@ -199,6 +204,7 @@ void Treasury::evolve(State& state, const ReportMismatched& report) {
 
 void Treasury::evolve(State& state, const DriftDetected& found) {
   if (found.kind == DriftKind::target_residual) return;
+  accounting::record_drift(state.facts.drift_dates, found);
   const DriftOrigin origin = found.origin.value_or(DriftOrigin{0, found.at, found.at, {}, {}, {}});
   UnassignedDrift drift{found.kind, found.product, found.difference, found.amount, found.currency, origin, {}};
   Money added = found.amount;
@@ -220,6 +226,7 @@ void Treasury::evolve(State& state, const DriftDetected& found) {
 void Treasury::evolve(State& state, const DriftResolved& resolved) {
   auto drift = state.drifts.extract(resolved.drift);
   state.replaced.clear();
+  accounting::record_drift(state.facts.drift_dates, resolved);
   if (resolved.resolution == DriftResolution::superseded) state.replaced.insert(std::move(drift));
   // Only the balance shows whether the end of a drift also explains the broker's cash.
   const bool ends_position = resolved.kind == DriftKind::position && resolved.resolution != DriftResolution::superseded;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/treasury/calendar.hpp"
+#include "actors/treasury/restatement.hpp"
 #include "market/boundary/possible.hpp"
 
 namespace tally {
@@ -13,8 +15,6 @@ struct FactEffect {
   accounting::PositionAllocation positions;
   Money unexplained;
 };
-
-bool is_booked(const FactRecord& record) { return record.status == FactStatus::booked || record.status == FactStatus::confirmed; }
 
 FactEffect effect_of(const TreasuryState& state, const FactRecord& record, bool paid) {
   const AccountFact& fact = record.fact;
@@ -94,6 +94,7 @@ void emit_record(std::uint64_t number, const FactChange& change, TreasuryDraft& 
   if (!before || before->status != after.status || before->fact != after.fact)
     draft(FactRecorded{change.key.empty() ? after.key : change.key, change.by, number, after.status, after.fact, draft.now(),
                        change.digest});
+  if (after.period && !(before && before->period)) draft(PeriodLedgerRecorded{number, *after.period, draft.now()});
   const bool was_booked = before && is_booked(*before);
   if (is_booked(after)) {
     const bool holders_changed = !was_booked || before->holders != after.holders;
@@ -137,12 +138,14 @@ void reallocate_after_split(const TreasuryState& state, const FactRecord& split,
   book_change(state, change, draft);
 }
 
+}  // namespace
+
+bool is_booked(const FactRecord& record) { return record.status == FactStatus::booked || record.status == FactStatus::confirmed; }
+
 bool follows_positions(const FactRecord& record) {
   const FactKind kind = record.fact.kind;
   return is_booked(record) && is_cash_fact(kind) && !record.accrued && kind != FactKind::broker_fee;
 }
-
-}  // namespace
 
 void emit_cash(const TreasuryState& state, std::uint64_t number, const AccountFact& fact, std::vector<CashRow> rows,
                TreasuryDraft& draft) {
@@ -187,21 +190,28 @@ std::optional<FactRefusal> book_change(const TreasuryState& state, const FactCha
               draft);
   } else if (is_first && fact.kind != FactKind::ticker_change) {
     emit_positions(state, number, fact, after.positions, draft);
-    if (fact.kind == FactKind::split) reallocate_after_split(state, change.after, draft);
+    if (fact.kind == FactKind::split && !restates_facts(draft.moment().rules)) reallocate_after_split(state, change.after, draft);
   } else if (is_booked(change.after)) {
     emit_position_correction(state, number, fact, before.positions, after.positions, draft);
   }
   emit_mismatch(change, before, after, draft);
+  if (is_first && change.after.period && change.after.period->assumed)
+    draft.alert("PERIOD_ASSUMED", Severity::info, "fact " + std::to_string(number),
+                "The " + fact_title(fact) + " names no period, so it is shared by the daily balances since " +
+                    local_date_text(state, *fact.period_from) + ". If that is wrong, reverse it and book it again with --from.");
   return std::nullopt;
 }
 
 std::optional<FactRefusal> book_due_fact(const TreasuryState& state, FactChange change, TreasuryDraft& draft) {
   FactRecord& record = change.after;
+  if (restates_facts(draft.moment().rules))
+    if (auto refused = check_no_later_conversion(state, record)) return refused;
   try {
     if (auto refused = complete_fact(state, record)) return refused;
   } catch (const DecimalError&) {
     return FactRefusal{RuleId("FACT_INVALID"), "the " + fact_title(record.fact) + " gives a price that is out of range"};
   }
+  if (!is_period_cost(record.fact)) record.period.reset();  // it only brought a past mark
   record.status = FactStatus::booked;
   record.paid = !is_cash_fact(record.fact.kind) || !record.fact.pay_at || *record.fact.pay_at <= draft.now();
   return book_change(state, change, draft);
@@ -243,6 +253,7 @@ void book_fee_asset(const FillSplit& fill, std::vector<FactHolder> owners, Treas
 
 void take_accruals(const OpenAccrual& accrual, FactRecord& record) {
   record.accrued = true;
+  record.period.reset();  // restate_accruals adds it
   record.fact.period_from = std::min(accrual.from, record.fact.effective_at);
   record.holders.emplace();
   for (const auto& [holder, amount] : accrual.amounts) record.holders->push_back({holder.first, holder.second, {}, amount});

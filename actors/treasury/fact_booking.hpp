@@ -19,13 +19,19 @@ struct FactChange {
   bool denies_mismatch = false;  // otherwise an amount that the rules cannot explain becomes a drift
 };
 
+bool is_booked(const FactRecord& record);
+
+// Whether the record is allocated by the positions at one instant.
+bool follows_positions(const FactRecord& record);
+
 // Emits all events of the change, or none if it is refused. `state` is the draft's state.
 std::optional<FactRefusal> book_change(const TreasuryState& state, const FactChange& change, TreasuryDraft& draft);
 
 // Completes a valid record whose effective time has come, and books it.
 std::optional<FactRefusal> book_due_fact(const TreasuryState& state, FactChange change, TreasuryDraft& draft);
 
-// Allocates the cash facts again that a late or busted fill affects. `changes` are changes of positions at `filled_at`.
+// Under rules 6, allocates the cash facts again that a late or busted fill affects. `changes` are changes of positions at
+// `filled_at`.
 void reallocate_after_fill(ProductId product, Time filled_at, const std::vector<FactHolder>& changes, TreasuryDraft& draft);
 
 // Charges a fee that the broker took in a third asset to the rows of its fill.

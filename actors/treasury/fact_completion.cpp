@@ -3,6 +3,7 @@
 #include <cstdlib>
 #include <tuple>
 
+#include "actors/treasury/cost_shares.hpp"
 #include "actors/treasury/fact_validation.hpp"
 
 namespace tally {
@@ -39,7 +40,7 @@ void move_to_currency(const TreasuryState& state, const std::string& currency, s
 
 std::vector<FactHolder> account_holders(const TreasuryState& state, const FactRecord& record) {
   const AccountFact& fact = record.fact;
-  const auto bearer = fact.investor || fact.kind != FactKind::account_charge ? fact.investor : state.charges_to;
+  const auto bearer = fact.investor || record.period || fact.kind != FactKind::account_charge ? fact.investor : state.charges_to;
   std::vector<FactHolder> holders;
   if (bearer && (fact.currency.empty() || state.account_index.contains(*bearer))) {
     holders.push_back({*bearer, {}, {}, Money::whole(1)});
@@ -73,8 +74,24 @@ std::vector<FactHolder> product_holders(const TreasuryState& state, FactRecord& 
       return fact.per_old_share ? *split.holders : holders_after_split(state, split);
     }
   }
-  const bool closes_positions = ends_product(fact) || fact.kind == FactKind::exercise || fact.kind == FactKind::assignment;
+  const bool is_exercise = fact.kind == FactKind::exercise || fact.kind == FactKind::assignment;
+  const bool closes_positions = ends_product(fact) || (is_exercise && !restates_facts(state.rules));
   return record.holders && !closes_positions ? *record.holders : present_holders(state, fact.product);
+}
+
+// The price at the effective time of a late fact, if admission has found one and the treasury has only a later one.
+std::optional<Price> past_mark(const TreasuryState& state, const FactRecord& record) {
+  const AccountFact& fact = record.fact;
+  if (!record.period || record.period->marks.empty() || state.markets.at(fact.product).priced_at <= fact.effective_at)
+    return std::nullopt;
+  return split_until(state, record.period->marks.back(), fact.effective_at);
+}
+
+// A charge from before the first deposit falls on the present investors.
+void take_period_holders(const TreasuryState& state, FactRecord& record) {
+  if (record.period->assumed) record.fact.period_from = period_start(state, record.fact, *record.period);
+  record.holders = period_holders(state, record.fact, *record.period);
+  if (record.fact.kind == FactKind::account_charge && record.holders->empty()) record.holders.reset();
 }
 
 // Whether the price recently moved by the split's ratio, to within a quarter.
@@ -105,6 +122,7 @@ std::optional<FactRefusal> complete_ratio(const TreasuryState& state, FactRecord
   const HeldMarket& market = state.markets.at(fact.product);
   if (fact.kind == FactKind::split)
     if (auto refused = complete_split(market, fact)) return refused;
+  if (!fact.price) fact.price = past_mark(state, record);
   if (fact.price) return std::nullopt;
   const std::optional<Price> delivered = known_price(state, fact.into);
   if (fact.kind == FactKind::spin_off)
@@ -207,6 +225,8 @@ void decide_exercise(const TreasuryState& state, AccountFact& fact) {
 std::optional<FactRefusal> complete_fact(const TreasuryState& state, FactRecord& record) {
   AccountFact& fact = record.fact;
   if (record.accrued) return std::nullopt;
+  if (fact.kind == FactKind::account_charge && state.charges_to && record.status == FactStatus::scheduled) record.period.reset();
+  if (record.period && is_period_cost(fact)) take_period_holders(state, record);
   if (fact.product.empty()) {
     record.holders = account_holders(state, record);
     return std::nullopt;
@@ -224,7 +244,8 @@ std::optional<FactRefusal> complete_fact(const TreasuryState& state, FactRecord&
   if (is_settlement(fact.kind) && !fact.price)
     fact.price = fact.kind == FactKind::expiry ? market.price.value_or(Price{}) : Price{};
   if (fact.kind == FactKind::funding && fact.rate && !fact.price) {
-    fact.price = market.price;
+    fact.price = past_mark(state, record);
+    if (!fact.price) fact.price = market.price;
     if (!fact.price && !record.holders->empty()) return price_missing(fact, fact.product);
   }
   return std::nullopt;

@@ -108,7 +108,7 @@ void drop_old_facts(FactRegister& facts) {
         ++record;
         continue;
       }
-      facts.holder_count -= holder_count_of(kept);
+      facts.holder_count -= holder_count_of(kept) + (kept.period ? kept.period->changes.size() : 0);
       facts.by_product[kept.fact.product].numbers.erase(number);
       record = facts.records.erase(record);
     }

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "actors/denial.hpp"
-#include "actors/treasury/fact_booking.hpp"
+#include "actors/treasury/restatement.hpp"
 #include "market/boundary/possible.hpp"
 
 namespace tally {
@@ -170,6 +170,7 @@ std::optional<FactRefusal> book_new_fact(const TreasuryState& state, const BookF
   if (std::max(fact.effective_at, fact.pay_at.value_or(Time{})) > draft.now() && state.facts.open.size() >= facts_open_max)
     return FactRefusal{RuleId("TOO_MANY_FACTS"), std::to_string(facts_open_max) +
                                                      " facts are already scheduled or unpaid. Book this one nearer to its date"};
+  record.period = command.period;
   if (fact.effective_at > draft.now()) return book_change(state, change, draft);
   record.holders = command.holders;
   if (record.holders)
@@ -178,7 +179,10 @@ std::optional<FactRefusal> book_new_fact(const TreasuryState& state, const BookF
   if (accrual != state.facts.accruals.end() && !fact.investor && accrual->second.from < fact.effective_at)
     take_accruals(accrual->second, record);
   choose_funding_holders(state, command, record);
-  return book_due_fact(state, std::move(change), draft);
+  const bool is_posting = record.accrued && command.period;
+  auto refused = book_due_fact(state, std::move(change), draft);
+  if (!refused && is_posting) restate_accruals(state.facts.count + 1, *command.period, draft);
+  return refused;
 }
 
 std::optional<FactRefusal> book_report(const TreasuryState& state, const BookFact& command, std::uint64_t digest,
@@ -204,7 +208,19 @@ std::optional<FactRefusal> book_report(const TreasuryState& state, const BookFac
     choose_funding_holders(state, command, change.after);
   }
   if (auto refused = take_ex_date(state, command, change.after)) return refused;
-  return amend_fact(state, std::move(change), amendment->report, draft);
+  const bool is_posting = change.after.accrued && command.period;
+  auto refused = amend_fact(state, std::move(change), amendment->report, draft);
+  if (!refused && is_posting) restate_accruals(amendment->number, *command.period, draft);
+  return refused;
+}
+
+// An undated fact gets a new time at each attempt, so its key identifies it instead.
+std::uint64_t command_digest(const BookFact& command) {
+  if (!command.undated) return digest_of(*command.fact);
+  AccountFact sent = *command.fact;
+  sent.effective_at = {};
+  sent.reference += command.key.text();
+  return digest_of(sent);
 }
 
 // The broker has moved the money, so its report cannot be denied.
@@ -264,7 +280,7 @@ bool repeats_fact_key(const TreasuryState& state, const IdempotencyKey& key, std
 
 void Treasury::decide(const State& state, const BookFact& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
-  const std::uint64_t digest = digest_of(*command.fact);
+  const std::uint64_t digest = command_digest(command);
   if (command.from_broker && state.facts.keys.find(fingerprint_of(command.key.text()))) return;
   if (repeats_fact_key(state, command.key, digest, draft) || fact_of_report(state.facts, digest)) return;
   if (command.by.empty() && !command.from_broker)

@@ -5,7 +5,7 @@
 
 #include "actors/accounting/shares.hpp"
 #include "actors/proportion.hpp"
-#include "actors/treasury/valuation.hpp"
+#include "actors/treasury/delayed_fees.hpp"
 
 namespace tally {
 namespace {
@@ -35,6 +35,7 @@ class InvestorAssessment {
         unit_(state.minimum_unit) {
     if (const auto known = state.fees.balances.find(investor); known != state.fees.balances.end()) fees_ = known->second;
     if (&valued_ != &state) later_deposits_ = deposits_since(state.waiting, investor, request.effective_at);
+    if (const auto known = state.fees.delayed.find(investor); known != state.fees.delayed.end()) delayed_ = known->second;
     before_ = fees_.lines;
     list_sources();
   }
@@ -52,6 +53,12 @@ class InvestorAssessment {
         if (fees_.lines[i].balance.kind == kind) equity -= assess(i, equity, leaves);
     for (const FactKind kind : fee_order) book(kind);
     return changed_balances();
+  }
+
+  // After run(). None if they are unchanged.
+  std::optional<std::vector<DelayedPeriod>> delayed_periods() {
+    std::erase_if(delayed_, [](const DelayedPeriod& period) { return period.fees.empty(); });
+    return delays_changed_ ? std::optional(delayed_) : std::nullopt;
   }
 
  private:
@@ -159,6 +166,7 @@ class InvestorAssessment {
   // New terms start from the present equity, but a loss that is carried forward stays.
   void adopt_terms(FeeBalance& balance, Money equity, bool is_new) const {
     const FeeTerms* terms = fee_terms_of(state_.fees, {investor_, balance.kind, balance.source});
+    if (!terms) return;  // an imported high-water mark waits for them
     const Ratio rate = terms->recipient == investor_ ? Ratio{} : terms->rate;
     if (rate == balance.rate && terms->recipient == balance.recipient) return;
     balance.rate = rate;
@@ -167,17 +175,58 @@ class InvestorAssessment {
       balance.high_water_mark = is_new ? equity : std::max(balance.high_water_mark, equity);
   }
 
+  void delay(const FeeBalance& balance, Money measured) {
+    if (delayed_.empty() || delayed_.back().end != request_.effective_at) {
+      if (delayed_.size() == delayed_periods_max) delayed_.erase(delayed_.begin());
+      delayed_.push_back({request_.effective_at, {}, positions_to_delay(valued_, investor_)});
+    }
+    const Money basis = balance.kind == FactKind::management_fee ? balance.accrued : measured - balance.high_water_mark;
+    delayed_.back().fees.push_back({balance.kind, balance.source, basis});
+    delays_changed_ = true;
+  }
+
+  // Makes the fee due as at the ends of its delayed periods, and returns the amount. Each basis includes the earlier ones.
+  Money charge_delayed(FeeBalance& balance) {
+    Money charged, used;
+    for (DelayedPeriod& period : delayed_) {
+      const auto fee = std::ranges::find_if(
+          period.fees, [&](const DelayedFee& one) { return one.kind == balance.kind && one.source == balance.source; });
+      if (fee == period.fees.end()) continue;
+      const Money basis = at_least_zero(fee->basis - used);
+      period.fees.erase(fee);
+      delays_changed_ = true;
+      const bool is_management = balance.kind == FactKind::management_fee;
+      const Money amount =
+          whole(is_management ? std::min(basis, balance.accrued) : scaled(basis, balance.rate, Ratio::whole(1), Rounding::down));
+      if (amount <= Money{}) continue;
+      charged += amount;
+      used += is_management ? amount : basis;
+      if (is_management)
+        balance.accrued -= amount;
+      else
+        balance.high_water_mark += balance.kind == FactKind::provider_share ? basis : basis - amount;
+    }
+    balance.due += charged;
+    return charged;
+  }
+
   // `equity` is before this fee and the later ones. Returns the fee's payable.
   Money assess(std::size_t index, Money equity, bool leaves) {
     FeeLine& line = fees_.lines[index];
     FeeBalance& balance = line.balance;
+    const bool is_doubted = request_.doubted.contains(investor_);
+    const bool is_due = leaves || (request_.charges && request_.charges(balance));
+    const bool period_ends = is_due && !is_doubted;
+    const bool is_valued = request_.occasion == FeeOccasion::day_end || request_.occasion == FeeOccasion::valuation;
+    const Money overdue = !is_doubted && (is_valued || is_due || line.outflow > Money{}) ? charge_delayed(balance) : Money{};
     const Money measured = balance.kind == FactKind::provider_share ? equity_following(balance.source) : equity - balance.due;
     adopt_terms(balance, measured, index >= before_.size());
-    const bool period_ends = leaves || (request_.charges && request_.charges(balance));
     if (balance.kind == FactKind::management_fee)
       assess_management(balance, equity - later_deposits_, period_ends);
     else
       assess_gain(line, measured, period_ends);
+    if (is_due && is_doubted && balance.rate > Ratio{}) delay(balance, measured);
+    balance.charged += overdue;
     return payable_of(balance);
   }
 
@@ -262,14 +311,22 @@ class InvestorAssessment {
   Money later_deposits_;  // they have raised the high-water mark already, but bear no management fee yet
   InvestorFees fees_;
   std::vector<FeeLine> before_;
+  std::vector<DelayedPeriod> delayed_;
+  bool delays_changed_ = false;
   std::vector<FeeSource> sources_;  // in the order in which they pay
 };
 
 }  // namespace
 
 void FeeAssessment::add(InvestorId investor) {
-  const std::vector<FeeBalance> changed = InvestorAssessment(state_, request_, investor, rows_).run();
+  InvestorAssessment assessment(state_, request_, investor, rows_);
+  const std::vector<FeeBalance> changed = assessment.run();
+  if (auto periods = assessment.delayed_periods()) delayed_[investor] = *std::move(periods);
   balances_.insert(balances_.end(), changed.begin(), changed.end());
+}
+
+bool FeeAssessment::delays() const {
+  return std::ranges::any_of(delayed_, [this](const auto& changed) { return request_.doubted.contains(changed.first); });
 }
 
 Money FeeAssessment::unallotted_payable_change(InvestorId investor) const {
@@ -280,6 +337,7 @@ Money FeeAssessment::unallotted_payable_change(InvestorId investor) const {
 }
 
 void FeeAssessment::emit(TreasuryDraft& draft, FeesAssessed assessed, bool always) const {
+  for (const auto& [investor, periods] : delayed_) draft(FeesDelayed{investor, periods, draft.now()});
   if (balances_.empty() && !always) return;
   assessed.sequence = draft.next_sequence();
   assessed.occasion = request_.occasion;
@@ -292,6 +350,9 @@ void FeeAssessment::emit(TreasuryDraft& draft, FeesAssessed assessed, bool alway
     for (const auto& [key, row] : rows_)
       if (std::get<0>(key) == kind && (row.cash != Money{} || row.receivable != Money{} || row.payable != Money{}))
         rows.push_back(row);
+    Money sum;
+    for (const CashRow& row : rows) sum += row.amount();
+    TALLY_ASSERT(sum == Money{});
     if (!rows.empty())
       draft(CashAttributed{draft.next_sequence(), 0, kind, {}, {}, request_.effective_at, {}, std::move(rows), draft.now()});
   }

@@ -20,6 +20,7 @@ struct FeeRequest {
   bool collects = false;
   std::function<bool(const FeeBalance&)> charges{};  // whether a fee's period ends; empty: none does
   const TreasuryState* at_close = nullptr;           // the books whose equity is measured, if `effective_at` has passed
+  std::set<InvestorId> doubted{};  // at a day's end, their charges are delayed and their delayed ones keep waiting
 };
 
 class FeeAssessment {
@@ -30,6 +31,7 @@ class FeeAssessment {
   void add(InvestorId investor);
 
   const std::vector<FeeBalance>& balances() const { return balances_; }  // those that changed
+  bool delays() const;                                                   // whether a period has ended without being charged
   Money unallotted_payable_change(InvestorId investor) const;
 
   // `assessed` gives the key, the named investor and the deferral. Without changes, nothing is emitted unless `always` is set.
@@ -43,6 +45,7 @@ class FeeAssessment {
   FeeRequest request_;
   std::vector<FeeBalance> balances_;
   Rows rows_;
+  std::map<InvestorId, std::vector<DelayedPeriod>> delayed_;  // those that changed
 };
 
 // fees.cpp

@@ -4,7 +4,7 @@
 #include "actors/denial.hpp"
 #include "actors/treasury/calendar.hpp"
 #include "actors/treasury/fee_assessment.hpp"
-#include "actors/treasury/valuation.hpp"
+#include "actors/treasury/delayed_fees.hpp"
 #include "actors/wording.hpp"
 
 namespace tally {
@@ -17,6 +17,12 @@ FactRefusal invalid_terms(std::string reason) { return {RuleId("FEE_TERMS_INVALI
 FactRefusal unknown_fee_payer(InvestorId investor) {
   return {RuleId("UNKNOWN_INVESTOR"),
           "the account has no investor '" + std::string(investor.text()) + "'. Book their deposit first"};
+}
+
+// `named` is a known investor, or empty for all.
+std::optional<FactRefusal> doubt_about_payer(const TreasuryState& state, InvestorId named, Time now) {
+  if (named.empty() || !delays_fees_by_investor(state.rules)) return valuation_doubt(state, now);
+  return valuation_doubt(state, state.account_index.at(named), now);
 }
 
 std::optional<FactRefusal> check_terms(const TreasuryState& state, const FeeTerms& terms) {
@@ -47,8 +53,10 @@ std::optional<FactRefusal> check_fee_command(const TreasuryState& state, const S
     if (auto refused = check_terms(state, terms)) return refused;
     if (!scopes.insert({terms.investor, terms.kind, terms.source}).second) return invalid_terms("the command sets one fee twice");
   }
-  const auto measures_gains = [](const FeeTerms& terms) { return terms.kind != FactKind::management_fee; };
-  return std::ranges::any_of(command.terms, measures_gains) ? valuation_doubt(state, now) : std::nullopt;
+  for (const FeeTerms& terms : command.terms)
+    if (terms.kind != FactKind::management_fee)
+      if (auto doubt = doubt_about_payer(state, terms.investor, now)) return doubt;
+  return std::nullopt;
 }
 
 // The terms that will replace those of a balance; null: it keeps them.
@@ -140,34 +148,53 @@ void assess_capital_move(const TreasuryState& state, InvestorId investor, Subscr
   assess_fees_after_flow(investor, false, draft);
 }
 
+// The investors whose fees cannot be charged at a day's end, each with the reason.
+std::map<InvestorId, FactRefusal> doubted_payers(const TreasuryState& books, Time day_end, bool ends_month, bool lacks_marks) {
+  std::map<InvestorId, FactRefusal> doubts;
+  for (const auto& [investor, index] : books.account_index) {
+    if (!ends_month && !books.fees.delayed.contains(investor)) continue;
+    if (lacks_marks && !(books.accounts[index].positions.empty() && books.accounts[index].foreign.empty()))
+      doubts[investor] = {RuleId("MARK_STALE"), "the day's closing marks are missing"};
+    else if (auto doubt = valuation_doubt(books, index, day_end))
+      doubts[investor] = *std::move(doubt);
+  }
+  return doubts;
+}
+
 }  // namespace
 
 void assess_fees_at_day_end(Time day_end, TreasuryDraft& draft, const ClosingMarksRecorded* close) {
   const TreasuryState& state = draft.state();
-  const auto at_close = close ? std::optional(books_at_close(state, *close)) : std::nullopt;
   const bool is_first_day = state.fees.charged_until.ns < ns_per_day;  // the terms were set before a clock of bars began
   const std::int64_t month = month_number(state, day_end);
   const std::int64_t charged_month = month_number(state, is_first_day ? day_end + -1 : state.fees.charged_until);
-  std::optional<FactRefusal> doubt;
-  if (month > charged_month && !close && state.waiting.ends.contains(day_end))
-    doubt = FactRefusal{RuleId("MARK_STALE"), "the day's closing marks are missing"};
-  else if (month > charged_month)
-    doubt = valuation_doubt(at_close ? *at_close : state, day_end);
+  const bool ends_month = month > charged_month, lacks_marks = !close && state.waiting.ends.contains(day_end);
+  std::optional<TreasuryState> at_close;
+  if (close || (lacks_marks && ends_month && !state.waiting.overflowed()))
+    at_close = books_at_close(state, close ? *close : ClosingMarksRecorded{day_end, {}});
+  const TreasuryState& books = at_close ? *at_close : state;
+  const bool by_investor = delays_fees_by_investor(draft.moment().rules);
+  std::optional<FactRefusal> doubt = ends_month && !by_investor ? valuation_doubt(books, day_end) : std::nullopt;
   const auto period_ends = [&](const FeeBalance& balance) {
-    const std::int64_t months = fee_terms_of(state.fees, {balance.investor, balance.kind, balance.source})->period_months;
+    const FeeTerms* terms = fee_terms_of(state.fees, {balance.investor, balance.kind, balance.source});
+    const std::int64_t months = terms ? terms->period_months : 0;
     return !doubt && months > 0 && month / months > charged_month / months;
   };
-  FeeAssessment assessment(state, {FeeOccasion::day_end, day_end, true, period_ends, at_close ? &*at_close : nullptr});
+  FeeRequest request{FeeOccasion::day_end, day_end, true, period_ends, at_close ? &*at_close : nullptr};
+  const auto doubts = doubted_payers(books, day_end, ends_month && by_investor, lacks_marks);
+  for (const auto& [investor, reason] : doubts) request.doubted.insert(investor);
+  FeeAssessment assessment(state, std::move(request));
   for (const auto& [investor, index] : state.account_index) assessment.add(investor);
+  if (!doubts.empty() && (!ends_month || assessment.delays())) doubt = doubts.begin()->second;
   FeesAssessed assessed;
   assessed.deferred = doubt.has_value();
-  assessment.emit(draft, assessed, month > charged_month || is_first_day);
+  assessment.emit(draft, assessed, ends_month || is_first_day);
   if (doubt) draft.alert("FEES_DEFERRED", Severity::warning, "fees", "Fees are not charged yet, because " + doubt->reason + ".");
 }
 
 void assess_fees_after_flow(InvestorId investor, bool collects, TreasuryDraft& draft) {
   const TreasuryState& state = draft.state();
-  if (state.fees.terms.empty()) return;
+  if (state.fees.terms.empty() && !state.fees.balances.contains(investor)) return;
   FeeAssessment assessment(state, {FeeOccasion::flow, draft.now(), collects});
   assessment.add(investor);
   assessment.emit(draft);
@@ -190,7 +217,8 @@ void Treasury::decide(const State& state, const ChargeFees& command, const Momen
   if (state.fees.terms.empty())
     return deny(command.key, "NO_FEE_TERMS", "the account has no fees. Set them with `tally fee set`", out);
   const bool is_unknown = !command.investor.empty() && !state.account_index.contains(command.investor);
-  if (const auto refused = is_unknown ? unknown_fee_payer(command.investor) : valuation_doubt(state, moment.now))
+  if (const auto refused =
+          is_unknown ? unknown_fee_payer(command.investor) : doubt_about_payer(state, command.investor, moment.now))
     return out(CommandDenied{command.key, refused->rule, refused->reason});
 
   accrue_waiting_days(moment.now, draft);

@@ -21,15 +21,6 @@ Money value_of_drift(const TreasuryState& state, const UnassignedDrift& drift) {
   return currency.empty() ? value : in_account_currency(value, rate_of(state, currency));
 }
 
-bool has_held_since(const TreasuryState& state, InvestorIndex investor, ProductId product, Time at) {
-  const auto market = state.markets.find(product);
-  if (market == state.markets.end()) return false;
-  return std::ranges::any_of(state.accounts[investor].subscriptions, [&](SubscriptionId subscription) {
-    const auto holder = market->second.holders.find(subscription);
-    return holder != market->second.holders.end() && holder->second.held_since(at);
-  });
-}
-
 // The investors to whom an operator may assign a drift, ascending. If it has no holders, that is everybody.
 std::vector<InvestorIndex> possible_bearers(const TreasuryState& state, const UnassignedDrift& drift) {
   std::set<InvestorIndex> holders;
@@ -178,8 +169,9 @@ std::optional<PayoutHold> payout_hold(const TreasuryState& state, InvestorIndex 
   for (const auto& [product, jump] : state.jumps)
     if (has_held_since(state, investor, product, jump.at))
       return PayoutHold{payout_rule::price_jump,
-                        "the price of " + std::string(product.text()) +
-                            " jumped as it would in a stock split. The broker must confirm the position first, or an operator "
+                        "the price of " + std::string(product.text()) + " jumped as it would in a stock split. " +
+                            (jump.request == no_request_settles ? "An operator must first book the split, or confirm "
+                                                                : "The broker must confirm the position first, or an operator ") +
                             "the price (see `tally price confirm`)",
                         jump};
   if (const auto currency = stale_currency(state, investor, now))

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "actors/denial.hpp"
-#include "actors/treasury/fact_booking.hpp"
+#include "actors/treasury/restatement.hpp"
 #include "actors/treasury/fee_assessment.hpp"
 #include "actors/treasury/price_doubt.hpp"
 #include "actors/treasury/solvency.hpp"
@@ -132,9 +132,22 @@ bool precedes_a_fact(const TreasuryState& state, ProductId product, Time filled_
   return listed != state.facts.by_product.end() && filled_at != Time{} && filled_at < listed->second.newest_booked;
 }
 
+// `at` is zero if the input does not say when it took effect.
+template <class Input>
+void review_after_change(const TreasuryState& state, const Input& input, ProductId product, Time at, const Moment& moment,
+                         Out<Treasury::Events>& out) {
+  if (!restates_facts(moment.rules) || !precedes_a_booking(state, product, at))
+    return review_after_input(state, ReviewScope::debtors, moment, out);
+  TreasuryDraft draft(state, moment, out);
+  draft.note(input);
+  restate_dependents(draft);
+  review_account(draft.state(), draft.may_cause_shortfall ? ReviewScope::everybody : ReviewScope::debtors, moment, draft);
+}
+
 }  // namespace
 
 void TreasuryDraft::review() {
+  restate_dependents(*this);
   if (may_cause_shortfall || !base_.insolvent.empty() || !base_.payouts.empty())
     review_account(state(), ReviewScope::everybody, moment_, *this);
 }
@@ -182,6 +195,8 @@ void Treasury::decide(const State& state, const SubscriptionUpdated& updated, co
 
 void Treasury::decide(const State& state, const InvestorLedgerUpdated& moved, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
+  draft.note(moved);
+  restate_dependents(draft);
   assess_fees_after_flow(moved.investor, moved.reason == LedgerReason::withdrawal, draft);
   if (moved.reason != LedgerReason::deposit) return;
   // Only a payout depends on the fees that were just assessed.
@@ -190,9 +205,11 @@ void Treasury::decide(const State& state, const InvestorLedgerUpdated& moved, co
 }
 
 void Treasury::decide(const State& state, const FillSplit& fill, const Moment& moment, Out<Events>& out) {
-  const bool is_late = precedes_a_fact(state, fill.batch.product, fill.at);
-  if (!is_late && fill.fee_quantity == Quantity{}) return review_after_input(state, ReviewScope::debtors, moment, out);
+  const bool is_late = !restates_facts(moment.rules) && precedes_a_fact(state, fill.batch.product, fill.at);
+  if (!is_late && fill.fee_quantity == Quantity{})
+    return review_after_change(state, fill, fill.batch.product, fill.at, moment, out);
   TreasuryDraft draft(state, moment, out);
+  draft.note(fill);
   std::vector<FactHolder> changes;
   for (const SplitRow& row : fill.rows) changes.push_back({row.investor, row.intent.subscription, row.quantity});
   if (is_late) reallocate_after_fill(fill.batch.product, fill.at, changes, draft);
@@ -201,13 +218,13 @@ void Treasury::decide(const State& state, const FillSplit& fill, const Moment& m
   draft.review();
 }
 
-void Treasury::decide(const State& state, const InternalNettingSettled&, const Moment& moment, Out<Events>& out) {
-  review_after_input(state, ReviewScope::debtors, moment, out);
+void Treasury::decide(const State& state, const InternalNettingSettled& cross, const Moment& moment, Out<Events>& out) {
+  review_after_change(state, cross, {}, moment.since, moment, out);
 }
 
 void Treasury::decide(const State& state, const FillCorrected& corrected, const Moment& moment, Out<Events>& out) {
-  if (corrected.price || !precedes_a_fact(state, corrected.product, corrected.filled_at))
-    return review_after_input(state, ReviewScope::debtors, moment, out);
+  if (restates_facts(moment.rules) || corrected.price || !precedes_a_fact(state, corrected.product, corrected.filled_at))
+    return review_after_change(state, corrected, corrected.product, corrected.filled_at, moment, out);
   TreasuryDraft draft(state, moment, out);
   std::vector<FactHolder> changes;
   for (const CorrectedRow& row : corrected.rows) changes.push_back({row.investor, row.intent.subscription, -row.quantity});
@@ -216,8 +233,8 @@ void Treasury::decide(const State& state, const FillCorrected& corrected, const 
   draft.review();
 }
 
-void Treasury::decide(const State& state, const DriftResolved&, const Moment& moment, Out<Events>& out) {
-  review_after_input(state, ReviewScope::debtors, moment, out);
+void Treasury::decide(const State& state, const DriftResolved& drift, const Moment& moment, Out<Events>& out) {
+  review_after_change(state, drift, drift.product, {}, moment, out);
 }
 
 void Treasury::decide(const State& state, const ReconciliationCompleted&, const Moment& moment, Out<Events>& out) {

@@ -31,10 +31,10 @@ struct Treasury {
              WithdrawalSettled, ConfirmPrice, VenuePermissionsReported, CapitalAllotted, CapitalReleased, BufferAdjusted,
              DeadlineReached, BookFact, ReverseFact, SetFeeTerms, ChargeFees, ClosePeriod, NameInvestor, TransferPolicyApplied,
              CommandApproved, MarketHoursReported, ClosingMarksAwaited, ClosingMarksRecorded>;
-  using Events =
-      events<PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed, VenuePermissionsApplied, CommandDenied, AlertTriggered,
-             DeadlineSet, FactRecorded, FactAllocated, FactMismatched, CashAttributed, PositionsConverted, PositionsSettled,
-             FeeTermsSet, FeesAssessed, PeriodClosed, InvestorNamed, ApprovalRequested, DayAccrued>;
+  using Events = events<PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed, VenuePermissionsApplied, CommandDenied,
+                        AlertTriggered, DeadlineSet, FactRecorded, FactAllocated, FactMismatched, CashAttributed,
+                        PositionsConverted, PositionsSettled, FeeTermsSet, FeesAssessed, PeriodClosed, InvestorNamed,
+                        ApprovalRequested, DayAccrued, PeriodLedgerRecorded, FeesDelayed>;
   using State = TreasuryState;
 
   // While a payout is open, every price of a held product.
@@ -105,6 +105,8 @@ struct Treasury {
   static void evolve(State&, const DeadlineSet&);
   static void evolve(State&, const FactRecorded&);
   static void evolve(State&, const FactAllocated&);
+  static void evolve(State&, const PeriodLedgerRecorded&);
+  static void evolve(State&, const FeesDelayed&);
   static void evolve(State&, const FactMismatched&);
   static void evolve(State&, const CashAttributed&);
   static void evolve(State&, const PositionsConverted&);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "actors/treasury/delayed_fees.hpp"
 #include "actors/treasury/price_doubt.hpp"
 #include "market/market_data/market_hours.hpp"
 
@@ -36,6 +37,32 @@ Money value_in_balance(const HeldMarket& market, Quantity position) {
   const bool is_short_stock = position < Quantity{} && !market.terms.contract;
   const bool is_option = market.terms.contract && market.terms.contract->kind != ContractKind::future;
   return is_short_stock || (market.terms.margin && !is_option) ? market_value(market, position) : Money{};
+}
+
+std::optional<FactRefusal> doubt_about(const TreasuryState& state, std::optional<InvestorIndex> only, Time now) {
+  const auto concerns = [&](ProductId product, Time since) { return !only || has_held_since(state, *only, product, since); };
+  for (const auto& [number, drift] : state.drifts)
+    if (drift.kind == DriftKind::position && concerns(drift.product, drift.origin.first_at))
+      return FactRefusal{RuleId("DRIFT_OPEN"), "the broker's position in " + std::string(drift.product.text()) +
+                                                   " differs from the books. Resolve the drift first (see `tally drift list`)"};
+  for (const auto& [product, market] : state.markets) {
+    if (market.open == 0) continue;
+    const std::string name(product.text());
+    if (is_mark_stale(state, product, now) && concerns(product, Time{INT64_MAX}))
+      return FactRefusal{
+          RuleId("MARK_STALE"),
+          "the price of " + name + " is stale. Check its market data, or confirm the price with `tally price confirm`"};
+    if (may_have_split(state, product, now) && concerns(product, market.last_jump->at))
+      return FactRefusal{RuleId("PRICE_JUMP"),
+                         "the price of " + name +
+                             " jumped as it would in a stock split. Book the split, or confirm the price with "
+                             "`tally price confirm`"};
+  }
+  for (InvestorIndex investor = only.value_or(0); investor < (only ? *only + 1 : state.accounts.size()); ++investor)
+    if (const auto currency = stale_currency(state, investor, now))
+      return FactRefusal{RuleId("RATE_STALE"),
+                         "the exchange rate of " + *currency + " is missing or stale. Check its market data"};
+  return std::nullopt;
 }
 
 }  // namespace
@@ -135,35 +162,25 @@ bool is_mark_stale(const TreasuryState& state, ProductId product, Time now) {
   return open_time_between(std::max(held.priced_at, held.confirmed_at), now, held.closure) / ns_per_ms > state.mark_age_ms_max;
 }
 
+bool has_held_since(const TreasuryState& state, InvestorIndex investor, ProductId product, Time at) {
+  const auto market = state.markets.find(product);
+  if (market == state.markets.end()) return false;
+  return std::ranges::any_of(state.accounts[investor].subscriptions, [&](SubscriptionId subscription) {
+    const auto holder = market->second.holders.find(subscription);
+    return holder != market->second.holders.end() && holder->second.held_since(at);
+  });
+}
+
 bool may_have_split(const TreasuryState& state, ProductId product, Time now) {
   const auto market = state.markets.find(product);
   return market != state.markets.end() && market->second.last_jump && !market->second.ended &&
          !is_older_than(market->second.last_jump->at, state.mark_age_ms_max, now);
 }
 
-std::optional<FactRefusal> valuation_doubt(const TreasuryState& state, Time now) {
-  for (const auto& [number, drift] : state.drifts)
-    if (drift.kind == DriftKind::position)
-      return FactRefusal{RuleId("DRIFT_OPEN"), "the broker's position in " + std::string(drift.product.text()) +
-                                                   " differs from the books. Resolve the drift first (see `tally drift list`)"};
-  for (const auto& [product, market] : state.markets) {
-    if (market.open == 0) continue;
-    const std::string name(product.text());
-    if (is_mark_stale(state, product, now))
-      return FactRefusal{
-          RuleId("MARK_STALE"),
-          "the price of " + name + " is stale. Check its market data, or confirm the price with `tally price confirm`"};
-    if (may_have_split(state, product, now))
-      return FactRefusal{RuleId("PRICE_JUMP"),
-                         "the price of " + name +
-                             " jumped as it would in a stock split. Book the split, or confirm the price with "
-                             "`tally price confirm`"};
-  }
-  for (InvestorIndex investor = 0; investor < state.accounts.size(); ++investor)
-    if (const auto currency = stale_currency(state, investor, now))
-      return FactRefusal{RuleId("RATE_STALE"),
-                         "the exchange rate of " + *currency + " is missing or stale. Check its market data"};
-  return std::nullopt;
+std::optional<FactRefusal> valuation_doubt(const TreasuryState& state, Time now) { return doubt_about(state, std::nullopt, now); }
+
+std::optional<FactRefusal> valuation_doubt(const TreasuryState& state, InvestorIndex investor, Time now) {
+  return doubt_about(state, investor, now);
 }
 
 std::vector<ProductId> products_to_mark(const TreasuryState& state) {

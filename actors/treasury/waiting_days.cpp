@@ -1,5 +1,6 @@
 #include "actors/treasury/waiting_days.hpp"
 
+#include "actors/treasury/cost_shares.hpp"
 #include "actors/treasury/books.hpp"
 #include "actors/treasury/treasury.hpp"
 
@@ -16,21 +17,6 @@ void take_out(TreasuryState& books, const LaterChange& change) {
   book_subscription_cash(books, subscription, change.currency, -change.cash, {});
 }
 
-// The price per share after the booked splits that took effect before `until`.
-Price split_until(const TreasuryState& books, const ClosingMark& mark, Time until) {
-  Price price = mark.price;
-  const auto listed = books.facts.by_product.find(mark.product);
-  if (listed == books.facts.by_product.end()) return price;
-  for (const std::uint64_t number : listed->second.numbers) {
-    const FactRecord& record = books.facts.records.at(number);
-    const AccountFact& fact = record.fact;
-    const bool booked = record.status != FactStatus::scheduled && record.status != FactStatus::reversed;
-    if (booked && fact.kind == FactKind::split && mark.at <= fact.effective_at && fact.effective_at < until)
-      price = price_after_split(price, fact.new_shares, fact.old_shares);
-  }
-  return price;
-}
-
 void take_closing_mark(TreasuryState& books, const ClosingMark& mark, Time day_end) {
   const auto found = books.markets.find(mark.product);
   if (found == books.markets.end()) return;
@@ -39,11 +25,12 @@ void take_closing_mark(TreasuryState& books, const ClosingMark& mark, Time day_e
   if (mark.rate && !market.terms.currency.empty())
     if (ExchangeRate& rate = books.rates[market.terms.currency]; !is_closer(rate.at, mark.rate->at)) rate = *mark.rate;
   if (is_closer(market.priced_at, mark.at)) return;
-  const Price today = split_until(books, mark, Time{INT64_MAX});
+  const PeriodMark unsplit{mark.product, mark.at, mark.price};
+  const Price today = split_until(books, unsplit, Time{INT64_MAX});
   const bool can_split = market.price && !market.terms.contract && market.confirmed_at < mark.at;
   if (can_split && is_price_jump(*market.price, today, books.price_jump_factor))
     market.last_jump = PriceJump{*market.price, today, mark.at};
-  market.price = split_until(books, mark, day_end);
+  market.price = split_until(books, unsplit, day_end);
   market.priced_at = mark.at;
 }
 

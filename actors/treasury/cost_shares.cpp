@@ -1,0 +1,249 @@
+#include "actors/treasury/cost_shares.hpp"
+
+#include <algorithm>
+
+#include "actors/treasury/books.hpp"
+#include "actors/treasury/calendar.hpp"
+#include "actors/treasury/fact_booking.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::int64_t period_days_max = 3'660;
+
+using HolderWeights = std::map<std::pair<InvestorId, SubscriptionId>, Money>;
+
+std::vector<FactHolder> weighted_holders(const HolderWeights& weights, std::int64_t divisor = 1) {
+  std::vector<FactHolder> holders;
+  for (const auto& [holder, weight] : weights)
+    if (weight != Money{}) holders.push_back({holder.first, holder.second, {}, Money::from_units(weight.units() / divisor)});
+  return holders;
+}
+
+Time period_day_end(const CostPeriod& period, std::uint32_t day) {
+  return period.from + static_cast<std::int64_t>(Int128{period.to - period.from} * (day + 1) / period.days);
+}
+
+// A broker may post several lines for one period on one day, and its debit and credit interest some days apart.
+std::optional<Time> previous_posting(const TreasuryState& state, const AccountFact& fact) {
+  std::optional<Time> previous;
+  find_fact(state.facts, fact.product, [&](const FactRecord& record) {
+    const AccountFact& other = record.fact;
+    const bool same_side = (other.broker_amount > Money{}) == (fact.broker_amount > Money{});
+    const bool is_earlier = other.effective_at + (same_side ? ns_per_day / 2 : 20 * ns_per_day) <= fact.effective_at;
+    if (other.kind == fact.kind && other.currency == fact.currency && !other.investor && is_earlier)
+      previous = std::max(previous.value_or(other.effective_at), other.effective_at);
+    return false;
+  });
+  return previous;
+}
+
+// `at` less the length of the previous calendar month.
+Time month_before(const TreasuryState& state, Time at) {
+  const std::int64_t month = month_number(state, at) - 1;
+  std::int64_t days = 0;
+  for (std::int64_t back = 0; back <= 62; ++back) days += month_number(state, at + -back * ns_per_day) == month ? 1 : 0;
+  return at + -days * ns_per_day;
+}
+
+// The days whose accruals a posting replaces.
+std::optional<std::pair<Time, Time>> accrued_days(const TreasuryState& state, const AccountFact& fact) {
+  if (const auto known = state.facts.records.find(same_fact(state.facts, fact)); known != state.facts.records.end()) {
+    const FactRecord& record = known->second;
+    return record.accrued ? std::optional(std::pair(*record.fact.period_from, record.fact.effective_at)) : std::nullopt;
+  }
+  const auto open = state.facts.accruals.find({fact.kind, fact.product, fact.currency});
+  if (open == state.facts.accruals.end() || open->second.from >= fact.effective_at || !state.day_end) return std::nullopt;
+  const Time next = state.waiting.ends.empty() ? *state.day_end : *state.waiting.ends.begin();
+  return std::pair(open->second.from, std::max(open->second.from, next + -ns_per_day));
+}
+
+void book_period_change(const TreasuryState& state, const PeriodChange& change, TreasuryState& books) {
+  if (change.subscription.empty()) {
+    InvestorAccount& account = books.accounts[open_account(books, change.investor)];
+    account.cash += change.cash;
+    account.unpaid += change.unpaid;
+    return;
+  }
+  const SubscriptionIndex index = open_subscription(books, change.subscription, change.investor);
+  book_unpaid(books, index, change.currency, change.unpaid, {});
+  book_subscription_cash(books, index, change.currency, change.cash, {});
+  ProductId& product = books.subscriptions[index].product;
+  if (product.empty() && state.subscription_index.contains(change.subscription))
+    product = state.book_of(change.subscription).product;
+  if (change.quantity == Quantity{}) return;
+  HolderLedger(books, change.product, {}, change.currency).book(change.subscription, change.investor, change.quantity, {});
+  if (books.markets.at(change.product).holders.at(change.subscription).position != Quantity{}) product = change.product;
+}
+
+// Visits the books at the end of each day. `first_day` selects from when a change counts. A product without a recorded mark has
+// its present price.
+void for_each_period_day(const TreasuryState& state, const CostPeriod& period, std::uint32_t PeriodChange::*first_day,
+                         const std::function<void(const TreasuryState&, Time)>& visit) {
+  TreasuryState books;
+  books.rates = state.rates;
+  for (const auto& [product, market] : state.markets)
+    books.markets[product] = {market.price, {}, market.multiplier, 0, {}, market.terms};
+  std::vector<PeriodChange> changes = period.changes;
+  std::ranges::stable_sort(changes, {}, first_day);
+  auto change = changes.begin();
+  auto mark = period.marks.begin();
+  std::map<ProductId, PeriodMark> marks;
+  for (std::uint32_t day = 0; day < period.days; ++day) {
+    const Time end = period_day_end(period, day);
+    for (; change != changes.end() && (*change).*first_day <= day; ++change) book_period_change(state, *change, books);
+    for (; mark != period.marks.end() && mark->at <= end; ++mark) {
+      marks[mark->product] = *mark;
+      if (mark->rate != Price{}) books.rates[books.markets[mark->product].terms.currency].price = mark->rate;
+    }
+    for (const auto& [product, newest] : marks) books.markets[product].price = split_until(state, newest, end);
+    visit(books, end);
+  }
+}
+
+// As signed weights: equity, the balance that bears interest, or the market value of the position.
+std::vector<FactHolder> day_balances(const TreasuryState& books, const AccountFact& fact) {
+  if (fact.kind == FactKind::interest) return interest_balances(books, fact.currency);
+  std::vector<FactHolder> holders = present_holders(books, fact.product);
+  for (FactHolder& holder : holders) {
+    const HeldMarket& market = books.markets.at(fact.product);
+    holder.weight = notional(market.price > Price{} ? *market.price : Price::whole(1), holder.position);
+  }
+  if (fact.kind == FactKind::account_charge)
+    for (const auto& [investor, index] : books.account_index)
+      holders.push_back({investor, {}, {}, std::max(equity_of(books, index), Money{})});
+  return holders;
+}
+
+// Shares the day's net balance among `side`, if the account as a whole is on that side.
+void add_net_balance(const std::vector<FactHolder>& balances, int side, HolderWeights& weights) {
+  Money net, gross;
+  for (const FactHolder& holder : balances) {
+    net += holder.weight;
+    if (sign(holder.weight) == side) gross += holder.weight;
+  }
+  for (const FactHolder& holder : balances)
+    if (sign(net) == side && sign(holder.weight) == side)
+      weights[{holder.investor, holder.subscription}] += prorated(abs(net), abs(holder.weight), abs(gross));
+}
+
+}  // namespace
+
+bool is_period_cost(const AccountFact& fact) {
+  return fact.kind == FactKind::borrow_fee ||
+         (!fact.investor && (fact.kind == FactKind::account_charge || fact.kind == FactKind::interest));
+}
+
+bool takes_past_mark(const AccountFact& fact) {
+  return !fact.price && (fact.kind == FactKind::split || (fact.kind == FactKind::funding && fact.rate));
+}
+
+CostPeriod cost_period_of(const TreasuryState& state, const AccountFact& fact, bool includes_end) {
+  CostPeriod period{fact.period_from.value_or(fact.effective_at), fact.effective_at + (includes_end ? 1 : 0)};
+  if (const auto accrued = accrued_days(state, fact)) {
+    std::tie(period.from, period.to) = *accrued;
+  } else if (!fact.period_from && fact.kind != FactKind::account_charge) {
+    period.assumed = true;
+    period.from = previous_posting(state, fact).value_or(month_before(state, fact.effective_at));
+  }
+  period.days = static_cast<std::uint32_t>(
+      std::clamp<std::int64_t>((period.to - period.from + ns_per_day / 2) / ns_per_day, 1, period_days_max));
+  return period;
+}
+
+Time period_start(const TreasuryState& state, const AccountFact& fact, const CostPeriod& period) {
+  return period.assumed ? std::max(period.from, previous_posting(state, fact).value_or(period.from)) : period.from;
+}
+
+std::uint32_t period_day_of(const CostPeriod& period, Time at) {
+  if (at >= period.to) return period.days;
+  if (at < period.from) return 0;
+  const auto day = static_cast<std::uint32_t>(Int128{at - period.from} * period.days / (period.to - period.from));
+  return at < period_day_end(period, day) ? day : day + 1;
+}
+
+void PeriodChangeSums::add(const accounting::DatedChange& change, Time booked_at) {
+  const std::uint32_t day = period_day_of(period_, change.at);
+  if (day == period_.days) return;
+  if (fact_.kind == FactKind::borrow_fee && (change.product != fact_.product || change.quantity == Quantity{})) return;
+  if (fact_.kind == FactKind::interest && change.currency != fact_.currency) return;
+  // The reversal of a transfer corrects the accruals itself.
+  const std::uint32_t booked = change.cause == ChangeCause::transfer ? day : std::max(day, period_day_of(period_, booked_at));
+  const bool is_investors = change.quantity == Quantity{} && change.currency.empty();
+  const PeriodChange place{day,
+                           booked,
+                           change.investor,
+                           is_investors ? SubscriptionId{} : change.subscription,
+                           change.quantity == Quantity{} ? ProductId{} : change.product,
+                           change.currency};
+  PeriodChange& sum =
+      sums_.try_emplace({day, booked, place.investor, place.subscription, place.product, place.currency}, place).first->second;
+  sum.quantity += change.quantity;
+  if (fact_.kind != FactKind::borrow_fee) sum.cash += change.cash;
+  if (fact_.kind == FactKind::account_charge) sum.unpaid += change.unpaid;
+}
+
+std::vector<PeriodChange> PeriodChangeSums::changes() const {
+  std::vector<PeriodChange> all;
+  for (const auto& [place, sum] : sums_)
+    if (sum.quantity != Quantity{} || sum.cash != Money{} || sum.unpaid != Money{}) all.push_back(sum);
+  return all;
+}
+
+// The broker's settled balances may differ from the books, so the account may never seem to have been on the amount's side. The
+// gross balances on that side then decide. If there were none either, the interest rate was negative or it is a refund.
+std::vector<FactHolder> period_holders(const TreasuryState& state, const AccountFact& fact, const CostPeriod& period) {
+  const bool is_interest = fact.kind == FactKind::interest;
+  const int side = fact.kind == FactKind::borrow_fee || (is_interest && fact.broker_amount < Money{}) ? -1 : 1;
+  const Time start = period_start(state, fact, period);
+  HolderWeights net, gross, all;
+  std::int64_t days = 0;
+  for_each_period_day(state, period, &PeriodChange::day, [&](const TreasuryState& books, Time end) {
+    if (end <= start && end != period.to) return;
+    ++days;
+    const std::vector<FactHolder> balances = day_balances(books, fact);
+    add_net_balance(balances, side, net);
+    for (const FactHolder& holder : balances) {
+      if (sign(holder.weight) == side) gross[{holder.investor, holder.subscription}] += abs(holder.weight);
+      if (is_interest) all[{holder.investor, holder.subscription}] += holder.weight;
+    }
+  });
+  if (is_interest && (fact.rate || gross.empty())) return weighted_holders(all, std::max<std::int64_t>(days, 1));
+  return weighted_holders(net.empty() ? gross : net);
+}
+
+std::vector<FactHolder> missed_accruals(const TreasuryState& state, const AccountFact& fact, const CostPeriod& period) {
+  const accounting::AllocationTerms terms = allocation_terms(state, fact);
+  const auto rates = std::ranges::find_if(state.interest, [&](const InterestTerms& one) {
+    return one.days_per_year > 0 && (one.currency == state.currency ? "" : one.currency) == fact.currency;
+  });
+  HolderWeights missed;
+  for (const auto first_day : {&PeriodChange::day, &PeriodChange::booked_day})
+    for_each_period_day(state, period, first_day, [&](const TreasuryState& books, Time) {
+      const std::vector<FactHolder> holders = day_balances(books, fact);
+      std::vector<Money> amounts;
+      if (fact.kind == FactKind::interest && rates != state.interest.end())
+        amounts = accounting::daily_interest(holders, *rates, terms.unit);
+      if (const auto market = books.markets.find(fact.product); market != books.markets.end() && market->second.terms.borrow_rate)
+        amounts = accounting::daily_borrow_fee(holders, market->second.price.value_or(Price{}), *market->second.terms.borrow_rate,
+                                               terms);
+      for (std::size_t i = 0; i < amounts.size(); ++i)
+        missed[{holders[i].investor, holders[i].subscription}] += first_day == &PeriodChange::day ? amounts[i] : -amounts[i];
+    });
+  return weighted_holders(missed);
+}
+
+Price split_until(const TreasuryState& state, const PeriodMark& mark, Time until) {
+  Price price = mark.price;
+  const auto listed = state.facts.by_product.find(mark.product);
+  if (listed == state.facts.by_product.end()) return price;
+  for (const std::uint64_t number : listed->second.numbers) {
+    const FactRecord& record = state.facts.records.at(number);
+    const AccountFact& fact = record.fact;
+    if (is_booked(record) && fact.kind == FactKind::split && mark.at <= fact.effective_at && fact.effective_at < until)
+      price = price_after_split(price, fact.new_shares, fact.old_shares);
+  }
+  return price;
+}
+
+}  // namespace tally

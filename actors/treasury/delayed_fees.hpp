@@ -1,0 +1,27 @@
+// The valuation behind a delayed fee. It stays at the prices of the period's end, and follows only news about that time.
+// fee_assessment.cpp delays the fee and charges it.
+#pragma once
+
+#include "actors/accounting/dated_changes.hpp"
+#include "actors/treasury/draft.hpp"
+#include "actors/treasury/valuation.hpp"
+
+namespace tally {
+
+inline constexpr std::size_t delayed_periods_max = 24;  // of one investor. A further period absorbs the oldest
+
+// Under earlier rules, any doubt delayed everybody's fees, and they were charged at later prices.
+constexpr bool delays_fees_by_investor(std::uint16_t rules) { return rules >= 7; }
+
+// As valuation_doubt, but only about what one investor holds. Defined in valuation.cpp.
+std::optional<FactRefusal> valuation_doubt(const TreasuryState& state, InvestorIndex investor, Time now);
+
+std::vector<DelayedPosition> positions_to_delay(const TreasuryState& books, InvestorId investor);
+
+void restate_delayed_fees(std::span<const accounting::DatedChange> late, std::span<const PositionsConverted> splits,
+                          TreasuryDraft& draft);
+
+// Takes the closing marks of a period's end that arrive after its day was accrued.
+void revalue_delayed_fees(const ClosingMarksRecorded& close, TreasuryDraft& draft);
+
+}  // namespace tally

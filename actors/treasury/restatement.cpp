@@ -1,0 +1,198 @@
+#include "actors/treasury/restatement.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/treasury/delayed_fees.hpp"
+
+namespace tally {
+namespace {
+
+using DatedChanges = std::vector<accounting::DatedChange>;
+
+// A dividend follows a split of the same ex-date, unless it is per old share.
+bool changes_holders(const accounting::DatedChange& change, const AccountFact& fact) {
+  if (change.product != fact.product || change.quantity == Quantity{}) return false;
+  const bool is_payout = fact.kind == FactKind::dividend || fact.kind == FactKind::return_of_capital;
+  const bool follows_split = is_payout && !fact.per_old_share && change.kind == FactKind::split;
+  return change.at < holding_time(fact) + (follows_split ? 1 : 0);
+}
+
+void add_holders(const std::vector<FactHolder>& added, int factor, FactRecord& record) {
+  for (const FactHolder& holder : added)
+    record.holders->push_back({holder.investor, holder.subscription, {}, factor < 0 ? -holder.weight : holder.weight});
+}
+
+std::optional<FactRefusal> book_restated(const TreasuryState& state, FactChange& change, TreasuryDraft& draft) {
+  if (auto refused = validate_holders(state, change.after.fact, *change.after.holders)) return refused;
+  if (change.after.holders == change.before->holders && change.after.fact == change.before->fact) return std::nullopt;
+  return book_change(state, change, draft);
+}
+
+std::optional<FactRefusal> restate_holders(const TreasuryState& state, std::uint64_t number, const DatedChanges& late,
+                                           TreasuryDraft& draft) {
+  const FactRecord& record = state.facts.records.at(number);
+  FactChange change{number, record, record};
+  for (const accounting::DatedChange& moved : late)
+    if (changes_holders(moved, record.fact))
+      change.after.holders->push_back({moved.investor, moved.subscription, moved.quantity});
+  if (record.fact.kind == FactKind::withholding_tax && record.fact.period_from)
+    if (const std::uint64_t dividend = taxed_dividend(state, record.fact); dividend != 0)
+      change.after.holders = state.facts.records.at(dividend).holders;
+  return book_restated(state, change, draft);
+}
+
+std::optional<FactRefusal> restate_period(const TreasuryState& state, std::uint64_t number, const DatedChanges& late,
+                                          TreasuryDraft& draft) {
+  const FactRecord& record = state.facts.records.at(number);
+  const CostPeriod& period = *record.period;
+  PeriodChangeSums sums(record.fact, period);
+  for (const accounting::DatedChange& moved : late)
+    if (moved.at < record.fact.effective_at) sums.add(moved, period.to);
+  const CostPeriod added{period.from, period.to, period.days, period.assumed, sums.changes()};
+  if (added.changes.empty() && (!period.assumed || record.fact.period_from == period_start(state, record.fact, period)))
+    return std::nullopt;
+  if (period.changes.size() + added.changes.size() > 2 * period_changes_max)
+    return FactRefusal{RuleId("FACT_TOO_OLD"), "its period has had too many late changes"};
+  if (!added.changes.empty()) draft(PeriodLedgerRecorded{number, added, draft.now()});
+  if (!is_booked(record)) return std::nullopt;
+
+  FactChange change{number, record, record};
+  std::ranges::copy(added.changes, std::back_inserter(change.after.period->changes));
+  if (record.accrued) {
+    add_holders(missed_accruals(draft.base(), record.fact, period), -1, change.after);
+    add_holders(missed_accruals(state, record.fact, *change.after.period), 1, change.after);
+  } else if (auto refused = complete_fact(state, change.after)) {
+    return refused;
+  }
+  return book_restated(state, change, draft);
+}
+
+template <class Restate>
+void restate_or_alert(std::uint64_t number, TreasuryDraft& draft, Restate restate) {
+  std::optional<FactRefusal> refused;
+  try {
+    refused = restate();
+  } catch (const DecimalError&) {
+    refused = FactRefusal{RuleId("FACT_INVALID"), "its amounts are out of range"};
+  }
+  if (refused)
+    draft.alert("FACT_NOT_BOOKED", Severity::critical, "fact " + std::to_string(number),
+                "Fact " + std::to_string(number) + " could not be allocated again after a late change: " + refused->reason +
+                    ". Reverse it and book it again.");
+}
+
+void take_late_changes(TreasuryDraft& draft, DatedChanges& late, std::vector<PositionsConverted>& splits) {
+  const FactRegister& facts = draft.state().facts;
+  const auto pay_date = [&](std::uint64_t number) -> std::optional<Time> {
+    const auto record = facts.records.find(number);
+    if (record == facts.records.end()) return std::nullopt;
+    return record->second.accrued ? accounting::paid_when_booked : record->second.fact.pay_at;
+  };
+  for (const Message& event : std::exchange(draft.late_events, {})) {
+    const Time recorded_at = std::holds_alternative<InternalNettingSettled>(event) ? draft.moment().since : draft.now();
+    std::ranges::copy(accounting::dated_changes(event, recorded_at, facts.drift_dates, pay_date), std::back_inserter(late));
+    if (const auto* split = std::get_if<PositionsConverted>(&event); split && split->kind == FactKind::split)
+      splits.push_back(*split);
+  }
+}
+
+// The facts that were known before this decision and may depend on the changes, oldest first.
+std::set<std::pair<Time, std::uint64_t>> dependent_facts(TreasuryDraft& draft, const DatedChanges& late) {
+  Time earliest{INT64_MAX};
+  std::set<ProductId> products;
+  for (const accounting::DatedChange& change : late) {
+    earliest = std::min(earliest, change.at);
+    if (change.quantity != Quantity{}) products.insert(change.product);
+  }
+  std::set<std::pair<Time, std::uint64_t>> dependents;
+  for (const auto& [number, record] : draft.state().facts.records) {
+    if (number > draft.base().facts.count || record.status == FactStatus::reversed || holding_time(record.fact) < earliest)
+      continue;
+    if (record.period || (follows_positions(record) && products.contains(record.fact.product)))
+      dependents.emplace(holding_time(record.fact), number);
+  }
+  return dependents;
+}
+
+bool converts_positions(const AccountFact& fact) { return !is_cash_fact(fact.kind) && fact.kind != FactKind::ticker_change; }
+
+}  // namespace
+
+bool precedes_a_booking(const TreasuryState& state, ProductId product, Time at) {
+  if (state.facts.count == 0 && state.fees.delayed.empty()) return false;
+  if (at < state.facts.newest_period || (!state.fees.delayed.empty() && at < state.fees.charged_until)) return true;
+  const auto listed = product.empty() ? state.facts.by_product.end() : state.facts.by_product.find(product);
+  return listed != state.facts.by_product.end() && at <= listed->second.newest_booked;
+}
+
+void TreasuryDraft::note(Message event) {
+  if (!restates_facts(moment_.rules)) return;
+  bool is_late = false;
+  for_each_ledger_change(event, [&](const LedgerChange& change) {
+    is_late = is_late || precedes_a_booking(base_, change.moves_position() ? change.product : ProductId{}, change.effective_at);
+  });
+  if (is_late) late_events.push_back(std::move(event));
+}
+
+void restate_dependents(TreasuryDraft& draft) {
+  if (draft.late_events.empty()) return;
+  DatedChanges late;
+  std::vector<PositionsConverted> splits;
+  take_late_changes(draft, late, splits);
+  for (const auto& dependent : dependent_facts(draft, late)) {
+    const std::uint64_t number = dependent.second;
+    const TreasuryState& state = draft.state();
+    if (!state.facts.records.contains(number)) continue;
+    restate_or_alert(number, draft, [&] {
+      return (state.facts.records.at(number).period ? restate_period : restate_holders)(state, number, late, draft);
+    });
+    take_late_changes(draft, late, splits);
+  }
+  restate_delayed_fees(late, splits, draft);
+}
+
+void restate_accruals(std::uint64_t number, const CostPeriod& period, TreasuryDraft& draft) {
+  const TreasuryState& state = draft.state();
+  const FactRecord& record = state.facts.records.at(number);
+  if (!record.accrued || record.period || record.fact.period_from != period.from) return;
+  FactChange change{number, record, record};
+  draft(PeriodLedgerRecorded{number, period, draft.now()});
+  restate_or_alert(number, draft, [&] {
+    add_holders(missed_accruals(state, record.fact, period), 1, change.after);
+    return book_restated(state, change, draft);
+  });
+}
+
+std::optional<FactRefusal> check_no_later_conversion(const TreasuryState& state, const FactRecord& record) {
+  const AccountFact& fact = record.fact;
+  if (!converts_positions(fact) || (record.holders && record.holders->empty())) return std::nullopt;
+  const auto& contract = state.markets.at(fact.product).terms.contract;
+  const bool is_exercise = fact.kind == FactKind::exercise || fact.kind == FactKind::assignment;
+  const ProductId delivered = is_exercise && contract ? contract->underlying : fact.into;
+  for (auto kept = state.facts.records.rbegin(); kept != state.facts.records.rend(); ++kept) {
+    const AccountFact& later = kept->second.fact;
+    if (!is_booked(kept->second) || !converts_positions(later) || later.effective_at <= fact.effective_at) continue;
+    if (later.product != fact.product && later.product != delivered) continue;
+    const std::string name = "fact " + std::to_string(kept->first);
+    std::string reason = "the " + fact_title(fact) + " is dated before the " + fact_title(later) +
+                         ", which has changed the same positions. Reverse ";
+    reason.append(name).append(" with `tally undo ").append(name).append("`, then book both in the order of their dates");
+    return FactRefusal{RuleId(state.markets.at(fact.product).ended ? "PRODUCT_ENDED" : "LATER_BOOKING"), std::move(reason)};
+  }
+  return std::nullopt;
+}
+
+void Treasury::evolve(State& state, const PeriodLedgerRecorded& recorded) {
+  FactRegister& facts = state.facts;
+  const auto record = facts.records.find(recorded.fact);
+  if (record == facts.records.end()) return;
+  if (Boxed<CostPeriod>& period = record->second.period)
+    std::ranges::copy(recorded.ledger.changes, std::back_inserter(period->changes));
+  else
+    period = recorded.ledger;
+  facts.holder_count += recorded.ledger.changes.size();
+  facts.newest_period = std::max(facts.newest_period, recorded.ledger.to);
+}
+
+}  // namespace tally
