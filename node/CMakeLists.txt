@@ -3,7 +3,7 @@ if(BUILDS_node)
     "core/*.cpp control/*.cpp models/*.cpp storage/*.cpp"
     "venue/*.cpp broker/*.cpp"
     "strategies/*.cpp paper/*.cpp indicator_tables/*.cpp"
-    "account/*.cpp access/*.cpp views/*.cpp"
+    "admission/*.cpp account/*.cpp access/*.cpp views/*.cpp"
     "-O1 cluster/*.cpp certificates/*.cpp config/*.cpp"
     "history/*.cpp"
     "-O1 external/*.cpp users/*.cpp statements/*.cpp answers/*.cpp"

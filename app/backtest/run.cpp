@@ -6,6 +6,7 @@
 #include "app/noun_count.hpp"
 #include "messages/formats.hpp"
 #include "node/account/account_node.hpp"
+#include "node/admission/admit.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/programs/child_evaluator.hpp"
 
@@ -134,12 +135,14 @@ void Run::set_up_account() {
 }
 
 void Run::submit(Message message, const std::string& what) {
-  write_minimum_unit(message, config_.profile.account.minimum_unit);
   submit_or_throw(std::move(message), *began_, config_.file.string() + ": the account denied " + what);
 }
 
 // A run without a part of its setup would look like a strategy that does not trade, and one without a fact would be wrong.
 void Run::submit_or_throw(Message message, Time now, const std::string& denied) {
+  AdmissionContext context{.now = now, .minimum_unit = config_.profile.account.minimum_unit};  // its facts are never late
+  if (is_command(message))
+    if (const auto refused = admit(message, context)) throw ProfileError(denied + ": " + refused->text);
   checks_denials_ = true;
   engine_.pair().submit(std::move(message), now, "backtest");
   checks_denials_ = false;

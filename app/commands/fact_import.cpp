@@ -7,7 +7,7 @@
 #include "actors/treasury/treasury.hpp"
 #include "app/commands/submit.hpp"
 #include "app/noun_count.hpp"
-#include "node/account/fact_holders.hpp"
+#include "node/admission/fact_holders.hpp"
 #include "node/answers/accounting_answers.hpp"
 #include "node/answers/state_after.hpp"
 #include "node/config/profile.hpp"

@@ -2,25 +2,15 @@
 
 #include <spdlog/spdlog.h>
 
-#include "actors/broker_session/broker_session.hpp"
 #include "actors/investor/investor.hpp"
-#include "actors/netting_book/netting_book.hpp"
 #include "actors/programs.hpp"
-#include "actors/reconciliation/reconciliation.hpp"
-#include "actors/subscription/subscription.hpp"
-#include "actors/transfers/transfers.hpp"
 #include "messages/catalog.hpp"
 #include "messages/formats.hpp"
 #include "node/core/command_intake.hpp"
-#include "node/account/typo_warnings.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/account/profile_guard.hpp"
-#include "node/account/complete_command.hpp"
-#include "node/account/entry_window.hpp"
-#include "node/account/source_directions.hpp"
-#include "node/account/fact_holders.hpp"
+#include "node/admission/admit.hpp"
 #include "node/account/profile_commands.hpp"
-#include "node/account/recorded_fill.hpp"
 #include "node/account/step_follower.hpp"
 #include "node/marks/live_marks.hpp"
 #include "node/storage/shard_configuration.hpp"
@@ -32,13 +22,11 @@
 #include "node/venue/remote_venue_link.hpp"
 #include "node/storage/shard_reading.hpp"
 #include "node/account/venue_guard.hpp"
-#include "node/account/withdrawal_guard.hpp"
 #include "strategy/engine/contract_role.hpp"
 
 namespace tally {
 namespace {
 
-constexpr std::size_t products_listed_bytes = 200;
 constexpr VenueTraits embedded_venue_traits{true};
 
 void refuse_other_account(const Journal& journal, Symbol account) {
@@ -59,27 +47,6 @@ std::optional<Time> creation_time_of(const Journal& journal, Symbol account) {
   }
 }
 
-// A fill is whole lots. What else there was in its trade, or is in the fill from trades before, a correction leaves. Empty: nothing, or
-// it was made before.
-std::string left_by(const CorrectFill& correction, ShardReading account, Symbol name) {
-  const Order* order = account.state<BrokerSession>(name).find(correction.order);
-  const ToldTrade* trade = order ? order->judged(correction.execution) : nullptr;
-  if (!trade || trade->booked == abs(trade->quantity)) return "";
-  const auto& made = account.state<NettingBook>(correction.fill.batch.product.symbol()).corrections;
-  const auto of_it = made.find({correction.order, correction.execution});
-  if (of_it != made.end() && std::ranges::find(of_it->second, correction.key, &Correction::key) != of_it->second.end()) return "";
-  return "the venue traded " + abs(trade->quantity).text() + " in " + std::string(correction.execution.text()) +
-         ", but the fill was booked as " + trade->booked.text() + " (whole lots). Only the booked fill is corrected. " +
-         "For the difference, see tally drift list and docs/operations.md#position-drift";
-}
-
-std::vector<ProductId> products_named_in(const Message& command) {
-  if (const auto* add = std::get_if<AddSubscription>(&command)) return {add->product};
-  if (const auto* group = std::get_if<AddGroup>(&command)) return group->products;
-  if (const auto* group = std::get_if<ChangeGroup>(&command)) return group->products;
-  return {};
-}
-
 // A strategy that selects a contract records its terms. A profile that also lists the contract need not repeat them.
 void keep_rolled_terms(ProductDefined& product, const Profile& profile, const StartingPoint& point) {
   const auto recorded = point.products.find(product.product);
@@ -87,14 +54,6 @@ void keep_rolled_terms(ProductDefined& product, const Profile& profile, const St
   for (const StrategySetting& setting : profile.strategies)
     for (const ContractBinding& binding : setting.contracts)
       if (strategy::is_contract_of(binding.underlying, product.product)) product.contract = recorded->second.contract;
-}
-
-Node::Done with_note(Node::Done done, std::string note) {
-  if (note.empty()) return done;
-  return [done = std::move(done), note = std::move(note)](Outcome outcome) {
-    outcome.notes.push_back(note);
-    done(outcome);
-  };
 }
 
 }  // namespace
@@ -178,6 +137,11 @@ void AccountNode::start_shards(const ActingRight& right, const StartingPoint& ac
   sources_.know(account_point.sources);
   investors_.know(account_point.investors);
   options.told = [this](const Entry& entry) { take_committed(entry); };
+  options.readmit = [this](Message& input) {
+    if (!std::holds_alternative<BookFact>(input)) return;
+    AdmissionContext context = admission();
+    readmit(input, context);
+  };
   options.standby = right.standby;
   if (profile_.clock != ClockChoice::live) options.postpones = [this](const Deadline& due) { return steps_->postpones(due); };
   options.external_venue = venue_is_remote();
@@ -296,149 +260,11 @@ Outcome AccountNode::record(std::string_view rule, Severity severity, std::strin
   return node_->submit_for(account(), std::move(said), name_).get();
 }
 
-// What can be known before it is recorded; empty: it may come in.
-std::string AccountNode::refusal_of(const Message& command) const {
-  if (!is_command(command)) return "NOT_A_COMMAND";
-  if (!can_say(command)) return "NOT_YET: some cluster nodes do not support this command. Upgrade all nodes first";
-  if (const std::string field = too_long_text_in(command); !field.empty())
-    return "TEXT_TOO_LONG: " + field + " is longer than " + std::to_string(command_text_max) + " bytes";
-  for (const ProductId named : products_named_in(command)) {
-    if (std::ranges::find(profile_.products, named, &ProductDefined::product) != profile_.products.end()) continue;
-    std::string known;
-    for (const ProductDefined& product : profile_.products)
-      if (known.size() < products_listed_bytes) known += (known.empty() ? "" : ", ") + std::string(product.product.text());
-    return "PRODUCT_UNKNOWN: this account has no product '" + std::string(named.text()) + "'. Its products are " + known;
-  }
-  return "";
-}
-
-// Checks a withdrawal, and the approval of one. The approval is also told whose prices it needs.
-std::string AccountNode::refusal_of_withdrawal(Message& command) const {
-  Boxed<WithdrawFunds> withdrawal;
-  if (const auto* requested = std::get_if<WithdrawFunds>(&command)) withdrawal = *requested;
-  if (auto* step = std::get_if<AdvanceTransfer>(&command)) {
-    ShardReading reading(*journal_, account());
-    const Transfer* transfer = reading.state<Transfers>(account()).find(step->transfer);
-    if (transfer && transfer->status == TransferStatus::requested) withdrawal = transfer->command.withdrawal;
-    step->prices_for = withdrawal ? withdrawal->investor : InvestorId{};
-  }
-  if (!withdrawal) return "";
-  const std::string why = venue_guard_->withdrawal_refusal();
-  return why.empty() ? worth_in_doubt(*journal_, account(), *withdrawal, link_->tells_prices(), unpriced_products()) : why;
-}
-
-void AccountNode::command(Message message, const std::string& producer, Node::Done done) {
-  const auto refuse_with = [&](std::string why) { done(Outcome{false, std::move(why), 0, {}}); };
-  write_minimum_unit(message, profile_.account.minimum_unit);
-  write_entry_window(message, time_->now(), profile_.entry_expiry_ns);
-  if (auto* withdrawal = std::get_if<WithdrawFunds>(&message)) {
-    std::lock_guard lock(outlook_mutex_);
-    if (!outlook_.tracks_transfers) withdrawal->by = {};  // keeps the version that older nodes read
-  }
-  fit_to_format(message);
-  if (std::string why = refusal_of(message); !why.empty()) return refuse_with(std::move(why));
-  if (std::string why = refusal_of_contract_change(message, *journal_, account()); !why.empty())
-    return refuse_with(std::move(why));
-  fetch_prices_for(message);
-  if (std::holds_alternative<ChargeFees>(message))
-    if (const auto unpriced = unpriced_products(); !unpriced.empty()) return refuse_with(unpriced_refusal(*unpriced.begin()));
-  if (std::string why = refusal_of_withdrawal(message); !why.empty()) return refuse_with(std::move(why));
-  if (auto* correction = std::get_if<CorrectFill>(&message)) {
-    if (!complete_correction(*correction, *journal_, account()))
-      return refuse_with("FILL_UNKNOWN: the account has no such fill. See tally table exec_report_history");
-    done = with_note(std::move(done), left_by(*correction, ShardReading(*journal_, account()), account()));
-  }
-  if (const auto why = boundary::refusal(message, ground())) return done(refused_with(why->rule.text(), why->text()));
-  for (std::string& doubt : doubts_about(message, sources_, investors_)) done = with_note(std::move(done), std::move(doubt));
-  complete_command(message, *journal_, account(), profile_.products, subscription_names_);
-  if (auto move = move_before_late_entry(message, *journal_, account())) node_->submit(account(), {*std::move(move)}, producer);
-  if (auto* fact = std::get_if<BookFact>(&message)) {
-    fact->from_broker = false;
-    complete_fact(*fact, *journal_, account(), time_->now());
-  }
-  if (auto* conversion = std::get_if<ConvertCash>(&message))
-    conversion->rate =
-        market_.rate(ShardReading(*journal_, account()).state<Subscription>(conversion->subscription.symbol()).product);
-  fit_to_format(message);
-  std::vector<Message> messages;
-  messages.push_back(std::move(message));
-  node_->submit(account(), std::move(messages), producer, std::move(done));
-}
-
 bool AccountNode::can_say(const Message& message) const { return !format_ || format_of(message) <= format_(); }
-
-void AccountNode::fit_to_format(Message& message) const {
-  if (!can_say(message)) remove_entry_window(message, time_->now());
-  if (!can_say(message)) express_for_older_nodes(message, *journal_, account());
-}
-
-boundary::Context AccountNode::ground() const {
-  boundary::Context ground{profile_.products, wall_clock(), profile_.account.account};
-  ground.last = [this](ProductId product) {
-    const auto mark = market_.mark(product);
-    const auto top = market_.top(product);
-    if (top && top->state == BookState::two_sided && (!mark || mark->at < top->at)) return std::optional(top->mid);
-    return mark ? std::optional(mark->price) : std::nullopt;
-  };
-  ground.held = [this](ProductId product) {
-    ShardReading reading(*journal_, account());
-    const auto& positions = reading.state<Reconciliation>(account()).positions;
-    const auto held = positions.find(product);
-    return held == positions.end() ? Quantity{} : held->second.ours;
-  };
-  ground.drifted = [this](std::uint64_t number) {
-    ShardReading reading(*journal_, account());
-    const auto& drifts = reading.state<Reconciliation>(account()).drifts;
-    const auto drift = drifts.find(number);
-    return drift == drifts.end() ? ProductId{} : drift->second.product;
-  };
-  return ground;
-}
 
 void AccountNode::refuse(const boundary::Refusal& refusal) {
   auto alert = refusals_.take(refusal, wall_clock(), time_->now());
   if (alert) node_->submit(account(), {*std::move(alert)}, name_);
-}
-
-// Of a trade that cannot be as it was told the venue's own records are asked for: what it holds of it must have an owner.
-bool AccountNode::admit(Message& said) {
-  const boundary::Judged judged = boundary::validate(said, ground(), time_->now());
-  for (const boundary::Refusal& refusal : judged.refused) refuse(refusal);
-  if (judged.goes_on) fetch_prices_for(said);
-  if (!judged.goes_on && refusals_.may_ask(wall_clock()))
-    node_->submit(account(), {RequestReconciliation{fresh_key(), "impossible report"}}, name_);
-  if (const auto* reported = judged.goes_on ? std::get_if<FactReported>(&said) : nullptr) {
-    BookFact command{IdempotencyKey(reported->id.text()), venue_as_operator, reported->fact, {}, true};
-    complete_fact(command, *journal_, account(), time_->now());
-    said = std::move(command);
-    return can_say(said);  // otherwise the next reconciliation finds the difference
-  }
-  if (std::holds_alternative<VenueStateReported>(said)) fit_to_format(said);
-  if (std::holds_alternative<BrokerTermsReported>(said) || std::holds_alternative<PlacementRequested>(said)) return can_say(said);
-  const auto* revision = judged.goes_on ? std::get_if<TradeRevisionReported>(&said) : nullptr;
-  if (!revision) return judged.goes_on;
-  auto correction = correction_of(*revision, *journal_, account());
-  if (!correction) {
-    if (!refusals_.is_first(revision->revision)) return false;
-    AlertTriggered alert{RuleId("FILL_UNKNOWN"), Severity::critical, std::string(revision->execution.text()),
-                         "the venue revised a trade that matches no fill of this account: " + revision->text, time_->now()};
-    node_->submit(account(), {std::move(alert)}, name_);
-    node_->submit(account(), {RequestReconciliation{fresh_key(), "the venue revised an unknown trade"}}, name_);
-    return false;
-  }
-  if (std::string left = left_by(*correction, ShardReading(*journal_, account()), account()); !left.empty())
-    node_->submit(account(),
-                  {AlertTriggered{RuleId("CORRECTED_IN_PART"), Severity::warning, std::string(revision->execution.text()),
-                                  std::move(left), time_->now()}},
-                  name_);
-  said = *std::move(correction);
-  if (const auto why = boundary::refusal(said, ground())) {  // of which product it is was not known before
-    refuse(*why);
-    return false;
-  }
-  write_minimum_unit(said, profile_.account.minimum_unit);
-  fit_to_format(said);
-  return true;
 }
 
 bool AccountNode::judged_up_to(Offset number) const {

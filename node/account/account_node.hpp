@@ -24,7 +24,7 @@
 #include "node/core/market_view.hpp"
 #include "node/config/profile.hpp"
 #include "node/account/refusal_log.hpp"
-#include "node/account/subscription_names.hpp"
+#include "node/admission/subscription_names.hpp"
 #include "node/venue/venue_port.hpp"
 #include "node/core/shard_names.hpp"
 
@@ -38,6 +38,7 @@ class StepFollower;
 class StrategyRunner;
 class TimeSteps;
 class VenueGuard;
+struct AdmissionContext;
 struct StartingPoint;
 struct VenueTraits;
 
@@ -125,8 +126,8 @@ class AccountNode {
   void start_strategies(bool files_at_start);
   bool can_say(const Message& message) const;
   void fit_to_format(Message& message) const;
-  std::string refusal_of(const Message& command) const;
-  std::string refusal_of_withdrawal(Message& command) const;
+  AdmissionContext admission() const;
+  bool admit_revision(Message& said);
   void take_committed(const Entry& entry);
   void see(std::span<const BarObserved> bars, const std::string& source);
   void make_time_steps();

@@ -4,8 +4,7 @@
 
 #include "actors/treasury/treasury.hpp"
 #include "actors/treasury/valuation.hpp"
-#include "market/lots/conversion.hpp"
-#include "node/core/command_intake.hpp"
+#include "node/admission/position_history.hpp"
 #include "node/core/shard_names.hpp"
 
 namespace tally {
@@ -14,12 +13,23 @@ namespace {
 constexpr const char* paper_producer = "paper";
 
 constexpr std::size_t paper_facts_max = 1'024;
+constexpr std::size_t paper_moves_max = 8'192;  // of one product
 
 // Whether a fact means the same for any position. The others are costs of the live account's own positions.
 bool applies_per_share(const AccountFact& fact) {
   if (fact.kind == FactKind::dividend || fact.kind == FactKind::return_of_capital) return fact.per_unit.has_value();
   if (fact.kind == FactKind::funding) return fact.per_unit || fact.rate;
   return fact.kind >= FactKind::split && !fact.quantity;
+}
+
+// Adds up the older half of the moves, so that the position stays right.
+void merge_old_moves(std::vector<PaperAccount::Move>& moves) {
+  const auto kept = moves.begin() + paper_moves_max / 2;
+  const Time until = std::prev(kept)->at;
+  std::map<SubscriptionId, Quantity> sums;
+  for (auto move = moves.begin(); move != kept; ++move) sums[move->subscription] += move->quantity;
+  moves.erase(moves.begin(), kept);
+  for (const auto& [subscription, sum] : sums) moves.insert(moves.begin(), {until, subscription, sum});
 }
 
 // A limit that is not set denies; these bind nothing.
@@ -72,6 +82,7 @@ PaperAccount::PaperAccount(SignalSourceId strategy, const PaperSettings& setting
   for (const MarkCaptured& mark : known.marks) view_.set(mark);
   for (const MidPriceCaptured& top : known.tops) view_.set(top);
   state_ = std::move(known.state);
+  lots_.restore(state_.lots);
   for (const auto& [id, product] : state_.products) view_.define(product);
   pair_.know(known.pair);
 }
@@ -80,6 +91,7 @@ PaperAccount::Known PaperAccount::known() {
   std::vector<MidPriceCaptured> tops;
   for (const auto& [product, bar] : state_.bars)
     if (auto top = view_.top(product)) tops.push_back(std::move(*top));
+  state_.lots = lots_.state();
   return {venue_, view_.marks(), std::move(tops), state_, pair_.known()};
 }
 
@@ -130,15 +142,13 @@ void PaperAccount::signal(const SignalReceived& signal, Time now) {
   same.direction = signal.direction;
   same.stop_loss_ratio = signal.stop_loss_ratio;
   same.window = signal.window;
-  pair_.submit(same, now, paper_producer);
+  command(same, now);
 }
 
 void PaperAccount::open(ProductId product, Time now) {
   state_.opened.insert(product);
   const InvestorId investor(paper_producer);
-  Message deposit = DepositFunds{next_key(), investor, settings_.capital};
-  write_minimum_unit(deposit, state_.minimum_unit);
-  pair_.submit(std::move(deposit), now, paper_producer);
+  command(DepositFunds{next_key(), investor, settings_.capital}, now);
   AddSubscription add;
   add.key = next_key();
   add.subscription = SubscriptionId(std::string(product.text()));
@@ -149,9 +159,26 @@ void PaperAccount::open(ProductId product, Time now) {
   add.terms.risk_fraction = settings_.risk_fraction;
   add.terms.leverage_max = settings_.leverage_max;
   add.terms.stop_required = false;
-  Message subscription = std::move(add);
-  write_minimum_unit(subscription, state_.minimum_unit);
-  pair_.submit(std::move(subscription), now, paper_producer);
+  command(std::move(add), now);
+}
+
+void PaperAccount::command(Message message, Time now) {
+  AdmissionContext context{.account = account_.symbol(), .now = now, .minimum_unit = state_.minimum_unit};
+  context.positions = [this](ProductId product) { return history_of(product); };
+  if (!admit(message, context)) pair_.submit(std::move(message), now, paper_producer);
+}
+
+PositionHistory PaperAccount::history_of(ProductId product) const {
+  PositionHistory history;
+  const auto moves = state_.moves.find(product);
+  if (moves == state_.moves.end()) return history;
+  for (const Move& move : moves->second) {
+    history.owners.try_emplace(move.subscription, paper_producer);
+    history.present[move.subscription] += move.quantity;
+    history.changes.push_back({{move.at, 0}, {{move.subscription, move.quantity}}});
+  }
+  std::ranges::stable_sort(history.changes, std::greater{}, &PositionChange::when);
+  return history;
 }
 
 void PaperAccount::follow(const FactRecorded& live, Time now) {
@@ -159,7 +186,7 @@ void PaperAccount::follow(const FactRecorded& live, Time now) {
   const OperatorId by(paper_producer);
   if (live.status == FactStatus::reversed) {
     if (const auto known = state_.facts.extract(live.number))
-      pair_.submit(ReverseFact{next_key(), by, known.mapped(), "reversed in the live account"}, now, paper_producer);
+      command(ReverseFact{next_key(), by, known.mapped(), "reversed in the live account"}, now);
     return;
   }
   AccountFact fact = *live.fact;
@@ -167,7 +194,7 @@ void PaperAccount::follow(const FactRecorded& live, Time now) {
   fact.broker_amount = fact.broker_tax = fact.broker_fee = std::nullopt;
   fact.broker_position.reset();
   recorded_fact_ = 0;
-  pair_.submit(BookFact{next_key(), by, std::move(fact)}, now, paper_producer);
+  command(BookFact{next_key(), by, std::move(fact)}, now);
   if (recorded_fact_ != 0) state_.facts[live.number] = recorded_fact_;
   if (state_.facts.size() > paper_facts_max) state_.facts.erase(state_.facts.begin());
 }
@@ -177,41 +204,34 @@ void PaperAccount::hear(const Entry& entry) {
     if (const auto* paid = std::get_if<InvestorLedgerUpdated>(&event.body); paid && paid->reason == LedgerReason::deposit)
       state_.paid_in += paid->amount;
     if (const auto* fill = std::get_if<FillSplit>(&event.body)) {
-      match(fill->batch.product, {fill->quantity, fill->price, multiplier_of(*fill), fill->execution, fill->at}, fill->order);
       const auto rate = view_.rate(fill->batch.product);
       state_.fees += rate ? in_account_currency(fill->fee, rate->price) : fill->fee;
       ++state_.fills;
     }
     if (const auto* recorded = std::get_if<FactRecorded>(&event.body)) recorded_fact_ = recorded->number;
-    if (const auto* converted = std::get_if<PositionsConverted>(&event.body)) convert(*converted);
-    if (const auto* settled = std::get_if<PositionsSettled>(&event.body))
-      for (const SettledRow& row : settled->rows)
-        if (row.quantity != Quantity{} && row.subscription.text() == settled->product.text())
-          match(settled->product, settlement_fill(*settled, row), {});
+    lots_.fold(event.body, [&](const LedgerChange& change) { book(event.body, change, entry.at); });
   }
-}
-
-void PaperAccount::match(ProductId product, const LotFill& fill, const ClientOrderId& order) {
-  Lots& lots = state_.lots[product];   // one subscription a product: its lots are the strategy's
-  const std::vector<TradeMatch> matches = matches_of(lots, fill);
-  take(lots, fill);
-  const auto is_open = [&](const ExecutionId& lot) { return std::ranges::find(lots, lot, &Lot::execution) != lots.end(); };
-  for (const TradeMatch& closed : matches) {
-    closed_.push_back({++state_.closings, product, closed, state_.orders[closed.opening], order});
-    if (!is_open(closed.opening)) state_.orders.erase(closed.opening);
-  }
-  if (is_open(fill.execution)) state_.orders[fill.execution] = order;
 }
 
 // Delivered shares count in the equity, but are no trade of the strategy.
-void PaperAccount::convert(const PositionsConverted& converted) {
-  const auto multiplier = [this](ProductId product) {
-    const auto defined = state_.products.find(product);
-    return defined == state_.products.end() ? Multiplier(1) : multiplier_of(defined->second);
-  };
-  for (const ConvertedRow& row : converted.rows)
-    if (row.subscription.text() == converted.product.text())
-      convert_lots(state_.lots[converted.product], converted, row, multiplier(converted.product), multiplier(converted.into));
+void PaperAccount::book(const Message& event, const LedgerChange& change, Time now) {
+  if (!change.moves_position()) return;
+  std::vector<Move>& moves = state_.moves[change.product];
+  if (moves.size() >= paper_moves_max) merge_old_moves(moves);
+  moves.push_back({change.effective_at == Time{} ? now : change.effective_at, change.subscription, change.quantity});
+  if (change.converted || change.subscription.text() != change.product.text()) return;
+  const auto* fill = std::get_if<FillSplit>(&event);
+  match(change, fill ? fill->order : ClientOrderId{});
+}
+
+void PaperAccount::match(const LedgerChange& trade, const ClientOrderId& order) {
+  const Lots& lots = lots_.lots(trade.product, trade.subscription);
+  const auto is_open = [&](const ExecutionId& lot) { return std::ranges::find(lots, lot, &Lot::execution) != lots.end(); };
+  for (const TradeMatch& closed : trade.matches) {
+    closed_.push_back({++state_.closings, trade.product, closed, state_.orders[closed.opening], order});
+    if (!is_open(closed.opening)) state_.orders.erase(closed.opening);
+  }
+  if (is_open(trade.execution)) state_.orders[trade.execution] = order;
 }
 
 // The treasury's own price is newer than the last bar only if a split has converted it since.

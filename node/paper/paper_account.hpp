@@ -11,12 +11,14 @@
 #include <set>
 
 #include "actors/host/backtest/account_pair.hpp"
-#include "market/lots/lots.hpp"
+#include "actors/tables/lot_ledger.hpp"
 #include "messages/formats.hpp"
 #include "node/core/market_view.hpp"
 #include "node/config/paper_settings.hpp"
 
 namespace tally {
+
+struct PositionHistory;
 
 class PaperAccount {
  public:
@@ -36,11 +38,16 @@ class PaperAccount {
     ClientOrderId opening_order{};
     ClientOrderId closing_order{};
   };
+  struct Move {
+    Time at;
+    SubscriptionId subscription;
+    Quantity quantity;
+  };
   struct State {
     Money minimum_unit;
     std::map<ProductId, BarObserved> bars;
     std::map<ProductId, ProductDefined> products;
-    std::map<ProductId, Lots> lots;
+    LotLedger::State lots;
     std::set<ProductId> opened;
     std::uint64_t closings = 0;
     std::int64_t half_spread_ticks = 0;
@@ -48,6 +55,7 @@ class PaperAccount {
     std::uint64_t fills = 0, keys = 0;
     std::map<ExecutionId, ClientOrderId> orders{};   // that opened the lots
     std::map<std::uint64_t, std::uint64_t> facts{};  // the newest live facts, each with its number here
+    std::map<ProductId, std::vector<Move>> moves{};  // of positions, for the holders of a late fact
   };
   // Where it stands, when what was closed has been taken.
   struct Known {
@@ -88,8 +96,10 @@ class PaperAccount {
   void take_deadlines(Time before);
   void capture(const Message& input, std::vector<Message>& captured) const { view_.capture(input, captured); }
   void hear(const Entry& entry);
-  void match(ProductId product, const LotFill& fill, const ClientOrderId& order);
-  void convert(const PositionsConverted& converted);
+  void book(const Message& event, const LedgerChange& change, Time now);
+  void match(const LedgerChange& trade, const ClientOrderId& order);
+  void command(Message message, Time now);
+  PositionHistory history_of(ProductId product) const;
   void open(ProductId product, Time now);
   IdempotencyKey next_key();
 
@@ -99,6 +109,7 @@ class PaperAccount {
   const VenueId venue_;
   MarketView view_;
   State state_;
+  LotLedger lots_{LotMatching::round_trips};
   std::vector<Closed> closed_;
   std::uint64_t recorded_fact_ = 0;  // the number that the last fact got
   mutable backtest::AccountPair pair_;      // last: its hooks use the others
@@ -107,7 +118,8 @@ class PaperAccount {
 BOOST_DESCRIBE_STRUCT(PaperAccount::Market, (), (account, venue, venue_models, venue_started, products, rules))
 BOOST_DESCRIBE_STRUCT(PaperAccount::State, (),
                       (minimum_unit, bars, products, lots, opened, closings, half_spread_ticks, paid_in, fees, fills, keys, orders,
-                       facts))
+                       facts, moves))
+BOOST_DESCRIBE_STRUCT(PaperAccount::Move, (), (at, subscription, quantity))
 BOOST_DESCRIBE_STRUCT(PaperAccount::Known, (), (venue, marks, tops, state, pair))
 
 }  // namespace tally

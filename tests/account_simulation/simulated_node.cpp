@@ -4,9 +4,8 @@
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/programs.hpp"
 #include "messages/stored_codec.hpp"
-#include "node/account/complete_command.hpp"
-#include "node/account/fact_holders.hpp"
-#include "node/account/recorded_fill.hpp"
+#include "node/admission/admit.hpp"
+#include "node/core/command_intake.hpp"
 
 namespace tally::account_simulation {
 
@@ -28,20 +27,9 @@ std::unique_ptr<DeterministicHost> SimulatedNode::make_host() {
 }
 
 bool SimulatedNode::complete(Message& input) {
-  if (const auto* revision = std::get_if<TradeRevisionReported>(&input)) {
-    const std::optional<CorrectFill> correction = correction_of(*revision, journal_, shard());
-    if (correction) input = *correction;
-    return correction.has_value();
-  }
-  if (auto* correction = std::get_if<CorrectFill>(&input)) return complete_correction(*correction, journal_, shard());
-  if (!refusal_of_contract_change(input, journal_, shard()).empty()) return false;
-  complete_command(input, journal_, shard(), universe_.products, names_);
-  if (const auto* report = std::get_if<FactReported>(&input))
-    input = BookFact{IdempotencyKey(report->id.text()), venue_as_operator, report->fact, {}, true};
-  if (auto* fact = std::get_if<BookFact>(&input)) complete_fact(*fact, journal_, shard(), clock_);
-  if (auto* conversion = std::get_if<ConvertCash>(&input))
-    for (const ProductDefined& product : universe_.products)
-      if (!product.currency.empty()) conversion->rate = market_.rate(product.product);
+  AdmissionContext context{&journal_, shard(), clock_, one_cent, universe_.products, &market_, &names_};
+  if (!is_command(input)) return admit_report(input, context);
+  if (admit(input, context)) return false;
   if (std::holds_alternative<SetFeeTerms>(input)) market_.expect_fees();
   return true;
 }
@@ -55,7 +43,6 @@ void SimulatedNode::sequence(Message input) {
 }
 
 void SimulatedNode::submit(Message input) {
-  if (const auto* resumed = std::get_if<EntityResumed>(&input)) resumed_.insert(resumed->entity);
   sequence(std::move(input));
   run_due_inputs();
 }
@@ -96,15 +83,12 @@ void SimulatedNode::restart(bool from_new_snapshot) {
     rows.push_back({core_row(shard()), end, core_version, 0, store_state(host_->core().state())});
     journal_.put_snapshots(shard(), rows);
     rows.pop_back();
-    resumed_.clear();
   }
 
   host_ = make_host();
   host_->recover();
-  // A replay folds all inputs that waited for a resumed entity before its own events, while the host interleaved them. Its
-  // bookkeeping can therefore differ. Its money is still compared with the oracle's.
   for (const Journal::SnapshotRow& row : rows)
-    if (!resumed_.contains(row.entity) && host_->cell(row.entity).state_bytes() != row.state)
+    if (host_->cell(row.entity).state_bytes() != row.state)
       violate("a restart restores every entity", text_of(row.entity), "has another state");
   host_->watch_prices();
   host_->watches().see(market_.marks());

@@ -3,10 +3,9 @@
 #pragma once
 
 #include <memory>
-#include <set>
 
 #include "actors/host/deterministic/deterministic_host.hpp"
-#include "node/account/subscription_names.hpp"
+#include "node/admission/subscription_names.hpp"
 #include "node/core/market_view.hpp"
 #include "persistence/memory_journal.hpp"
 #include "tests/account_simulation/scenario.hpp"
@@ -55,7 +54,6 @@ class SimulatedNode {
   MemoryJournal journal_;
   MarketView market_;
   SubscriptionNames names_;
-  std::set<EntityRef> resumed_;  // since the newest snapshot
   std::unique_ptr<DeterministicHost> host_;
 };
 

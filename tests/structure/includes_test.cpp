@@ -48,7 +48,8 @@ std::string entity_folder(const std::string& path) {
 
 // The folders of node/. Each may include only itself and the folders before it.
 const std::vector<std::string> node_layers{
-    "core", "control", "config", "models", "storage", "users", "venue", "programs", "strategies", "paper", "indicator_tables",
+    "core", "control", "config", "models", "storage", "users", "venue", "programs", "strategies", "admission", "paper",
+    "indicator_tables",
     "marks", "account", "access", "views", "history", "statements", "operations", "feeds", "certificates", "topics", "cluster",
     "answers", "broker", "external"};
 

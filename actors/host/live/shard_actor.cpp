@@ -220,6 +220,7 @@ void ShardActor::sequence(Submit input) {
   input.ticket->sequenced();
   auto entry = std::make_shared<Entry>();
   std::vector<Message> captured;
+  if (options_.readmit) options_.readmit(input.message);
   if (options_.capture) options_.capture(input.message, captured);
   if (options_.rules >= rules_of_reached_prices) watches_.complete(input.message, captured);
   for (Message& fact : captured) entry->events.push_back({{}, 0, std::move(fact)});

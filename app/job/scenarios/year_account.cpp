@@ -4,6 +4,8 @@
 #include "files/time_text.hpp"
 #include "messages/formats.hpp"
 #include "messages/money_text.hpp"
+#include "node/admission/admit.hpp"
+#include "node/core/command_intake.hpp"
 
 namespace tally::scenario {
 
@@ -86,6 +88,9 @@ void YearAccount::submit(Message command) {
   const bool is_fact = std::holds_alternative<BookFact>(command);
   const std::size_t orders = stage_.venue.orders().size();
   const bool converts = std::holds_alternative<ConvertCash>(command);
+  AdmissionContext context{&stage_.journal(), stage_.shard(), stage_.now};
+  if (const auto refused = is_command(command) ? admit(command, context) : std::nullopt)
+    return play_.then("the command is not refused: " + refused->text, false);
   stage_.submit(std::move(command));
   if (converts) stage_.advance(0);  // a conversion's batch forms at a deadline of the same instant
   work_venue();
@@ -97,7 +102,7 @@ void YearAccount::submit(Message command) {
 }
 
 void YearAccount::book(AccountFact fact) {
-  fact.effective_at = stage_.now;
+  fact.effective_at = {};  // now
   submit(BookFact{fresh_key(), OperatorId("ada"), std::move(fact)});
 }
 

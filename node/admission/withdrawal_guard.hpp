@@ -4,8 +4,7 @@
 #include <set>
 #include <string>
 
-#include "messages/message.hpp"
-#include "persistence/journal.hpp"
+#include "node/admission/admit.hpp"
 
 namespace tally {
 
@@ -15,6 +14,7 @@ namespace tally {
 std::string worth_in_doubt(const Journal& journal, Symbol account, const WithdrawFunds& withdrawal, bool prices_known,
                            const std::set<ProductId>& unpriced = {});
 
-std::string unpriced_refusal(ProductId product);
+// The same for a withdrawal, its approval, or a charge of fees. An approval is also told whose prices it needs.
+std::string refusal_by_valuation(Message& command, AdmissionContext& context);
 
 }  // namespace tally

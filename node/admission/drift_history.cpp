@@ -1,9 +1,9 @@
-#include "node/account/drift_history.hpp"
+#include "node/admission/drift_history.hpp"
 
 #include <algorithm>
 #include <map>
 
-#include "node/account/position_trail.hpp"
+#include "node/admission/position_history.hpp"
 
 namespace tally {
 namespace {
@@ -17,7 +17,7 @@ struct RecordedFact {
 // Takes the account's events from the newest to the oldest.
 class DriftTrail {
  public:
-  DriftTrail(std::uint64_t drift, ProductId product) : wanted_(drift), positions_(product) {}
+  DriftTrail(std::uint64_t drift, PositionTrail positions) : wanted_(drift), positions_(std::move(positions)) {}
 
   bool needs(const Entry& entry) const { return wanted_ != 0 || oldest_ - entry.at <= venue_clock_lead_ns; }
 
@@ -26,9 +26,7 @@ class DriftTrail {
     if (const auto* found = std::get_if<DriftDetected>(&event)) note_drift(entry, *found);
   }
 
-  std::vector<DriftPart> parts(const std::vector<DriftHolder>& today) && {
-    std::map<SubscriptionId, Quantity> positions;
-    for (const DriftHolder& holder : today) positions[holder.subscription] = holder.position;
+  std::vector<DriftPart> parts(std::map<SubscriptionId, Quantity> positions) && {
     const std::vector<PositionChange> changes = positions_.changes();
     std::ranges::stable_sort(facts_, std::greater{}, &RecordedFact::when);
     std::vector<DriftPart> all;
@@ -79,15 +77,21 @@ class DriftTrail {
 
 }  // namespace
 
-std::vector<DriftPart> drift_history(const Journal& journal, Symbol account, std::uint64_t drift, ProductId product,
-                                     const std::vector<DriftHolder>& holders) {
-  DriftTrail trail(drift, product);
-  for_each_entry_backwards(journal, account, journal.end(account), [&](const Entry& entry) {
+std::vector<DriftPart> drift_history(AdmissionContext& context, std::uint64_t drift, ProductId product) {
+  LedgerPositions today = ledger_positions(context);
+  DriftTrail trail(drift, PositionTrail(product, std::move(today.drifts)));
+  for_each_entry_backwards(context, [&](const Entry& entry) {
     if (!trail.needs(entry)) return false;
     for (auto event = entry.events.rbegin(); event != entry.events.rend(); ++event) trail.take(entry, event->body);
     return true;
   });
-  return std::move(trail).parts(holders);
+  return std::move(trail).parts(std::move(today.positions[product]));
+}
+
+std::vector<DriftPart> drift_history(const Journal& journal, Symbol account, std::uint64_t drift, ProductId product,
+                                     const std::vector<DriftHolder>&) {
+  AdmissionContext context{&journal, account};
+  return drift_history(context, drift, product);
 }
 
 }  // namespace tally

@@ -1,4 +1,4 @@
-#include "node/account/recorded_fill.hpp"
+#include "node/admission/recorded_fill.hpp"
 
 #include <algorithm>
 

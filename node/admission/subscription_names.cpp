@@ -1,4 +1,4 @@
-#include "node/account/subscription_names.hpp"
+#include "node/admission/subscription_names.hpp"
 
 #include <algorithm>
 

@@ -12,6 +12,8 @@
 
 namespace tally {
 
+struct AdmissionContext;
+
 struct DriftHolder {
   SubscriptionId subscription;
   Quantity position;  // signed
@@ -26,6 +28,7 @@ std::vector<DriftShare> pro_rata(const OpenDrift& drift, const std::vector<Drift
 
 // Each fact of an account's open drift by the holders at its time (drift_history.hpp), ascending by subscription. None if the
 // drift is not open or one of its facts had no holder.
+std::vector<DriftShare> pro_rata(const ResolveDrift& command, AdmissionContext& context);
 std::vector<DriftShare> pro_rata(const Journal& journal, Symbol account, const ResolveDrift& command,
                                  std::span<const ProductDefined> products);
 std::vector<DriftShare> pro_rata(const Journal& journal, Symbol account, std::uint64_t drift,

@@ -2,7 +2,8 @@
 // (position_trail.hpp).
 #pragma once
 
-#include "node/account/pro_rata.hpp"
+#include "node/admission/admit.hpp"
+#include "node/admission/pro_rata.hpp"
 
 namespace tally {
 
@@ -13,8 +14,10 @@ struct DriftPart {
   std::vector<DriftHolder> holders;  // ascending. For a trade's fee, the subscriptions in that trade, with their parts of it
 };
 
-// The parts add up to the drift. Neighbouring facts with the same cause and holders are one part. `holders` are today's, from
-// which the journal is read backwards.
+// The parts add up to the drift. Neighbouring facts with the same cause and holders are one part.
+std::vector<DriftPart> drift_history(AdmissionContext& context, std::uint64_t drift, ProductId product);
+
+// The released form. `holders` is not used, because the journal has today's too.
 std::vector<DriftPart> drift_history(const Journal& journal, Symbol account, std::uint64_t drift, ProductId product,
                                      const std::vector<DriftHolder>& holders);
 

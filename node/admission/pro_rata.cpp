@@ -1,4 +1,4 @@
-#include "node/account/pro_rata.hpp"
+#include "node/admission/pro_rata.hpp"
 
 #include <algorithm>
 #include <map>
@@ -7,9 +7,8 @@
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/netting_book/split.hpp"
 #include "actors/proportion.hpp"
-#include "actors/subscription/subscription.hpp"
 #include "market/boundary/possible.hpp"
-#include "node/account/drift_history.hpp"
+#include "node/admission/drift_history.hpp"
 #include "node/storage/shard_reading.hpp"
 
 namespace tally {
@@ -103,23 +102,19 @@ std::vector<DriftShare> pro_rata(const OpenDrift& drift, const std::vector<Drift
   return shares;
 }
 
-std::vector<DriftShare> pro_rata(const Journal& journal, Symbol account, const ResolveDrift& command,
-                                 std::span<const ProductDefined> products) {
-  ShardReading reading(journal, account);
-  const auto drifts = reading.state<Reconciliation>(account).drifts;
+std::vector<DriftShare> pro_rata(const ResolveDrift& command, AdmissionContext& context) {
+  ShardReading& reading = context.reading();
+  const std::span<const ProductDefined> products = context.products;
+  const auto drifts = reading.state<Reconciliation>(context.account).drifts;
   const auto open = drifts.find(command.drift);
   if (open == drifts.end()) return {};
   const ProductId product = open->second.product;
   const auto configured = std::ranges::find(products, product, &ProductDefined::product);
   const Quantity lot = configured != products.end() ? configured->lot : reading.state<NettingBook>(product.symbol()).lot;
   if (lot <= Quantity{}) return {};
-  std::vector<DriftHolder> today;
-  reading.for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
-    if (state.product == product) today.push_back({SubscriptionId(key), state.position});
-  });
 
   std::map<SubscriptionId, std::pair<Quantity, Money>> sums;
-  for (const DriftPart& part : drift_history(journal, account, command.drift, product, today)) {
+  for (const DriftPart& part : drift_history(context, command.drift, product)) {
     if (part.quantity == Quantity{} && part.amount == Money{}) continue;
     OpenDrift fact = open->second;
     fact.difference = part.quantity;
@@ -138,6 +133,12 @@ std::vector<DriftShare> pro_rata(const Journal& journal, Symbol account, const R
     if (sum.second != Money{}) shares.push_back({subscription, {}, sum.second});
   }
   return shares;
+}
+
+std::vector<DriftShare> pro_rata(const Journal& journal, Symbol account, const ResolveDrift& command,
+                                 std::span<const ProductDefined> products) {
+  AdmissionContext context{.journal = &journal, .account = account, .products = products};
+  return pro_rata(command, context);
 }
 
 std::vector<DriftShare> pro_rata(const Journal& journal, Symbol account, std::uint64_t drift,

@@ -1,15 +1,16 @@
 // The changes of one product's positions, collected by reading the journal backwards. Undoing them gives the holders at a past
 // time.
 //
-// A fill counts by the venue's timestamp, an internal cross by its recorded time, and a split, delivery or settlement by its
-// effective time. If two times are equal, the order in the journal decides. A busted fill never counts.
+// A change counts from the time that actors/accounting/dated_changes.hpp gives it. If two times are equal, the order in the
+// journal decides. A busted fill never counts.
 #pragma once
 
 #include <functional>
 #include <map>
 #include <set>
 
-#include "node/account/pro_rata.hpp"
+#include "actors/accounting/drift_dates.hpp"
+#include "node/admission/pro_rata.hpp"
 
 namespace tally {
 
@@ -25,7 +26,7 @@ struct PositionChange {
 
 class PositionTrail {
  public:
-  explicit PositionTrail(ProductId product) : product_(product) {}
+  explicit PositionTrail(ProductId product, accounting::DriftDates drifts = {}) : product_(product), drifts_(std::move(drifts)) {}
 
   // Takes the account's events from the newest to the oldest.
   void take(const Entry& entry, const Message& event);
@@ -36,12 +37,11 @@ class PositionTrail {
   const std::vector<DriftHolder>* trade(const ExecutionId& execution) const;
 
  private:
-  void take_conversion(const Entry& entry, const PositionsConverted& converted);
-
   ProductId product_;
+  accounting::DriftDates drifts_;
   std::vector<PositionChange> changes_;
   std::map<ExecutionId, std::vector<DriftHolder>> trades_;
-  std::map<std::uint64_t, PositionChange> assigned_;  // by drift, until its detection gives the time
+  std::map<std::uint64_t, PositionChange> assigned_;  // drifts that `drifts_` lacks, until their detection gives the time
   std::set<std::pair<ClientOrderId, ExecutionId>> busted_;
 };
 

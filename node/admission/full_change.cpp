@@ -1,4 +1,4 @@
-#include "node/account/full_change.hpp"
+#include "node/admission/full_change.hpp"
 
 #include "actors/investor/investor.hpp"
 #include "actors/investor/settings.hpp"

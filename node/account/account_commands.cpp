@@ -1,0 +1,99 @@
+// How commands and the venue's reports enter a running account. The rules are in node/admission.
+#include "node/account/account_node.hpp"
+#include "node/account/source_directions.hpp"
+#include "node/account/typo_warnings.hpp"
+#include "node/account/venue_guard.hpp"
+#include "node/admission/admit.hpp"
+#include "node/core/fresh_key.hpp"
+
+namespace tally {
+
+AdmissionContext AccountNode::admission() const {
+  return {.journal = journal_.get(),
+          .account = account(),
+          .now = time_->now(),
+          .minimum_unit = profile_.account.minimum_unit,
+          .products = profile_.products,
+          .market = &market_,
+          .machine = wall_clock(),
+          .format = format_ ? format_() : newest_format,
+          .entry_expiry_ns = profile_.entry_expiry_ns};
+}
+
+void AccountNode::command(Message message, const std::string& producer, Node::Done done) {
+  if (auto* withdrawal = std::get_if<WithdrawFunds>(&message)) {
+    std::lock_guard lock(outlook_mutex_);
+    if (!outlook_.tracks_transfers) withdrawal->by = {};  // keeps the version that older nodes read
+  }
+  AdmissionContext context = admission();
+  context.names = &subscription_names_;
+  context.fetch_prices = [this](const Message& input) { fetch_prices_for(input); };
+  context.venue = [this] {
+    return VenueCondition{link_->tells_prices(), unpriced_products(), venue_guard_->withdrawal_refusal()};
+  };
+  if (auto refused = tally::admit(message, context)) return done(refused_with(refused->code, std::move(refused->text)));
+  note_history_read(message, context);
+  for (std::string& doubt : doubts_about(message, sources_, investors_)) context.notes.push_back(std::move(doubt));
+  if (!context.notes.empty())
+    done = [respond = std::move(done), notes = std::move(context.notes)](Outcome outcome) {
+      outcome.notes.insert(outcome.notes.end(), notes.rbegin(), notes.rend());
+      respond(outcome);
+    };
+  if (auto move = move_before_late_entry(message, *journal_, account())) node_->submit(account(), {*std::move(move)}, producer);
+  std::vector<Message> messages;
+  messages.push_back(std::move(message));
+  node_->submit(account(), std::move(messages), producer, std::move(done));
+}
+
+void AccountNode::fit_to_format(Message& message) const {
+  if (!can_say(message)) tally::fit_to_format(message, admission());
+}
+
+// Every price is validated, so the context is built only if a check needs it.
+boundary::Context AccountNode::ground() const {
+  return {profile_.products, wall_clock(), profile_.account.account,
+          [this](ProductId product) { return admission().boundary_context().last(product); },
+          [this](ProductId product) { return admission().boundary_context().held(product); }};
+}
+
+// If a report is impossible, a reconciliation finds what the venue really holds.
+bool AccountNode::admit(Message& said) {
+  const boundary::Judged judged = boundary::validate(said, ground(), time_->now());
+  for (const boundary::Refusal& refusal : judged.refused) refuse(refusal);
+  if (!judged.goes_on) {
+    if (refusals_.may_ask(wall_clock()))
+      node_->submit(account(), {RequestReconciliation{fresh_key(), "impossible report"}}, name_);
+    return false;
+  }
+  fetch_prices_for(said);
+  if (std::holds_alternative<VenueStateReported>(said)) fit_to_format(said);
+  if (std::holds_alternative<BrokerTermsReported>(said) || std::holds_alternative<PlacementRequested>(said)) return can_say(said);
+  if (std::holds_alternative<TradeRevisionReported>(said)) return admit_revision(said);
+  if (!std::holds_alternative<FactReported>(said)) return true;
+  AdmissionContext context = admission();
+  admit_report(said, context);
+  if (!can_say(said)) return false;  // the next reconciliation finds the difference
+  note_history_read(said, context);
+  return true;
+}
+
+bool AccountNode::admit_revision(Message& said) {
+  const TradeRevisionReported revision = std::get<TradeRevisionReported>(said);
+  const auto alert = [&](std::string_view rule, Severity severity, const std::string& text) {
+    node_->submit(account(), {AlertTriggered{RuleId(rule), severity, std::string(revision.execution.text()), text, time_->now()}},
+                  name_);
+  };
+  AdmissionContext context = admission();
+  if (!admit_report(said, context)) {
+    if (!refusals_.is_first(revision.revision)) return false;
+    alert("FILL_UNKNOWN", Severity::critical, "the venue revised a trade that matches no fill of this account: " + revision.text);
+    node_->submit(account(), {RequestReconciliation{fresh_key(), "the venue revised an unknown trade"}}, name_);
+    return false;
+  }
+  for (const std::string& note : context.notes) alert("CORRECTED_IN_PART", Severity::warning, note);
+  const auto why = boundary::refusal(said, context.boundary_context());  // only the fill names the product
+  if (why) refuse(*why);
+  return !why;
+}
+
+}  // namespace tally
