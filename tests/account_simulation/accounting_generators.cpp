@@ -132,14 +132,20 @@ void pass_time(AccountingWorld& world, Random& random) {
 
 // ---- fees
 
+// The default terms come first. Later ones change them, or give one investor their own.
 void set_fees(AccountingWorld& world, Random& random) {
   const InvestorId manager = FeeChecks::recipient();
-  std::vector<FeeTerms> terms{{FactKind::management_fee, Ratio::parse("0.02"), manager, {}, {}, 0},
-                              {FactKind::performance_fee, Ratio::parse("0.2"), manager, {}, {}, 0}};
+  const InvestorId payer = world.fees().has_terms() && random.chance(50) ? random.one_of(universe().investors) : InvestorId{};
+  const std::array<std::int64_t, 4> periods{0, 1, 1, 3};
+  const std::int64_t months = random.one_of(periods);
+  const Ratio rate = fraction_of(Ratio::whole(1), 1 + random.below(3), 10);
+  std::vector<FeeTerms> terms{{FactKind::management_fee, fraction_of(rate, 1, 10), manager, payer, {}, months},
+                              {FactKind::performance_fee, rate, manager, payer, {}, months}};
   if (random.chance(40))
-    terms.push_back({FactKind::provider_share, Ratio::parse("0.1"), manager, {}, universe().sources.front(), 0});
-  const auto is_requested = [](const auto& one) { return one.second.kind == TransferKind::fee_terms; };
-  if (world.fees().has_terms() || std::ranges::any_of(world.transfers(), is_requested)) terms.front().rate = Ratio::whole(-1);
+    terms.push_back({FactKind::provider_share, Ratio::parse("0.1"), manager, payer, universe().sources.front(), months});
+  if (random.chance(10)) terms.front().rate = Ratio::whole(-1);
+  world.deliver_reports();
+  world.show_all_prices();
   world.command(SetFeeTerms{world.next_key(), some_operator(random), terms});
 }
 
@@ -284,7 +290,7 @@ std::vector<AccountingGenerator> all() {
       {"flatten", 1, {}, flatten},
       {"price move", 5, {}, move_prices},
       {"time passes", 12, {}, pass_time},
-      {"set fees", 2, {"SetFeeTerms"}, set_fees},
+      {"set fees", 3, {"SetFeeTerms"}, set_fees},
       {"charge fees", 4, {"ChargeFees"}, charge_fees},
       {"set the transfer policy", 2, {"SetTransferPolicy"}, set_transfer_policy},
       {"announce a deposit", 2, {"AnnounceDeposit"}, announce_deposit},

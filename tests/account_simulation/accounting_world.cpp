@@ -9,6 +9,7 @@
 #include "actors/risk_authority/risk_authority.hpp"
 #include "messages/formats.hpp"
 #include "tests/account_simulation/generators.hpp"
+#include "tests/account_simulation/report_checks.hpp"
 
 namespace tally::account_simulation {
 AccountingWorld::AccountingWorld(const Scenario& scenario, HistoryLog& log)
@@ -77,6 +78,8 @@ void AccountingWorld::finish() {
   oracle_.check_commissions();
   views_.check_ledger_export();
   views_.check_period_statements();
+  check_reports(node_.journal(), oracle_, broker_);
+  if (scenario_.seed % 8 == 1) check_history_index(node_.journal(), oracle_);
   log_.coverage.count("exports checked");
 }
 
@@ -173,7 +176,7 @@ void AccountingWorld::advance(std::int64_t ns) {
       now_ = std::max(now_, next);
       action();
     } else {
-      fees_.end_day();
+      fees_.end_day(midnight);
       run_deadlines(next, true);
     }
   }

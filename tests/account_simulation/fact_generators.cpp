@@ -74,6 +74,7 @@ void post_amount(AccountingWorld& world, Random& random) {
   fact.effective_at = world.now();
   fact.broker_amount = fraction_of(some_amount(random, 30), fact.kind == FactKind::interest ? 1 : -1, 1);
   if (fact.product.empty() && random.chance(50)) fact.period_from = std::max(accounting_start, world.now() + -9 * ns_per_day);
+  if (fact.kind == FactKind::borrow_fee) fact.period_from = world.now() + -ns_per_day;  // late histories have longer periods
   if (fact.kind == FactKind::account_charge && random.chance(30)) fact.investor = world.oracle().investors().begin()->first;
   world.broker().book(fact.product, {}, *fact.broker_amount);
   world.book(fact, random.chance(50));

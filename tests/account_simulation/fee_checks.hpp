@@ -10,15 +10,21 @@ class FeeChecks {
   explicit FeeChecks(const AccountingOracle& oracle) : oracle_(oracle) {}
 
   static InvestorId recipient() { return InvestorId("manager"); }
-  bool has_terms() const { return has_terms_; }
+  bool has_terms() const { return !terms_.empty(); }
 
   // Call before the oracle takes the event.
   void take(const Message& event);
-  void end_day();
+  void end_day(Time midnight);
   // Call after ChargeFees has ended the period of every investor.
   void check_charges();
 
  private:
+  struct Terms {
+    long double performance_rate = 0;
+    long double management_rate = 0;
+    std::int64_t months = 0;
+    bool operator==(const Terms&) const = default;
+  };
   struct Payer {
     long double high_water_mark = 0;
     long double performance_booked = 0;   // by all rows so far
@@ -28,17 +34,22 @@ class FeeChecks {
     long double management_charged = 0;
     long double largest_day = 0;  // of the management fee
     int roundings = 1;
+    std::optional<long double> closing_gain{};  // at `month_end_`, while that day's own accruals may still arrive
   };
 
   long double gross_equity(InvestorId investor, const Payer& payer) const;
   long double performance_accrued(InvestorId investor, const Payer& payer) const;
   void take_flow(const InvestorLedgerUpdated& flow);
+  void take_terms(const FeeTermsSet& set);
+  void take_rows(const CashAttributed& cash);
+  Terms terms_of(InvestorId investor) const;
+  void end_month(InvestorId investor, Payer& payer) const;
+  void check_charge(InvestorId investor, Payer& payer) const;
 
   const AccountingOracle& oracle_;
   std::map<InvestorId, Payer> payers_;
-  long double performance_rate_ = 0;
-  long double management_rate_ = 0;
-  bool has_terms_ = false;
+  std::map<InvestorId, Terms> terms_;  // the empty name has the default
+  Time month_end_;
 };
 
 }  // namespace tally::account_simulation

@@ -1,0 +1,30 @@
+#include "tests/account_simulation/late_history.hpp"
+
+#include "tests/catch.hpp"
+#include "tests/simulation/seeds.hpp"
+
+using namespace tally;
+using namespace tally::account_simulation;
+
+TEST_CASE("Late equals on time: each investor ends with the same equity in whatever order news is booked") {
+  constexpr std::uint64_t seeds = 24;
+  const std::uint64_t only = simulation::number_from("TALLY_SEED", 0);
+  const std::uint64_t first = only != 0 ? only : simulation::number_from("TALLY_SIMULATION_FIRST", 1);
+  const std::uint64_t count = only != 0 ? 1 : simulation::number_from("TALLY_SIMULATION_SEEDS", seeds);
+  Coverage coverage;
+  for (std::uint64_t seed = first; seed < first + count; ++seed) {
+    HistoryLog log(only != 0 ? LogDetail::money : LogDetail::none);
+    try {
+      check_late_equals_on_time(seed, log);
+    } catch (const Violation& violation) {
+      FAIL_CHECK(log.text << violation.invariant << ": " << violation.detail << ". Repeat with TALLY_SEED=" << seed);
+    }
+    coverage.add(log.coverage);
+  }
+  if (count < seeds) return;
+  for (const char* situation : {"restated dividend", "restated interest", "restated borrow_fee", "restated account_charge",
+                                "PositionsConverted", "fill busted", "liquidation", "EntityStopped"}) {
+    INFO(situation);
+    CHECK(coverage.of(situation) >= 3);
+  }
+}
