@@ -29,8 +29,8 @@ import type { Transport } from "./transport.js";
 const marketsAgeMsMax = 60_000;
 /** Binance and Bybit refuse a request whose timestamp is more than a second ahead. */
 const clockOffsetMsMax = 1000;
-/** The limit of a buy that stands in for a market order, relative to the ask. */
-const marketableLimitRatio = "1.01";
+/** The limit of an order that stands in for a market order, relative to the ask or the bid. */
+const marketableLimitRatio = { buy: "1.01", sell: "0.99" };
 const hedgeModeText = "the account is in hedge mode. Switch it to one-way mode at the exchange";
 
 export class CcxtAdapter implements Adapter {
@@ -83,7 +83,8 @@ export class CcxtAdapter implements Adapter {
   place(order: NewOrder): Promise<string> {
     const send = async () => {
       this.validate(order);
-      const atLimit = this.dialect.form.buysAtLimit && order.type === "market" && order.side === "buy";
+      const { buysAtLimit, sellsAtLimit } = this.dialect.form;
+      const atLimit = order.type === "market" && (order.side === "buy" ? buysAtLimit : sellsAtLimit);
       return required(await this.dialect.createOrder(atLimit ? await this.marketableLimit(order) : order), "order id");
     };
     return this.transport.run(send, { urgent: true, order });
@@ -274,17 +275,18 @@ export class CcxtAdapter implements Adapter {
 
   /** An amount of money could buy more than the order's quantity. This order never does. */
   private async marketableLimit(order: NewOrder): Promise<NewOrder> {
-    const { ask, price } = await fetchQuote(this.dialect, order.symbol);
+    const { bid, ask, price } = await fetchQuote(this.dialect, order.symbol);
     const { tick } = this.dialect.rules(this.requireMarket(order.symbol));
     return {
       ...order,
       type: "limit",
       time_in_force: "ioc",
-      limit_price: round(multiply(ask ?? price, marketableLimitRatio), tick),
+      limit_price: round(multiply((order.side === "buy" ? ask : bid) ?? price, marketableLimitRatio[order.side]), tick),
     };
   }
 
   private async lookUp({ symbol, client_id, order_id }: OrderReference, since: number): Promise<Order | null> {
+    if (client_id) this.dialect.clientIds.toExchange(client_id); // so that the lists recognize it
     const found = order_id
       ? await this.dialect.orderById(symbol, order_id, since)
       : await this.dialect.orderByClientId(symbol, required(client_id, "client id"), since);

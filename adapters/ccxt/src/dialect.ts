@@ -15,6 +15,7 @@ import {
   type Position,
   type TimeInForce,
 } from "../../kit/protocol.js";
+import { ClientIds } from "./client_ids.js";
 import { dayMs, halvedIfFull, type Listing } from "./paging.js";
 import { optional, toFill, toFunding, toPosition } from "./translate.js";
 import { isError } from "./transport.js";
@@ -30,6 +31,8 @@ export interface OrderForm {
   clientIdPrefix: string;
   /** A market buy would be sized in money, so an IOC limit order takes its place. */
   buysAtLimit: boolean;
+  /** A market sell needs a price, so the same applies to it. */
+  sellsAtLimit?: boolean;
 }
 
 interface Features {
@@ -58,6 +61,7 @@ export class Dialect {
   readonly certainErrors?: RegExp;
   /** Refusals of an order that arrived after its deadline. */
   readonly lateErrors?: RegExp;
+  readonly clientIds: ClientIds;
 
   constructor(
     readonly exchange: ccxt.Exchange,
@@ -66,6 +70,7 @@ export class Dialect {
     readonly form: OrderForm = { clientIdPrefix: "", buysAtLimit: false },
   ) {
     exchange.options.defaultType = perpetual ? "swap" : "spot";
+    this.clientIds = new ClientIds(exchange.id, perpetual);
   }
 
   configure(): void {}
@@ -106,12 +111,13 @@ export class Dialect {
   /** The client id as the host wrote it. */
   clientIdOf({ clientOrderId }: ccxt.Order): string | undefined {
     const prefix = this.form.clientIdPrefix;
-    return (clientOrderId?.startsWith(prefix) ? clientOrderId.slice(prefix.length) : clientOrderId) || undefined;
+    const id = clientOrderId?.startsWith(prefix) ? clientOrderId.slice(prefix.length) : clientOrderId;
+    return id ? this.clientIds.fromExchange(id) : undefined;
   }
 
   orderParams(order: NewOrder): Record<string, unknown> {
     return {
-      clientOrderId: order.client_id,
+      [this.clientIds.parameter]: this.clientIds.toExchange(order.client_id),
       ...(order.limit_price && order.time_in_force !== "gtc" && { timeInForce: order.time_in_force.toUpperCase() }),
       ...(this.perpetual && order.reduce_only && { reduceOnly: true }),
     };

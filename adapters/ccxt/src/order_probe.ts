@@ -11,6 +11,16 @@ const clientId = "LTPROBEORDER0001";
 const quantity = "7319";
 const price = "4283";
 
+/** Placeholders for the options that a class fetches at its login. */
+const loginOptions: Record<string, object> = {
+  bullish: { tradingAccountId: "1" },
+  grvt: { userMainAccountId: "1", accountId: "1" },
+  paradex: {
+    systemConfig: { starknet_chain_id: "1" },
+    paradexAccount: { address: "0x1", publicKey: "0x1", privateKey: "0x1" },
+  },
+};
+
 /** A request's path and its scalar parameters, at any depth. */
 type Fields = [name: string, value: string][];
 
@@ -39,11 +49,11 @@ function sampleMarket(perpetual: boolean) {
     option: false,
     ...(perpetual && contract),
     active: true,
-    precision: { amount: "1", price: "1" },
-    // Phemex's class needs the scales, and Binance's the order types.
+    precision: { amount: "1", price: "1", base: "1" },
+    // Phemex's class needs the scales, Binance's the order types, and GRVT's the hash.
     valueScale: 0,
     priceScale: 0,
-    info: { orderTypes: ["MARKET", "LIMIT"] },
+    info: { orderTypes: ["MARKET", "LIMIT"], instrument_hash: "0x1" },
   };
 }
 
@@ -54,14 +64,14 @@ function requestBuilder(dialect: Dialect): (terms: Partial<NewOrder>) => Promise
   let built: Fields | undefined;
   for (const [name, needed] of Object.entries(exchange.requiredCredentials))
     if (needed) Object.assign(exchange, { [name]: "1".repeat(name === "walletAddress" ? 40 : 64) });
+  Object.assign(exchange.options, loginOptions[exchange.id]);
   exchange.marketsLoading = Promise.resolve(exchange.setMarkets([market]));
   exchange.accounts = [{ id: "1", type: market.type, code: undefined, info: {} }];
   // A class may first query the account's mode. It gets an empty response.
   exchange.fetch = async () => ({});
   exchange.sign = (path, _api, _method, params) => {
     const fields = flatten({ path, params }, "");
-    if (fieldWith(fields, quantity) || fields.some(([, value]) => value.includes(clientId)))
-      built ??= fields.filter((field) => isUnderstood(exchange, field));
+    if (fieldWith(fields, quantity)) built ??= fields.filter((field) => isUnderstood(exchange, field));
     return { url: "", method: "", headers: {}, body: "" };
   };
   const transport = new Transport(dialect);
@@ -97,27 +107,31 @@ function isUnderstood(exchange: Exchange, [name, value]: Fields[number]): boolea
   }
 }
 
-function clientIdPrefix(request: Fields): string {
-  const field = request.find(([, value]) => value.endsWith(clientId));
+function clientIdPrefix(request: Fields, id: string): string {
+  const field = request.find(([, value]) => value.endsWith(id));
   if (!field) throw new Error("client order ids");
-  return field[1].slice(0, -clientId.length);
+  return field[1].slice(0, -id.length);
 }
 
 /** Throws an error whose message names the feature that the class lacks. */
 export async function probeOrders(dialect: Dialect): Promise<OrderForm> {
   const build = requestBuilder(dialect);
-  const sell = await build({ side: "sell" });
-  const prefix = clientIdPrefix(sell);
-  const quantityField = fieldWith(sell, quantity);
-  if (!quantityField) throw new Error("a market sell for an exact quantity");
+  const id = dialect.clientIds.toExchange(clientId);
+  const buildIoc = async (side: NewOrder["side"]) => {
+    if (!dialect.timeInForce().includes("ioc")) return undefined;
+    const request = await build({ side, type: "limit", limit_price: price, time_in_force: "ioc" });
+    return fieldWith(request, price) && request.some(([, value]) => /ioc|immediate/i.test(value)) ? request : undefined;
+  };
+  let sellsAtLimit = false;
+  const sell = await build({ side: "sell" }).catch(async (error) => {
+    sellsAtLimit = true;
+    return (await buildIoc("sell")) ?? Promise.reject(error);
+  });
+  const form = { clientIdPrefix: clientIdPrefix(sell, id), sellsAtLimit };
   // In any other field, the number would be an amount of money.
-  const isExact = (buy: Fields) => fieldWith(buy, quantity) === quantityField && clientIdPrefix(buy) === prefix;
-  if (!dialect.marketBuyTakesCost() && (await build({}).then(isExact, () => false)))
-    return { clientIdPrefix: prefix, buysAtLimit: false };
-  if (dialect.timeInForce().includes("ioc")) {
-    const buy = await build({ type: "limit", limit_price: price, time_in_force: "ioc" });
-    if (isExact(buy) && fieldWith(buy, price) && buy.some(([, value]) => /ioc|immediate/i.test(value)))
-      return { clientIdPrefix: prefix, buysAtLimit: true };
-  }
+  const isExact = (buy?: Fields) =>
+    buy && fieldWith(buy, quantity) === fieldWith(sell, quantity) && clientIdPrefix(buy, id) === form.clientIdPrefix;
+  if (!dialect.marketBuyTakesCost() && (await build({}).then(isExact, () => false))) return { ...form, buysAtLimit: false };
+  if (isExact(await buildIoc("buy"))) return { ...form, buysAtLimit: true };
   throw new Error("a market or IOC buy for an exact quantity");
 }

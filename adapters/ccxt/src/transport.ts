@@ -61,7 +61,8 @@ export class Transport {
       const costMs = Number(exchange.calculateRateLimiterCost(api, method, path, params, config)) * (exchange.rateLimit ?? 0);
       call.budget = api[0] === "public" ? this.publicBudget : this.budget;
       if (!call.urgent) await call.budget.spend(costMs);
-      call.sideQuery = call.order && method === "GET" && !JSON.stringify(params).includes(call.order.client_id);
+      call.sideQuery =
+        call.order && method === "GET" && !JSON.stringify(params).includes(dialect.clientIds.toExchange(call.order.client_id));
       // The parameters of a batch endpoint are an array, and must stay one.
       const request = () => this.send(call, (more) => send(path, api, method, more ? { ...params, ...more } : params, config));
       if (!dialect.orderedNonces || api[0] !== "private") return request();

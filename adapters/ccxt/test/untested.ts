@@ -6,8 +6,12 @@ import type { NewOrder } from "../../kit/protocol.js";
 import { createAdapter } from "../src/create.js";
 import { ago, fails, has, hourMs, newOrder, perpetual, setupOf, spot } from "./rig.js";
 
+const credentials = new Proxy({}, { get: () => "placeholder" });
 const create = (exchange: string, symbol = spot) =>
-  createAdapter(setupOf({ symbols: [symbol], settings: { exchange, allowUntested: "true", rateLimitMs: "0" } }), () => {});
+  createAdapter(
+    setupOf({ symbols: [symbol], credentials, settings: { exchange, allowUntested: "true", rateLimitMs: "0" } }),
+    () => {},
+  );
 
 async function connect(context: TestContext, id: string, accepted: object) {
   const adapter = await create(id);
@@ -36,7 +40,7 @@ async function connect(context: TestContext, id: string, accepted: object) {
   });
   await adapter.connect({});
   const place = (terms: Partial<NewOrder> = {}) => adapter.place(newOrder({ client_id: "ORDER1", symbol: spot, ...terms }));
-  return { adapter, place, sent, responses, ticker };
+  return { adapter, place, sent, responses, ticker, type };
 }
 
 const limit = "40400.3";
@@ -102,12 +106,37 @@ test("gate: a buy whose price cannot be fetched is not in doubt, and a sell need
   await place({ side: "sell" });
 });
 
+test("cryptocom: the client id is sent in the exchange's own parameter", async (context) => {
+  const { place, sent } = await connect(context, "cryptocom", { result: { order_id: "1" } });
+  await place({ side: "sell" });
+  assert.match(JSON.stringify(sent), /"client_oid":"ORDER1"/);
+});
+
+test("hyperliquid: a market sell is an IOC order below the price, and a new process finds it by its hash", async (context) => {
+  const restarted = await create("hyperliquid");
+  const { adapter, place, type } = await connect(context, "hyperliquid", {});
+  const created = context.mock.method(type, "createOrder", async () => ({ id: "1" }));
+  await place({ side: "sell" });
+  const [, kind, side, amount, price, params] = created.mock.calls[0]?.arguments ?? [];
+  assert.deepEqual([kind, side, amount, price], ["limit", "sell", "0.04", "39590.1"]);
+  const { clientOrderId, timeInForce } = params as Record<string, string>;
+  assert.match(`${timeInForce} ${clientOrderId}`, /^IOC 0x[0-9a-f]{32}$/);
+  const row = { id: "1", clientOrderId, symbol: spot, side, amount, filled: "0", status: "open", info: {} };
+  context.mock.method(type, "fetchOpenOrders", async () => [row]);
+  has((await adapter.openOrders())[0], { client_id: "ORDER1" });
+  await restarted.connect({});
+  has(await restarted.order({ symbol: spot, client_id: "ORDER1", since: ago(hourMs) }), { order_id: "1" });
+});
+
+test("exchanges that need a login or a numeric client id to build an order are accepted", async () => {
+  for (const id of ["backpack", "grvt", "htx", "hyperliquid", "paradex"]) await assert.doesNotReject(create(id, perpetual));
+  for (const id of ["bullish", "ndax"]) await assert.doesNotReject(create(id));
+});
+
 for (const [id, symbol, reason, lack] of [
-  ["cryptocom", spot, "drops the client id", "client order ids"],
   ["bitflyer", spot, "only passes the client id on as an unknown parameter", "client order ids"],
-  ["htx", perpetual, "takes only numeric client ids", "client order ids"],
   ["coinmate", spot, "sends a buy's quantity as money", "a market or IOC buy for an exact quantity"],
-  ["hyperliquid", spot, "builds no market order", "a market sell.*require price"],
+  ["extended", perpetual, "builds no market order", "a market sell.*requires a price"],
 ] as const)
   test(`${id} ${symbol} is refused by name, because its class ${reason}`, () =>
     fails(create(id, symbol), "unsupported", new RegExp(`^${id} cannot be traded safely.*lacks ${lack}`)));
