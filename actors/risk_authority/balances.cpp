@@ -5,6 +5,7 @@
 #include "actors/capital.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
+#include "actors/risk_authority/trading_day.hpp"
 
 namespace tally {
 namespace risk_balances {
@@ -37,6 +38,7 @@ void deliver(RiskState& state, const PositionsConverted& converted) {
 void remember_split(RiskState& state, const PositionsConverted& split) {
   std::erase_if(state.splits, [&](const RecentSplit& earlier) { return earlier.product == split.product; });
   state.splits.push_back({split.product, split.effective_at, split.new_shares, split.old_shares});
+  convert_overnight_position(state, state.splits.back());
 }
 
 // If a split is booked after prices of the new shares were seen, the equity was wrong meanwhile. Correcting it is no loss.
@@ -96,10 +98,14 @@ void RiskAuthority::evolve(State& state, const PositionsConverted& converted) {
       cash += row.cash + row.residual;
     }
     if (is_split && !is_late) product.mark = price_after_split(product.mark, converted.new_shares, converted.old_shares);
+    // On a clock of bars, an order that is still open has seen no trading since its price. Its renewal is no staler than it.
+    if (is_split && !is_late && state.rules >= 7 && !state.previous_day && !product.reservations.empty())
+      product.closure = {product.mark_at, std::max(product.closure.opens_at, converted.effective_at)};
     if (converted.kind == FactKind::spin_off && !is_late && converted.mark != Price{}) product.mark = converted.mark;
   });
   add_cash(state, converted.currency, cash);
   if (!converted.into.empty()) deliver(state, converted);
+  if (converted.kind == FactKind::spin_off && state.previous_day) state.previous_day->positions.erase(converted.product);
   if (is_split) remember_split(state, converted);
   if (is_split && is_late) forget_false_equity(state, converted, before);
   ++state.conversions;

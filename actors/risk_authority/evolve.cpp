@@ -8,6 +8,7 @@
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/pending_entries.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
+#include "actors/risk_authority/trading_day.hpp"
 #include "actors/risk_authority/scopes.hpp"
 
 namespace tally {
@@ -34,9 +35,7 @@ void raise_peak_if_flat(RiskState& state) {
 // The day's first known moment: losses of the day count from what the account was worth before it.
 void open_day(RiskState& state, Time at) {
   const std::int64_t day = at.ns / ns_per_day;
-  if (day <= state.day) return;
-  state.day = day;
-  state.day_start = equity(state);
+  if (day > state.day) start_trading_day(state, day);
 }
 
 // Prices that are at most so much younger are those of the day's beginning.
@@ -49,8 +48,7 @@ void begin_day(RiskState& state, Time at) {
   // A loss at the day's last prices must halt first. The next mark or batch then opens the day at the same equity.
   const bool halted = state.halts.contains(RuleId("DAILY_LOSS_EXCEEDED"));
   if (state.rules >= 6 && state.day == at.ns / ns_per_day - 1 && !halted && daily_loss_exceeded(state)) return;
-  state.day = std::max(state.day, at.ns / ns_per_day);
-  state.day_start = equity(state);
+  start_trading_day(state, std::max(state.day, at.ns / ns_per_day));
   raise_peak(state);
 }
 
@@ -223,13 +221,22 @@ void RiskAuthority::evolve(State& state, const MarkCaptured& captured) {
   state.marked_at = std::max(state.marked_at, captured.at);
   const ProductRisk& product =
       change_product(state, captured.product, [&](ProductRisk& marked) { mark(marked, captured.price, captured.at); });
+  take_late_close(state, captured.product, captured.price, captured.at);
   if (captured.rate && !product.currency.empty()) set_rate(state, product.currency, captured.rate->price, captured.rate->at);
   if (product.is_pair()) set_rate(state, product.base_currency, captured.price, captured.at);
   raise_peak_if_flat(state);
 }
 
-void RiskAuthority::evolve(State& state, const ClosingMarksRecorded&) {
+void RiskAuthority::evolve(State& state, const ClosingMarksRecorded& closing) {
   if (!state.previous_day) state.previous_day.emplace();
+  for (const ClosingMark& close : closing.marks) {
+    const auto held = state.previous_day->positions.find(close.product);
+    if (held == state.previous_day->positions.end() || close.at <= held->second.mark_at) continue;
+    const auto split = std::ranges::find(state.splits, close.product, &RecentSplit::product);
+    const bool in_old_shares = split != state.splits.end() && close.at <= split->effective_at;
+    const Price price = in_old_shares ? price_after_split(close.price, split->new_shares, split->old_shares) : close.price;
+    evolve(state, MarkCaptured{close.product, price, {}, close.at, {}});
+  }
 }
 
 void RiskAuthority::evolve(State& state, const NettingBatchFormed& batch) {
@@ -241,6 +248,7 @@ void RiskAuthority::evolve(State& state, const NettingBatchFormed& batch) {
     if (!product.assigned.empty()) place_assigned(product, batch.rows);
     drop_older(product, batch.batch);
   });
+  take_late_close(state, batch.batch.product, batch.mark, batch.mark_at);
   raise_peak(state);
 }
 
@@ -417,6 +425,7 @@ void RiskAuthority::evolve(State& state, const TradingHalted& halted) {
     state.halts[halted.rule] = halt;
   else
     state.scoped_halts[halted.scope] = halt;
+  if (state.previous_day && halted.rule.text() == "DAILY_LOSS_EXCEEDED") state.previous_day->loss_max.reset();
   ++state.halt_count;
   state.rearm_pending = false;
 }

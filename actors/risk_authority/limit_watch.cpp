@@ -5,6 +5,7 @@
 #include "actors/capital.hpp"
 #include "actors/risk_authority/legacy_wording.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
+#include "actors/risk_authority/trading_day.hpp"
 
 namespace tally {
 namespace {
@@ -55,11 +56,15 @@ std::vector<Violation> violations_of(const RiskState& state) {
          worded(state.rules, legacy::drawdown_halt,
                 "Equity fell by {} from its peak of {}, above the drawdown limit of {} times the peak. Entries are halted.",
                 drawdown(state), state.peak, *state.limits.drawdown_max)});
-  if (daily_loss_exceeded(state) && !state.halts.contains(daily_loss_rule))
-    all.push_back({daily_loss_rule.text(), true, daily_loss(state), *state.limits.daily_loss_max,
-                   worded(state.rules, legacy::daily_loss_halt,
-                          "Equity fell by {} within one UTC day, above the daily loss limit of {}. Entries are halted.",
-                          daily_loss(state), *state.limits.daily_loss_max)});
+  const bool by_late_close = previous_day_loss_exceeded(state);
+  if ((by_late_close || daily_loss_exceeded(state)) && !state.halts.contains(daily_loss_rule)) {
+    const Money loss = by_late_close ? state.previous_day->loss : daily_loss(state);
+    const Money limit = by_late_close ? *state.previous_day->loss_max : *state.limits.daily_loss_max;
+    all.push_back(
+        {daily_loss_rule.text(), true, loss, limit,
+         worded(state.rules, legacy::daily_loss_halt,
+                "Equity fell by {} within one UTC day, above the daily loss limit of {}. Entries are halted.", loss, limit)});
+  }
   if (state.rules < 2 || state.totals.open == 0) return all;
   // The exposure counts pending orders, too, so it is no less than what is held: the products are walked only where it may be
   // true.

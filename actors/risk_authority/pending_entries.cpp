@@ -69,7 +69,9 @@ void RiskAuthority::evolve(State& state, const EntriesCancelled& cancelled) {
 }
 
 void RiskAuthority::evolve(State& state, const SignalReceived& signal) {
-  if (signal.window) note_retries(state, signal.product, signal.window->until);
+  if (!signal.window) return;
+  note_retries(state, signal.product, signal.window->until);
+  if (!state.previous_day) state.previous_day.emplace();  // only the live clock has windows
 }
 
 void RiskAuthority::evolve(State& state, const EntryDeferred& deferred) {

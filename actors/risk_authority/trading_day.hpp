@@ -1,0 +1,21 @@
+// The UTC days over which the daily loss is measured.
+//
+// On the live clock, a day's last bar arrives after that day has ended. Its move still belongs to that day, as in a backtest. It
+// corrects the current day's first equity, and halts entries if it takes its own day's loss beyond the limit.
+#pragma once
+
+#include "actors/risk_authority/state.hpp"
+
+namespace tally {
+
+// Measures the loss of `day` from the present equity.
+void start_trading_day(RiskState& state, std::int64_t day);
+
+// Does nothing unless the price is from before the current day, and newer than the one that the day began with.
+void take_late_close(RiskState& state, ProductId product, Price price, Time at);
+
+void convert_overnight_position(RiskState& state, const RecentSplit& split);
+
+bool previous_day_loss_exceeded(const RiskState& state);
+
+}  // namespace tally
