@@ -1,5 +1,6 @@
 #include "actors/netting_book/commission.hpp"
 
+#include "actors/cash_rounding.hpp"
 #include "actors/proportion.hpp"
 
 namespace tally::netting {
@@ -12,20 +13,40 @@ Money part_of_fee(Money fee, Money part, Money whole) {
   return fee < Money{} ? -size : size;
 }
 
+// The rounding of one fill, which is handed out in proportion to notional. The shares add up exactly.
+class FillRounding {
+ public:
+  FillRounding(const Batch& batch, Price price, Quantity quantity)
+      : cost_(notional(price, quantity, batch.multiplier)), total_(cash_rounding_of(cost_, batch.cash_rounding)) {}
+
+  Money total() const { return total_; }
+
+  Money take_share(Money traded) {
+    if (total_ == Money{}) return {};
+    const Money before = part_of_fee(total_, taken_, abs(cost_));
+    taken_ += traded;
+    return part_of_fee(total_, taken_, abs(cost_)) - before;
+  }
+
+ private:
+  Money cost_, total_, taken_;
+};
+
 }  // namespace
 
 void record_costs(Batch& batch, const FillSplit& split) {
   if (batch.rules < 6 || batch.members.size() == 1) return;
   batch.costs.resize(batch.members.size());
+  FillRounding rounding(batch, split.price, split.quantity);
   std::size_t place = 0;
   for (const SplitRow& row : split.rows) {  // both ascend by intent
     while (batch.members.at(place).wish.intent != row.intent) ++place;
     const Money traded = abs(row.cash + row.residual + row.fee);
     batch.costs[place].notional += traded;
-    batch.costs[place].fee += row.fee;
+    batch.costs[place].fee += row.fee - rounding.take_share(traded);
     batch.cost.notional += traded;
   }
-  batch.cost.fee += split.fee;
+  batch.cost.fee += split.fee - rounding.total();
   batch.paid_in_asset = batch.paid_in_asset || split.fee_quantity != Quantity{};
 }
 
@@ -34,15 +55,18 @@ bool reallocate_commission(const Batch& batch, const OrderFilled& fill, std::spa
   if (batch.cost.notional == Money{} || fill.kept != Quantity{} || !batch.kept.empty()) return false;
   if (batch.paid_in_asset || fill.fee_quantity != Quantity{}) return false;
   const auto traded = [&](Quantity quantity) { return abs(notional(fill.last_price, quantity, batch.multiplier)); };
-  const FilledCost order{batch.cost.notional + traded(fill.last_quantity), batch.cost.fee + fill.fee};
-  if (abs(fill.fee - part_of_fee(order.fee, traded(fill.last_quantity), order.notional)) <= proportional_within) return false;
+  FillRounding rounding(batch, fill.last_price, fill.change());
+  const Money commission = fill.fee - rounding.total();
+  const FilledCost order{batch.cost.notional + traded(fill.last_quantity), batch.cost.fee + commission};
+  if (abs(commission - part_of_fee(order.fee, traded(fill.last_quantity), order.notional)) <= proportional_within) return false;
 
   // Differences of running shares add up to the whole exactly.
   FilledCost before;
   for (std::size_t i = 0; i < lots.size(); ++i) {
-    before.notional += batch.costs[i].notional + traded(quantity_of(lots[i], batch.lot));
+    const Money own = traded(quantity_of(lots[i], batch.lot));
+    before.notional += batch.costs[i].notional + own;
     const Money running = part_of_fee(order.fee, before.notional, order.notional);
-    fees[i] = running - before.fee - batch.costs[i].fee;
+    fees[i] = running - before.fee - batch.costs[i].fee + rounding.take_share(own);
     before.fee = running;
   }
   return true;

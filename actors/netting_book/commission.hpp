@@ -3,6 +3,8 @@
 // A minimum or a cap belongs to the order, not to its first fill. If a fill's fee is out of proportion to the earlier ones, the
 // order's cumulative fee is allocated by cumulative notional. A member's fee for the fill is the change of its allocation. That
 // may be negative, and the member may have no part in the fill.
+//
+// A fill's fee also includes the broker's rounding of its notional. That is no commission, and stays with the fill's owners.
 #pragma once
 
 #include "actors/netting_book/batch.hpp"

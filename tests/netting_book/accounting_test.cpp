@@ -118,3 +118,17 @@ TEST_CASE("Nothing is opened in a settled product") {
   book.give({book.wish("ann", "0", "1")});
   CHECK(book.give({book.approved_now(book.batch(1))}) == Lines{"returned BTC-USD#1 PRODUCT_ENDED ann#1=1"});
 }
+
+TEST_CASE("The rounding of a fill stays with its owners, while a minimum commission is shared") {
+  const bool has_commission = GENERATE(false, true);
+  Book book = Book::ready();
+  book.rules = newest_rules;
+  book.give({BrokerTermsReported{.cash_rounding = one_cent}, book.wish("ann", "0", "1"), book.wish("bob", "0", "1")});
+  book.give({book.approved_now(book.batch(1))});
+  const SplitRow first = allocate(book, "1", "30.004", has_commission ? "0.996" : "-0.004").rows.at(0);
+  Money first_paid = first.fee, second_paid;
+  for (const SplitRow& row : allocate(book, "1", "120.016", "0.004").rows)
+    (row.intent == first.intent ? first_paid : second_paid) += row.fee;
+  CHECK(first_paid == money(has_commission ? "0.196" : "-0.004"));
+  CHECK(second_paid == money(has_commission ? "0.804" : "0.004"));
+}
