@@ -25,6 +25,7 @@ const EntryObstacle* temporary_obstacle(const RuleId& rule, std::string_view rea
       {order_obstacle::broker_unavailable, reconciliation, 300, "the broker is unavailable"},
       {order_obstacle::not_at_venue, nothing, 300, "the order did not reach the broker"},
       {order_obstacle::rate_limited, nothing, 60, "the broker's rate limit is reached"},
+      {split_code, nothing, 60, "the broker cancelled the order for a stock split"},
       {exit_open_code, nothing, 3'600, "an exit, a conversion or a withdrawal is under way"},
   });
   const RuleId of_order = order_obstacle::of(rule, reason);

@@ -23,6 +23,11 @@ struct EntryObstacle {
 // A retry was due while the subscription had an open exit, conversion or withdrawal.
 inline constexpr std::string_view exit_open_code = "EXIT_OPEN";
 
+// The broker cancelled the entry's order for a stock split.
+inline constexpr std::string_view split_code = "STOCK_SPLIT";
+// The rule of an intent whose order was cancelled. It is no obstacle.
+inline constexpr std::string_view order_cancelled_code = "ORDER_CANCELED";
+
 // An exit that meets such an obstacle shares the entries' timer. It never expires, and its deferral names no signal.
 inline bool is_for_exit(const EntryDeferred& deferred) { return deferred.signal.empty(); }
 

@@ -4,7 +4,8 @@
 // cash already suffice. Each entry gets the smaller of group equity / slots and free cash / entries. Capital is allotted only at
 // a deadline, because its input carries the current prices of all products.
 //
-// A holiday extends the wait. An exit in a product whose prices have ended keeps its slot, but delays no entry.
+// A holiday extends the wait. An exit in a product whose prices have ended keeps its slot, but delays no entry. If all slots
+// are kept that way, the requests wait until a fact frees one.
 #include <algorithm>
 
 #include "actors/investor/checks.hpp"
@@ -99,10 +100,21 @@ Time exit_wait_end(const Investor::State& state, const Investor::Group& group, P
   return moment.now >= current && priced->second <= *group.window_end ? reopens_by : current;
 }
 
-AlertTriggered unfilled_exit_alert(GroupId name, ProductId product, const Moment& moment) {
+// Whether every slot is held by an exit whose product has had no price since the requests were made.
+bool has_only_ended_slots(const Investor::State& state, const Investor::Group& group, const GroupSurvey& survey) {
+  const auto has_ended = [&](ProductId product) {
+    const auto priced = state.priced_at.find(product);
+    return priced == state.priced_at.end() || priced->second <= *group.window_end;
+  };
+  return group.timing.exit_wait_ms >= GroupTiming{}.exit_wait_ms && survey.slots_in_use >= group.slots &&
+         std::ranges::count_if(survey.exiting, has_ended) >= survey.slots_in_use;
+}
+
+AlertTriggered unfilled_exit_alert(GroupId name, ProductId product, bool entries_wait, const Moment& moment) {
   return {RuleId("GROUP_EXIT_UNFILLED"), Severity::critical, std::string(moment.self.text()),
           "the exit from " + std::string(product.text()) + " is not filled, so the entries of group " + std::string(name.text()) +
-              " go on without its slot and cash. If the product no longer trades, book its merger or delisting with `tally fact`",
+              (entries_wait ? " wait for" : " go on without") +
+              " its slot and cash. If the product no longer trades, book its merger or delisting with `tally fact`",
           moment.now};
 }
 
@@ -149,7 +161,11 @@ void Investor::decide(const State& state, const DeadlineReached& deadline, const
     Time wait_end = moment.now;
     for (const ProductId product : survey.exiting) wait_end = std::max(wait_end, exit_wait_end(state, group, product, moment));
     if (moment.now < wait_end) return out(group_deadline(*name, wait_end, moment));
-    if (moment.rules >= 7 && group.timing.exit_wait_ms > 0) out(unfilled_exit_alert(*name, survey.exiting.front(), moment));
+    if (moment.rules >= 7 && group.timing.exit_wait_ms > 0) {
+      const bool entries_wait = has_only_ended_slots(state, group, survey);
+      out(unfilled_exit_alert(*name, survey.exiting.front(), entries_wait, moment));
+      if (entries_wait) return;
+    }
   }
   assign_slots(state, *name, entries, survey.usable, moment, out);
 }

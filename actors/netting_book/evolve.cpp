@@ -5,6 +5,7 @@
 #include "actors/netting_book/commission.hpp"
 #include "actors/netting_book/departure.hpp"
 #include "actors/netting_book/entry.hpp"
+#include "market/market_data/market_hours.hpp"
 #include "messages/fixed_divisor.hpp"
 
 namespace tally {
@@ -12,6 +13,9 @@ namespace {
 
 using State = NettingBook::State;
 using Lane = NettingBook::Lane;
+
+// An entry that is created at its expiry still gets the batch that forms right after its netting window.
+constexpr std::int64_t batch_forming_ns_max = 5 * ns_per_s;
 
 Lane& lane_of(State& state, BatchKind kind) { return kind == BatchKind::shared ? state.shared : state.withdrawals; }
 
@@ -136,6 +140,12 @@ std::uint32_t place_of_entry(State& state, const EntryTerms& entry) {
   return static_cast<std::uint32_t>(place + 1);
 }
 
+// Whether a withdrawal may cancel the order, so that its exits and the other members are sent again. That must cost the others
+// nothing, so a limit order keeps its place in the queue. The entry is one that could be pending, or that waits for the open.
+bool may_replace_order(const State& state, const Batch& batch, const Member& withdrawn, Time now) {
+  return !batch.patient && (withdrawn.expires_at != Time{} || is_closed(state.closure, now));
+}
+
 // What stands against the order and was not crossed waits for the next batch.
 void put_other_side_back(State& state, Batch& batch, Side side) {
   const Side other = side == Side::buy ? Side::sell : Side::buy;
@@ -174,15 +184,22 @@ void NettingBook::evolve(State& state, const IntentCreated& created) {
   member.wish = {created.intent, created.investor, created.source, created.close, created.open};
   member.entry = entry;
   member.report_end = created.report_end;
+  if (created.expires_at != Time{})
+    member.expires_at = created.expires_at + (state.netting_window_ms * ns_per_ms + batch_forming_ns_max);
 }
 
 void NettingBook::evolve(State& state, const IntentCancelRequested& asked) {
   for (Lane* lane : {&state.shared, &state.withdrawals})
     for (Member& member : lane->waiting)
       if (member.wish.intent == asked.intent) member.cancel_asked = true;
-  for (Batch& batch : state.open)
-    if (const std::size_t place = place_of(batch, asked.intent); place < batch.members.size())
-      batch.members[place].cancel_asked = true;
+  for (Batch& batch : state.open) {
+    const std::size_t place = place_of(batch, asked.intent);
+    if (place == batch.members.size()) continue;
+    Member& member = batch.members[place];
+    member.cancel_asked = true;
+    if (asked.withdrawal_at && may_replace_order(state, batch, member, *asked.withdrawal_at))
+      batch.some_stopped = member.stopped = true;
+  }
 }
 
 void NettingBook::evolve(State& state, const DeadlineReached& reached) {
@@ -269,6 +286,7 @@ void NettingBook::evolve(State& state, const NettingBatchFormed& formed) {
   batch.lot = state.lot;
   batch.multiplier = multiplier_of(formed);
   batch.minimum_unit = state.minimum_unit;
+  batch.cash_rounding = state.cash_rounding;
   batch.formed_at = formed.formed_at;
   for (const BatchRow& row : formed.rows) batch.sources.insert(row.source);
   batch.members = taken_by(formed, lane.waiting);
@@ -349,6 +367,7 @@ void NettingBook::evolve(State& state, const IntentsReturned& returned) {
 }
 
 void NettingBook::evolve(State& state, const DeadlineSet& set) {
+  if (set.name == entry_expiry_deadline) state.expiry_check_at = set.at;
   if (set.name == window_deadline(state.windows + 1)) {
     state.window = Window{++state.windows, false};
     return;

@@ -26,6 +26,7 @@ namespace rule {
 const RuleId order_canceled("ORDER_CANCELED");
 const RuleId order_expired("ORDER_EXPIRED");
 const RuleId late_fill("LATE_FILL");
+const RuleId entry_expired("ENTRY_EXPIRED");
 const RuleId set_aside("SET_ASIDE");
 const RuleId contract_left("CONTRACT_LEFT");
 const RuleId product_converted("PRODUCT_CONVERTED");
@@ -97,6 +98,24 @@ void give_back_stale(const State& state, const Moment& moment, Returns& back) {
        waiting_openings(state.shared, [](const Member&) { return true; }));
 }
 
+bool has_expired(const Member& member, const Moment& moment) { return member.expires_at != Time{} && member.expires_at <= moment.now; }
+
+void give_back_expired(const State& state, const Moment& moment, Returns& back) {
+  auto expired = waiting_openings(state.shared, [&](const Member& member) { return has_expired(member, moment); });
+  if (expired.empty()) return;
+  back(no_batch(moment, BatchKind::shared), rule::entry_expired, "the entry expired before it could be ordered", std::move(expired));
+}
+
+// One deadline serves all entries that wait behind an open batch.
+void await_expiry(const State& state, const Moment& moment, Output& out) {
+  std::optional<Time> first;
+  for (const Member& member : state.shared.waiting)
+    if (member.wish.open != Quantity{} && member.expires_at > moment.now)
+      first = std::min(first.value_or(member.expires_at), member.expires_at);
+  if (first && (state.expiry_check_at <= moment.now || *first < state.expiry_check_at))
+    out(DeadlineSet{{NettingBook::kind, moment.self}, entry_expiry_deadline, *first});
+}
+
 // The legs of a wish, cut to whole lots: what closes comes first.
 BatchRow cut_to_lots(const BatchRow& wish, Quantity lot) {
   const Quantity whole = quantity_of(whole_lots(wish.close + wish.open, lot), lot);
@@ -129,9 +148,9 @@ std::vector<Member> take_waiting(const State& state, BatchKind kind, const Momen
       below.push_back({member.wish.intent, member.wanted()});
   };
   for (const Member& member : lane_of(state, kind).waiting) {
-    if (!waited(moment) || member.wish.open == Quantity{}) {
+    if ((!waited(moment) && !has_expired(member, moment)) || member.wish.open == Quantity{}) {
       take(member);
-    } else if (member.wish.close != Quantity{}) {  // what it opens is given back as stale in this decision
+    } else if (member.wish.close != Quantity{}) {  // what it opens is given back in this decision
       Member closing = member;
       closing.wish.open = {};
       take(closing);
@@ -435,6 +454,8 @@ void NettingBook::conclude(const State& state, const Moment& moment, Out<Events>
   form_withdrawals(state, moment, back, out);
   if (state.shared.waiting.empty()) return;
   if (waited(moment) || (batch && unjudged(*batch, moment))) give_back_stale(state, moment, back);
+  else give_back_expired(state, moment, back);
+  if (!free) await_expiry(state, moment, out);
   const bool gathered = waited(moment) || forms_at_once(state) || (state.window && state.window->over);
   if (gathered && free) return form_shared(state, moment, back, out);
   if (!gathered && !state.window) open_window(state, moment, out);

@@ -102,6 +102,7 @@ using namespace wishes;
 Subscription::State Subscription::shown(State state) {
   state.answered = state.answered.shown();
   state.taken = state.taken.counted();
+  state.rejection.clear();
   return state;
 }
 
@@ -179,7 +180,7 @@ void Subscription::decide(const State& state, const WithdrawalRequested& request
     out(CapitalReleased{request.key, request.investor, SubscriptionId(moment.self), {}, true, moment.now});
     return;
   }
-  if (works(state)) return supersede_intent(state, moment, out);
+  if (works(state)) return withdraw_intent(state, moment, out);
   continue_withdrawal(state, moment, out);
 }
 

@@ -106,6 +106,7 @@ void emit_entry(const State& state, IntentCreated intent, const Sized& sized, co
   if (sized.rule.empty()) {
     intent.stop_loss_ratio = state.heard->stop_loss_ratio.value_or(Ratio::whole(1));
     intent.entry = state.entry;
+    intent.expires_at = expiry_in_book(state, moment);
   }
   const IntentId id = intent.intent;
   out(std::move(intent));

@@ -40,6 +40,7 @@ void trade(State& state, const LotFill& fill, std::optional<Ratio> stop_loss_rat
   state.realized += take(state.lots, fill);
   state.multiplier = fill.multiplier;
   state.flat_retries = 0;
+  state.rejection.clear();
   wishes::note_position(state, before, stop_loss_ratio);
   if (state.pending && sign(held(state)) == state.heard->direction.value && abs(state.position) >= abs(state.pending->target))
     state.pending.reset();  // a late fill completed it
@@ -100,6 +101,13 @@ void settle(State& state, const SplitRow& row, const std::string& currency, cons
   state.buffer += add_cash(state, currency, row.cash, row.residual);
   state.fees += row.fee;
   if (fill.quantity != Quantity{}) trade(state, fill, latest ? state.intent->stop_loss_ratio : std::nullopt);
+}
+
+// The book puts its own codes before the broker's text.
+std::string broker_rejection(const IntentReleased& released) {
+  constexpr std::string_view code = "VENUE_REJECTED: ";
+  const std::size_t at = released.reason.find(code);
+  return at == std::string::npos ? std::string() : released.reason.substr(at + code.size());
 }
 
 // Holds it flat as a signal would, but on a person's instruction.
@@ -165,6 +173,8 @@ void Subscription::evolve(State& state, const SignalReceived& signal) {
                       signal.mark_source, signal.mark_at,   signal.received_at};
   state.heard->while_inactive = !state.terms.active;
   state.heard->expires_at = expires_at;
+  state.heard->has_window = signal.window.has_value();
+  state.rejection.clear();
   state.heard->arrived_expired = expires_at && signal.received_at > *expires_at;
   state.flat_retries = 0;
   if (outstanding(state) != Quantity{}) state.intent->newer_signal = true;
@@ -280,8 +290,12 @@ void Subscription::evolve(State& state, const IntentReleased& released) {
   if (wishes::is_conversion(state, released.intent)) return;
   const bool unsized = released.quantity == Quantity{};
   if (unsized) state.pending.reset();
-  if (unsized || (wishes::opens(*state.intent) && state.heard && sign(state.intent->open) == state.heard->direction.value))
+  state.rejection = broker_rejection(released);
+  const bool is_entry = wishes::opens(*state.intent) && state.heard && sign(state.intent->open) == state.heard->direction.value;
+  if (is_entry && state.intent->withdrawn) state.missed = MissedEntry{rules::withdrawal, rules::withdrawal_text};
+  else if (unsized || is_entry)
     state.missed = MissedEntry{released.rule, unsized ? released.reason : "", released.intent.number};
+  if (is_entry) wishes::note_released_entry(state, released);
   state.intent->released += released.quantity;
   if (state.stage != Stage::none && !needs_entry(state, state.heard->direction)) state.stage = Stage::none;
   if (!given_back::is_dust(released.rule) || state.intent->close == Quantity{}) return;
@@ -289,7 +303,10 @@ void Subscription::evolve(State& state, const IntentReleased& released) {
   state.stop_loss_ratio.reset();
 }
 
-void Subscription::evolve(State& state, const IntentCancelRequested&) { state.intent->cancelling = true; }
+void Subscription::evolve(State& state, const IntentCancelRequested& request) {
+  state.intent->cancelling = true;
+  state.intent->withdrawn = request.withdrawal_at.has_value();
+}
 
 void Subscription::evolve(State& state, const CapitalReleased& released) {
   state.cash -= released.amount;

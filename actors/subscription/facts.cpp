@@ -91,10 +91,7 @@ void Subscription::evolve(State& state, const PositionsConverted& event, Row row
   if (event.ended) wishes::end_product(state);
   if (wishes::works(state)) wishes::note_conversion(*state.intent, event);
   wishes::convert_prices(state, event);
-  if (state.pending && event.kind == FactKind::split) {
-    state.pending->target = Quantity::from_units(state.pending->target.units() * event.new_shares / event.old_shares);
-    state.heard->split_size = abs(state.pending->target);
-  }
+  if (event.kind == FactKind::split) wishes::convert_waiting_entry(state, event);
   const LotConversion conversion = convert_lots(state.lots, event, mine, state.multiplier);
   if (state.dust == state.position) state.dust = state.dust == Quantity{} ? Quantity{} : mine.after;
   state.position = mine.after;
@@ -147,6 +144,7 @@ void Subscription::decide(const State& state, const LotsReceived&, const Moment&
 
 void Subscription::decide(const State& state, const PositionsConverted& event, const Moment& moment, Out<Events>& out) {
   if (event.kind == FactKind::split && event.product == state.product) wishes::exit_rest_after_split(state, moment, out);
+  if (event.kind == FactKind::split && event.product == state.product) wishes::renew_entry_after_split(state, moment, out);
   for (const LotDelivery& delivery : state.deliveries) out(LotsTransferred{delivery.subscription, delivery.sequence, delivery});
   wishes::after_fact(state, moment, out);
 }

@@ -43,6 +43,9 @@ void retry_entry(const State& state, const Moment& moment, Outlet& out) {
   emit_entry(state, std::move(intent), sized, moment, out);
 }
 
+// follow_up() reports it.
+void note_cancellation(State& state, const RuleId& rule) { state.cancelled = {{{}, state.product, state.heard->key, rule}}; }
+
 }  // namespace
 
 void expire_entry(const State& state, const RuleId& obstacle, const Moment& moment, Outlet& out) {
@@ -68,8 +71,21 @@ bool defer_entry(const State& state, const RuleId& rule, std::string_view reason
 void defer_released_entry(const State& state, const RuleId& rule, std::string_view reason, const Moment& moment, Outlet& out) {
   const Subscription::Intent& intent = *state.intent;
   if (!opens(intent) || intent.cancelling || !state.heard || sign(intent.open) != state.heard->direction.value) return;
+  if (rule == rules::entry_expired && !intent.newer_signal) return expire_entry(state, {}, moment, out);
   const Quantity rest = intent.new_shares == 0 ? outstanding(state) : rest_after_conversion(state);
   defer_entry(state, rule, reason, state.position + rest, moment, out);
+}
+
+// A renewed order and a group's entry after a holiday are created after the signal's expiry.
+Time expiry_in_book(const State& state, const Moment& moment) {
+  return state.heard->has_window ? std::max(state.heard->expires_at.value_or(moment.now), moment.now) : Time{};
+}
+
+void withdraw_intent(const State& state, const Moment& moment, Outlet& out) {
+  const Subscription::Intent& intent = *state.intent;
+  if (moment.rules < 7 || !opens(intent) || intent.withdrawn || (intent.cancelling && !state.heard->has_window))
+    return supersede_intent(state, moment, out);
+  out(IntentCancelRequested{intent_id(moment, intent.number), state.product, moment.now});
 }
 
 bool resume_after_exit(const State& state, const Moment& moment, Outlet& out) {
@@ -80,6 +96,7 @@ bool resume_after_exit(const State& state, const Moment& moment, Outlet& out) {
 }
 
 void end_pending_entry(State& state, const RuleId& rule, std::string reason) {
+  if (state.pending || state.rolled_expiry) note_cancellation(state, rule);
   if (state.pending || state.rolled_expiry) state.missed = Subscription::MissedEntry{rule, std::move(reason)};
   if (state.rolled_expiry) state.rolling = false;
   if (state.heard) state.heard->expires_at.reset();
@@ -91,6 +108,32 @@ void roll_pending_entry(State& state) {
   if (!state.pending) return;
   if (sign(held(state)) != state.heard->direction.value) state.rolled_expiry = state.heard->expires_at;
   state.pending.reset();
+}
+
+void note_released_entry(State& state, const IntentReleased& released) {
+  const bool by_broker = released.rule.text() == order_cancelled_code && !state.intent->cancelling;
+  if (by_broker && state.heard->has_window) state.heard->split_size = abs(state.position + outstanding(state));
+}
+
+void convert_waiting_entry(State& state, const PositionsConverted& split) {
+  const auto convert = [&](Quantity& size) { size = Quantity::from_units(size.units() * split.new_shares / split.old_shares); };
+  if (state.pending) {
+    convert(state.pending->target);
+    state.heard->split_size = abs(state.pending->target);
+  } else if (state.heard) {
+    convert(state.heard->split_size);
+  }
+}
+
+void renew_entry_after_split(const State& state, const Moment& moment, Outlet& out) {
+  if (state.pending || !state.missed || state.missed->rule.text() != order_cancelled_code) return;
+  const Subscription::Heard& signal = *state.heard;
+  const bool has_entered = sign(state.position + outstanding(state)) == signal.direction.value && !unwanted(state);
+  if (signal.split_size == Quantity{} || has_entered || state.stage != Subscription::Stage::none ||
+      signal.expires_at <= moment.now)
+    return;
+  const Quantity target = signal.direction.value > 0 ? signal.split_size : -signal.split_size;
+  defer_entry(state, RuleId(split_code), {}, target, moment, out);
 }
 
 }  // namespace wishes
@@ -109,7 +152,12 @@ void Subscription::decide(const State& state, const EntriesDue& due, const Momen
   if (state.flat_retries > 0) retry_exit(state, moment, out);
 }
 
-void Subscription::decide(const State&, const EntriesCancelled&, const Moment&, Out<Events>&) {}
+// A halt reaches the book directly. follow_up() frees the slot.
+void Subscription::decide(const State& state, const EntriesCancelled& cancelled, const Moment& moment, Out<Events>& out) {
+  using namespace wishes;
+  if (cancelled.rule == rules::withdrawal && works(state) && opens(*state.intent) && state.heard->has_window)
+    withdraw_intent(state, moment, out);
+}
 
 // A staged entry starts again from its first step, which follow_up() takes.
 void Subscription::evolve(State& state, const EntriesDue& due) {
@@ -138,12 +186,16 @@ void Subscription::evolve(State& state, const EntryExpired& expired) {
   state.heard->expires_at.reset();
   if (const EntryObstacle* obstacle = temporary_obstacle(expired.obstacle))
     state.missed = MissedEntry{rules::entry_expired, "the entry expired. Last obstacle: " + std::string(obstacle->text)};
+  else if (state.missed && state.missed->rule == rules::entry_expired && state.missed->reason.empty())
+    state.missed->reason = "the entry expired while it waited for another order in the product";
 }
 
 void Subscription::evolve(State& state, const EntriesCancelled& cancelled) {
   const char* reason = cancelled.rule == rules::withdrawal ? rules::withdrawal_text
                                                            : "a halt, a flatten or a switched-off strategy cancelled the entry";
   if (state.stage != Stage::none || wishes::works(state)) state.missed = MissedEntry{cancelled.rule, reason};
+  if (state.stage != Stage::none) wishes::note_cancellation(state, cancelled.rule);
+  if (wishes::works(state) && state.heard && state.heard->has_window && !held_flat(state)) state.intent->newer_signal = false;
   state.stage = Stage::none;
   wishes::end_pending_entry(state, cancelled.rule, reason);
 }

@@ -39,6 +39,7 @@ void retry_flat_later(const State& state, const RuleId& why, std::string_view re
   const bool open_is_reported = obstacle && why.text() == "NOT_TRADING";
   const Time at = moment.now + (open_is_reported ? obstacle->delay_ns(state.flat_retries) : flat_retry_ns(state.flat_retries));
   if (obstacle && obstacle->awaits != EntryObstacle::Awaits::price) return defer_exit(state, RuleId(obstacle->code), at, moment, out);
+  if (moment.rules >= 7 && why.text() == order_cancelled_code) return defer_exit(state, why, at, moment, out);  // nobody goes first
   out(DeadlineSet{{Subscription::kind, moment.self}, flat_retry_name(state), at});
 }
 
@@ -94,6 +95,7 @@ void ask_again(const State& state, Money released, const Moment& moment, Outlet&
   if (intent.open != Quantity{}) {
     intent.stop_loss_ratio = state.intent->stop_loss_ratio;
     intent.entry = state.entry;
+    intent.expires_at = expiry_in_book(state, moment);
   }
   if (intent.close != Quantity{} || intent.open != Quantity{}) out(std::move(intent));
 }
@@ -179,6 +181,8 @@ void after_intent(const State& state, const RuleId& why, std::string_view text, 
   // Before its first signal a subscription does not know the lot size, so the book has to tell it that nothing can be sold.
   const bool unsellable =
       given_back::is_dust(why) || (moment.rules >= 6 && why == rules::below_min_lot && state.lot == Quantity{});
+  if (state.pending && over.new_shares != 0 && !state.withdrawal && unwanted(state))  // both parts of the reversal share one order
+    return defer_exit(state, RuleId(split_code), moment.now, moment, out);
   if (!unsellable && closable(state, held(state)) && (held_flat(state) || (turns && unwanted(state)))) {
     const bool refused = by_market && over.open == Quantity{} && over.filled == Quantity{} && !over.cancelling;
     const IntentReason reason = !held_flat(state)                 ? IntentReason::signal

@@ -84,6 +84,11 @@ void report_slot(const State& state, const Moment& moment, Outlet& out) {
 
 void Subscription::follow_up(const State& state, const Moment& moment, Out<Events>& out) {
   using namespace wishes;
+  if (!state.cancelled.empty()) {
+    PendingEntryCancelled cancelled = state.cancelled.front();
+    cancelled.subscription = SubscriptionId(moment.self);
+    return out(cancelled);
+  }
   if (state.pending && resume_after_exit(state, moment, out)) return;
   if (state.stage == Stage::none && !stages_entries(state)) return;
   if (!works(state) && !converting(state) && !state.withdrawal && !state.pending) {

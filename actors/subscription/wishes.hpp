@@ -62,11 +62,19 @@ bool defer_entry(const State& state, const RuleId& rule, std::string_view reason
 // The same for the open intent, whose entry is released in this decision.
 void defer_released_entry(const State& state, const RuleId& rule, std::string_view reason, const Moment& moment, Outlet& out);
 void expire_entry(const State& state, const RuleId& obstacle, const Moment& moment, Outlet& out);
+// The time at which the book returns an entry that is created now, if it is still waiting for a batch; ns 0: never.
+Time expiry_in_book(const State& state, const Moment& moment);
+// supersede_intent() for an immediate withdrawal. The book may then cancel an order that also exits, or that others share.
+void withdraw_intent(const State& state, const Moment& moment, Outlet& out);
 // Requests a retry at once if the pending entry waited for an exit that is over. Returns whether it did.
 bool resume_after_exit(const State& state, const Moment& moment, Outlet& out);
 // Folds. After end_pending_entry(), an attempt that is under way is not repeated either.
 void end_pending_entry(State& state, const RuleId& rule, std::string reason);
 void roll_pending_entry(State& state);
+void note_released_entry(State& state, const IntentReleased& released);
+void convert_waiting_entry(State& state, const PositionsConverted& split);
+// A broker cancels open orders for a split, and often reports that first. The split then makes such an entry pending.
+void renew_entry_after_split(const State& state, const Moment& moment, Outlet& out);
 
 // ---- conversions (conversion.cpp) ----
 inline ScopedKey conversion_key(const IdempotencyKey& key) { return {Symbol("convert"), key}; }

@@ -206,7 +206,7 @@ Keyed<GroupRow> listed_groups(QueryContext& query) {
 Keyed<PositionMismatch> listed_mismatches(QueryContext& query) {
   Keyed<PositionMismatch> rows;
   const auto only = query.investor();
-  for (const PositionMismatch& row : position_mismatches(query.account.states()))
+  for (const PositionMismatch& row : position_mismatches(query.account.states(), sees_everything(query.who)))
     if (passes(only, row.investor)) rows.emplace_back(row.subscription.text(), row);
   return rows;
 }

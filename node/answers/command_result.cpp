@@ -184,6 +184,25 @@ bool exit_outlives_denied_entry(const CommandAnswer& answer) {
   return std::ranges::any_of(denied, [&](const BatchId& batch) { return approved.contains(batch); });
 }
 
+// Pending entries, and the open entry orders that a withdrawal takes back.
+void add_cancelled_entries(const CommandAnswer& answer, std::vector<std::string>& remarks) {
+  constexpr std::size_t listed_max = 8;
+  std::size_t count = 0;
+  const auto add = [&](const char* action, SubscriptionId subscription, ProductId product) {
+    if (++count <= listed_max)
+      remarks.push_back(action + std::string(subscription.text()) + " in " + std::string(product.text()));
+  };
+  for (const EntryPtr& entry : answer.cascade)
+    for (const Event& event : entry->events) {
+      if (const auto* pending = std::get_if<PendingEntryCancelled>(&event.body))
+        add("cancelled the pending entry of ", pending->subscription, pending->product);
+      if (const auto* open = std::get_if<IntentCancelRequested>(&event.body); open && open->withdrawal_at)
+        add("asked to cancel the unfilled entry of ", open->intent.subscription, open->product);
+    }
+  if (count > listed_max)
+    remarks.push_back("and " + std::to_string(count - listed_max) + " more entries. See tally subscription mismatches");
+}
+
 }  // namespace
 
 std::vector<std::string> remarks_on(const CommandAnswer& answer) {
@@ -241,6 +260,7 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
                       " requested, only the equity is paid. Repeat the command with the same key to see the result");
   for (const DenialsOfRule& denied : denials.by_rule())
     if (!commands.contains(denied.rule)) remarks.push_back("denied " + text_of(denied));
+  add_cancelled_entries(answer, remarks);
   if (any_event(answer.cascade, is_a<EntryDeferred>))
     remarks.emplace_back("the trade is pending and will be retried. See tally subscription mismatches");
   if (exit_outlives_denied_entry(answer))

@@ -51,7 +51,7 @@ void explain_mismatch(const Subscription::State& state, PositionMismatch& row) {
 
 }  // namespace
 
-std::vector<PositionMismatch> position_mismatches(ShardReading& reading) {
+std::vector<PositionMismatch> position_mismatches(ShardReading& reading, bool quotes_broker) {
   const SourceDirections sources(reading);
   std::vector<PositionMismatch> rows;
   reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
@@ -61,6 +61,8 @@ std::vector<PositionMismatch> position_mismatches(ShardReading& reading) {
     if (!state.pending && (sign(held(state)) == direction.value || (remainder && direction.value == 0))) return;
     rows.push_back({SubscriptionId(name), state.investor, state.source, product, direction, state.position});
     explain_mismatch(state, rows.back());
+    if (quotes_broker && !state.rejection.empty() && outstanding(state) == Quantity{})
+      rows.back().reason += ". The last order was rejected: " + state.rejection;
   });
   return rows;
 }

@@ -25,8 +25,9 @@ struct PositionMismatch {
 BOOST_DESCRIBE_STRUCT(PositionMismatch, (),
                       (subscription, investor, source, product, source_direction, position, status, rule, reason, expires_at))
 
-// Ascending by subscription. A partly filled entry is listed only while its rest is pending.
-std::vector<PositionMismatch> position_mismatches(ShardReading& reading);
+// Ascending by subscription. A partly filled entry is listed only while its rest is pending. Do not quote the broker to an
+// investor, because a rejection may show the account's totals.
+std::vector<PositionMismatch> position_mismatches(ShardReading& reading, bool quotes_broker = true);
 
 // {"mismatches": [...]}
 boost::json::object mismatches_json(const std::vector<PositionMismatch>& mismatches);

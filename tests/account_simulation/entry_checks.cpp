@@ -43,6 +43,8 @@ void EntryChecks::take(const Message& event, Time at) {
   if (const auto* cross = std::get_if<InternalNettingSettled>(&event))
     for (const SplitRow& row : cross->rows) reduce(row.intent, row.quantity);
 
+  if (const auto* cancelled = std::get_if<PendingEntryCancelled>(&event))
+    followers_.at(cancelled->subscription).ended.insert(cancelled->signal);
   if (const auto* expired = std::get_if<EntryExpired>(&event)) unalerted_.emplace(expired->product.text());
   if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule.text() == "ENTRY_EXPIRED")
     unalerted_.erase(alert->subject);

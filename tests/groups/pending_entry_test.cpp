@@ -49,6 +49,19 @@ struct EntryAccount : MultiProductAccount {
   void add_group() {
     submit(AddGroup{key(), GroupId("g"), ann, source, {ProductId("B"), ProductId("C")}, Money::whole(10'000), 1, terms()});
   }
+  void add_bob(const char* of_source) {
+    const InvestorId bob("bob");
+    submit(DepositFunds{key(), bob, Money::whole(5'000)});
+    submit(AddSubscription{key(), SubscriptionId("bob"), bob, SignalSourceId(of_source), ProductId("A"), Money::whole(5'000),
+                           terms()});
+  }
+  void split_in_two() {
+    AccountFact split{FactKind::split, rig.now, ProductId("A")};
+    split.new_shares = 2;
+    split.old_shares = 1;
+    REQUIRE(book(split).empty());
+    price("A", "50");
+  }
   ClientOrderId take_order() {
     const OrderCommanded order = rig.last<OrderCommanded>();
     std::erase_if(rig.to_venue, [](const Message& effect) { return std::holds_alternative<OrderCommanded>(effect); });
@@ -402,4 +415,73 @@ TEST_CASE("If a split is booked while the exit is open, and the exit fills in ol
   account.rig.advance(ns_per_ms);
   account.fill(order, Quantity::whole(100));
   CHECK(account.rig.last<IntentCreated>().close == Quantity::whole(-300));
+}
+
+TEST_CASE("An immediate withdrawal takes its entry out of a queued reversal, and the others keep theirs") {
+  const char* amount = GENERATE("10", "25000");
+  EntryAccount account;
+  account.add_bob("source");
+  account.submit(account.timed("A", 1));
+  account.unfilled = {"A"};
+  account.submit(account.timed("A", -1));
+  account.withdraw(amount, true);
+  account.unfilled.clear();
+  account.wait_seconds(60);
+  CHECK(account.position("A") == "0");
+  CHECK(account.position("bob") == "-50");
+  CHECK(account.paid() == amount);
+  CHECK(account.of("A").missed->rule.text() == "WITHDRAWAL");
+  account.check_books();
+}
+
+TEST_CASE("An entry that waits behind another order expires, and its exit goes on") {
+  const bool expires = GENERATE(false, true);
+  EntryAccount account;
+  account.add_bob("other");
+  account.submit(account.timed("A", 1));
+  account.unfilled = {"A"};
+  account.submit(SendSignal{account.key(), SignalSourceId("other"), ProductId("A"), {1}, {}});
+  account.submit(account.timed("A", -1, 20));
+  account.wait_seconds(expires ? 30 : 19);
+  CHECK(account.alerts("ENTRY_EXPIRED") == (expires ? 1 : 0));
+  account.unfilled.clear();
+  account.settle();
+  CHECK(account.position("A") == (expires ? "0" : "-100"));
+  account.check_books();
+}
+
+TEST_CASE("An entry whose order the broker cancels is renewed only if a split follows") {
+  const bool reverses = GENERATE(false, true);
+  const bool splits = GENERATE(false, true);
+  const bool halts = GENERATE(false, true);
+  CAPTURE(reverses, splits, halts);
+  EntryAccount account;
+  if (reverses) account.submit(account.timed("A", -1));
+  account.unfilled = {"A"};
+  account.submit(account.timed("A", 1));
+  account.submit(account.rig.venue.cancel(account.rig.last<OrderCommanded>().order, account.rig.now));
+  if (halts) account.halt_and_resume({});
+  if (splits) account.split_in_two();
+  account.unfilled.clear();
+  account.wait_seconds(2);
+  CHECK(account.position("A") == (splits && !halts ? "200" : "0"));
+  account.check_books();
+}
+
+TEST_CASE("A group whose only slot holds a product without prices goes on when the delisting is booked") {
+  EntryAccount account;
+  account.add_group();
+  account.signal("B", 1);
+  account.wait_seconds(2);
+  account.unfilled = {"B"};
+  account.rig.market.erase(ProductId("B"));
+  account.signal("B", 0);
+  account.signal("C", 1);
+  for (int day = 0; day < 13; ++day) account.wait_seconds(86'400);
+  CHECK(account.alerts("GROUP_EXIT_UNFILLED") == 1);
+  AccountFact delisting{FactKind::delisting, account.rig.now, ProductId("B")};
+  delisting.price = Price::whole(80);
+  REQUIRE(account.book(delisting).empty());
+  account.wait_seconds(2);
+  CHECK(account.position("g.C") == "80");
 }

@@ -51,6 +51,15 @@ class PendingEntries(ProgramTest):
         self.play(12)
         self.assertEqual(self.mismatches(), [])
 
+    def test_a_command_reports_the_pending_entry_that_it_cancels(self):
+        self.open_account("signals: {entryExpiryMs: 300000}\n")
+        self.join("bob")
+        self.join("cy")
+        self.signal_on_stale_price()
+        for name, command in (("ann", "investor withdraw ann 10 --immediate"), ("bob", "flatten --investor bob --yes"),
+                              ("cy", "halt --reason test")):
+            self.assertEqual(re.findall(r"cancelled the pending entry of (\w+)", self.settled(*command.split())), [name])
+
     def test_an_expired_entry_and_a_new_investor_enter_late(self):
         self.open_account("signals: {entryExpiryMs: 300000}\n")
         self.signal_on_stale_price()
