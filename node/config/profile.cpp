@@ -303,19 +303,25 @@ StrategySetting read_strategy_setting(YamlSection section, const std::vector<Pro
   setting.file = section.value<std::string>("file");
   YamlSection bind = section.section("bind");
   for (const std::string& role : bind.keys()) {
-    ProductId product;
-    if (bind.is_section(role)) {
+    std::vector<ProductId> bound;
+    if (bind.is_list(role)) {
+      bound = bind.value<std::vector<ProductId>>(role);
+      if (bound.empty()) bind.refuse(role, "must name at least one product");
+    } else if (bind.is_section(role)) {
       YamlSection contracts = bind.section(role);
       const auto as_named = [](const std::string& file) { return std::filesystem::path(file); };
       setting.contracts.push_back(read_contract_binding(contracts, role, products.front(), "America/New_York", as_named));
       contracts.finish();
-      product = setting.contracts.back().underlying;
+      bound = {setting.contracts.back().underlying};
     } else {
-      product = bind.value<ProductId>(role);
+      bound = {bind.value<ProductId>(role)};
     }
-    if (std::none_of(products.begin(), products.end(), [&](const ProductDefined& known) { return known.product == product; }))
-      bind.refuse(role, "unknown product '" + std::string(product.text()) + "'");
-    setting.bind.push_back({role, product});
+    for (const ProductId product : bound) {
+      const std::string name(product.text());
+      if (std::ranges::count(products, product, &ProductDefined::product) == 0) bind.refuse(role, "unknown product '" + name + "'");
+      if (std::ranges::count(bound, product) > 1) bind.refuse(role, "lists '" + name + "' twice");
+      setting.bind.push_back({bind.is_list(role) ? role + ':' + name : role, product});  // see strategy/engine/role_copies.hpp
+    }
   }
   if (section.has("parameters")) {
     YamlSection parameters = section.section("parameters");

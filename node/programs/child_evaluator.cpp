@@ -9,6 +9,7 @@
 #include "node/core/piped_process.hpp"
 #include "node/programs/wire.hpp"
 #include "persistence/sha256.hpp"
+#include "strategy/engine/role_copies.hpp"
 
 namespace tally {
 namespace {
@@ -140,6 +141,8 @@ std::string hash_of_program_files(const std::filesystem::path& directory, const 
 }
 
 std::unique_ptr<strategy::Evaluator> make_child_evaluator(const strategy::Program& program) {
+  if (strategy::is_copy(program.definition.roles.front()))
+    return strategy::make_evaluator_of_copies(program, make_child_evaluator);
   try {
     if (hash_of_program_files(program.directory, program.extensions.program->files) != program.extensions.program->hash)
       return nullptr;

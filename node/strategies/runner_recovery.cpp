@@ -112,6 +112,8 @@ bool StrategyRunner::recover(Slot& slot, const StrategyFacts& recorded, const St
   }
   if (!cached) {
     reset(slot);
+    // An earlier release did not warm up on the history, and the broker may have revised or shortened it since.
+    if (ports_.live && slot.history.has_any()) slot.member.strategy().expect_other_bars();
     replay_facts(slot, recorded, 0, newest);
     return true;
   }

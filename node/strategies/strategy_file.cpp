@@ -7,6 +7,7 @@
 #include <set>
 
 #include "market/bars/timeframe.hpp"
+#include "strategy/engine/role_copies.hpp"
 #include "strategy/engine/trading_calendar.hpp"
 #include "files/yaml_load.hpp"
 #include "messages/nearest_name.hpp"
@@ -79,7 +80,7 @@ class Reader {
         [&](const std::string& key, const YAML::Node& node) {
           if (key == "strategy") name(node);
           else if (key == "description") scalar(node, key);
-          else if (key == "universe") definition_.roles = list(node, key);
+          else if (key == "universe") universe(node);
           else if (key == "timeframes") timeframes(node);
           else if (key == "parameters")
             each(node, key, [&](const std::string& of, const YAML::Node& value) { parameter(of, value); });
@@ -188,6 +189,13 @@ class Reader {
     } catch (const NameError& error) {
       wrong(node.Mark(), "'" + text + "' is not a valid name: " + error.what());
     }
+  }
+
+  void universe(const YAML::Node& node) {
+    definition_.roles = list(node, "universe");
+    for (std::size_t i = 0; i < definition_.roles.size(); ++i)
+      if (strategy::is_copy(definition_.roles[i]))  // only a profile makes copies
+        wrong(node[i].Mark(), "'" + definition_.roles[i] + "' is not a valid name. Use letters, digits and '_'");
   }
 
   void timeframes(const YAML::Node& node) {

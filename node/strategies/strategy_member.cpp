@@ -41,7 +41,7 @@ bool has_same_bars(const StrategyVersionAdopted& a, const StrategyVersionAdopted
 }  // namespace
 
 StrategyMember::StrategyMember(const StrategySetting& setting, std::shared_ptr<const strategy::AdviceBook> advice, bool live)
-    : watch_(setting.file, setting.parameters),
+    : watch_(setting.file, setting.parameters, setting.bind),
       file_(setting.file),
       bind_(setting.bind),
       name_(watch_.program()->definition.strategy),

@@ -43,7 +43,8 @@ StrategyRunner::StrategyRunner(const std::vector<StrategySetting>& settings, Por
     auto slot = std::make_unique<Slot>(setting, *this);
     if (const Slot* other = slot_of(slot->member.name()))
       throw std::invalid_argument(setting.file + ": strategy '" + std::string(slot->member.name().text()) +
-                                  "' is already loaded from " + other->member.file());
+                                  "' is already loaded from " + other->member.file() +
+                                  ". To run it on several products, bind its role to a list, as in bind: {main: [SPY, QQQ]}");
     slots_.push_back(std::move(slot));
   }
   open_desk(settings);

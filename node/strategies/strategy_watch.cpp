@@ -5,6 +5,7 @@
 #include "messages/hex.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/sha256.hpp"
+#include "strategy/engine/role_copies.hpp"
 
 namespace tally {
 namespace {
@@ -28,7 +29,7 @@ StrategyWatch::StrategyWatch(std::string file, ParameterChoices choices, std::ve
     : file_(std::move(file)), choices_(std::move(choices)), bindings_(std::move(bindings)) {
   const auto content = read_if_there(file_);
   if (!content) throw StrategyFileError(file_, {{1, 1, "cannot be read. Check that the file exists and is readable", {}}});
-  program_ = load_strategy(*content, file_, choices_, inputs_);
+  program_ = strategy::with_role_copies(load_strategy(*content, file_, choices_, inputs_), bindings_);
   seen_ = hash_of(content);
 }
 
@@ -42,7 +43,8 @@ std::optional<StrategyWatch::Change> StrategyWatch::poll() {
   const bool was_refused = std::exchange(refused_, true);
   if (!content) return Change{nullptr, {file_ + ":1:1: cannot be read"}};
   try {
-    const strategy::ProgramPtr before = std::exchange(program_, load_strategy(*content, file_, choices_, inputs_));
+    const strategy::ProgramPtr before =
+        std::exchange(program_, strategy::with_role_copies(load_strategy(*content, file_, choices_, inputs_), bindings_));
     refused_ = false;
     if (same_text && !was_refused && before->extensions == program_->extensions) return std::nullopt;
     return Change{program_, {}};
@@ -50,6 +52,8 @@ std::optional<StrategyWatch::Change> StrategyWatch::poll() {
     Change refused;
     for (const FileMistake& mistake : error.found) refused.mistakes.push_back(error.text(mistake));
     return refused;
+  } catch (const std::invalid_argument& error) {
+    return Change{nullptr, {file_ + ": " + error.what()}};
   }
 }
 

@@ -6,6 +6,7 @@
 #include "market/bars/timeframe.hpp"
 #include "strategy/engine/trading_calendar.hpp"
 #include "strategy/engine/program.hpp"
+#include "strategy/engine/role_copies.hpp"
 #include "messages/nearest_name.hpp"
 
 namespace tally::strategy {
@@ -62,7 +63,8 @@ class Check {
     if (definition_.roles.size() > roles_max)
       wrong("universe", "a universe can have at most " + std::to_string(roles_max) + " roles");
     for (std::size_t i = 0; i < definition_.roles.size(); ++i)
-      bare_name("universe[" + std::to_string(i) + ']', definition_.roles[i]);
+      if (!is_copy(definition_.roles[i]) || !names_.insert(definition_.roles[i]).second)
+        bare_name("universe[" + std::to_string(i) + ']', definition_.roles[i]);
   }
 
   void timeframes() {

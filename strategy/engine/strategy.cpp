@@ -6,6 +6,7 @@
 #include "strategy/engine/compile.hpp"
 #include "strategy/engine/intent.hpp"
 #include "strategy/engine/readings.hpp"
+#include "strategy/engine/role_copies.hpp"
 #include "messages/assert.hpp"
 
 namespace tally {
@@ -75,6 +76,8 @@ void Strategy::adopt(const StrategyVersionAdopted& version, std::span<const Anch
   for (std::uint32_t i = 0; i < roles.size(); ++i) {
     if (const auto before = role_named(program->definition.roles[i])) roles[i] = roles_[*before];
     roles[i].last_bar = INT64_MIN;
+    if (strategy::is_copy(program->definition.roles[i]) && !roles[i].rate) roles[i].rate.emplace();
+    if (roles[i].rate) roles[i].rate->limit_to(program->definition.rate_limit);
     const StrategyBinding* binding = binding_of(version.bindings, program->definition.roles[i]);
     if (binding) roles[i].product = binding->product;
   }

@@ -118,6 +118,7 @@ struct LiveAccount {
       response.set_value(record(std::move(messages), producer));
       return response.get_future();
     };
+    ports.mark = [this](ProductId product) { return std::optional(MarkCaptured{product, Price::whole(100), "test", now, {}}); };
     ports.models = path("models");
     ports.live = ports.has_history = true;
     runner = std::make_unique<StrategyRunner>(settings, std::move(ports));
@@ -544,4 +545,61 @@ TEST_CASE("Only daily entries outlast weekends and holidays") {
   CHECK(entry_expiry(day(5), ns_per_day, 1, holiday_on_tuesday) == day(8));
   CHECK(entry_expiry(day(5), ns_per_day, 2, {}) == day(7));
   CHECK(entry_expiry(day(0, 21), 60 * minute, 2, holiday_on_tuesday) == day(0, 23));
+}
+
+TEST_CASE("A program that first ran without history has not diverged if a replay has that history") {
+  LiveAccount live("program: {run: [python3, -m, tallystick, s.py], files: [s.py], lookback: 3}");
+  std::ofstream(live.path("s.py")) << "from tallystick import flat, long\ndef decide(bars, parameters, state):\n"
+                                      "    return long() if bars['main'].close[-1] > 100 else flat()\n";
+  live.play({99, 99, 99});
+  live.tape->lose_directory();
+  live.tape->has_history = false;
+  live.refuses = is_checkpoint;
+  live.start();
+  live.play({101, 101, 101});
+  live.crash();
+  live.tape->has_history = true;
+  live.start();
+  live.play({99, 101});
+  CHECK(live.signals() == "LFL");
+  CHECK_FALSE(live.has_alert("STRATEGY_DIVERGED"));
+}
+
+TEST_CASE("Each copy of a role has its own prices and rate limit, also after a failover") {
+  LiveAccount live("rules: {main: {long: main.close > 100, exit: close < 95}}\nrate_limit: {openings: 1, per: 1h}");
+  live.settings[0].bind = {{"main:BTC-USD", first_product}, {"main:ETH-USD", second_product}};
+  live.start();
+  for (const auto& [first, second] : {std::pair{101, 99}, {90, 101}, {101, 101}}) {
+    live.now = live.now.load() + minute;
+    live.add_bar(first_product, first);
+    live.add_bar(second_product, second);
+    live.settle();
+    live.crash();
+    live.start();
+  }
+  CHECK(live.signals() == "LFL");
+  CHECK(live.facts<SendSignal>().back().product == second_product);
+  live.crash();
+  live.write(long_only, "anchor: 1m", "main, other");
+  CHECK_THROWS_AS(live.start(), std::invalid_argument);
+}
+
+TEST_CASE("A late reversal in a contract role reaches the account as an expired entry, which the account lists") {
+  LiveAccount live("rules: {main: {long: close > 100, short: close < 50}}");
+  std::ofstream(live.path("chain.csv")) << "file_date,expiry,open,high,low,close,volume,open_interest\n"
+                                           "2023-12-29,202403,100,100,100,100,900,9\n";
+  ContractBinding& futures = live.settings[0].contracts.emplace_back();
+  futures.role = "main";
+  futures.underlying = first_product;
+  futures.words.roll = "volume";
+  futures.reads_underlying = true;
+  futures.files.chain = live.path("chain.csv");
+  futures.zone = "UTC";
+  live.start();
+  live.play({101});
+  live.crash();
+  live.play({40, 40, 40, 40, 40});
+  live.start();
+  REQUIRE(live.signals() == "LS");
+  CHECK(live.facts<SendSignal>().back().window->until < live.now.load());
 }
