@@ -408,7 +408,8 @@ BrokerStatus BrokerNode::standing_now() const {
 
 std::optional<BrokerTermsReported> BrokerNode::terms() const {
   const AdapterTerms terms = adapter_.terms();
-  return BrokerTermsReported{options_.sender, terms.order_window_ms, terms.balance_rounding, coverage().began, now()};
+  return BrokerTermsReported{options_.sender, terms.order_window_ms, terms.balance_rounding, coverage().began,
+                             now(),           terms.cash_rounding,   terms.cash_products};
 }
 
 std::string BrokerNode::standing() const { return boost::json::serialize(json_codec::write(standing_now())); }

@@ -333,6 +333,13 @@ void BrokerRecord::take(const VenueFactReported& fact, Time at) {
 void BrokerRecord::take(const FactReported& reported, Time at) {
   if (!facts_.emplace(reported.id.text()).second) return;
   remember(at, reported);
+  // The next state corrects this estimate. Until then, an exit in new shares must not look like a reversal.
+  if (const AccountFact& split = *reported.fact; split.kind == FactKind::split && split.new_shares > 0 && split.old_shares > 0 &&
+                                                 coverage_.reconciled != Time{} && instruments_.contains(split.product)) {
+    const Int128 lot = std::max<Int128>(instruments_.at(split.product).lot.units(), 1);
+    Quantity& held = held_[split.product];
+    held = split.broker_position.value_or(Quantity::from_units(held.units() * split.new_shares / split.old_shares / lot * lot));
+  }
   booked_facts_.emplace_back(at, reported);
   if (booked_facts_.size() > facts_kept_max) booked_facts_.pop_front();
 }

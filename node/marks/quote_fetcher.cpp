@@ -17,6 +17,7 @@ constexpr std::int64_t hours_valid_ns = 3'600 * ns_per_s;
 constexpr std::int64_t quote_pause_ns = ns_per_s;  // between two requests for one product
 constexpr std::int64_t watch_pause_ns = 20 * ns_per_s;
 constexpr std::int64_t rate_limit_pause_ms_max = 600'000;
+constexpr int split_price_attempts = 3;
 constexpr int hours_backoff_steps = 6;
 constexpr Ratio split_factor_min = Ratio::from_units(1'200'000'000);
 
@@ -115,12 +116,18 @@ void QuoteFetcher::refresh_until(ProductId product, Time until, std::chrono::mil
   if (!supported_ || !products_.contains(product) || until > ports_.now() || (mark && mark->at >= until)) return;
   const LastBar last = ports_.market.last_bar(product);
   if (last.length_ns > 0 && until - last.closed_at < last.length_ns) return;
-  {
-    const std::lock_guard lock(mutex_);
+  for (int attempt = 0; attempt < split_price_attempts; ++attempt) {
+    std::unique_lock lock(mutex_);
+    if (paused_until_ - ports_.now() > timeout.count() * ns_per_ms) return;
+    const std::chrono::milliseconds pause(std::max<std::int64_t>(paused_until_ - ports_.now(), 0) / ns_per_ms + 1);
+    wait_on_clock(wake_, lock, pause, [this] { return stopping_ || ports_.now() >= paused_until_; });
     std::erase_if(queue_, [product](const Request& queued) { return queued.product == product && queued.until; });
     queue_.push_front({product, PriceNeed::valuation, until});
+    lock.unlock();
+    refresh({}, PriceNeed::valuation, timeout);
+    lock.lock();
+    if (stopping_ || ports_.now() >= paused_until_) return;  // it met no rate limit
   }
-  refresh({}, PriceNeed::valuation, timeout);
 }
 
 void QuoteFetcher::run() {

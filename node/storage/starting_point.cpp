@@ -44,13 +44,14 @@ std::string to_row(const StartingPoint& point, const std::string& mark) {
   add_values(messages, point.marks);
   add_values(messages, point.tops);
   add_values(messages, point.bars);
+  add_values(messages, point.splits);  // after the prices, which are restored already
   const auto names = [](const auto& all) {
     json::array texts;
     for (const auto one : all) texts.emplace_back(one.text());
     return texts;
   };
   return json::serialize(json::object{
-      {"folded", point.folded}, {"mark", mark}, {"at", point.at.ns}, {"sources", names(point.sources)}, {"strategies", names(point.strategies)},
+      {"unadjusted", true}, {"folded", point.folded}, {"mark", mark}, {"at", point.at.ns}, {"sources", names(point.sources)}, {"strategies", names(point.strategies)},
       {"investors", names(point.investors)}, {"trades", json_codec::write(point.trades)}, {"messages", std::move(messages)}});
 }
 
@@ -80,13 +81,21 @@ StartingPoint kept(const Journal& journal, Symbol shard) {
       if (const auto checked = checked_body(key, *row)) {
         const json::value value = json::parse(*checked);
         StartingPoint point = from_row(value);
-        if (point.folded > 0 && value.at("mark").as_string() == mark_of(journal, shard, point.folded) &&
+        if (value.as_object().contains("unadjusted") && point.folded > 0 && value.at("mark").as_string() == mark_of(journal, shard, point.folded) &&
             !boundary::is_future(point.at, wall_clock()))
           return point;
       }
   } catch (const std::exception&) {
   }
   return {};
+}
+
+// The host converts each price from before a split as it records it. After a restart it would convert that price a second time.
+Price unadjusted(const StartingPoint& point, ProductId product, Price price, Time at) {
+  const auto found = point.splits.find(product);
+  if (found == point.splits.end()) return price;
+  const PositionsConverted& split = found->second;
+  return split.reversal || at > split.effective_at ? price : price_after_split(price, split.old_shares, split.new_shares);
 }
 
 }  // namespace
@@ -100,6 +109,9 @@ void StartingPoint::fold(const Entry& entry, Time machine) {
     trades.fold(event.body);
     outlook.take(event.body);
     note_investors(investors, event.body);
+    if (const auto* split = std::get_if<PositionsConverted>(&event.body);
+        split && split->kind == FactKind::split && split->new_shares != split->old_shares)
+      (splits[split->product] = *split).rows.clear();
     if (event.stream.kind != EntityKind::none) continue;
     if (const auto source = source_in(event.body)) sources.insert(*source);
     visit_message(
@@ -110,13 +122,16 @@ void StartingPoint::fold(const Entry& entry, Time machine) {
           else if constexpr (std::same_as<M, StrategyVersionAdopted>) strategies.insert(body.strategy);
           else if constexpr (std::same_as<M, ProductDefined>) products[body.product] = body;
           else if constexpr (std::same_as<M, MidPriceCaptured>) {
-            if (!comes_later(body.at)) tops[body.product] = body;
+            if (comes_later(body.at)) return;
+            MidPriceCaptured& top = tops[body.product] = body;
+            for (Price* price : {&top.bid, &top.ask, &top.mid}) *price = unadjusted(*this, body.product, *price, body.at);
           } else if constexpr (std::same_as<M, BarObserved>) {
             if (!comes_later(body.closed_at)) bars[body.product] = body;
           } else if constexpr (std::same_as<M, MarkCaptured>) {
             if (comes_later(body.at)) return;
             marks[body.product] = body;
             marks[body.product].asked_by.reset();
+            marks[body.product].price = unadjusted(*this, body.product, body.price, body.at);
           } else if constexpr (std::same_as<M, ChangeLimits>) {
             if (is_profiles(body.by)) limits = body;
           } else if constexpr (std::same_as<M, ChangeBudgets>) {

@@ -26,7 +26,7 @@ struct StartingPoint {
   std::map<ProductId, ProductDefined> products;
   std::optional<ChangeLimits> limits;              // as a profile last asked; what an operator changed since stays
   std::optional<ChangeBudgets> budgets;            // likewise
-  std::map<ProductId, MarkCaptured> marks;
+  std::map<ProductId, MarkCaptured> marks;         // like the tops as the market gave them, not adjusted for a later split
   std::map<ProductId, MidPriceCaptured> tops;
   std::map<ProductId, BarObserved> bars;
   std::set<SignalSourceId> sources;     // that have spoken
@@ -36,6 +36,7 @@ struct StartingPoint {
   std::optional<SetFeeTerms> fees{};    // as a profile last requested
   std::optional<SetTransferPolicy> transfers{};
   AccountingOutlook outlook{};
+  std::map<ProductId, PositionsConverted> splits{};  // the newest, without its rows
 
   void fold(const Entry& entry, Time machine = {});  // machine: its own clock
 };

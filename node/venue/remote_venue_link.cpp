@@ -467,8 +467,8 @@ void RemoteVenueLink::take_line(Connection& connection, const std::string& line)
     if (const auto* state = std::get_if<VenueStateReported>(&report->message)) connection.reported = state->request;
     const bool revision = std::holds_alternative<TradeRevisionReported>(report->message);
     const bool fact = std::holds_alternative<FactReported>(report->message);
-    const bool ends_gap = std::holds_alternative<VenueStateReported>(report->message) && options_.tape &&
-                          options_.tape->awaits_state(report->number);
+    const auto* answer = std::get_if<VenueStateReported>(&report->message);  // only a complete one follows all facts
+    const bool ends_gap = answer && answer->complete && options_.tape && options_.tape->awaits_state(report->number);
     Connection::Split* split = nullptr;
     if (const auto* reported = std::get_if<FactReported>(&report->message);
         reported && reported->fact->kind == FactKind::split) {
