@@ -57,8 +57,6 @@ class Scenario:
                             late_orders="" if self.is_plain else random.choice(["deadline", "unique_id", ""]))
         self.adapter = MockAdapter(rules, features)
         self.decimals = 3 if rules.rounds_to_cents and not facade else 2
-        # Without quotes, a rotation cannot know the open at which its backtest sizes a purchase.
-        self.has_gaps = bool(facade) or self.strategy != "rotation" or "quotes" in features
         self.products = PRODUCTS[:max(2, len(self.recipe.roles))]
         self.times = self.bar_times()
         self.draw_calendar(Random(-seed - 1000), facade)
@@ -93,7 +91,7 @@ class Scenario:
             self.past_facts = [(self.times[self.recipe.history - 8], self.products[0], "split", (4, 1))]
         if is_daily_stock and not facade and random.random() < 0.3:
             self.missing_bar = self.products[-1], random.choice(self.times[self.recipe.history + 1:-3])
-        self.splits_at_a_trade = is_daily_stock and random.random() < 0.7
+        self.splits_at_a_trade = self.recipe.daily and self.has_facts and random.random() < 0.7
 
     def draw_facts(self):
         """Returns (time, product, kind, value) for a split and a dividend."""
@@ -101,9 +99,8 @@ class Scenario:
             return []
         played = self.times[self.recipe.history + 2:-1]
         days = sorted({time.replace(hour=0, minute=0) for time in played})[1:]
-        facts = [(self.random.choice(days), self.random.choice(self.products), kind, self.random.choice(values))
-                 for kind, values in (("split", [(2, 1), (3, 1), (3, 2), (1, 2)]), ("dividend", ["0.25", "0.4375"]))]
-        return facts[1:] if self.always_open else facts  # shares split only while their market is closed
+        return [(self.random.choice(days), self.random.choice(self.products), kind, self.random.choice(values))
+                for kind, values in (("split", [(2, 1), (3, 1), (3, 2), (1, 2)]), ("dividend", ["0.25", "0.4375"]))]
 
     def draw_prices(self, product, facts):
         """Swings with noise and gaps. A crash near the end makes the stop-losses fire after the last fault."""
@@ -111,7 +108,7 @@ class Scenario:
         volatility = 0.012 if self.recipe.daily else 0.002
         price, period, phase, drift = random.uniform(40, 200), random.uniform(6, 12), random.uniform(0, 7), random.uniform(0, 0.1)
         for index, time in enumerate(self.times):
-            opening = price * math.exp(random.gauss(0, volatility / 4) * self.has_gaps)
+            opening = price * math.exp(random.gauss(0, volatility / 4))
             price = opening * math.exp(volatility * random.gauss(drift + 1.5 * math.sin(phase + math.tau * index / period), 1))
             if index == len(self.times) - 3:
                 price *= 1 - 12 * volatility

@@ -48,6 +48,16 @@ class DrillTest(ProgramTest):
     def test_a_strategy_and_a_price_file_are_enough(self):
         self.assertIn("passed (bars 4, signals 2, fills 2, faults 0, differences 0, violations 0)", self.tally(*self.command))
 
+    def test_a_program_with_one_role_runs_on_each_product_of_a_group(self):
+        self.write("other.csv", (self.folder / "prices.csv").read_text().replace(",104,1000", ",103,1000"))
+        self.write("s.py", "from tallystick import flat, long\ndef decide(bars, parameters, state):\n"
+                           "    return long() if bars['main'].close[-1] > 103 else flat()\n")
+        self.write("s.yaml", "strategy: s\nuniverse: [main]\ntimeframes: {anchor: 1d}\n"
+                             "program: {run: [python3, -m, tallystick, s.py], files: [s.py], lookback: 2}\n")
+        output = self.tally("drill", "rehearse", "--bars", "ABC=prices.csv", "--bars", "XYZ=other.csv", "--strategy", "s.yaml",
+                            "--slots", 3, "--from", "2024-01-09")
+        self.assertIn("passed (bars 4, signals 4, fills 4, faults 0, differences 0, violations 0)", output)
+
     def test_a_difference_names_its_cause_and_the_command_that_repeats_it(self):
         self.write("tight.yaml", (ROOT / "cfg/default.yaml").read_text().replace("positionMax: 1000000", "positionMax: 5"))
         command = [*self.command, "--profile", "tight.yaml", "--json"]

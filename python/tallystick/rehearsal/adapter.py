@@ -49,6 +49,7 @@ class MockAdapter:
 
     @contextmanager
     def serve(self, broker: MockBroker, directory: Path) -> Iterator[Json]:
+        broker.has_quotes = "quotes" in self.features
         with socket.socket(socket.AF_UNIX) as listener:
             with short_path(directory / "broker.sock") as path:
                 listener.bind(path)
@@ -179,6 +180,9 @@ class Connection:
         if self.forward not in self.broker.listeners:
             self.broker.listeners.append(self.forward)
         return {}
+
+    def on_check(self, params: Json) -> Json:
+        return {"checks": []}
 
     def on_time(self, params: Json) -> Json:
         self.require("clock")

@@ -42,6 +42,11 @@ class Order:
     status: str = "open"  # open, filled or canceled
 
 
+class OrderName(NamedTuple):
+    client_id: str
+    product: str
+
+
 class Fill(NamedTuple):
     id: str
     order: Order
@@ -92,12 +97,15 @@ class MockBroker:
         self.postings: list[Posting] = []
         self.listeners: list[Callable[[Event], None]] = []
         self.requests = 0
+        self.has_quotes = True
         self.published_until = dict.fromkeys(plan.products, plan.start)  # the bars that open earlier are available
 
         # Set by faults.
         self.failure = ""  # the kind of error that every request gets
         self.hold_next_order = ""  # "request" or "response": the message that is held up on its way
         self.holds_order = False
+        self.held_order = OrderName("", "")
+        self.unknown_order: OrderName | None = None  # every lookup of it fails
         self._held_message_is_lost = False
 
         self._facts_due = [fact for fact in plan.facts if plan.steps[0] < fact["effective_at"] < plan.end]
@@ -118,7 +126,7 @@ class MockBroker:
 
     def place(self, client_id: str, product: str, quantity: Decimal, deadline: int | None = None) -> Order:
         """Places a market order. A fault may block this call, which then releases the lock."""
-        self._pass_network("request")
+        self._pass_network("request", OrderName(client_id, product))
         now, held = self.clock.now(), self.positions[product]
         if self.rules.late_orders == "deadline" and deadline is not None and now > deadline:
             raise BrokerError("expired", "the order arrived after its deadline")
@@ -133,7 +141,7 @@ class MockBroker:
         order = Order(str(len(self.orders) + 1), client_id, product, quantity, now)
         self.orders.append(order)
         self._match(order)
-        self._pass_network("response")
+        self._pass_network("response", OrderName(client_id, product))
         return order
 
     def cancel(self, order: Order) -> None:
@@ -143,6 +151,8 @@ class MockBroker:
         self._emit(order)
 
     def find(self, order_id: str | None = None, client_id: str | None = None) -> Order | None:
+        if self.unknown_order and client_id == self.unknown_order.client_id:
+            raise BrokerError("outage", "the order cannot be looked up")
         return next((order for order in self.orders if (order.id == order_id if order_id else order.client_id == client_id)),
                     None)
 
@@ -188,10 +198,10 @@ class MockBroker:
             self.hold_next_order, self.holds_order, self._held_message_is_lost = "", False, lost
             self.lock.notify_all()
 
-    def _pass_network(self, message: str) -> None:
+    def _pass_network(self, message: str, order: OrderName) -> None:
         if self.hold_next_order != message:
             return
-        self.hold_next_order, self.holds_order = "", True
+        self.hold_next_order, self.holds_order, self.held_order = "", True, order
         self.lock.wait_for(lambda: not self.holds_order)
         if self._held_message_is_lost:
             raise BrokerError("lost", "the connection was reset")

@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
+import re
 import shutil
+import uuid
 from random import Random
 from typing import Callable, Iterator, NamedTuple
 
 from .broker import MockBroker
 from .clock import MINUTE, SECOND
+from .plan import RehearsalError
 from .stack import Stack
 
 Durations = Iterator[int]
 Injection = Callable[[Stack, Random], Durations]
+HALT_RULES = {"OPENINGS_STOPPED", "TRADING_HALTED", "INVESTOR_HALTED"}
 
 
 def short_or_long(stack: Stack, random: Random) -> int:
@@ -20,6 +24,22 @@ def short_or_long(stack: Stack, random: Random) -> int:
 
 def settle_held_order(stack: Stack, random: Random) -> None:
     stack.broker.release_order(lost=random.random() < 0.5)
+
+
+def resolve_orders_in_doubt(stack: Stack) -> None:
+    """Does what the status tells an operator to do."""
+    stack.settle()
+    problems = stack.request("health")["accounts"][0]["hosted"]["problems"]
+    orders = {order for problem in problems if problem["code"] == "PRODUCT_STUCK"
+              for order in re.findall(r"order (\w+):", problem["text"])}
+    if orders:
+        stack.broker_process.kill()
+    stack.broker.unknown_order = None
+    for order in orders:
+        stack.operate("broker", "resolve", order, "--config", "broker.yaml", "--by", "rehearsal", "--reason",
+                      "the broker never received it", data=stack.broker_directory)
+    if orders:
+        stack.start()
 
 
 def kill_node(stack: Stack, random: Random) -> Durations:
@@ -99,6 +119,8 @@ def move_to_another_machine(stack: Stack, random: Random) -> Durations:
     stack.start()
     yield 3 * MINUTE
     stack.broker.release_order(lost=False)
+    if not stack.broker.rules.late_orders:  # the previous fault may have lost a request
+        resolve_orders_in_doubt(stack)
 
 
 def lose_message(stack: Stack, random: Random) -> Durations:
@@ -117,6 +139,41 @@ def return_503(stack: Stack, random: Random) -> Durations:
     return return_429(stack, random, "outage")
 
 
+def halt(stack: Stack, random: Random) -> Durations:
+    """If it names one investor, the others' shares of an open order are sent again."""
+    investor = random.choice(list(stack.broker.plan.deposits)) if random.random() < 0.5 else ""
+    if all(row.investor != investor for row in stack.broker.plan.subscriptions.values()):
+        investor = ""
+    scope = {"scope": {"kind": "investor", "name": investor}} if investor else {}
+    stack.submit({"message": "HaltTrading", "key": f"halt-{stack.broker.clock.now()}", "by": "rehearsal", "reason": "drill",
+                  **scope})
+    stack.is_halted = True
+    settle_held_order(stack, random)
+    yield random.choice([20 * SECOND, stack.broker.plan.bar_length, 3 * stack.broker.plan.bar_length])
+    stack.operate("resume", "--reason", "drill", *(["--investor", investor] if investor else []))
+    stack.is_halted = False
+
+
+def halt_and_enter_late(stack: Stack, random: Random) -> Durations:
+    yield from halt(stack, random)
+    yield 15 * SECOND
+    stack.settle()
+    for row in stack.request("mismatches")["mismatches"]:
+        if row["status"] == "missed" and row["source_direction"]:
+            name = row["subscription"]
+            stack.submit({"message": "EnterLate", "key": uuid.uuid4().hex, "by": "rehearsal", "subscription": name})
+            if row["rule"] in HALT_RULES and row in stack.request("mismatches")["mismatches"]:
+                raise RehearsalError(f"the late entry of {name} changed nothing")
+
+
+def leave_order_unknown(stack: Stack, random: Random) -> Durations:
+    """The request is lost, and the broker never says so. Only an operator can end the order."""
+    stack.broker.unknown_order = stack.broker.held_order
+    stack.broker.release_order(lost=True)
+    yield int(random.uniform(1.5, 4) * stack.broker.plan.bar_length)
+    resolve_orders_in_doubt(stack)
+
+
 class Fault(NamedTuple):
     inject: Injection
     time: int
@@ -130,7 +187,7 @@ class Fault(NamedTuple):
 KINDS: list[Injection] = [
     kill_node, kill_broker_process, kill_adapter_and_strategy_programs, stay_off, stay_off_for_five_bars, sleep,
     delete_broker_directory, delete_broker_directory, restore_old_broker_directory, move_to_another_machine, lose_message,
-    return_429, return_503]
+    return_429, return_503, halt, halt_and_enter_late, leave_order_unknown]
 OUTAGES: list[Injection] = [stay_off, sleep, kill_node, kill_broker_process, delete_broker_directory, return_503]
 
 
@@ -141,6 +198,7 @@ def draw_faults(random: Random, count: int, closes: list[int], signals: list[int
         inject = random.choice(KINDS)
         close = random.choice(signals if signals and random.random() < 0.8 else closes)
         trigger = random.choice(["request", "response"]) if inject is lose_message or random.random() < 0.4 else ""
+        trigger = "request" if inject is leave_order_unknown else trigger
         faults.append(Fault(inject, close + (-1 if trigger else random.choice([-10, -1, -1, 1, 8])) * SECOND, trigger))
     return sorted(faults, key=lambda fault: fault.time)
 

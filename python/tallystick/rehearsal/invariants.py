@@ -35,11 +35,13 @@ class Observation:
         self.mismatches: dict[str, Json] = {row["subscription"]: row for row in stack.request("mismatches")["mismatches"]}
         self.positions = {name: Decimal(stack.request("state", shard=ACCOUNT, entity=f"subscription/{name}")["state"]["position"])
                           for name in stack.broker.plan.subscriptions}
+        # A strategy that lacks history is warming up in the backtest too. The other problems must not delay any other exit.
+        self._expected = {"STRATEGY_WARMING_UP", *(["TRADING_HALTED"] if stack.is_halted else []),
+                          *(["ORDER_IN_DOUBT", "PRODUCT_STUCK"] if stack.broker.unknown_order else [])}
 
     @property
     def has_caught_up(self) -> bool:
-        """A strategy that lacks history is warming up in the backtest too."""
-        return all(problem["code"] == "STRATEGY_WARMING_UP" for problem in self.problems)
+        return all(problem["code"] in self._expected for problem in self.problems)
 
 
 def check_running_account(seen: Observation, stack: Stack, backtest: AccountRecord, overdue: bool) -> Iterator[Violation]:
@@ -48,6 +50,8 @@ def check_running_account(seen: Observation, stack: Stack, backtest: AccountReco
     if not seen.problems and (broker.failure or not stack.broker_process.running):
         yield Violation("green status", "the status is green although no order can reach the broker")
         return
+    if not seen.problems and (stack.is_halted or broker.unknown_order):
+        yield Violation("green status", "the status is green although trading is halted or an order is unknown")
     if not seen.has_caught_up:
         if not overdue:
             return
@@ -88,7 +92,8 @@ def check_positions(seen: Observation, broker: MockBroker, backtest: AccountReco
         if position.compare(0) == direction:
             continue
         text = f"{name} holds {plain(position)} {product}, but {source} is {DIRECTIONS[direction]}"
-        listed, is_open = seen.mismatches.get(name, {}), broker.markets[product].trading_bar(seen.time)
+        is_blocked = broker.unknown_order and broker.unknown_order.product == product
+        listed, is_open = seen.mismatches.get(name, {}), broker.markets[product].trading_bar(seen.time) and not is_blocked
         if position and is_open:
             yield Violation("lost exit", f"{text}, and the market is open")
         elif not listed.get("reason"):
@@ -99,7 +104,20 @@ def check_positions(seen: Observation, broker: MockBroker, backtest: AccountReco
             yield Violation("lost entry", f"{text}, and the entry is not tried again", listed["reason"])
 
 
+def check_halts(live: AccountRecord) -> Iterator[Violation]:
+    """A signal from before the resume causes no entry after the halt. An order that was already sent may still fill."""
+    signalled = {body["key"]: at for at, body in live.events("SignalReceived", "LateEntryGranted")}
+    for (began, halt), (ended, _) in zip(live.events("TradingHalted"), live.events("TradingRearmed")):
+        investor = halt.get("scope", {}).get("name")
+        for at, intent in live.events("IntentCreated"):
+            if at > began and signalled.get(intent["signal"], ended) < ended and investor in (None, "", intent["investor"]):
+                traded = sum((trade.quantity for trade in live.trades if trade.intent == intent["intent"]), Decimal(0))
+                if abs(traded) > abs(Decimal(intent["close"])):
+                    yield Violation("halt", f"intent {intent['intent']} entered although a halt had cancelled its signal")
+
+
 def check_final_books(live: AccountRecord, broker: MockBroker) -> Iterator[Violation]:
+    yield from check_halts(live)
     for client_id, count in Counter(order.client_id for order in broker.orders).items():
         if count > 1:
             yield Violation("doubled order", f"the broker accepted order {client_id} {count} times")

@@ -27,7 +27,7 @@ class Report:
 
     @property
     def passed(self) -> bool:
-        return not self.violations and all(difference.follows_fault for difference in self.differences)
+        return not self.violations and all(difference.unavoidable for difference in self.differences)
 
     def summary(self) -> str:
         return (f"seed {self.seed}: {'passed' if self.passed else 'FAILED'} (bars {self.steps}, signals {self.signals}, "

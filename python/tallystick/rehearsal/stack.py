@@ -14,6 +14,7 @@ from .adapter import Adapter
 from .broker import MockBroker
 from .plan import Json, RehearsalError, plain
 from .processes import TIMEOUT_SECONDS, ControlClient, Program, Threads, reserve_port
+from .record import run_tally
 
 ACCOUNT = "rehearsal"
 CLOCK_CHECK_SECONDS = 0.012  # a little more than clock_check_interval() in actors/host/live/shifted_clock.cpp
@@ -38,16 +39,30 @@ def strategy_setting(strategy: Json, directory: Path) -> Json:
     return {"file": str(file), "bind": strategy["bind"], "parameters": {row["name"]: row["value"] for row in used["parameters"]}}
 
 
+def merged_by_name(strategies: list[Json]) -> list[Json]:
+    """With --slots, a backtest lists a strategy with one role once for each product. A profile binds that role to a list."""
+    merged = []
+    for name in dict.fromkeys(strategy["definition"]["strategy"] for strategy in strategies):
+        first, *others = [strategy for strategy in strategies if strategy["definition"]["strategy"] == name]
+        if others and (len(first["bind"]) > 1 or any(other["definition"] != first["definition"] for other in others)):
+            raise RehearsalError(f"a node cannot run different strategies under the name {name}. Give each its own name")
+        bind = {role: [strategy["bind"][role] for strategy in (first, *others)] for role in first["bind"]}
+        merged.append({**first, "bind": bind} if others else first)
+    return merged
+
+
 class Stack:
     def __init__(self, programs: Path, directory: Path, broker: MockBroker, adapter: Adapter, cleanup: ExitStack) -> None:
         self.directory, self.broker, self.adapter, self._cleanup = directory, broker, adapter, cleanup
+        self._programs = programs
         self.node_directory, self.broker_directory = directory / "node", directory / "broker"
         self.environment = {**os.environ, "TALLY_CLOCK_FILE": str(broker.clock.file)}
         self._threads = cleanup.enter_context(closing(Threads()))
         self._external = cleanup.enter_context(adapter.serve(broker, directory))
         self._control: ControlClient | None = None
         self._strategies = [strategy_setting(strategy, directory / f"strategy-{number}")
-                            for number, strategy in enumerate(broker.plan.strategies, 1)]
+                            for number, strategy in enumerate(merged_by_name(broker.plan.strategies), 1)]
+        self.is_halted = False
         self.node = Program([str(programs / "tallyd"), "--data", "node", "--profile", "profile.yaml"],
                             directory / "node.log", self.environment, self._threads)
         self.broker_process = Program([str(programs / "tally"), "broker", "external", "--config", "broker.yaml", "--data",
@@ -102,6 +117,10 @@ class Stack:
             for event in entry["events"]:
                 if event["body"]["message"] == "CommandDenied":
                     raise RehearsalError(f"the account denied {command['message']}: {event['body']['reason']}")
+
+    def operate(self, *arguments: str, data: Path | None = None) -> str:
+        """Runs an operator's command."""
+        return run_tally(self._programs, list(arguments), data or self.node_directory, self.environment)
 
     def journal_end(self) -> int:
         return sum(shard["committed"] for shard in self.request("shards")["shards"]) if self.node.running else 0
