@@ -62,6 +62,7 @@ void add_mismatches(ShardReading& reading, const RiskState& risk, AccountConditi
 AccountCondition read_account_condition(const Journal& journal, Symbol account) {
   ShardReading reading(journal, account);
   AccountCondition condition{reading.state<RiskAuthority>(account).limits.mark_age_ms_max};
+  condition.followed = read_followed_sources(reading);
   std::set<ProductId> held;
   reading.for_each<Subscription>([&](Symbol, const Subscription::State& state) {
     if (!state.investor.empty() && (state.terms.active || state.position != Quantity{})) condition.traded.insert(state.product);

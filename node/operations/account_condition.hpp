@@ -4,6 +4,7 @@
 #include <set>
 
 #include "node/core/health.hpp"
+#include "node/operations/idle_subscriptions.hpp"
 #include "persistence/journal.hpp"
 
 namespace tally {
@@ -18,6 +19,7 @@ struct AccountCondition {
   std::vector<HealthProblem> problems{};
   std::vector<MismatchHealth> mismatches{};  // the first mismatches_listed_max
   MismatchCounts mismatch_counts{};
+  FollowedSources followed{};
   std::vector<std::string> unprotected{};  // subscriptions that keep a position against their source's direction
   std::set<ProductId> failed_exits{};
   std::vector<HealthProblem> tasks{};

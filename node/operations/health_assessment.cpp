@@ -23,13 +23,18 @@ LastBar expected_bars(const HealthObservations& seen, ProductId product, std::in
   return length > 0 ? LastBar{seen.started_at + -(seen.started_at.ns % std::min(length, ns_per_day)), length} : LastBar{};
 }
 
+std::vector<MarketClosure> expected_closures(const HealthObservations& seen, ProductId product) {
+  const auto pause = seen.usual_pauses.find(product);
+  return pause == seen.usual_pauses.end() ? seen.market.closures(product) : std::vector{pause->second};
+}
+
 bool is_bar_overdue(const HealthObservations& seen, ProductId product, const LastBar& last, std::int64_t grace_ns) {
   const bool follows_local_days = last.length_ns >= ns_per_day && last.closed_at.ns % ns_per_day != 0;  // one has 25 hours
-  return is_bar_due(last, seen.now + -(grace_ns + (follows_local_days ? ns_per_day / 24 : 0)), seen.market.closures(product));
+  return is_bar_due(last, seen.now + -(grace_ns + (follows_local_days ? ns_per_day / 24 : 0)), expected_closures(seen, product));
 }
 
 bool has_stale_price(const HealthObservations& seen, ProductId product) {
-  const std::vector<MarketClosure> closures = seen.market.closures(product);
+  const std::vector<MarketClosure> closures = expected_closures(seen, product);
   const std::int64_t age_ms_max = seen.account.mark_age_ms_max;
   const auto mark = seen.market.mark(product);
   if (mark && open_time_between(mark->at, seen.now, closures) / ns_per_ms <= age_ms_max) return false;
@@ -160,6 +165,7 @@ HostedHealth assess_health(const HealthObservations& seen) {
   if (seen.broker.dry_run)
     health.problems.push_back({"DRY_RUN", "warning", "The broker process sends no orders, not even exits."});
   for (const StrategyProgress& strategy : seen.strategies) add_strategy_health(seen, strategy, health);
+  health.problems.insert(health.problems.end(), seen.idle_subscriptions.begin(), seen.idle_subscriptions.end());
   for (const SignalSourceId former : seen.former_strategies)
     if (seen.account.holding_sources.contains(former))
       health.problems.push_back(missing_strategy_problem(std::string(former.text())));

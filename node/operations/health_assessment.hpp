@@ -17,10 +17,12 @@ struct HealthObservations {
   BrokerCondition broker{};
   BarProgress bars{};
   std::vector<StrategyProgress> strategies{};
-  bool live_clock = false;   // otherwise the bars drive the clock, and cannot be late
-  bool knows_hours = false;  // the venue reports when its markets are closed
+  bool live_clock = false;                            // otherwise the bars drive the clock, and cannot be late
+  bool knows_hours = false;                           // the venue reports when its markets are closed
+  std::map<ProductId, MarketClosure> usual_pauses{};  // under way, in markets without hours
   Time started_at{};
   Time now{};
+  std::vector<HealthProblem> idle_subscriptions{};
   std::set<SignalSourceId> former_strategies{};  // that once ran on the account, and were renamed or removed
   std::string venue{};
   std::optional<bool> simulated{};  // none: the account has never connected

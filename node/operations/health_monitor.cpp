@@ -84,6 +84,10 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
     for (const SignalSourceId name : runner->names()) seen.former_strategies.erase(name);
   }
   refresh_condition();
+  if (seen.live_clock) {
+    seen.usual_pauses = pauses_.under_way(node_.tape(), seen);
+    seen.idle_subscriptions = idle_subscription_problems(condition_.followed, node_.heard_sources(), seen.strategies);
+  }
   seen.knows_hours = node_.live_marks() && node_.live_marks()->quotes().is_supported();
   if (seen.knows_hours && seen.bars.interval.empty()) quote_products_without_bars();
   HostedHealth health = assess_health(seen);

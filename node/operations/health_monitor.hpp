@@ -10,6 +10,7 @@
 #include "node/operations/health_assessment.hpp"
 #include "node/operations/problem_tracker.hpp"
 #include "node/operations/status_fold.hpp"
+#include "node/operations/usual_pauses.hpp"
 
 namespace tally {
 
@@ -39,6 +40,7 @@ class HealthMonitor {
 
   // The rest belongs to the monitor's thread.
   BrokerProbe probe_;
+  UsualPauses pauses_;
   ProblemTracker tracker_;
   Time broker_alerts_until_ = wall_clock() + -60 * ns_per_s;  // the broker process's alerts up to this time are not forwarded
   std::optional<std::set<SignalSourceId>> recorded_strategies_;

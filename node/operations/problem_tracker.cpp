@@ -26,6 +26,7 @@ constexpr ProblemAlert problem_alerts[] = {
     {"STRATEGY_STALLED", "STRATEGY_RECOVERED", "The strategy is no longer stalled."},
     {"STRATEGY_MISSING", "STRATEGY_RECOVERED", "No position follows the missing strategy any more."},
     {"POSITION_UNPROTECTED", "POSITION_RESOLVED", "The position no longer opposes its source."},
+    {"SUBSCRIPTION_IDLE", "SUBSCRIPTION_RESOLVED", "The subscription no longer waits for signals that cannot come."},
     {"PRODUCT_STUCK", "PRODUCT_RECOVERED", "The product is no longer stuck."},
     {"ORDER_IN_DOUBT", "ORDER_RESOLVED", "The order's outcome is known now.", 30'000},
     {"ACCOUNT_CATCHING_UP", "CATCH_UP_ENDED", "The account is no longer catching up.", 600'000, true},

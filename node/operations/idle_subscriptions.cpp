@@ -1,0 +1,62 @@
+#include "node/operations/idle_subscriptions.hpp"
+
+#include <algorithm>
+
+#include "actors/signal/signal.hpp"
+#include "actors/subscription/subscription.hpp"
+#include "node/storage/shard_reading.hpp"
+#include "strategy/engine/contract_role.hpp"
+
+namespace tally {
+namespace {
+
+// A strategy that is still loading lists no products.
+bool may_signal_in(const StrategyProgress& strategy, ProductId product) {
+  return strategy.products.empty() || std::ranges::any_of(strategy.products, [&](const StrategyProgress::Product& bound) {
+           return bound.product == product || strategy::is_contract_of(bound.product, product);
+         });
+}
+
+HealthProblem idle_problem(SubscriptionId subscription, const std::string& cause, const std::string& remedy) {
+  const std::string name(subscription.text());
+  return {"SUBSCRIPTION_IDLE",
+          "warning",
+          "Subscription " + name + " does not trade, because " + cause + '.',
+          name,
+          0,
+          remedy + ". If the subscription is a mistake, run `tally subscription change " + name + " --active false`."};
+}
+
+}  // namespace
+
+FollowedSources read_followed_sources(ShardReading& reading) {
+  FollowedSources followed;
+  reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
+    if (!state.investor.empty() && state.terms.active && !state.ended && state.source != delivery_source())
+      followed.followers.try_emplace({state.source, state.product}, SubscriptionId(name));
+  });
+  reading.for_each<Signal>([&](Symbol product, const Signal::State& state) {
+    for (const auto& [source, signal] : state.directions)
+      if (!state.subscribers.contains(source)) followed.unheeded.emplace(product);
+  });
+  return followed;
+}
+
+std::vector<HealthProblem> idle_subscription_problems(const FollowedSources& followed, const HeardSources& heard,
+                                                      const std::vector<StrategyProgress>& strategies) {
+  std::vector<HealthProblem> problems;
+  for (const auto& [key, subscription] : followed.followers) {
+    const auto& [source, product] = key;
+    if (const auto own = std::ranges::find(strategies, source, &StrategyProgress::strategy); own != strategies.end()) {
+      if (may_signal_in(*own, product)) continue;
+      const std::string cause = std::string("strategy ").append(source.text()).append(" is not bound to ").append(product.text());
+      problems.push_back(idle_problem(subscription, cause, "Add the product under the strategy's `bind` in the profile"));
+    } else if (!strategies.empty() || followed.unheeded.contains(product)) {
+      if (const std::string cause = heard.doubt(source); !cause.empty())
+        problems.push_back(idle_problem(subscription, cause, "If that is an outside source, let it send a flat signal"));
+    }
+  }
+  return problems;
+}
+
+}  // namespace tally

@@ -1,0 +1,96 @@
+#include "node/operations/usual_pauses.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::int64_t pause_period_ns = 7 * ns_per_day;
+constexpr std::int64_t usual_pause_ns_max = 5 * ns_per_day;
+constexpr std::int64_t pause_retry_ns = 30 * ns_per_s;
+constexpr int empty_history_pages_max = 20;
+
+// The first page that has a bar, or the last one.
+HistoryReply first_history_page(BarTape& tape, ProductId product, Time from) {
+  BarQuery query{product, "", from, from + usual_pause_ns_max};
+  HistoryReply page = tape.history(query);
+  for (int pages = 1; page.bars.empty() && page.next && pages < empty_history_pages_max; ++pages) {
+    query.from = *page.next;
+    page = tape.history(query);
+  }
+  return page;
+}
+
+}  // namespace
+
+std::map<ProductId, MarketClosure> UsualPauses::under_way(BarTape& tape, const HealthObservations& seen) {
+  const Deadline deadline = std::chrono::steady_clock::now() + std::chrono::seconds(1);
+  std::set<ProductId> products = seen.account.traded;
+  for (const StrategyProgress& strategy : seen.strategies)
+    for (const StrategyProgress::Product& role : strategy.products) products.insert(role.product);
+  const bool may_request = seen.broker.connection == "connected" && seen.bars.phase == BarPhase::live;
+  const auto has_length = [](const MarketClosure& closure) { return closure.closed_at < closure.opens_at; };
+  std::map<ProductId, MarketClosure> pauses;
+  for (const ProductId product : products) {
+    const LastBar last = seen.market.last_bar(product);
+    if (!is_bar_due(last, seen.now + -pause_retry_ns, {}) || std::ranges::any_of(seen.market.closures(product), has_length))
+      continue;
+    const MarketClosure pause{last.closed_at, next_open(tape, product, last, seen.now, may_request ? deadline : Deadline{})};
+    if (has_length(pause)) pauses[product] = pause;
+  }
+  return pauses;
+}
+
+Time UsualPauses::next_open(BarTape& tape, ProductId product, const LastBar& last, Time now, Deadline deadline) {
+  Pause& pause = pauses_[product];
+  if (pause.from == last.closed_at && now < pause.valid_until) return pause.until;
+  if (std::chrono::steady_clock::now() > deadline) return last.closed_at;
+  pause = {last.closed_at, last.closed_at, now + pause_retry_ns};
+  std::int64_t length = usual_pause_ns_max;
+  try {
+    for (int weeks = 1; weeks <= 2 && length > 0; ++weeks) {
+      const Time from = last.closed_at + -weeks * pause_period_ns;
+      const HistoryReply page = first_history_page(tape, product, from);
+      if (page.status == QueryStatus::try_again) return pause.until;
+      if (page.status == QueryStatus::unsupported && !read_runs(tape, deadline)) {
+        pause.valid_until = now;
+        return pause.until;
+      }
+      const auto opened = page.bars.empty() ? first_recorded_open(product, from) : page.bars.front().opened_at;
+      length = opened && *opened - from < usual_pause_ns_max ? std::clamp<std::int64_t>(*opened - from, 0, length) : 0;
+    }
+  } catch (const TapeUnavailable&) {
+    return pause.until;
+  }
+  pause = {last.closed_at, last.closed_at + length, Time{INT64_MAX}};
+  return pause.until;
+}
+
+bool UsualPauses::read_runs(BarTape& tape, Deadline deadline) {
+  if (std::exchange(generation_, tape.generation()) != tape.generation()) {
+    runs_.clear();
+    read_ = 0;
+  }
+  const std::optional<Offset> end = tape.end();
+  while (end && read_ < *end && std::chrono::steady_clock::now() <= deadline) {
+    const BarTape::Piece piece = tape.read(read_ + 1);
+    if (std::exchange(read_, piece.through) == piece.through) return true;
+    for (const EntryPtr& entry : piece.entries)
+      for (const Event& event : entry->events) {
+        const auto* bar = std::get_if<BarObserved>(&event.body);
+        if (!bar) continue;
+        std::deque<Run>& runs = runs_[bar->product];
+        if (runs.empty() || runs.back().to < bar->opened_at) runs.push_back({bar->opened_at, bar->closed_at});
+        runs.back().to = std::max(runs.back().to, bar->closed_at);
+        while (runs.back().to - runs.front().to > 3 * pause_period_ns) runs.pop_front();
+      }
+  }
+  return end && read_ >= *end;
+}
+
+std::optional<Time> UsualPauses::first_recorded_open(ProductId product, Time from) const {
+  const auto runs = runs_.find(product);
+  if (runs == runs_.end()) return std::nullopt;
+  const auto run = std::ranges::upper_bound(runs->second, from, {}, &Run::to);
+  return run == runs->second.end() ? std::nullopt : std::optional(run->from);
+}
+
+}  // namespace tally
