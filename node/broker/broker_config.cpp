@@ -1,9 +1,11 @@
 #include "node/broker/broker_config.hpp"
 
+#include <algorithm>
 #include <set>
 
 #include "files/yaml_document.hpp"
 #include "node/control/line_socket.hpp"
+#include "node/config/profile.hpp"
 #include "node/config/read_accounting.hpp"
 
 namespace tally {
@@ -51,16 +53,27 @@ void check_listen(const YamlSection& top, const std::string& listen) {
   }
 }
 
-}  // namespace
+// The file's own entry for a product takes precedence.
+void add_profile_products(const Profile& profile, std::vector<BrokerProduct>& products) {
+  for (const ProductDefined& defined : profile.products) {
+    auto listed = std::ranges::find(products, defined.product, [](const BrokerProduct& one) { return one.defined.product; });
+    if (listed == products.end()) {
+      const auto symbol = profile.symbols.find(defined.product);
+      listed = products.insert(listed, {defined, symbol == profile.symbols.end() ? std::string(defined.product.text()) : symbol->second});
+    }
+    listed->lacks_margin = !defined.margin;
+  }
+}
 
-BrokerConfig read_broker_config_text(const std::string& text, const std::filesystem::path& file) {
+BrokerConfig broker_config_of(const std::string& text, const std::filesystem::path& file, const Profile* profile) {
   YamlSection top(file.string(), "", yaml_root(text, file.string()));
   const auto broker = top.value<std::string>("broker");
+  const auto inherits = [&](std::string_view key) { return profile && !top.has(key); };
   BrokerConfig config{broker,
-                      top.value<VenueId>("venue"),
-                      top.value<AccountId>("account"),
-                      top.value<std::string>("listen"),
-                      read_products(top),
+                      inherits("venue") ? profile->venue.venue : top.value<VenueId>("venue"),
+                      inherits("account") ? profile->account.account : top.value<AccountId>("account"),
+                      inherits("listen") ? "127.0.0.1:0" : top.value<std::string>("listen"),
+                      inherits("products") ? std::vector<BrokerProduct>() : read_products(top),
                       512,
                       {},
                       file.parent_path(),
@@ -74,7 +87,22 @@ BrokerConfig read_broker_config_text(const std::string& text, const std::filesys
   if (config.venue.empty()) top.refuse("venue", "must not be empty");
   if (config.account.empty()) top.refuse("account", "must not be empty");
   check_listen(top, config.listen);
+  if (profile) add_profile_products(*profile, config.products);
   return config;
+}
+
+}  // namespace
+
+BrokerConfig read_broker_config_text(const std::string& text, const std::filesystem::path& file) {
+  return broker_config_of(text, file, nullptr);
+}
+
+BrokerConfig read_broker_config_text(const std::string& text, const std::filesystem::path& file, const Profile& profile) {
+  return broker_config_of(text, file, &profile);
+}
+
+BrokerConfig read_broker_config(const std::filesystem::path& file, const Profile& profile) {
+  return broker_config_of(yaml_text_of(file), file, &profile);
 }
 
 BrokerConfig read_broker_config(const std::filesystem::path& file) { return read_broker_config_text(yaml_text_of(file), file); }

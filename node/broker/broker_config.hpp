@@ -12,6 +12,8 @@
 
 namespace tally {
 
+struct Profile;
+
 struct BrokerProduct {
   ProductDefined defined;     // as the account calls it
   std::string symbol;         // as the broker does
@@ -34,6 +36,9 @@ struct BrokerConfig {
 // Throws ProfileError: one line, file:line:column and what to do about it.
 BrokerConfig read_broker_config(const std::filesystem::path& file);
 BrokerConfig read_broker_config_text(const std::string& text, const std::filesystem::path& file);
+// For the file that a profile names in service.broker. It may omit venue, account, listen and products.
+BrokerConfig read_broker_config(const std::filesystem::path& file, const Profile& profile);
+BrokerConfig read_broker_config_text(const std::string& text, const std::filesystem::path& file, const Profile& profile);
 
 std::vector<ProductDefined> products_of(const BrokerConfig& config);
 

@@ -12,28 +12,25 @@ namespace tally {
 namespace {
 
 void read_words(YamlSection& section, ContractOptions& words) {
-  const auto maybe = [&]<class T>(std::string_view key, T& value) {
-    if (section.has(key)) value = section.value<T>(key);
-  };
-  maybe("right", words.right);
-  maybe("rank", words.rank);
-  maybe("strike", words.strike);
-  maybe("delta", words.delta);
-  maybe("maxDistance", words.distance_max);
-  maybe("expiry", words.expiry);
-  maybe("maxSpread", words.spread_max);
-  maybe("maxQuoteAge", words.quote_age_s_max);
-  maybe("maxUnderlyingAge", words.underlying_age_s_max);
-  maybe("oneSided", words.one_sided);
-  maybe("expectExpiries", words.expiries);
-  maybe("minQuoted", words.quoted_min);
-  maybe("minGreeks", words.greeks_min);
-  maybe("roll", words.roll);
-  maybe("behind", words.behind);
-  maybe("ties", words.ties);
-  maybe("minOpenInterest", words.open_interest_min);
-  maybe("minVolume", words.volume_min);
-  maybe("expectContracts", words.contracts);
+  section.optional("right", words.right);
+  section.optional("rank", words.rank);
+  section.optional("strike", words.strike);
+  section.optional("delta", words.delta);
+  section.optional("maxDistance", words.distance_max);
+  section.optional("expiry", words.expiry);
+  section.optional("maxSpread", words.spread_max);
+  section.optional("maxQuoteAge", words.quote_age_s_max);
+  section.optional("maxUnderlyingAge", words.underlying_age_s_max);
+  section.optional("oneSided", words.one_sided);
+  section.optional("expectExpiries", words.expiries);
+  section.optional("minQuoted", words.quoted_min);
+  section.optional("minGreeks", words.greeks_min);
+  section.optional("roll", words.roll);
+  section.optional("behind", words.behind);
+  section.optional("ties", words.ties);
+  section.optional("minOpenInterest", words.open_interest_min);
+  section.optional("minVolume", words.volume_min);
+  section.optional("expectContracts", words.contracts);
 }
 
 void check_words(const YamlSection& section, const ContractOptions& words) {

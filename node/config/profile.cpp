@@ -8,6 +8,7 @@
 #include "actors/risk_authority/rules.hpp"
 #include "files/yaml_document.hpp"
 #include "node/config/check_costs.hpp"
+#include "node/config/profile_keys.hpp"
 #include "node/config/public_origin.hpp"
 #include "node/config/read_accounting.hpp"
 #include "node/config/read_price_freshness.hpp"
@@ -28,8 +29,8 @@ constexpr std::int64_t ms_max = 36'500 * (ns_per_day / ns_per_ms);  // a moment 
 
 struct NettingSettings {
   std::int64_t window_ms = 0;
-  std::int64_t mid_wait_ms = 0;
-  std::int64_t mid_age_ms_max = 0;
+  std::int64_t mid_wait_ms = 5'000;
+  std::int64_t mid_age_ms_max = 60'000;
 };
 BOOST_DESCRIBE_STRUCT(NettingSettings, (), (window_ms, mid_wait_ms, mid_age_ms_max))
 
@@ -46,9 +47,9 @@ void want_ms(YamlSection& section, std::string_view key, std::int64_t ms) {
 
 // All of these keys are optional.
 void read_solvency_keys(YamlSection& section, AccountConfigured& account) {
-  if (section.has("guarantor")) account.guarantor = section.value<std::optional<InvestorId>>("guarantor");
-  if (section.has("priceJumpFactor")) account.price_jump_factor = section.value<Ratio>("priceJumpFactor");
-  if (section.has("cashTransitMs")) account.cash_transit_ms = section.value<std::int64_t>("cashTransitMs");
+  section.optional("guarantor", account.guarantor);
+  section.optional("priceJumpFactor", account.price_jump_factor);
+  section.optional("cashTransitMs", account.cash_transit_ms);
   if (account.guarantor && account.guarantor->empty()) section.refuse("guarantor", "must be an investor's name, or none");
   if (account.price_jump_factor <= Ratio::whole(1)) section.refuse("priceJumpFactor", "must be greater than 1");
   want_ms(section, "cashTransitMs", account.cash_transit_ms);
@@ -57,11 +58,12 @@ void read_solvency_keys(YamlSection& section, AccountConfigured& account) {
 void read_account(YamlSection section, Profile& profile) {
   profile.account.account = section.value<AccountId>("account");
   profile.account.currency = section.value<std::string>("currency");
-  profile.account.minimum_unit = section.value<Money>("minimumUnit");
-  profile.account.reconcile_every_ms = section.value<std::int64_t>("reconcileEveryMs");
+  if (!section.optional("minimumUnit", profile.account.minimum_unit)) profile.account.minimum_unit = one_cent;
+  if (!section.optional("reconcileEveryMs", profile.account.reconcile_every_ms))
+    profile.account.reconcile_every_ms = profile.account.reconcile_overlap_ms = 3'600'000;
   read_solvency_keys(section, profile.account);
   read_accounting_keys(section, profile.account);
-  if (section.has("reconcileOverlapMs")) profile.account.reconcile_overlap_ms = section.value<std::int64_t>("reconcileOverlapMs");
+  section.optional("reconcileOverlapMs", profile.account.reconcile_overlap_ms);
   section.finish();
   if (profile.account.account.empty()) section.refuse("account", "must not be empty");
   if (profile.account.account.text().find('/') != std::string_view::npos) section.refuse("account", "must not contain '/'");
@@ -79,16 +81,13 @@ void read_account(YamlSection section, Profile& profile) {
 
 // All of it may be left out.
 void read_venue_reach(YamlSection& section, VenueReach& reach) {
-  const auto maybe = [&]<class T>(std::string_view key, T& value) {
-    if (section.has(key)) value = section.value<T>(key);
-  };
-  maybe("address", reach.address);
-  maybe("unencrypted", reach.unencrypted);
-  maybe("cancelOnDisconnect", reach.cancel_on_disconnect);
-  maybe("allowShort", reach.allow_short);
-  maybe("allowCredit", reach.allow_credit);
-  maybe("ordersPerSecondMax", reach.orders_per_second_max);
-  maybe("notionalPerSecondMax", reach.notional_per_second_max);
+  section.optional("address", reach.address);
+  section.optional("unencrypted", reach.unencrypted);
+  section.optional("cancelOnDisconnect", reach.cancel_on_disconnect);
+  section.optional("allowShort", reach.allow_short);
+  section.optional("allowCredit", reach.allow_credit);
+  section.optional("ordersPerSecondMax", reach.orders_per_second_max);
+  section.optional("notionalPerSecondMax", reach.notional_per_second_max);
   want_at_least(section, "ordersPerSecondMax", reach.orders_per_second_max, 1);
   if (reach.notional_per_second_max <= Money{}) section.refuse("notionalPerSecondMax", "must be greater than zero");
   if (reach.address.empty()) return;
@@ -104,7 +103,10 @@ void read_venue_reach(YamlSection& section, VenueReach& reach) {
 }
 
 void read_venue(YamlSection section, Profile& profile) {
-  section.fill(profile.venue, {"per_unit", "per_order_min", "per_order_share_max"});
+  profile.venue.venue = VenueId("paper");
+  profile.venue.taker_fee = Ratio::parse("0.0004");
+  profile.venue.maker_fee = Ratio::parse("0.0002");
+  section.fill_optional(profile.venue, {"per_unit", "per_order_min", "per_order_share_max"});
   read_commission(section, profile.venue);
   read_venue_reach(section, profile.venue_reach);
   profile.venue_models = read_venue_models(section, profile.venue.venue);
@@ -121,24 +123,45 @@ void read_venue(YamlSection section, Profile& profile) {
   profile.account.venue = profile.venue.venue;
 }
 
+// With a broker file, the broker supplies the values that are omitted (node/external/broker_products.hpp).
+void read_product_steps(YamlSection& section, bool has_broker, ProductDefined& product, Profile& profile) {
+  const auto read_step = [&]<class T>(std::string_view key, T& step) {
+    if (!has_broker) step = section.value<T>(key);
+    if (section.optional(key, step) && step <= T{}) section.refuse(key, "must be greater than zero");
+  };
+  read_step("lot", product.lot);
+  read_step("tick", product.tick);
+  std::string multiplier;
+  if (!section.optional("multiplier", multiplier) && !has_broker && section.has("contract"))
+    section.refuse("multiplier", "is missing. A contract has no default");
+  if (has_broker && (product.lot == Quantity{} || product.tick == Price{} || multiplier.empty()))
+    profile.incomplete_products.push_back(product.product);
+}
+
+bool names_broker_file(YamlSection& top) {
+  std::string broker;
+  return top.optional_section("service").optional("broker", broker) && broker != "simulated";
+}
+
 void read_products(YamlSection& top, const NettingSettings& netting, Profile& profile) {
   std::vector<YamlSection> listed = top.list("products");
   if (listed.size() > products_max) top.refuse("products", "must have at most " + std::to_string(products_max) + " items");
   std::set<ProductId> names;
+  std::set<std::string> symbols;
+  const bool has_broker = names_broker_file(top);
   for (YamlSection& section : listed) {
     ProductDefined product;
     product.product = section.value<ProductId>("product");
-    product.lot = section.value<Quantity>("lot");
-    product.tick = section.value<Price>("tick");
-    section.value<std::string>("multiplier");  // required in a profile
+    std::string symbol(product.product.text());
+    if (section.optional("symbol", symbol)) profile.symbols[product.product] = symbol;
+    read_product_steps(section, has_broker, product, profile);
     read_product_terms(section, product);
-    if (section.has("negativePrices")) product.negative_prices = section.value<bool>("negativePrices");  // most have none
+    section.optional("negativePrices", product.negative_prices);  // most have none
     section.finish();
     if (product.product.empty()) section.refuse("product", "must not be empty");
-    if (product.lot <= Quantity{}) section.refuse("lot", "must be greater than zero");
-    if (product.tick <= Price{}) section.refuse("tick", "must be greater than zero");
     if (!names.insert(product.product).second)
       section.refuse("product", "'" + std::string(product.product.text()) + "' is defined twice");
+    if (symbol.empty() || !symbols.insert(symbol).second) section.refuse("symbol", "must be unique and not empty");
     product.minimum_unit = profile.account.minimum_unit;
     product.netting_window_ms = netting.window_ms;
     product.mid_wait_ms = netting.mid_wait_ms;
@@ -152,7 +175,7 @@ void read_products(YamlSection& top, const NettingSettings& netting, Profile& pr
 
 NettingSettings read_netting(YamlSection section) {
   NettingSettings netting;
-  section.fill(netting);
+  section.fill_optional(netting);
   section.finish();
   want_ms(section, "windowMs", netting.window_ms);
   want_ms(section, "midWaitMs", netting.mid_wait_ms);
@@ -162,13 +185,13 @@ NettingSettings read_netting(YamlSection section) {
 
 // The rules that the trading system's document names keep its names; the rest of RiskLimits stands under `limits`.
 void read_limits(YamlSection limits, YamlSection picker, RiskLimits& out, std::optional<PickerKey>& key) {
-  limits.fill(out, {"open_positions_max", "sell_requires_long", "allow_short", "reserve_on_open", "reservation_ttl_ms"});
+  limits.fill_optional(out, {"open_positions_max", "sell_requires_long", "allow_short", "reserve_on_open", "reservation_ttl_ms"});
   limits.finish();
-  out.open_positions_max = picker.value<std::optional<std::int64_t>>("maxOpenPositions");
-  out.sell_requires_long = picker.value<bool>("sellRequiresLong");
-  out.allow_short = picker.value<bool>("allowShort");
-  out.reserve_on_open = picker.value<bool>("reserveOnOpen");
-  out.reservation_ttl_ms = picker.value<std::int64_t>("reservationTtlMs");
+  picker.optional("maxOpenPositions", out.open_positions_max);
+  picker.optional("sellRequiresLong", out.sell_requires_long);
+  picker.optional("allowShort", out.allow_short);
+  picker.optional("reserveOnOpen", out.reserve_on_open);
+  picker.optional("reservationTtlMs", out.reservation_ttl_ms);
   if (picker.has("key")) key = picker.value<PickerKey>("key");   // older profiles do without it
   picker.finish();
   want_at_least(limits, "markAgeMsMax", out.mark_age_ms_max, 0);
@@ -185,7 +208,7 @@ void read_limits(YamlSection limits, YamlSection picker, RiskLimits& out, std::o
 BudgetSettings read_budgets(YamlSection section) {
   BudgetSettings budgets;
   budgets.enforce = section.value<bool>("enforce");
-  YamlSection sources = section.section("sources");
+  YamlSection sources = section.optional_section("sources");
   for (const std::string& name : sources.keys()) {
     const auto weight = sources.value<Ratio>(name);
     if (weight < Ratio{}) sources.refuse(name, "must be at least 0");
@@ -203,15 +226,14 @@ BudgetSettings read_budgets(YamlSection section) {
 }
 
 void read_dedupe(YamlSection section, Profile& profile) {
-  const auto days = section.value<std::int64_t>("ttlDays");
+  std::int64_t days = 7;
+  section.optional("ttlDays", days, 1, dedupe_ttl_days_max);
   section.finish();
-  if (days < 1 || days > dedupe_ttl_days_max)
-    section.refuse("ttlDays", "must be between 1 and " + std::to_string(dedupe_ttl_days_max));
   for (ProductDefined& product : profile.products) product.dedupe_ttl_days = days;
 }
 
 void read_supervision(YamlSection section, SupervisionPolicy& policy) {
-  section.fill(policy);
+  section.fill_optional(policy);
   section.finish();
   want_at_least(section, "attemptsMax", policy.attempts_max, 1);
   want_ms(section, "backoffMs", policy.backoff_ms);
@@ -222,7 +244,8 @@ void read_supervision(YamlSection section, SupervisionPolicy& policy) {
 }
 
 void read_storage(YamlSection section, StorageSettings& storage) {
-  section.fill(storage);
+  storage.data_directory = "data";
+  section.fill_optional(storage);
   section.finish();
   if (storage.data_directory.empty()) section.refuse("dataDirectory", "must not be empty");
   if (storage.snapshot_every < 1) section.refuse("snapshotEvery", "must be at least 1");
@@ -230,9 +253,10 @@ void read_storage(YamlSection section, StorageSettings& storage) {
 
 // Profiles of data directories that are older than this section do without it.
 void read_monitoring(YamlSection section, MonitoringSettings& monitoring) {
-  monitoring.export_to = section.value<MonitoringExport>("export");
-  monitoring.listen = section.value<std::string>("listen");
-  monitoring.top_symbols = section.value<std::uint32_t>("topSymbols");
+  monitoring.listen = "127.0.0.1:9464";
+  section.optional("export", monitoring.export_to);
+  section.optional("listen", monitoring.listen);
+  section.optional("topSymbols", monitoring.top_symbols);
   section.finish();
   try {
     is_name(monitoring.listen);
@@ -251,11 +275,10 @@ EngineOutputs read_engine_outputs(YamlSection section) {
 }
 
 std::int64_t read_lateness(YamlSection& top, std::string_view of) {
-  if (!top.has(of)) return 0;
-  YamlSection section = top.section(of);
-  const auto seconds = section.value<std::int64_t>("latenessSec");
+  YamlSection section = top.optional_section(of);
+  std::int64_t seconds = 0;
+  section.optional("latenessSec", seconds, 0, 3'600);
   section.finish();
-  if (seconds < 0 || seconds > 3'600) section.refuse("latenessSec", "must be between 0 and 3600");
   return seconds * ns_per_s;
 }
 
@@ -278,13 +301,13 @@ std::string read_prices_timeframe(YamlSection section) {
 }
 
 void read_cluster(YamlSection section, ClusterHabits& cluster) {
-  section.fill(cluster);
+  section.fill_optional(cluster);
   section.finish();
 }
 
 void read_console(YamlSection section, ConsoleHabits& console) {
-  section.fill(console);
-  if (section.has("publicOrigin")) console.public_origin = section.value<std::string>("publicOrigin");
+  section.fill_optional(console);
+  section.optional("publicOrigin", console.public_origin);
   try {
     if (!console.public_origin.empty()) console.public_origin = canonical_origin(console.public_origin);
   } catch (const std::invalid_argument& error) {
@@ -327,11 +350,7 @@ StrategySetting read_strategy_setting(YamlSection section, const std::vector<Pro
     YamlSection parameters = section.section("parameters");
     for (const std::string& name : parameters.keys()) setting.parameters[name] = parameters.value<ParameterValue>(name);
   }
-  if (section.has("entryExpiryBars")) {
-    const auto bars = section.value<std::int64_t>("entryExpiryBars");
-    if (bars < 1 || bars > 1'000) section.refuse("entryExpiryBars", "must be between 1 and 1000");
-    setting.entry_expiry_bars = static_cast<std::uint32_t>(bars);
-  }
+  section.optional("entryExpiryBars", setting.entry_expiry_bars, 1, 1'000);
   if (section.has("history")) {
     YamlSection history = section.section("history");
     for (const std::string& role : history.keys()) {
@@ -347,15 +366,15 @@ StrategySetting read_strategy_setting(YamlSection section, const std::vector<Pro
 Profile profile_of(YamlSection top) {
   Profile profile;
   read_account(top.section("account"), profile);
-  profile.clock = top.value<ClockChoice>("clock");
-  read_venue(top.section("venue"), profile);
-  const NettingSettings netting = read_netting(top.section("netting"));
+  top.optional("clock", profile.clock);
+  read_venue(top.optional_section("venue"), profile);
+  const NettingSettings netting = read_netting(top.optional_section("netting"));
   read_products(top, netting, profile);
-  read_limits(top.section("limits"), top.section("tradepicker"), profile.limits, profile.picker_key);
+  read_limits(top.optional_section("limits"), top.optional_section("tradepicker"), profile.limits, profile.picker_key);
   if (top.has("budgets")) profile.budgets = read_budgets(top.section("budgets"));
-  read_dedupe(top.section("dedupe"), profile);
-  read_supervision(top.section("supervision"), profile.supervision);
-  read_storage(top.section("storage"), profile.storage);
+  read_dedupe(top.optional_section("dedupe"), profile);
+  read_supervision(top.optional_section("supervision"), profile.supervision);
+  read_storage(top.optional_section("storage"), profile.storage);
   if (top.has("monitoring")) read_monitoring(top.section("monitoring"), profile.monitoring);
   if (top.has("cluster")) read_cluster(top.section("cluster"), profile.cluster);
   if (top.has("console")) read_console(top.section("console"), profile.console);
@@ -387,6 +406,14 @@ Profile profile_of(YamlSection top) {
 
 Profile read_profile_text(const std::string& text, const std::string& name) {
   return profile_of(YamlSection(name, "", yaml_root(text, name)));
+}
+
+std::set<std::string> profile_keys(const std::string& text) {
+  std::set<std::string> keys;
+  YamlSection top("the profile", "", yaml_root(text, "the profile"));
+  top.record_keys(keys);
+  profile_of(std::move(top));
+  return keys;
 }
 
 Profile read_profile(const std::filesystem::path& file) {

@@ -13,11 +13,6 @@ constexpr std::int64_t age_setting_ms_max = 3'650 * (ns_per_day / ns_per_ms);
 constexpr std::array<std::pair<std::string_view, std::int64_t>, 5> fee_periods{
     {{"month", 1}, {"quarter", 3}, {"half-year", 6}, {"year", 12}, {"manual", 0}}};
 
-template <class T>
-void read_if_present(YamlSection& section, std::string_view key, T& value) {
-  if (section.has(key)) value = section.value<T>(key);
-}
-
 // Catches a percentage that was written where a fraction belongs.
 Ratio read_fraction(YamlSection& section, std::string_view key, Ratio least = {}, Ratio most = Ratio::whole(1)) {
   if (!section.has(key)) return {};
@@ -34,7 +29,7 @@ Money read_amount_setting(YamlSection& section, std::string_view key) {
 }
 
 void read_age_setting(YamlSection& section, std::string_view key, std::int64_t& ms) {
-  read_if_present(section, key, ms);
+  section.optional(key, ms);
   if (ms < 1 || ms > age_setting_ms_max) section.refuse(key, "must be from 1 to " + std::to_string(age_setting_ms_max));
 }
 
@@ -55,7 +50,7 @@ ContractTerms read_contract_terms(YamlSection section) {
   if (contract.kind != ContractKind::future) {
     contract.underlying = section.value<ProductId>("underlying");
     contract.strike = section.value<Price>("strike");
-    read_if_present(section, "cashSettled", contract.cash_settled);
+    section.optional("cashSettled", contract.cash_settled);
     if (contract.strike <= Price{}) section.refuse("strike", "must be greater than zero");
   }
   section.finish();
@@ -96,7 +91,7 @@ bool link_currency(ProductDefined& product, const CurrencySettings& currencies, 
 void read_fee_item(YamlSection& section, std::vector<FeeTerms>& all) {
   FeeTerms terms;
   terms.recipient = section.value<InvestorId>("to");
-  read_if_present(section, "investor", terms.investor);
+  section.optional("investor", terms.investor);
   if (section.has("period")) {
     const auto months = fee_period_named(section.value<std::string>("period"));
     if (!months) section.refuse("period", "must be month, quarter, half-year, year or manual");
@@ -138,9 +133,9 @@ MarginTerms read_margin(YamlSection section) {
 
 void read_product_terms(YamlSection& section, ProductDefined& product) {
   read_multiplier(section, product);
-  read_if_present(section, "currency", product.currency);
-  read_if_present(section, "baseCurrency", product.base_currency);
-  read_if_present(section, "isin", product.isin);
+  section.optional("currency", product.currency);
+  section.optional("baseCurrency", product.base_currency);
+  section.optional("isin", product.isin);
   if (section.has("inverse") && section.value<bool>("inverse"))
     section.refuse("inverse", "is not supported, because the value of an inverse contract is not linear in its price");
   if (section.has("margin")) product.margin = read_margin(section.section("margin"));
@@ -155,9 +150,9 @@ CurrencySettings read_currencies(YamlSection& top) {
   for (const std::string& name : listed.keys()) {
     YamlSection section = listed.section(name);
     CurrencySetting& currency = currencies[name];
-    read_if_present(section, "rate", currency.rate);
-    read_if_present(section, "inverted", currency.inverted);
-    read_if_present(section, "minimumUnit", currency.minimum_unit);
+    section.optional("rate", currency.rate);
+    section.optional("inverted", currency.inverted);
+    section.optional("minimumUnit", currency.minimum_unit);
     section.finish();
     if (currency.inverted && currency.rate.empty()) section.refuse("inverted", "requires rate");
     if (currency.minimum_unit <= Money{}) section.refuse("minimumUnit", "must be greater than zero");
@@ -188,9 +183,9 @@ void link_products(const YamlSection& top, std::string_view key, const std::stri
 void read_accounting_keys(YamlSection& section, AccountConfigured& account) {
   read_age_setting(section, "rateAgeMsMax", account.rate_age_ms_max);
   read_age_setting(section, "valuationAgeMsMax", account.mark_age_ms_max);
-  read_if_present(section, "awaitPostings", account.awaits_postings);
-  read_if_present(section, "chargesTo", account.charges_to);
-  read_if_present(section, "timeZone", account.time_zone);
+  section.optional("awaitPostings", account.awaits_postings);
+  section.optional("chargesTo", account.charges_to);
+  section.optional("timeZone", account.time_zone);
   if (account.charges_to && account.charges_to->empty()) section.refuse("chargesTo", "must be an investor's name, or none");
   try {
     if (!account.time_zone.empty()) account.time_zone = Zone(account.time_zone).name();
@@ -203,12 +198,12 @@ void read_interest(YamlSection& top, AccountConfigured& account) {
   if (!top.has("interest")) return;
   for (YamlSection& section : top.list("interest")) {
     InterestTerms terms;
-    read_if_present(section, "currency", terms.currency);
+    section.optional("currency", terms.currency);
     if (terms.currency == account.currency) terms.currency.clear();
     terms.credit_rate = read_fraction(section, "creditRate", -Ratio::whole(1));
     terms.debit_rate = read_fraction(section, "debitRate");
     terms.threshold = read_amount_setting(section, "threshold");
-    read_if_present(section, "daysPerYear", terms.days_per_year);
+    section.optional("daysPerYear", terms.days_per_year);
     section.finish();
     if (terms.days_per_year != 360 && terms.days_per_year != 365) section.refuse("daysPerYear", "must be 360 or 365");
     if (std::ranges::find(account.interest, terms.currency, &InterestTerms::currency) != account.interest.end())
@@ -242,9 +237,9 @@ std::optional<TransferPolicy> read_transfer_policy(YamlSection& top) {
   if (!top.has("transfers")) return std::nullopt;
   YamlSection section = top.section("transfers");
   TransferPolicy policy{true};
-  read_if_present(section, "enabled", policy.enabled);
-  read_if_present(section, "approvalAbove", policy.approval_above);
-  read_if_present(section, "approvalExpiryMs", policy.approval_expiry_ms);
+  section.optional("enabled", policy.enabled);
+  section.optional("approvalAbove", policy.approval_above);
+  section.optional("approvalExpiryMs", policy.approval_expiry_ms);
   section.finish();
   return policy;
 }

@@ -69,7 +69,7 @@ TEST_CASE("A profile with an error is refused with file, line and column, the ke
        "Did you mean 'maxOpenPositions'?"},
       {"unknown key", "clock: bars", "colour: red\nclock: bars", "p.yaml:13:1: colour is not a known key"},
       {"missing key", "  currency: USD\n", "", "p.yaml:7:3: account.currency is missing"},
-      {"missing section", "dedupe:\n  ttlDays: 7\n", "", "dedupe is missing"},
+      {"misspelt section", "dedupe:", "dedup:", "Did you mean 'dedupe'?"},
       {"a key twice", "  currency: USD\n", "  currency: USD\n  currency: EUR\n",
        "p.yaml:9:3: account.currency is specified twice"},
       {"no decimal", "lot: 1000", "lot: a lot", "products[1].lot: 'a lot' is not a decimal number"},
