@@ -22,7 +22,6 @@
 #include "node/venue/remote_venue_link.hpp"
 #include "node/storage/shard_reading.hpp"
 #include "node/account/venue_guard.hpp"
-#include "strategy/engine/contract_role.hpp"
 
 namespace tally {
 namespace {
@@ -47,15 +46,6 @@ std::optional<Time> creation_time_of(const Journal& journal, Symbol account) {
   }
 }
 
-// A strategy that selects a contract records its terms. A profile that also lists the contract need not repeat them.
-void keep_rolled_terms(ProductDefined& product, const Profile& profile, const StartingPoint& point) {
-  const auto recorded = point.products.find(product.product);
-  if (product.contract || recorded == point.products.end()) return;
-  for (const StrategySetting& setting : profile.strategies)
-    for (const ContractBinding& binding : setting.contracts)
-      if (strategy::is_contract_of(binding.underlying, product.product)) product.contract = recorded->second.contract;
-}
-
 }  // namespace
 
 AccountNode::AccountNode(Profile profile, std::shared_ptr<Journal> journal, std::string name, ActingRight right)
@@ -69,7 +59,7 @@ AccountNode::AccountNode(Profile profile, std::shared_ptr<Journal> journal, std:
   const StartingPoint point = starting_point(*journal_, account());
   start_shards(right, point);
   if (live_marks_) mark_threads_ = live_marks_->start();
-  start_strategies(!may_act_);
+  start_strategies(!may_act_ || !profile_.bundled_models.empty());  // the files of a bundle are never outdated
   const auto running = strategies_ ? strategies_->names() : std::vector<SignalSourceId>();
   for (const std::string& line : left_behind(*journal_, account(), point.strategies, running)) spdlog::warn("{}", line);
   if (venue_is_remote()) step_follower_->start();
@@ -84,20 +74,14 @@ AccountNode::~AccountNode() {
 }
 
 void AccountNode::start_shards(const ActingRight& right, const StartingPoint& account_point) {
-  std::vector<Message> wanted = account_configuration(profile_);
-  for (Message& message : wanted)
-    if (auto* product = std::get_if<ProductDefined>(&message)) keep_rolled_terms(*product, profile_, account_point);
+  std::vector<Message> wanted = account_configuration(profile_, account_point);
   for (Message& message : wanted)   // until all nodes know better it asks the venue for more than it needs
     if (auto* configured = std::get_if<AccountConfigured>(&message); configured && !can_say(message))
       configured->reconcile_overlap_ms = 0;
-  ChangeLimits limits = limits_command(profile_, fresh_key(), OperatorId(profile_producer));
-  const bool keyed_before = account_point.limits && account_point.limits->picker_key;
-  if (limits.picker_key == PickerKey::account && !keyed_before)
-    limits.picker_key.reset();  // so it is: an older program reads that, too
-  wanted.push_back(std::move(limits));
-  auto budgets = budgets_command(profile_, fresh_key(), OperatorId(profile_producer));
-  if (budgets && (can_say(*budgets) || !changes_nothing_at_first(*budgets))) wanted.push_back(std::move(*budgets));
-  for (Message& command : accounting_commands(profile_, account_point)) wanted.push_back(std::move(command));
+  for (Message& command : profile_commands(profile_, account_point)) {
+    const auto* budgets = std::get_if<ChangeBudgets>(&command);
+    if (!budgets || can_say(command) || !changes_nothing_at_first(*budgets)) wanted.push_back(std::move(command));
+  }
   for (const Message& message : wanted)
     if (!can_say(message))
       throw ProfileError("the profile uses a setting that some cluster nodes do not support yet (" +
@@ -243,6 +227,7 @@ void AccountNode::start_strategies(bool files_at_start) {
   };
   if (live_marks_) ports.closures = [this](ProductId product) { return live_marks_->closures(product); };
   ports.mark = [this](ProductId product) { return market_.mark(product); };
+  ports.bundled_models = profile_.bundled_models;
   ports.live = profile_.clock == ClockChoice::live;
   ports.has_history = ports.live && venue_is_remote();
   strategies_ = std::make_unique<StrategyRunner>(profile_.strategies, std::move(ports));

@@ -1,11 +1,17 @@
-// The commands by which a profile sets fee terms and the transfer policy. They are sent only if the profile has changed since it
-// last sent them, so that an operator's later changes stay in force.
+// The events and commands by which a profile configures its account. They are sent only if the profile has changed since it last
+// sent them, so that an operator's later changes stay in force.
 #pragma once
 
 #include "node/config/profile.hpp"
 #include "node/storage/starting_point.hpp"
 
 namespace tally {
+
+// The account and its products, with the contract terms that strategies have recorded.
+std::vector<Message> account_configuration(const Profile& profile, const StartingPoint& point);
+
+// The limits, the budgets and accounting_commands().
+std::vector<Message> profile_commands(const Profile& profile, const StartingPoint& point);
 
 // A fee that the profile no longer lists is set to zero.
 std::vector<Message> accounting_commands(const Profile& profile, const StartingPoint& point);

@@ -75,6 +75,18 @@ DirectoryRow row_of(const std::string& text) {
   }
 }
 
+std::pair<std::string, Time> founding_profile(const Journal& journal, Symbol account) {
+  std::pair<std::string, Time> found;
+  const Symbol shard = AccountDirectory::shard();
+  for_each_entry(journal, shard, 1, journal.committed(shard), [&](const Entry& entry) {
+    const auto* body = entry.events.empty() ? nullptr : std::get_if<Opaque>(&entry.events.front().body);
+    if (!found.first.empty() || !body || body->number != account_number) return;
+    if (const DirectoryRow row = row_of(std::string(*text_in(entry, account_number))); row.account == account)
+      found = {row.profile, entry.recorded_at};
+  });
+  return found;
+}
+
 Symbol AccountDirectory::shard() { return Symbol(accounts_name); }
 
 void AccountDirectory::follow(const std::function<void(const DirectoryRow&)>& visit) {

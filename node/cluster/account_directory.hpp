@@ -29,6 +29,9 @@ struct DirectoryRow {
 std::string row_text(const DirectoryRow& row);
 DirectoryRow row_of(const std::string& text);   // throws JournalError
 
+// The profile with which an account was added, and when; empty if this node has no such row.
+std::pair<std::string, Time> founding_profile(const Journal& journal, Symbol account);
+
 class AccountDirectory {
  public:
   static constexpr std::size_t accounts_max = 64;

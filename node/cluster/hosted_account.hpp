@@ -25,8 +25,10 @@
 
 namespace tally {
 
+class AccountConfiguration;
 class AccountNode;
 class Standby;
+struct Profile;
 
 // What a node that cannot say who leads answers; whoever asks may ask again.
 TryAgain no_leader(Symbol shard);
@@ -49,6 +51,7 @@ class HostedAccount {
     std::function<replication::NodeId(Symbol)> successor;       // somebody who may lead the shard, or nobody
     std::function<void(const boost::json::object&)> tell_others;   // all that can be reached
     std::function<std::uint16_t()> format;               // that the account's log may be written in
+    ControlServer::Operation to_leader{};                // runs a request at the account's leader
   };
 
   HostedAccount(Symbol account, Surroundings surroundings);
@@ -56,6 +59,7 @@ class HostedAccount {
   HostedAccount(const HostedAccount&) = delete;
   HostedAccount& operator=(const HostedAccount&) = delete;
 
+  AccountConfiguration& configuration() const { return *configuration_; }
   bool hosts() const;
   bool spreads() const;                                  // hosted here, and may move to another node by itself
   std::string parked() const;                            // why no node can host it, where this node leads it; empty: one may
@@ -82,6 +86,10 @@ class HostedAccount {
   void live();
   void follow_leadership();
   void start_hosting(std::uint64_t term);
+  std::shared_ptr<AccountConfiguration> make_configuration();
+  AccountNode& build(Profile profile);
+  void tear_down();
+  void serve_configuration();
   void stop_hosting();
   void finish_building();
   void failed_to_host(std::uint64_t term, const std::string& why);
@@ -99,6 +107,7 @@ class HostedAccount {
 
   const Symbol account_;
   const Surroundings here_;
+  std::shared_ptr<AccountConfiguration> configuration_;
   std::atomic<int> asked_by_nodes_{0};
   std::atomic<bool> ending_{false};
   std::atomic<bool> stepping_aside_{false};

@@ -24,7 +24,24 @@ bool same_but_for_key(const std::optional<M>& before, M wanted) {
   return same_content(*before, wanted);
 }
 
-bool recorded(const StartingPoint& point, const Message& wanted) {
+// What a person set since, and the profile says nothing new of. Tells how limits change.
+std::optional<Message> what_stays(const Journal& journal, Symbol account, const StartingPoint& point, const Message& wanted) {
+  const auto state = [&] { return ShardReading(journal, account).state<RiskAuthority>(account); };
+  if (const auto* limits = std::get_if<ChangeLimits>(&wanted); limits && point.limits) {
+    const RiskState before = state();
+    auto keep = limits_to_keep(before, *point.limits, *limits);
+    if (const std::string changed = changed_limits(before, keep ? *keep : *limits); !changed.empty())
+      spdlog::warn("{}: the profile has changed since the last start. Changed limits: {}", account.text(), changed);
+    if (keep) return std::move(*keep);
+  }
+  if (const auto* budgets = std::get_if<ChangeBudgets>(&wanted); budgets && point.budgets)
+    if (auto keep = budgets_to_keep(state(), *point.budgets, *budgets)) return std::move(*keep);
+  return std::nullopt;
+}
+
+}  // namespace
+
+bool is_configured(const StartingPoint& point, const Message& wanted) {
   if (const auto* account = std::get_if<AccountConfigured>(&wanted))
     return point.account && same_content(*point.account, *account);
   if (const auto* venue = std::get_if<VenueConfigured>(&wanted)) return point.venue && same_content(*point.venue, *venue);
@@ -44,23 +61,6 @@ bool recorded(const StartingPoint& point, const Message& wanted) {
   return false;
 }
 
-// What a person set since, and the profile says nothing new of. Tells how limits change.
-std::optional<Message> what_stays(const Journal& journal, Symbol account, const StartingPoint& point, const Message& wanted) {
-  const auto state = [&] { return ShardReading(journal, account).state<RiskAuthority>(account); };
-  if (const auto* limits = std::get_if<ChangeLimits>(&wanted); limits && point.limits) {
-    const RiskState before = state();
-    auto keep = limits_to_keep(before, *point.limits, *limits);
-    if (const std::string changed = changed_limits(before, keep ? *keep : *limits); !changed.empty())
-      spdlog::warn("{}: the profile has changed since the last start. Changed limits: {}", account.text(), changed);
-    if (keep) return std::move(*keep);
-  }
-  if (const auto* budgets = std::get_if<ChangeBudgets>(&wanted); budgets && point.budgets)
-    if (auto keep = budgets_to_keep(state(), *point.budgets, *budgets)) return std::move(*keep);
-  return std::nullopt;
-}
-
-}  // namespace
-
 void configure_shard(Node& node, const Journal& journal, Symbol shard, const StartingPoint& point, std::vector<Message> wanted) {
   const auto of_models = [](const Message& message) { return std::holds_alternative<VenueModelsConfigured>(message); };
   if (point.venue_models && std::none_of(wanted.begin(), wanted.end(), of_models)) {
@@ -69,7 +69,7 @@ void configure_shard(Node& node, const Journal& journal, Symbol shard, const Sta
     wanted.push_back(std::move(none));
   }
   for (Message& message : wanted) {
-    if (recorded(point, message)) continue;
+    if (is_configured(point, message)) continue;
     const IdempotencyKey key = key_of(message);
     const std::string_view what = row_of(message).name;
     std::vector<Message> said;

@@ -25,7 +25,13 @@ indicators::Bar bar_of(const BarObserved& bar) { return strategy::anchor_bar_of(
 
 }  // namespace
 
-ModelRegistry::ModelRegistry(std::filesystem::path directory) : directory_(std::move(directory)) {}
+ModelRegistry::ModelRegistry(std::filesystem::path directory, std::filesystem::path bundled)
+    : directory_(std::move(directory)), bundled_(std::move(bundled)) {}
+
+advice::ModelPtr ModelRegistry::load(const ModelHash& hash) const {
+  const advice::ModelPtr model = bundled_.empty() ? nullptr : load_model(bundled_, hash);
+  return model ? model : load_model(directory_, hash);
+}
 
 // ---- from what was recorded to where it was
 
@@ -79,7 +85,7 @@ void ModelRegistry::look_for_file(Named& named) const {
   if (named.file || named.line.empty()) return;
   const ModelHash& hash = named.line.back().hash;
   try {
-    named.file = load_model(directory_, hash);
+    named.file = load(hash);
     named.trouble =
         named.file ? "" : "model file " + (directory_ / (std::string(hash.text()) + ".model")).string() + " was not found";
   } catch (const std::exception& error) {
@@ -227,7 +233,9 @@ void ModelRegistry::refuse_doubtful(const Named& named, const ModelHash& hash) c
 }
 
 ModelAdopted ModelRegistry::adoption(const ModelRequest& wish) const {
-  const std::vector<ModelHash> meant = models_like(directory_, wish.hash);
+  std::vector<ModelHash> meant = models_like(directory_, wish.hash);
+  for (const ModelHash& hash : models_like(bundled_, wish.hash))
+    if (std::ranges::count(meant, hash) == 0) meant.push_back(hash);
   if (meant.empty())
     throw NotFound("no model in " + directory_.string() + "/ on this node has a hash that starts with '" + wish.hash + "'");
   if (meant.size() > 1)
@@ -235,7 +243,7 @@ ModelAdopted ModelRegistry::adoption(const ModelRequest& wish) const {
                      " models. Specify a longer prefix");
   advice::ModelPtr model;
   try {
-    model = load_model(directory_, meant.front());
+    model = load(meant.front());
   } catch (const advice::ModelError& error) {
     throw Damaged(error.what());
   }

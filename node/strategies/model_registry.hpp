@@ -69,7 +69,8 @@ class ModelRegistry {
     std::vector<AtWork> advisers;
   };
 
-  explicit ModelRegistry(std::filesystem::path directory);
+  // `bundled` is the folder of the account's bundle, which is searched first.
+  explicit ModelRegistry(std::filesystem::path directory, std::filesystem::path bundled = {});
 
   const std::shared_ptr<strategy::AdviceBook>& book() const { return book_; }
 
@@ -117,6 +118,7 @@ class ModelRegistry {
   };
   const Named& named(const std::string& model) const;
   void refuse_doubtful(const Named& named, const ModelHash& hash) const;
+  advice::ModelPtr load(const ModelHash& hash) const;
   void look_for_file(Named& named) const;
   advice::Adviser* adviser_of(Named& named, ProductId product, const Past& past) const;
   void say(Named& named, const BarObserved& bar, std::optional<Ratio> confidence);
@@ -124,6 +126,7 @@ class ModelRegistry {
   void step_back(Named& named, const BarObserved& bar);
 
   std::filesystem::path directory_;
+  std::filesystem::path bundled_;
   std::shared_ptr<strategy::AdviceBook> book_ = std::make_shared<strategy::AdviceBook>();
   std::map<std::string, Named> named_;
   std::set<std::string> keys_;

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "node/programs/child_evaluator.hpp"
+#include "node/strategies/strategy_file_source.hpp"
 #include "strategy/engine/contract_role.hpp"
 
 namespace tally {
@@ -19,19 +19,14 @@ Time after_of(const Message& fact) {
 }
 
 // Starts the version's program once, to record its interpreter and packages. Returns why it does not start.
-strategy::EvaluatorFailure add_runtime(StrategyVersionAdopted& version, const strategy::Program& program) {
+strategy::EvaluatorFailure add_runtime(StrategyVersionAdopted& version, const strategy::Program& program,
+                                       const strategy::EvaluatorFactory& make_evaluator) {
   if (!program.extensions.program) return std::nullopt;
-  const auto evaluator = make_child_evaluator(program);
+  const auto evaluator = make_evaluator(program);
   if (!evaluator) return "its files changed while they were being loaded";
   if (auto failure = evaluator->start({})) return failure;
   version.extensions->program->runtime = evaluator->runtime();
   return std::nullopt;
-}
-
-StrategyExtensions extensions_as_filed(const StrategyVersionAdopted& version) {
-  StrategyExtensions extensions = version.extensions.value_or(StrategyExtensions{});
-  if (extensions.program) extensions.program->runtime.clear();
-  return extensions;
 }
 
 bool has_same_bars(const StrategyVersionAdopted& a, const StrategyVersionAdopted& b) {
@@ -43,6 +38,7 @@ bool has_same_bars(const StrategyVersionAdopted& a, const StrategyVersionAdopted
 StrategyMember::StrategyMember(const StrategySetting& setting, std::shared_ptr<const strategy::AdviceBook> advice, bool live)
     : watch_(setting.file, setting.parameters, setting.bind),
       file_(setting.file),
+      make_evaluator_(evaluator_factory(setting)),
       bind_(setting.bind),
       name_(watch_.program()->definition.strategy),
       advice_(std::move(advice)),
@@ -59,7 +55,7 @@ StrategyMember::StrategyMember(const StrategySetting& setting, std::shared_ptr<c
 void StrategyMember::forget() {
   strategy_ = Strategy(name_);
   strategy_.heed(advice_);
-  strategy_.evaluate_with(make_child_evaluator, watch_.program()->directory);
+  strategy_.evaluate_with(make_evaluator_, watch_.program()->directory);
   state_ = {};
   supply_.clear();
   resumed_at_ = repeats_until_ = Time{INT64_MIN};
@@ -141,7 +137,7 @@ void StrategyMember::resume_by_time(Time repeats_until) {
 StrategyVersionAdopted StrategyMember::first_version(Time after) const {
   StrategyVersionAdopted first = strategy_.adoption_of(*watch_.program(), bind_);
   first.after = after;
-  add_runtime(first, *watch_.program());  // the supervisor reports a program that does not start
+  add_runtime(first, *watch_.program(), make_evaluator_);  // the supervisor reports a program that does not start
   return first;
 }
 
@@ -154,7 +150,7 @@ std::optional<StrategyVersionAdopted> StrategyMember::replacement_version() cons
   version.after = evaluated_through();
   for (const Message& fact : to_come_) version.after = std::max(version.after, after_of(fact));
   for (const StrategyIntent& intent : recorded_) version.after = std::max(version.after, intent.anchor_closed_at);
-  return add_runtime(version, filed) ? std::nullopt : std::optional(version);
+  return add_runtime(version, filed, make_evaluator_) ? std::nullopt : std::optional(version);
 }
 
 // Said in a contract, for a role that is bound to its underlying: the strategy itself said nothing then.
@@ -226,10 +222,7 @@ bool StrategyMember::warm_up_again(const WarmUpBars& history) {
   return true;
 }
 
-bool StrategyMember::file_differs() const {
-  return !(running_->definition == watch_.program()->definition) || !(running_->bindings == bind_) ||
-         running_->damper != watch_.program()->damper || extensions_as_filed(*running_) != watch_.program()->extensions;
-}
+bool StrategyMember::file_differs() const { return !is_version_of(*running_, *watch_.program(), bind_); }
 
 void StrategyMember::caught_up(bool as_filed, const Learn& learn, const Record& record) {
   take_due(end_of_time, learn);  // what no bar came after
@@ -271,7 +264,7 @@ std::optional<StrategyVersionAdopted> StrategyMember::next_version() {
 void StrategyMember::between_bars(const Learn& learn, const Record& record) {
   auto version = next_version();
   if (!version) return;
-  if (const auto failure = add_runtime(*version, *next_)) {
+  if (const auto failure = add_runtime(*version, *next_, make_evaluator_)) {
     mistakes_ = {file_ + ": the program does not start: " + *failure};
     spdlog::warn("strategy {} keeps running its previous version: {}", name_.text(), mistakes_.front());
   } else {

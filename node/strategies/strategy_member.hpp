@@ -126,6 +126,7 @@ class StrategyMember {
 
   StrategyWatch watch_;
   std::string file_;
+  strategy::EvaluatorFactory make_evaluator_;
   std::vector<StrategyBinding> bind_;
   SignalSourceId name_;
   std::shared_ptr<const strategy::AdviceBook> advice_;

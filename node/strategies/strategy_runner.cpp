@@ -38,7 +38,7 @@ StrategyRunner::Slot::Slot(const StrategySetting& setting, StrategyRunner& runne
       history(runner.ports_.has_history ? runner.ports_.bars : nullptr, setting.history) {}
 
 StrategyRunner::StrategyRunner(const std::vector<StrategySetting>& settings, Ports ports)
-    : ports_(std::move(ports)), started_at_(ports_.now()), models_(ports_.models) {
+    : ports_(std::move(ports)), started_at_(ports_.now()), models_(ports_.models, ports_.bundled_models) {
   for (const StrategySetting& setting : settings) {
     auto slot = std::make_unique<Slot>(setting, *this);
     if (const Slot* other = slot_of(slot->member.name()))

@@ -73,6 +73,7 @@ class StrategyRunner {
     bool live = false;          // the clock
     bool has_history = false;   // whether to request history from `bars`
     std::function<std::vector<MarketClosure>(ProductId)> closures{};
+    std::filesystem::path bundled_models{};
   };
   static constexpr Offset keep_every = 4'096;   // entries of the tape between two kept places
 

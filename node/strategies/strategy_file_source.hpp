@@ -1,0 +1,25 @@
+// The origin of a strategy that a node loads from its unpacked bundle.
+#pragma once
+
+#include <filesystem>
+
+#include "node/config/strategy_setting.hpp"
+#include "strategy/engine/evaluator.hpp"
+
+namespace tally {
+
+class StrategyFileSource {
+ public:
+  std::string name;                    // the file's path in the profile
+  std::filesystem::path local_folder;  // of the operator's own copy, which may be missing or different
+};
+
+// A program runs in the operator's folder if its files there are those of its version, because that folder may also hold its
+// virtual environment or its data. Otherwise it runs in the unpacked bundle.
+strategy::EvaluatorFactory evaluator_factory(const StrategySetting& setting);
+
+// Whether `version` was adopted from the same files and settings.
+bool is_version_of(const StrategyVersionAdopted& version, const strategy::Program& program,
+                   const std::vector<StrategyBinding>& bindings);
+
+}  // namespace tally
