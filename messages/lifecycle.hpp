@@ -57,7 +57,7 @@ struct OpeningHolding {
   Price price{};
   Money market_value{};
   Money foreign_value{};  // of the position and the foreign cash together; zero in the account's currency
-  Money capital{};        // its part of the investor's equity. A margined position has none
+  Money capital{};        // the part of the investor's equity that is allotted to it
 };
 BOOST_DESCRIBE_STRUCT(OpeningHolding, (), (subscription, product, currency, lots, price, market_value, foreign_value, capital))
 
