@@ -353,6 +353,14 @@ using AccountTopology = Topology<
         decides<ChangeGroup, Investor, keys::of_investor>,
         decides<SlotUpdated, Investor, keys::of_investor>,
         decides<SlotAssigned, Subscription, keys::of_subscription>,
+        // opening balances, and closing an investor
+        decides<ImportBalances, Treasury, keys::of_account>,
+        decides<BalancesImported, Investor, keys::rows_to_investors>,
+        decides<InvestorOpened, Treasury, keys::of_account>,
+        decides<CloseInvestor, Investor, keys::of_investor>,
+        decides<InvestorClosingStarted, Subscription, keys::to_listed_subscriptions>,
+        decides<SubscriptionExited, Investor, keys::of_investor>,
+        decides<InvestorClosed, Treasury, keys::of_account>,
         // fees and periods
         decides<SetFeeTerms, Treasury, keys::of_account>,
         decides<ChargeFees, Treasury, keys::of_account>,

@@ -118,7 +118,7 @@ Denial judge_debts(const State& state, SubscriptionId target, Money amount) {
 
 // Cash that a withdrawal collects is not allotted away meanwhile.
 Denial judge_allotment(const State& state, SubscriptionId target, Money amount, const Moment& moment) {
-  if (amount > Money{} && state.withdrawal)
+  if (amount > Money{} && (state.withdrawal || state.closing))
     return {"WITHDRAWAL_IN_PROGRESS",
             worded(moment.rules, legacy::cash_reserved, "the free cash is reserved for a withdrawal. Retry after it is paid")};
   const Money unfunded = amount > Money{} ? unfunded_deliveries(state) : Money{};

@@ -1,15 +1,40 @@
-// Shares that an exercise, a spin-off or a share exchange delivers. They go to an inactive subscription that follows no source.
-// If a merger ends a group's position, that subscription belongs to the group, and sells the shares for its pool.
+// Shares that an exercise, a spin-off, a share exchange or an opening balance delivers. They go to an inactive subscription that
+// follows no source. If a merger ends a group's position, that subscription belongs to the group, and sells the shares for its
+// pool.
+#include <algorithm>
+
 #include "actors/investor/investor.hpp"
 
 namespace tally {
+namespace {
+
+SubscriptionUpdated new_receiver(const IdempotencyKey& key, SubscriptionId name, ProductId product, const Moment& moment) {
+  const SubscriptionTerms terms{Ratio::whole(1), Ratio::whole(1), {}, {}, true, false};
+  return {key, name, 1, InvestorId(moment.self), delivery_source(), product, terms, moment.now};
+}
+
+}  // namespace
+
+void Investor::decide(const State& state, const BalancesImported& imported, Row row, const Moment& moment, Out<Events>& out) {
+  const OpeningBalance& mine = imported.rows.at(row.index);
+  out(InvestorLedgerUpdated{imported.key, mine.investor, {}, LedgerReason::deposit, mine.equity, moment.now});
+  Money free = state.unallotted - pooled_cash(state) + mine.equity;
+  for (const OpeningHolding& holding : mine.holdings) {
+    if (!state.holdings.contains(holding.subscription))
+      out(new_receiver(imported.key, holding.subscription, holding.product, moment));
+    const Money capital = std::min(holding.capital, free);
+    if (capital <= Money{}) continue;
+    out(CapitalAllotted{imported.key, mine.investor, holding.subscription, capital, moment.now});
+    free -= capital;
+  }
+  out(InvestorOpened{imported.key, mine.investor, mine});
+}
 
 void Investor::decide(const State& state, const PositionsConverted& event, Row row, const Moment& moment, Out<Events>& out) {
   const ConvertedRow& mine = event.rows.at(row.index);
   if (mine.receiver.empty() || state.holdings.at(mine.receiver).version != 0) return;
-  const SubscriptionTerms terms{Ratio::whole(1), Ratio::whole(1), {}, {}, true, false};
   const IdempotencyKey key("delivery-" + std::to_string(event.sequence));
-  SubscriptionUpdated receiver{key, mine.receiver, 1, mine.investor, delivery_source(), event.into, terms, moment.now};
+  SubscriptionUpdated receiver = new_receiver(key, mine.receiver, event.into, moment);
   const Holding& origin = state.holdings.at(mine.subscription);
   if (moment.rules >= 7 && origin.group && event.kind == FactKind::share_exchange) {
     receiver.group = origin.group;

@@ -41,6 +41,8 @@ void settle(State& state, const Trade& trade, const SplitRow& row, Price price) 
   add_traded(holding, trade, row.quantity);
 }
 
+bool is_closing_payout(const State& state, const IdempotencyKey& key) { return state.closing && state.closing->key == key; }
+
 void see_mark(State& state, ProductId product, Price price, Price rate) {
   state.marks[product] = price;
   if (rate == Price{}) return;
@@ -149,6 +151,8 @@ void Investor::evolve(State& state, const DriftResolved& drift) {
 
 void Investor::evolve(State& state, const PayoutCleared& cleared) {
   for (const ProductMark& mark : cleared.marks) see_mark(state, mark.product, mark.price, mark.rate);
+  if (state.withdrawal && is_closing_payout(state, state.withdrawal->key))  // everything, at the present rates and fees
+    state.withdrawal->asked = whole_units(std::max(virtual_capital(state), Money{}), state.withdrawal->minimum_unit).whole;
 }
 
 void Investor::evolve(State& state, const PayoutHeld& held) {
@@ -175,6 +179,7 @@ void Investor::evolve(State& state, const InvestorCeilingSet& set) {
 }
 
 void Investor::evolve(State& state, const WithdrawalCancelled& cancelled) {
+  if (is_closing_payout(state, cancelled.withdrawal)) state.closing.reset();
   remember(state, cancelled.key, cancelled.at, {Asked::cancellation, {}, {}, {}, {}, false, {}});
 }
 
@@ -241,11 +246,13 @@ void Investor::evolve(State& state, const WithdrawalRequested& requested) {
   ++state.withdrawal->requests;
   state.withdrawal->clearing = false;
   for (const WithdrawalRow& row : requested.rows) state.withdrawal->awaited.emplace(row.subscription, row.amount);
+  if (is_closing_payout(state, requested.key)) return;
   remember(state, requested.key, requested.at, {Asked::withdrawal, {}, {}, {}, requested.amount, true, {}});
 }
 
 void Investor::evolve(State& state, const WithdrawalSettled& settled) {
   state.withdrawal.reset();
+  if (is_closing_payout(state, settled.key)) return void(state.closing->paid = settled.paid);
   remember(state, settled.key, settled.at, {Asked::withdrawal, {}, {}, {}, settled.asked, settled.immediate, {}});
 }
 

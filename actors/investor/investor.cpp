@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/currency_debt.hpp"
 #include "actors/investor/approvals.hpp"
 #include "actors/investor/checks.hpp"
 #include "actors/investor/legacy_wording.hpp"
@@ -120,6 +121,13 @@ void Investor::decide(const State& state, const WithdrawFunds& ask, const Moment
                                           "subscription with `tally subscription release`, or pass --immediate to take the rest "
                                           "from the subscriptions, which may reduce positions",
                                     ask.amount, payable),
+                out);
+  if (const Money covered = withdrawable(state, ask.minimum_unit, virtual_capital(state) - currency_reserve(state));
+      guards_currency_debts(moment.rules) && !ask.immediate && ask.amount > covered)
+    return deny(ask.key,
+                {"CURRENCY_DEBT", "the remaining equity must cover a debt in another currency, so only " +
+                                      recorded_money_text(covered) +
+                                      " can be withdrawn. Repay it with `tally subscription convert`, or pass --immediate"},
                 out);
   std::vector<WithdrawalRow> rows;
   if (ask.amount > payable) rows = plan_withdrawal(state, ask.amount - payable, ask.minimum_unit);

@@ -43,9 +43,11 @@ struct Investor {
                         MarkCaptured, FillSplit, InternalNettingSettled, FillCorrected, DriftResolved, SetInvestorCeiling,
                         CancelWithdrawal, PayoutCleared, PayoutHeld, ShortfallUpdated, LossLimitReached, LossLimitClosed,
                         ProductTermsApplied, CashAttributed, PositionsConverted, PositionsSettled, LotsTransferred, AddGroup,
+                        BalancesImported, CloseInvestor, SubscriptionExited,
                         ChangeGroup, SlotUpdated, DeadlineReached, CommandApproved, TransferPolicyApplied>;
   using Events = events<InvestorLedgerUpdated, SubscriptionUpdated, CapitalAllotted, WithdrawalRequested, WithdrawalSettled,
                         BufferAdjusted, CommandDenied, InvestorCeilingSet, WithdrawalCancelled, PayoutRequested, LotsReceived,
+                        InvestorOpened, InvestorClosingStarted, InvestorClosed,
                         GroupUpdated, SlotAssigned, DeadlineSet, ApprovalRequested, ApprovedWithdrawalDenied, AlertTriggered>;
 
   // What comes in at once, and lies unallotted: so sums over a hundred thousand investors, and what they may hold with leverage,
@@ -180,6 +182,7 @@ struct Investor {
   static void decide(const State&, const SlotUpdated&, const Moment&, Out<Events>&);
   static void decide(const State&, const DeadlineReached&, const Moment&, Out<Events>&);
   static void decide(const State&, const CommandApproved&, const Moment&, Out<Events>&);
+  static void follow_up(const State&, const Moment&, Out<Events>&);
 
   static void evolve(State&, const CapitalReleased&);
   static void evolve(State&, const MarkCaptured&);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/currency_debt.hpp"
 #include "actors/investor/plan.hpp"
 
 namespace tally {
@@ -28,6 +29,22 @@ std::vector<WithdrawalRow> rows_to_raise(const Investor::State& state, const Inv
   const Money missing = (capped ? std::min(due.asked, most) : due.asked) - payable;
   if (missing <= Money{} || due.requests >= Investor::withdrawal_requests_max) return {};
   return plan_withdrawal(state, missing, due.minimum_unit);
+}
+
+// A subscription that is asked for cash first repays a currency debt that its own equity would no longer cover.
+std::vector<WithdrawalRow> rows_to_repay(const Investor::State& state, const Investor::Withdrawal& due) {
+  std::vector<WithdrawalRow> rows;
+  if (due.requests >= Investor::withdrawal_requests_max) return rows;
+  for (const auto& [subscription, holding] : state.holdings) {
+    const Price mark = mark_of(state, holding.product);
+    if (!due.exhausted.contains(subscription) && must_repay_currency(holding.stake, mark, due.minimum_unit))
+      rows.push_back({subscription, due.minimum_unit, mark});
+  }
+  return rows;
+}
+
+Money payable_from(const Investor::State& state, const Investor::Withdrawal& due, Money equity) {
+  return whole_units(std::max(Money{}, withdrawable(state, due.minimum_unit, equity, due.immediate)), due.minimum_unit).whole;
 }
 
 // After a round of releases, each subscription knows a newer price than the investor.
@@ -93,13 +110,15 @@ void Investor::decide(const State& state, const PayoutCleared& cleared, const Mo
   if (moment.since < moment.now) return out(payout::clearance_for(due, moment));  // it was queued, and may be out of date
 
   const Money equity = virtual_capital(state) - cleared.held_back;
-  const Money cash = std::max(Money{}, withdrawable(state, due.minimum_unit, equity, due.immediate));
-  const Money payable = whole_units(cash, due.minimum_unit).whole;
+  const Money payable = payout::payable_from(state, due, equity);
+  const Money covered =
+      guards_currency_debts(moment.rules) ? payout::payable_from(state, due, equity - currency_reserve(state)) : payable;
   const bool first = due.requests == 0;
   std::vector<WithdrawalRow> rows;
   if (due.immediate)
     rows = payout::rows_to_raise(state, due, payable, equity - receivables(state), !first || cleared.held_back > Money{});
-  if (rows.empty()) return payout::settle(state, due, std::min(due.asked, payable), moment, out);
+  if (due.immediate && rows.empty() && covered < std::min(due.asked, payable)) rows = payout::rows_to_repay(state, due);
+  if (rows.empty()) return payout::settle(state, due, std::min(due.asked, covered), moment, out);
   WithdrawalRequested request{due.key, cleared.investor, due.asked, std::move(rows), due.minimum_unit, moment.now};
   request.rates = payout::rates_by_row(state, request.rows);
   out(first || due.waited ? std::move(request) : payout::without_marks(std::move(request)));

@@ -1,6 +1,7 @@
 // An investor's equity, the part of it that can be withdrawn, and the prices at which it crosses zero.
 #include <algorithm>
 
+#include "actors/currency_debt.hpp"
 #include "actors/investor/checks.hpp"
 
 namespace tally {
@@ -37,6 +38,17 @@ Money virtual_capital(const Investor::State& state) {
 Money receivables(const Investor::State& state) {
   Money sum = state.receivable;
   for (const auto& [subscription, holding] : state.holdings) sum += receivables(holding.stake);
+  return sum;
+}
+
+// Foreign cash that was bought on credit is a debt too, in the account's currency. It can be paid out only after it is sold.
+Money currency_reserve(const Investor::State& state) {
+  Money sum;
+  for (const auto& [subscription, holding] : state.holdings) {
+    const Stake& stake = holding.stake;
+    const Price mark = mark_of(state, holding.product);
+    sum += converted(stake, currency_debt(stake, mark) + (stake.cash < Money{} ? convertible_cash(stake, mark) : Money{}));
+  }
   return sum;
 }
 

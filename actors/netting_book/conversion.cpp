@@ -12,7 +12,8 @@ constexpr const char* voided_reason = "a split, a delivery or a settlement chang
 
 // A fee in this product takes a little of it and leaves its orders valid.
 bool voids_intents(const PositionsConverted& converted, Row row) {
-  return row.index != NettingBook::row_of_delivery && converted.kind != FactKind::broker_fee;
+  return row.index != NettingBook::row_of_delivery && converted.kind != FactKind::broker_fee &&
+         converted.kind != FactKind::opening_balance;
 }
 
 void void_batches(NettingBook::State& state) {

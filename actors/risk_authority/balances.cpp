@@ -97,6 +97,7 @@ void RiskAuthority::evolve(State& state, const PositionsConverted& converted) {
       move_position(state, product, row.subscription, row.after - row.before);
       cash += row.cash + row.residual;
     }
+    if (converted.kind == FactKind::opening_balance) product.mark = converted.mark;
     if (is_split && !is_late) product.mark = price_after_split(product.mark, converted.new_shares, converted.old_shares);
     // On a clock of bars, an order that is still open has seen no trading since its price. Its renewal is no staler than it.
     if (is_split && !is_late && state.rules >= 7 && !state.previous_day && !product.reservations.empty())

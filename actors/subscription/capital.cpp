@@ -1,6 +1,7 @@
 // What a subscription does about its capital: who may put it in, and what may leave.
 #include <algorithm>
 
+#include "actors/currency_debt.hpp"
 #include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/sizing.hpp"
 #include "actors/subscription/wishes.hpp"
@@ -53,10 +54,14 @@ WithdrawalStep release(const State& state, Money amount, bool last, const Moment
   return {last, amount};
 }
 
+bool withdrawal_can_convert(const State& state) {
+  return state.pair && state.foreign && state.foreign->rate != Price{} &&
+         state.withdrawal->conversions < Subscription::withdrawal_conversions_max;
+}
+
 // The foreign cash to sell for `short_by`, as a quantity of the pair. One per cent more covers the fee and the spread.
 Quantity sale_for_withdrawal(const State& state, Money short_by) {
-  if (!state.pair || !state.foreign || state.foreign->rate == Price{}) return {};
-  if (state.withdrawal->conversions >= Subscription::withdrawal_conversions_max) return {};
+  if (!withdrawal_can_convert(state)) return {};
   const Money needed = scaled(in_foreign_currency(short_by, state.foreign->rate), Ratio::whole(101), Ratio::whole(100), Rounding::up);
   return std::min(conversion_quantity(state, needed, Rounding::up),
                   conversion_quantity(state, convertible_cash(state, state.price), Rounding::down));
@@ -73,6 +78,12 @@ WithdrawalStep continue_withdrawal(const State& state, const Moment& moment, Out
   const Money left = left_to_release(state);
   if (converting(state)) return {};  // after_conversion continues
   const Money free = releasable(state, moment);
+  const bool sells_no_more = free == left || held(state) == Quantity{};
+  if (guards_currency_debts(moment.rules) && sells_no_more && withdrawal_can_convert(state) &&
+      must_repay_currency(state, state.price, free)) {
+    convert(state, conversion_quantity(state, currency_debt(state, state.price), Rounding::up), ask.key, moment, out);
+    return {};
+  }
   if (free == left) return finish_withdrawal(state, moment, out);
   if (const Quantity sale = sale_for_withdrawal(state, left - free); sale > Quantity{}) {
     convert(state, -sale, ask.key, moment, out);

@@ -339,6 +339,16 @@ void Subscription::evolve(State& state, const LossLimitReached& reached) {
 
 void Subscription::evolve(State& state, const LossLimitClosed&) { state.loss_exit.reset(); }
 
+void Subscription::evolve(State& state, const InvestorClosingStarted& closing) {
+  if (closing.investor != state.investor) return;
+  state.loss_exit = LossExit{closing.key, closing.minimum_unit, true};
+  hold_flat(state, closing.key, {RuleId("INVESTOR_CLOSED"), "its investor was closed"});
+}
+
+void Subscription::evolve(State& state, const SubscriptionExited& exited) {
+  if (exited.investor == state.investor) state.loss_exit.reset();
+}
+
 void Subscription::evolve(State& state, const ConvertCash& command) { see_rate(state, rate_or_zero(command.rate)); }
 
 void Subscription::evolve(State& state, const SlotUpdated& updated) {

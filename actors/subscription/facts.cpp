@@ -98,7 +98,8 @@ void Subscription::evolve(State& state, const PositionsConverted& event, Row row
   wishes::note_position(state, side, std::nullopt);
   if (!mine.receiver.empty()) return state.deliveries.push_back(wishes::delivery_of(event, mine, conversion));
   state.buffer += add_cash(state, event.currency, mine.cash, mine.residual);
-  state.realized += conversion.realized;
+  Money& income = event.currency.empty() ? state.income : state.foreign_income;
+  (event.kind == FactKind::opening_balance ? income : state.realized) += conversion.realized;
   state.fees += mine.fee;
 }
 

@@ -3,6 +3,7 @@
 //   equity below the level --> LossLimitReached, closing intent --flat--> deadline --> CapitalReleased, LossLimitClosed
 //
 // The deadline is due at once. Its input carries the current prices of all products, which the payout is checked against.
+// Closing an investor uses the same exit, which then ends with SubscriptionExited.
 #include <algorithm>
 
 #include "actors/subscription/wishes.hpp"
@@ -17,6 +18,18 @@ IdempotencyKey loss_limit_key(const State& state, const Moment& moment) {
 }
 
 bool is_closed(const State& state) { return !works(state) && !converting(state) && !closable(state, held(state)); }
+
+void start_final_exit(const State& state, const IdempotencyKey& key, const Moment& moment, Outlet& out) {
+  if (works(state)) {
+    supersede_intent(state, moment, out);
+  } else if (!closable(state, held(state))) {
+    schedule_loss_payout(moment, out);
+  } else {
+    IntentCreated intent = next_intent(state, moment, IntentReason::withdrawal, key);
+    intent.close = -state.position;
+    out(std::move(intent));
+  }
+}
 
 }  // namespace
 
@@ -37,15 +50,7 @@ bool enforce_loss_limit(const State& state, const Moment& moment, Outlet& out) {
                      "equity of " + recorded_money_text(equity) + " is below the loss limit of " +
                          recorded_money_text(state.loss_limit->level) + ". The subscription is deactivated, closed and withdrawn",
                      moment.now});
-  if (works(state)) {
-    supersede_intent(state, moment, out);
-  } else if (!closable(state, held(state))) {
-    schedule_loss_payout(moment, out);
-  } else {
-    IntentCreated intent = next_intent(state, moment, IntentReason::withdrawal, key);
-    intent.close = -state.position;
-    out(std::move(intent));
-  }
+  start_final_exit(state, key, moment, out);
   return true;
 }
 
@@ -58,9 +63,20 @@ void release_for_loss_limit(const State& state, const Moment& moment, Outlet& ou
   if (!state.loss_exit || !(is_closed(state) || lot_unknown)) return;
   const auto& [key, unit, closes_investor] = *state.loss_exit;
   const SubscriptionId self(moment.self);
+  if (closes_investor) return out(SubscriptionExited{key, state.investor, self});
   const Money amount = whole_units(std::min(free_cash(state), std::max(state.cash, Money{})), unit).whole;
   if (amount > Money{}) out(CapitalReleased{key, state.investor, self, amount, true, moment.now});
   out(LossLimitClosed{key, state.investor, self, amount, unit});
 }
 
 }  // namespace tally::wishes
+
+namespace tally {
+
+void Subscription::decide(const State& state, const InvestorClosingStarted& closing, const Moment& moment, Out<Events>& out) {
+  if (closing.investor != state.investor)
+    return out(SubscriptionExited{closing.key, closing.investor, SubscriptionId(moment.self)});
+  wishes::start_final_exit(state, closing.key, moment, out);
+}
+
+}  // namespace tally

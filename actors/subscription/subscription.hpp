@@ -44,6 +44,7 @@
 #include "messages/accounting.hpp"
 #include "messages/groups.hpp"
 #include "messages/holdings.hpp"
+#include "messages/lifecycle.hpp"
 
 namespace tally {
 
@@ -56,10 +57,10 @@ struct Subscription {
                         RiskRejected, IntentsReturned, ReleaseCapital, WithdrawalRequested, DriftResolved, FillCorrected,
                         DeadlineReached, PriceReached, FlattenPositions, VenuePermissionsApplied, ShortfallUpdated,
                         ProductTermsApplied, CashAttributed, PositionsConverted, PositionsSettled, LotsReceived, ConvertCash,
-                        SlotAssigned, EntriesDue, EntriesCancelled, EnterLate, LateEntryGranted>;
+                        SlotAssigned, EntriesDue, EntriesCancelled, EnterLate, LateEntryGranted, InvestorClosingStarted>;
   using Events = events<IntentCreated, IntentReleased, IntentCancelRequested, SignalForcedFlatHandled, CapitalReleased,
                         CommandDenied, AlertTriggered, DeadlineSet, LossLimitReached, LossLimitClosed, LotsTransferred,
-                        SlotUpdated, EntryDeferred, EntryExpired, LateEntryRequested, PendingEntryCancelled>;
+                        SlotUpdated, EntryDeferred, EntryExpired, LateEntryRequested, PendingEntryCancelled, SubscriptionExited>;
 
   static constexpr std::uint32_t withdrawal_rounds_max = 3;  // of reductions that were traded whole; the last one closes everything
   static constexpr std::uint32_t reduction_retries_max = 7;  // of one of which nothing is traded: about two minutes
@@ -239,6 +240,7 @@ struct Subscription {
   static void decide(const State&, const PositionsConverted&, const Moment&, Out<Events>&);
   static void decide(const State&, const LotsReceived&, const Moment&, Out<Events>&);
   static void decide(const State&, const PositionsSettled&, const Moment&, Out<Events>&);
+  static void decide(const State&, const InvestorClosingStarted&, const Moment&, Out<Events>&);
   static void decide(const State&, const ConvertCash&, const Moment&, Out<Events>&);
   static void decide(const State&, const SlotAssigned&, const Moment&, Out<Events>&);
   static void decide(const State&, const EntriesDue&, const Moment&, Out<Events>&);
@@ -266,6 +268,7 @@ struct Subscription {
   static void evolve(State&, const PositionsConverted&, Row);
   static void evolve(State&, const PositionsSettled&, Row);
   static void evolve(State&, const LotsReceived&);
+  static void evolve(State&, const InvestorClosingStarted&);
   static void evolve(State&, const ConvertCash&);
   static void evolve(State&, const SlotAssigned&);
   static void evolve(State&, const EntriesDue&);
@@ -282,6 +285,7 @@ struct Subscription {
   static void evolve(State&, const DeadlineSet&);
   static void evolve(State&, const LossLimitReached&);
   static void evolve(State&, const LossLimitClosed&);
+  static void evolve(State&, const SubscriptionExited&);
   static void evolve(State&, const LotsTransferred&);
   static void evolve(State&, const SlotUpdated&);
   static void evolve(State&, const EntryDeferred&);

@@ -78,7 +78,7 @@ void Treasury::evolve(State& state, const CashAttributed& cash) {
   }
   if (is_fee(cash.kind))
     record_fee_rows(state.fees, cash);
-  else if (cash.fact == 0)
+  else if (cash.fact == 0 && cash.kind != FactKind::conversion)
     record_accrual(state.facts, cash);
 }
 

@@ -175,6 +175,8 @@ std::string fact_title(const AccountFact& fact) {
 std::optional<FactRefusal> validate_fact(const TreasuryState& state, AccountFact& fact) {
   if (fact.kind == FactKind::conversion || is_fee(fact.kind))
     return invalid_fact(fact, "cannot be booked as a fact. Use `tally fee` for fees, and an order for a conversion");
+  if (fact.kind == FactKind::opening_balance)
+    return invalid_fact(fact, "cannot be booked as a fact. Use `tally investor import`");
   if (auto refused = check_ranges(fact)) return refused;
   if (auto refused = check_products(state, fact)) return refused;
   if (fact.investor && !state.account_index.contains(*fact.investor))

@@ -46,6 +46,12 @@ std::uint32_t name_content(InvestorId investor, const std::string& name) {
   return static_cast<std::uint32_t>(fingerprint_of(std::string(investor.text()) + ' ' + name));
 }
 
+// Statements print the manager's name before the manager has earned anything.
+bool is_manager(const TreasuryState& state, InvestorId name, const Moment& moment) {
+  const auto receives = [name](const auto& terms) { return terms.second.recipient == name; };
+  return moment.rules >= 7 && (name.text() == "manager" || std::ranges::any_of(state.fees.terms, receives));
+}
+
 }  // namespace
 
 void Treasury::decide(const State& state, const ClosePeriod& command, const Moment& moment, Out<Events>& out) {
@@ -92,7 +98,7 @@ void Treasury::decide(const State& state, const NameInvestor& command, const Mom
     return deny(command.key, "KEY_REUSED", "this idempotency key was already used for another command", out);
   }
   if (command.by.empty()) return deny(command.key, "OPERATOR_MISSING", "the command names no operator", out);
-  if (!state.account_index.contains(command.investor))
+  if (!state.account_index.contains(command.investor) && !is_manager(state, command.investor, moment))
     return deny(command.key, "UNKNOWN_INVESTOR",
                 "there is no investor '" + std::string(command.investor.text()) + "'. Record their first deposit first", out);
   if (!is_display_text(command.name, display_name_bytes_max))

@@ -156,6 +156,7 @@ Treasury::State Treasury::shown(State state) {
   for (KeyFingerprints* keys :
        {&state.confirmed, &state.facts.keys, &state.facts.reports, &state.facts.reversed, &state.fees.keys, &state.periods.keys})
     *keys = keys->counted();
+  state.imports = state.imports.counted();
   return state;
 }
 

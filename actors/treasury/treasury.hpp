@@ -16,6 +16,7 @@
 #include "actors/entity.hpp"
 #include "actors/price_watch.hpp"
 #include "actors/treasury/state.hpp"
+#include "messages/lifecycle.hpp"
 #include "messages/transfers.hpp"
 
 namespace tally {
@@ -24,15 +25,15 @@ struct Treasury {
   static constexpr EntityKind kind = EntityKind::treasury;
   static constexpr int reducer_version = 4;
 
-  using Inputs =
-      inputs<AccountConfigured, ProductDefined, ShardStarted, MarkCaptured, PriceReached, SubscriptionUpdated,
-             InvestorLedgerUpdated, FillSplit, InternalNettingSettled, FillCorrected, ReportMismatched, DriftDetected,
-             DriftResolved, VenueStateRequested, ReconciliationCompleted, EntityStopped, EntityResumed, PayoutRequested,
-             WithdrawalSettled, ConfirmPrice, VenuePermissionsReported, CapitalAllotted, CapitalReleased, BufferAdjusted,
-             DeadlineReached, BookFact, ReverseFact, SetFeeTerms, ChargeFees, ClosePeriod, NameInvestor, TransferPolicyApplied,
-             CommandApproved, MarketHoursReported, ClosingMarksAwaited, ClosingMarksRecorded>;
-  using Events = events<PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed, VenuePermissionsApplied, CommandDenied,
-                        AlertTriggered, DeadlineSet, FactRecorded, FactAllocated, FactMismatched, CashAttributed,
+  using Inputs = inputs<ImportBalances, InvestorOpened, InvestorClosed, AccountConfigured, ProductDefined, ShardStarted,
+                        MarkCaptured, PriceReached, SubscriptionUpdated, InvestorLedgerUpdated, FillSplit, InternalNettingSettled,
+                        FillCorrected, ReportMismatched, DriftDetected, DriftResolved, VenueStateRequested,
+                        ReconciliationCompleted, EntityStopped, EntityResumed, PayoutRequested, WithdrawalSettled, ConfirmPrice,
+                        VenuePermissionsReported, CapitalAllotted, CapitalReleased, BufferAdjusted, DeadlineReached, BookFact,
+                        ReverseFact, SetFeeTerms, ChargeFees, ClosePeriod, NameInvestor, TransferPolicyApplied, CommandApproved,
+                        MarketHoursReported, ClosingMarksAwaited, ClosingMarksRecorded>;
+  using Events = events<BalancesImported, PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed, VenuePermissionsApplied,
+                        CommandDenied, AlertTriggered, DeadlineSet, FactRecorded, FactAllocated, FactMismatched, CashAttributed,
                         PositionsConverted, PositionsSettled, FeeTermsSet, FeesAssessed, PeriodClosed, InvestorNamed,
                         ApprovalRequested, DayAccrued, PeriodLedgerRecorded, FeesDelayed>;
   using State = TreasuryState;
@@ -67,6 +68,10 @@ struct Treasury {
   static void decide(const State&, const ChargeFees&, const Moment&, Out<Events>&);
   static void decide(const State&, const CapitalAllotted&, const Moment&, Out<Events>&);
   static void decide(const State&, const CapitalReleased&, const Moment&, Out<Events>&);
+  // lifecycle.cpp
+  static void decide(const State&, const ImportBalances&, const Moment&, Out<Events>&);
+  static void decide(const State&, const InvestorOpened&, const Moment&, Out<Events>&);
+  static void decide(const State&, const InvestorClosed&, const Moment&, Out<Events>&);
   // periods.cpp
   static void decide(const State&, const ClosePeriod&, const Moment&, Out<Events>&);
   static void decide(const State&, const NameInvestor&, const Moment&, Out<Events>&);
@@ -88,6 +93,7 @@ struct Treasury {
   static void evolve(State&, const ReconciliationCompleted&);
   static void evolve(State&, const EntityStopped&);
   static void evolve(State&, const EntityResumed&);
+  static void evolve(State&, const InvestorOpened&);
   static void evolve(State&, const PayoutRequested&);
   static void evolve(State&, const WithdrawalSettled&);
   static void evolve(State&, const CapitalAllotted&);
@@ -101,6 +107,7 @@ struct Treasury {
   static void evolve(State&, const PayoutHeld&);
   static void evolve(State&, const ShortfallUpdated&);
   static void evolve(State&, const PriceConfirmed&);
+  static void evolve(State&, const BalancesImported&);
   static void evolve(State&, const VenuePermissionsApplied&);
   static void evolve(State&, const DeadlineSet&);
   static void evolve(State&, const FactRecorded&);

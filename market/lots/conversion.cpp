@@ -95,6 +95,19 @@ void exercise_lots(Lots& lots, const PositionsConverted& event, const ConvertedR
          {row.delivered, event.price, delivered_multiplier, fact_execution(event.fact), event.effective_at, cost});
 }
 
+// The row pays the market value. Its difference from the cost is realized, so that old gains add nothing to the total P&L.
+Money import_lots(Lots& lots, const PositionsConverted& event, const ConvertedRow& row, Multiplier multiplier) {
+  Lots imported;
+  for (const OpeningLot& lot : event.lots) {
+    const ExecutionId name("opening:" + std::to_string(event.sequence) + '.' + std::to_string(imported.size() + 1));
+    imported.push_back({lot.quantity, {}, name, lot.opened_at});
+    set_cost_basis(imported.back(), lot.cost, multiplier);
+  }
+  const Money realized = cost_basis(imported, multiplier) + cash_before_fee(row) + receive_lots(lots, imported, multiplier);
+  std::ranges::stable_sort(lots, {}, &Lot::opened_at);
+  return realized;
+}
+
 // Lots that were held at the ex-date take their share, down to a cost basis of zero.
 Money return_capital(Lots& lots, Time ex_date, const CashRow& row, Multiplier multiplier) {
   Money left = row.amount();
@@ -173,6 +186,8 @@ LotConversion convert_lots(Lots& lots, const PositionsConverted& event, const Co
     split_and_settle(result.delivered, event, row, row.delivered, delivered_multiplier, result);
   } else if (event.kind == FactKind::exercise || event.kind == FactKind::assignment) {
     exercise_lots(lots, event, row, multiplier, delivered_multiplier, result);
+  } else if (event.kind == FactKind::opening_balance) {
+    result.realized = import_lots(lots, event, row, multiplier);
   }
   return result;
 }

@@ -168,6 +168,8 @@ void MarketView::capture(const Message& input, std::vector<Message>& captured) c
     for (const auto& [product, seen] : seen_) capture_one(product, captured);
   if (const auto* deadline = std::get_if<DeadlineReached>(&input)) return capture_at_deadline(*deadline, captured);
   if (const auto* withdrawal = std::get_if<WithdrawFunds>(&input)) return capture_for_investor(withdrawal->investor, captured);
+  if (const auto* closing = std::get_if<CloseInvestor>(&input)) return capture_for_investor(closing->investor, captured);
+  if (is_any_of<ImportBalances>(input)) return capture_marks({}, captured);
   if (const auto* change = std::get_if<ChangeSubscription>(&input); change && change->loss_limit)
     return capture_marks(change->investor, captured);
   if (const auto* step = std::get_if<AdvanceTransfer>(&input))

@@ -156,6 +156,13 @@ void LiveMarks::prepare(const Message& input) {
     ShardReading reading(ports_.journal, ports_.account());
     const auto& subscribers = reading.state<RiskAuthority>(ports_.account()).subscribers;
     if (const auto found = subscribers.find(late->subscription); found != subscribers.end()) prepare_entry(found->second.product);
+  } else if (const auto* opening = std::get_if<ImportBalances>(&input)) {
+    std::set<ProductId> products;
+    for (const OpeningRow& row : opening->rows)
+      if (ports_.market.mark(row.product)) products.insert(row.product);
+    quotes_.refresh({products.begin(), products.end()}, PriceNeed::valuation, valuation_price_timeout);
+  } else if (holds_one_of<CloseInvestor>(input)) {
+    prepare_valuation(true);
   } else if (const auto* trade = std::get_if<TradeReported>(&input)) {
     prepare_fill(trade->trade.product);
   } else if (const auto* report = std::get_if<ExecutionReported>(&input); report && report->last_quantity != Quantity{}) {

@@ -100,6 +100,7 @@ void fold(AccountBooks& books, const ProductDefined& product) {
 
 void fold(AccountBooks& books, const CashAttributed& event) {
   broker_cash(books, event.currency) += event.broker_cash;
+  if (event.kind == FactKind::conversion) return;  // no income
   // Earned fees are not the recipient's performance, so they raise their own mark.
   for (const CashRow& row : event.rows)
     if (row.earned && books.high_water_marks.contains(row.investor)) books.high_water_marks[row.investor] += row.amount();
@@ -109,7 +110,17 @@ void fold(AccountBooks& books, const CashAttributed& event) {
     });
 }
 
+void fold_opening_lots(AccountBooks& books, const PositionsConverted& event) {
+  const ConvertedRow& row = event.rows.at(0);
+  Money& earlier = books.income[{row.investor, row.subscription}][{LineKind::gains_before_import, event.currency}];
+  earlier += row.cash;
+  for (const OpeningLot& lot : event.lots) earlier += lot.cost;
+  if (MarkCaptured& mark = books.marks[event.product]; mark.price != event.mark)
+    mark = {event.product, event.mark, "opening balance", event.effective_at, {}};
+}
+
 void fold(AccountBooks& books, const PositionsConverted& event) {
+  if (event.kind == FactKind::opening_balance) fold_opening_lots(books, event);
   broker_cash(books, event.currency) += event.broker_cash;
   for (const ConvertedRow& row : event.rows) {
     books.positions[event.product] += row.after - row.before;

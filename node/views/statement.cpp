@@ -121,7 +121,9 @@ void add_solvency(InvestorStatement& investor, const Investor::State& state, con
   investor.shortfall_share = solvency.shortfall_share;
   if (state.withdrawal) investor.pending_withdrawal = state.withdrawal->asked + (state.queued ? state.queued->asked : Money{});
   const bool only_delays = hold && hold->doubt && hold->rule != payout_rule::cash_missing;
-  if (!hold || only_delays) investor.withdrawable = withdrawable(state, minimum_unit, investor.virtual_capital - investor.held_back);
+  if (!hold || only_delays)
+    investor.withdrawable =
+        withdrawable(state, minimum_unit, investor.virtual_capital - investor.held_back - currency_reserve(state));
   if (!hold || (only_delays && !state.withdrawal)) return;
   investor.withdrawal_hold = hold->rule.text();
   investor.withdrawal_hold_reason = hold->reason;

@@ -1,0 +1,24 @@
+// Debts in a foreign currency. They grow with the exchange rate, so an investor who withdrew all of their equity would leave that
+// risk to the others. Like a short position without leverage, a debt must be covered by as much equity.
+#pragma once
+
+#include <algorithm>
+
+#include "actors/capital.hpp"
+
+namespace tally {
+
+constexpr bool guards_currency_debts(std::uint16_t rules) { return rules >= 7; }
+
+// What the subscription would still owe after closing its position, in the foreign currency.
+inline Money currency_debt(const Stake& stake, Price mark) {
+  if (!stake.foreign) return {};
+  return std::max(-stake.foreign->net() - notional(mark, stake.position, stake.multiplier), Money{});
+}
+
+// Whether the debt would exceed the subscription's equity if `released` left it.
+inline bool must_repay_currency(const Stake& stake, Price mark, Money released) {
+  return converted(stake, currency_debt(stake, mark)) > std::max(equity(stake, mark) - receivables(stake) - released, Money{});
+}
+
+}  // namespace tally

@@ -1,0 +1,87 @@
+// Closing an investor. It continues across restarts and closed markets, because each step follows from the state.
+//
+//   CloseInvestor --> InvestorClosingStarted --every SubscriptionExited--> immediate withdrawal of everything --> InvestorClosed
+//
+// The investor's books remain, so later income is still theirs. Closing them again pays it out.
+#include <algorithm>
+
+#include "actors/investor/checks.hpp"
+#include "actors/wording.hpp"
+
+namespace tally {
+namespace {
+
+Investor::Content closing_content() { return {Investor::Asked::closing, {}, {}, {}, {}, false, {}}; }
+
+// The payout has left as much free cash as the subscriptions owe.
+void repay_subscription_debts(const Investor::State& state, const Moment& moment, Out<Investor::Events>& out) {
+  Money free = investor_checks::allottable(state);
+  const IdempotencyKey key("closing-" + std::to_string(fingerprint_of(state.closing->key.text())));
+  for (const auto& [subscription, holding] : state.holdings) {
+    const Money amount = whole_units(std::min(free, -holding.stake.cash), state.closing->minimum_unit).whole;
+    if (amount <= Money{} || holding.group) continue;
+    out(CapitalAllotted{key, InvestorId(moment.self), subscription, amount, moment.now});
+    free -= amount;
+  }
+}
+
+void finish_closing(const Investor::State& state, const Moment& moment, Out<Investor::Events>& out) {
+  const Investor::Closing& closing = *state.closing;
+  const Money remaining = virtual_capital(state);
+  repay_subscription_debts(state, moment, out);
+  out(InvestorClosed{closing.key, InvestorId(moment.self), *closing.paid, remaining, moment.now});
+  const std::string name(moment.self.text());
+  const bool settled = abs(remaining) < closing.minimum_unit;
+  out(AlertTriggered{RuleId("INVESTOR_CLOSED"), settled ? Severity::info : Severity::warning, name,
+                     "Investor " + name + " is closed, with a payout of " + recorded_money_text(*closing.paid) + '.' +
+                         (settled ? "" : " An equity of " + recorded_money_text(remaining) + " remains (see `tally statement`)."),
+                     moment.now});
+}
+
+}  // namespace
+
+void Investor::decide(const State& state, const CloseInvestor& command, const Moment& moment, Out<Events>& out) {
+  const auto refuse = [&](const char* rule, std::string reason) {
+    out(CommandDenied{command.key, RuleId(rule), std::move(reason)});
+  };
+  if (investor_checks::repeats(state, command.key, closing_content(), moment, out)) return;
+  if (command.by.empty()) return refuse("OPERATOR_MISSING", "the command names no operator");
+  if (state.holdings.empty() && state.unallotted == Money{} && state.receivable == Money{})
+    return refuse("UNKNOWN_INVESTOR",
+                  "the account holds nothing for investor '" + std::string(command.investor.text()) + "'. Check the name");
+  if (state.withdrawal)
+    return refuse("WITHDRAWAL_IN_PROGRESS",
+                  "a withdrawal is under way. Wait for it, or cancel it with `tally investor cancel-withdrawal`");
+
+  InvestorClosingStarted started{command.key, command.by, command.investor, {}, command.minimum_unit, moment.now};
+  for (const auto& [subscription, held] : state.holdings) {
+    started.subscriptions.push_back(subscription);
+    if (!held.ceiling.active && !held.loss_limit) continue;
+    SubscriptionTerms terms = held.terms, ceiling = held.ceiling;
+    terms.active = ceiling.active = false;
+    SubscriptionUpdated updated = investor_checks::next_version(command.key, subscription, held, terms, ceiling, moment);
+    updated.loss_limit.reset();
+    out(std::move(updated));
+  }
+  out(std::move(started));
+}
+
+void Investor::follow_up(const State& state, const Moment& moment, Out<Events>& out) {
+  if (!state.closing) return;
+  const Closing& closing = *state.closing;
+  if (closing.paid) return finish_closing(state, moment, out);
+  if (!closing.exiting.empty() || state.withdrawal) return;
+  const Money equity = whole_units(std::max(virtual_capital(state), Money{}), closing.minimum_unit).whole;
+  out(PayoutRequested{closing.key, InvestorId(moment.self), equity, closing.minimum_unit, true, false});
+}
+
+void Investor::evolve(State& state, const InvestorClosingStarted& started) {
+  state.closing = Closing{started.key, started.minimum_unit, {started.subscriptions.begin(), started.subscriptions.end()}};
+  state.answered.remember({{}, started.key}, started.at, closing_content());
+}
+
+void Investor::evolve(State& state, const SubscriptionExited& exited) {
+  if (state.closing && state.closing->key == exited.key) state.closing->exiting.erase(exited.subscription);
+}
+
+}  // namespace tally

@@ -1,0 +1,98 @@
+// The treasury's part in opening balances, and in closing an investor.
+//
+//   ImportBalances --> BalancesImported --each investor--> deposit, allotments, InvestorOpened --> lots, high-water mark
+#include "actors/denial.hpp"
+#include "actors/treasury/fee_assessment.hpp"
+#include "actors/treasury/opening_balances.hpp"
+
+namespace tally {
+namespace {
+
+std::uint32_t opening_digest(const std::vector<OpeningRow>& rows) {
+  std::string text;
+  for (const OpeningRow& row : rows) {
+    for (const std::string_view name : {row.investor.text(), row.product.text(), row.subscription.text()})
+      text.append(name) += ' ';
+    for (const std::string& cell : {row.cash.text(), row.currency, row.quantity.text(), row.cost.text(),
+                                    std::to_string(row.opened_at.ns), row.price.value_or(Price{}).text(),
+                                    row.high_water_mark.value_or(Money{}).text(), row.total_cost.value_or(Money{}).text()})
+      text.append(cell) += ' ';
+  }
+  return static_cast<std::uint32_t>(fingerprint_of(text));
+}
+
+void book_opening_holding(const TreasuryState& state, InvestorId investor, const OpeningHolding& holding, TreasuryDraft& draft) {
+  const auto conversion_leg = [&](const std::string& currency, Money amount) {
+    const CashRow row{investor, holding.subscription, {}, amount};
+    draft(CashAttributed{draft.next_sequence(), 0, FactKind::conversion, {}, currency, draft.now(), amount, {row}, draft.now()});
+  };
+  if (holding.foreign_value != Money{}) {
+    conversion_leg({}, -in_account_currency(holding.foreign_value, rate_of(state, holding.currency)));
+    conversion_leg(holding.currency, holding.foreign_value);
+  }
+  if (holding.lots.empty()) return;
+  PositionsConverted opened;
+  opened.sequence = draft.next_sequence();
+  opened.kind = FactKind::opening_balance;
+  opened.product = holding.product;
+  opened.currency = holding.currency;
+  opened.price = holding.price;
+  opened.mark = recent_price(state, holding.product, draft.now()).value_or(holding.price);
+  opened.effective_at = opened.at = draft.now();
+  opened.broker_cash = -holding.market_value;
+  const Quantity before = stake_of(state, state.book_of(holding.subscription)).position;
+  opened.rows = {{investor, holding.subscription, before, before + opening_position(holding), {}, {}, opened.broker_cash}};
+  opened.lots = holding.lots;
+  draft(std::move(opened));
+}
+
+// If there is no performance fee yet, a balance with a rate of zero keeps the mark for later terms.
+void carry_loss_forward(const TreasuryState& state, const OpeningBalance& opening, TreasuryDraft& draft) {
+  if (opening.high_water_mark == opening.equity) return;
+  FeeBalance balance{opening.investor, FactKind::performance_fee, {}, {}, {}};
+  if (const auto fees = state.fees.balances.find(opening.investor); fees != state.fees.balances.end())
+    for (const FeeLine& line : fees->second.lines)
+      if (line.balance.kind == balance.kind) balance = line.balance;
+  balance.high_water_mark = opening.high_water_mark;
+  balance.charged = {};
+  draft(FeesAssessed{draft.next_sequence(), FeeOccasion::terms, {}, {}, draft.now(), false, {balance}, draft.now()});
+}
+
+}  // namespace
+
+void Treasury::decide(const State& state, const ImportBalances& command, const Moment& moment, Out<Events>& out) {
+  const std::uint32_t digest = opening_digest(command.rows);
+  if (const auto content = state.imports.find(fingerprint_of(command.key.text()))) {
+    if (*content == digest) return;  // a retry
+    return deny(command.key, "KEY_REUSED", "this idempotency key was already used for another table", out);
+  }
+  if (command.by.empty()) return deny(command.key, "OPERATOR_MISSING", "the command names no operator", out);
+  OpeningPlan plan = plan_opening(state, command.rows, moment.now);
+  if (plan.refusal) return out(CommandDenied{command.key, plan.refusal->rule, plan.refusal->reason});
+
+  out(BalancesImported{command.key, command.by, digest, std::move(plan.balances), moment.now});
+}
+
+void Treasury::decide(const State& state, const InvestorOpened& opened, const Moment& moment, Out<Events>& out) {
+  TreasuryDraft draft(state, moment, out);
+  for (const OpeningHolding& holding : opened.balance.holdings) book_opening_holding(state, opened.investor, holding, draft);
+  carry_loss_forward(state, opened.balance, draft);
+}
+
+// A withdrawal that leaves a receivable behind charges only its own part of the fees.
+void Treasury::decide(const State& state, const InvestorClosed& closed, const Moment& moment, Out<Events>& out) {
+  if (state.fees.terms.empty() || closed.paid == Money{}) return;
+  TreasuryDraft draft(state, moment, out);
+  FeeAssessment fees(state, {FeeOccasion::flow, moment.now, true, [](const FeeBalance&) { return true; }});
+  fees.add(closed.investor);
+  fees.emit(draft);
+}
+
+void Treasury::evolve(State& state, const BalancesImported& imported) {
+  state.imports.add(fingerprint_of(imported.key.text()), static_cast<std::uint32_t>(imported.digest));
+  for (const OpeningBalance& balance : imported.rows) state.opening.insert(balance.investor);
+}
+
+void Treasury::evolve(State& state, const InvestorOpened& opened) { state.opening.erase(opened.investor); }
+
+}  // namespace tally

@@ -1,0 +1,23 @@
+// The validation and valuation of opening balances. The treasury decides by it, and a preview shows it.
+//
+// An investor's opening equity is booked as a deposit, and their holdings are then bought at market value. The import therefore
+// earns no return and bears no fee. Only the lots keep their original cost and date.
+#pragma once
+
+#include "actors/treasury/valuation.hpp"
+#include "messages/lifecycle.hpp"
+
+namespace tally {
+
+struct OpeningPlan {
+  std::vector<OpeningBalance> balances{};  // ascending by investor
+  std::optional<FactRefusal> refusal{};
+};
+OpeningPlan plan_opening(const TreasuryState& state, const std::vector<OpeningRow>& rows, Time now);
+
+// The product's price, unless it is missing or stale.
+std::optional<Price> recent_price(const TreasuryState& state, ProductId product, Time now);
+
+Quantity opening_position(const OpeningHolding& holding);
+
+}  // namespace tally
