@@ -6,9 +6,11 @@
 
 #include "app/commands/current_reads.hpp"
 #include "app/commands/submit.hpp"
+#include "app/commands/typed_yes.hpp"
 #include "files/time_text.hpp"
 #include "messages/money_text.hpp"
 #include "messages/utf8.hpp"
+#include "node/core/failure.hpp"
 #include "node/statements/closing.hpp"
 #include "node/statements/statement_folder.hpp"
 #include "node/statements/statement_tables.hpp"
@@ -48,9 +50,15 @@ std::pair<PeriodSeal, bool> seal_period(const CommandLine& line, const PeriodOpt
   const auto by = parsed<OperatorId>(line.by, "--by");
   if (as_utf8(options.close.note) != options.close.note) throw CommandFailed(exit_usage, "--note: the text is not valid UTF-8.");
   const auto node = open_account(line.where);
+  await_current(true, line.where);
   const OpenedJournal opened{node->journal(), node->account(), node->venue()};
   if (const auto seal = closed_seal(opened, options.period)) return {*seal, true};
   ClosePeriod command = prepare_close(report_source(opened, line.where), options.period, options.close);
+  if (const std::string warning = open_periods_warning({opened.journal.get(), opened.account}, options.period);
+      !warning.empty()) {
+    std::cerr << "tally: warning: " << warning << ".\n";
+    if (!line.json && on_terminal() && ::isatty(STDIN_FILENO) != 0) require_typed_yes("close " + options.period + " anyway");
+  }
   command.key = key;
   command.by = by;
   require_booked(submit_once(*node, command, line.producer()).answer, command);
@@ -64,6 +72,8 @@ void close_period(const CommandLine& line, const PeriodOptions& options) {
               << "\nRoot hash " << seal.root << "\nSend this hash to all investors in one message.\n";
   boost::json::object result = state_json(seal).as_object();
   result["repeated"] = repeated;
+  if (!options.out.empty() && !closed_seal(open_journal(line.where), options.period))
+    throw OutcomeUnknown("the period is closed, but this node has not received the seal yet. Run `tally period export`");
   if (!options.out.empty()) result["investors"] = export_period(line, options);
   if (line.json) print_json(result);
 }

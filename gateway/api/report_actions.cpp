@@ -1,6 +1,6 @@
 // Endpoints for returns, period statements, their proofs, the yearly export, and closing a period.
 //
-// Each reads the account's whole journal in this process, so it takes no time from the node's trading.
+// Each reads the account's journal in this process, so it takes no time from the node's trading.
 #include <algorithm>
 #include <atomic>
 #include <boost/json.hpp>
@@ -24,8 +24,9 @@ BOOST_DESCRIBE_STRUCT(PeriodToClose, (), (period, note, allow_stale))
 struct ClosedSeal {
   PeriodSeal seal;
   bool repeated = false;  // the period was already closed
+  std::string warning{};
 };
-BOOST_DESCRIBE_STRUCT(ClosedSeal, (), (seal, repeated))
+BOOST_DESCRIBE_STRUCT(ClosedSeal, (), (seal, repeated, warning))
 
 // A report values the journal's positions at the venue's prices. Without a leader, the two would be of different moments.
 Where current_journal_of(const RequestContext& context) {
@@ -151,11 +152,12 @@ HttpAnswer closing_response(RequestContext& context) {
   for (const PeriodClosed& closed : closed_periods(*source.journal, source.account))
     if (closed.seal.period == asked.period) return json_response(ClosedSeal{closed.seal, true});
   ClosePeriod command = prepare_close(source, asked.period, {asked.note.value_or(""), asked.allow_stale.value_or(false)});
+  const std::string warning = open_periods_warning(source, asked.period);
   command.key = fresh_key();  // a period closes once, which makes a retry safe
   command.by = OperatorId(context.who.name);
   const auto node = access_running_node(context.data, std::string(source.account.text()));
   require_booked(submit_once(*node, command, "console:" + context.who.name).answer, command);
-  return json_response(ClosedSeal{command.seal, false});
+  return json_response(ClosedSeal{command.seal, false, warning});
 }
 
 }  // namespace

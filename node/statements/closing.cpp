@@ -151,6 +151,17 @@ void require_closing_marks(const ReportSource& source, const PeriodLedger& ledge
                  "the node has caught up (see `tally status`), or pass --allow-stale");
 }
 
+// A seal must not depend on the node that makes it. Each node's broker process may have other bars.
+ReportSource source_for_seal(ReportSource source, const AccountBooks& index, std::string_view period) {
+  if (std::ranges::any_of(source.journal->shards(), is_venue_shard)) return source;
+  if (for_each_closing(*source.journal, source.account, 0, [](const ClosingMarksRecorded&) {}) > 0)
+    source.bars = nullptr;
+  else if (source.venue_down && !index.marks.empty())
+    throw Refused("cannot close " + std::string(period) +
+                  ": its prices are stored at the venue, which is not reachable. Start the venue, then try again");
+  return source;
+}
+
 }  // namespace
 
 std::vector<PeriodClosed> closed_periods(const Journal& journal, Symbol account) {
@@ -162,7 +173,8 @@ std::vector<PeriodClosed> closed_periods(const Journal& journal, Symbol account)
 ClosePeriod prepare_close(const ReportSource& source, std::string_view period, const CloseOptions& options) {
   const AccountBooks index = account_books(*source.journal, source.account, {});
   require_next_period(index, resolve_period(index, period));
-  const PeriodLedger ledger(source, index, {period, LedgerPurpose::closing, std::nullopt, options.note});
+  const ReportSource sealed = source_for_seal(source, index, period);
+  const PeriodLedger ledger(sealed, index, {period, LedgerPurpose::closing, std::nullopt, options.note});
   if (!options.allow_stale) {
     require_current_prices(index, ledger);
     require_closing_marks(source, ledger);
@@ -173,6 +185,16 @@ ClosePeriod prepare_close(const ReportSource& source, std::string_view period, c
   ClosePeriod command{{}, {}, ledger.seal(), index.offset, fresh_secret(), ledger.used_bars()};
   command.seal.root = SealedStatements(ledger, command.secret).root();
   return command;
+}
+
+std::string open_periods_warning(const ReportSource& source, std::string_view period) {
+  const AccountBooks index = account_books(*source.journal, source.account, {});
+  const Time from = resolve_period(index, period).from;
+  if (!index.periods.empty() || from <= index.started_at) return {};
+  const Zone zone = account_zone(index);
+  const std::string first = zone.date(index.started_at.ns).substr(0, 7), last = zone.date(from.ns - 1).substr(0, 7);
+  return "earlier months are still open (" + (first == last ? first : first + " to " + last) + "). They cannot be closed after " +
+         std::string(period) + ", so their statements stay provisional";
 }
 
 StatementProof statement_proof(const ReportSource& source, InvestorId investor, std::string_view period) {

@@ -21,6 +21,9 @@ struct CloseOptions {
 // not a month, quarter or year. Throws Denied if it has not ended, does not follow the last closed period, or has a stale mark.
 ClosePeriod prepare_close(const ReportSource& source, std::string_view period, const CloseOptions& options = {});
 
+// Empty, unless this is the first close and the account is older than the period. The time before it can never be closed then.
+std::string open_periods_warning(const ReportSource& source, std::string_view period);
+
 struct ProofStep {
   std::string side;  // of the neighbour: "left" or "right"
   std::string hash;

@@ -10,6 +10,7 @@ namespace {
 constexpr std::size_t equity_read_count = 512;
 constexpr Offset last_bar_search_entries = 64;
 constexpr std::size_t first_prices_max = 64;
+constexpr std::size_t open_flows_max = 256;
 
 Time last_bar_time(BarTape* tape) {
   const Offset end = tape ? tape->end().value_or(0) : 0;
@@ -80,10 +81,12 @@ void EquityHistory::fold(const Message& event) {
   if (const auto* product = std::get_if<ProductDefined>(&event); product && !books_.products.contains(product->product))
     products_.push_back(product->product);
   books_.fold(event);
+  late_.begin(event);
   lots_.fold(event);
+  late_.finish(all_.front().period);
   if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event)) {
-    add_flow(book_of(flow->investor), flow->amount);
-    add_flow(all_.front(), flow->amount);
+    add_flow(book_of(flow->investor), *flow);
+    add_flow(all_.front(), *flow);
   } else if (const auto* reached = std::get_if<PriceReached>(&event)) {
     books_.record({reached->product, reached->price, reached->source, reached->at, {}});
   } else if (const auto* assessed = std::get_if<FeesAssessed>(&event)) {
@@ -94,6 +97,8 @@ void EquityHistory::fold(const Message& event) {
     Book& book = book_of(shortfall->investor);
     close_flows(book);
     book.period.flows.push_back({now_, -shortfall->amount, {}});
+  } else if (const auto* closed = std::get_if<InvestorClosed>(&event)) {
+    book_of(closed->investor).period.close(*closed);
   } else if (const auto* version = std::get_if<StrategyVersionAdopted>(&event)) {
     strategies_[version->strategy] = *version;
   }
@@ -101,14 +106,16 @@ void EquityHistory::fold(const Message& event) {
 
 void EquityHistory::fold_change(const LedgerChange& change) {
   const Multiplier multiplier = lots_.multiplier(change.product);
+  late_.take(change, multiplier, book_of(change.investor).period);
   if (book_of(change.investor).period.add_change(change, multiplier) != 0 && !books_.marks.contains(change.product))
     books_.record({change.product, change.price, "trade", change.at, {}});
   all_.front().period.portfolio.apply(change, {}, multiplier);
 }
 
-void EquityHistory::add_flow(Book& book, Money amount) {
+void EquityHistory::add_flow(Book& book, const InvestorLedgerUpdated& flow) {
+  const Money amount = flow.amount;
   close_flows(book);
-  book.period.add_flow(now_, amount, prices_);
+  book.period.add_flow(now_, flow, prices_);
   book.net_deposits += amount;
   if (book.first_flow.amount == Money{}) {
     book.first_flow = book.period.flows.back();
@@ -119,8 +126,10 @@ void EquityHistory::add_flow(Book& book, Money amount) {
 }
 
 void EquityHistory::close_flows(Book& book) const {
-  for (const CashFlow& flow : book.period.flows) book.chain.add(flow, books_.account.minimum_unit);
-  book.period.flows.clear();
+  std::vector<CashFlow>& flows = book.period.flows;
+  if (flows.size() < open_flows_max) return;
+  book.chain.add(flows.front(), books_.account.minimum_unit);
+  flows.erase(flows.begin());
 }
 
 EquityHistory::Book& EquityHistory::book_of(InvestorId investor) {

@@ -44,8 +44,8 @@ class EquityHistory {
 
  private:
   struct Book {
-    PeriodBook period;  // keeps only its last flow, which an assessment may still change
-    GrowthChain chain;  // of the flows before that one
+    PeriodBook period;  // keeps only its newest flows, which a late booking may still change
+    GrowthChain chain;  // of the flows before those
     Money net_deposits;
     CashFlow first_flow;
     std::vector<double> first_prices;  // of the first few products, which start a benchmark at the first deposit
@@ -54,7 +54,7 @@ class EquityHistory {
   void fold(const Entry& entry);
   void fold(const Message& event);
   void fold_change(const LedgerChange& change);
-  void add_flow(Book& book, Money amount);
+  void add_flow(Book& book, const InvestorLedgerUpdated& flow);
   void close_flows(Book& book) const;
   Book& book_of(InvestorId investor);
   void follow_bars(BarTape* tape);
@@ -65,6 +65,7 @@ class EquityHistory {
   AccountBooks books_;
   ValuationPrices prices_;  // as of the last entry
   LotLedger lots_;
+  LateAmounts late_{books_, prices_};
   BookingClock clock_{{}, {}};
   std::deque<Book> all_;  // the account's is the first
   std::unordered_map<InvestorId, std::size_t> book_index_;

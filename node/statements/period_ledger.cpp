@@ -1,16 +1,16 @@
-// The pass over the journal. period_statement.cpp turns its result into statements.
+// The pass over the journal. period_folds.cpp books each event, and period_statement.cpp turns the result into statements.
 #include "node/statements/period_ledger.hpp"
 
 #include <algorithm>
 #include <boost/json/serialize.hpp>
 #include <utility>
 
-#include "actors/capital.hpp"
+#include "actors/accounting/ledger_changes.hpp"
 #include "market/boundary/possible.hpp"
 #include "messages/hex.hpp"
 #include "messages/json.hpp"
-#include "messages/money_text.hpp"
 #include "node/core/failure.hpp"
+#include "node/statements/fee_steps.hpp"
 #include "persistence/sha256.hpp"
 
 namespace tally {
@@ -82,57 +82,7 @@ PeriodSeal open_seal(const AccountBooks& index, const PeriodRequest& request) {
   return {period.label, account_zone(index).name(), period.from, period.to, 0, {}, statement_layout, request.note, {}};
 }
 
-std::string change_type(const LedgerChange& change) {
-  if (change.cause == ChangeCause::cross) return "internal cross";
-  if (change.cause == ChangeCause::correction) return "correction";
-  if (change.cause == ChangeCause::drift) return "reconciliation";
-  if (change.cause == ChangeCause::fill) return change.base_currency.empty() ? "market" : "conversion";
-  std::string type(shape::enumerator_name(change.kind));
-  std::ranges::replace(type, '_', ' ');
-  return type;
-}
-
-// Tax authorities may treat the part of a dividend that came from other investors' short positions differently.
-std::optional<std::string> dividend_source(const LedgerChange& change, Money unit) {
-  const Money from_others = change.cash - change.row->tax - change.row->from_issuer;
-  if (change.kind != FactKind::dividend || change.row->position <= Quantity{} || from_others < unit) return std::nullopt;
-  return "Dividend paid: " + money_text(change.row->from_issuer, unit) + " from the issuer, " + money_text(from_others, unit) +
-         " from other investors";
-}
-
-StatementPosting posting_of(Time at, LineKind line, ProductId product, std::string currency, Money amount) {
-  return {at, std::string(key_of(line)), std::string(title_of(line).label), product, std::move(currency), amount};
-}
-
 }  // namespace
-
-Money PeriodBook::net_equity(const ValuationPrices& prices) const {
-  const Money equity = portfolio.value(prices).equity();
-  if (performance_fee.rate == Ratio{}) return equity;
-  const Money gain = std::max(equity + performance_fee.accrued - performance_fee.high_water_mark, Money{});
-  return equity + performance_fee.accrued - scaled(gain, performance_fee.rate, Ratio::whole(1), Rounding::down);
-}
-
-void PeriodBook::add_flow(Time at, Money amount, const ValuationPrices& prices) {
-  awaits_assessment = amount > Money{};
-  flows.push_back({at, awaits_assessment ? net_equity(prices) : portfolio.value(prices).equity(), amount});
-  performance_fee.high_water_mark += amount;  // until the treasury's assessment follows
-  portfolio.balances[""].cash += amount;
-}
-
-bool PeriodBook::add_assessment(const FeeBalance& row, FeeOccasion occasion, Time at) {
-  if (row.kind == FactKind::performance_fee) performance_fee = row;
-  return std::exchange(awaits_assessment, false) && occasion == FeeOccasion::flow && flows.back().at == at;
-}
-
-void PeriodBook::revalue_deposit(const ValuationPrices& prices) {
-  flows.back().equity = net_equity(prices) - flows.back().amount;
-}
-
-int PeriodBook::add_change(const LedgerChange& change, Multiplier multiplier) {
-  if (change.row && change.row->earned) performance_fee.high_water_mark += change.row->amount();
-  return portfolio.apply(change, change.subscription, multiplier);
-}
 
 Zone account_zone(const AccountBooks& index) { return Zone(index.account.time_zone.empty() ? "UTC" : index.account.time_zone); }
 
@@ -180,7 +130,7 @@ PeriodLedger::PeriodLedger(const ReportSource& source, const AccountBooks& index
       start_(index.started_at),
       prices_(books_, recorded_prices(source, earlier_, read_through_), closed_ ? nullptr : source.bars.get()),
       lots_(LotMatching::subscription, [this](const LedgerChange& change) { fold_change(change); }) {
-  if (seal_.layout != statement_layout)
+  if (seal_.layout > statement_layout)
     throw Failure("the period " + seal_.period + " was closed by a newer version of Tallystick. Use that version to read it");
   if (start_ == Time{})
     throw BadRequest("the account has no dates yet, because it has seen no price. `tally statement` shows its present state");
@@ -191,15 +141,54 @@ PeriodLedger::PeriodLedger(const ReportSource& source, const AccountBooks& index
   now_ = year_from_ = data_end_ = start_;
   opened_ = seal_.from <= start_;
   next_boundary_ = boundary_after(start_);
-  prices_.expect_splits(split_bookings(source, index, read_through_.empty() ? through_ : read_through_.begin()->second));
+  if (!is_first_layout()) start_from_last_close();
+  prices_.expect_splits(split_bookings(source, index, horizon_at(now_ + 1)));
   if (!closed_) prices_.read_closing_marks(*source.journal, source.account);
   read_journal();
   finish();
+  if (is_first_layout()) return;
+  share_shortfalls();
+  read_later_bookings();
+}
+
+// Returns since inception need no valuation but those at cash flows, which the state at a close has.
+void PeriodLedger::start_from_last_close() {
+  const Time latest = opened_ && request_.purpose == LedgerPurpose::returns ? seal_.to + -1 : seal_.from;
+  for (; settled_ < earlier_.size() && earlier_[settled_].closed.seal.to <= latest; ++settled_)
+    settled_end_ = earlier_[settled_].closed.seal.to;
+  for (std::size_t count = settled_; count > 0; --count)
+    if (resume_from(count - 1)) return;
+}
+
+// What is booked after the period for a time within it counts towards its returns, until the period is closed.
+void PeriodLedger::read_later_bookings() {
+  account_.end = {{}, account_.flows.size(), seal_.to};
+  for (auto& [investor, book] : investors_) book.end = {{}, book.flows.size(), seal_.to};
+  const auto take_change = [this](const LedgerChange& change) {
+    const auto book = investors_.find(change.investor);
+    if (book == investors_.end() || change.cause == ChangeCause::transfer) return;
+    if (change.moves_position()) book->second.flat_since.reset();
+    late_.take(change, lots_.multiplier(change.product), book->second);
+  };
+  read_entries_while(source_, next_entry_, through_, [&](const Entry& entry) {
+    for (std::size_t i = 0; i < entry.events.size(); ++i) {
+      const Message& event = entry.events[i].body;
+      if (pulled_.contains({entry.offset, i})) continue;
+      if (std::holds_alternative<FactRecorded>(event)) books_.fold(event);
+      if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event);
+          flow && flow->reverses && investors_.contains(flow->investor))
+        for (PeriodBook* book : {&investors_.at(flow->investor), &account_}) book->undo_flow(*flow);
+      late_.begin(event);
+      for_each_ledger_change(event, take_change);
+      late_.finish(account_);
+    }
+    return true;
+  });
 }
 
 void PeriodLedger::read_journal() {
-  BookingClock clock(start_, earlier_);
-  read_entries_while(source_, 1, through_, [&](const Entry& entry) {
+  BookingClock clock(now_, earlier_);
+  read_entries_while(source_, next_entry_, through_, [&](const Entry& entry) {
     const Time at = clock.advance(entry);
     data_end_ = std::min(at, seal_.to);
     if (!cross_boundaries(at)) return false;
@@ -257,13 +246,14 @@ Time PeriodLedger::boundary_after(Time at) const {
 bool PeriodLedger::is_closed_end(Time at) const { return read_through_.contains(at); }
 
 void PeriodLedger::cross(Time at) {
+  if (at == settled_end_ && at != cached_end_) cache_close(settled_ - 1);
   const bool new_year = at == year_start(at, zone_), bound = at == seal_.from || at == seal_.to;
   if (bound || is_closed_end(at) || at == next_month_start(at + -1, zone_)) pull_accruals(at);
   now_ = at;
   update_prices(at, bound || at == year_start(seal_.from, zone_));
-  const auto restart = [&](PeriodBook::Start PeriodBook::*start) {
-    account_.*start = {account_.portfolio.value(prices_), account_.flows.size()};
-    for (auto& [investor, book] : investors_) book.*start = {book.portfolio.value(prices_), book.flows.size()};
+  const auto restart = [&](PeriodBound PeriodBook::*start) {
+    account_.*start = {account_.portfolio.value(prices_), account_.flows.size(), at};
+    for (auto& [investor, book] : investors_) book.*start = {book.portfolio.value(prices_), book.flows.size(), at};
   };
   if (new_year && at < seal_.to) {
     year_from_ = at;
@@ -272,6 +262,7 @@ void PeriodLedger::cross(Time at) {
   if (at == seal_.from) {
     opened_ = true;
     restart(&PeriodBook::period);
+    for (auto& [investor, book] : investors_) open_fee_steps(book, books_.account.minimum_unit);
   }
   add_curve_points(at);
 }
@@ -302,7 +293,7 @@ void PeriodLedger::pull_accruals(Time at) {
 void PeriodLedger::update_prices(Time at, bool essential) {
   prices_.replay(at);
   prices_.set_horizon(horizon_at(at));
-  if (closed_ || at == priced_at_ || is_closed_end(at)) return;
+  if (closed_ || at == priced_at_ || is_closed_end(at) || at < settled_end_) return;
   const bool closing = request_.purpose == LedgerPurpose::closing;
   if (closing && !read_through_.empty() && at < read_through_.rbegin()->first) return;
   priced_at_ = at;
@@ -324,87 +315,6 @@ void PeriodLedger::add_curve_points(Time at) {
     if (!has_details(investor)) continue;
     if (!book.curve.empty() && book.curve.back().at == at) book.curve.pop_back();
     book.curve.push_back({at, book.portfolio.value(prices_).equity()});
-  }
-}
-
-void PeriodLedger::fold(const Message& event) {
-  books_.fold(event);
-  lots_.fold(event);
-  if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event)) return fold_flow(*flow);
-  if (const auto* reached = std::get_if<PriceReached>(&event))
-    return books_.record({reached->product, reached->price, reached->source, reached->at, {}});
-  if (const auto* assessed = std::get_if<FeesAssessed>(&event)) return fold_assessment(*assessed);
-  // Equity below zero makes the time-weighted return undefined, even between two cash flows.
-  if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount > Money{})
-    investors_[shortfall->investor].flows.push_back({now_, -shortfall->amount, {}});
-}
-
-void PeriodLedger::fold_assessment(const FeesAssessed& assessed) {
-  for (const FeeBalance& row : assessed.rows) {
-    PeriodBook& book = investors_[row.investor];
-    if (book.add_assessment(row, assessed.occasion, now_)) assessed_deposits_.push_back(&book);
-  }
-}
-
-void PeriodLedger::revalue_deposits() {
-  for (PeriodBook* book : assessed_deposits_) book->revalue_deposit(prices_);
-  assessed_deposits_.clear();
-}
-
-void PeriodLedger::fold_flow(const InvestorLedgerUpdated& flow) {
-  update_prices(now_, false);
-  PeriodBook& book = investors_[flow.investor];
-  for (PeriodBook* one : {&book, &account_}) one->add_flow(now_, flow.amount, prices_);
-  if (!has_details(flow.investor)) return;
-  const bool withdrawal = flow.reason != LedgerReason::deposit && flow.amount < Money{};
-  const LineKind line = withdrawal ? LineKind::withdrawals : LineKind::deposits;
-  book.lines[line] += flow.amount;
-  book.transfers.push_back(posting_of(now_, line, {}, books_.account.currency, flow.amount));
-  book.transfers.back().label = withdrawal ? "Withdrawal" : flow.amount < Money{} ? "Deposit reversed" : "Deposit";
-}
-
-void PeriodLedger::fold_change(const LedgerChange& change) {
-  PeriodBook& book = investors_[change.investor];
-  const Multiplier multiplier = lots_.multiplier(change.product);
-  if (const int opened = book.add_change(change, multiplier); opened != 0) {
-    held_[change.product] += opened;
-    // A trade's price values the position only until the first mark.
-    if (!books_.marks.contains(change.product)) books_.record({change.product, change.price, "trade", change.at, {}});
-  }
-  account_.portfolio.apply(change, {}, multiplier);
-  if (has_details(change.investor)) add_details(book, change);
-}
-
-void PeriodLedger::add_details(PeriodBook& book, const LedgerChange& change) {
-  const std::string currency = change.currency.empty() ? books_.account.currency : std::string(change.currency);
-  const auto add = [&](LineKind line, Money amount) {
-    if (amount == Money{}) return;
-    book.lines[line] += change.currency.empty() ? amount : in_account_currency(amount, books_.rate_of(currency));
-  };
-  // The payment of an accrued fact has the fact's effective time, but its tax and rounding belong to the pay date.
-  const bool payment =
-      change.row && change.fact != 0 && change.cash != Money{} && change.row->receivable + change.row->payable < Money{};
-  const Time at = change.at == Time{} || payment ? now_ : change.at;
-  add(LineKind::realized_pnl, change.realized);
-  add(LineKind::commissions, -change.fee);
-  if (change.cause == ChangeCause::cash_drift) {
-    add(LineKind::adjustments, change.cash);
-    book.transfers.push_back(posting_of(at, LineKind::adjustments, change.product, currency, change.cash));
-  } else if (change.row) {
-    if (const auto source = dividend_source(change, std::min(books_.account.minimum_unit, one_cent)))
-      book.transfers.push_back({at, "dividend_source", *source, change.product, currency, {}});
-    for_each_line(change.kind, *change.row, [&](LineKind line, Money amount) {
-      if (!changes_trading_pnl(line)) add(line, amount);
-      // A daily accrual is dated on the day that it covers, not at the following midnight.
-      const bool covers_day = change.fact == 0 && at > seal_.from && at.ns == zone_.day_start(at.ns);
-      StatementPosting& posting = book.postings[{change.fact, line, change.product, currency}];
-      const bool keeps_date = payment && posting.at != Time{};
-      posting = posting_of(keeps_date ? posting.at : at + (covers_day ? -1 : 0), line, change.product, currency,
-                           posting.amount + amount);
-    });
-  } else if (change.quantity != Quantity{} || change.cash != Money{}) {
-    book.trades.push_back({at, change.subscription, change.product, change_type(change), change.quantity, change.price, currency,
-                           change.cash + change.fee, change.fee, change.realized});
   }
 }
 

@@ -1,49 +1,24 @@
-// All investors' books for one period, from a single pass over the account's journal.
+// All investors' books for one period, from a single pass over the account's journal since the last close before it.
 //
 // An entry belongs to the period in which it was booked, so a late fact appears in a later statement. The exception is the
-// accrual of a period's last day. It is booked just after midnight, and counts for the day that it covers.
+// accrual of a period's last day. It is booked just after midnight, and counts for the day that it covers. Returns follow
+// the time at which an amount was earned (late_amounts.hpp).
 #pragma once
 
 #include <set>
 
+#include "node/statements/late_amounts.hpp"
 #include "node/statements/period.hpp"
-#include "node/statements/portfolio.hpp"
 #include "node/statements/reports.hpp"
 
 namespace tally {
 
-// An investor's history, or the account's.
-struct PeriodBook {
-  // A valuation from which a return is measured.
-  struct Start {
-    PortfolioValue value;
-    std::size_t flows = 0;  // before it
-  };
-
-  Portfolio portfolio;
-  std::vector<CashFlow> flows;  // since inception
-  Start period;
-  Start year;
-  std::map<LineKind, Money> lines;  // of the period, at the rates of their booking dates
-  std::vector<StatementTrade> trades;
-  // By fact, line, product and currency, so that an accrual and its payment are one posting.
-  std::map<std::tuple<std::uint64_t, LineKind, ProductId, std::string>, StatementPosting> postings;
-  std::vector<StatementPosting> transfers;  // deposits, withdrawals and assigned drift
-  std::vector<DayEquity> curve;
-  FeeBalance performance_fee{};
-  bool awaits_assessment = false;  // of its last deposit
-
-  // Equity less the performance fee on the gain since the last assessment.
-  Money net_equity(const ValuationPrices& prices) const;
-  // Books a deposit (> 0) or a withdrawal.
-  void add_flow(Time at, Money amount, const ValuationPrices& prices);
-  // Returns true if it assesses the deposit that was just booked. Call revalue_deposit() at the end of that entry.
-  bool add_assessment(const FeeBalance& row, FeeOccasion occasion, Time at);
-  // The treasury accrues fees just after a deposit. They belong to the time before it, or else a large deposit would dilute them.
-  void revalue_deposit(const ValuationPrices& prices);
-  // Returns what Portfolio::apply returns.
-  int add_change(const LedgerChange& change, Multiplier multiplier);
+// What the treasury needs, besides equity, to share out shortfalls.
+struct OpenShortfalls {
+  std::set<InvestorId> insolvent;
+  std::map<InvestorId, Money> flows;  // as in TreasuryState
 };
+BOOST_DESCRIBE_STRUCT(OpenShortfalls, (), (insolvent, flows))
 
 enum class LedgerPurpose : std::uint8_t { returns, statements, closing };
 
@@ -93,7 +68,14 @@ class PeriodLedger {
   std::optional<std::pair<std::string, Time>> oldest_price() const;
 
  private:
+  bool is_first_layout() const { return seal_.layout == 1; }
+  void start_from_last_close();
+  // `number` is a position in `earlier_` (period_cache.cpp).
+  bool resume_from(std::size_t number);
+  void cache_close(std::size_t number);
   void read_journal();
+  void read_later_bookings();
+  void share_shortfalls();
   bool cross_boundaries(Time until);
   void finish();
   Time boundary_after(Time at) const;
@@ -107,12 +89,14 @@ class PeriodLedger {
   void fold_assessment(const FeesAssessed& assessed);
   void revalue_deposits();
   void fold_flow(const InvestorLedgerUpdated& flow);
+  void fold_shortfall(const ShortfallUpdated& shortfall);
   void fold_change(const LedgerChange& change);
   void add_details(PeriodBook& book, const LedgerChange& change);
   bool has_details(InvestorId investor) const;
   const PeriodBook& book_of(InvestorId investor) const;
-  PeriodReturns returns_since(const PeriodBook& book, const PeriodBook::Start& start, Time from) const;
+  PeriodReturns returns_since(const PeriodBook& book, const PeriodBound& start, Time from) const;
   void add_positions(PeriodStatement& statement, const PeriodBook& book) const;
+  void add_fees(PeriodStatement& statement, const PeriodBook& book) const;
 
   const ReportSource& source_;
   const AccountBooks& index_;
@@ -128,9 +112,17 @@ class PeriodLedger {
   AccountBooks books_;
   ValuationPrices prices_;
   LotLedger lots_;
+  LateAmounts late_{books_, prices_};
   std::unordered_map<InvestorId, PeriodBook> investors_;
   PeriodBook account_;
   std::map<ProductId, int> held_;  // the number of open positions
+  OpenShortfalls shortfalls_;
+  std::map<InvestorId, Money> held_back_;  // at the end
+  IdempotencyKey import_key_;              // of the newest opening balances
+
+  std::size_t settled_ = 0;      // how many of `earlier_` the report needs no details of
+  Time settled_end_{INT64_MIN};  // the end of the last of them
+  Time cached_end_;              // of the close whose cached state is complete
 
   Time now_;
   Time next_boundary_;

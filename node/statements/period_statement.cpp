@@ -4,8 +4,11 @@
 #include <algorithm>
 
 #include "actors/capital.hpp"
+#include "actors/treasury/books.hpp"
+#include "actors/treasury/solvency.hpp"
 #include "messages/money_text.hpp"
 #include "node/core/failure.hpp"
+#include "node/statements/fee_steps.hpp"
 #include "node/statements/period_ledger.hpp"
 #include "node/statements/statement_tables.hpp"
 
@@ -92,12 +95,20 @@ const PeriodBook& PeriodLedger::book_of(InvestorId investor) const {
   return book->second;
 }
 
-PeriodReturns PeriodLedger::returns_since(const PeriodBook& book, const PeriodBook::Start& start, Time from) const {
+// The rates are those of the restated equity. The amounts are as booked.
+PeriodReturns PeriodLedger::returns_since(const PeriodBook& book, const PeriodBound& start, Time from) const {
+  CashFlow opening{std::max(from, start_), start.value.equity() + start.late, {}};
+  if (start.flows > 0 && book.flows[start.flows - 1].role == FlowRole::last) opening.role = FlowRole::last;
   const auto ending_with = [&](Money equity) {
-    return period_returns({std::max(from, start_), start.value.equity(), {}}, std::span(book.flows).subspan(start.flows),
-                          {seal_.to, equity, {}}, books_.account.minimum_unit, zone_);
+    return period_returns(opening, std::span(book.flows).subspan(start.flows), {seal_.to, equity + book.end.late, {}},
+                          books_.account.minimum_unit, zone_);
   };
   PeriodReturns returns = ending_with(book.portfolio.value(prices_).equity());
+  returns.opening -= start.late;
+  returns.closing -= book.end.late;
+  returns.profit += start.late - book.end.late;
+  returns.corrections = start.late - start.later;
+  returns.booked_later = book.end.late - start.later;
   // Within a day the fee is not accrued yet, unless a deposit has caused an assessment.
   if (book.performance_fee.rate != Ratio{} && seal_.to.ns != zone_.day_start(seal_.to.ns))
     returns.time_weighted = ending_with(book.net_equity(prices_)).time_weighted;
@@ -134,6 +145,27 @@ void PeriodLedger::add_positions(PeriodStatement& statement, const PeriodBook& b
   }
 }
 
+// By the treasury's own rule, at the period's closing prices.
+void PeriodLedger::share_shortfalls() {
+  TreasuryState treasury;
+  treasury.guarantor = books_.account.guarantor;
+  for (const InvestorId investor : investors())
+    book_cash(treasury, open_account(treasury, investor), book_of(investor).portfolio.value(prices_).equity());
+  for (const auto& [investor, flow] : shortfalls_.flows) treasury.flows[treasury.account_index.at(investor)] = flow;
+  const std::vector<InvestorSolvency> solvency = solvency_of(treasury);
+  for (const auto& [investor, index] : treasury.account_index) held_back_[investor] = solvency[index].shortfall_share;
+}
+
+// The manager is whoever receives the investor's fees, or else the investor named `manager`.
+void PeriodLedger::add_fees(PeriodStatement& statement, const PeriodBook& book) const {
+  statement.manager = index_.name_of(InvestorId("manager"), through_);
+  statement.fees = closed_fee_steps(book, statement.minimum_unit);
+  for (StatementFee& fee : statement.fees) {
+    if (std::string name = index_.name_of(InvestorId(fee.recipient), through_); !name.empty()) fee.recipient = std::move(name);
+    if (fee.kind != FactKind::provider_share) statement.manager = fee.recipient;
+  }
+}
+
 PeriodStatement PeriodLedger::statement(InvestorId investor) const {
   const PeriodBook& book = book_of(investor);
   const PortfolioValue closing = book.portfolio.value(prices_);
@@ -165,6 +197,11 @@ PeriodStatement PeriodLedger::statement(InvestorId investor) const {
   statement.trades = book.trades;
   statement.postings = postings_by_time(book);
   statement.curve = book.curve;
+  statement.layout = seal_.layout;
+  if (is_first_layout()) return statement;
+  add_fees(statement, book);
+  statement.held_back = rounded_to_unit(held_back_.at(investor), statement.minimum_unit);
+  statement.investor_closed_at = book.closed_at;
   return statement;
 }
 

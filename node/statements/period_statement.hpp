@@ -65,6 +65,29 @@ struct DayEquity {
 };
 BOOST_DESCRIBE_STRUCT(DayEquity, (), (at, equity))
 
+enum class FeeStep : std::uint8_t { daily, accrued_before, charged, accrued, corrected };
+BOOST_DESCRIBE_ENUM(FeeStep, daily, accrued_before, charged, accrued, corrected)
+
+// One step in the calculation of a fee.
+struct StatementFee {
+  FactKind kind = FactKind::management_fee;
+  SignalSourceId source;  // of a provider's share
+  std::string recipient;
+  Ratio rate;
+  FeeStep step = FeeStep::daily;
+  Money amount;  // a cost is negative
+  Money base{};  // the average equity over `days`, or the gain above `high_water_mark`
+  std::int64_t days = 0;
+  Money high_water_mark{};
+  Time at{};  // of a charge or a correction
+};
+BOOST_DESCRIBE_STRUCT(StatementFee, (), (kind, source, recipient, rate, step, amount, base, days, high_water_mark, at))
+
+// Closed periods are sealed with the bytes of their files. A change of the output needs a new layout, and the old ones must stay.
+//   1  the first
+//   2  late amounts count when they were earned; the manager, the fee calculation, money held back, and cash flows in the chart
+inline constexpr std::uint16_t statement_layout = 2;
+
 struct PeriodStatement {
   AccountId account;
   InvestorId investor;
@@ -94,17 +117,22 @@ struct PeriodStatement {
   std::vector<StatementTrade> trades;
   std::vector<StatementPosting> postings;
   std::vector<DayEquity> curve;
+
+  std::uint16_t layout = statement_layout;  // the fields below are empty in layout 1
+  std::string manager;
+  Money held_back;  // of the closing equity, for other investors' negative equity
+  std::vector<StatementFee> fees;
+  std::optional<Time> investor_closed_at;
 };
 BOOST_DESCRIBE_STRUCT(PeriodStatement, (),
                       (account, investor, name, currency, minimum_unit, period, time_zone, from, to, closed, last_entry,
                        entry_hash, note, opening, lines, closing, holdings, high_water_mark, period_return, year_return,
-                       inception_return, positions, trades, postings, curve))
+                       inception_return, positions, trades, postings, curve, layout, manager, held_back, fees,
+                       investor_closed_at))
 
 enum class StatementFormat : std::uint8_t { text, csv, html };
 BOOST_DESCRIBE_ENUM(StatementFormat, text, csv, html)
 
-// Closed periods are sealed with these bytes. A change of the output needs a new layout, and the old one must stay.
-inline constexpr std::uint16_t statement_layout = 1;
 std::string statement_file(const PeriodStatement& statement, StatementFormat format);
 
 }  // namespace tally

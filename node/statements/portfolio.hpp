@@ -13,6 +13,7 @@ struct CurrencyBalances {
   Money receivable;
   Money payable;
 };
+BOOST_DESCRIBE_STRUCT(CurrencyBalances, (), (cash, receivable, payable))
 
 struct PortfolioPosition {
   Quantity quantity;
@@ -20,6 +21,7 @@ struct PortfolioPosition {
   std::string currency;
   Multiplier multiplier;
 };
+BOOST_DESCRIBE_STRUCT(PortfolioPosition, (), (quantity, cost, currency, multiplier))
 
 // In the account's currency.
 struct PortfolioValue {
@@ -29,6 +31,7 @@ struct PortfolioValue {
 
   Money equity() const { return balances.cash + balances.receivable - balances.payable + positions; }
 };
+BOOST_DESCRIBE_STRUCT(PortfolioValue, (), (balances, positions, unrealized))
 
 struct Portfolio {
   boost::container::flat_map<std::string, CurrencyBalances> balances;  // an empty currency is the account's
@@ -38,5 +41,6 @@ struct Portfolio {
   int apply(const LedgerChange& change, SubscriptionId subscription, Multiplier multiplier);
   PortfolioValue value(const ValuationPrices& prices) const;
 };
+BOOST_DESCRIBE_STRUCT(Portfolio, (), (balances, positions))
 
 }  // namespace tally

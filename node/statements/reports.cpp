@@ -17,8 +17,10 @@ ReportSource report_source(const OpenedJournal& opened, const Where& where) {
   try {
     const Profile profile = read_profile(profile_file(where.profile, data_directory(where).path, where.account));
     if (profile.venue_reach.address.empty()) return source;
+    source.venue_down = true;
     auto tape = std::make_shared<RemoteBarTape>(profile.venue_reach.address, venue_shard_of(profile.venue.venue));
     tape->ask_end();
+    source.venue_down = false;
     source.bars = std::move(tape);
     return source;
   } catch (const std::runtime_error&) {  // no profile, or the venue is down. Statements show the time of each mark

@@ -1,5 +1,6 @@
-// Statements, returns and yearly exports for any period. Each function reads the account's committed entries once, and writes
-// nothing. Its time grows with the journal, so never call it on a thread that trades.
+// Statements, returns and yearly exports for any period. Each function reads the account's committed entries once. Statements
+// and returns start from the cached state of the last close. Their time still grows with the journal, so never call it on a
+// thread that trades.
 //
 // `period` is text for report_period. The functions throw BadRequest for a malformed period or one that has not begun, and
 // NotFound for an investor who had no account in it.
@@ -20,6 +21,7 @@ struct ReportSource {
   const Journal* journal = nullptr;
   Symbol account;
   std::shared_ptr<BarTape> bars{};  // the venue's; none: only the prices in the account's journal are used
+  bool venue_down = false;          // it has bars, but cannot be reached
 };
 
 // `opened` must outlive the result.

@@ -1,5 +1,6 @@
 #include "node/statements/returns.hpp"
 
+#include <algorithm>
 #include <cmath>
 #include <vector>
 
@@ -16,8 +17,8 @@ std::optional<Ratio> rate_as_ratio(double rate) {
   return Ratio::from_units(std::llround(rate * 1e9));
 }
 
-std::optional<Ratio> time_weighted_return(Money opening, std::span<const CashFlow> flows, Money closing, Money unit) {
-  GrowthChain chain(opening);
+std::optional<Ratio> time_weighted_return(const CashFlow& opening, std::span<const CashFlow> flows, Money closing, Money unit) {
+  GrowthChain chain(opening.equity, opening.role == FlowRole::last);
   for (const CashFlow& flow : flows) chain.add(flow, unit);
   const auto growth = chain.growth(closing, unit);
   return growth ? return_of_growth(*growth) : std::nullopt;
@@ -60,7 +61,7 @@ void add_money_weighted(PeriodReturns& returns, std::span<const CashFlow> flows,
   for (const CashFlow& flow : flows) {
     const auto remaining = static_cast<double>(last_day - zone.day_number(flow.at.ns));
     const double within_one_day = flow.amount > Money{} ? 1 : 0;
-    amounts.push_back({money_as_double(flow.amount), days > 0 ? remaining / days : within_one_day});
+    amounts.push_back({money_as_double(flow.invested()), days > 0 ? remaining / days : within_one_day});
   }
   const auto log_growth = solve_log_growth(amounts);
   if (!log_growth) return;
@@ -72,12 +73,14 @@ void add_money_weighted(PeriodReturns& returns, std::span<const CashFlow> flows,
 }  // namespace
 
 void GrowthChain::add(const CashFlow& flow, Money minimum_unit) {
+  if (flow.is_undone()) return;
   negative_ = negative_ || start_ <= -minimum_unit || flow.equity <= -minimum_unit;
-  if (start_ >= minimum_unit) {
+  if (start_ >= minimum_unit && !closed_) {
     growth_ *= money_as_double(flow.equity) / money_as_double(start_);
     invested_ = true;
   }
   start_ = flow.equity + flow.amount;
+  if (flow.amount != Money{}) closed_ = flow.role == FlowRole::last;
 }
 
 std::optional<double> GrowthChain::growth(Money closing, Money minimum_unit) const {
@@ -92,14 +95,22 @@ PeriodReturns period_returns(const CashFlow& opening, std::span<const CashFlow> 
                              Money minimum_unit, const Zone& zone) {
   PeriodReturns returns;
   const bool opens_empty = abs(opening.equity) < minimum_unit;
-  returns.from = opens_empty && !flows.empty() ? flows.front().at : opening.at;
+  const auto first = std::ranges::find_if_not(flows, &CashFlow::is_undone);
+  returns.from = opens_empty && first != flows.end() ? first->at : opening.at;
   returns.to = closing.at;
   returns.opening = opening.equity;
   returns.closing = closing.equity;
-  for (const CashFlow& flow : flows) (flow.amount > Money{} ? returns.deposits : returns.withdrawals) += abs(flow.amount);
+  for (const CashFlow& flow : flows) {
+    if ((flow.amount > Money{}) != (flow.role == FlowRole::reversal))
+      returns.deposits += flow.amount;
+    else
+      returns.withdrawals -= flow.amount;
+  }
   returns.profit = returns.closing - returns.opening - returns.deposits + returns.withdrawals;
-  returns.time_weighted = time_weighted_return(opening.equity, flows, closing.equity, minimum_unit);
-  if (opening.equity >= minimum_unit || returns.deposits > Money{}) add_money_weighted(returns, flows, zone);
+  returns.time_weighted = time_weighted_return(opening, flows, closing.equity, minimum_unit);
+  const auto is_deposit = [](const CashFlow& flow) { return flow.invested() > Money{}; };
+  if ((opening.equity >= minimum_unit && opening.role != FlowRole::last) || std::ranges::any_of(flows, is_deposit))
+    add_money_weighted(returns, flows, zone);
   return returns;
 }
 

@@ -10,18 +10,32 @@
 
 namespace tally {
 
+enum class FlowRole : std::uint8_t {
+  ordinary,
+  last,     // the investor is closed, so the remainder is not invested
+  mistake,  // this and its reversal count towards the totals, but not towards a return
+  reversal
+};
+BOOST_DESCRIBE_ENUM(FlowRole, ordinary, last, mistake, reversal)
+
 // Equity just before a deposit (> 0) or withdrawal.
 struct CashFlow {
   Time at;
   Money equity;
   Money amount;
+  Time booked_at{};  // as in its event
+  FlowRole role = FlowRole::ordinary;
+
+  bool is_undone() const { return role >= FlowRole::mistake; }
+  Money invested() const { return is_undone() ? Money{} : amount; }
 };
+BOOST_DESCRIBE_STRUCT(CashFlow, (), (at, equity, amount, booked_at, role))
 
 // The growth of one unit of money, chained over the spans between cash flows. Equity within `minimum_unit` of zero counts as
 // zero.
 class GrowthChain {
  public:
-  explicit GrowthChain(Money opening = {}) : start_(opening) {}
+  explicit GrowthChain(Money opening = {}, bool closed = false) : start_(opening), closed_(closed) {}
 
   void add(const CashFlow& flow, Money minimum_unit);
   // The factor up to a closing equity. None if equity was negative, or nothing was invested.
@@ -29,6 +43,7 @@ class GrowthChain {
 
  private:
   Money start_;  // equity just after the last flow
+  bool closed_;
   double growth_ = 1;
   bool invested_ = false;
   bool negative_ = false;
@@ -48,10 +63,12 @@ struct PeriodReturns {
   std::optional<Ratio> time_weighted;              // none: equity was negative, or nothing was invested
   std::optional<Ratio> money_weighted;             // for the period; none: no rate solves the equation
   std::optional<Ratio> money_weighted_annualized;  // shown only for a year or more
+  Money corrections{};                             // booked in the period for an earlier one, and left out of the returns
+  Money booked_later{};                            // booked afterwards for this period, and included in the returns
 };
 BOOST_DESCRIBE_STRUCT(PeriodReturns, (),
                       (from, to, opening, deposits, withdrawals, closing, profit, time_weighted, money_weighted,
-                       money_weighted_annualized))
+                       money_weighted_annualized, corrections, booked_later))
 
 // `opening` and `closing` have no amount, and `flows` ascend between them. Equity within `minimum_unit` of zero counts as zero.
 // The money-weighted return counts whole days in `zone`.

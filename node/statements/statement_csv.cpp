@@ -1,5 +1,6 @@
 // A period statement as one rectangular CSV table. Closed statements are sealed with these bytes: see statement_layout.
 #include "messages/money_text.hpp"
+#include "node/statements/fee_steps.hpp"
 #include "node/statements/period.hpp"
 #include "node/statements/statement_tables.hpp"
 
@@ -45,6 +46,10 @@ class StatementCsv {
     add_amount("summary", "closing_equity", "Closing equity", statement_.closing);
     for (const StatementLine& line : statement_.holdings) add_amount("holdings", line.key, line.label, line.amount);
     if (statement_.high_water_mark) add_amount("fee_terms", "high_water_mark", "High-water mark", *statement_.high_water_mark);
+    add_fees();
+    add_memo("held_back", "Held back for a shortfall", statement_.held_back);
+    add_memo("corrections", "Corrections of earlier periods", statement_.period_return.corrections);
+    add_memo("booked_later", "Booked later and included in the returns", statement_.period_return.booked_later);
     add_returns("period", statement_.period_return);
     add_returns("year", statement_.year_return);
     add_returns("inception", statement_.inception_return);
@@ -87,6 +92,20 @@ class StatementCsv {
     add({"statement", "note", kept_as_text(statement_.note)});
     add({"statement", "last_entry", std::to_string(statement_.last_entry)});
     add({"statement", "entry_hash", "sha256:" + statement_.entry_hash});
+    if (!statement_.manager.empty()) add({"statement", "manager", kept_as_text(statement_.manager)});
+    if (statement_.investor_closed_at)
+      add({"statement", "investor_closed", "", local_time_text(*statement_.investor_closed_at, zone_)});
+  }
+
+  void add_memo(std::string_view item, std::string_view label, Money amount) {
+    if (rounded_to_unit(amount, statement_.minimum_unit) != Money{}) add_amount("memo", item, label, amount);
+  }
+
+  void add_fees() {
+    for (const StatementFee& fee : statement_.fees)
+      add_amount("fee", key_of(line_of_row(fee.kind, {})),
+                 fee_calculation_text(fee, statement_.minimum_unit, zone_) + " at " + fee_rate_text(fee) + " to " + fee.recipient,
+                 fee.amount);
   }
 
   void add_returns(const std::string& span, const PeriodReturns& returns) {

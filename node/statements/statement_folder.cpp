@@ -34,11 +34,11 @@ void write_whole_file(const std::filesystem::path& path, std::string_view bytes)
 }
 
 // Returns the path of the files without their extension.
-std::string write_investor_files(const std::filesystem::path& folder, const PeriodStatement& statement) {
+std::string write_investor_files(const std::filesystem::path& folder, const PeriodStatement& statement, const std::string& name) {
   const std::filesystem::path own = folder / investor_folder_name(statement.investor.text());
   create_private_folder(folder);
   create_private_folder(own);
-  std::string stem = own / statement.period;
+  std::string stem = own / name;
   write_whole_file(stem + ".txt", statement_file(statement, StatementFormat::text));
   write_whole_file(stem + ".csv", statement_file(statement, StatementFormat::csv));
   write_whole_file(stem + ".html", statement_file(statement, StatementFormat::html));
@@ -54,13 +54,14 @@ std::size_t write_statements(const ReportSource& source, std::string_view period
   try {
     if (!closed) {
       for_each_statement(source, period, [&](const PeriodStatement& statement) {
-        write_investor_files(folder, statement);
+        write_investor_files(folder, statement, statement.period);
         ++count;
       });
       return count;
     }
     for_each_sealed_statement(source, period, [&](const PeriodStatement& statement, const StatementProof& proof) {
-      write_whole_file(write_investor_files(folder, statement) + ".proof.json", boost::json::serialize(state_json(proof)) + '\n');
+      write_whole_file(write_investor_files(folder, statement, statement.period) + ".proof.json",
+                       boost::json::serialize(state_json(proof)) + '\n');
       if (count++ == 0) write_whole_file(folder / "verify_statement.py", statement_verifier());
     });
   } catch (const std::system_error& error) {
@@ -68,6 +69,17 @@ std::size_t write_statements(const ReportSource& source, std::string_view period
                   ". Choose another folder, and run `tally period export` again");
   }
   return count;
+}
+
+std::string write_final_statement(const ReportSource& source, InvestorId investor, std::string_view period,
+                                  const std::filesystem::path& folder) {
+  const PeriodStatement statement = period_statement(source, investor, period);
+  try {
+    return write_investor_files(folder, statement, "final-" + Zone(statement.time_zone).date(statement.to.ns));
+  } catch (const std::system_error& error) {
+    throw Failure("cannot write the final statement to " + folder.string() + ": " + error.code().message() +
+                  ". Print it with `tally statement " + std::string(investor.text()) + " --period " + statement.period + '`');
+  }
 }
 
 }  // namespace tally

@@ -11,4 +11,8 @@ namespace tally {
 // in `folder`. Only the owner can read new folders. Returns the number of investors. Throws Failure if a file cannot be written.
 std::size_t write_statements(const ReportSource& source, std::string_view period, const std::filesystem::path& folder);
 
+// Writes FOLDER/INVESTOR/final-DATE.txt, .csv and .html, and returns that path without an extension.
+std::string write_final_statement(const ReportSource& source, InvestorId investor, std::string_view period,
+                                  const std::filesystem::path& folder);
+
 }  // namespace tally

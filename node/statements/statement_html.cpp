@@ -1,6 +1,7 @@
 // A period statement as one HTML page without scripts or links. Closed statements are sealed with these bytes: see
 // statement_layout.
 #include <algorithm>
+#include <map>
 
 #include "files/html_text.hpp"
 #include "market/lots/lots.hpp"
@@ -78,6 +79,7 @@ void add_html_header(std::string& page, const PeriodStatement& statement, const 
   add_term("Period", tables.dates);
   add_term("Investor", statement.investor.text());
   add_term("Account", statement.account.text());
+  if (!statement.manager.empty()) add_term("Manager", statement.manager);
   add_term("Status", statement.closed ? "Closed" : "Provisional");
   page += "</dl></header>\n<div class=\"figures\">";
   const auto add_figure = [&](const std::string& label, const std::string& text) {
@@ -116,6 +118,23 @@ std::string svg_label(int x, int y, std::string_view anchor, std::string_view te
       " x=\"" + std::to_string(x) + "\" y=\"" + std::to_string(y) + "\" text-anchor=\"" + std::string(anchor) + '"');
 }
 
+std::string flow_marker(int x, int y, bool inflow, const std::string& title) {
+  return std::string(R"(<path stroke="#fff" fill=")") + (inflow ? "#1a7f4b" : "#b4451f") + R"(" d="M)" + std::to_string(x) + ' ' +
+         std::to_string(y) + (inflow ? "m0-7l7 12h-14z" : "m0 7l7-12h-14z") + "\">" + html_element("title", title) + "</path>\n";
+}
+
+// The sums by the point of the curve that first includes them, and by whether they are inflows.
+std::map<std::pair<std::size_t, bool>, Money> flows_by_day(const PeriodStatement& statement) {
+  std::map<std::pair<std::size_t, bool>, Money> sums;
+  if (statement.layout == 1) return sums;
+  for (const StatementPosting& one : statement.postings) {
+    if (one.key != key_of(LineKind::deposits) && one.key != key_of(LineKind::withdrawals)) continue;
+    const auto day = std::ranges::upper_bound(statement.curve, one.at, {}, &DayEquity::at) - statement.curve.begin();
+    sums[{std::min(static_cast<std::size_t>(day), statement.curve.size() - 1), one.amount > Money{}}] += one.amount;
+  }
+  return sums;
+}
+
 // Coordinates are integers, so every machine draws the same bytes.
 void add_equity_chart(std::string& page, const PeriodStatement& statement) {
   const std::vector<DayEquity>& curve = statement.curve;
@@ -143,7 +162,18 @@ void add_equity_chart(std::string& page, const PeriodStatement& statement) {
     const Time at = curve[last - back].at;
     page += svg_label(x_of(at), bottom + 17, back == 0 ? "end" : "middle", zone.date(at.ns - 1));
   }
-  page += R"(<polyline fill="none" stroke="#17365d" stroke-width="2" stroke-linejoin="round" points=")" + points + "\"/></svg>\n";
+  page += R"(<polyline fill="none" stroke="#17365d" stroke-width="2" stroke-linejoin="round" points=")" + points + "\"/>";
+  const auto flows = flows_by_day(statement);
+  for (const auto& [key, amount] : flows) {
+    const DayEquity& day = curve[key.first];
+    page += flow_marker(x_of(day.at), y_of(day.equity), key.second,
+                        zone.date(day.at.ns - 1) + (key.second ? ": deposit of " : ": withdrawal of ") +
+                            money_text(abs(amount), statement.minimum_unit));
+  }
+  page += "</svg>\n";
+  if (!flows.empty())
+    page += R"(<p class="none n"><span style="color:#1a7f4b">&#9650;</span> Deposit )"
+            R"(<span style="color:#b4451f">&#9660;</span> Withdrawal</p>)";
 }
 
 }  // namespace

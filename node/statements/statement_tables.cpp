@@ -4,6 +4,7 @@
 
 #include "files/csv_text.hpp"
 #include "messages/money_text.hpp"
+#include "node/statements/fee_steps.hpp"
 #include "node/statements/period.hpp"
 
 namespace tally {
@@ -42,6 +43,8 @@ StatementTable holdings_table(const PeriodStatement& statement) {
   for (const StatementLine& line : statement.holdings)
     table.rows.push_back({{line.label, money_text(line.amount, statement.minimum_unit)}});
   table.rows.push_back({{"Closing equity", money_text(statement.closing, statement.minimum_unit)}, StatementRowStyle::total});
+  if (statement.held_back > Money{})
+    table.rows.push_back({{"Of which held back for a shortfall", money_text(statement.held_back, statement.minimum_unit)}});
   return table;
 }
 
@@ -114,8 +117,32 @@ StatementTable postings_table(const PeriodStatement& statement, const Zone& zone
   return table;
 }
 
-std::vector<std::string> statement_footnotes(const PeriodStatement& statement) {
+StatementTable fees_table(const PeriodStatement& statement, const Zone& zone) {
+  StatementTable table{"Fee calculation", {{"Fee"}, {"Paid to"}, {"Rate", true}, {"Basis"}, {statement.currency, true}}, {}};
+  for (const StatementFee& fee : statement.fees) {
+    std::string label(title_of(line_of_row(fee.kind, {})).label);
+    if (!fee.source.empty()) label += " (" + std::string(fee.source.text()) + ')';
+    table.rows.push_back({{label, fee.recipient, fee_rate_text(fee), fee_calculation_text(fee, statement.minimum_unit, zone),
+                           money_text(fee.amount, statement.minimum_unit)}});
+  }
+  return table;
+}
+
+std::vector<std::string> statement_footnotes(const PeriodStatement& statement, const Zone& zone) {
   std::vector<std::string> notes;
+  const auto add_amount = [&](const char* before, Money amount, const char* after) {
+    if (rounded_to_unit(amount, statement.minimum_unit) != Money{})
+      notes.push_back(before + money_text(amount, statement.minimum_unit) + ' ' + statement.currency + after);
+  };
+  if (statement.investor_closed_at)
+    notes.push_back("Final statement: your account was closed on " + zone.date(statement.investor_closed_at->ns) +
+                    ". Any remaining equity and later income are still yours.");
+  add_amount("Another investor's equity is negative. Until that is covered, ", statement.held_back,
+             " of your equity cannot be withdrawn, and may be lost.");
+  add_amount("Corrections of earlier periods: ", statement.period_return.corrections,
+             ". They are left out of this period's returns.");
+  add_amount("The returns include ", statement.period_return.booked_later,
+             " that was booked after this period, and appears in a later statement.");
   if (statement.closing < Money{})
     notes.push_back("Equity is negative. The deficit of " + money_text(-statement.closing, statement.minimum_unit) + ' ' +
                     statement.currency + " is owed to the account.");
@@ -148,6 +175,7 @@ std::string statement_plain_text(const PeriodStatement& statement) {
       << "Investor  " << statement.investor.text() << (statement.name.empty() ? "" : ", " + statement.name) << '\n'
       << "Account   " << statement.account.text() << '\n'
       << "Period    " << tables.dates << '\n';
+  if (!statement.manager.empty()) out << "Manager   " << statement.manager << '\n';
   if (!statement.note.empty()) out << "Note      " << statement.note << '\n';
   print_statement_table(out, tables.summary, true);
   print_statement_table(out, tables.holdings, true);
@@ -162,12 +190,14 @@ std::string statement_plain_text(const PeriodStatement& statement) {
 
 StatementTables statement_tables(const PeriodStatement& statement) {
   const Zone zone(statement.time_zone);
-  return {zone.date(statement.from.ns) + " to " + zone.date(std::max(statement.from.ns, statement.to.ns - 1)),
-          summary_table(statement),
-          holdings_table(statement),
-          returns_table(statement),
-          {positions_table(statement, zone), trades_table(statement, zone), postings_table(statement, zone)},
-          statement_footnotes(statement)};
+  StatementTables tables{zone.date(statement.from.ns) + " to " + zone.date(std::max(statement.from.ns, statement.to.ns - 1)),
+                         summary_table(statement),
+                         holdings_table(statement),
+                         returns_table(statement),
+                         {positions_table(statement, zone), trades_table(statement, zone), postings_table(statement, zone)},
+                         statement_footnotes(statement, zone)};
+  if (!statement.fees.empty()) tables.details.insert(tables.details.begin(), fees_table(statement, zone));
+  return tables;
 }
 
 std::string return_text(const std::optional<Ratio>& rate, std::string_view otherwise) {

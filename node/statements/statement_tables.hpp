@@ -26,7 +26,7 @@ struct StatementTables {
   StatementTable summary;
   StatementTable holdings;
   StatementTable returns;
-  std::vector<StatementTable> details;  // positions, trades and cash activity; a table may have no rows
+  std::vector<StatementTable> details;  // fees, positions, trades and cash activity; a table may have no rows
   std::vector<std::string> footnotes;
 };
 

@@ -28,6 +28,7 @@ class TaxYear {
 
   YearlyExport result() && {
     YearlyExport year{period_.label, index_.account.currency, std::move(gains_), {}};
+    std::erase_if(year.gains, [](const RealizedGain& gain) { return gain.investor.empty(); });
     std::ranges::stable_sort(year.gains, {}, &RealizedGain::investor);
     for (auto& [key, total] : income_)
       if (total.amount != Money{}) year.income.push_back(std::move(total));
@@ -58,11 +59,13 @@ class TaxYear {
     const std::string currency(change.currency);
     const Time at = change.at == Time{} ? now_ : change.at + (change.row && change.fact == 0 ? -1 : 0);
     if (!currency.empty() && change.quantity != Quantity{}) rates_[currency][at] = books_.rate_of(currency);
-    if (at < period_.from || at >= period_.to) return;
+    if (change.cause == ChangeCause::drift && change.reversal) return drop_gains(change.execution);
+    if (!is_taxable(change) || at < period_.from || at >= period_.to) return;
     if (change.row && amend_gains(change)) return;
     Money unmatched = change.realized;
     for (const TradeMatch& match : change.matches) {
       if (change.fact != 0) settled_[{change.investor, change.fact}].push_back(gains_.size());
+      if (change.cause == ChangeCause::drift) assigned_[change.execution].push_back(gains_.size());
       add_gain(change, match, at);
       unmatched -= match.realized;
     }
@@ -72,6 +75,17 @@ class TaxYear {
     if (!change.base_currency.empty()) add_income(change, LineKind::commissions, -change.fee);
     if (change.row)
       for_each_line(change.kind, *change.row, [&](LineKind line, Money amount) { add_income(change, line, amount); });
+  }
+
+  bool is_taxable(const LedgerChange& change) const {
+    if (change.kind == FactKind::opening_balance || change.kind == FactKind::conversion) return false;
+    const auto fact = index_.facts.find(change.fact);
+    return fact == index_.facts.end() || fact->second.status != FactStatus::reversed;
+  }
+
+  // result() removes them, so that the indices stay valid.
+  void drop_gains(const ExecutionId& drift) {
+    for (const std::size_t row : assigned_[drift]) gains_[row].investor = {};
   }
 
   // A corrected settlement price, or a fee that is reported later, belongs to the lots that its fact closed.
@@ -151,6 +165,7 @@ class TaxYear {
   std::map<std::string, std::map<Time, Price>> rates_;  // at each trade in a foreign currency
   std::vector<RealizedGain> gains_;
   std::map<std::pair<InvestorId, std::uint64_t>, std::vector<std::size_t>> settled_;  // indices of gains, by fact
+  std::map<ExecutionId, std::vector<std::size_t>> assigned_;                          // the same by drift
   std::map<std::tuple<InvestorId, LineKind, ProductId, std::string>, IncomeTotal> income_;
 };
 

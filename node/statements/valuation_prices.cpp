@@ -53,13 +53,31 @@ void ValuationPrices::read_bars(Time until) {
     if (tape_next_ > tape_end_) return;
     const BarTape::Piece piece = tape_->read(tape_next_);
     tape_next_ = piece.through < tape_next_ ? tape_end_ + 1 : piece.through + 1;
-    if (!piece.entries.empty()) last_read_ = piece.entries.back();
+    if (!piece.entries.empty()) {
+      last_read_ = piece.entries.back();
+      piece_start_ = {piece.entries.front()->offset, piece.entries.front()->recorded_at};
+    }
     for (const EntryPtr& entry : piece.entries)
       for (const Event& event : entry->events)
         if (const auto* bar = std::get_if<BarObserved>(&event.body);
             bar && !boundary::is_future(bar->closed_at, entry->recorded_at))
           ahead_.emplace_back(bar->product, DatedPrice{bar->close, bar->closed_at});
   }
+}
+
+ValuationPrices::TapePosition ValuationPrices::tape_position(Time at) {
+  read_bars(at);
+  return piece_start_;
+}
+
+bool ValuationPrices::skip_to(const TapePosition& position) {
+  if (tape_end_ == 0) return true;
+  if (position.first == 0 || position.first > tape_end_) return false;
+  const BarTape::Piece piece = tape_->read(position.first);
+  if (piece.entries.empty() || TapePosition(piece.entries.front()->offset, piece.entries.front()->recorded_at) != position)
+    return false;
+  tape_next_ = position.first;
+  return true;
 }
 
 Time ValuationPrices::bars_end(Time limit) {

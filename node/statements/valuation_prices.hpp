@@ -37,6 +37,12 @@ class ValuationPrices {
   // The time of the last bar up to `limit`; `limit` itself if there are later bars.
   Time bars_end(Time limit);
 
+  // An entry of the tape, and when it was recorded. No bar before it is later than `at`.
+  using TapePosition = std::pair<Offset, Time>;
+  TapePosition tape_position(Time at);
+  // Call it before any bar is read. Returns false if there is a tape, and it does not have that entry.
+  bool skip_to(const TapePosition& position);
+
   // Until a late split is booked, positions are in old shares, so later prices are converted back. Only the splits that are
   // booked up to the horizon count, because a closed period cannot know the others.
   void expect_splits(SplitBookings splits) { splits_ = std::move(splits); }
@@ -63,6 +69,7 @@ class ValuationPrices {
   Offset tape_end_ = 0;
   Offset tape_next_ = 1;
   EntryPtr last_read_;
+  TapePosition piece_start_{};
   std::deque<std::pair<ProductId, DatedPrice>> ahead_;  // the rest of one piece of the tape
   std::map<std::pair<Time, ProductId>, Price> closes_ahead_;
   Offset closes_read_ = 0;

@@ -156,9 +156,23 @@ TEST_CASE("Typed text stays text in HTML and in spreadsheets") {
 }
 
 // If this fails, periods that are already closed no longer match their roots. Add a layout instead of changing this one.
-TEST_CASE("The files of statement layout 1 never change") {
-  std::string files;
-  for (const StatementFormat format : {StatementFormat::text, StatementFormat::csv, StatementFormat::html})
-    files += statement_file(sample_statement(), format);
-  CHECK(to_hex(sha256(std::as_bytes(std::span(files)))) == "c6de98485939b756b6d7daad5ae16afc1a5fcf8a5e1242bfd291cf227ad9c94a");
+TEST_CASE("The files of each statement layout never change") {
+  PeriodStatement statement = sample_statement();
+  const auto digest = [&] {
+    std::string files;
+    for (const StatementFormat format : {StatementFormat::text, StatementFormat::csv, StatementFormat::html})
+      files += statement_file(statement, format);
+    return to_hex(sha256(std::as_bytes(std::span(files))));
+  };
+  statement.layout = 1;
+  CHECK(digest() == "c6de98485939b756b6d7daad5ae16afc1a5fcf8a5e1242bfd291cf227ad9c94a");
+
+  statement.layout = 2;
+  statement.manager = "North Capital";
+  statement.held_back = statement.period_return.corrections = statement.period_return.booked_later = Money::whole(12);
+  statement.investor_closed_at = statement.to;
+  statement.postings.push_back({statement.from, "withdrawals", "Withdrawal", {}, "USD", Money::whole(-5)});
+  for (const FeeStep step : {FeeStep::daily, FeeStep::accrued_before, FeeStep::charged, FeeStep::accrued, FeeStep::corrected})
+    statement.fees.push_back({FactKind::management_fee, {}, "boss", Ratio::parse("0.02"), step, -one_cent, Money::whole(9), 31});
+  CHECK(digest() == "LAYOUT2");
 }

@@ -1,0 +1,77 @@
+#include "node/statements/late_amounts.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/capital.hpp"
+
+namespace tally {
+namespace {
+
+// The share accrues at the next assessment, together with that on any other gain.
+void restate_provider_share(Money accrued, PeriodBook& investor, const ValuationPrices& prices) {
+  EarnedAmount share = std::exchange(investor.unassessed, {});
+  if (sign(accrued) * sign(share.amount) >= 0) return;
+  Ratio rate;
+  for (const FeeBalance& fee : investor.fees)
+    if (fee.kind == FactKind::provider_share) rate = std::max(rate, fee.rate);
+  const Money most = scaled(abs(share.amount), rate, Ratio::whole(1), Rounding::up);
+  share.amount = std::clamp(accrued, -most, most);
+  investor.restate(share, prices);
+}
+
+bool has_withdrawn_since(const PeriodBook& investor, Time at) {
+  return !investor.flows.empty() && investor.flows.back().at >= at && investor.flows.back().invested() < Money{};
+}
+
+}  // namespace
+
+void LateAmounts::begin(const Message& event) {
+  if (const auto* reversed = std::get_if<BookingReversed>(&event)) mistake_at_ = reversed->booked_at;
+  if (const auto* corrected = std::get_if<FillCorrected>(&event)) filled_at_ = corrected->filled_at;
+}
+
+std::optional<EarnedAmount> LateAmounts::earned_by_fact(const LedgerChange& change) const {
+  const auto recorded = books_.facts.find(change.fact);
+  if (recorded == books_.facts.end()) return std::nullopt;  // a daily accrual or a fee
+  const Time from = std::min(recorded->second.fact->period_from.value_or(change.at), change.at);
+  return EarnedAmount{change.row->amount(), from, change.kind == FactKind::withholding_tax ? from : change.at};
+}
+
+// In the change's currency.
+std::optional<EarnedAmount> LateAmounts::earned_by(const LedgerChange& change, Multiplier multiplier,
+                                                   const PeriodBook& investor) const {
+  if (change.row) return earned_by_fact(change);
+  if (change.cause == ChangeCause::cash_drift) {
+    Time at = change.reversal ? mistake_at_ : change.at;
+    if (const auto& flat = investor.flat_since; flat && has_withdrawn_since(investor, *flat)) at = std::min(at, *flat);
+    return EarnedAmount{change.cash, at, at};
+  }
+  if (!change.reversal && !(change.reprices && filled_at_ != Time{})) return std::nullopt;
+  const Time at = change.reprices ? filled_at_ : mistake_at_;
+  EarnedAmount undone{change.cash + notional(prices_.price(change.product).price, change.quantity, multiplier), at, at};
+  // ValuationPrices already converts the prices for a split that is reversed later, except in closed periods.
+  if (change.cause == ChangeCause::position_fact && change.kind == FactKind::split)
+    undone.until = books_.periods.empty() ? Time{INT64_MIN} : books_.periods.back().closed.seal.to;
+  return undone;
+}
+
+void LateAmounts::take(const LedgerChange& change, Multiplier multiplier, PeriodBook& investor) {
+  if (change.row && change.kind == FactKind::provider_share && !change.row->earned)
+    return restate_provider_share(change.row->amount(), investor, prices_);
+  auto earned = earned_by(change, multiplier, investor);
+  if (!earned || earned->amount == Money{}) return;
+  earned->amount = in_account_currency(earned->amount, prices_.rate(std::string(change.currency)));
+  sums_[{earned->from, earned->to, earned->until}] += earned->amount;
+  if (!investor.restate(*earned, prices_) || change.subscription.empty()) return;
+  earned->amount += investor.unassessed.amount;
+  investor.unassessed = *earned;
+}
+
+void LateAmounts::finish(PeriodBook& account) {
+  for (const auto& [times, amount] : sums_)
+    account.restate({amount, std::get<0>(times), std::get<1>(times), std::get<2>(times)}, prices_);
+  sums_.clear();
+}
+
+}  // namespace tally

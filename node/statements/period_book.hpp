@@ -1,0 +1,73 @@
+// An investor's history, or the account's: the portfolio, and the valuations between which returns are measured.
+//
+// An amount that is booked late restates the valuations since it was earned. It is therefore measured against the equity that
+// earned it, and never against the remainder that a withdrawal left.
+#pragma once
+
+#include "node/statements/period_statement.hpp"
+#include "node/statements/portfolio.hpp"
+
+namespace tally {
+
+// Income (> 0) or a cost, in the account's currency. It was earned over a span, or at one instant if both times are equal.
+struct EarnedAmount {
+  Money amount;
+  Time from;
+  Time to;
+  Time until{INT64_MAX};  // later valuations include it already
+};
+BOOST_DESCRIBE_STRUCT(EarnedAmount, (), (amount, from, to, until))
+
+// The valuation at the start or the end of a period.
+struct PeriodBound {
+  PortfolioValue value{};
+  std::uint64_t flows = 0;  // before it
+  Time at{INT64_MIN};
+  Money late{};   // belongs before it, and was booked after it
+  Money later{};  // the part of `late` that was booked after the report's end
+};
+BOOST_DESCRIBE_STRUCT(PeriodBound, (), (value, flows, at, late))
+
+struct PeriodBook {
+  Portfolio portfolio;
+  std::vector<CashFlow> flows;  // since inception
+  PeriodBound period;
+  PeriodBound year;
+  PeriodBound end;
+  FeeBalance performance_fee{};
+  std::vector<FeeBalance> fees;    // of every kind, as last assessed
+  bool awaits_assessment = false;  // of its last deposit
+  std::optional<Time> flat_since;  // none: it has a position, or never had one
+  std::optional<Time> closed_at;   // none: never closed, or deposited since
+  EarnedAmount unassessed{};       // late income on which a signal provider's share is still to accrue
+
+  // The details of one period. They are not cached.
+  std::map<LineKind, Money> lines;  // at the rates of their booking dates
+  std::vector<StatementTrade> trades;
+  // By fact, line, product and currency, so that an accrual and its payment are one posting.
+  std::map<std::tuple<std::uint64_t, LineKind, ProductId, std::string>, StatementPosting> postings;
+  std::vector<StatementPosting> transfers;  // deposits, withdrawals and assigned drift
+  std::vector<DayEquity> curve;
+  std::vector<StatementFee> fee_steps;
+
+  // Equity less the performance fee on the gain since the last assessment.
+  Money net_equity(const ValuationPrices& prices) const;
+  // Books a deposit, a withdrawal or the reversal of one.
+  void add_flow(Time at, const InvestorLedgerUpdated& moved, const ValuationPrices& prices);
+  // Takes the reversed flow out of the returns. Returns false if it is not listed.
+  bool undo_flow(const InvestorLedgerUpdated& reversal);
+  // Returns true if it assesses the deposit that was just booked. Call revalue_deposit() at the end of that entry.
+  bool add_assessment(const FeeBalance& row, FeeOccasion occasion, Time at);
+  // The treasury accrues fees just after a deposit. They belong to the time before it, or else a large deposit would dilute them.
+  void revalue_deposit(const ValuationPrices& prices);
+  // Returns what Portfolio::apply returns.
+  int add_change(const LedgerChange& change, Multiplier multiplier);
+  // Call it before the amount is booked. Returns false if no valuation has changed.
+  bool restate(const EarnedAmount& earned, const ValuationPrices& prices);
+  void close(const InvestorClosed& closed);
+  void add_late(PeriodBound& bound, Money amount) const;
+};
+BOOST_DESCRIBE_STRUCT(PeriodBook, (),
+                      (portfolio, flows, year, performance_fee, fees, awaits_assessment, flat_since, closed_at, unassessed))
+
+}  // namespace tally

@@ -1,0 +1,148 @@
+// What each event changes in a PeriodLedger's books.
+#include <algorithm>
+
+#include "actors/capital.hpp"
+#include "messages/money_text.hpp"
+#include "node/statements/fee_steps.hpp"
+#include "node/statements/period_ledger.hpp"
+
+namespace tally {
+namespace {
+
+std::string change_type(const LedgerChange& change) {
+  if (change.cause == ChangeCause::cross) return "internal cross";
+  if (change.cause == ChangeCause::correction) return "correction";
+  if (change.cause == ChangeCause::drift) return "reconciliation";
+  if (change.cause == ChangeCause::fill) return change.base_currency.empty() ? "market" : "conversion";
+  std::string type(shape::enumerator_name(change.kind));
+  std::ranges::replace(type, '_', ' ');
+  return type;
+}
+
+// Tax authorities may treat the part of a dividend that came from other investors' short positions differently.
+std::optional<std::string> dividend_source(const LedgerChange& change, Money unit) {
+  const Money from_others = change.cash - change.row->tax - change.row->from_issuer;
+  if (change.kind != FactKind::dividend || change.row->position <= Quantity{} || from_others < unit) return std::nullopt;
+  return "Dividend paid: " + money_text(change.row->from_issuer, unit) + " from the issuer, " + money_text(from_others, unit) +
+         " from other investors";
+}
+
+StatementPosting posting_of(Time at, LineKind line, ProductId product, std::string currency, Money amount) {
+  return {at, std::string(key_of(line)), std::string(title_of(line).label), product, std::move(currency), amount};
+}
+
+}  // namespace
+
+void PeriodLedger::fold(const Message& event) {
+  books_.fold(event);
+  late_.begin(event);
+  lots_.fold(event);
+  late_.finish(account_);
+  if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event)) return fold_flow(*flow);
+  if (const auto* reached = std::get_if<PriceReached>(&event))
+    return books_.record({reached->product, reached->price, reached->source, reached->at, {}});
+  if (const auto* assessed = std::get_if<FeesAssessed>(&event)) return fold_assessment(*assessed);
+  if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event)) return fold_shortfall(*shortfall);
+  if (const auto* closed = std::get_if<InvestorClosed>(&event)) return investors_[closed->investor].close(*closed);
+  if (const auto* imported = std::get_if<BalancesImported>(&event)) import_key_ = imported->key;
+}
+
+// Equity below zero makes the time-weighted return undefined, even between two cash flows.
+void PeriodLedger::fold_shortfall(const ShortfallUpdated& shortfall) {
+  if (shortfall.amount > Money{}) {
+    investors_[shortfall.investor].flows.push_back({now_, -shortfall.amount, {}});
+    shortfalls_.insolvent.insert(shortfall.investor);
+  } else {
+    shortfalls_.insolvent.erase(shortfall.investor);
+  }
+  if (shortfalls_.insolvent.empty()) shortfalls_.flows.clear();
+}
+
+void PeriodLedger::fold_assessment(const FeesAssessed& assessed) {
+  for (const FeeBalance& row : assessed.rows) {
+    PeriodBook& book = investors_[row.investor];
+    if (has_details(row.investor)) add_fee_step(book, row, assessed, books_.account.minimum_unit);
+    if (book.add_assessment(row, assessed.occasion, now_)) assessed_deposits_.push_back(&book);
+  }
+}
+
+void PeriodLedger::revalue_deposits() {
+  for (PeriodBook* book : assessed_deposits_) book->revalue_deposit(prices_);
+  assessed_deposits_.clear();
+}
+
+void PeriodLedger::fold_flow(const InvestorLedgerUpdated& flow) {
+  update_prices(now_, false);
+  PeriodBook& book = investors_[flow.investor];
+  for (PeriodBook* one : {&book, &account_}) one->add_flow(now_, flow, prices_);
+  if (!shortfalls_.insolvent.empty()) shortfalls_.flows[flow.investor] += flow.amount;
+  if (!has_details(flow.investor)) return;
+  const bool withdrawal = flow.reason != LedgerReason::deposit && (flow.amount < Money{} || flow.reverses);
+  const LineKind line = withdrawal ? LineKind::withdrawals : LineKind::deposits;
+  book.lines[line] += flow.amount;
+  book.transfers.push_back(posting_of(now_, line, {}, books_.account.currency, flow.amount));
+  std::string& label = book.transfers.back().label;
+  label = withdrawal ? "Withdrawal" : !import_key_.empty() && flow.key == import_key_ ? "Opening balance" : "Deposit";
+  if (flow.reverses) label += " of " + zone_.date(flow.reverses->ns);
+  if (withdrawal == (flow.amount > Money{})) label += " reversed";
+}
+
+void PeriodLedger::fold_change(const LedgerChange& change) {
+  PeriodBook& book = investors_[change.investor];
+  const Multiplier multiplier = lots_.multiplier(change.product);
+  if (!is_first_layout()) late_.take(change, multiplier, book);
+  if (const int opened = book.add_change(change, multiplier); opened != 0) {
+    held_[change.product] += opened;
+    // A trade's price values the position only until the first mark.
+    if (!books_.marks.contains(change.product)) books_.record({change.product, change.price, "trade", change.at, {}});
+  }
+  account_.portfolio.apply(change, {}, multiplier);
+  if (has_details(change.investor)) add_details(book, change);
+}
+
+void PeriodLedger::add_details(PeriodBook& book, const LedgerChange& change) {
+  const std::string currency = change.currency.empty() ? books_.account.currency : std::string(change.currency);
+  const auto add = [&](LineKind line, Money amount) {
+    if (amount == Money{}) return;
+    book.lines[line] += change.currency.empty() ? amount : in_account_currency(amount, books_.rate_of(currency));
+  };
+  // The payment of an accrued fact has the fact's effective time, but its tax and rounding belong to the pay date.
+  const bool payment =
+      change.row && change.fact != 0 && change.cash != Money{} && change.row->receivable + change.row->payable < Money{};
+  const Time at = change.at == Time{} || payment ? now_ : change.at;
+  const bool imported = change.kind == FactKind::opening_balance;
+  const auto fact = books_.facts.find(change.fact);
+  const bool reversal =
+      change.reversal || (!is_first_layout() && fact != books_.facts.end() && fact->second.status == FactStatus::reversed);
+  const char* suffix = reversal ? " reversed" : "";
+  add(imported ? LineKind::gains_before_import : LineKind::realized_pnl, change.realized);
+  add(LineKind::commissions, -change.fee);
+  if (change.cause == ChangeCause::cash_drift) {
+    add(LineKind::adjustments, change.cash);
+    book.transfers.push_back(posting_of(at, LineKind::adjustments, change.product, currency, change.cash));
+    book.transfers.back().label += suffix;
+  } else if (change.row) {
+    if (const auto source = dividend_source(change, std::min(books_.account.minimum_unit, one_cent)))
+      book.transfers.push_back({at, "dividend_source", *source, change.product, currency, {}});
+    for_each_line(change.kind, *change.row, [&](LineKind line, Money amount) {
+      if (!changes_trading_pnl(line)) add(line, amount);
+      if (reversal || change.kind == FactKind::conversion) {
+        StatementPosting& own = book.transfers.emplace_back(posting_of(now_, line, change.product, currency, amount));
+        own.label = reversal ? own.label + " of " + zone_.date(change.at.ns) + suffix : "Opening balance in its own currency";
+        return;
+      }
+      // A daily accrual is dated on the day that it covers, not at the following midnight.
+      const bool covers_day = change.fact == 0 && at > seal_.from && at.ns == zone_.day_start(at.ns);
+      StatementPosting& posting = book.postings[{change.fact, line, change.product, currency}];
+      const bool keeps_date = payment && posting.at != Time{};
+      posting = posting_of(keeps_date ? posting.at : at + (covers_day ? -1 : 0), line, change.product, currency,
+                           posting.amount + amount);
+    });
+  } else if (change.quantity != Quantity{} || change.cash != Money{}) {
+    book.trades.push_back({reversal ? now_ : at, change.subscription, change.product, change_type(change) + suffix,
+                           change.quantity, change.price, currency, change.cash + change.fee, change.fee,
+                           imported ? Money{} : change.realized});
+  }
+}
+
+}  // namespace tally
