@@ -1,3 +1,5 @@
+#include "app/commands/investor_close.hpp"
+#include "app/commands/opening_import.hpp"
 #include "app/commands/submit.hpp"
 
 namespace tally {
@@ -98,6 +100,8 @@ void add_investor_commands(Command app, CommandLine& line) {
   out.callback([taken, &line] { withdraw(line, *taken); });
 
   add_cancel_withdrawal(group, line);
+  add_investor_import_command(group, line);
+  add_investor_close_command(group, line);
   add_ceiling(group, line);
   add_investor_name_command(group, line);
   add_statement_command(group, "tally investor statement", line);

@@ -65,6 +65,7 @@ std::vector<Action> webhook_actions();
 std::vector<Action> stop_actions();
 std::vector<Action> node_actions();
 std::vector<Action> run_actions();
+std::vector<Action> lifecycle_actions();
 std::vector<Action> report_actions();
 std::vector<Action> chart_actions();
 

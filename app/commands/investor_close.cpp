@@ -1,0 +1,69 @@
+#include "app/commands/investor_close.hpp"
+
+#include "app/commands/submit.hpp"
+#include "app/commands/typed_yes.hpp"
+#include "messages/json_codec.hpp"
+#include "messages/money_text.hpp"
+#include "node/answers/investor_closing.hpp"
+#include "node/statements/statement_folder.hpp"
+
+namespace tally {
+namespace {
+
+struct InvestorCloseOptions {
+  std::string investor, key;
+  std::filesystem::path out = "statements";
+  std::uint32_t wait_s = 30;
+  bool yes = false;
+};
+
+void print_investor_closed(const InvestorClosingResult& result) {
+  const auto shown = [&](Money amount) { return money_text(amount, result.minimum_unit) + ' ' + result.currency; };
+  std::cout << "Closed " << result.investor.text() << ". The payout is " << shown(result.paid) << ".\n";
+  if (result.transfer != 0) std::cout << "It is tracked as transfer " << result.transfer << " (see `tally transfer list`).\n";
+  if (result.remaining >= result.minimum_unit)
+    std::cout << shown(result.remaining) << " cannot be paid yet, and is still theirs (see `tally statement "
+              << result.investor.text() << "`). Run this command again to pay it out later.\n";
+  if (result.remaining <= -result.minimum_unit)
+    std::cout << "They owe " << shown(-result.remaining) << ". Record their payment with `tally investor deposit`.\n";
+}
+
+void run_investor_close(const CommandLine& line, const InvestorCloseOptions& options) {
+  const CloseInvestor command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"),
+                              parsed<InvestorId>(options.investor, "INVESTOR")};
+  if (!options.yes) require_typed_yes("close all positions of " + options.investor + " at market and pay out everything");
+  const auto node = open_account(line.where);
+  const InvestorClosingResult result = close_investor(*node, command, line.producer(), std::chrono::seconds(options.wait_s));
+  if (line.json) print_json(state_json(result));
+  if (!result.closed)
+    throw CommandFailed(
+        exit_failed,
+        options.investor + " is not closed yet: " + result.pending +
+            ". A running node continues by itself. For the result and the final statement, repeat the command with --key " +
+            std::string(command.key.text()));
+  if (!line.json) print_investor_closed(result);
+  if (result.period.empty()) return;
+  const OpenedJournal opened{node->journal(), node->account(), node->venue()};
+  const std::string files =
+      write_final_statement(report_source(opened, line.where), command.investor, result.period, options.out);
+  if (!line.json) std::cout << "Final statement: " << files << ".html, .txt and .csv\n";
+}
+
+}  // namespace
+
+void add_investor_close_command(Command group, CommandLine& line) {
+  Command command = add_account_command(group, "close",
+                                        "Close an investor: exit their positions, convert foreign cash and debts, charge their "
+                                        "fees, pay out the rest and write a final statement. Later income is still theirs.",
+                                        line);
+  command.example("tally investor close ann");
+  const auto options = std::make_shared<InvestorCloseOptions>();
+  command.add_option("INVESTOR", options->investor, "Investor name").required();
+  command.add_option("--out", options->out, "The folder for the final statement (default: statements)");
+  command.add_option("--wait", options->wait_s, "Seconds to wait for the exits and the payout").shows_default();
+  command.add_flag("--yes", options->yes, "Do not ask for confirmation");
+  add_key(command, line, options->key);
+  command.callback([options, &line] { run_investor_close(line, *options); });
+}
+
+}  // namespace tally

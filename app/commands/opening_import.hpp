@@ -1,0 +1,25 @@
+// `tally investor import`, which `tally init` offers too.
+#pragma once
+
+#include "app/commands/command_line.hpp"
+#include "files/tables/table_options.hpp"
+#include "node/answers/opening_preview.hpp"
+
+namespace tally {
+
+struct OpeningImport {
+  std::filesystem::path table{};
+  bool yes = false;
+  bool dry_run = false;
+  bool allow_difference = false;
+  std::string key{};
+  std::optional<BrokerHoldings> broker{};  // none: the node queries its broker
+  TableOptions format{};
+};
+
+// Prints the preview, asks for confirmation and books the table.
+void import_opening_balances(const CommandLine& line, const OpeningImport& options);
+
+void add_investor_import_command(Command group, CommandLine& line);
+
+}  // namespace tally
