@@ -8,6 +8,9 @@
 #include "app/commands/bar_options.hpp"
 #include "app/commands/certificate_errors.hpp"
 #include "app/commands/cluster_commands.hpp"
+#include "app/setup/broker_access.hpp"
+#include "app/setup/prompt.hpp"
+#include "node/config/profile.hpp"
 #include "node/access/node_access.hpp"
 #include "node/broker/key_file.hpp"
 #include "node/core/request_fields.hpp"
@@ -85,6 +88,22 @@ void admit_node(const CommandLine& line, const std::filesystem::path& certificat
   std::cout << "Node " << text_at(admitted, "id") << " is admitted. Start it before " << text_at(admitted, "expires_at") << ".\n";
 }
 
+void prepare_joined_broker(const DataDirectory& data, const json::object& broker,
+                           const std::optional<std::filesystem::path>& keys) {
+  Profile profile;
+  profile.account.account = AccountId(text_at(broker, "account"));
+  profile.venue.venue = VenueId(text_at(broker, "venue"));
+  try {
+    prepare_broker_access(read_broker_config_text(text_at(broker, "text"), data.path / "broker.yaml", profile), keys);
+  } catch (const std::runtime_error& error) {
+    const std::string problem = "this node has joined, but cannot lead account '" + text_at(broker, "account") +
+                                "' yet: " + error.what() +
+                                "\nRun the same command again to finish. The token stays valid for this node.";
+    if (keys || can_prompt()) throw CommandFailed(exit_code_of(error), problem);
+    std::cerr << "tally: " << problem << '\n';  // a script may supply the keys in another way
+  }
+}
+
 }  // namespace
 
 ClusterSettings join_with_token(const DataDirectory& data, std::string token, const JoinOptions& options,
@@ -95,6 +114,17 @@ ClusterSettings join_with_token(const DataDirectory& data, std::string token, co
   if (keys) read_key_file(*keys);
   JoinedCluster joined;
   with_certificates([&] { joined = join_by_invitation(data, invitation, options); });
+  if (options.witness) return joined.settings;
+  const bool several = joined.brokers.size() > 1;
+  if (keys && several)
+    throw CommandFailed(exit_usage,
+                        "this node has joined, but --keys cannot serve several accounts. Run the same command "
+                        "without it, and enter the keys of each account.");
+  if (keys && joined.brokers.empty()) std::cerr << "tally: --keys is ignored, because no account has a service.broker file.\n";
+  for (const json::value& broker : joined.brokers) {
+    if (several) std::cerr << "Account " << text_at(broker.as_object(), "account") << '\n';
+    prepare_joined_broker(data, broker.as_object(), keys);
+  }
   return joined.settings;
 }
 

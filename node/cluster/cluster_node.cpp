@@ -7,6 +7,7 @@
 #include <boost/json.hpp>
 
 #include "messages/json.hpp"
+#include "node/cluster/broker_files.hpp"
 #include "node/cluster/cluster_address.hpp"
 #include "node/cluster/current_reading.hpp"
 #include "node/cluster/hosted_account.hpp"
@@ -182,7 +183,7 @@ void ClusterNode::connect() {
   });
   access_.on_join([this](const cluster::PeerIdentity& peer, const std::string& request) {
     json::object response = members_.join(peer, json::parse(request).as_object());
-    response["brokers"] = json::array();
+    response["brokers"] = broker_files(data_, accounts_.names());
     response["ok"] = true;
     return json::serialize(response);
   });

@@ -1,0 +1,27 @@
+#include "node/cluster/broker_files.hpp"
+
+#include <boost/json.hpp>
+
+#include "node/config/profile_in_force.hpp"
+#include "node/core/failure.hpp"
+#include "persistence/atomic_file.hpp"
+
+namespace tally {
+
+boost::json::array broker_files(const DataDirectory& data, const std::vector<Symbol>& accounts) {
+  if (accounts.empty()) throw TryAgain("it has not received the accounts yet");
+  boost::json::array files;
+  for (const Symbol account : accounts) {
+    try {
+      const Profile profile = profile_in_force(data, account);
+      if (profile.service.broker_file.empty()) continue;
+      files.emplace_back(boost::json::object{
+          {"account", account.text()}, {"venue", profile.venue.venue.text()}, {"text", read_file(profile.service.broker_file)}});
+    } catch (const std::runtime_error& error) {  // another node of the invitation may have caught up
+      throw TryAgain("it cannot read the configuration of '" + std::string(account.text()) + "': " + error.what());
+    }
+  }
+  return files;
+}
+
+}  // namespace tally

@@ -1,0 +1,14 @@
+// The accounts' broker files, from which a joining node learns the adapter and the key files that it needs. They name keys, but
+// hold none.
+#pragma once
+
+#include <boost/json/array.hpp>
+
+#include "node/config/data_directory.hpp"
+
+namespace tally {
+
+// One object for each account whose profile names a broker file: `account`, `venue` and the file's `text`.
+boost::json::array broker_files(const DataDirectory& data, const std::vector<Symbol>& accounts);
+
+}  // namespace tally
